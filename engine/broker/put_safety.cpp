@@ -1,7 +1,5 @@
 #include "engine/broker/put_safety.hpp"
 
-#include <algorithm>
-
 namespace drydock {
 
 // The flush and the copies are waited for at the same time; what the copies came to counts last.
@@ -13,13 +11,18 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
     co_return flushed;
   }
   const Deadline deadline = context_.clock.now() + configuration_.ha.slave_timeout;
-  ReplicaRequest request(placed.offset + placed.bytes, copies, deadline);
+  const SeededBugs& bugs = configuration_.store.bugs;
+  const std::int64_t bytes = bugs.has(SeededBug::copy_wait_ends_at_record_start) ? 0 : placed.bytes;
+  ReplicaRequest request(placed.offset + bytes, copies, deadline);
   master_->submit(request);
   const PutStatus flushed = co_await store_.await_flush(placed, wait_store_ok);
   Result<void> answered = co_await request.answered().wait();
   store_.put_ended(placed);
   if (!answered) co_return PutStatus::unknown_error;
   const bool replicated = request.answer() == ReplicaAnswer::replicated;
+  if (!replicated && bugs.has(SeededBug::copy_timeout_told_as_refusal)) {
+    co_return PutStatus::service_not_available;
+  }
   co_return replicated ? flushed : PutStatus::flush_slave_timeout;
 }
 
@@ -36,10 +39,7 @@ Task<PutStatus> PutSafety::wait_internal(PutResult placed) {
 std::int32_t PutSafety::copies_awaited() const {
   const StoreConfiguration& store = configuration_.store;
   if (store.bugs.has(SeededBug::ack_before_copy)) return 1;
-  const std::int32_t copies = configuration_.ha.copies_awaited();
-  const bool never_alone = configuration_.ha.role == BrokerRole::sync_master &&
-                           store.behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody);
-  return never_alone ? std::max(copies, 2) : copies;
+  return configuration_.ha.copies_awaited(store.behaviour);
 }
 
 }  // namespace drydock

@@ -13,10 +13,12 @@
 // This file: the part of the configuration that is about copies.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
 #include "engine/runtime/network.hpp"
+#include "engine/types/behaviour.hpp"
 #include "engine/types/time.hpp"
 
 namespace drydock {
@@ -35,8 +37,10 @@ struct HaConfiguration {
   std::int32_t transfer_batch_size = 32 * 1024;           // haTransferBatchSize, bytes
 
   // Copies that a put waits for, the master's included. 1: for nobody.
-  std::int32_t copies_awaited() const {
-    return role == BrokerRole::sync_master ? in_sync_replicas : 1;
+  std::int32_t copies_awaited(Behaviour behaviour = {}) const {
+    if (role != BrokerRole::sync_master) return 1;
+    const bool never_alone = behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody);
+    return never_alone ? std::max(in_sync_replicas, 2) : in_sync_replicas;
   }
 };
 

@@ -59,6 +59,7 @@ Task<void> HaMaster::Link::ship() {
   const bool known = co_await first_report();
   if (!known) co_return;
   next_ = first_to_ship();
+  context_.observer.check(RunProperty::slave_resumes_inside_log, acknowledged_->value() > 0);
   for (;;) {
     // RocketMQ sends a heartbeat only if the interval is exceeded, counted in milliseconds.
     const Duration idle = context_.clock.now() - last_write_;
@@ -70,6 +71,11 @@ Task<void> HaMaster::Link::ship() {
         co_await store_.read_log(worker_, next_, configuration_.transfer_batch_size);
     if (!bytes) co_return;
     if (!bytes->empty()) {
+      while (!may_ship(next_ + static_cast<std::int64_t>(bytes->size()))) {
+        store_.log_advanced().reset();
+        Result<void> flushed = co_await store_.log_advanced().wait();
+        if (!flushed) co_return;
+      }
       const bool sent = co_await send(std::move(*bytes));
       if (!sent) co_return;
       continue;
@@ -79,6 +85,13 @@ Task<void> HaMaster::Link::ship() {
     const bool go_on = co_await next_look();
     if (!go_on) co_return;
   }
+}
+
+bool HaMaster::Link::may_ship(PhysicalOffset end) const {
+  const StoreConfiguration& store = store_.configuration();
+  return store.behaviour.faithful(BehaviourSwitch::ha_ships_unflushed) ||
+         store.flush_disk_type != FlushDiskType::sync_flush ||
+         end <= store_.commit_log().flushed_to();
 }
 
 // What comes next is deleted.
@@ -106,9 +119,12 @@ Task<bool> HaMaster::Link::first_report() {
   co_return waited.has_value();
 }
 
-// An empty slave gets the last file only: older ones are never shipped to it.
+// In RocketMQ an empty slave gets the last file only: older ones are never shipped to it.
 PhysicalOffset HaMaster::Link::first_to_ship() const {
   if (acknowledged_->value() > 0) return *acknowledged_;
+  if (store_.configuration().behaviour.hardened(BehaviourSwitch::ha_empty_slave_skips_files)) {
+    return store_.commit_log().has_files() ? store_.commit_log().min_offset() : PhysicalOffset();
+  }
   const std::int64_t end = store_.log_end().value();
   return PhysicalOffset(end - end % store_.configuration().mapped_file_size_commit_log);
 }

@@ -31,6 +31,8 @@ class HaMaster::Link {
   bool refuses(PhysicalOffset report) const;
   Task<bool> first_report();
   PhysicalOffset first_to_ship() const;
+  // Whether bytes up to `end` may leave before a further flush (ha.ships-unflushed).
+  bool may_ship(PhysicalOffset end) const;
   // Tells of a slave that asks for what is gone. True: the connection ends.
   bool gives_up();
   // Waits until there may be something to ship or a heartbeat is due. False: cancelled.

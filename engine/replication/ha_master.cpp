@@ -96,7 +96,9 @@ Task<bool> HaMaster::settle() {
       continue;
     }
     const bool tired = counts_wakeups && wakeups >= kWakeUpsOfTheBug;
-    if (tired || context_.clock.now() >= request.deadline()) {
+    const bool due = context_.clock.now() >= request.deadline();
+    if (tired || due) {
+      context_.observer.check(RunProperty::copy_wait_lasts_to_deadline, due);
       request.answer_with(ReplicaAnswer::timed_out);
       wakeups = 0;
       continue;

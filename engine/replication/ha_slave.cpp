@@ -26,7 +26,9 @@ HaSlave::HaSlave(Context& context, HaConfiguration configuration, MessageStore& 
 Task<void> HaSlave::run() {
   for (;;) {
     if (master_ && !flush_failed_) co_await follow();
+    const bool was_connected = stream_ != nullptr;
     stream_.reset();
+    if (was_connected && store_.configuration().bugs.has(SeededBug::slave_connects_once)) co_return;
     Result<void> slept = co_await sleep_for(context_.clock, kRetry);
     if (!slept) co_return;
   }

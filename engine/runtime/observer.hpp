@@ -5,6 +5,7 @@
 #include <string>
 
 #include "engine/types/events.hpp"
+#include "engine/types/run_properties.hpp"
 
 namespace drydock {
 
@@ -18,6 +19,9 @@ class Observer {
   // simulation the event enters the fingerprint and may trigger a fault.
   virtual void event(EventName name, std::int64_t a, std::int64_t b) = 0;
   void event(EventName name, std::int64_t a) { event(name, a, 0); }
+  // Whether a property holds this time. Drills count it; it does not enter the fingerprint.
+  virtual void check(RunProperty, bool /*holds*/) {}
+  void reached(RunProperty property) { check(property, true); }
   // A line for people: rare, at start, stop and trouble.
   virtual void log(LogLevel level, std::string line) = 0;
 };

@@ -40,6 +40,7 @@ CommitLog::CommitLog(Context& context, const StoreConfiguration& configuration, 
     : context_(context),
       stats_(stats),
       behaviour_(configuration.behaviour),
+      bugs_(configuration.bugs),
       property_crc_(configuration.property_crc()),
       files_(context, configuration.commit_log_path(), configuration.mapped_file_size_commit_log),
       pool_(pool_of(configuration)),
@@ -290,8 +291,9 @@ Task<Result<void>> CommitLog::flush(Worker& worker, std::int32_t least_pages) {
     Result<void> synced = co_await file->force(worker);
     if (!synced) outcome = flush_failed(file->start + readable, synced.error());
     if (stopped_ || (!outcome && outcome.error().code() == ErrorCode::cancelled)) co_return outcome;
-    file->flushed = readable;
-    flushed_to_ = std::max(file->start + readable, files_.min_offset());
+    context_.observer.check(RunProperty::append_during_flush, file->readable() > readable);
+    file->flushed = bugs_.has(SeededBug::flush_covers_late_appends) ? file->readable() : readable;
+    flushed_to_ = std::max(file->start + file->flushed, files_.min_offset());
     advanced_.set();
     if (outcome) context_.observer.event(EventName::store_flushed, flushed_to_.value());
     co_await context_.chaos.reach(CrashPoint::store_after_flush);

@@ -141,6 +141,7 @@ class CommitLog {
   Context& context_;
   StoreStats& stats_;
   Behaviour behaviour_;
+  SeededBugs bugs_;
   PropertyCrc property_crc_;  // Of the records that are appended.
   LogFiles files_;
   std::optional<TransientStorePool> pool_;

@@ -29,6 +29,7 @@ ConsumeQueueOptions queue_options(const StoreConfiguration& configuration) {
 }
 
 VisibleTo visible_to(const StoreConfiguration& configuration) {
+  if (configuration.bugs.has(SeededBug::dispatch_before_flush)) return VisibleTo::appended;
   const bool flushed =
       configuration.flush_disk_type == FlushDiskType::sync_flush && !configuration.read_uncommitted;
   return flushed ? VisibleTo::flushed : VisibleTo::appended;
@@ -88,7 +89,9 @@ Task<Result<void>> MessageStore::load() {
   if (!made) co_return made;
   Result<bool> aborted = co_await abort_.exists(worker_);
   if (!aborted) co_return aborted.error();
-  const StopKind last_stop = *aborted ? StopKind::crash : StopKind::orderly;
+  const bool crashed =
+      *aborted && !configuration_.bugs.has(SeededBug::crash_taken_for_orderly_stop);
+  const StopKind last_stop = crashed ? StopKind::crash : StopKind::orderly;
   Result<void> loaded = co_await load_files(last_stop);
   if (!loaded) co_return loaded;
 
@@ -110,7 +113,7 @@ Task<Result<void>> MessageStore::load() {
   }
   Result<void> named = co_await secure_names();
   if (!named) co_return named;
-  queues_.fill(queue_offsets_);
+  if (!configuration_.bugs.has(SeededBug::queue_offsets_start_again)) queues_.fill(queue_offsets_);
   phase_ = Phase::loaded;
   co_return Result<void>();
 }
@@ -417,6 +420,8 @@ Task<PutStatus> MessageStore::await_flush(PutResult placed, bool wait_store_ok) 
     co_return PutStatus::unknown_error;
   }
   const bool flushed = answered && request.answer() == FlushAnswer::flushed;
+  context_.observer.check(RunProperty::flush_wait_fails, !flushed);
+  if (configuration_.bugs.has(SeededBug::flush_failure_answered_ok)) co_return PutStatus::put_ok;
   co_return flushed ? PutStatus::put_ok : PutStatus::flush_disk_timeout;
 }
 
@@ -457,6 +462,12 @@ Task<Result<GetResult>> MessageStore::get_message(Worker& worker, GetRequest req
   const std::size_t found = result ? result->records.size() : 0;
   if (found > 1 && configuration_.bugs.has(SeededBug::pull_answers_backwards)) {
     std::ranges::reverse(result->records);
+  }
+  if (found > 1 && configuration_.bugs.has(SeededBug::pull_skips_message)) {
+    result->next = result->next + 1;
+  }
+  if (found > 0) {
+    context_.observer.check(RunProperty::pull_goes_on_inside_queue, result->next <= result->max);
   }
   stats_->got(began, context_.clock.now(), static_cast<std::int64_t>(found));
   co_return result;

@@ -164,6 +164,7 @@ class MessageStore {
   // The log as replication sees it; see CommitLog.
   PhysicalOffset log_end() const { return log_.max_offset(); }
   Event& log_grew() { return log_.grew(); }
+  Event& log_advanced() { return log_.advanced(); }
   Task<Result<ByteChain>> read_log(Worker& worker, PhysicalOffset from, std::int64_t max_bytes) {
     return log_.read(worker, from, max_bytes);
   }

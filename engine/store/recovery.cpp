@@ -104,6 +104,7 @@ class Walk {
     const bool half = check.fault == RecordFault::body_crc ||
                       check.fault == RecordFault::property_crc ||
                       check.fault == RecordFault::length_mismatch;
+    parts_.context.observer.check(RunProperty::recovery_cuts_torn_record, half);
     if (half && options_.bugs.has(SeededBug::promotion_keeps_half_message)) {
       result_.end = result_.end + result_.refused_bytes;
     }
@@ -166,6 +167,7 @@ Task<Result<void>> cut(Worker& worker, StoreParts& parts, PhysicalOffset end,
                        std::int64_t known_to) {
   co_await parts.context.chaos.reach(CrashPoint::store_recovery_before_truncate);
   if (known_to >= end.value()) {
+    parts.context.observer.reached(RunProperty::recovery_cuts_queues);
     Result<void> queues = co_await parts.queues.truncate(worker, end);
     if (!queues) co_return queues;
   }
@@ -220,7 +222,11 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
     const std::int64_t pages = (result.end.value() + kPageBytes - 1) / kPageBytes;
     result.end = PhysicalOffset(pages * kPageBytes);
   }
-  Result<void> done = co_await cut(worker, parts, result.end, known_to);
+  observer.check(RunProperty::recovery_after_orderly_stop, !after_crash);
+  observer.check(RunProperty::recovery_skips_files, after_crash && *start > 0);
+  const std::int64_t queues_end =
+      options.bugs.has(SeededBug::recovery_keeps_units_behind_log) ? -1 : known_to;
+  Result<void> done = co_await cut(worker, parts, result.end, queues_end);
   if (!done) co_return done.error();
   observer.event(EventName::store_recovery_finished, result.end.value(), result.refused_bytes);
   observer.log(LogLevel::info, describe(result));

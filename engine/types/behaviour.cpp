@@ -170,6 +170,15 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "nobody is told",
      "the master says so and ends the connection, whenever the slave comes again",
      "HaBehaviour.ASlaveBehindWhatIsDeletedIsToldOfOrNot", "H 1.5, B047"},
+    {"ha.ships-unflushed",
+     "a master ships what is in its page cache: after a power loss its slave has more than it has "
+     "itself, and the two never agree again",
+     "with SYNC_FLUSH it ships what a flush has covered",
+     "scenarios/found/slave-ahead-of-flush.json", "H 1.5, B046"},
+    {"ha.empty-slave-skips-files",
+     "an empty slave is given the last file of the log only, and its report then counts as a copy "
+     "of everything in front of that",
+     "it is given the whole log", "scenarios/found/empty-slave.json", "H 1.5"},
     {"jvm.safepoint-coupling",
      "a safepoint of the broker's Java virtual machine waits for a thread that is stuck in a store "
      "into, or a load from, a mapped file, and every other thread stands still until it comes back",

@@ -37,6 +37,8 @@ enum class BehaviourSwitch : std::uint16_t {
   ha_slave_acks_before_flush,
   ha_report_beyond_end_counts,
   ha_ships_nothing_deleted,
+  ha_ships_unflushed,
+  ha_empty_slave_skips_files,
   jvm_safepoint_coupling,
   count_,
 };

@@ -6,6 +6,7 @@ types_lib = static_library('types',
   'memory_pool.cpp',
   'nearest_name.cpp',
   'result.cpp',
+  'run_properties.cpp',
   'seeded_bugs.cpp',
   'wait_place.cpp',
   include_directories: root_include)

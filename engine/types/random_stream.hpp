@@ -24,6 +24,9 @@ class RandomStream {
     for (auto& word : state_) word = split_mix(state);
   }
 
+  // From now on other numbers, different ones for each `branch`.
+  void reseed(std::uint64_t branch) { *this = RandomStream(next() ^ split_mix(branch), "branch"); }
+
   // 64 uniform bits.
   std::uint64_t next() {
     const std::uint64_t result = rotate(state_[0] + state_[3], 23) + state_[0];

@@ -1,29 +1,72 @@
 #include "engine/types/seeded_bugs.hpp"
 
-namespace drydock {
+#include <array>
 
-std::string_view name_of(SeededBug bug) {
-  switch (bug) {
-    case SeededBug::ack_before_flush: return "ack-before-flush";
-    case SeededBug::ack_before_copy: return "ack-before-copy";
-    case SeededBug::ack_before_append: return "ack-before-append";
-    case SeededBug::recovery_keeps_torn_record: return "recovery-keeps-torn-record";
-    case SeededBug::dispatch_skips_tail: return "dispatch-skips-tail";
-    case SeededBug::promotion_keeps_half_message: return "promotion-keeps-half-message";
-    case SeededBug::recovery_starts_at_newest_file: return "recovery-starts-at-newest-file";
-    case SeededBug::recovery_appends_behind_hole: return "recovery-appends-behind-hole";
-    case SeededBug::load_refuses_unfinished_file: return "load-refuses-unfinished-file";
-    case SeededBug::replica_checkpoint_stays: return "replica-checkpoint-stays";
-    case SeededBug::copy_wait_counts_wakeups: return "copy-wait-counts-wakeups";
-    case SeededBug::slave_pulls_no_offsets: return "slave-pulls-no-offsets";
-    case SeededBug::disk_stays_full: return "disk-stays-full";
-    case SeededBug::index_chain_loops: return "index-chain-loops";
-    case SeededBug::load_refuses_short_queue: return "load-refuses-short-queue";
-    case SeededBug::pull_answers_backwards: return "pull-answers-backwards";
-    case SeededBug::count_: break;
-  }
-  return "unnamed";
-}
+namespace drydock {
+namespace {
+
+constexpr auto kTexts = std::to_array<SeededBugText>({
+    {"ack-before-flush", "SYNC_FLUSH answers SEND_OK without waiting for the flush", "B032"},
+    {"ack-before-copy", "a SYNC_MASTER answers SEND_OK without waiting for its slaves", "B034"},
+    {"ack-before-append",
+     "half of the sends are answered at once and stored up to half a second later", ""},
+    {"recovery-keeps-torn-record",
+     "recovery believes the total of a record, whatever its checksum and inner lengths say", ""},
+    {"dispatch-skips-tail", "recovery dispatches nothing again", "B001"},
+    {"promotion-keeps-half-message",
+     "recovery cuts the log behind the record that it refuses, not in front of it", ""},
+    {"recovery-starts-at-newest-file",
+     "recovery begins at the newest file, whatever the checkpoint says",
+     "B002, apache/rocketmq#1434"},
+    {"recovery-appends-behind-hole",
+     "after a crash the next record goes to the next page, behind zeros",
+     "B010, cloudamqp/lavinmq#384"},
+    {"load-refuses-unfinished-file", "an empty last file of the log keeps the store from starting",
+     "B011, logcabin/logcabin#221"},
+    {"replica-checkpoint-stays",
+     "a replica does not note how far its log has come, and reads all of it after a crash",
+     "B017, apache/rocketmq#1456"},
+    {"copy-wait-counts-wakeups",
+     "the wait for a copy ends after five wake-ups, not at its deadline",
+     "B050, apache/rocketmq#1244"},
+    {"slave-pulls-no-offsets",
+     "a slave asks its master for everything but the offsets of consumers",
+     "B149, alibaba/rocketmq#28"},
+    {"disk-stays-full", "a disk that was too full once stays so for the broker",
+     "B023, alibaba/rocketmq#331"},
+    {"index-chain-loops",
+     "entries of an index file link to each other by twos, so their chain never ends",
+     "B008, apache/rocketmq#8018"},
+    {"load-refuses-short-queue",
+     "a queue that is shorter than its minimum keeps the store from starting",
+     "B005, apache/rocketmq#10108"},
+    {"pull-answers-backwards", "the answer to a pull has its messages in the wrong order", ""},
+    {"flush-covers-late-appends", "what was appended while a flush was under way counts as flushed",
+     ""},
+    {"flush-failure-answered-ok", "a send whose flush has failed or timed out gets SEND_OK",
+     "B026"},
+    {"dispatch-before-flush", "with SYNC_FLUSH consumers are given what no flush has covered",
+     "B029"},
+    {"copy-wait-ends-at-record-start",
+     "a slave that has everything in front of a record counts as a copy of it", ""},
+    {"copy-timeout-told-as-refusal",
+     "a send that is stored, but not copied in time, is told that it was refused", ""},
+    {"recovery-keeps-units-behind-log", "recovery cuts the log and leaves the queues as they are",
+     ""},
+    {"crash-taken-for-orderly-stop", "the abort file is not looked at", ""},
+    {"queue-offsets-start-again", "after a restart the messages of each queue are numbered from 0",
+     ""},
+    {"slave-connects-once", "a slave whose connection has ended does not come back", ""},
+    {"pull-skips-message",
+     "a pull that finds several messages tells the consumer to go on one too far", ""},
+});
+static_assert(kTexts.size() == static_cast<std::size_t>(SeededBug::count_));
+
+}  // namespace
+
+const SeededBugText& describe(SeededBug bug) { return kTexts.at(static_cast<std::size_t>(bug)); }
+
+std::string_view name_of(SeededBug bug) { return describe(bug).name; }
 
 std::optional<SeededBug> seeded_bug_named(std::string_view name) {
   for (std::uint16_t i = 0; i < static_cast<std::uint16_t>(SeededBug::count_); ++i) {

@@ -27,17 +27,20 @@ int severity(Verdict verdict) {
 // Keeps the worst verdict and, among equals, the first note.
 class Findings {
  public:
-  void add(Verdict verdict, std::string note) {
+  void add(Verdict verdict, std::string_view checker, std::string note) {
     if (severity(verdict) <= severity(verdict_)) return;
     verdict_ = verdict;
+    signature_ = std::string(name_of(verdict)) + "/" + std::string(checker);
     note_ = std::move(note);
   }
   Verdict verdict() const { return verdict_; }
   const std::string& note() const { return note_; }
+  const std::string& signature() const { return signature_; }
 
  private:
   Verdict verdict_ = Verdict::pass;
   std::string note_;
+  std::string signature_;
 };
 
 // Whether the expectation can hold although the count is not 0.
@@ -85,21 +88,24 @@ void find_damage_of_store(const RunResult& run, const std::vector<Expectation>& 
                           Findings& findings) {
   const LossReport& loss = run.loss;
   if (loss.corrupt > 0 && !allow(expectations, Metric::corruption)) {
-    findings.add(Verdict::safety, corruption_note(loss));
+    findings.add(Verdict::safety, "corruption", corruption_note(loss));
   }
   if (loss.phantoms > 0) {
-    findings.add(Verdict::safety, counted(loss.phantoms, "stored message") + " that nobody sent");
+    findings.add(Verdict::safety, "phantom",
+                 counted(loss.phantoms, "stored message") + " that nobody sent");
   }
   if (!loss.lost.empty() && !allow(expectations, Metric::acked_loss)) {
-    findings.add(Verdict::safety, loss_note(loss));
+    findings.add(Verdict::safety, loss.lost_in_log() > 0 ? "not-in-queue" : "acked-loss",
+                 loss_note(loss));
   }
   if (run.order.violations > 0 && !allow(expectations, Metric::order_violations)) {
-    findings.add(Verdict::safety,
+    findings.add(Verdict::safety, "order",
                  counted(run.order.violations, "message") + " behind one that was sent later");
   }
   if (run.deliveries.skipped > 0 && !allow(expectations, Metric::delivery_skipped)) {
-    findings.add(Verdict::safety, counted(run.deliveries.skipped, "message") +
-                                      " in the queues that a consumer was put past");
+    findings.add(
+        Verdict::safety, "delivery-skipped",
+        counted(run.deliveries.skipped, "message") + " in the queues that a consumer was put past");
   }
 }
 
@@ -107,12 +113,32 @@ void find_damage_of_store(const RunResult& run, const std::vector<Expectation>& 
 void find_damage_of_ownership(const RunResult& run, const std::vector<Expectation>& expectations,
                               Findings& findings) {
   if (run.ownership.stale_reads > 0 && !allow(expectations, Metric::stale_reads)) {
-    findings.add(Verdict::safety, counted(run.ownership.stale_reads, "block") +
-                                      " read from a cache that is older than the ownership (I2)");
+    findings.add(Verdict::safety, "stale-read",
+                 counted(run.ownership.stale_reads, "block") +
+                     " read from a cache that is older than the ownership (I2)");
   }
   if (run.ownership.foreign_writes > 0 && !allow(expectations, Metric::foreign_writes)) {
-    findings.add(Verdict::safety, counted(run.ownership.foreign_writes, "block") +
-                                      " written against the rules of ownership (I1)");
+    findings.add(Verdict::safety, "foreign-write",
+                 counted(run.ownership.foreign_writes, "block") +
+                     " written against the rules of ownership (I1)");
+  }
+}
+
+// Those that must always hold, and did not.
+std::vector<RunProperty> broken_properties(const RunResult& run) {
+  std::vector<RunProperty> broken;
+  for (std::size_t i = 0; i < run.properties.size(); ++i) {
+    const auto property = static_cast<RunProperty>(i);
+    const bool held = run.properties[i].held == run.properties[i].checked;
+    if (!held && kind_of(property) == PropertyKind::always) broken.push_back(property);
+  }
+  return broken;
+}
+
+void find_broken_properties(const RunResult& run, Findings& findings) {
+  for (const RunProperty property : broken_properties(run)) {
+    const std::string name(drydock::name_of(property));
+    findings.add(Verdict::safety, name, "the property " + name + " did not always hold");
   }
 }
 
@@ -135,18 +161,20 @@ void find_broken_expectations(const RunResult& run, const std::vector<Expectatio
     const auto value = value_of(expectation, run);
     if (holds_in(expectation, run)) continue;
     if (is_outage(expectation.metric) && !run.fault_took_effect()) {
-      findings.add(Verdict::inconclusive,
+      findings.add(Verdict::inconclusive, "fault-missed",
                    std::string(name_of(expectation.metric)) + ": no fault took effect");
       continue;
     }
     if (expectation.metric == Metric::rto_steady && unmeasured(run.rto.steady)) {
-      findings.add(Verdict::inconclusive, "rto.steady: " + std::string(name_of(run.rto.steady)));
+      findings.add(Verdict::inconclusive, "rto.steady",
+                   "rto.steady: " + std::string(name_of(run.rto.steady)));
       continue;
     }
     const Verdict verdict = verdict_of_broken(expectation.metric);
     std::string was = "never";
     if (value) was = is_time(expectation.metric) ? duration_text(*value) : std::to_string(*value);
-    findings.add(verdict, "expected " + text_of(expectation) + ", was " + was);
+    findings.add(verdict, quantity_of(expectation),
+                 "expected " + text_of(expectation) + ", was " + was);
   }
 }
 
@@ -284,6 +312,7 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
     case Metric::delivered_out_of_order: return run.deliveries.out_of_order;
     case Metric::stale_reads: return run.ownership.stale_reads;
     case Metric::foreign_writes: return run.ownership.foreign_writes;
+    case Metric::properties_broken: return std::ssize(broken_properties(run));
     case Metric::rto_fault: return run.rto.fault_ns;
     case Metric::rto_client: return run.rto.client_ns;
     case Metric::rto_steady: return run.rto.steady_ns;
@@ -314,33 +343,43 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
   return std::nullopt;
 }
 
-void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell) {
+void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Demands demands,
+               const std::optional<Stall>& stall) {
   if (run.verdict == Verdict::harness) return;
   Findings findings;
   if (!run.divergence.empty()) {
     const std::string first_line = run.divergence.substr(0, run.divergence.find('\n'));
-    findings.add(Verdict::harness, "nondeterminism: " + first_line);
+    findings.add(Verdict::harness, "nondeterminism", "nondeterminism: " + first_line);
   }
   if (run.loss.read) find_damage_of_store(run, of_its_cell, findings);
   find_damage_of_ownership(run, of_its_cell, findings);
+  if (!allow(of_its_cell, Metric::properties_broken)) find_broken_properties(run, findings);
   for (const TakeoverFacts& takeover : run.takeovers) {
     if (takeover.completed) continue;
-    findings.add(Verdict::inconclusive, takeover.standby + " did not take " + takeover.disk +
-                                            " over" + (takeover.failure.empty() ? "" : ": ") +
-                                            takeover.failure);
+    findings.add(Verdict::inconclusive, "takeover",
+                 takeover.standby + " did not take " + takeover.disk + " over" +
+                     (takeover.failure.empty() ? "" : ": ") + takeover.failure);
   }
   const FaultFact* const idle = fault_without_effect(run);
-  if (idle != nullptr) {
-    findings.add(Verdict::inconclusive, idle->kind + " on " + idle->target + " had no effect");
+  if (idle != nullptr && demands == Demands::all) {
+    findings.add(Verdict::inconclusive, "fault-missed",
+                 idle->kind + " on " + idle->target + " had no effect");
   } else {
-    const bool ends = !std::ranges::any_of(of_its_cell, expects_no_end);
+    const bool ends =
+        demands != Demands::safety && !std::ranges::any_of(of_its_cell, expects_no_end);
+    if (stall && ends) {
+      findings.add(Verdict::liveness, stall->manner + "-without-" + stall->missing,
+                   "healed, and " + stall->manner + ": " + stall->detail);
+    }
     if (run.fault_took_effect() && !run.rto.fault_ns && ends) {
-      findings.add(Verdict::liveness, "no send succeeded after the fault");
+      findings.add(Verdict::liveness, "no-write", "no send succeeded after the fault");
     }
     find_broken_expectations(run, of_its_cell, findings);
   }
-  if (!run.loss.read) findings.add(Verdict::inconclusive, "the judge could not read the store");
+  if (!run.loss.read)
+    findings.add(Verdict::inconclusive, "store-unread", "the judge could not read the store");
   run.verdict = findings.verdict();
+  run.signature = findings.signature();
   if (!findings.note().empty()) {
     run.note = run.note.empty() ? findings.note() : findings.note() + " (" + run.note + ")";
   }
@@ -348,6 +387,7 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell) {
 
 void give_up(RunResult& run, std::string why) {
   run.verdict = Verdict::harness;
+  run.signature = "harness/no-answer";
   run.note = std::move(why);
   LossReport loss;
   loss.read = false;

@@ -29,9 +29,10 @@ bool holds_for(const Expectation& expectation, std::optional<std::int64_t> value
 // None: never (of a time). A count is always there.
 std::optional<std::int64_t> value_of(const Expectation& expectation, const RunResult& run);
 
-// Sets the verdict and the note of one run. Its figures must be there. A verdict of `harness` stays
-// as it is.
-void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell);
+// Sets the verdict, the signature and the note of one run. Its figures must be there. A verdict of
+// `harness` stays as it is. `stall`: of a phase `heal` that has waited for writes in vain.
+void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell,
+               Demands demands = Demands::all, const std::optional<Stall>& stall = std::nullopt);
 
 // Makes of it the result of a run in which the simulator itself failed: `harness`, and `why` as its
 // note. What only the final store tells is not known of it, and what was is dropped.

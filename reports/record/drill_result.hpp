@@ -32,6 +32,7 @@ enum class Metric : std::uint8_t {
   delivered_out_of_order,
   stale_reads,
   foreign_writes,
+  properties_broken,
   rto_fault,
   rto_client,
   rto_steady,
@@ -91,6 +92,13 @@ enum class Over : std::uint8_t {
 std::string_view name_of(Over over);
 // 50, 90 or 99; none for what is no quantile.
 std::optional<std::int64_t> percent_of(Over over);
+
+// What is asked of every run, besides its expectations.
+enum class Demands : std::uint8_t {
+  all,                  // No damage; writes resume; every fault takes effect.
+  safety_and_progress,  // A fault may find nothing to break, as generated ones do.
+  safety,               // Nor need writes resume.
+};
 
 using CellId = std::map<std::string, std::string>;  // Sorted `key=value`; design, section 0.
 std::string text_of(const CellId& cell);

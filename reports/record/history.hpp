@@ -4,6 +4,8 @@
 //   record   the types of what was recorded: history, final store, facts of a run, results
 //   loss     the checker: which acknowledged messages are gone, and what else is wrong
 //   order    the checker: which messages a queue holds in another order than they were sent in
+//   liveness the checker: why a healed cluster takes no writes
+//   coverage what a run has exercised
 //   rto      for how long nothing could be written
 //   latency  how long sends took while faults were at work
 //   evidence the figures of iostat

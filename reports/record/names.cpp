@@ -117,6 +117,7 @@ std::string_view name_of(Metric metric) {
     case Metric::delivered_out_of_order: return "delivered_out_of_order";
     case Metric::stale_reads: return "stale_reads";
     case Metric::foreign_writes: return "foreign_writes";
+    case Metric::properties_broken: return "properties_broken";
     case Metric::rto_fault: return "rto.fault";
     case Metric::rto_client: return "rto.client";
     case Metric::rto_steady: return "rto.steady";
@@ -159,7 +160,8 @@ bool is_outage(Metric metric) {
 bool is_of_store(Metric metric) {
   const bool of_devices = metric == Metric::stale_reads || metric == Metric::foreign_writes;
   return !is_outage(metric) && !is_of_sends(metric) && !is_of_waits(metric) &&
-         !is_of_broker(metric) && !is_of_consumer(metric) && !is_of_disks(metric) && !of_devices;
+         !is_of_broker(metric) && !is_of_consumer(metric) && !is_of_disks(metric) && !of_devices &&
+         metric != Metric::properties_broken;
 }
 
 bool is_of_sends(Metric metric) {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/types/run_properties.hpp"
 #include "engine/types/wait_place.hpp"
 #include "reports/record/operations.hpp"
 
@@ -369,13 +370,33 @@ struct TakeoverFacts {
   friend bool operator==(const TakeoverFacts&, const TakeoverFacts&) = default;
 };
 
+// Why a cluster that was healed took no writes (reports/liveness).
+struct Stall {
+  std::string manner;   // "stuck", "livelocked" or "slow".
+  std::string missing;  // "master", "slave", "copy" or "answer".
+  std::string detail;
+};
+
+struct PropertyCount {
+  std::int64_t checked = 0;
+  std::int64_t held = 0;
+
+  friend bool operator==(const PropertyCount&, const PropertyCount&) = default;
+};
+// By RunProperty.
+using PropertyCounts = std::array<PropertyCount, static_cast<std::size_t>(RunProperty::count_)>;
+
 struct RunResult {
   std::uint64_t seed = 0;
   std::string fingerprint;
   std::uint64_t events = 0;
   std::int64_t virtual_ns = 0;
   Verdict verdict = Verdict::inconclusive;
-  std::string note;        // Why, if the verdict is not pass.
+  std::string note;  // Why, if the verdict is not pass.
+  // The verdict and the checker that gave it, without any figure: "safety/acked-loss". Runs with
+  // equal signatures count as the same failure. Empty of a pass.
+  std::string signature;
+  PropertyCounts properties = {};
   std::string divergence;  // With --verify: the first event that differed.
   std::string plan;        // The faults with their drawn values, as canonical JSON.
   std::vector<FaultFact> faults;

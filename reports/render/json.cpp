@@ -336,6 +336,24 @@ TakeoverFacts takeover_from(const Json& json) {
   return takeover;
 }
 
+Json json_of(const PropertyCounts& counts) {
+  Json json = Json::object();
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    const std::string name(drydock::name_of(static_cast<RunProperty>(i)));
+    json[name] = {{"checked", counts[i].checked}, {"held", counts[i].held}};
+  }
+  return json;
+}
+
+PropertyCounts properties_from(const Json& json) {
+  PropertyCounts counts;
+  for (std::size_t i = 0; i < counts.size(); ++i) {
+    const Json& count = json.at(std::string(drydock::name_of(static_cast<RunProperty>(i))));
+    counts[i] = {count.at("checked"), count.at("held")};
+  }
+  return counts;
+}
+
 Json json_of(const RunResult& run) {
   Json refused_opens = Json::array();
   for (const RefusedOpens& refused : run.refused_opens) {
@@ -365,6 +383,8 @@ Json json_of(const RunResult& run) {
                {"virtual_ns", run.virtual_ns},
                {"verdict", name_of(run.verdict)},
                {"note", run.note},
+               {"signature", run.signature},
+               {"properties", json_of(run.properties)},
                {"divergence", run.divergence},
                {"plan", run.plan.empty() ? Json(nullptr) : Json::parse(run.plan)},
                {"faults", faults},
@@ -477,6 +497,8 @@ RunResult run_from_json(const std::string& text) {
   run.virtual_ns = json.at("virtual_ns");
   run.verdict = verdict_from(json.at("verdict"));
   run.note = json.at("note");
+  run.signature = json.at("signature");
+  run.properties = properties_from(json.at("properties"));
   run.divergence = json.at("divergence");
   if (!json.at("plan").is_null()) run.plan = json.at("plan").dump();
   for (const Json& fault : json.at("faults")) run.faults.push_back(fault_from(fault));

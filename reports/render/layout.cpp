@@ -42,6 +42,24 @@ std::string paragraph(const std::string& label, const std::string& text, std::si
   return out + "\n";
 }
 
+std::string table_of(const Rows& rows, const std::string& alignment) {
+  std::vector<std::size_t> widths(alignment.size());
+  for (const auto& row : rows) {
+    for (std::size_t i = 0; i < widths.size(); ++i) {
+      widths[i] = std::max(widths[i], columns(row.at(i)));
+    }
+  }
+  std::string text;
+  for (const auto& row : rows) {
+    for (std::size_t i = 0; i < widths.size(); ++i) {
+      text += (alignment[i] == 'r' ? padded_left : padded)(row[i], widths[i]) + "  ";
+    }
+    text.erase(text.find_last_not_of(' ') + 1);
+    text += '\n';
+  }
+  return text;
+}
+
 std::string list(const std::string& title, const std::vector<std::string>& lines,
                  std::size_t width) {
   if (lines.empty()) return "";

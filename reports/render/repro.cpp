@@ -8,7 +8,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr const char* kFormat = "drydock-repro-1";
+constexpr const char* kFormat = "drydock-repro-2";
+constexpr const char* kFormatFamily = "drydock-repro-";
 
 Verdict verdict_named(const std::string& name) {
   for (const Verdict verdict : {Verdict::pass, Verdict::safety, Verdict::slo, Verdict::liveness,
@@ -23,7 +24,8 @@ Json json_of(const ReproRun& run) {
           {"seed", run.seed},
           {"fingerprint", run.fingerprint},
           {"verdict", name_of(run.verdict)},
-          {"note", run.note}};
+          {"note", run.note},
+          {"signature", run.signature}};
 }
 
 // Without the "[json.exception.out_of_range.403] " in front.
@@ -31,6 +33,16 @@ std::string reason_of(const Json::exception& error) {
   const std::string what = error.what();
   const std::size_t bracket = what.find("] ");
   return bracket == std::string::npos ? what : what.substr(bracket + 2);
+}
+
+void check_format(const Json& format) {
+  if (format == kFormat) return;
+  if (format.is_string() && format.get<std::string>().starts_with(kFormatFamily)) {
+    throw std::runtime_error(
+        "/format: is " + format.dump() + ", and this drydock reads " + kFormat +
+        "; save its /scenario as a file, and drydock run --out writes it anew");
+  }
+  throw std::runtime_error(std::string("no repro.json: its format is not ") + kFormat);
 }
 
 }  // namespace
@@ -41,7 +53,8 @@ std::optional<Repro> repro_of(const DrillResult& result, const std::string& effe
   for (const CellResult& cell : result.cells) {
     for (const RunResult& run : cell.runs) {
       if (run.verdict == Verdict::pass) continue;
-      repro.runs.push_back({cell.id, run.seed, run.fingerprint, run.verdict, run.note});
+      repro.runs.push_back(
+          {cell.id, run.seed, run.fingerprint, run.verdict, run.note, run.signature});
       break;
     }
   }
@@ -63,17 +76,16 @@ std::string render_repro(const Repro& repro) {
 Repro parse_repro(const std::string& text) {
   try {
     const Json json = Json::parse(text, nullptr, true, true);
-    if (!json.is_object() || json.value("format", Json()) != kFormat) {
-      throw std::runtime_error(std::string("no repro.json: its format is not ") + kFormat);
-    }
+    check_format(json.is_object() ? json.value("format", Json()) : Json());
     Repro repro;
     repro.version = json.at("drydock");
     repro.perturb = json.at("perturb");
     repro.scenario = json.at("scenario").dump(2) + "\n";
     for (const Json& run : json.at("runs")) {
       repro.runs.push_back({run.at("cell"), run.at("seed"), run.at("fingerprint"),
-                            verdict_named(run.at("verdict")), run.at("note")});
+                            verdict_named(run.at("verdict")), run.at("note"), run.at("signature")});
     }
+    if (repro.runs.empty()) throw std::runtime_error("no repro.json: /runs names no run");
     return repro;
   } catch (const Json::exception& error) {
     throw std::runtime_error("no repro.json: " + reason_of(error));
@@ -83,7 +95,7 @@ Repro parse_repro(const std::string& text) {
 std::string compare(const ReproRun& recorded, const RunResult& again) {
   if (again.verdict == Verdict::pass) return "no longer fails";
   const std::string now = std::string(name_of(again.verdict)) + ": " + again.note;
-  if (again.verdict != recorded.verdict || again.note != recorded.note) {
+  if (again.signature != recorded.signature) {
     return "another failure: " + now;
   }
   const bool equal = again.fingerprint == recorded.fingerprint;

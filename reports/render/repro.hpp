@@ -15,6 +15,7 @@ struct ReproRun {
   std::string fingerprint;
   Verdict verdict = Verdict::inconclusive;
   std::string note;
+  std::string signature;
 };
 
 struct Repro {

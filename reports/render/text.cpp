@@ -21,15 +21,6 @@ constexpr std::size_t kRunsShown = 5;
 // A thread that is stuck for so long is worth a row.
 constexpr std::int64_t kLongWaitNs = 10'000'000;
 
-std::string first_screen(const DrillResult& result, std::size_t width) {
-  const Answer answer = answer_of(result);
-  return paragraph("promised", answer.promised, kLabel, width) +
-         paragraph("lost", answer.lost, kLabel, width) +
-         paragraph("why", answer.why, kLabel, width) +
-         paragraph("cheapest change", answer.change, kLabel, width) +
-         paragraph("how sure", answer.sure, kLabel, width);
-}
-
 std::string counts(const Spread& spread) {
   return count_text(spread.min) + "/" + count_text(spread.median) + "/" + count_text(spread.max);
 }
@@ -342,9 +333,17 @@ std::string waits(const DrillResult& result) {
 
 }  // namespace
 
+std::string first_screen(const Answer& answer, std::size_t width) {
+  return paragraph("promised", answer.promised, kLabel, width) +
+         paragraph("lost", answer.lost, kLabel, width) +
+         paragraph("why", answer.why, kLabel, width) +
+         paragraph("cheapest change", answer.change, kLabel, width) +
+         paragraph("how sure", answer.sure, kLabel, width);
+}
+
 std::string render_text(const DrillResult& result, std::size_t width) {
   const DrillFacts& facts = result.facts;
-  std::string out = first_screen(result, width);
+  std::string out = first_screen(answer_of(result), width);
   out += "\n" + cells_table(result);
   out += "\n" + counted_apart(result);
   for (const std::string& part :

@@ -410,6 +410,16 @@ Behaviour behaviour_in(const Drill& drill) {
   return behaviour;
 }
 
+const BrokerConfiguration& master_of(const Drill& drill, const Cell& cell) {
+  const auto master = std::ranges::find(drill.brokers, "master", &BrokerSpec::role);
+  return cell.brokers.at(static_cast<std::size_t>(master - drill.brokers.begin()));
+}
+
+int copies_awaited(const Drill& drill, const Cell& cell) {
+  const BrokerConfiguration& master = master_of(drill, cell);
+  return master.ha.copies_awaited(master.store.behaviour);
+}
+
 UserConfiguration configuration_for(const UserConfigurations& users, const BrokerSpec& broker) {
   for (const std::string& target : {broker.name, broker.role, std::string()}) {
     const auto found = std::ranges::find(users, target, &UserConfiguration::target);

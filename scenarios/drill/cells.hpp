@@ -57,6 +57,11 @@ inline const Drill& drill_of(const Experiment& experiment, const Cell& cell) {
 // The preset with what is set on top of it.
 Behaviour behaviour_in(const Drill& drill);
 
+// The configuration of the first master. The drill has brokers.
+const BrokerConfiguration& master_of(const Drill& drill, const Cell& cell);
+// Copies that its sends wait for, its own included.
+int copies_awaited(const Drill& drill, const Cell& cell);
+
 // Throws InputError: a value that the broker refuses, a configuration for nobody, a matrix that
 // makes no sense.
 // Precedence: RocketMQ's defaults < broker.conf < scenario < cell < settings.

@@ -5,6 +5,7 @@
 //   loader     the file format: JSON with comments in, a Drill or one clear refusal out
 //   workload   the producer program, and the bodies that it sends
 //   audit      reads a CommitLog and its consume queues with decoders of its own
+//   explore    generates drills, and makes one that fails smaller
 //   world_sim  assembles the simulated cluster and runs one (drill, cell, seed)
 //
 // Only what exists is accepted. A field, fault or unit that this version does not implement is
@@ -364,6 +365,7 @@ struct Drill {
   std::string title;
   std::vector<std::string> why;
   SeedRange seeds;
+  reports::Demands demands = reports::Demands::all;
   std::vector<HostSpec> hosts;  // By name.
   std::vector<SharedDiskSpec> shared_disks;
   std::vector<LinkSpec> links;

@@ -17,6 +17,13 @@ SeedRange read_seeds(const JsonAt& seeds) {
   return parse_seed_range(seeds.text(), seeds.place());
 }
 
+reports::Demands read_demands(const JsonAt& demands) {
+  if (demands.text() == "all") return reports::Demands::all;
+  if (demands.text() == "safety-and-progress") return reports::Demands::safety_and_progress;
+  if (demands.text() == "safety") return reports::Demands::safety;
+  demands.refuse("must be all, safety-and-progress or safety");
+}
+
 void read_heading(const JsonAt& root, Drill& drill) {
   drill.id = root.at("drill").name();
   drill.title = root.at("title").text();
@@ -24,6 +31,7 @@ void read_heading(const JsonAt& root, Drill& drill) {
     for (const JsonAt& reason : root.at("why").items()) drill.why.push_back(reason.text());
   }
   if (root.has("seeds")) drill.seeds = read_seeds(root.at("seeds"));
+  if (root.has("demands")) drill.demands = read_demands(root.at("demands"));
 }
 
 // Everything but the variants.
@@ -33,8 +41,8 @@ Drill parse_one(const std::string& file, const std::string& text,
   Json json = parse_json(source);
   apply_path_settings(source, json);
   const JsonAt root(source, json);
-  root.allow_only({"drill", "title", "why", "seeds", "topology", "conf", "behaviour", "load",
-                   "phases", "faults", "expectations", "matrix"});
+  root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
+                   "load", "phases", "faults", "expectations", "matrix"});
   Drill drill;
   drill.source = source;
   drill.canonical = nlohmann::json(json).dump();

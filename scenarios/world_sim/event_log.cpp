@@ -94,6 +94,12 @@ std::int64_t EventLog::registration_gap_ns(std::size_t broker, std::int64_t unti
   return std::max(it.registration_gap_ns, until_ns - it.registered_ns);
 }
 
+void EventLog::Tap::check(RunProperty property, bool holds) {
+  reports::PropertyCount& count = log_.properties_[static_cast<std::size_t>(property)];
+  ++count.checked;
+  if (holds) ++count.held;
+}
+
 void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
   switch (name) {
     case EventName::store_recovery_finished:

@@ -53,6 +53,7 @@ class EventLog {
   std::int64_t expired_to(std::size_t broker) const;
   // With full provenance: all that the broker told of its log.
   std::vector<reports::StoreEvent> store_events(std::size_t broker) const;
+  const reports::PropertyCounts& properties() const { return properties_; }
   // For the stages of an outage.
   const reports::WayBack& way_back() const { return way_; }
   // Whether this life of a process has told that it serves.
@@ -93,6 +94,7 @@ class EventLog {
     Tap(EventLog& log, std::size_t broker, Observer& behind)
         : log_(log), broker_(broker), behind_(behind) {}
     void event(EventName name, std::int64_t a, std::int64_t b) override;
+    void check(RunProperty property, bool holds) override;
     void log(LogLevel level, std::string line) override { behind_.log(level, std::move(line)); }
 
    private:
@@ -128,6 +130,7 @@ class EventLog {
   std::vector<std::int64_t> registered_;  // Process ids.
   std::vector<BrokerState> states_;       // By broker.
   reports::WayBack way_;
+  reports::PropertyCounts properties_ = {};
   std::vector<std::unique_ptr<Traced>> traced_;
 };
 

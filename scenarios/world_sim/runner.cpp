@@ -72,8 +72,7 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
       further(2);
       result.divergence = compare(experiment, cell, seed, result.fingerprint);
     }
-    result.verdict = reports::Verdict::inconclusive;
-    reports::judge_run(result, cell.expectations);
+    run.judge(result);
   } catch (const std::exception& error) {
     reports::give_up(result, error.what());
   }

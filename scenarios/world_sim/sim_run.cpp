@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "reports/delivery/delivery.hpp"
+#include "reports/expect/expect.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/loss/provenance.hpp"
@@ -79,13 +80,32 @@ const PhaseSpec* SimRun::spec_of(Phase phase) const {
 bool SimRun::advance() {
   if (phase_ == Phase::over) return false;
   if (kernel().now() >= second_end_ns_) take_evidence();
+  if (phase_ == Phase::heal) watch_healing();
   if (!ends_early() && kernel().step(phase_end_ns_)) return true;
   if (!ends_early()) kernel().run_until(phase_end_ns_);
   enter(next(phase_));
   return phase_ != Phase::over;
 }
 
+void SimRun::watch_healing() {
+  if (middle_of_heal_ || kernel().now() < (heal_begin_ns_ + phase_end_ns_) / 2) return;
+  middle_of_heal_ = world_.look();
+}
+
+void SimRun::take_stall() {
+  if (drill().phases.heal.until != PhaseEnd::writes_resume) return;
+  if (cell_.brokers.empty() || writes_resumed()) return;
+  const reports::ClusterLook end = world_.look();
+  stall_ =
+      reports::diagnose_stall(middle_of_heal_.value_or(end), end, copies_awaited(drill(), cell_));
+}
+
+void SimRun::judge(reports::RunResult& result) const {
+  reports::judge_run(result, cell_.expectations, drill().demands, stall_);
+}
+
 bool SimRun::writes_resumed() const {
+  if (phase_ >= Phase::heal) return world_.recorder().latest_acked_invocation_ns() > heal_begin_ns_;
   std::int64_t latest_fault = -1;
   for (const faults::FaultStatus& status : world_.injector().statuses()) {
     if (status.state == faults::FaultStatus::State::armed) return false;
@@ -150,10 +170,12 @@ void SimRun::enter(Phase phase) {
     }
     case Phase::heal:
       disks_in_hold_ = disks_since(disks_before_hold_);
+      heal_begin_ns_ = now;
       world_.injector().heal();
       return;
     case Phase::settle:
       load_end_ns_ = now;
+      take_stall();
       if (now >= second_end_ns_) take_evidence();
       second_end_ns_ = kNoEvidence;
       world_.stop_producers();
@@ -438,6 +460,7 @@ reports::RunResult SimRun::result() {
     run.evidence = evidence_;
   }
   run.waits = world_.waits();
+  run.properties = world_.events().properties();
   run.oom_kills = world_.oom_kills();
   run.refused_opens = world_.refused_opens();
   run.stopped_file_systems = world_.stopped_file_systems();
@@ -484,7 +507,7 @@ reports::RtoReport SimRun::outage(const reports::BaselineReport& baseline,
 
 reports::Sends SimRun::sends() const {
   if (cell_.brokers.empty()) return reports::Sends::wait_for_nobody;
-  const bool wait = cell_.brokers.front().ha.copies_awaited() > 1 &&
+  const bool wait = copies_awaited(drill(), cell_) > 1 &&
                     std::ranges::any_of(drill().producers, &ProducerSpec::wait_store_ok);
   return wait ? reports::Sends::wait_for_slave : reports::Sends::wait_for_nobody;
 }

@@ -29,6 +29,9 @@ class SimRun : public sim::Verifiable {
   // judge could read the store.
   reports::RunResult result();
   bool store_read() const;
+  // Gives its result the verdict.
+  void judge(reports::RunResult& result) const;
+  const faults::Plan& plan() const { return plan_; }
   // What the run has left, for whoever wants to look with their own eyes.
   SimWorld& world() { return world_; }
 
@@ -41,6 +44,9 @@ class SimRun : public sim::Verifiable {
   bool ends_early();
   bool has_come(const PhaseSpec& phase);
   bool writes_resumed() const;
+  // Of a phase `heal` that waits for writes: a look at its middle, and at its end why none came.
+  void watch_healing();
+  void take_stall();
   void enter(Phase phase);
   // What each host has done to its disk since `before`.
   std::vector<reports::DiskUse> disks_since(const std::vector<reports::DiskUse>& before);
@@ -84,6 +90,9 @@ class SimRun : public sim::Verifiable {
   std::uint64_t events_before_phase_ = 0;  // Of the kind that ends it.
   std::int64_t warm_begin_ns_ = 0;
   std::int64_t warm_end_ns_ = 0;
+  std::int64_t heal_begin_ns_ = 0;
+  std::optional<reports::ClusterLook> middle_of_heal_;
+  std::optional<reports::Stall> stall_;
   std::int64_t load_end_ns_ = 0;
   std::vector<reports::DiskUse> disks_before_hold_;
   std::vector<reports::DiskUse> disks_in_hold_;

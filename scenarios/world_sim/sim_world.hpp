@@ -8,6 +8,8 @@
 //   event_log   what the engine told of its store
 //   sim_run     one (drill, cell, seed), phase by phase
 //   runner      from that to a judged result
+//   trace_reader  the named events of a run, as they happen
+//   testbed     the same for generated runs, and for tests of your own
 //
 // This file: the cluster. A supervisor here is what systemd is on a real host: it starts a program
 // when its host has booted, and again when it is told to.
@@ -23,6 +25,7 @@
 
 #include "engine/store/store_stats.hpp"
 #include "faults/on_sim/sim_injector.hpp"
+#include "reports/liveness/liveness.hpp"
 #include "scenarios/drill/cells.hpp"
 #include "scenarios/workload/destination.hpp"
 #include "scenarios/workload/recorder.hpp"
@@ -67,6 +70,9 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   // The brokers that take writes now, by their places in the topology: those that are masters and
   // serve; the one that was promoted last first.
   std::vector<std::size_t> writable_brokers() const;
+  reports::ClusterLook look();
+  // From now on network, disks and the perturbed schedule draw other numbers, for each `branch`.
+  void reseed(std::uint64_t branch);
   // The host was destroyed.
   bool destroyed(const std::string& host) const override;
   // Runs a program of the judge on a broker's host, next to the broker. Null if the host is dark.

@@ -79,6 +79,23 @@ std::vector<std::size_t> SimWorld::writable_brokers() const {
   return masters;
 }
 
+reports::ClusterLook SimWorld::look() {
+  reports::ClusterLook look;
+  for (const auto& broker : brokers_) {
+    const sim::IoCounters io = broker->machine.disk->queue_of(broker->machine.host->id()).io();
+    look.brokers.push_back({.name = broker->name,
+                            .master = broker->role == "master",
+                            .runs = process(broker->name) != nullptr,
+                            .serves = serving(*broker),
+                            .lives = broker->lives,
+                            .end_of_log = events_.end_of_log(look.brokers.size()),
+                            .disk_commands = io.reads + io.writes});
+  }
+  look.slave_connections = kernel_.triggers().occurrences(EventName::ha_slave_connected);
+  look.last_error = last_error_;
+  return look;
+}
+
 void SimWorld::count_waits(const Service& service, WaitLedger& ledger) const {
   const std::int64_t now = kernel_.now();
   const MonotonicTime host_now = service.machine.host->clock().now();

@@ -90,6 +90,15 @@ void SimWorld::add_machine(const HostSpec& spec, const Drill& drill) {
   machines_.push_back(std::move(machine));
 }
 
+void SimWorld::reseed(std::uint64_t branch) {
+  kernel_.reseed(branch);
+  network_.reseed(branch);
+  for (const auto& disk : shared_disks_) disk->reseed(branch);
+  for (const auto& machine : machines_) {
+    if (machine->disk != nullptr) machine->disk->reseed(branch);
+  }
+}
+
 void SimWorld::take_line(const std::string& life, LogLevel level, const std::string& line) {
   if (level == LogLevel::error) last_error_ = life + ": " + line;
   if (!line.starts_with(kTroubleMark) || broker_lines_.size() >= kBrokerLinesMax) return;

@@ -107,6 +107,13 @@ SimDisk::~SimDisk() {
   for_each_command([](DiskCommand& command) { delete &command; });
 }
 
+void SimDisk::reseed(std::uint64_t branch) {
+  for (RandomStream* const stream :
+       {&read_stream_, &write_stream_, &flush_stream_, &reservation_stream_, &crash_stream_}) {
+    stream->reseed(branch);
+  }
+}
+
 DeviceInfo SimDisk::info() const {
   return {
       .bytes = store_.capacity_bytes(),

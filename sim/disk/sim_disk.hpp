@@ -92,6 +92,8 @@ class SimDisk final : private ThrottleLine::Exit {
     notice_logs_[controller] = {&queue, &log};
   }
   void tell_no_more(std::uint32_t controller) { notice_logs_.erase(controller); }
+  // Service times, and what a power loss leaves, are others from now on: see RandomStream::reseed.
+  void reseed(std::uint64_t branch);
   const BlockStore& store() const { return store_; }
   bool powered() const { return powered_; }
   std::size_t commands_in_flight() const;

@@ -35,6 +35,9 @@ class Kernel : public Executor {
   // The stream `name` of the run's seed.
   RandomStream stream(std::string_view name) const { return RandomStream(options_.seed, name); }
 
+  // Events of one instant are perturbed in another way from now on: see RandomStream::reseed.
+  void reseed(std::uint64_t branch) { perturbation_.reseed(branch); }
+
   // Queues an entry for virtual time `time` (now, if that has passed).
   void at(Wakeup& wakeup, std::int64_t time) { queue_.insert(wakeup, time < now_ ? now_ : time); }
   void after(Wakeup& wakeup, Duration delay) { at(wakeup, now_ + delay.count_ns()); }

@@ -92,6 +92,11 @@ class Link {
   // What the model takes for an acknowledgement's journey, which draws nothing.
   std::int64_t median_ns() const { return median_ns_; }
 
+  void reseed(std::uint64_t branch) {
+    latencies_.reseed(branch);
+    losses_.reseed(branch);
+  }
+
   // Cuts nest: a link is cut for a port while any cut that covers the port lasts.
   void begin_cut(const TrafficFilter& filter);
   void end_cut(const TrafficFilter& filter);

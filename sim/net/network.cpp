@@ -109,6 +109,12 @@ void SimNetwork::heal(CutId id) {
   cuts_.erase(found);
 }
 
+void SimNetwork::reseed(std::uint64_t branch) {
+  for (const auto& from : stacks_) {
+    for (const auto& to : stacks_) from->link_to(*to).reseed(branch);
+  }
+}
+
 void SimNetwork::heal_all() {
   for (const auto& [id, cut] : cuts_) end_cut(cut);
   cuts_.clear();

@@ -47,6 +47,9 @@ class SimNetwork : public HostListener {
   // that sends resets to both.
   void reset_connections(HostId a, HostId b);
 
+  // Latencies and losses of all links are others from now on: see RandomStream::reseed.
+  void reseed(std::uint64_t branch);
+
   const NetworkCounters& counters() const { return core_.counters; }
   // Segments that wait, travel or are unread: 0 in a network at rest.
   std::size_t segments_in_use() const { return core_.segments.in_use(); }

@@ -46,7 +46,7 @@ def refusals(report):
         cut_drill.write_text("{")
         no_repro, half_repro = Path(folder) / "no-repro.json", Path(folder) / "half-repro.json"
         no_repro.write_text("{}")
-        half_repro.write_text('{"format": "drydock-repro-1"}')
+        half_repro.write_text('{"format": "drydock-repro-2"}')
         huge_number = Path(folder) / "huge.json"
         huge_number.write_text('{"drill": 1e999}')
         small_disk = Path(folder) / "small.json"
@@ -120,7 +120,7 @@ def refusals(report):
               for name in ("result.json", "junit.xml", "summary.md", "repro.json")),
             (["check", "no-such.json"], "no-such.json: cannot be read"),
             (["replay", "no-such.json"], "no-such.json: cannot be read"),
-            (["replay", DRILL], f"drydock: {DRILL}: no repro.json: its format is not drydock-repro-1"),
+            (["replay", DRILL], f"drydock: {DRILL}: no repro.json: its format is not drydock-repro-2"),
             (["replay", str(cut_drill)], f"drydock: {cut_drill}:1:2: no JSON: syntax error"),
             (["replay", str(no_repro)], f"drydock: {no_repro}: no repro.json: its format is not"),
             (["replay", str(half_repro)], f"drydock: {half_repro}: no repro.json: key 'drydock' not found"),

@@ -50,82 +50,86 @@ void loss_allowed(Json& drill) {
   drill["expectations"] = Json::parse(R"([{"every_run": "acked_loss >= 0"}])");
 }
 
-Hunt hunt_for(SeededBug bug) {
+// None: exploration has found it, and its shrunk drill is in scenarios/found/bugs.
+std::optional<Hunt> hunt_for(SeededBug bug) {
   const std::string power_loss = "scenarios/power-loss.json";
   const std::string ack_matrix = "scenarios/ack-matrix.json";
   const std::string incidents = "scenarios/incidents/";
   const reports::CellId sound = {{"cause", "none"}};
   switch (bug) {
     case SeededBug::ack_before_flush:
-      return {power_loss,
-              {{"fault", "power-loss"}, {"flushDiskType", "SYNC_FLUSH"}},
-              "acknowledged message",
-              slow_flush};
+      return Hunt{power_loss,
+                  {{"fault", "power-loss"}, {"flushDiskType", "SYNC_FLUSH"}},
+                  "acknowledged message",
+                  slow_flush};
     case SeededBug::ack_before_copy:
-      return {ack_matrix,
-              {{"fault", "destroyed"}, {"flushDiskType", "SYNC_FLUSH"}, {"replication", "sync-2"}},
-              "acknowledged message",
-              {}};
+      return Hunt{
+          ack_matrix,
+          {{"fault", "destroyed"}, {"flushDiskType", "SYNC_FLUSH"}, {"replication", "sync-2"}},
+          "acknowledged message",
+          {}};
     case SeededBug::ack_before_append:
-      return {"scenarios/partition.json",
-              {{"replication", "async"}},
-              "behind one that was sent later",
-              loss_allowed};
+      return Hunt{"scenarios/partition.json",
+                  {{"replication", "async"}},
+                  "behind one that was sent later",
+                  loss_allowed};
     case SeededBug::recovery_keeps_torn_record:
-      return {power_loss,
-              {{"fault", "power-loss"}, {"flushDiskType", "SYNC_FLUSH"}},
-              "the fields do not fill the record",
-              long_records};
+      return Hunt{power_loss,
+                  {{"fault", "power-loss"}, {"flushDiskType", "SYNC_FLUSH"}},
+                  "the fields do not fill the record",
+                  long_records};
     case SeededBug::dispatch_skips_tail:
-      return {power_loss,
-              {{"fault", "process-kill"}, {"flushDiskType", "ASYNC_FLUSH"}},
-              "in the log but not in their queues",
-              {}};
+      return Hunt{power_loss,
+                  {{"fault", "process-kill"}, {"flushDiskType", "ASYNC_FLUSH"}},
+                  "in the log but not in their queues",
+                  {}};
     case SeededBug::promotion_keeps_half_message:
-      return {ack_matrix,
-              {{"fault", "destroyed"}, {"flushDiskType", "ASYNC_FLUSH"}, {"replication", "async"}},
-              "the fields do not fill the record",
-              slave_catching_up};
+      return Hunt{
+          ack_matrix,
+          {{"fault", "destroyed"}, {"flushDiskType", "ASYNC_FLUSH"}, {"replication", "async"}},
+          "the fields do not fill the record",
+          slave_catching_up};
     case SeededBug::recovery_starts_at_newest_file:
-      return {incidents + "b002-rollover.json", sound, "leads to the record of offset", {}};
+      return Hunt{incidents + "b002-rollover.json", sound, "leads to the record of offset", {}};
     case SeededBug::recovery_appends_behind_hole:
-      return {incidents + "b010-hole.json", sound, "no record begins here", {}};
+      return Hunt{incidents + "b010-hole.json", sound, "no record begins here", {}};
     case SeededBug::load_refuses_unfinished_file:
-      return {incidents + "b011-unfinished-file.json",
-              {{"fault", "log-file-kill"}},
-              "no broker takes writes",
-              {},
-              reports::Verdict::liveness};
+      return Hunt{incidents + "b011-unfinished-file.json",
+                  {{"fault", "log-file-kill"}},
+                  "no broker takes writes",
+                  {},
+                  reports::Verdict::liveness};
     case SeededBug::copy_wait_counts_wakeups:
-      return {incidents + "b050-false-slave-timeouts.json", sound, "unknown_stored", {}};
+      return Hunt{
+          incidents + "b050-false-slave-timeouts.json", sound, "copy.wait-lasts-to-deadline", {}};
     case SeededBug::slave_pulls_no_offsets:
-      return {incidents + "b149-slave-without-offsets.json",
-              {{"cause", "none"}, {"fault", "older"}},
-              "delivered_again",
-              {}};
+      return Hunt{incidents + "b149-slave-without-offsets.json",
+                  {{"cause", "none"}, {"fault", "older"}},
+                  "delivered_again",
+                  {}};
     case SeededBug::replica_checkpoint_stays:
-      return {incidents + "b017-scanned-log.json", sound, "wait.page_read.count", {}};
+      return Hunt{incidents + "b017-scanned-log.json", sound, "wait.page_read.count", {}};
     case SeededBug::disk_stays_full:
-      return {incidents + "b023-full-disk.json", sound, "rto.client", {}, reports::Verdict::slo};
+      return Hunt{
+          incidents + "b023-full-disk.json", sound, "rto.client", {}, reports::Verdict::slo};
     case SeededBug::index_chain_loops:
-      return {incidents + "b007-forgotten-index.json",
-              {{"cause", "none"}, {"fault", "kill"}, {"index", "keeps-unfinished-file"}},
-              "index.endless",
-              {}};
+      return Hunt{incidents + "b007-forgotten-index.json",
+                  {{"cause", "none"}, {"fault", "kill"}, {"index", "keeps-unfinished-file"}},
+                  "index.endless",
+                  {}};
     case SeededBug::load_refuses_short_queue:
-      return {incidents + "b005-short-queue.json",
-              {{"fault", "power-loss"}},
-              "no broker takes writes",
-              {},
-              reports::Verdict::liveness};
+      return Hunt{incidents + "b005-short-queue.json",
+                  {{"fault", "power-loss"}},
+                  "no broker takes writes",
+                  {},
+                  reports::Verdict::liveness};
     case SeededBug::pull_answers_backwards:
-      return {incidents + "b157-ordered-consumer.json",
-              {{"cause", "none"}, {"consumer", "any-order"}},
-              "delivered_out_of_order",
-              {}};
-    case SeededBug::count_: break;
+      return Hunt{incidents + "b157-ordered-consumer.json",
+                  {{"cause", "none"}, {"consumer", "any-order"}},
+                  "delivered_out_of_order",
+                  {}};
+    default: return std::nullopt;
   }
-  throw std::runtime_error("nobody looks for this bug");
 }
 
 class Cell {
@@ -157,7 +161,11 @@ SCENARIO("every seeded bug is found, and the reason names it", "[seeded-bugs]") 
   for (std::uint16_t i = 0; i < static_cast<std::uint16_t>(SeededBug::count_); ++i) {
     const auto bug = static_cast<SeededBug>(i);
     DYNAMIC_SECTION(name_of(bug)) {
-      const Hunt hunt = hunt_for(bug);
+      if (!hunt_for(bug)) {  // tests/drills/explore.py replays it.
+        CHECK_NOTHROW(read("scenarios/found/bugs/" + std::string(name_of(bug)) + ".json"));
+        continue;
+      }
+      const Hunt hunt = *hunt_for(bug);
       const Cell planted(hunt, std::string(name_of(bug)));
       std::uint64_t seed = 1;
       reports::RunResult found = planted.run(seed);

@@ -46,7 +46,7 @@ TABLE = {
     "reports/*": ["reports/record"],
     "scenarios/world_sim": ["scenarios/*", "sim", "faults/on_sim"],
     "scenarios/world_linux": ["scenarios/*", "engine/linux", "faults/on_linux"],
-    "scenarios/*": ["engine", "faults/plan", "reports/*"],
+    "scenarios/*": ["engine", "faults/nemesis", "reports/*"],
     "tools/*": ["everything"],
     "tests/*": ["everything", "tools/*"],  # tests/fuzz calls commands.
 }

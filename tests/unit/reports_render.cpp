@@ -433,7 +433,10 @@ TEST(Repro, ComesBackAsItWasWrittenAndTellsWhatIsNew) {
   EXPECT_EQ(compare(back.runs[0], run), "the same failure, bit for bit: safety: lost");
   run.fingerprint = "other";
   EXPECT_EQ(compare(back.runs[0], run), "the same failure, on another way: safety: lost");
+  run.note = "more lost";
+  EXPECT_EQ(compare(back.runs[0], run), "the same failure, on another way: safety: more lost");
   run.note = "corrupt";
+  run.signature = "safety/corruption";
   EXPECT_EQ(compare(back.runs[0], run), "another failure: safety: corrupt");
   run.verdict = Verdict::pass;
   EXPECT_EQ(compare(back.runs[0], run), "no longer fails");
