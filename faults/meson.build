@@ -1,2 +1,3 @@
 subdir('plan')
+subdir('nemesis')
 subdir('on_sim')

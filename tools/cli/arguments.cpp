@@ -9,41 +9,6 @@
 namespace drydock::cli {
 namespace {
 
-using Chosen = std::function<int()>;
-
-// Options of a command live as long as the function that runs it.
-template <class Options>
-std::shared_ptr<Options> options_for(CLI::App* command, Chosen& chosen,
-                                     int (*run_command)(const Options&)) {
-  auto options = std::make_shared<Options>();
-  command->callback(
-      [options, &chosen, run_command] { chosen = [=] { return run_command(*options); }; });
-  return options;
-}
-
-void add_experiment(CLI::App& command, ExperimentOptions& options) {
-  command.add_option("scenario", options.scenario, "The drill (JSON with comments)")->required();
-  command
-      .add_option("--conf", options.conf,
-                  "Your broker.conf, or BROKER=FILE, master=FILE, slave=FILE for some; without "
-                  "it RocketMQ's defaults")
-      ->expected(1)
-      ->take_all();
-  command
-      .add_option("--set", options.set,
-                  "KEY=VALUE of broker.conf, or PATH=VALUE of the scenario, as phases/warm=20s;"
-                  " over everything else")
-      ->expected(1)
-      ->take_all();
-}
-
-void add_limit(CLI::App& command, std::optional<std::string>& limit) {
-  command.add_option("--limit", limit,
-                     "Real time after which a run counts as hung: 30min, 2h; without it 10 min, or"
-                     " what its phases may take in virtual time if that is longer. Each run of a"
-                     " seed has it anew: for --verify, and to trace what was lost");
-}
-
 void add_run(CLI::App& app, Chosen& chosen) {
   CLI::App* const command = app.add_subcommand("run", "Run a drill over its cells and seeds");
   const auto options = options_for<RunOptions>(command, chosen, run);
@@ -69,14 +34,6 @@ void add_check(CLI::App& app, Chosen& chosen) {
   CLI::App* const command = app.add_subcommand(
       "check", "Whether a scenario is accepted; prints it with everything folded in");
   add_experiment(*command, *options_for<ExperimentOptions>(command, chosen, check));
-}
-
-void add_replay(CLI::App& app, Chosen& chosen) {
-  CLI::App* const command =
-      app.add_subcommand("replay", "Run again what did not pass, from its repro.json");
-  const auto options = options_for<ReplayOptions>(command, chosen, replay);
-  command->add_option("file", options->file, "The repro.json of an earlier run")->required();
-  add_limit(*command, options->limit);
 }
 
 void add_calibrate(CLI::App& app, Chosen& chosen) {
@@ -316,31 +273,56 @@ void add_store(CLI::App& app, Chosen& chosen) {
 void add_list(CLI::App& app, Chosen& chosen) {
   CLI::App* const command = app.add_subcommand("list", "What scenarios can refer to");
   auto subject = std::make_shared<std::string>();
-  command->add_option(
-      "subject", *subject,
-      "behaviours: the switches, and what each side does; configuration: the keys of "
-      "broker.conf, as docs/configuration.md");
+  command->add_option("subject", *subject,
+                      "behaviours: the switches, and what each side does; bugs: the seeded ones; "
+                      "configuration: the keys of "
+                      "broker.conf, as docs/configuration.md");
   command->callback([subject, &chosen] {
     if (subject->empty()) {
       chosen = list;
     } else if (*subject == "behaviours") {
       chosen = list_behaviours;
+    } else if (*subject == "bugs") {
+      chosen = list_bugs;
     } else if (*subject == "configuration") {
       chosen = list_configuration;
     } else {
       throw scenarios::InputError("list: there is no subject '" + *subject +
-                                  "'; known here: behaviours, configuration");
+                                  "'; known here: behaviours, bugs, configuration");
     }
   });
 }
 
 }  // namespace
 
+void add_experiment(CLI::App& command, ExperimentOptions& options) {
+  command.add_option("scenario", options.scenario, "The drill (JSON with comments)")->required();
+  command
+      .add_option("--conf", options.conf,
+                  "Your broker.conf, or BROKER=FILE, master=FILE, slave=FILE for some; without "
+                  "it RocketMQ's defaults")
+      ->expected(1)
+      ->take_all();
+  command
+      .add_option("--set", options.set,
+                  "KEY=VALUE of broker.conf, or PATH=VALUE of the scenario, as phases/warm=20s;"
+                  " over everything else")
+      ->expected(1)
+      ->take_all();
+}
+
+void add_limit(CLI::App& command, std::optional<std::string>& limit) {
+  command.add_option("--limit", limit,
+                     "Real time after which a run counts as hung: 30min, 2h; without it 10 min, or"
+                     " what its phases may take in virtual time if that is longer. Each run of a"
+                     " seed has it anew: for --verify, and to trace what was lost");
+}
+
 void add_commands(CLI::App& app, Chosen& chosen) {
   app.require_subcommand(1);
   add_run(app, chosen);
   add_check(app, chosen);
-  add_replay(app, chosen);
+  add_search_commands(app, chosen);
   add_calibrate(app, chosen);
   add_fidelity(app, chosen);
   add_lint_conf(app, chosen);

@@ -4,7 +4,7 @@
 //   main          options, and which command they mean
 //   run           runs a drill over seeds and cells
 //   check         whether a scenario is accepted, and what it says with everything folded in
-//   replay        runs again what did not pass
+//   search_commands  explore, shrink, replay, why, sensitivity, runs, merge: see there
 //   experiment    from the files that a command names to cells
 //   list          what scenarios can refer to
 //   configuration_page, configuration_texts  what becomes of the keys of broker.conf
@@ -31,6 +31,7 @@
 //   runs          runs in worker processes, for run and replay
 //   worker_pool   worker processes that a crash cannot take the rest down with
 //   input_file    files that users name
+//   output_file   what commands write
 //   terminal      how wide it is
 //   progress      one line on a terminal while runs go on
 //
@@ -51,7 +52,11 @@ namespace drydock::cli {
 inline constexpr int kDamageFound = 1;
 inline constexpr int kInputWrong = 2;
 inline constexpr int kInternalError = 3;
+inline constexpr int kInconclusive = 4;
 inline constexpr int kInterrupted = 130;
+
+// Thrown to end a command with that status.
+struct Interrupted {};
 
 struct RunOptions {
   ExperimentOptions experiment;
@@ -63,11 +68,6 @@ struct RunOptions {
   bool evidence = false;             // Print what operators would have looked at.
   std::optional<std::string> out;    // None: no files.
   std::optional<std::string> junit;  // None: no such file beside those of `out`.
-};
-
-struct ReplayOptions {
-  std::string file;
-  std::optional<std::string> limit;  // As of RunOptions.
 };
 
 struct CalibrateOptions {
@@ -156,12 +156,12 @@ struct StoreDiffOptions {
 // Each returns the exit status. Wrong input is thrown as scenarios::InputError.
 int run(const RunOptions& options);
 int check(const ExperimentOptions& options);
-int replay(const ReplayOptions& options);
 int calibrate(const CalibrateOptions& options);
 int fidelity(const FidelityOptions& options);
 int lint_conf(const LintConfOptions& options);
 int list();
 int list_behaviours();
+int list_bugs();
 int list_configuration();
 int serve_broker(const ServeBrokerOptions& options);
 int serve_nameserver(const ServeNameserverOptions& options);

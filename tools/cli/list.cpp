@@ -45,6 +45,16 @@ int list_behaviours() {
   return 0;
 }
 
+int list_bugs() {
+  for (std::size_t i = 0; i < static_cast<std::size_t>(SeededBug::count_); ++i) {
+    const SeededBugText& bug = describe(static_cast<SeededBug>(i));
+    std::string text = std::string(bug.name) + ": " + std::string(bug.mistake);
+    if (!bug.incident.empty()) text += " (" + std::string(bug.incident) + ")";
+    std::puts(text.c_str());
+  }
+  return 0;
+}
+
 int list() {
   section<faults::FaultKind>("faults", [](auto kind) { return faults::name_of(kind); });
   section<EventName>("events", [](auto name) { return drydock::name_of(name); });

@@ -64,6 +64,8 @@ int main(int argc, char** argv) {
     const int status = run_command(app, chosen, argc, argv);
     check_standard_output();
     return status;
+  } catch (const drydock::cli::Interrupted&) {
+    return drydock::cli::kInterrupted;
   } catch (const CLI::ParseError& error) {
     return fail(drydock::cli::kInputWrong, error.what());
   } catch (const drydock::scenarios::InputError& error) {

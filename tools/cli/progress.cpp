@@ -2,12 +2,13 @@
 
 #include <unistd.h>
 
-#include <cinttypes>
 #include <cstdio>
+
+#include "tools/cli/terminal.hpp"
 
 namespace drydock::cli {
 
-Progress::Progress(std::uint64_t total)
+Progress::Progress(std::optional<std::uint64_t> total)
     : total_(total), terminal_(::isatty(STDERR_FILENO) == 1), started_(Clock::now()) {}
 
 Progress::~Progress() {
@@ -24,8 +25,10 @@ void Progress::step() {
       std::chrono::duration_cast<std::chrono::milliseconds>(now - started_).count();
   const std::uint64_t per_second =
       elapsed > 0 ? done_ * 1000 / static_cast<std::uint64_t>(elapsed) : 0;
-  std::fprintf(stderr, "\r\033[K%" PRIu64 " of %" PRIu64 " runs, %" PRIu64 "/s", done_, total_,
-               per_second);
+  const std::string line =
+      std::to_string(done_) + (total_ ? " of " + std::to_string(*total_) : "") + " runs, " +
+      std::to_string(per_second) + "/s" + (remark_.empty() ? "" : "; " + remark_);
+  std::fprintf(stderr, "\r\033[K%s", line.substr(0, terminal_width() - 1).c_str());
 }
 
 }  // namespace drydock::cli

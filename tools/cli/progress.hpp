@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
+#include <string>
 
 namespace drydock::cli {
 
@@ -10,16 +12,19 @@ namespace drydock::cli {
 // end.
 class Progress {
  public:
-  explicit Progress(std::uint64_t total);
+  explicit Progress(std::optional<std::uint64_t> total);  // None: not known.
   ~Progress();
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
   void step();
+  // Shown behind the figures from now on, as far as the line has room.
+  void remark(std::string text) { remark_ = std::move(text); }
 
  private:
   using Clock = std::chrono::steady_clock;
-  std::uint64_t total_;
+  std::optional<std::uint64_t> total_;
+  std::string remark_;
   std::uint64_t done_ = 0;
   bool shown_ = false;
   bool terminal_;

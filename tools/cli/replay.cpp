@@ -1,84 +1,151 @@
-#include <algorithm>
+#include <cinttypes>
 #include <cstdio>
-#include <stdexcept>
-#include <vector>
+#include <map>
 
 #include "reports/expect/expect.hpp"
-#include "reports/render/json.hpp"
-#include "reports/render/repro.hpp"
-#include "scenarios/loader/json_at.hpp"
-#include "scenarios/loader/loader.hpp"
-#include "scenarios/world_sim/modelled.hpp"
-#include "scenarios/world_sim/pool_of_broker.hpp"
-#include "scenarios/world_sim/runner.hpp"
-#include "tools/cli/commands.hpp"
-#include "tools/cli/input_file.hpp"
+#include "reports/record/numbers.hpp"
+#include "reports/render/layout.hpp"
+#include "scenarios/drill/units.hpp"
+#include "tools/cli/output_file.hpp"
 #include "tools/cli/progress.hpp"
+#include "tools/cli/repro_file.hpp"
 #include "tools/cli/runs.hpp"
-#include "tools/cli/worker_pool.hpp"
+#include "tools/cli/trial_pool.hpp"
 
 namespace drydock::cli {
 namespace {
 
 using scenarios::InputError;
+using scenarios::Outcome;
 
-reports::Repro read_repro(const std::string& file) {
-  const std::string text = read_file(file, kWrittenInputBytesMax);
-  (void)scenarios::parse_json({file, text});  // It says where the text is no JSON.
-  try {
-    return reports::parse_repro(text);
-  } catch (const std::runtime_error& error) {
-    throw InputError(file + ": " + error.what());
-  }
+int exit_status_of(const std::vector<reports::Verdict>& verdicts) {
+  std::vector<reports::CellResult> cells;  // Each run as one of its own.
+  for (const reports::Verdict verdict : verdicts) cells.emplace_back().verdict = verdict;
+  return reports::exit_status(cells);
 }
 
-const scenarios::Cell& cell_named(const scenarios::Experiment& experiment,
-                                  const reports::CellId& id, const std::string& file) {
-  const auto found = std::ranges::find(experiment.cells, id, &scenarios::Cell::id);
-  if (found == experiment.cells.end()) {
-    throw InputError(file + ": its scenario has no cell " + reports::text_of(id));
+int replay_whole(const ReproFile& repro, const std::vector<reports::ReproRun>& recorded,
+                 const PoolOptions& options) {
+  std::vector<WantedRun> wanted;
+  for (const reports::ReproRun& run : recorded) wanted.push_back({&repro.cell_of(run), run.seed});
+  const std::vector<reports::RunResult> again =
+      run_each(repro.experiment(), wanted, jobs_of(options.jobs), options.limit);
+  std::vector<reports::Verdict> verdicts;
+  for (std::size_t i = 0; i < again.size(); ++i) {
+    verdicts.push_back(again[i].verdict);
+    const std::string cell =
+        recorded[i].cell.empty() ? "" : ", " + reports::text_of(recorded[i].cell);
+    print("--seed " + std::to_string(recorded[i].seed) + cell + ": " +
+          reports::compare(recorded[i], again[i]) + "\n");
   }
-  return *found;
+  return exit_status_of(verdicts);
+}
+
+std::string ending_of(const Outcome& outcome, const reports::ReproRun& recorded) {
+  if (outcome.verdict == reports::Verdict::pass) return "no longer fails";
+  const bool same = outcome.signature == recorded.signature;
+  return (same ? "the same failure: " : "another failure: ") + outcome.signature;
+}
+
+int branch(const scenarios::Trial& trial, const reports::ReproRun& recorded,
+           const ReplayOptions& options) {
+  const Duration at = duration_of("--at", *options.at);
+  const TrialPool pool(options.pool);
+  const std::int64_t end_ns = pool.run(trial).virtual_ns;
+  if (end_ns > 0 && at.count_ns() >= end_ns) {
+    throw InputError("--at: must be before the end of the run, at " +
+                     reports::duration_text(end_ns));
+  }
+  std::map<std::string, std::int64_t> endings;
+  std::vector<reports::Verdict> verdicts;
+  {
+    Progress progress(options.branches);
+    const auto future = [&](std::size_t i) {
+      return scenarios::run_trial(trial, scenarios::Branch{at, i + 1});
+    };
+    for (const Outcome& outcome : pool.run(options.branches, future, [&] { progress.step(); })) {
+      ++endings[ending_of(outcome, recorded)];
+      verdicts.push_back(outcome.verdict);
+    }
+  }
+  for (const auto& [ending, count] : endings) {
+    print(std::to_string(count) + " of " + std::to_string(options.branches) + " branches from " +
+          scenarios::text_of(at) + ": " + ending + "\n");
+  }
+  return exit_status_of(verdicts);
+}
+
+// A time, or an event with its occurrence.
+struct Until {
+  std::optional<Duration> time;
+  EventName event = EventName::count_;
+  std::uint64_t occurrence = 1;
+};
+
+Until until_of(const std::string& text) {
+  if (scenarios::parse_duration(text)) return {.time = duration_of("--until", text)};
+  const std::size_t colon = text.find(':');
+  const std::optional<EventName> event = faults::event_named(text.substr(0, colon));
+  const std::string count = colon == text.npos ? "1" : text.substr(colon + 1);
+  const bool digits = count.size() < 10 && count.find_first_not_of("0123456789") == count.npos;
+  if (!event || !digits || std::stoull("0" + count) == 0) {
+    throw InputError(
+        "--until: must be a time (12s), an event of drydock list, or EVENT:N for its n-th");
+  }
+  return {.event = *event, .occurrence = std::stoull(count)};
+}
+
+void print_at(std::int64_t time_ns, std::string_view who, const std::string& what) {
+  std::printf("%4" PRId64 ".%09" PRId64 "  %-14.*s %s\n", time_ns / 1'000'000'000,
+              time_ns % 1'000'000'000, static_cast<int>(who.size()), who.data(), what.c_str());
+}
+
+void print_brokers(const reports::ClusterLook& cluster) {
+  reports::Rows rows(1, {"broker", "role", "state", "life", "end of its log"});
+  for (const reports::BrokerLook& broker : cluster.brokers) {
+    rows.push_back({broker.name, broker.master ? "master" : "-",
+                    broker.serves ? "serves"
+                    : broker.runs ? "runs"
+                                  : "down",
+                    std::to_string(broker.lives), reports::count_text(broker.end_of_log)});
+  }
+  if (!cluster.brokers.empty()) print(reports::table_of(rows, "lllrr"));
+  if (!cluster.last_error.empty()) print("the last error: " + cluster.last_error + "\n");
+}
+
+// In this process: a debugger stops where the run does. False: the run was over first.
+bool watch(const scenarios::Trial& trial, const ReplayOptions& options) {
+  Until until = options.until ? until_of(*options.until) : Until();
+  scenarios::Watcher watcher;
+  watcher.until = until.time;
+  watcher.fault = [](std::int64_t time_ns, const std::string& what) {
+    print_at(time_ns, "FAULT", what);
+  };
+  watcher.event = [&](const reports::TraceEvent& event) {
+    if (options.trace) {
+      print_at(event.time_ns, event.process.empty() ? event.host : event.process,
+               std::string(name_of(event.name)) + " " + std::to_string(event.a) + " " +
+                   std::to_string(event.b));
+    }
+    return event.name != until.event || --until.occurrence > 0;
+  };
+  std::setvbuf(stdout, nullptr, _IOLBF, BUFSIZ);  // What came before a crash is wanted most.
+  const scenarios::Standstill still = scenarios::watch_trial(trial, watcher);
+  print_at(still.time_ns, "STOP", still.over ? "the run is over" : "at " + *options.until);
+  print_brokers(still.cluster);
+  return !still.over;
 }
 
 }  // namespace
 
 int replay(const ReplayOptions& options) {
-  const std::string& file = options.file;
-  const reports::Repro repro = read_repro(file);
-  scenarios::Drill drill = scenarios::parse_drill(file + "#/scenario", repro.scenario);
-  scenarios::check_simulated(drill);
-  scenarios::Experiment experiment = scenarios::make_experiment(std::move(drill), {}, {});
-  scenarios::check_pools(experiment);
-  experiment.perturb = repro.perturb;
-  for (const reports::ReproRun& run : repro.runs) (void)cell_named(experiment, run.cell, file);
-  const Duration limit = limit_of(options.limit, experiment.drill.phases);
-
-  std::vector<reports::RunResult> again(repro.runs.size());
-  WorkerPool pool(default_jobs(), limit,
-                  [&](std::uint64_t number, const WorkerPool::NextParts& next) {
-                    const reports::ReproRun& run = repro.runs[number];
-                    return reports::run_to_json(
-                        scenarios::run_one(experiment, cell_named(experiment, run.cell, file),
-                                           run.seed, scenarios::Verification::none, next));
-                  });
-  {
-    Progress progress(again.size());
-    const bool finished = pool.run(again.size(), [&](std::uint64_t number, const Answer& answer) {
-      again[number] = run_of(answer, repro.runs[number].seed);
-      progress.step();
-    });
-    if (!finished) return kInterrupted;
-  }
-  std::vector<reports::CellResult> cells;  // Each run as one of its own.
-  for (std::size_t i = 0; i < again.size(); ++i) {
-    const reports::ReproRun& recorded = repro.runs[i];
-    cells.emplace_back().verdict = again[i].verdict;
-    std::printf("--seed %llu, %s: %s\n", static_cast<unsigned long long>(recorded.seed),
-                reports::text_of(recorded.cell).c_str(),
-                reports::compare(recorded, again[i]).c_str());
-  }
-  return reports::exit_status(cells);
+  const ReproFile repro(options.file);
+  const reports::ReproRun& run = repro.run(options.run.value_or(1));
+  if (options.at) return branch(repro.trial_of(run), run, options);
+  if (options.until) return watch(repro.trial_of(run), options) ? 0 : kInconclusive;
+  if (options.trace) watch(repro.trial_of(run), options);
+  const bool one = options.trace || options.run;
+  return replay_whole(repro, one ? std::vector{run} : repro.runs(), options.pool);
 }
 
 }  // namespace drydock::cli

@@ -15,6 +15,7 @@
 #include "scenarios/world_sim/runner.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/experiment.hpp"
+#include "tools/cli/output_file.hpp"
 #include "tools/cli/progress.hpp"
 #include "tools/cli/runs.hpp"
 #include "tools/cli/terminal.hpp"
@@ -30,21 +31,6 @@ constexpr const char* kResultFile = "result.json";
 constexpr const char* kJunitFile = "junit.xml";
 constexpr const char* kSummaryFile = "summary.md";
 constexpr const char* kReproFile = "repro.json";
-
-void write_file(const std::filesystem::path& path, const std::string& text) {
-  std::ofstream file(path, std::ios::binary);
-  file << text;
-  file.close();
-  if (!file) throw InputError(path.string() + ": cannot be written");
-}
-
-int jobs_of(const RunOptions& options) {
-  if (!options.jobs) return default_jobs();
-  if (*options.jobs < 1 || *options.jobs > kJobsMax) {
-    throw InputError("--jobs: must be 1 to " + std::to_string(kJobsMax));
-  }
-  return *options.jobs;
-}
 
 // Runs are numbered seed by seed, so that a cell's runs come in order whatever finishes first.
 class Invocation {
@@ -107,13 +93,6 @@ void write_repro(const std::filesystem::path& path, const reports::DrillResult& 
   }
 }
 
-void make_directory(const std::string& path) {
-  if (path.empty()) throw InputError("--out: names no directory");
-  std::error_code error;
-  std::filesystem::create_directories(path, error);
-  if (error) throw InputError("--out: " + path + ": " + error.message());
-}
-
 // Before hours of runs. A file that is there keeps its content until then.
 void check_writable(const std::string& option, const std::filesystem::path& file) {
   std::error_code unknown;
@@ -142,7 +121,7 @@ void check_files(const RunOptions& options) {
 }  // namespace
 
 int run(const RunOptions& options) {
-  const int jobs = jobs_of(options);
+  const int jobs = jobs_of(options.jobs);
   scenarios::Experiment experiment = experiment_of(options.experiment);
   experiment.perturb = options.perturb;
   experiment.evidence = options.evidence;

@@ -7,6 +7,9 @@
 #include "reports/expect/expect.hpp"
 #include "reports/render/json.hpp"
 #include "scenarios/drill/units.hpp"
+#include "scenarios/world_sim/runner.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/progress.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -19,6 +22,19 @@ constexpr Duration kLimit = Duration::s(600);
 
 int default_jobs() {
   return std::clamp(static_cast<int>(std::thread::hardware_concurrency()), 1, kJobsMax);
+}
+
+int jobs_of(std::optional<int> jobs) {
+  if (!jobs) return default_jobs();
+  if (*jobs >= 1 && *jobs <= kJobsMax) return *jobs;
+  throw scenarios::InputError("--jobs: must be 1 to " + std::to_string(kJobsMax));
+}
+
+Duration duration_of(const std::string& option, const std::string& text) {
+  const auto given = scenarios::parse_duration(text);
+  if (given && *given <= scenarios::kDurationMax) return *given;
+  throw scenarios::InputError(option + ": must be " + scenarios::kDurationForm + ", at most " +
+                              scenarios::text_of(scenarios::kDurationMax));
 }
 
 Duration limit_of(const std::optional<std::string>& limit, const scenarios::Phases& phases) {
@@ -46,6 +62,25 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
   run.seed = seed;
   reports::give_up(run, answer.text);
   return run;
+}
+
+std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
+                                         const std::vector<WantedRun>& wanted, int jobs,
+                                         const std::optional<std::string>& limit) {
+  const auto work = [&](std::uint64_t number, const WorkerPool::NextParts& next) {
+    const WantedRun& run = wanted[number];
+    return reports::run_to_json(
+        scenarios::run_one(experiment, *run.cell, run.seed, scenarios::Verification::none, next));
+  };
+  WorkerPool pool(jobs, limit_of(limit, experiment.drill.phases), work);
+  std::vector<reports::RunResult> results(wanted.size());
+  Progress progress(wanted.size());
+  const bool finished = pool.run(wanted.size(), [&](std::uint64_t number, const Answer& answer) {
+    results[number] = run_of(answer, wanted[number].seed);
+    progress.step();
+  });
+  if (!finished) throw Interrupted();
+  return results;
 }
 
 }  // namespace drydock::cli

@@ -1,0 +1,45 @@
+// faults/nemesis draws plans of faults from a seed.
+//
+//   arena       the cluster as a nemesis sees it
+//   atlas       which guarantees a plan puts out of force
+//   drawing     targets, moments and spans, drawn
+//   generators  episodes: one fault, or a few that public incidents show together
+//   nemesis     swarm, weights and atlas: from a seed to a plan
+//
+// What it does not do: run anything, or know how a scenario is written.
+//
+// This file: the arena.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/types/time.hpp"
+
+namespace drydock::faults {
+
+// A process of the topology.
+struct Member {
+  std::string name;
+  std::string host;
+  std::string role;  // "master", "slave", "nameserver", "producer" or "consumer", at the start.
+  std::vector<std::string> domains = {};  // Labels of its host, "zone=a": what fails together.
+  bool volatile_cache = false;            // Of a broker's disk.
+  std::string store_root = {};            // Of a broker.
+  std::string log_directory = {};
+
+  bool is_broker() const { return role == "master" || role == "slave"; }
+};
+
+struct Arena {
+  std::vector<Member> members;  // A master and a producer at least.
+  // What SEND_OK stands for:
+  bool sync_flush = false;      // A flush of the master.
+  bool transient_pool = false;  // Without that, not even its page cache.
+  int copies = 1;               // So many logs, the master's included.
+  // Faults begin within `inject`; `hold`, which follows, lets the last ones end.
+  Duration inject = Duration::s(20);
+  Duration hold = Duration::s(8);
+};
+
+}  // namespace drydock::faults

@@ -1,0 +1,165 @@
+#include "faults/nemesis/atlas.hpp"
+
+#include <algorithm>
+
+namespace drydock::faults {
+namespace {
+
+using enum Guarantee;
+
+std::optional<Duration> begin_of(const Fault& fault) {
+  const auto* const at = std::get_if<AtTime>(&fault.when);
+  return at == nullptr ? std::nullopt : std::optional(at->since_armed);
+}
+
+bool reboots(const Fault& fault) {
+  return fault.kind == FaultKind::host_power_loss || fault.kind == FaultKind::host_panic;
+}
+
+bool restarts(const Fault& fault) {
+  return fault.kind == FaultKind::process_kill || fault.kind == FaultKind::operator_promote;
+}
+
+bool destroys(const Fault& fault) { return fault.kind == FaultKind::host_destroy; }
+
+class Survey {
+ public:
+  Survey(const Plan& plan, const Arena& arena) : plan_(plan), arena_(arena) {}
+
+  Suspensions take() {
+    const auto is_left = [this](const Member& member) {
+      return member.is_broker() && !suffers(member, destroys);
+    };
+    for (const Fault& fault : plan_.faults) {
+      for (const Member& member : arena_.members) {
+        if (hits(fault, member)) weigh(fault, member);
+      }
+    }
+    if (std::ranges::count_if(arena_.members, is_left) < arena_.copies) {
+      suspend({progress}, "sends wait for more copies than brokers are left");
+    }
+    return std::move(suspended_);
+  }
+
+ private:
+  // Or a neighbour on its host.
+  bool hits(const Fault& fault, const Member& member) const {
+    const std::string& meant = fault.on.value;
+    return std::ranges::any_of(arena_.members, [&](const Member& other) {
+      return other.host == member.host &&
+             (other.name == meant || other.host == meant || other.role == meant ||
+              std::ranges::count(other.domains, meant) > 0);
+    });
+  }
+
+  template <class Is>
+  bool suffers(const Member& member, Is is) const {
+    return std::ranges::any_of(
+        plan_.faults, [&](const Fault& fault) { return is(fault) && hits(fault, member); });
+  }
+
+  void suspend(std::initializer_list<Guarantee> guarantees, const std::string& reason) {
+    for (const Guarantee guarantee : guarantees) suspended_.emplace(guarantee, reason);
+  }
+
+  void weigh(const Fault& fault, const Member& member) {
+    if (destroys(fault)) return weigh_loss_of(member);
+    if (!member.is_broker()) return;
+    switch (fault.kind) {
+      case FaultKind::process_kill:
+        if (arena_.transient_pool) weigh_lost_memory(member, "its transient pool");
+        return;
+      case FaultKind::host_power_loss:
+      case FaultKind::host_panic: return weigh_lost_memory(member, "its page cache");
+      case FaultKind::disk_error: return weigh_errors(fault, member);
+      case FaultKind::disk_fill:
+        if (member.role != "master" || arena_.copies == 1) return;
+        return suspend({progress}, "a full master deletes what its slave may not have yet");
+      case FaultKind::disk_flush_lie:
+      case FaultKind::fs_remove:
+        return suspend({durability, delivery, integrity, progress},
+                       "nothing repairs what " + std::string(name_of(fault.kind)) + " takes");
+      case FaultKind::operator_promote:
+      case FaultKind::operator_demote: return weigh_new_role(fault);
+      case FaultKind::net_partition:
+      case FaultKind::net_stray_client:
+      case FaultKind::disk_hang:
+      case FaultKind::disk_slow:
+      case FaultKind::disk_cut:
+      case FaultKind::fs_lock:
+      case FaultKind::fs_sync:
+      case FaultKind::host_destroy:
+      case FaultKind::count_: return;
+    }
+  }
+
+  // A classic master takes nothing back from its slave, and cannot cut that one's log.
+  void weigh_lost_memory(const Member& broker, const std::string& what) {
+    if (broker.role != "master" || arena_.sync_flush) return;
+    suspend({durability, delivery}, "sends wait for no flush, and the master loses " + what);
+    if (arena_.copies > 1) suspend({progress}, "a slave may have more than its master has kept");
+    if (suffers(broker, destroys)) suspend({integrity}, "the slave's log may mix two histories");
+  }
+
+  // Linux keeps a page whose write has failed in the cache, as a clean one.
+  void weigh_errors(const Fault& errors, const Member& broker) {
+    const std::optional<Duration> begin = begin_of(errors);
+    const auto reboots_afterwards = [&](const Fault& fault) {
+      return reboots(fault) && begin && errors.lasts && begin_of(fault) > *begin + *errors.lasts;
+    };
+    if (!suffers(broker, reboots_afterwards)) {
+      suspend({progress}, "a store stops at an error of its disk, and nobody reboots its host");
+    }
+    if (suffers(broker, restarts)) {
+      suspend({durability, delivery, integrity, progress},
+              "after a failed write, a start without a reboot trusts pages that the disk lacks");
+    }
+  }
+
+  void weigh_loss_of(const Member& member) {
+    if (member.role == "slave" || member.role == "consumer") return;
+    suspend({progress}, member.name + " is gone for good");
+    if (member.role != "master") return;
+    suspend({delivery}, "a master gives consumers what no slave has yet");
+    const auto brokers = std::ranges::count_if(arena_.members, &Member::is_broker);
+    if (arena_.copies > 1 && arena_.copies >= brokers) return;
+    suspend({durability}, "the master is gone for good, and sends did not wait for every slave");
+  }
+
+  void weigh_new_role(const Fault& change) {
+    const auto destroys_before = [&](const Fault& fault) {
+      return destroys(fault) && begin_of(fault) && begin_of(fault) < begin_of(change);
+    };
+    for (const Member& member : arena_.members) {
+      if (member.role != "master" || suffers(member, destroys_before)) continue;
+      suspend({durability, delivery, integrity, progress},
+              "roles change while the master exists, and nothing fences it");
+    }
+  }
+
+  const Plan& plan_;
+  const Arena& arena_;
+  Suspensions suspended_;
+};
+
+}  // namespace
+
+std::string_view name_of(Guarantee guarantee) {
+  switch (guarantee) {
+    case durability: return "durability";
+    case delivery: return "delivery";
+    case integrity: return "integrity";
+    case progress: break;
+  }
+  return "progress";
+}
+
+Suspensions suspended_by(const Plan& plan, const Arena& arena) {
+  return Survey(plan, arena).take();
+}
+
+bool suspends_more(const Suspensions& some, const Suspensions& others) {
+  return std::ranges::any_of(some, [&](const auto& one) { return !others.contains(one.first); });
+}
+
+}  // namespace drydock::faults

@@ -1,0 +1,32 @@
+// What a mode tolerates. A plan that goes beyond it does not find a bug when messages are lost; it
+// suspends a guarantee, and the run is checked for the others.
+//
+// The atlas speaks of what the configuration promises, whatever the preset: where RocketMQ 5.3.3
+// breaks such a promise, an exploration reports it. It errs on the side of suspending.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "faults/nemesis/arena.hpp"
+#include "faults/plan/fault.hpp"
+
+namespace drydock::faults {
+
+// No plan suspends that only what was sent is stored, and in the order of sending.
+enum class Guarantee : std::uint8_t {
+  durability,  // What was acknowledged can be read.
+  delivery,    // What a consumer was given stays, and it is put past nothing.
+  integrity,   // Log, queues and index are undamaged and agree.
+  progress,    // Once everything is healed, writes resume.
+};
+std::string_view name_of(Guarantee guarantee);
+
+// Each with the first reason for it.
+using Suspensions = std::map<Guarantee, std::string>;
+Suspensions suspended_by(const Plan& plan, const Arena& arena);
+
+// Whether `some` has a guarantee that `others` lacks.
+bool suspends_more(const Suspensions& some, const Suspensions& others);
+
+}  // namespace drydock::faults

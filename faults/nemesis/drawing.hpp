@@ -1,0 +1,54 @@
+// One episode while it is drawn: a broker, a moment, and the faults so far.
+#pragma once
+
+#include <initializer_list>
+
+#include "engine/types/random_stream.hpp"
+#include "faults/nemesis/arena.hpp"
+#include "faults/plan/fault.hpp"
+
+namespace drydock::faults {
+
+// Every call may draw: never two of them in the arguments of one function (style guide, 3).
+class Drawing {
+ public:
+  Drawing(const Arena& arena, RandomStream& random);
+
+  const Arena& arena() const { return arena_; }
+  RandomStream& random() { return random_; }
+  // Whom the episode is about: a master twice as often as a slave.
+  const Member& broker() const { return *broker_; }
+  // Null if nobody has the role.
+  const Member* any(std::string_view role);
+  // Somebody on another host than the broker; null if there is none.
+  const Member* peer();
+
+  template <class T>
+  T one_of(std::initializer_list<T> values) {
+    return values.begin()[random_.below(values.size())];
+  }
+  // 2 ms to 8 s, each doubling as likely as any other: races need the short ones, time-outs the
+  // long ones.
+  Duration span();
+
+  // A fault at the present moment of the episode, with a drawn span if it is one that ends. The
+  // reference lasts until the next one.
+  Fault& add(FaultKind kind, const std::string& on);
+  // The episode goes on to a moment during its latest fault, or soon after that one's end.
+  void meanwhile();
+  void afterwards();
+
+  // None if the episode does not fit into the time for faults.
+  std::vector<Fault> take();
+
+ private:
+  const Member* pick(const std::vector<const Member*>& members);
+
+  const Arena& arena_;
+  RandomStream& random_;
+  const Member* broker_ = nullptr;
+  Duration now_;
+  std::vector<Fault> faults_;
+};
+
+}  // namespace drydock::faults

@@ -1,0 +1,207 @@
+#include "faults/nemesis/generators.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace drydock::faults {
+namespace {
+
+using enum FaultKind;
+
+Fault& on_broker(Drawing& drawing, FaultKind kind) {
+  return drawing.add(kind, drawing.broker().name);
+}
+
+FaultKind any_reboot(Drawing& drawing) {
+  return drawing.one_of({host_power_loss, host_power_loss, host_panic});
+}
+
+DiskPart any_part(Drawing& drawing) {
+  return static_cast<DiskPart>(drawing.random().below(static_cast<int>(DiskPart::count_)));
+}
+
+void kill(Drawing& drawing) { on_broker(drawing, process_kill); }
+
+void power(Drawing& drawing) { on_broker(drawing, any_reboot(drawing)); }
+
+void crash_at_point(Drawing& drawing, FaultKind kind) {
+  const auto point =
+      static_cast<CrashPoint>(drawing.random().below(static_cast<int>(CrashPoint::count_)));
+  const bool in_recovery = drydock::name_of(point).starts_with("store.recovery-");
+  if (in_recovery) on_broker(drawing, kind);
+  const std::uint64_t most = in_recovery ? 1 : drawing.one_of<std::uint64_t>({2, 10, 200});
+  const AtCrashPoint when{point, 1 + drawing.random().below(most)};
+  on_broker(drawing, kind).when = when;
+}
+
+void kill_at_point(Drawing& drawing) { crash_at_point(drawing, process_kill); }
+
+void power_at_point(Drawing& drawing) { crash_at_point(drawing, any_reboot(drawing)); }
+
+void crash_at_event(Drawing& drawing) {
+  const EventName event =
+      drawing.one_of({EventName::store_file_created, EventName::store_queue_file_created,
+                      EventName::store_file_deleted, EventName::store_queue_flushed,
+                      EventName::ha_slave_connected, EventName::ha_slave_acknowledged,
+                      EventName::store_recovery_finished, EventName::send_acknowledged});
+  const AtEvent when{event, 1 + drawing.random().below(4)};
+  on_broker(drawing, drawing.one_of({process_kill, host_power_loss})).when = when;
+}
+
+// Further crashes of any broker, while the one before is down or soon after it is back.
+void chained_crashes(Drawing& drawing) {
+  kill(drawing);
+  for (std::int64_t more = drawing.random().between(1, 3); more > 0; --more) {
+    const Member* const next = drawing.any(drawing.one_of({"master", "slave"}));
+    if (next == nullptr) continue;
+    next == &drawing.broker() ? drawing.afterwards() : drawing.meanwhile();
+    drawing.add(drawing.one_of({process_kill, host_power_loss}), next->name);
+  }
+}
+
+// A rack or a zone loses its power.
+void domain_power(Drawing& drawing) {
+  const std::vector<std::string>& domains = drawing.broker().domains;
+  if (domains.empty()) return;
+  const std::string& domain = domains[drawing.random().below(domains.size())];
+  std::vector<std::string> hosts;
+  for (const Member& member : drawing.arena().members) {
+    const bool inside = std::ranges::count(member.domains, domain) > 0;
+    if (inside && std::ranges::count(hosts, member.host) == 0) hosts.push_back(member.host);
+  }
+  for (const std::string& host : hosts) drawing.add(host_power_loss, host);
+}
+
+void consumer_power(Drawing& drawing) {
+  if (const Member* const consumer = drawing.any("consumer")) {
+    drawing.add(host_power_loss, consumer->host);
+  }
+}
+
+void kill_name_server(Drawing& drawing) {
+  if (const Member* const server = drawing.any("nameserver"))
+    drawing.add(process_kill, server->name);
+}
+
+Fault& cut_off(Drawing& drawing) {
+  const Member* const peer = drawing.random().chance(2, 3) ? drawing.peer() : nullptr;
+  Fault& fault = on_broker(drawing, net_partition);
+  if (peer != nullptr) fault.separation.from = Selector{Selector::By::name, peer->host};
+  return fault;
+}
+
+void partition(Drawing& drawing) { cut_off(drawing); }
+
+void partition_one_way(Drawing& drawing) {
+  Fault& fault = cut_off(drawing);
+  fault.separation.direction = drawing.one_of({CutDirection::incoming, CutDirection::outgoing});
+}
+
+void stray_client(Drawing& drawing) {
+  const Selector from{Selector::By::name, drawing.any("producer")->host};
+  drawing.add(net_stray_client, drawing.any("master")->name).separation.from = from;
+}
+
+void hang(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, disk_hang);
+  fault.trouble.part = any_part(drawing);
+}
+
+void lock_directory(Drawing& drawing) {
+  const Member& broker = drawing.broker();
+  Fault& fault = on_broker(drawing, fs_lock);
+  fault.file = drawing.one_of({broker.log_directory, broker.store_root + "/config"});
+}
+
+void slow(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, disk_slow);
+  fault.trouble.factor = drawing.one_of({10, 100, 1'000});
+}
+
+void errors(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, disk_error);
+  fault.trouble.part = any_part(drawing);
+  fault.trouble.times = drawing.one_of({0, 1, 3});
+}
+
+void cut_disk(Drawing& drawing) { on_broker(drawing, disk_cut); }
+
+// Beyond the level at which old files are deleted, or the one at which sends are refused.
+void fill(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, disk_fill);
+  fault.trouble.used_percent = drawing.one_of({87, 95});
+  fault.lasts = drawing.arena().hold;
+}
+
+void lie(Drawing& drawing) {
+  if (!drawing.broker().volatile_cache) return;
+  on_broker(drawing, disk_flush_lie);
+  drawing.meanwhile();
+  on_broker(drawing, host_power_loss);
+}
+
+void remove_file(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, fs_remove);
+  fault.file = drawing.broker().store_root +
+               drawing.one_of({"/checkpoint", "/abort", "/config/consumerOffset.json"});
+}
+
+void promote_beside_master(Drawing& drawing) {
+  const Member* const slave = drawing.any("slave");
+  if (slave == nullptr) return;
+  drawing.add(process_kill, drawing.any("master")->name);
+  drawing.meanwhile();
+  drawing.add(operator_promote, slave->name);
+}
+
+template <auto First, auto Second>
+void overlapping(Drawing& drawing) {
+  First(drawing);
+  drawing.meanwhile();
+  Second(drawing);
+}
+
+template <auto First, auto Second>
+void in_turn(Drawing& drawing) {
+  First(drawing);
+  drawing.afterwards();
+  Second(drawing);
+}
+
+// Where a class has several rows, they share its cases.
+constexpr auto kGenerators = std::to_array<Generator>({
+    {"kill9", "", 36, kill},
+    {"power", "", 16, power},
+    {"power", "", 5, domain_power},
+    {"power", "", 5, consumer_power},
+    {"restartorder", "", 23, chained_crashes},
+    {"partsym", "", 20, partition},
+    {"race", "", 15, crash_at_event},
+    {"crashpoint", "", 13, kill_at_point},
+    {"iostall", "", 8, hang},
+    {"iostall", "", 3, lock_directory},
+    {"nsfault", "", 8, kill_name_server},
+    {"eio", "", 7, errors},
+    {"ioslow", "", 7, slow},
+    {"pathfault", "", 6, cut_disk},
+    {"enospc", "", 4, fill},
+    {"partasym", "", 3, partition_one_way},
+    {"bogusmsg", "", 1, stray_client},
+    {"crashpoint", "power", 27, power_at_point},
+    {"kill9", "restartorder", 24, in_turn<kill, kill>},
+    {"corrupt", "power", 12, lie},
+    {"metatorn", "power", 9, in_turn<remove_file, power>},
+    {"eio", "power", 9, in_turn<errors, power>},
+    {"partsym", "power", 9, overlapping<partition, power>},
+    {"kill9", "nsfault", 9, overlapping<kill, kill_name_server>},
+    {"kill9", "roleswitch", 9, promote_beside_master},
+    // Not in the catalogue: they widen the moment between an append and its flush.
+    {"iostall", "power", 9, overlapping<hang, power>},
+    {"ioslow", "power", 9, overlapping<slow, power>},
+});
+
+}  // namespace
+
+std::span<const Generator> generators() { return kGenerators; }
+
+}  // namespace drydock::faults

@@ -1,0 +1,26 @@
+// Episodes that a nemesis can draw. A subsystem that brings faults of its own adds rows here, and
+// says in the atlas what they suspend.
+#pragma once
+
+#include <span>
+#include <string_view>
+
+#include "faults/nemesis/drawing.hpp"
+
+namespace drydock::faults {
+
+struct Generator {
+  // The class of faults, or the two, as the catalogue of incidents tags them. A run that has
+  // switched one of them off does not draw it.
+  std::string_view first;
+  std::string_view second;
+  // Cases in that catalogue, part (b), with this class; of a pair three times those with both,
+  // since one fault alone rarely loses anything.
+  int weight;
+  // Adds nothing if the arena lacks what it takes.
+  void (*draw)(Drawing& drawing);
+};
+
+std::span<const Generator> generators();
+
+}  // namespace drydock::faults

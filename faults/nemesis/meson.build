@@ -1,0 +1,8 @@
+faults_nemesis_lib = static_library('faults-nemesis',
+  'atlas.cpp',
+  'drawing.cpp',
+  'generators.cpp',
+  'nemesis.cpp',
+  dependencies: faults_plan_dep,
+  include_directories: root_include)
+faults_nemesis_dep = declare_dependency(link_with: faults_nemesis_lib, dependencies: faults_plan_dep)

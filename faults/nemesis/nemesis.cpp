@@ -1,0 +1,86 @@
+#include "faults/nemesis/nemesis.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+#include "faults/nemesis/generators.hpp"
+
+namespace drydock::faults {
+namespace {
+
+constexpr std::int64_t kEpisodesMax = 6;
+// Of episodes, those that the atlas refuses included.
+constexpr int kAttemptsMax = 40;
+
+// A stream for each class: a new class does not change which others a seed has.
+bool is_on(std::string_view fault_class, std::uint64_t seed) {
+  return fault_class.empty() ||
+         RandomStream(seed, "nemesis/swarm/" + std::string(fault_class)).chance(1, 2);
+}
+
+// Running sums of the weights of this run.
+std::vector<std::int64_t> swarm(std::uint64_t seed, std::span<const std::int64_t> weights) {
+  ENSURE(weights.empty() || weights.size() == generators().size());
+  std::vector<std::int64_t> sums;
+  for (const Generator& generator : generators()) {
+    const std::int64_t weight = weights.empty() ? generator.weight : weights[sums.size()];
+    sums.push_back(is_on(generator.first, seed) && is_on(generator.second, seed) ? weight : 0);
+  }
+  std::partial_sum(sums.begin(), sums.end(), sums.begin());
+  return sums;
+}
+
+// False, and the plan stays as it is, if it would then suspend more than is allowed.
+bool extend(Plan& plan, const std::vector<Fault>& episode, const Arena& arena, Limits limits,
+            const Suspensions& allowed) {
+  Plan longer = plan;
+  longer.faults.insert(longer.faults.end(), episode.begin(), episode.end());
+  if (limits == Limits::atlas && suspends_more(suspended_by(longer, arena), allowed)) return false;
+  plan = std::move(longer);
+  return !episode.empty();
+}
+
+void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t seed) {
+  RandomStream random(seed, "nemesis/core");
+  Drawing drawing(arena, random);
+  const Member* const slave = drawing.any("slave");
+  if (slave == nullptr || random.chance(1, 2)) return;
+  const AtTime last{arena.inject + arena.hold};
+  Suspensions allowed;
+  if (random.chance(1, 2)) {
+    drawing.add(FaultKind::host_destroy, slave->name).when = last;
+  } else {
+    if (random.chance(1, 2)) {  // What was acknowledged meanwhile must have its copy all the same.
+      drawing.add(FaultKind::net_partition, slave->name);
+      drawing.meanwhile();
+    }
+    drawing.add(FaultKind::host_destroy, drawing.any("master")->name);
+    drawing.add(FaultKind::operator_promote, slave->name).when = last;
+    allowed = {{Guarantee::delivery, ""}, {Guarantee::progress, ""}};
+  }
+  extend(plan, drawing.take(), arena, limits, allowed);
+}
+
+}  // namespace
+
+DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
+                      std::span<const std::int64_t> weights) {
+  const std::vector<std::int64_t> sums = swarm(seed, weights);
+  const Suspensions without_faults = suspended_by({}, arena);
+  RandomStream random(seed, "nemesis/episodes");
+  const std::int64_t episodes = sums.back() == 0 ? 0 : random.between(1, kEpisodesMax);
+  DrawnPlan drawn;
+  for (int i = 0; i < kAttemptsMax && std::ssize(drawn.generators) < episodes; ++i) {
+    const auto chosen = static_cast<std::size_t>(
+        std::ranges::lower_bound(sums, random.between(1, sums.back())) - sums.begin());
+    Drawing drawing(arena, random);
+    generators()[chosen].draw(drawing);
+    if (extend(drawn.plan, drawing.take(), arena, limits, without_faults)) {
+      drawn.generators.push_back(chosen);
+    }
+  }
+  choose_core(drawn.plan, arena, limits, seed);
+  return drawn;
+}
+
+}  // namespace drydock::faults

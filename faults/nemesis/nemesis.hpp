@@ -1,0 +1,33 @@
+// From a seed to a plan.
+//
+// Swarm: each run first switches every class of faults on or off, so that one class can strike
+// again and again, without others that would hide what it does. From the generators that are left
+// it draws one to six episodes by weight. Some plans then leave only a core to be healed: the
+// master is lost and a slave promoted, or slaves that no send waits for stay away for good.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "faults/nemesis/atlas.hpp"
+
+namespace drydock::faults {
+
+enum class Limits : std::uint8_t {
+  // No episode suspends a guarantee. The loss of the master is drawn where it keeps durability and
+  // integrity.
+  atlas,
+  unlimited,
+};
+
+struct DrawnPlan {
+  Plan plan;
+  std::vector<std::size_t> generators;  // Of its episodes, as places in `generators()`.
+};
+
+// `weights`: one above 0 for each generator; none: their own. Equal arguments give equal plans.
+DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
+                      std::span<const std::int64_t> weights = {});
+
+}  // namespace drydock::faults

@@ -1,0 +1,173 @@
+#include "scenarios/explore/campaign.hpp"
+
+#include <algorithm>
+
+#include "engine/types/random_stream.hpp"
+#include "scenarios/drill/units.hpp"
+#include "scenarios/loader/did_you_mean.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+using faults::Guarantee;
+
+// A larger index takes the judge longer to read than the run takes.
+constexpr std::int64_t kIndexEntriesJudged = 100'000;
+
+// Name servers forget a broker after 120 s; it registers, and clients ask for routes, every 30 s.
+constexpr const char* kHealUntilWrites =
+    R"({"at_most": "180 s", "until": "writes-resume", "then": "2 s"})";
+constexpr const char* kHealUntilServing =
+    R"({"at_most": "30 s", "until": "brokers-serving", "then": "5 s"})";
+
+faults::Member member_of(const Drill& drill, const std::string& name, const std::string& host,
+                         const std::string& role) {
+  faults::Member member{name, host, role};
+  for (const auto& [key, value] : std::ranges::find(drill.hosts, host, &HostSpec::name)->labels) {
+    member.domains.push_back(key + "=" + value);
+  }
+  return member;
+}
+
+// Loss, corruption and skipped messages are damage unless an expectation allows them; the others
+// only if one forbids them.
+std::vector<std::string> conditions_of(const faults::Suspensions& suspended,
+                                       const StoreConfiguration& store) {
+  std::vector<std::string> conditions = {"failed_stored = 0"};
+  if (suspended.contains(Guarantee::durability)) conditions.emplace_back("acked_loss >= 0");
+  if (suspended.contains(Guarantee::delivery)) {
+    conditions.emplace_back("delivery_skipped >= 0");
+  } else {
+    conditions.insert(conditions.end(), {"delivered_gone = 0", "delivered_out_of_order = 0"});
+  }
+  if (suspended.contains(Guarantee::integrity)) {
+    conditions.emplace_back("corruption >= 0");
+  } else if (store.message_index_enable && store.index.entries <= kIndexEntriesJudged) {
+    conditions.insert(conditions.end(), {"index.endless = 0", "index.missed = 0"});
+  }
+  return conditions;
+}
+
+void set_demands(ScenarioText& scenario, const faults::Suspensions& suspended,
+                 const StoreConfiguration& store) {
+  const bool progress = !suspended.contains(Guarantee::progress);
+  scenario.set("/demands", progress ? "safety-and-progress" : "safety");
+  scenario.set_json("/phases/heal", progress ? kHealUntilWrites : kHealUntilServing);
+  scenario.set_json("/expectations", "[]");
+  for (const std::string& condition : conditions_of(suspended, store)) {
+    scenario.set("/expectations/-/every_run", condition);
+  }
+  scenario.erase("/why");
+  for (const auto& [guarantee, reason] : suspended) {
+    scenario.set("/why/-", std::string(name_of(guarantee)) + " is not checked: " + reason);
+  }
+}
+
+void check(const CampaignOptions& options) {
+  if (options.preset && !Behaviour::preset(*options.preset)) {
+    throw InputError("--preset: there is no '" + *options.preset + "'; drydock list shows them");
+  }
+  for (const std::string& bug : options.bugs) {
+    if (seeded_bug_named(bug)) continue;
+    throw InputError("--bug: there is no '" + bug + "'; drydock list bugs shows them" +
+                     did_you_mean<SeededBug>(bug));
+  }
+}
+
+}  // namespace
+
+faults::Arena arena_of(const Drill& drill, const Cell& cell, const HasVolatileCache& has_cache) {
+  faults::Arena arena;
+  for (std::size_t i = 0; i < drill.brokers.size(); ++i) {
+    const BrokerSpec& spec = drill.brokers[i];
+    faults::Member broker = member_of(drill, spec.name, spec.host, spec.role);
+    broker.volatile_cache = has_cache(*disk_of(drill, spec.host));
+    broker.store_root = cell.brokers[i].store.store_path_root;
+    broker.log_directory = cell.brokers[i].store.commit_log_path();
+    arena.members.push_back(std::move(broker));
+  }
+  const auto add_all = [&](const auto& specs, const char* role) {
+    for (const auto& spec : specs) {
+      arena.members.push_back(member_of(drill, spec.name, spec.host, role));
+    }
+  };
+  add_all(drill.name_servers, "nameserver");
+  add_all(drill.producers, "producer");
+  add_all(drill.consumers, "consumer");
+
+  const StoreConfiguration& store = master_of(drill, cell).store;
+  const bool waits = std::ranges::all_of(drill.producers, &ProducerSpec::wait_store_ok);
+  arena.sync_flush = waits && store.flush_disk_type == FlushDiskType::sync_flush;
+  arena.transient_pool = store.has_transient_pool();
+  arena.copies = waits ? copies_awaited(drill, cell) : 1;
+  arena.inject = std::max(arena.inject, drill.phases.inject.at_most);
+  return arena;
+}
+
+Campaign::Campaign(std::vector<Experiment> experiments, CampaignOptions options,
+                   HasVolatileCache has_cache)
+    : experiments_(std::move(experiments)),
+      options_(std::move(options)),
+      has_cache_(std::move(has_cache)) {
+  ENSURE(!experiments_.empty());
+  check(options_);
+  for (Experiment& experiment : experiments_) {
+    if (experiment.drill.brokers.empty()) {
+      throw InputError(experiment.drill.source.at("/topology") +
+                       ": has no broker to explore; drydock run --seed N..M tries its own faults");
+    }
+    if (!options_.preset) continue;
+    for (Cell& cell : experiment.cells) {  // The preset decides for whom sends wait.
+      Drill drill;
+      drill.behaviour = drill_of(experiment, cell).behaviour;
+      drill.behaviour.preset = *options_.preset;
+      for (BrokerConfiguration& broker : cell.brokers) broker.store.behaviour = behaviour_in(drill);
+    }
+  }
+}
+
+DrawnTrial Campaign::draw(std::uint64_t seed, std::span<const std::int64_t> weights) const {
+  return make(seed, [&](const faults::Arena& arena) {
+    return faults::draw_faults(arena, options_.limits, seed, weights);
+  });
+}
+
+DrawnTrial Campaign::with(faults::Plan plan, std::uint64_t seed) const {
+  return make(seed, [&](const faults::Arena&) { return faults::DrawnPlan{std::move(plan), {}}; });
+}
+
+DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
+  RandomStream random(seed, "campaign/cell");
+  const Experiment& experiment = experiments_[random.below(experiments_.size())];
+  const Cell& cell = experiment.cells[random.below(experiment.cells.size())];
+  const Drill& drill = drill_of(experiment, cell);
+  const faults::Arena arena = arena_of(drill, cell, has_cache_);
+  faults::DrawnPlan drawn = planner(arena);
+  faults::Suspensions suspended = faults::suspended_by(drawn.plan, arena);
+  if (options_.limits == faults::Limits::unlimited) {
+    suspended.emplace(Guarantee::progress, "the faults are unlimited");
+  }
+
+  Trial trial = trial_of(experiment, cell, seed);
+  trial.plan = std::move(drawn.plan);
+  trial.scenario.set("/phases/inject", text_of(arena.inject));
+  trial.scenario.set("/phases/hold", text_of(arena.hold));
+  set_demands(trial.scenario, suspended, master_of(drill, cell).store);
+  set_behaviour(trial);
+  return {std::move(trial), drill.id, cell.id, std::move(drawn.generators), std::move(suspended)};
+}
+
+void Campaign::set_behaviour(Trial& trial) const {
+  if (options_.preset) trial.scenario.set("/behaviour/preset", *options_.preset);
+  if (!options_.bugs.empty()) trial.scenario.erase("/behaviour/bugs");
+  for (const std::string& bug : options_.bugs) trial.scenario.set("/behaviour/bugs/-", bug);
+  RandomStream random(trial.seed, "campaign/behaviour");
+  trial.perturb = random.chance(1, 4);
+  for (int site = 0; site < static_cast<int>(BuggifySite::count_); ++site) {
+    if (!random.chance(1, 4)) continue;
+    const std::string name(name_of(static_cast<BuggifySite>(site)));
+    trial.scenario.set("/behaviour/buggify/" + name, "20%");
+  }
+}
+
+}  // namespace drydock::scenarios

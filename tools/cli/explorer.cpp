@@ -1,0 +1,56 @@
+#include "tools/cli/explorer.hpp"
+
+#include <algorithm>
+
+namespace drydock::cli {
+namespace {
+
+constexpr std::int64_t kRoundMin = 16;
+constexpr std::int64_t kRoundMax = 256;
+constexpr std::int64_t kRepeatEvery = 10;
+
+void compare(scenarios::Outcome& first, const scenarios::Outcome& again) {
+  if (first.fingerprint == again.fingerprint && first.signature == again.signature) return;
+  first.verdict = reports::Verdict::harness;
+  first.signature = "harness/nondeterminism";
+  first.note = "two runs differ (" + first.fingerprint + ", " + again.fingerprint +
+               "); drydock run drill.json --verify names the event";
+}
+
+}  // namespace
+
+std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& progress) {
+  const std::vector<std::int64_t> weights = guidance_.next_round();
+  const std::int64_t count = std::min(std::clamp(runs_ / 2, kRoundMin, kRoundMax), runs_max);
+  std::vector<ExploredRun> round;
+  std::vector<std::size_t> work;  // Places in `round`; of a repeated run twice.
+  while (std::ssize(round) < count) {
+    const std::uint64_t seed = seeds_.first + seeds_.step * static_cast<std::uint64_t>(runs_);
+    const bool repeated = ++runs_ % kRepeatEvery == 0;
+    work.insert(work.end(), repeated ? 2 : 1, round.size());
+    round.push_back({campaign_.draw(seed, weights), {}, repeated});
+  }
+  std::int64_t shown = 0;
+  std::vector<scenarios::Outcome> outcomes = pool_.run(
+      work.size(), [&](std::size_t i) { return scenarios::run_trial(round[work[i]].drawn.trial); },
+      [&] {
+        if (shown++ < count) progress.step();
+      });
+  auto next = outcomes.begin();
+  for (ExploredRun& run : round) {
+    run.outcome = std::move(*next++);
+    if (run.repeated) compare(run.outcome, *next++);
+    guidance_.take(run.drawn.generators, run.outcome.features);
+  }
+  return round;
+}
+
+std::vector<scenarios::Experiment> modes_named(const std::vector<std::string>& names) {
+  std::vector<scenarios::Experiment> modes;
+  for (const std::string& name : names.empty() ? scenarios::mode_names() : names) {
+    modes.push_back(scenarios::mode_named(name));
+  }
+  return modes;
+}
+
+}  // namespace drydock::cli

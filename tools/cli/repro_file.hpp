@@ -1,0 +1,37 @@
+// repro.json, and the drill beside it. Everything here throws scenarios::InputError.
+#pragma once
+
+#include "reports/render/repro.hpp"
+#include "scenarios/explore/trial.hpp"
+
+namespace drydock::cli {
+
+class ReproFile {
+ public:
+  explicit ReproFile(const std::string& file);
+  // Or else a scenario.
+  static bool is_one(const std::string& file);
+
+  const scenarios::Experiment& experiment() const { return experiment_; }
+  const std::vector<reports::ReproRun>& runs() const { return repro_.runs; }
+  // `number`: of --run, from 1.
+  const reports::ReproRun& run(std::int64_t number) const;
+  const scenarios::Cell& cell_of(const reports::ReproRun& run) const;
+  scenarios::Trial trial_of(const reports::ReproRun& run) const;
+
+ private:
+  std::string file_;
+  reports::Repro repro_;
+  scenarios::Experiment experiment_;
+};
+
+std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome);
+
+// Writes repro.json, and drill.json: the same run as a scenario, to be kept as a regression test.
+void save_failure(const std::string& directory, const scenarios::Trial& trial,
+                  const scenarios::Outcome& outcome);
+
+// An indented line for each, as a scenario has them.
+std::string fault_lines(const scenarios::Trial& trial);
+
+}  // namespace drydock::cli

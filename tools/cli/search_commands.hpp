@@ -1,0 +1,100 @@
+// The commands that look for failures and explain them; docs/exploration.md.
+//
+//   explore       runs with drawn faults
+//   shrink        makes a repro.json smaller
+//   replay        runs it again: whole, up to a moment, or into other futures
+//   why           which change removes a loss, and what it costs
+//   sensitivity   how soon each seeded bug is found
+//   stored_runs   `runs` and `merge`
+//   search_arguments    their options
+//   explorer            rounds of drawn runs
+//   exploration_report  what they came to, for people
+//   trial_pool          trials in worker processes
+//   repro_file          repro.json and drill.json
+//   run_database        runs.db
+#pragma once
+
+#include "tools/cli/commands.hpp"
+
+namespace drydock::cli {
+
+struct PoolOptions {
+  std::optional<int> jobs;           // As of RunOptions,
+  std::optional<std::string> limit;  // both.
+};
+
+struct ExploreOptions {
+  ExperimentOptions experiment;    // Without a scenario: the modes.
+  std::vector<std::string> modes;  // None: all.
+  std::optional<std::string> preset;
+  std::vector<std::string> bugs;
+  bool unlimited = false;
+  std::optional<std::int64_t> runs;
+  std::optional<std::string> duration;
+  std::optional<std::int64_t> plateau;
+  std::int64_t first_seed = 1;
+  std::string shard = "1/1";
+  std::optional<std::string> store;
+  std::string out = "drydock-found";
+  std::string shrink_for = "60 s";
+  PoolOptions pool;
+};
+
+struct ShrinkOptions {
+  std::string file;
+  std::int64_t run = 1;
+  std::string out = "drydock-found/shrunk";
+  std::string budget = "60 s";
+  PoolOptions pool;
+};
+
+struct ReplayOptions {
+  std::string file;
+  std::optional<std::int64_t> run;  // From 1. None: all; where one is looked into, the first.
+  std::optional<std::string> until;
+  bool trace = false;
+  std::optional<std::string> at;
+  std::int64_t branches = 0;
+  PoolOptions pool;
+};
+
+struct WhyOptions {
+  ExperimentOptions experiment;  // Its scenario may be a repro.json.
+  std::optional<std::string> seeds;
+  PoolOptions pool;
+};
+
+struct SensitivityOptions {
+  std::vector<std::string> bugs;  // None: all.
+  std::int64_t runs = 10'000;
+  std::string shrink_for = "60 s";
+  std::optional<std::string> out;
+  PoolOptions pool;
+};
+
+struct RunsOptions {
+  std::string store;
+  std::vector<std::string> where;  // COLUMN=PATTERN
+  bool failed = false;
+  std::optional<std::string> group_by;
+  bool trend = false;
+  bool coverage = false;
+  std::optional<std::int64_t> repro;
+  std::int64_t count = 50;
+};
+
+struct MergeOptions {
+  std::vector<std::string> stores;
+  std::string into;
+};
+
+// Each returns the exit status, or throws scenarios::InputError or Interrupted.
+int explore(const ExploreOptions& options);
+int shrink(const ShrinkOptions& options);
+int replay(const ReplayOptions& options);
+int why(const WhyOptions& options);
+int sensitivity(const SensitivityOptions& options);
+int runs(const RunsOptions& options);
+int merge(const MergeOptions& options);
+
+}  // namespace drydock::cli

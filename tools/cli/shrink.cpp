@@ -1,0 +1,26 @@
+#include "tools/cli/output_file.hpp"
+#include "tools/cli/repro_file.hpp"
+#include "tools/cli/runs.hpp"
+#include "tools/cli/terminal.hpp"
+#include "tools/cli/trial_pool.hpp"
+
+namespace drydock::cli {
+
+int shrink(const ShrinkOptions& options) {
+  const TrialPool pool(options.pool);
+  const Duration budget = duration_of("--for", options.budget);
+  const ReproFile repro(options.file);
+  const scenarios::Trial trial = repro.trial_of(repro.run(options.run));
+  check_directory(options.out);
+
+  const scenarios::Shrunk shrunk = pool.shrink(trial, budget, options.out);
+  print(text_of(shrunk, trial) + "\n");
+  if (shrunk.end == scenarios::ShrinkEnd::flaky) return kInternalError;
+  if (shrunk.end == scenarios::ShrinkEnd::no_failure) return kInconclusive;
+  print(fault_lines(shrunk.trial) + shrunk.outcome.signature + ": " +
+        printable(shrunk.outcome.note) + "\nwritten: " + options.out +
+        "/repro.json, and drill.json beside it\n");
+  return 0;
+}
+
+}  // namespace drydock::cli

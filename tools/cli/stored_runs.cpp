@@ -1,0 +1,123 @@
+// drydock runs, drydock merge.
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <list>
+
+#include "reports/record/numbers.hpp"
+#include "tools/cli/exploration_report.hpp"
+#include "tools/cli/output_file.hpp"
+#include "tools/cli/run_database.hpp"
+#include "tools/cli/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::InputError;
+
+constexpr auto kColumns = std::to_array<std::string_view>(
+    {"exploration", "started", "subject", "shard", "seed", "drill", "cell", "faults", "unchecked",
+     "verdict", "signature", "note"});
+constexpr std::string_view kFailed = "verdict NOT IN ('pass', 'inconclusive')";
+
+std::string column_named(const std::string& option, const std::string& name) {
+  if (std::ranges::count(kColumns, name) > 0) return name;
+  std::string known;
+  for (const std::string_view column : kColumns)
+    known.append(known.empty() ? "" : ", ").append(column);
+  throw InputError(option + ": there is no column '" + printable(name) + "'; known here: " + known);
+}
+
+// The runs that the options choose, as the middle of a query.
+struct Choice {
+  std::string sql = " FROM runs JOIN explorations USING (exploration) WHERE true";
+  std::vector<std::string> values;
+};
+
+Choice choice_of(const RunsOptions& options) {
+  Choice choice;
+  if (options.failed) choice.sql.append(" AND ").append(kFailed);
+  for (const std::string& where : options.where) {
+    const std::size_t equals = where.find('=');
+    if (equals == where.npos) throw InputError("--where: must be COLUMN=PATTERN, as faults=*disk*");
+    choice.sql += " AND " + column_named("--where", where.substr(0, equals)) + " GLOB ?";
+    choice.values.push_back(where.substr(equals + 1));
+  }
+  return choice;
+}
+
+std::string table_of(const RunDatabase& database, const RunsOptions& options) {
+  const Choice choice = choice_of(options);
+  const auto table = [&](const std::string& columns, const std::string& order,
+                         const char* alignment) {
+    const std::string limit = " LIMIT " + std::to_string(options.count + 1);
+    reports::Rows rows =
+        database.query("SELECT " + columns + choice.sql + order + limit, choice.values);
+    const bool more = std::ssize(rows) - 1 > options.count;
+    if (more) rows.pop_back();
+    for (auto& row : rows) std::ranges::transform(row, row.begin(), printable);
+    return reports::table_of(rows, alignment) + (more ? "and more; --count shows them\n" : "");
+  };
+  const std::string counts = "count(*) AS runs, sum(" + std::string(kFailed) + ") AS failed";
+  if (options.trend) {
+    return table("started, exploration, shard, " + counts +
+                     ", count(DISTINCT nullif(signature, '')) AS signatures,"
+                     " count(*) * 3600000 / (sum(cpu_ns) / 1000000) AS 'per CPU hour', subject",
+                 " GROUP BY exploration ORDER BY started DESC, explorations.rowid DESC",
+                 "lllrrrrl");
+  }
+  if (options.group_by) {
+    const std::string column = column_named("--group-by", *options.group_by);
+    return table(counts + ", min(runs.rowid) AS 'first run', " + column,
+                 " GROUP BY " + column + " ORDER BY 2 DESC, 1 DESC", "rrrl");
+  }
+  return table(
+      "runs.rowid AS run, seed, drill, coalesce(nullif(signature, ''), verdict) AS result,"
+      " acked, lost, faults",
+      " ORDER BY run", "rrllrrl");
+}
+
+std::string coverage_in(const RunDatabase& database) {
+  const reports::Rows rows =
+      database.query("SELECT feature, CAST(total(runs) AS INTEGER) FROM coverage GROUP BY feature");
+  std::map<std::string, std::int64_t> coverage;
+  for (std::size_t i = 1; i < rows.size(); ++i) coverage[rows[i][0]] = std::stoll(rows[i][1]);
+  return coverage_text(coverage);
+}
+
+std::string repro_in(const RunDatabase& database, const RunsOptions& options) {
+  const std::string run = std::to_string(*options.repro);
+  const reports::Rows rows =
+      database.query("SELECT repro FROM runs WHERE rowid = ? AND repro IS NOT NULL", {run});
+  if (rows.size() > 1) return rows[1][0];
+  throw InputError(options.store + ": has no run " + run +
+                   " that did not pass; --failed lists those");
+}
+
+}  // namespace
+
+int runs(const RunsOptions& options) {
+  const RunDatabase database(options.store, RunDatabase::Access::read);
+  if (options.repro) {
+    print(repro_in(database, options));
+  } else {
+    print(options.coverage ? coverage_in(database) : table_of(database, options));
+  }
+  return 0;
+}
+
+int merge(const MergeOptions& options) {
+  std::list<RunDatabase> sources;  // All are checked before anything is written.
+  for (const std::string& store : options.stores) {
+    std::error_code unknown;
+    if (std::filesystem::equivalent(store, options.into, unknown)) continue;
+    sources.emplace_back(store, RunDatabase::Access::read);
+  }
+  RunDatabase into(options.into, RunDatabase::Access::write);
+  std::int64_t added = 0;
+  for (const RunDatabase& source : sources) added += into.merge(source);
+  print(options.into + ": " + reports::counted(added, "run") + " added\n");
+  return 0;
+}
+
+}  // namespace drydock::cli

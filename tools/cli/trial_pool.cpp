@@ -1,0 +1,106 @@
+#include "tools/cli/trial_pool.hpp"
+
+#include <sys/resource.h>
+
+#include <nlohmann/json.hpp>
+
+#include "reports/record/numbers.hpp"
+#include "tools/cli/progress.hpp"
+#include "tools/cli/repro_file.hpp"
+#include "tools/cli/runs.hpp"
+
+namespace drydock::scenarios {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outcome, verdict, signature, note, fingerprint, virtual_ns,
+                                   acked, lost, rto_ns, p99_ns, faults_began_ns, features, cpu_ns)
+}
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::Outcome;
+using scenarios::Trial;
+
+Outcome no_answer(const std::string& why) {
+  const reports::RunResult run = run_of({.crashed = true, .text = why}, 0);
+  return {.verdict = run.verdict, .signature = run.signature, .note = run.note};
+}
+
+// In a worker, which an exception must not leave.
+std::string answer_of(const TrialPool::Work& work, std::size_t number) {
+  const Duration before = cpu_used();
+  Outcome outcome;
+  try {
+    outcome = work(number);
+  } catch (const std::exception& error) {
+    outcome = no_answer(error.what());
+  }
+  outcome.cpu_ns = (cpu_used() - before).count_ns();
+  return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+}  // namespace
+
+Duration cpu_used() {
+  Duration used;
+  for (const auto who : {RUSAGE_SELF, RUSAGE_CHILDREN}) {
+    rusage usage = {};
+    ::getrusage(who, &usage);
+    for (const timeval& time : {usage.ru_utime, usage.ru_stime}) {
+      used = used + Duration::s(time.tv_sec) + Duration::us(time.tv_usec);
+    }
+  }
+  return used;
+}
+
+TrialPool::TrialPool(const PoolOptions& options)
+    : jobs_(jobs_of(options.jobs)), limit_(limit_of(options.limit, {})) {}
+
+std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
+                                    const std::function<void()>& done) const {
+  std::vector<Outcome> outcomes(count);
+  WorkerPool pool(jobs_, limit_, [&work](std::uint64_t number, const WorkerPool::NextParts&) {
+    return answer_of(work, number);
+  });
+  const bool finished = pool.run(count, [&](std::uint64_t number, const Answer& answer) {
+    outcomes[number] =
+        answer.crashed ? no_answer(answer.text) : nlohmann::json::parse(answer.text).get<Outcome>();
+    done();
+  });
+  if (!finished) throw Interrupted();
+  return outcomes;
+}
+
+Outcome TrialPool::run(const Trial& trial) const {
+  return run(1, [&trial](std::size_t) { return scenarios::run_trial(trial); }).front();
+}
+
+scenarios::Shrunk TrialPool::shrink(const Trial& trial, Duration cpu,
+                                    const std::optional<std::string>& directory) const {
+  const Duration end = cpu_used() + cpu;
+  Progress progress(std::nullopt);
+  scenarios::ShrinkMeans means = scenarios::shrink_means();
+  means.run = [&](const Trial& step) {
+    progress.step();
+    return run(step);
+  };
+  means.may_go_on = [end] { return cpu_used() < end; };
+  means.stepped = [&](const Trial& step, const Outcome& outcome) {
+    progress.remark("shrunk to " + reports::counted(std::ssize(step.plan.faults), "fault"));
+    if (directory) save_failure(*directory, step, outcome);
+  };
+  scenarios::Shrunk shrunk = scenarios::shrink(trial, means);
+  if (shrunk.outcome.failed()) means.stepped(shrunk.trial, shrunk.outcome);
+  return shrunk;
+}
+
+std::string text_of(const scenarios::Shrunk& shrunk, const Trial& first) {
+  using enum scenarios::ShrinkEnd;
+  if (shrunk.end == flaky) return "not shrunk: two runs of it differ";
+  if (shrunk.end == no_failure) return "not shrunk: it does not fail";
+  return "shrunk from " + reports::counted(std::ssize(first.plan.faults), "fault") + " to " +
+         std::to_string(shrunk.trial.plan.faults.size()) + " in " +
+         reports::counted(shrunk.runs, "run") +
+         (shrunk.end == stopped ? "; its time was up, drydock shrink goes on from there" : "");
+}
+
+}  // namespace drydock::cli

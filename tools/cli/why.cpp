@@ -1,0 +1,163 @@
+#include <algorithm>
+#include <map>
+
+#include "reports/expect/expect.hpp"
+#include "reports/record/numbers.hpp"
+#include "reports/render/layout.hpp"
+#include "reports/render/text.hpp"
+#include "scenarios/drill/units.hpp"
+#include "scenarios/explore/remedies.hpp"
+#include "tools/cli/output_file.hpp"
+#include "tools/cli/progress.hpp"
+#include "tools/cli/repro_file.hpp"
+#include "tools/cli/runs.hpp"
+#include "tools/cli/terminal.hpp"
+#include "tools/cli/trial_pool.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using reports::count_text;
+using scenarios::Effect;
+using scenarios::InputError;
+using scenarios::Remedies;
+
+// Any change moves a fault against the messages, so one seed alone would find remedies by chance.
+constexpr std::uint64_t kSeedsByDefault = 10;
+
+// The cells in question and no others; its drill's seeds begin with the one in question.
+scenarios::Experiment subject_of(const ExperimentOptions& options) {
+  if (!ReproFile::is_one(options.scenario)) {
+    scenarios::Experiment experiment = experiment_of(options);
+    std::erase_if(experiment.cells,
+                  [](const scenarios::Cell& cell) { return !cell.changes.empty(); });
+    if (!experiment.cells.empty()) return experiment;
+    throw InputError(experiment.drill.source.at("/matrix") +
+                     ": no cell is as the configuration has it; give the repro.json of a run");
+  }
+  if (!options.conf.empty() || !options.set.empty()) {
+    throw InputError("--conf, --set: a repro.json has its configuration; name a scenario instead");
+  }
+  const ReproFile repro(options.scenario);
+  return scenarios::load_trial(repro.trial_of(repro.run(1)));
+}
+
+// The same runs, under whatever remedies are asked for.
+class Study {
+ public:
+  Study(const scenarios::Experiment& experiment, const std::vector<WantedRun>& runs,
+        const PoolOptions& options)
+      : pool_(options) {
+    for (const WantedRun& run : runs) trials_.push_back(trial_of(experiment, *run.cell, run.seed));
+  }
+
+  Effect operator()(const Remedies& remedies) {
+    const auto [known, is_new] = effects_.try_emplace(text_of(remedies));
+    if (!is_new) return known->second;
+    Progress progress(trials_.size());
+    progress.remark(known->first);
+    const auto changed = [&](std::size_t i) {
+      return run_trial(with_remedies(trials_[i], remedies));
+    };
+    known->second =
+        scenarios::effect_of(pool_.run(trials_.size(), changed, [&] { progress.step(); }));
+    return known->second;
+  }
+
+ private:
+  TrialPool pool_;
+  std::vector<scenarios::Trial> trials_;
+  std::map<std::string, Effect> effects_;
+};
+
+reports::DrillResult judged(const scenarios::Experiment& experiment,
+                            const std::vector<WantedRun>& runs, const PoolOptions& options) {
+  const std::vector<reports::RunResult> results =
+      run_each(experiment, runs, jobs_of(options.jobs), options.limit);
+  reports::DrillResult drill{experiment.facts, {}};
+  for (const scenarios::Cell& cell : experiment.cells) {
+    reports::CellResult& result = drill.cells.emplace_back();
+    result.id = cell.id;
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      if (runs[i].cell == &cell) result.runs.push_back(results[i]);
+    }
+    reports::judge_cell(result, cell.expectations);
+  }
+  return drill;
+}
+
+std::string rto_text(const Effect& effect) {
+  return effect.rto_ns < 0 ? "never" : reports::duration_text(effect.rto_ns);
+}
+
+std::string table_of(const std::vector<Remedies>& tried, Study& study) {
+  const Effect before = study({});
+  reports::Rows rows(1, {"change", "lost", "removed", "rto.fault", "p99", "acked"});
+  std::string idle;
+  for (const Remedies& remedies : tried) {
+    const Effect effect = study(remedies);
+    const bool of_switch =
+        remedies.size() == 1 && remedies[0].of == scenarios::Remedy::Of::behaviour;
+    if (of_switch && effect.lost == before.lost && effect.unread == before.unread) {
+      idle += (idle.empty() ? "" : ", ") + remedies[0].key;
+      continue;
+    }
+    const bool known = effect.unread == 0 && before.unread == 0;
+    rows.push_back({remedies.empty() ? "none" : text_of(remedies),
+                    (effect.unread > 0 ? "at least " : "") + count_text(effect.lost),
+                    known ? count_text(before.lost - effect.lost) : "?", rto_text(effect),
+                    reports::duration_text(effect.p99_ns), count_text(effect.acked)});
+  }
+  return reports::table_of(rows, "lrrrrr") +
+         "Counts are sums over the runs; rto.fault is that of the median run, and so is p99, "
+         "before any fault.\n" +
+         (idle.empty() ? ""
+                       : "\n" + reports::paragraph("lose as much", idle, 14, terminal_width()));
+}
+
+std::string advice_of(const std::optional<Remedies>& fewest, Study& study) {
+  if (!fewest) return "none: no change that was tried removes every loss, nor do all together";
+  const Effect before = study({});
+  const Effect after = study(*fewest);
+  std::string advice = text_of(*fewest) + ": the same runs lose nothing; p99 " +
+                       reports::duration_text(before.p99_ns) + " → " +
+                       reports::duration_text(after.p99_ns) + ", rto.fault " + rto_text(before) +
+                       " → " + rto_text(after);
+  if (after.unresumed <= before.unresumed) return advice;
+  return advice + "; but in " + reports::counted(after.unresumed, "run") + " writes never resume";
+}
+
+}  // namespace
+
+int why(const WhyOptions& options) {
+  const scenarios::Experiment experiment = subject_of(options.experiment);
+  const scenarios::Drill& drill = drill_of(experiment, experiment.cells.front());
+  if (drill.brokers.empty()) {
+    throw InputError(options.experiment.scenario +
+                     ": has no broker whose settings could be changed");
+  }
+  scenarios::SeedRange seeds{drill.seeds.first, drill.seeds.first + kSeedsByDefault - 1};
+  if (options.seeds) seeds = scenarios::parse_seed_range(*options.seeds, "--seed");
+  std::vector<WantedRun> runs;
+  for (const scenarios::Cell& cell : experiment.cells) {
+    for (std::uint64_t i = 0; i < seeds.count(); ++i) runs.push_back({&cell, seeds.first + i});
+  }
+
+  reports::Answer answer = reports::answer_of(judged(experiment, runs, options.pool));
+  Study study(experiment, runs, options.pool);
+  if (study({}).lost == 0) {
+    print(reports::first_screen(answer, terminal_width()));
+    return study({}).unread == 0 ? 0 : kInconclusive;
+  }
+  const Remedies all = remedies_for(drill, experiment.cells.front());
+  const std::optional<Remedies> fewest = fewest_remedies(all, std::ref(study));
+  std::vector<Remedies> tried(1);
+  if (fewest && fewest->size() > 1) tried.push_back(*fewest);
+  for (const scenarios::Remedy& remedy : all) tried.push_back({remedy});
+  answer.change = advice_of(fewest, study);
+  print(reports::first_screen(answer, terminal_width()) + "\n");
+  print(table_of(tried, study));
+  return fewest ? 0 : kDamageFound;
+}
+
+}  // namespace drydock::cli
