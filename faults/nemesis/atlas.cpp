@@ -7,6 +7,9 @@ namespace {
 
 using enum Guarantee;
 
+// Commands of milliseconds then stay below the 30 s of nvme_core.io_timeout.
+constexpr std::int64_t kSlowerAtMost = 1'000;
+
 std::optional<Duration> begin_of(const Fault& fault) {
   const auto* const at = std::get_if<AtTime>(&fault.when);
   return at == nullptr ? std::nullopt : std::optional(at->since_armed);
@@ -72,6 +75,7 @@ class Survey {
       case FaultKind::host_power_loss:
       case FaultKind::host_panic: return weigh_lost_memory(member, "its page cache");
       case FaultKind::disk_error: return weigh_errors(fault, member);
+      case FaultKind::disk_slow: return weigh_slowness(member);
       case FaultKind::disk_fill:
         if (member.role != "master" || arena_.copies == 1) return;
         return suspend({progress}, "a full master deletes what its slave may not have yet");
@@ -84,7 +88,6 @@ class Survey {
       case FaultKind::net_partition:
       case FaultKind::net_stray_client:
       case FaultKind::disk_hang:
-      case FaultKind::disk_slow:
       case FaultKind::disk_cut:
       case FaultKind::fs_lock:
       case FaultKind::fs_sync:
@@ -108,12 +111,25 @@ class Survey {
       return reboots(fault) && begin && errors.lasts && begin_of(fault) > *begin + *errors.lasts;
     };
     if (!suffers(broker, reboots_afterwards)) {
-      suspend({progress}, "a store stops at an error of its disk, and nobody reboots its host");
+      suspend({durability, delivery, integrity, progress},
+              "a store stops at an error of its disk, and nobody reboots its host");
     }
     if (suffers(broker, restarts)) {
       suspend({durability, delivery, integrity, progress},
               "after a failed write, a start without a reboot trusts pages that the disk lacks");
     }
+  }
+
+  // Slownesses that overlap multiply.
+  void weigh_slowness(const Member& broker) {
+    std::int64_t factor = 1;
+    for (const Fault& fault : plan_.faults) {
+      if (fault.kind != FaultKind::disk_slow || !hits(fault, broker)) continue;
+      factor = std::min(factor * fault.trouble.factor, kSlowerAtMost + 1);
+    }
+    if (factor <= kSlowerAtMost) return;
+    suspend({durability, delivery, integrity, progress},
+            "a disk may be so slow that its host gives commands up");
   }
 
   void weigh_loss_of(const Member& member) {

@@ -13,11 +13,11 @@
 
 namespace drydock::faults {
 
-// No plan suspends that only what was sent is stored, and in the order of sending.
+// No plan suspends that only what was sent and not refused is stored, nor a property of the engine.
 enum class Guarantee : std::uint8_t {
   durability,  // What was acknowledged can be read.
   delivery,    // What a consumer was given stays, and it is put past nothing.
-  integrity,   // Log, queues and index are undamaged and agree.
+  integrity,   // Log, queues and index are undamaged, agree, and keep the order of sending.
   progress,    // Once everything is healed, writes resume.
 };
 std::string_view name_of(Guarantee guarantee);

@@ -40,6 +40,14 @@ bool extend(Plan& plan, const std::vector<Fault>& episode, const Arena& arena, L
   return !episode.empty();
 }
 
+Suspensions allowed_in(const Arena& arena, std::uint64_t seed) {
+  Suspensions allowed = suspended_by({}, arena);
+  if (!arena.sync_flush && is_on("flush-window", seed)) {
+    allowed.insert({{Guarantee::durability, ""}, {Guarantee::delivery, ""}});
+  }
+  return allowed;
+}
+
 void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t seed) {
   RandomStream random(seed, "nemesis/core");
   Drawing drawing(arena, random);
@@ -66,7 +74,7 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
 DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
                       std::span<const std::int64_t> weights) {
   const std::vector<std::int64_t> sums = swarm(seed, weights);
-  const Suspensions without_faults = suspended_by({}, arena);
+  const Suspensions allowed = allowed_in(arena, seed);
   RandomStream random(seed, "nemesis/episodes");
   const std::int64_t episodes = sums.back() == 0 ? 0 : random.between(1, kEpisodesMax);
   DrawnPlan drawn;
@@ -75,7 +83,7 @@ DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
         std::ranges::lower_bound(sums, random.between(1, sums.back())) - sums.begin());
     Drawing drawing(arena, random);
     generators()[chosen].draw(drawing);
-    if (extend(drawn.plan, drawing.take(), arena, limits, without_faults)) {
+    if (extend(drawn.plan, drawing.take(), arena, limits, allowed)) {
       drawn.generators.push_back(chosen);
     }
   }

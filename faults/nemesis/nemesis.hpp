@@ -15,8 +15,11 @@
 namespace drydock::faults {
 
 enum class Limits : std::uint8_t {
-  // No episode suspends a guarantee. The loss of the master is drawn where it keeps durability and
-  // integrity.
+  // No plan suspends a guarantee, but for two things that a mode is meant to survive at a known
+  // price. Where sends wait for no flush, half of the runs may crash the master: they keep
+  // integrity
+  // and progress. Where sends wait for the slave, the master may be lost: that keeps integrity and
+  // durability.
   atlas,
   unlimited,
 };

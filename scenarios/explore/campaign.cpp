@@ -29,8 +29,8 @@ faults::Member member_of(const Drill& drill, const std::string& name, const std:
   return member;
 }
 
-// Loss, corruption and skipped messages are damage unless an expectation allows them; the others
-// only if one forbids them.
+// Loss, corruption, disorder and skipped messages are damage unless an expectation allows them; the
+// others only if one forbids them.
 std::vector<std::string> conditions_of(const faults::Suspensions& suspended,
                                        const StoreConfiguration& store) {
   std::vector<std::string> conditions = {"failed_stored = 0"};
@@ -41,7 +41,7 @@ std::vector<std::string> conditions_of(const faults::Suspensions& suspended,
     conditions.insert(conditions.end(), {"delivered_gone = 0", "delivered_out_of_order = 0"});
   }
   if (suspended.contains(Guarantee::integrity)) {
-    conditions.emplace_back("corruption >= 0");
+    conditions.insert(conditions.end(), {"corruption >= 0", "order_violations >= 0"});
   } else if (store.message_index_enable && store.index.entries <= kIndexEntriesJudged) {
     conditions.insert(conditions.end(), {"index.endless = 0", "index.missed = 0"});
   }

@@ -23,6 +23,15 @@ std::string line(const std::string& label, const std::string& text) {
   return reports::paragraph(label, text, kLabelWidth, terminal_width());
 }
 
+std::string how_often(const std::map<std::string, std::int64_t>& reasons) {
+  std::int64_t total = 0;
+  for (const auto& [reason, runs] : reasons) total += runs;
+  const auto most =
+      std::ranges::max_element(reasons, {}, [](const auto& row) { return row.second; });
+  return "in " + counted(total, "run") + (reasons.size() > 1 ? "; most often: " : ": ") +
+         most->first;
+}
+
 std::string runs_with(const Coverage& coverage, const std::string& feature, const char* none) {
   const auto found = coverage.find(feature);
   return found == coverage.end() ? none : count_text(found->second);
@@ -73,7 +82,7 @@ void ExplorationReport::take(const ExploredRun& run) {
   virtual_ms_ += outcome.virtual_ns / 1'000'000;
   cpu_us_ += outcome.cpu_ns / 1'000;
   for (const auto& [guarantee, reason] : run.drawn.suspended) {
-    ++suspended_[std::string(name_of(guarantee)) + ": " + reason];
+    ++suspended_[guarantee][reason];
   }
   if (outcome.verdict == reports::Verdict::pass) {
     ++passed_;
@@ -107,8 +116,8 @@ std::string ExplorationReport::summary() const {
                                   std::to_string(group.example.drawn.trial.seed) + ": " +
                                   group.example.outcome.note);
   }
-  for (const auto& [what, runs] : suspended_) {
-    text += line("not checked", "in " + counted(runs, "run") + ", " + what);
+  for (const auto& [guarantee, reasons] : suspended_) {
+    text += line("not checked", std::string(name_of(guarantee)) + " " + how_often(reasons));
   }
   if (cpu_us_ == 0) return text;
   return text + line("speed", count_text(runs_ * 3'600'000'000 / cpu_us_) + " runs per CPU hour, " +

@@ -35,7 +35,7 @@ class ExplorationReport {
   std::int64_t acked_ = 0;
   std::int64_t virtual_ms_ = 0;
   std::int64_t cpu_us_ = 0;
-  std::map<std::string, std::int64_t> suspended_;  // Runs, by guarantee and reason.
+  std::map<faults::Guarantee, std::map<std::string, std::int64_t>> suspended_;  // Runs by reason.
   std::map<std::string, Group> groups_;
 };
 
