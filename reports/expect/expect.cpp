@@ -101,6 +101,13 @@ void find_damage_of_store(const RunResult& run, const std::vector<Expectation>& 
     findings.add(Verdict::safety, counted(run.deliveries.skipped, "message") +
                                       " in the queues that a consumer was put past");
   }
+  const LedgerReport& effects = run.deliveries.effects;
+  if (effects.missing > 0 && !allow(expectations, Metric::effects_missing)) {
+    findings.add(Verdict::safety, counted(effects.missing, "order") + " consumed without effect");
+  }
+  if (effects.twice > 0 && !allow(expectations, Metric::effects_twice)) {
+    findings.add(Verdict::safety, counted(effects.twice, "order") + " carried out twice");
+  }
 }
 
 // What a shared disk has seen itself.
@@ -282,6 +289,9 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
     case Metric::delivery_skipped: return run.deliveries.skipped;
     case Metric::undelivered: return run.deliveries.undelivered;
     case Metric::delivered_out_of_order: return run.deliveries.out_of_order;
+    case Metric::effects_done: return run.deliveries.effects.done;
+    case Metric::effects_missing: return run.deliveries.effects.missing;
+    case Metric::effects_twice: return run.deliveries.effects.twice;
     case Metric::stale_reads: return run.ownership.stale_reads;
     case Metric::foreign_writes: return run.ownership.foreign_writes;
     case Metric::rto_fault: return run.rto.fault_ns;

@@ -87,12 +87,24 @@ struct DeliveryRecord {
   friend bool operator==(const DeliveryRecord&, const DeliveryRecord&) = default;
 };
 
+// A line in the books of a consumer that reserves stock for orders. An order is a logical send.
+struct LedgerEntry {
+  enum class What : std::uint8_t {
+    reserved,  // The database has committed a reservation for the order.
+    consumed,  // The listener has said CONSUME_SUCCESS: nobody owes it the message again.
+  };
+  std::uint32_t consumer = 0;  // An index of History::consumers.
+  std::uint64_t key = 0;
+  What what = What::reserved;
+};
+
 struct History {
   std::vector<BrokerRecord> brokers;
   std::vector<ProducerRecord> producers;
   std::vector<ConsumerRecord> consumers;
   std::vector<SendRecord> sends;           // In the order of their invocation.
   std::vector<DeliveryRecord> deliveries;  // In the order in which they came.
+  std::vector<LedgerEntry> ledger;
 
   std::int64_t timeout_ns(const SendRecord& send) const {
     return producers.at(send.producer).timeout_ns;

@@ -115,6 +115,9 @@ std::string_view name_of(Metric metric) {
     case Metric::delivery_skipped: return "delivery_skipped";
     case Metric::undelivered: return "undelivered";
     case Metric::delivered_out_of_order: return "delivered_out_of_order";
+    case Metric::effects_done: return "effects.done";
+    case Metric::effects_missing: return "effects.missing";
+    case Metric::effects_twice: return "effects.twice";
     case Metric::stale_reads: return "stale_reads";
     case Metric::foreign_writes: return "foreign_writes";
     case Metric::rto_fault: return "rto.fault";

@@ -207,6 +207,15 @@ struct OrderReport {
   friend bool operator==(const OrderReport&, const OrderReport&) = default;
 };
 
+// What became of orders (reports/delivery/ledger). Each counts once per consumer.
+struct LedgerReport {
+  std::int64_t done = 0;     // Stock was reserved, once or more.
+  std::int64_t missing = 0;  // Consumed, and no stock was reserved.
+  std::int64_t twice = 0;    // Stock was reserved more than once.
+
+  friend bool operator==(const LedgerReport&, const LedgerReport&) = default;
+};
+
 // What consumers were given (reports/delivery). Messages of all consumers together.
 struct DeliveryReport {
   std::int64_t delivered = 0;  // Different messages, each counted once per consumer.
@@ -216,6 +225,7 @@ struct DeliveryReport {
   std::int64_t undelivered = 0;   // In the final queues, and never delivered: the skipped ones, and
                                   // those to which the consumer had not come yet.
   std::int64_t out_of_order = 0;  // First given after a later one of their queue.
+  LedgerReport effects = {};
 
   friend bool operator==(const DeliveryReport&, const DeliveryReport&) = default;
 };

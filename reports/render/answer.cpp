@@ -32,6 +32,8 @@ struct Configuration {
       sum.phantoms += one.phantoms;
       sum.order_violations += one.order_violations;
       sum.deliveries.skipped += one.deliveries.skipped;
+      sum.deliveries.effects.missing += one.deliveries.effects.missing;
+      sum.deliveries.effects.twice += one.deliveries.effects.twice;
       sum.ownership.stale_reads += one.ownership.stale_reads;
       sum.ownership.foreign_writes += one.ownership.foreign_writes;
       sum.duplicates += one.duplicates;
@@ -162,6 +164,8 @@ std::string besides(const CellSummary& s) {
       {s.index_endless, "whose chain in the index never ends"},
       {s.deliveries.skipped, "that a consumer was put past"},
       {s.deliveries.out_of_order, "given to a consumer out of order"},
+      {s.deliveries.effects.missing, "consumed without effect"},
+      {s.deliveries.effects.twice, "carried out twice"},
       {s.ownership.stale_reads, "blocks read stale"},
       {s.ownership.foreign_writes, "blocks written against the ownership"}};
   std::string text;
@@ -320,7 +324,8 @@ std::string more_unknown(std::int64_t after, std::int64_t before) {
 // What is wrong besides losses.
 std::int64_t other_damage(const CellSummary& s) {
   return s.corrupt + s.phantoms + s.order_violations + s.deliveries.skipped +
-         s.ownership.stale_reads + s.ownership.foreign_writes;
+         s.deliveries.effects.missing + s.deliveries.effects.twice + s.ownership.stale_reads +
+         s.ownership.foreign_writes;
 }
 
 std::string with_price(const Configuration& other, const Configuration& own) {

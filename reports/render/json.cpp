@@ -206,11 +206,21 @@ Json json_of(const DeliveryReport& deliveries, bool store_read) {
           {"skipped", of_store(deliveries.skipped)},
           {"gone", of_store(deliveries.gone)},
           {"undelivered", of_store(deliveries.undelivered)},
-          {"out_of_order", of_store(deliveries.out_of_order)}};
+          {"out_of_order", of_store(deliveries.out_of_order)},
+          {"effects_done", of_store(deliveries.effects.done)},
+          {"effects_missing", of_store(deliveries.effects.missing)},
+          {"effects_twice", of_store(deliveries.effects.twice)}};
 }
 DeliveryReport deliveries_from(const Json& json) {
-  return {json.at("delivered"), json.at("again"),       json.at("skipped"),
-          json.at("gone"),      json.at("undelivered"), json.at("out_of_order")};
+  const LedgerReport effects{json.at("effects_done"), json.at("effects_missing"),
+                             json.at("effects_twice")};
+  return {json.at("delivered"),
+          json.at("again"),
+          json.at("skipped"),
+          json.at("gone"),
+          json.at("undelivered"),
+          json.at("out_of_order"),
+          effects};
 }
 
 OrderReport order_from(const Json& json) {

@@ -59,6 +59,9 @@ CellSummary summarise(const CellResult& cell) {
     summary.deliveries.gone += run.deliveries.gone;
     summary.deliveries.undelivered += run.deliveries.undelivered;
     summary.deliveries.out_of_order += run.deliveries.out_of_order;
+    summary.deliveries.effects.done += run.deliveries.effects.done;
+    summary.deliveries.effects.missing += run.deliveries.effects.missing;
+    summary.deliveries.effects.twice += run.deliveries.effects.twice;
     summary.ownership.stale_reads += run.ownership.stale_reads;
     summary.ownership.foreign_writes += run.ownership.foreign_writes;
     for (const TakeoverFacts& takeover : run.takeovers) {

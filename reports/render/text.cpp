@@ -198,6 +198,21 @@ std::string deliveries_of(const DrillResult& result) {
   return all == 0 && !none_read ? "" : table(rows);
 }
 
+// What became of orders; empty if no consumer keeps an inventory.
+std::string orders_of(const DrillResult& result) {
+  std::vector<std::vector<std::string>> rows{
+      {"orders", "carried out", "consumed without effect", "carried out twice"}};
+  std::int64_t all = 0;
+  for (const CellResult& cell : result.cells) {
+    const CellSummary s = summarise(cell);
+    const LedgerReport& effects = s.deliveries.effects;
+    all += effects.done + effects.missing;
+    rows.push_back({cell_name(cell), store_text(s, effects.done), store_text(s, effects.missing),
+                    store_text(s, effects.twice)});
+  }
+  return all == 0 ? "" : table(rows);
+}
+
 // "2.10 s/3.00 s", or why there is no such figure.
 std::string steady_text(const CellSummary& s) {
   const auto reached = static_cast<std::size_t>(Steady::reached);
@@ -348,10 +363,10 @@ std::string render_text(const DrillResult& result, std::size_t width) {
   out += "\n" + cells_table(result);
   out += "\n" + counted_apart(result);
   for (const std::string& part :
-       {deliveries_of(result), outage(result), takeovers(result), sends(result), waits(result),
-        render_remedies(result, width), expectations(result, width), failed_runs(result, width),
-        list("warnings", facts.warnings, width), list("assumed", facts.assumed, width),
-        list("not modelled", facts.not_modelled, width)}) {
+       {deliveries_of(result), orders_of(result), outage(result), takeovers(result), sends(result),
+        waits(result), render_remedies(result, width), expectations(result, width),
+        failed_runs(result, width), list("warnings", facts.warnings, width),
+        list("assumed", facts.assumed, width), list("not modelled", facts.not_modelled, width)}) {
     if (!part.empty()) out += "\n" + part;
   }
   out += "\n" + paragraph("",

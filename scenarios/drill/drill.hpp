@@ -201,6 +201,13 @@ struct ProducerSpec {
   bool latency_fault_tolerance = false;  // sendLatencyFaultEnable
 };
 
+// How a consumer of orders deals with those that come again: scenarios/workload/inventory.hpp.
+enum class Idempotence : std::uint8_t { skip_started, skip_succeeded, one_transaction };
+struct InventorySpec {
+  Idempotence idempotence = Idempotence::skip_started;
+  Duration statement;  // What each statement takes at its database.
+};
+
 // A consumer: reads every queue of a topic from the beginning, as messages come.
 struct ConsumerSpec {
   std::string name;  // Of its group, too.
@@ -212,6 +219,7 @@ struct ConsumerSpec {
   Duration after;        // From the start of the load to its own.
   Duration pause =
       Duration::ms(100);  // Before it asks again where an answer brought it no further.
+  std::optional<InventorySpec> inventory = std::nullopt;  // None: it only reads.
 };
 
 // The key and some body: see scenarios/workload/records.hpp.

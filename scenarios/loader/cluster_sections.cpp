@@ -7,6 +7,7 @@
 #include "scenarios/drill/conf_key.hpp"
 #include "scenarios/loader/did_you_mean.hpp"
 #include "scenarios/loader/sections.hpp"
+#include "scenarios/loader/word.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -46,8 +47,22 @@ std::string read_consumed_topic(const JsonAt& json, const Drill& drill) {
   return topic;
 }
 
+InventorySpec read_inventory(const JsonAt& json) {
+  json.allow_only({"idempotence", "statement"});
+  constexpr std::array<Word<Idempotence>, 3> kWords{
+      {{"skip-started", Idempotence::skip_started},
+       {"skip-succeeded", Idempotence::skip_succeeded},
+       {"one-transaction", Idempotence::one_transaction}}};
+  const InventorySpec inventory{read_word(json.at("idempotence"), kWords),
+                                json.at("statement").duration()};
+  if (inventory.statement == Duration()) {
+    json.at("statement").refuse("must be more than 0: no fault could come between two of them");
+  }
+  return inventory;
+}
+
 ConsumerSpec read_consumer(const std::string& name, const JsonAt& json, const Drill& drill) {
-  json.allow_only({"host", "broker", "topic", "batch", "after", "pause", "ordered"});
+  json.allow_only({"host", "broker", "topic", "batch", "after", "pause", "ordered", "inventory"});
   ConsumerSpec consumer;
   consumer.name = name;
   consumer.host = read_host_name(json.at("host"), drill);
@@ -58,6 +73,7 @@ ConsumerSpec read_consumer(const std::string& name, const JsonAt& json, const Dr
   if (json.has("after")) consumer.after = json.at("after").duration();
   if (json.has("ordered")) consumer.ordered = json.at("ordered").boolean();
   if (json.has("pause")) consumer.pause = json.at("pause").duration();
+  if (json.has("inventory")) consumer.inventory = read_inventory(json.at("inventory"));
   return consumer;
 }
 

@@ -213,6 +213,11 @@ reports::Expectation read_expectation(const JsonAt& json, const Drill& drill) {
   if (expectation.over == reports::Over::total && reports::is_time(expectation.metric)) {
     json.at(over).refuse("times have no total");
   }
+  const auto keeps_one = [](const ConsumerSpec& each) { return each.inventory.has_value(); };
+  if (reports::name_of(expectation.metric).starts_with("effects.") &&
+      std::ranges::none_of(drill.consumers, keeps_one)) {
+    json.at(over).refuse("speaks of orders, and no consumer in /load/consumers has an inventory");
+  }
   if (json.has("of")) {
     read_whose(json.at("of"), drill, expectation);
   } else if (reports::is_of_disks(expectation.metric)) {

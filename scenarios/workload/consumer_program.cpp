@@ -51,7 +51,7 @@ Task<bool> find_queues(Context& context, PullConsumer& consumer) {
 }  // namespace
 
 Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination destination,
-                        Recorder& recorder) {
+                        Recorder& recorder, OrderTable& orders) {
   if (spec.after > Duration()) {
     const MonotonicTime begin = context.clock.now() + spec.after;
     Result<void> told_to_stop = co_await context.terminate.wait(begin);
@@ -71,6 +71,10 @@ Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination 
                           .key = key_of(message),
                           .queue_id = message.queue.queue_id,
                           .queue_offset = message.queue_offset.value()});
+      if (!spec.inventory) continue;
+      InventoryListener listener{context.clock, *spec.inventory, orders, recorder, number};
+      Result<void> consumed = co_await listener.consume(key_of(message));
+      if (!consumed) co_return;
     }
   }
   consumer->note_consumed();

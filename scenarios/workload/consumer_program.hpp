@@ -5,12 +5,14 @@
 #include "engine/runtime/context.hpp"
 #include "scenarios/drill/drill.hpp"
 #include "scenarios/workload/destination.hpp"
+#include "scenarios/workload/inventory.hpp"
 #include "scenarios/workload/recorder.hpp"
 
 namespace drydock::scenarios {
 
-// A life of its own goes on where the group has come to. `spec` and `recorder` outlive the process.
+// A life of its own goes on where the group has come to. `spec`, `recorder` and `orders` outlive
+// the process.
 Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination destination,
-                        Recorder& recorder);
+                        Recorder& recorder, OrderTable& orders);
 
 }  // namespace drydock::scenarios

@@ -1,6 +1,7 @@
 scenarios_workload_lib = static_library('scenarios-workload',
   'bodies.cpp',
   'consumer_program.cpp',
+  'inventory.cpp',
   'owner_program.cpp',
   'producer_program.cpp',
   'reader_program.cpp',

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "reports/delivery/delivery.hpp"
+#include "reports/delivery/ledger.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/loss/provenance.hpp"
@@ -447,6 +448,7 @@ reports::RunResult SimRun::result() {
   if (store.read) {
     run.order = reports::check_order(history, store);
     run.deliveries = reports::check_deliveries(history, store, run.replicas);
+    run.deliveries.effects = reports::check_ledger(history);
     if (provenance_ == Provenance::full) {
       reports::trace_copies(history, store_traces(), run.faults, fault_ns, run.loss);
     }

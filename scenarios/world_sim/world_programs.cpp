@@ -86,8 +86,9 @@ Destination SimWorld::destination_of(const std::string& broker, const Drill& dri
 
 void SimWorld::add_consumer(const ConsumerSpec& spec, const Drill& drill, const Cell& cell) {
   const Destination from = destination_of(spec.broker, drill, cell);
-  sim::Program program = [this, &spec, from](Context& context) {
-    return run_consumer(context, spec, from, recorder_);
+  sim::Program program = [this, &spec, from,
+                          orders = std::make_shared<OrderTable>()](Context& context) {
+    return run_consumer(context, spec, from, recorder_, *orders);
   };
   consumers_.push_back(std::make_unique<Service>(*this, spec.name, "consumer", machine(spec.host),
                                                  std::move(program)));
