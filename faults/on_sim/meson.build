@@ -1,4 +1,5 @@
 faults_on_sim_lib = static_library('faults-on-sim',
+  'effects.cpp',
   'sim_injector.cpp',
   dependencies: [faults_plan_dep, sim_disk_dep],
   include_directories: root_include)

@@ -1,12 +1,14 @@
 // faults/on_sim carries out plans in the simulated world: kills and power losses at a virtual time,
-// at the n-th event, or at a crash point. It breaks things through the simulation's own means only
-// (SimProcess::kill, Host::lose_power, SimNetwork::cut), as events of their own, never from inside
-// the victim.
+// at the n-th event, at a crash point, at a level, or after one another. It breaks things through
+// the simulation's own means only (SimProcess::kill, Host::lose_power, SimNetwork::cut), as events
+// of their own, never from inside the victim.
 //
 // What it does not do: know what a cluster is made of. It asks `Targets`, which the composition
 // root implements.
 #pragma once
 
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,6 +18,16 @@
 #include "sim/host/host.hpp"
 
 namespace drydock::faults {
+
+// The links between two groups of hosts, which have none in common.
+struct Sides {
+  std::vector<std::string> here;
+  std::vector<std::string> there;  // Empty: all others.
+  CutDirection direction = CutDirection::both;
+};
+
+// What takes back a fault on one target. Where it is returned, empty means that the fault missed.
+using Undo = std::function<void()>;
 
 // The cluster as an injector needs it.
 class Targets {
@@ -59,13 +71,35 @@ class Targets {
   virtual bool lock_directory(const std::string& host, std::size_t fault,
                               const std::string& path) = 0;
   virtual void unlock_directory(const std::string& host, std::size_t fault) = 0;
-  // Stops what travels between the host and another one (empty: all others). Returns what `mend`
-  // takes.
-  virtual std::uint32_t cut(const std::string& host, const std::string& from,
-                            CutDirection direction) = 0;
+  // Stops what travels. Returns what `mend` takes.
+  virtual std::uint32_t cut(const Sides& sides, Traffic traffic) = 0;
   virtual void mend(std::uint32_t cut) = 0;
-  // Starts a process again, as its supervisor would. No effect if it runs or its host is dark.
+  // Starts a process again, as its supervisor would. One that was told to stop starts when it has;
+  // otherwise no effect if it runs or its host is dark.
   virtual void restart(const std::string& name) = 0;
+  // The hosts with a label ("zone=a").
+  virtual std::vector<std::string> hosts_labelled(const std::string& label) = 0;
+  // The processes of the topology on a host, whether they run or not.
+  virtual std::vector<std::string> processes_on(const std::string& host) = 0;
+  virtual std::int64_t level_of(Gauge gauge) = 0;
+  // Makes links worse, on top of what other faults do to them.
+  virtual Undo degrade(const Sides& sides, const LinkTrouble& trouble) = 0;
+  virtual void reset_connections(const Sides& sides) = 0;
+  // Starts a program that damages a file. False as of `remove_file`; if the program finds that it
+  // can change nothing, it calls `in_vain`.
+  virtual bool corrupt_file(const std::string& host, const Fault& fault,
+                            std::function<void()> in_vain) = 0;
+  // False if the file system of the host is not mounted, or has stopped already.
+  virtual bool abort_journal(const std::string& host) = 0;
+  // Makes a new file system on the disk of a host that is dark.
+  virtual void wipe(const std::string& host) = 0;
+  // Starts one more instance of a producer.
+  virtual Undo burst(const std::string& producer, std::int64_t rate_per_second) = 0;
+  // Starts a producer anew with at most that rate.
+  virtual Undo throttle(const std::string& producer, std::int64_t rate_per_second) = 0;
+  // These two miss a broker that does not serve; the first one a slave, too.
+  virtual Undo wipe_write_permission(const std::string& broker) = 0;
+  virtual bool delete_expired_files(const std::string& broker) = 0;
 };
 
 class SimInjector : public Injector {
@@ -113,31 +147,48 @@ class SimInjector : public Injector {
   struct Armed {
     Armed(SimInjector& injector, std::size_t index)
         : begin(injector, index, &SimInjector::on_begin),
-          end(injector, index, &SimInjector::on_end) {}
+          end(injector, index, &SimInjector::on_end),
+          look(injector, index, &SimInjector::on_look) {}
     Moment begin;
     Moment end;
-    std::uint32_t cut = 0;              // Of an active net.partition.
-    sim::DiskFaultId trouble{};         // Of an active fault of a disk,
-    int link = 0;                       // but for disk.cut.
-    sim::SimProcess* client = nullptr;  // Of an active net.stray-client.
-    bool room_owed = false;             // Of a disk.fill whose end has found its host dark.
+    Moment look;                   // At a gauge.
+    std::vector<std::string> hit;  // Hosts or processes.
+    std::vector<Undo> undo;
+    bool room_owed = false;  // Of a disk.fill whose end has found a host dark.
+  };
+  // What the faults of one host have in common: it goes on when the last of them has ended.
+  struct HostState {
+    int boots = 0;
+    int held_dark = 0;
+    int pauses = 0;  // Of the present boot.
+    std::int64_t drift_ppm = 0;
   };
 
-  std::optional<std::string> refuse(const Fault& fault);
+  // What a selector means now.
+  std::vector<std::string> hosts_meant(const Selector& selector);
+  std::vector<std::string> processes_meant(const Selector& selector);
+  std::vector<std::string> meant_by(const Fault& fault);
+  std::optional<std::string> refuse(const Fault& fault, std::size_t index);
   void arm_trigger(std::size_t index);
   void arm_crash_point(std::size_t index, sim::SimProcess& process);
   void on_begin(std::size_t index);
   void on_end(std::size_t index);
-  // Each is false if there was nothing to break.
-  bool begin(std::size_t index);
-  bool begin_on_process(const Fault& fault, FaultStatus& status);
-  bool begin_on_host(const Fault& fault, FaultStatus& status);
-  bool begin_partition(std::size_t index);
-  bool begin_stray_client(std::size_t index);
-  bool begin_on_disk(std::size_t index);
-  bool begin_cut_of_disk(std::size_t index);
-  bool begin_fill(std::size_t index);
-  void end_on_disk(std::size_t index);
+  void on_look(std::size_t index);
+  void arm_followers(std::size_t index, AfterFault::Edge edge);
+  void miss(std::size_t index);
+
+  // effects.cpp. Each is empty if there was nothing to break.
+  Undo begin_on_links(std::size_t index);
+  Undo begin_on(std::size_t index, const std::string& target);
+  Undo begin_on_process(const Fault& fault, const std::string& name);
+  Undo begin_on_broker(const Fault& fault, const std::string& name);
+  Undo begin_on_host(const Fault& fault, const std::string& name);
+  Undo begin_on_disk(std::size_t index, const std::string& host);
+  Undo begin_on_files(std::size_t index, const std::string& host);
+  Undo hold_dark(const std::string& host);
+  Undo make_read_only(const std::string& host);
+  void add_drift(const std::string& host, std::int64_t ppm);
+  static std::string list_of(const std::vector<std::string>& names);
 
   sim::Kernel& kernel_;
   Targets& targets_;
@@ -146,6 +197,8 @@ class SimInjector : public Injector {
   std::int64_t latest_began_ns_ = -1;
   std::vector<FaultStatus> statuses_;
   std::vector<std::unique_ptr<Armed>> armed_;
+  std::map<std::string, HostState> hosts_;
+  std::map<ProcessId, int> pauses_;
 };
 
 }  // namespace drydock::faults

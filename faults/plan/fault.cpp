@@ -1,5 +1,7 @@
 #include "faults/plan/fault.hpp"
 
+#include "faults/plan/catalogue.hpp"
+
 namespace drydock::faults {
 namespace {
 
@@ -12,34 +14,6 @@ std::optional<Enum> find_by_name(std::string_view name, NameOf name_of_value) {
   }
   return std::nullopt;
 }
-
-}  // namespace
-
-std::string_view name_of(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::process_kill: return "process.kill";
-    case FaultKind::host_power_loss: return "host.power-loss";
-    case FaultKind::host_panic: return "host.panic";
-    case FaultKind::host_destroy: return "host.destroy";
-    case FaultKind::net_partition: return "net.partition";
-    case FaultKind::disk_hang: return "disk.hang";
-    case FaultKind::disk_slow: return "disk.slow";
-    case FaultKind::disk_error: return "disk.error";
-    case FaultKind::disk_flush_lie: return "disk.flush-lie";
-    case FaultKind::disk_cut: return "disk.cut";
-    case FaultKind::disk_fill: return "disk.fill";
-    case FaultKind::net_stray_client: return "net.stray-client";
-    case FaultKind::fs_remove: return "fs.remove";
-    case FaultKind::fs_lock: return "fs.lock";
-    case FaultKind::fs_sync: return "fs.sync";
-    case FaultKind::operator_promote: return "operator.promote";
-    case FaultKind::operator_demote: return "operator.demote";
-    case FaultKind::count_: break;
-  }
-  return "unnamed";
-}
-
-namespace {
 
 std::string text_of(const DiskRange& range) {
   std::string text = range.file.empty() ? "" : " of " + range.file;
@@ -54,11 +28,18 @@ std::string detail_of(const Fault& fault) {
   if (fault.kind == FaultKind::disk_fill) {
     return std::to_string(fault.trouble.used_percent) + " % used";
   }
+  const Parameters& given = fault.parameters;
+  if (takes(fault.kind, "damage")) {
+    return fault.file + ", " + std::string(name_of(given.damage.how)) + " at " +
+           std::to_string(given.damage.offset_bytes) + " B";
+  }
   if (has_path(fault.kind)) return fault.file;
-  const bool of_commands = fault.kind == FaultKind::disk_hang ||
-                           fault.kind == FaultKind::disk_slow ||
-                           fault.kind == FaultKind::disk_error;
-  if (!of_commands) return "";
+  if (takes(fault.kind, "by")) return std::to_string(given.step.count_ms()) + " ms";
+  if (takes(fault.kind, "ppm")) return std::to_string(given.drift_ppm) + " ppm";
+  if (takes(fault.kind, "rate")) return std::to_string(given.rate_per_second) + "/s";
+  const Traffic traffic = fault.separation.traffic;
+  if (traffic != Traffic::all) return std::string(name_of(traffic));
+  if (!takes(fault.kind, "part")) return "";
   const DiskTrouble& trouble = fault.trouble;
   std::string detail(name_of(trouble.part));
   if (trouble.range) detail += text_of(*trouble.range);
@@ -90,6 +71,37 @@ std::string_view name_of(CutDirection direction) {
   return "unnamed";
 }
 
+std::string_view name_of(Traffic traffic) {
+  switch (traffic) {
+    case Traffic::all: return "all";
+    case Traffic::clients: return "clients";
+    case Traffic::replication: return "replication";
+    case Traffic::name_service: return "name-service";
+    case Traffic::count_: break;
+  }
+  return "unnamed";
+}
+
+std::string_view name_of(Gauge gauge) {
+  switch (gauge) {
+    case Gauge::replication_lag: return "replication-lag";
+    case Gauge::unflushed: return "unflushed";
+    case Gauge::unanswered_sends: return "unanswered-sends";
+    case Gauge::count_: break;
+  }
+  return "unnamed";
+}
+
+std::string_view name_of(Damage damage) {
+  switch (damage) {
+    case Damage::flip: return "flip";
+    case Damage::zeros: return "zeros";
+    case Damage::truncate: return "truncate";
+    case Damage::count_: break;
+  }
+  return "unnamed";
+}
+
 std::optional<CutDirection> cut_direction_named(std::string_view name) {
   return find_by_name<CutDirection>(name,
                                     [](CutDirection direction) { return name_of(direction); });
@@ -104,6 +116,7 @@ std::optional<CrashPoint> crash_point_named(std::string_view name) {
 }
 
 std::string text_of(const Selector& selector) {
+  if (selector.by == Selector::By::label) return "label:" + selector.value;
   return selector.by == Selector::By::role ? "role:" + selector.value : selector.value;
 }
 

@@ -19,7 +19,7 @@ struct FaultStatus {
     ended,
   };
   State state = State::armed;
-  std::string target;          // The name that the selector meant when it fired.
+  std::string target;          // Whom it hit when it fired: "a", or by a label "a, b".
   std::int64_t began_ns = -1;  // The run's time, ns since its start.
   std::int64_t ended_ns = -1;
 };

@@ -1,4 +1,5 @@
 faults_plan_lib = static_library('faults-plan',
+  'catalogue.cpp',
   'disk_trouble.cpp',
   'fault.cpp',
   dependencies: types_dep,

@@ -12,7 +12,7 @@ namespace {
 // Faults of one host or process: what they do depends on who was there.
 bool hits_one(const std::string& fault) {
   return fault == "process.kill" || fault == "host.power-loss" || fault == "host.panic" ||
-         fault == "host.destroy";
+         fault == "host.destroy" || fault == "disk.wipe";
 }
 
 // Of the brokers that were hit: "" if the master was, or " of s, not of the master".
@@ -51,14 +51,19 @@ std::string effect_of(const LossMechanism& m) {
     return m.what + " takes nothing from memory and disks";
   }
   if (m.fault == "disk.error") return effect_of_errors(m);
-  if (m.fault == "net.partition") return "net.partition leaves memory and disks as they are";
   if (m.fault == "net.stray-client") return "net.stray-client touches neither memory nor disks";
   if (m.fault == "fs.remove") return "fs.remove takes " + m.detail + " from its host";
   if (m.fault == "fs.sync") return "fs.sync writes back what it finds";
   if (m.fault == "fs.lock") return "fs.lock leaves memory and disks as they are";
+  if (m.fault == "fs.corrupt") return m.what + " changes what was stored";
+  if (m.fault == "fs.read-only") return "fs.read-only lets nothing more become durable";
+  if (m.fault.starts_with("net.") || m.fault.starts_with("clock.") || m.fault.ends_with(".pause")) {
+    return m.what + " leaves memory and disks as they are";
+  }
   if (!hits_one(m.fault)) return m.fault + " happened";
   if (m.hit.empty()) return m.fault + " on " + m.target + " touches no broker's log";
   if (m.fault == "process.kill") return "process.kill leaves the page cache to the kernel";
+  if (m.fault == "disk.wipe") return "disk.wipe empties the disk" + whose(m);
   if (m.fault == "host.destroy") {
     return m.hit_master ? "host.destroy takes the master's disk with it"
                         : "host.destroy takes the disk" + whose(m);
@@ -79,8 +84,7 @@ const ReplicaFacts& master_of(const RunResult& run, std::int32_t group) {
 const ReplicaFacts& master_hit(const RunResult& run) {
   const FaultFact* const fault = run.fault();
   for (const ReplicaFacts& replica : run.replicas) {
-    const bool hit =
-        fault != nullptr && (replica.host == fault->target || replica.broker == fault->target);
+    const bool hit = fault != nullptr && (fault->hits(replica.host) || fault->hits(replica.broker));
     if (hit) return master_of(run, replica.group);
   }
   return run.replicas.front();
@@ -97,7 +101,7 @@ void take_fault(const RunResult& run, LossMechanism& m) {
   m.detail = run.fault()->detail;
   m.file_system = run.fault()->file_system;
   for (const ReplicaFacts& replica : run.replicas) {
-    if (replica.host != m.target && replica.broker != m.target) continue;
+    if (!run.fault()->hits(replica.host) && !run.fault()->hits(replica.broker)) continue;
     m.hit.push_back(replica.broker);
     if (&replica == &master_of(run, replica.group)) m.hit_master = true;
   }

@@ -123,7 +123,7 @@ class Copies {
     std::vector<std::int32_t> found;
     for (std::size_t i = 0; i < faults_.size(); ++i) {
       const FaultFact& fault = faults_[i];
-      if (!fault.breaks || (fault.target != trace.host && fault.target != trace.broker)) continue;
+      if (!fault.breaks || (!fault.hits(trace.host) && !fault.hits(trace.broker))) continue;
       if (fault.began_ns < from_ns || fault.began_ns > to_ns) continue;
       found.push_back(static_cast<std::int32_t>(i));
     }
@@ -144,7 +144,7 @@ class Copies {
   // What this fault does to the copy; kept: nothing. `gone`: no later recovery found it.
   CopyEnd effect_of(const StoreTrace& trace, const FaultFact& fault, const CopyHistory& copy,
                     bool gone) const {
-    if (fault.kind == "host.destroy") return CopyEnd::destroyed;
+    if (fault.kind == "host.destroy" || fault.kind == "disk.wipe") return CopyEnd::destroyed;
     const bool dark = fault.kind == "host.power-loss";
     const bool host_stops = dark || fault.kind == "host.panic";
     if ((!host_stops && fault.kind != "process.kill") || !gone) return CopyEnd::kept;
@@ -275,7 +275,7 @@ std::string describe(const RunResult& run, const CopyHistory& copy) {
 const FaultFact* lie_about(const std::vector<FaultFact>& faults, const std::string& host,
                            std::int64_t flushed_ns) {
   const auto lie = std::ranges::find_if(faults, [&](const FaultFact& fault) {
-    return fault.kind == "disk.flush-lie" && fault.target == host && fault.began_ns >= 0 &&
+    return fault.kind == "disk.flush-lie" && fault.hits(host) && fault.began_ns >= 0 &&
            fault.began_ns <= flushed_ns && (fault.ended_ns < 0 || flushed_ns < fault.ended_ns);
   });
   return lie == faults.end() ? nullptr : &*lie;

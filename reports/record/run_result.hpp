@@ -42,6 +42,11 @@ struct FaultFact {
 
   // "disk.hang (data-writes)"
   std::string what() const { return detail.empty() ? kind : kind + " (" + detail + ")"; }
+  // Whether that host or process is its target, or one of them ("a, b"). A fault of links
+  // ("a from b") hits none.
+  bool hits(const std::string& name) const {
+    return !target.contains(" from ") && (", " + target + ", ").contains(", " + name + ", ");
+  }
   // None: it never ended.
   std::optional<std::int64_t> outage_ns() const {
     if (!rto_fault_ns || !rto_client_ns) return std::nullopt;

@@ -33,14 +33,38 @@ std::string host_named(const Drill& drill, const std::string& name) {
     if (name_server.name == name) return name_server.host;
   }
   const bool is_host = std::ranges::find(drill.hosts, name, &HostSpec::name) != drill.hosts.end();
-  return is_host ? name : "";
+  if (is_host) return name;
+  for (const ProducerSpec& producer : drill.producers) {
+    if (producer.name == name) return producer.host;
+  }
+  for (const ConsumerSpec& consumer : drill.consumers) {
+    if (consumer.name == name) return consumer.host;
+  }
+  return "";
 }
 
 std::string host_at_start(const Drill& drill, const faults::Selector& selector) {
   if (selector.by == faults::Selector::By::name) return host_named(drill, selector.value);
   if (selector.value == "nameserver") return drill.name_servers.front().host;
+  if (selector.value == "producer") return drill.producers.front().host;
+  if (selector.value == "consumer") return drill.consumers.front().host;
   const auto broker = std::ranges::find(drill.brokers, selector.value, &BrokerSpec::role);
   return broker == drill.brokers.end() ? "" : broker->host;
+}
+
+std::vector<std::string> hosts_at_start(const Drill& drill, const faults::Selector& selector) {
+  std::vector<std::string> hosts;
+  if (selector.by != faults::Selector::By::label) {
+    const std::string host = host_at_start(drill, selector);
+    if (!host.empty()) hosts.push_back(host);
+    return hosts;
+  }
+  for (const HostSpec& host : drill.hosts) {
+    for (const auto& [key, value] : host.labels) {
+      if (key + "=" + value == selector.value) hosts.push_back(host.name);
+    }
+  }
+  return hosts;
 }
 
 const SharedDiskSpec* shared_disk_of(const Drill& drill, const std::string& host) {

@@ -337,11 +337,14 @@ inline constexpr const char* kAllOthers = "others";
 struct FaultSpec {
   faults::FaultKind kind = faults::FaultKind::count_;
   faults::Selector on;
-  std::variant<BetweenTimes, faults::AtEvent, faults::AtCrashPoint> when;
+  std::variant<BetweenTimes, faults::AtEvent, faults::AtCrashPoint, faults::AtLevel,
+               faults::AfterFault>
+      when;
   std::optional<Duration> lasts;
-  faults::Separation separation = {};  // Of net.partition; its `from` of net.stray-client, too.
+  faults::Separation separation = {};  // Of net.*.
   faults::DiskTrouble trouble = {};    // Of disk.*.
-  std::string file = {};               // Of fs.remove and fs.sync; of fs.lock: the directory.
+  std::string file = {};               // Of faults of a file; of fs.lock: the directory.
+  faults::Parameters parameters = {};
 };
 
 // One dimension of the matrix: a key of broker.conf, or a place of the scenario (it has a slash),
@@ -402,6 +405,8 @@ bool has_several_groups(const Drill& drill);
 std::string host_named(const Drill& drill, const std::string& name);
 // The host of what a selector means at the start; empty if there is none.
 std::string host_at_start(const Drill& drill, const faults::Selector& selector);
+// The same for a selector that may mean several, as a label does.
+std::vector<std::string> hosts_at_start(const Drill& drill, const faults::Selector& selector);
 
 // The disk that a host attaches together with others; null if it attaches none.
 const SharedDiskSpec* shared_disk_of(const Drill& drill, const std::string& host);

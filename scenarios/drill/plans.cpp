@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/types/random_stream.hpp"
+#include "faults/plan/catalogue.hpp"
 #include "scenarios/drill/cells.hpp"
 #include "scenarios/drill/units.hpp"
 
@@ -15,8 +16,12 @@ faults::Trigger draw_trigger(const FaultSpec& spec, std::size_t place, std::uint
         Duration::ns(stream.between(between->low.count_ns(), between->high.count_ns()))};
   }
   if (const auto* event = std::get_if<faults::AtEvent>(&spec.when)) return *event;
+  if (const auto* level = std::get_if<faults::AtLevel>(&spec.when)) return *level;
+  if (const auto* after = std::get_if<faults::AfterFault>(&spec.when)) return *after;
   return std::get<faults::AtCrashPoint>(spec.when);
 }
+
+std::string size_text(std::int64_t bytes) { return std::to_string(bytes) + " B"; }
 
 nlohmann::json json_of(const faults::Trigger& trigger) {
   if (const auto* at = std::get_if<faults::AtTime>(&trigger)) {
@@ -24,6 +29,15 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
   }
   if (const auto* event = std::get_if<faults::AtEvent>(&trigger)) {
     return {{"event", drydock::name_of(event->name)}, {"occurrence", event->occurrence}};
+  }
+  if (const auto* level = std::get_if<faults::AtLevel>(&trigger)) {
+    nlohmann::json json = {{"gauge", faults::name_of(level->gauge)}, {"at_least", level->at_least}};
+    if (faults::counts_bytes(level->gauge)) json["at_least"] = size_text(level->at_least);
+    return json;
+  }
+  if (const auto* after = std::get_if<faults::AfterFault>(&trigger)) {
+    const char* const key = after->edge == faults::AfterFault::Edge::end ? "after_end_of" : "after";
+    return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
   return {{"crash_point", drydock::name_of(point.point)}, {"occurrence", point.occurrence}};
@@ -33,8 +47,8 @@ nlohmann::json json_of(const faults::DiskRange& range) {
   nlohmann::json json = nlohmann::json::object();
   if (!range.file.empty()) json["file"] = range.file;
   if (!range.size_bytes) return json;
-  json["from"] = std::to_string(range.from_bytes) + " B";
-  json["size"] = std::to_string(*range.size_bytes) + " B";
+  json["from"] = size_text(range.from_bytes);
+  json["size"] = size_text(*range.size_bytes);
   return json;
 }
 
@@ -62,6 +76,29 @@ void add_trouble(const faults::Fault& fault, nlohmann::json& json) {
   }
 }
 
+// Those of its kind, but for a disk's.
+void add_members(const faults::Fault& fault, nlohmann::json& json) {
+  const auto add = [&](const char* member, nlohmann::json value) {
+    if (faults::takes(fault.kind, member)) json[member] = std::move(value);
+  };
+  const auto& [from, direction, traffic] = fault.separation;
+  add("from", from ? faults::text_of(*from) : kAllOthers);
+  add("direction", faults::name_of(direction));
+  if (traffic != faults::Traffic::all) add("traffic", faults::name_of(traffic));
+  add("file", fault.file);
+  add("directory", fault.file);
+  const auto& [link, damage, step, drift_ppm, rate_per_second] = fault.parameters;
+  if (link.latency > Duration()) add("latency", text_of(link.latency));
+  if (link.loss_percent > 0) add("loss", std::to_string(link.loss_percent) + "%");
+  if (link.bytes_per_second > 0) add("bandwidth", size_text(link.bytes_per_second) + "/s");
+  add("damage", faults::name_of(damage.how));
+  add("offset", size_text(damage.offset_bytes));
+  if (damage.how == faults::Damage::zeros) add("size", size_text(damage.size_bytes));
+  add("by", step < Duration() ? "-" + text_of(-step) : text_of(step));
+  add("ppm", drift_ppm);
+  add("rate", std::to_string(rate_per_second) + "/s");
+}
+
 }  // namespace
 
 faults::Plan draw_plan(const Cell& cell, std::uint64_t seed) {
@@ -69,7 +106,7 @@ faults::Plan draw_plan(const Cell& cell, std::uint64_t seed) {
   for (std::size_t i = 0; i < cell.faults.size(); ++i) {
     const FaultSpec& spec = cell.faults[i];
     plan.faults.push_back(faults::Fault{spec.kind, spec.on, draw_trigger(spec, i, seed), spec.lasts,
-                                        spec.separation, spec.trouble, spec.file});
+                                        spec.separation, spec.trouble, spec.file, spec.parameters});
   }
   return plan;
 }
@@ -81,17 +118,7 @@ std::string text_of(const faults::Plan& plan) {
                            {"on", faults::text_of(fault.on)},
                            {"when", json_of(fault.when)}};
     if (fault.lasts) json["for"] = text_of(*fault.lasts);
-    if (fault.kind == faults::FaultKind::net_partition) {
-      const faults::Separation& separation = fault.separation;
-      json["from"] = separation.from ? faults::text_of(*separation.from) : kAllOthers;
-      json["direction"] = faults::name_of(separation.direction);
-    }
-    if (fault.kind == faults::FaultKind::net_stray_client) {
-      json["from"] = faults::text_of(*fault.separation.from);
-    }
-    if (faults::has_path(fault.kind)) {
-      json[fault.kind == faults::FaultKind::fs_lock ? "directory" : "file"] = fault.file;
-    }
+    add_members(fault, json);
     if (faults::of_disk(fault.kind)) add_trouble(fault, json);
     list.push_back(json);
   }

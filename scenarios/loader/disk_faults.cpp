@@ -1,27 +1,14 @@
 // faults: what is special about those of a disk.
 #include <algorithm>
 
-#include "scenarios/loader/did_you_mean.hpp"
 #include "scenarios/loader/sections.hpp"
+#include "scenarios/loader/word.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
 using faults::DiskPart;
 using faults::FaultKind;
-
-// Of a dense enumeration that ends with `count_`.
-template <class Enum>
-Enum read_named(const JsonAt& json) {
-  const std::string written = json.text();
-  std::string list;
-  for (int i = 0; i < static_cast<int>(Enum::count_); ++i) {
-    const auto value = static_cast<Enum>(i);
-    if (name_of(value) == written) return value;
-    list += (i == 0 ? "" : ", ") + std::string(name_of(value));
-  }
-  json.refuse("must be one of " + list + did_you_mean<Enum>(written));
-}
 
 faults::DiskRange read_range(const JsonAt& json, DiskPart part, const DiskSpec& disk) {
   json.allow_only({"file", "from", "size"});
@@ -62,23 +49,9 @@ void read_hang(const JsonAt& json, faults::DiskTrouble& trouble) {
   }
 }
 
-}  // namespace
-
-bool takes_of_disk(FaultKind kind, std::string_view key) {
-  const bool of_commands =
-      kind == FaultKind::disk_hang || kind == FaultKind::disk_slow || kind == FaultKind::disk_error;
-  if (key == "part" || key == "range") return of_commands;
-  if (key == "factor") return kind == FaultKind::disk_slow;
-  if (key == "abort" || key == "reset") return kind == FaultKind::disk_hang;
-  if (key == "late_by") return kind == FaultKind::disk_cut;
-  if (key == "used") return kind == FaultKind::disk_fill;
-  return kind == FaultKind::disk_error;  // "times", "status"
-}
-
-faults::DiskTrouble read_disk_trouble(const JsonAt& json, const FaultSpec& fault,
-                                      const Drill& drill) {
-  const std::string host = host_at_start(drill, fault.on);
-  const DiskSpec* const disk = host.empty() ? nullptr : disk_of(drill, host);
+faults::DiskTrouble read_trouble_on(const std::string& host, const JsonAt& json,
+                                    const FaultSpec& fault, const Drill& drill) {
+  const DiskSpec* const disk = disk_of(drill, host);
   if (disk == nullptr) json.at("on").refuse("has no disk");
   faults::DiskTrouble trouble;
   if (fault.kind == FaultKind::disk_flush_lie) return trouble;
@@ -99,6 +72,18 @@ faults::DiskTrouble read_disk_trouble(const JsonAt& json, const FaultSpec& fault
   if (json.has("range")) trouble.range = read_range(json.at("range"), trouble.part, *disk);
   if (fault.kind == FaultKind::disk_error) read_error(json, trouble);
   if (fault.kind == FaultKind::disk_hang) read_hang(json, trouble);
+  return trouble;
+}
+
+}  // namespace
+
+faults::DiskTrouble read_disk_trouble(const JsonAt& json, const FaultSpec& fault,
+                                      const Drill& drill) {
+  faults::DiskTrouble trouble;
+  // It is the same for all disks, and has to fit each of them.
+  for (const std::string& host : hosts_at_start(drill, fault.on)) {
+    trouble = read_trouble_on(host, json, fault, drill);
+  }
   return trouble;
 }
 

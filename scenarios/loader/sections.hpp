@@ -39,8 +39,8 @@ void read_faults(const JsonAt& faults, Drill& drill);
 // Of a fault of a disk: what the disk does wrong. Kind, selector and span have been read.
 faults::DiskTrouble read_disk_trouble(const JsonAt& json, const FaultSpec& fault,
                                       const Drill& drill);
-// Whether faults of the kind have a member of that name, of those that read_disk_trouble reads.
-bool takes_of_disk(faults::FaultKind kind, std::string_view key);
+// Of the other kinds: how much. Kind and selector have been read.
+faults::Parameters read_parameters(const JsonAt& json, const FaultSpec& fault, const Drill& drill);
 // A flush that lies, in a set that takes no power: nothing would ever show it.
 void refuse_hidden_lies(const std::vector<JsonAt>& items, const std::vector<FaultSpec>& set);
 // What would come after the phases in which it counts, and files that are full before the end of

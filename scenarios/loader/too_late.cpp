@@ -56,6 +56,9 @@ void check_fault(const JsonAt& json, const FaultSpec& fault, const Phases& phase
   if (const auto* const between = std::get_if<BetweenTimes>(&fault.when)) {
     if (between->high > armed) json.at("when").refuse("is later than " + armed_text);
   }
+  if (const auto* const after = std::get_if<faults::AfterFault>(&fault.when)) {
+    if (after->delay > armed) json.at("when").refuse("is later than " + armed_text);
+  }
   if (fault.lasts && *fault.lasts > armed) {
     json.at("for").refuse("is longer than " + armed_text +
                           "; without it the fault stays until heal");

@@ -31,4 +31,17 @@ Enum read_word(const JsonAt& json, const std::array<Word<Enum>, n>& words) {
   json.refuse("must be one of " + list + did_you_mean(written, known));
 }
 
+// Of a dense enumeration that ends with `count_`.
+template <class Enum>
+Enum read_named(const JsonAt& json) {
+  const std::string written = json.text();
+  std::string list;
+  for (int i = 0; i < static_cast<int>(Enum::count_); ++i) {
+    const auto value = static_cast<Enum>(i);
+    if (name_of(value) == written) return value;
+    list += (i == 0 ? "" : ", ") + std::string(name_of(value));
+  }
+  json.refuse("must be one of " + list + did_you_mean<Enum>(written));
+}
+
 }  // namespace drydock::scenarios

@@ -57,6 +57,7 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
                              attempt.detail == SendDetail::system_busy,
                              broker_at_ ? broker_at_(attempt.broker) : -1});
   }
+  ++completed_;
   send.completed_ns = now_();
   send.invoked_by_completion = history_.sends.size();
   send.outcome = outcome_of(outcome.status);

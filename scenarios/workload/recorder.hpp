@@ -39,6 +39,9 @@ class Recorder {
   // When the latest acknowledged send had been invoked: writes work since then. -1: none was.
   std::int64_t latest_acked_invocation_ns() const { return latest_acked_invocation_ns_; }
 
+  // Those that died with their clients stay among them.
+  std::int64_t unanswered_sends() const { return std::ssize(history_.sends) - completed_; }
+
   const reports::History& history() const { return history_; }
 
  private:
@@ -46,6 +49,7 @@ class Recorder {
   std::function<std::int32_t(Endpoint)> broker_at_;
   reports::History history_;
   std::int64_t latest_acked_invocation_ns_ = -1;
+  std::int64_t completed_ = 0;
 };
 
 }  // namespace drydock::scenarios

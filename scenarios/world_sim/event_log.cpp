@@ -15,7 +15,9 @@ Context& EventLog::traced(Context& context, std::size_t broker, bool as_master) 
 
 void EventLog::keep(const Entry& entry) {
   BrokerState& it = state(entry.broker);
+  if (entry.name == EventName::store_flushed) it.flushed_to = entry.a;
   if (entry.name == EventName::store_recovery_finished) {
+    it.flushed_to = entry.a;
     it.last_append.reset();
     it.last_flush.reset();
     it.last_commit.reset();

@@ -49,6 +49,8 @@ class EventLog {
   std::vector<reports::MasterBegin> master_begins(std::size_t broker) const;
   // The end of its log as the last recovery or append left it; 0 if there was none.
   std::int64_t end_of_log(std::size_t broker) const;
+  // How far the last flush or recovery has covered it. The broker has begun a life.
+  std::int64_t flushed_to(std::size_t broker) const { return states_.at(broker).flushed_to; }
   // Where its log begins because it has deleted older files; 0 if it has not.
   std::int64_t expired_to(std::size_t broker) const;
   // With full provenance: all that the broker told of its log.
@@ -81,6 +83,7 @@ class EventLog {
     std::optional<std::size_t> last_flush;
     std::optional<std::size_t> last_commit;
     std::int64_t expired_to = 0;
+    std::int64_t flushed_to = 0;
     bool master = false;  // In its latest life.
     std::vector<reports::MasterBegin> master_begins;
     std::int64_t registered_ns = 0;  // The latest time in this life, or that of its start.

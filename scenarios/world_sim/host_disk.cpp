@@ -121,12 +121,13 @@ void check_disk_faults(const Drill& drill) {
   for (const auto& [name, set] : drill.fault_sets) {
     for (std::size_t i = 0; i < set.size(); ++i) {
       if (!faults::of_disk(set[i].kind)) continue;
-      const std::string host = host_at_start(drill, set[i].on);
-      const auto why = why_pointless(set[i], *disk_of(drill, host));
-      if (!why) continue;
-      throw InputError(
-          drill.source.at("/faults/" + name + "/" + std::to_string(i) + "/" + why->first) + ": " +
-          why->second);
+      for (const std::string& host : hosts_at_start(drill, set[i].on)) {
+        const auto why = why_pointless(set[i], *disk_of(drill, host));
+        if (!why) continue;
+        throw InputError(
+            drill.source.at("/faults/" + name + "/" + std::to_string(i) + "/" + why->first) + ": " +
+            why->second);
+      }
     }
   }
 }

@@ -3,6 +3,7 @@
 #include <span>
 #include <string_view>
 
+#include "faults/plan/catalogue.hpp"
 #include "scenarios/drill/units.hpp"
 #include "scenarios/world_sim/cpu_of_host.hpp"
 #include "scenarios/world_sim/host_disk.hpp"
@@ -19,21 +20,6 @@ namespace drydock::scenarios {
 namespace {
 
 using Lines = std::span<const std::string_view>;
-
-const char* way_back_of(faults::FaultKind kind) {
-  if (kind == faults::FaultKind::process_kill) return "the killed process starts again";
-  if (kind == faults::FaultKind::host_panic) return "the host is reset";
-  if (kind == faults::FaultKind::net_partition) return "the network is whole again";
-  if (kind == faults::FaultKind::net_stray_client) return "the stray client has gone";
-  if (kind == faults::FaultKind::fs_lock) return "the directory is no longer locked";
-  if (kind == faults::FaultKind::disk_hang) return "the disk goes on";
-  if (kind == faults::FaultKind::disk_slow) return "the disk has its old speed";
-  if (kind == faults::FaultKind::disk_flush_lie) return "the disk obeys a flush again";
-  if (kind == faults::FaultKind::disk_cut) return "the link to the disk is back";
-  if (kind == faults::FaultKind::disk_fill) return "the other tenant's file is gone";
-  if (kind == faults::FaultKind::disk_error) return "the disk makes no errors any more";
-  return "the power is back";
-}
 
 void add_mount(const std::string& disk, const MountSpec& mount, std::vector<std::string>& lines) {
   if (mount == MountSpec()) return;
@@ -106,7 +92,8 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
   for (const auto& [name, set] : drill.fault_sets) {
     for (const FaultSpec& fault : set) {
       if (!fault.lasts) continue;
-      lines.push_back(name + ": " + way_back_of(fault.kind) + " after " + text_of(*fault.lasts));
+      lines.push_back(name + ": " + std::string(entry_of(fault.kind).ends) + " after " +
+                      text_of(*fault.lasts));
     }
   }
   for (const Lines part :

@@ -54,7 +54,7 @@ SimWorld::Machine& SimWorld::machine(const std::string& host_name) {
 }
 
 SimWorld::Service* SimWorld::service(const std::string& name) {
-  for (const auto* const services : {&brokers_, &name_servers_, &writers_, &readers_, &standbys_}) {
+  for (const Services* const services : all_services()) {
     for (const auto& service : *services) {
       if (service->name == name) return service.get();
     }

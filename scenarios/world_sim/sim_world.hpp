@@ -2,8 +2,9 @@
 // that knows in which world it is.
 //
 //   sim_world   kernel, hosts, network, disks and processes of one drill, and their supervisors; by
-//               subject in world_hosts, world_programs, world_lives, world_faults, world_facts
-//   stray_programs  programs that only faults start
+//               subject in world_hosts, world_programs, world_lives, world_faults, world_links,
+//               world_operators, world_facts
+//   stray_programs, admin_programs  programs that only faults start
 //   modelled    what the simulation lacks, takes for granted and leaves out
 //   event_log   what the engine told of its store
 //   sim_run     one (drill, cell, seed), phase by phase
@@ -15,8 +16,10 @@
 
 #include <array>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -116,10 +119,22 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   bool sync_file(const std::string& host, const std::string& path) override;
   bool lock_directory(const std::string& host, std::size_t fault, const std::string& path) override;
   void unlock_directory(const std::string& host, std::size_t fault) override;
-  std::uint32_t cut(const std::string& host, const std::string& from,
-                    faults::CutDirection direction) override;
+  std::uint32_t cut(const faults::Sides& sides, faults::Traffic traffic) override;
   void mend(std::uint32_t cut) override { network_.heal(sim::CutId(cut)); }
   void restart(const std::string& name) override;
+  std::vector<std::string> hosts_labelled(const std::string& label) override;
+  std::vector<std::string> processes_on(const std::string& host) override;
+  std::int64_t level_of(faults::Gauge gauge) override;
+  faults::Undo degrade(const faults::Sides& sides, const faults::LinkTrouble& trouble) override;
+  void reset_connections(const faults::Sides& sides) override;
+  bool corrupt_file(const std::string& host, const faults::Fault& fault,
+                    std::function<void()> in_vain) override;
+  bool abort_journal(const std::string& host) override;
+  void wipe(const std::string& host) override;
+  faults::Undo burst(const std::string& producer, std::int64_t rate_per_second) override;
+  faults::Undo throttle(const std::string& producer, std::int64_t rate_per_second) override;
+  faults::Undo wipe_write_permission(const std::string& broker) override;
+  bool delete_expired_files(const std::string& broker) override;
 
  private:
   struct Machine {
@@ -133,6 +148,8 @@ class SimWorld : public faults::Targets, public sim::HostListener {
     std::int64_t memory_bytes = 0;  // 0: it never runs out.
     std::int64_t up_at_ns = 0;      // When it has booted, or will have.
     bool destroyed = false;
+    std::set<std::string> labels;  // "zone=a"
+    std::uint64_t boots = 1;
   };
   static bool has_files(const Machine& machine);
   // A program of the topology with the life that it leads at present.
@@ -160,6 +177,14 @@ class SimWorld : public faults::Targets, public sim::HostListener {
     std::optional<sim::JvmOptions> jvm;  // Of each of its lives; none: no program of Java.
     int lives = 0;
     sim::SimProcess* process = nullptr;  // The present life, or the last one.
+    // Of a producer: its program with another rate, and what operators allow it.
+    std::function<sim::Program(std::int64_t rate_per_second)> at_rate;
+    std::int64_t own_rate = 0;
+    std::multiset<std::int64_t> throttles;
+    // Of a broker: how many faults want its topics read-only, and who last saw to their
+    // permissions.
+    int write_bans = 0;
+    sim::SimProcess* admin = nullptr;
 
    private:
     static void on_run(Wakeup& wakeup) {
@@ -169,6 +194,11 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   };
 
   using Services = std::vector<std::unique_ptr<Service>>;
+  using HostPair = std::pair<HostId, HostId>;  // From, to.
+  struct Degradation {
+    std::set<HostPair> links;
+    faults::LinkTrouble trouble;
+  };
   // By process, worker and place.
   using WaitLedger = std::map<std::tuple<std::string, std::string, WaitPlace>, reports::WaitFact>;
 
@@ -212,6 +242,12 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   }
   // Adds what a life of a service has waited for.
   void count_waits(const Service& service, WaitLedger& ledger) const;
+  // The hosts of both sides.
+  std::pair<std::vector<HostId>, std::vector<HostId>> hosts_of(const faults::Sides& sides);
+  // Each makes the world what the faults that are active now ask for.
+  void apply_degradations();
+  void apply_throttles(Service& producer);
+  void apply_write_bans(Service& broker);
   void start(Service& service);
   sim::SimProcess& spawn(Machine& machine, const std::string& name);
 
@@ -245,6 +281,10 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   std::vector<std::unique_ptr<Service>> readers_;
   std::vector<std::unique_ptr<Service>> owners_;
   std::vector<std::unique_ptr<Service>> standbys_;
+  std::set<std::string> topics_;  // To which producers send.
+  std::vector<sim::SimProcess*> bursts_;
+  std::list<Degradation> degradations_;
+  std::map<HostPair, sim::LinkProfile> sound_links_;   // As they were before any of those.
   WaitLedger waits_;                                   // Of lives that have ended.
   std::map<std::string, std::int64_t> refused_opens_;  // The same, by process.
 };

@@ -1,6 +1,32 @@
 #include "scenarios/world_sim/stray_programs.hpp"
 
+#include <algorithm>
+
 namespace drydock::scenarios {
+namespace {
+
+Task<Result<void>> change(Worker& worker, File& file, faults::FileDamage damage) {
+  const std::int64_t at = damage.offset_bytes;
+  Result<std::int64_t> size = file.size();
+  if (!size) co_return size.error();
+  if (at >= *size) co_return ErrorCode::invalid_argument;
+  if (damage.how == faults::Damage::truncate) {
+    co_return co_await file.truncate(worker, at);
+  }
+  if (damage.how == faults::Damage::zeros) {
+    const auto count = static_cast<std::size_t>(std::min(damage.size_bytes, *size - at));
+    SharedBytes zeros = SharedBytes::zeros(count);
+    co_return co_await file.write_at(worker, at, std::move(zeros));
+  }
+  Result<ByteChain> old = co_await file.read_at(worker, at, 1);
+  if (!old) co_return old.error();
+  if (old->empty()) co_return ErrorCode::invalid_argument;
+  const std::byte flipped = old->flatten().span()[0] ^ std::byte(1);
+  SharedBytes bytes = SharedBytes::copy_of(std::span(&flipped, 1));
+  co_return co_await file.write_at(worker, at, std::move(bytes));
+}
+
+}  // namespace
 
 Task<void> run_stray_client(Context& context, Endpoint port) {
   const ConnectOptions options{.deadline = context.clock.now() + Duration::s(5)};
@@ -29,6 +55,17 @@ Task<void> run_sync(Context& context, std::string path) {
   Worker& worker = context.workers.add("backup");
   Result<std::unique_ptr<File>> file = co_await context.files.open(worker, path, OpenOptions());
   if (!file) co_return;
+  [[maybe_unused]] Result<void> synced = co_await (*file)->sync_all(worker);
+}
+
+Task<void> run_damage(Context& context, std::string path, faults::FileDamage damage,
+                      std::function<void()> in_vain) {
+  Worker& worker = context.workers.add("damage");
+  const OpenOptions options;
+  Result<std::unique_ptr<File>> file = co_await context.files.open(worker, path, options);
+  if (!file) co_return in_vain();
+  Result<void> changed = co_await change(worker, **file, damage);
+  if (!changed) co_return in_vain();
   [[maybe_unused]] Result<void> synced = co_await (*file)->sync_all(worker);
 }
 

@@ -1,10 +1,12 @@
 // Programs that belong to no drill's load: faults start them, and they do what they should not.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "engine/runtime/context.hpp"
 #include "engine/runtime/task.hpp"
+#include "faults/plan/parameters.hpp"
 
 namespace drydock::scenarios {
 
@@ -18,5 +20,10 @@ Task<void> run_removal(Context& context, std::string path);
 
 // Opens a file and syncs it. Whatever it is told is its own affair.
 Task<void> run_sync(Context& context, std::string path);
+
+// Damages a file through the page cache and syncs it. Calls `in_vain` if the file ends before the
+// damage begins, or cannot be changed.
+Task<void> run_damage(Context& context, std::string path, faults::FileDamage damage,
+                      std::function<void()> in_vain);
 
 }  // namespace drydock::scenarios

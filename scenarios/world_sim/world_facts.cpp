@@ -36,7 +36,8 @@ bool SimWorld::producers_running() const {
   const auto runs = [](const auto& service) {
     return service->process != nullptr && service->process->alive();
   };
-  return std::ranges::any_of(producers_, runs) || std::ranges::any_of(writers_, runs);
+  return std::ranges::any_of(producers_, runs) || std::ranges::any_of(writers_, runs) ||
+         std::ranges::any_of(bursts_, &sim::SimProcess::alive);
 }
 
 bool SimWorld::serving(const Service& broker) const {
@@ -61,6 +62,22 @@ bool SimWorld::slaves_caught_up() const {
     if (events_.end_of_log(i) != events_.end_of_log(masters.front())) return false;
   }
   return true;
+}
+
+std::int64_t SimWorld::level_of(faults::Gauge gauge) {
+  if (gauge == faults::Gauge::unanswered_sends) return recorder_.unanswered_sends();
+  std::int64_t level = 0;
+  for (const std::size_t master : writable_brokers()) {
+    const std::int64_t end = events_.end_of_log(master);
+    if (gauge == faults::Gauge::unflushed) {
+      level = std::max(level, end - events_.flushed_to(master));
+      continue;
+    }
+    for (std::size_t i = 0; i < brokers_.size(); ++i) {
+      if (brokers_[i]->role == "slave") level = std::max(level, end - events_.end_of_log(i));
+    }
+  }
+  return level;
 }
 
 bool SimWorld::dispatching(std::size_t broker) const {

@@ -10,7 +10,7 @@
 namespace drydock::scenarios {
 
 const SimWorld::Service* SimWorld::meant(const faults::Selector& selector) const {
-  for (const auto* const services : {&brokers_, &name_servers_, &writers_, &readers_, &standbys_}) {
+  for (const Services* const services : all_services()) {
     for (const auto& service : *services) {
       const bool by_role = selector.by == faults::Selector::By::role;
       if ((by_role ? service->role : service->name) == selector.value) return service.get();
@@ -24,14 +24,35 @@ std::string SimWorld::process_meant(const faults::Selector& selector) {
   return found == nullptr ? "" : found->name;
 }
 
+std::vector<std::string> SimWorld::hosts_labelled(const std::string& label) {
+  std::vector<std::string> names;
+  for (const auto& machine : machines_) {
+    if (machine->labels.contains(label)) names.push_back(machine->host->name());
+  }
+  return names;
+}
+
+std::vector<std::string> SimWorld::processes_on(const std::string& host) {
+  std::vector<std::string> names;
+  for (const auto* const services : {&brokers_, &name_servers_, &producers_, &consumers_}) {
+    for (const auto& service : *services) {
+      if (service->machine.host->name() == host) names.push_back(service->name);
+    }
+  }
+  return names;
+}
+
+// Where a host and a client have one name the host is meant, as in `host_named`.
 std::string SimWorld::host_meant(const faults::Selector& selector) {
-  if (const Service* const found = meant(selector)) return found->machine.host->name();
+  const Service* const found = meant(selector);
+  const std::string its_host = found == nullptr ? "" : found->machine.host->name();
+  if (found != nullptr && found->role != "producer" && found->role != "consumer") return its_host;
   for (const auto& machine : machines_) {
     if (selector.by == faults::Selector::By::name && machine->host->name() == selector.value) {
       return selector.value;
     }
   }
-  return "";
+  return its_host;
 }
 
 sim::SimProcess* SimWorld::process(const std::string& name) {
@@ -175,27 +196,46 @@ void SimWorld::unlock_directory(const std::string& host, std::size_t fault) {
   if (has_files(on)) on.files->mount().unlock_directory(fault);
 }
 
-std::uint32_t SimWorld::cut(const std::string& host, const std::string& from,
-                            faults::CutDirection direction) {
-  const std::vector<HostId> here = {machine(host).host->id()};
-  std::vector<HostId> there;
-  for (const auto& other : machines_) {
-    const std::string& name = other->host->name();
-    if (from.empty() ? name != host : name == from) there.push_back(other->host->id());
-  }
-  switch (direction) {
-    case faults::CutDirection::incoming:
-      return network_.cut(there, here, sim::Direction::one_way).value();
-    case faults::CutDirection::outgoing:
-      return network_.cut(here, there, sim::Direction::one_way).value();
-    case faults::CutDirection::both:
-    case faults::CutDirection::count_: break;
-  }
-  return network_.cut(here, there, sim::Direction::both).value();
+bool SimWorld::corrupt_file(const std::string& host, const faults::Fault& fault,
+                            std::function<void()> in_vain) {
+  Machine& on = machine(host);
+  if (!has_files(on) || !on.files->mount().has_file(fault.file)) return false;
+  sim::SimProcess& process = spawn(on, "stray#" + std::to_string(++strays_));
+  process.start([fault, in_vain](Context& context) {
+    return run_damage(context, fault.file, fault.parameters.damage, in_vain);
+  });
+  return true;
+}
+
+bool SimWorld::abort_journal(const std::string& host) {
+  Machine& on = machine(host);
+  if (!has_files(on)) return false;
+  sim::Mount& mount = on.files->mount();
+  const bool mounted = mount.space_now().has_value();
+  if (!mounted || mount.journal().aborted()) return false;
+  mount.journal().abort(Error::from_errno(ErrorCode::io_error, 5));
+  return true;
+}
+
+void SimWorld::wipe(const std::string& host) {
+  Machine& on = machine(host);
+  ENSURE(!on.host->powered());
+  // In its place: the mount that died with the host still refers to it.
+  auto& image = static_cast<sim::VolumeImage&>(*on.disk->format());
+  image = sim::VolumeImage(on.disk->store().capacity_bytes(), on.files->mount().options());
+  // Blocks of the old journal stay on the media with the numbers of their mounts. The new file
+  // system counts on from there, so it takes none of them for its own.
+  sim::MediaLog log(on.disk->store());
+  for (std::uint64_t i = 0; i < on.boots; ++i) image.begin_mount(log);
 }
 
 void SimWorld::restart(const std::string& name) {
   Service* const found = service(name);
+  sim::SimProcess* const life = process(name);
+  if (life != nullptr && !life->ending() && life->context().terminate.is_set()) {
+    found->start_when_ended = true;
+    return;
+  }
   // A host that is still booting starts its programs itself.
   if (found != nullptr && kernel_.now() >= found->machine.up_at_ns) kernel_.post(*found);
 }

@@ -60,6 +60,7 @@ void SimWorld::add_machine(const HostSpec& spec, const Drill& drill) {
   if (spec.cpu) set_cores(*spec.cpu, options);
   machine->host = std::make_unique<sim::Host>(kernel_, HostId(index + 1), options);
   machine->boot = spec.boot;
+  for (const auto& [key, value] : spec.labels) machine->labels.insert(key + "=" + value);
   if (spec.cpu) machine->prices = cpu_prices(*spec.cpu);
   machine->memory_bytes = spec.memory ? spec.memory->bytes : 0;
   machine->host->set_log_sink([this](const std::string& process, LogLevel level,

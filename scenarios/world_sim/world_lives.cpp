@@ -69,9 +69,13 @@ void SimWorld::process_ended(sim::Host&, sim::SimProcess& process) {
       if (&writer->machine == &owner->machine) kernel_.post(*writer);
     }
   }
-  for (const auto& broker : brokers_) {
-    if (broker->process != &process || !std::exchange(broker->start_when_ended, false)) continue;
-    kernel_.post(*broker);
+  for (const Services* const services : all_services()) {
+    for (const auto& service : *services) {
+      if (service->process != &process) continue;
+      // A host that went down starts its programs when it has booted.
+      if (std::exchange(service->start_when_ended, false) && process.host().powered())
+        kernel_.post(*service);
+    }
   }
 }
 
@@ -97,6 +101,11 @@ void SimWorld::power_restored(sim::Host& host) {
     for (const auto& reader : readers_) boot(*reader);
     for (const auto& standby : standbys_) boot(*standby);
   }
+  ++machine(host.name()).boots;
+  // What an operator last said may have gone with the page cache, or was never heard.
+  for (const auto& broker : brokers_) {
+    if (broker->machine.host.get() == &host && broker->admin != nullptr) apply_write_bans(*broker);
+  }
   injector_.power_restored(host.name());
 }
 
@@ -111,6 +120,9 @@ void SimWorld::log(const sim::Host& host, void (EventLog::*what)(std::size_t bro
 
 void SimWorld::start(Service& service) {
   if (!service.machine.host->powered()) return;
+  // A client that comes back after its time would never be told to stop.
+  if (service.role == "producer" && !loading_) return;
+  if (service.role == "consumer" && !reading_) return;
   if (service.process != nullptr && service.process->alive()) {
     if (service.process->ending()) kernel_.after(service, kRestartRetry);
     return;

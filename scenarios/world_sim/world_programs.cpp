@@ -96,11 +96,18 @@ void SimWorld::add_consumer(const ConsumerSpec& spec, const Drill& drill, const 
 
 void SimWorld::add_producer(const ProducerSpec& spec, const Drill& drill, const Cell& cell) {
   const Destination to = destination_of(spec.broker, drill, cell);
-  sim::Program program = [this, &spec, to](Context& context) {
-    return run_producer(events_.traced(context, EventLog::kNoBroker), spec, to, recorder_);
+  const auto at_rate = [this, &spec, to](std::int64_t rate_per_second) -> sim::Program {
+    ProducerSpec paced = spec;
+    paced.rate_per_second = rate_per_second;
+    return [this, paced, to](Context& context) {
+      return run_producer(events_.traced(context, EventLog::kNoBroker), paced, to, recorder_);
+    };
   };
   producers_.push_back(std::make_unique<Service>(*this, spec.name, "producer", machine(spec.host),
-                                                 std::move(program)));
+                                                 at_rate(spec.rate_per_second)));
+  producers_.back()->at_rate = at_rate;
+  producers_.back()->own_rate = spec.rate_per_second;
+  topics_.insert(spec.topic);
 }
 
 void SimWorld::add_writer(const WriterSpec& spec) {

@@ -67,7 +67,7 @@ def refusals(report):
             ([], "subcommand is required"),
             (["walk"], "there is no command 'walk'"),
             (["run"], "scenario is required"),
-            (["list", "bogus"], "there is no subject 'bogus'; known here: behaviours, configuration"),
+            (["list", "bogus"], "there is no subject 'bogus'; known here: behaviours, configuration, faults"),
             (["run", DRILL, "--bogus"], "--bogus"),
             (["run", "no-such.json"], "no-such.json: cannot be read"),
             (["run", "scenarios"], "scenarios: is a directory"),

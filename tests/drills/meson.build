@@ -9,6 +9,7 @@ foreach drill, source : {
   'seeded-bugs': 'seeded_bugs.cpp',
   'topology': 'topology_drill.cpp',
   'partition': 'partition_drill.cpp',
+  'catalogue': 'catalogue_drill.cpp',
   'registries': 'registries_drill.cpp',
   'several': 'several_drill.cpp',
   'storage': 'storage_drill.cpp',

@@ -27,9 +27,23 @@ class Cluster : public Targets {
   std::string host_meant(const Selector& selector) override {
     return selector.value == "h" || selector.value == "h2" ? selector.value : "";
   }
-  std::uint32_t cut(const std::string& host, const std::string& from,
-                    CutDirection direction) override {
-    cuts.push_back(host + "|" + from + "|" + std::string(name_of(direction)));
+  // What takes a whole cluster misses here; tests/drills/catalogue_drill.cpp has one.
+  std::vector<std::string> hosts_labelled(const std::string&) override { return {}; }
+  std::vector<std::string> processes_on(const std::string&) override { return {}; }
+  std::int64_t level_of(Gauge) override { return {}; }
+  Undo degrade(const Sides&, const LinkTrouble&) override { return {}; }
+  void reset_connections(const Sides&) override {}
+  bool corrupt_file(const std::string&, const Fault&, std::function<void()>) override { return {}; }
+  bool abort_journal(const std::string&) override { return {}; }
+  void wipe(const std::string&) override {}
+  Undo burst(const std::string&, std::int64_t) override { return {}; }
+  Undo throttle(const std::string&, std::int64_t) override { return {}; }
+  Undo wipe_write_permission(const std::string&) override { return {}; }
+  bool delete_expired_files(const std::string&) override { return {}; }
+
+  std::uint32_t cut(const Sides& sides, Traffic) override {
+    const std::string from = sides.there.empty() ? "" : sides.there.front();
+    cuts.push_back(sides.here.front() + "|" + from + "|" + std::string(name_of(sides.direction)));
     return 7;
   }
   void mend(std::uint32_t cut) override { mended.push_back(cut); }

@@ -319,7 +319,7 @@ void add_list(CLI::App& app, Chosen& chosen) {
   command->add_option(
       "subject", *subject,
       "behaviours: the switches, and what each side does; configuration: the keys of "
-      "broker.conf, as docs/configuration.md");
+      "broker.conf, as docs/configuration.md; faults: each kind with an example");
   command->callback([subject, &chosen] {
     if (subject->empty()) {
       chosen = list;
@@ -327,9 +327,11 @@ void add_list(CLI::App& app, Chosen& chosen) {
       chosen = list_behaviours;
     } else if (*subject == "configuration") {
       chosen = list_configuration;
+    } else if (*subject == "faults") {
+      chosen = list_faults;
     } else {
       throw scenarios::InputError("list: there is no subject '" + *subject +
-                                  "'; known here: behaviours, configuration");
+                                  "'; known here: behaviours, configuration, faults");
     }
   });
 }

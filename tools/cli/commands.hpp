@@ -163,6 +163,7 @@ int lint_conf(const LintConfOptions& options);
 int list();
 int list_behaviours();
 int list_configuration();
+int list_faults();
 int serve_broker(const ServeBrokerOptions& options);
 int serve_nameserver(const ServeNameserverOptions& options);
 int send(const SendOptions& options);

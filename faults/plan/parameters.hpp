@@ -1,0 +1,48 @@
+// How much a fault does, for the kinds that are not a disk's. Each kind reads its own members, and
+// the others keep their defaults.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "engine/types/time.hpp"
+
+namespace drydock::faults {
+
+// On top of what a link is like without it. 0: as before.
+struct LinkTrouble {
+  Duration latency = Duration();      // Added to that of every segment.
+  std::int64_t loss_percent = 0;      // Of segments.
+  std::int64_t bytes_per_second = 0;  // At most.
+  friend bool operator==(const LinkTrouble&, const LinkTrouble&) = default;
+};
+
+enum class Damage : std::uint8_t {
+  flip,      // The lowest bit of the byte at the offset.
+  zeros,     // So many bytes from the offset on, as far as the file goes.
+  truncate,  // The file ends at the offset.
+  count_,
+};
+std::string_view name_of(Damage damage);
+
+struct FileDamage {
+  Damage how = Damage::flip;
+  std::int64_t offset_bytes = 0;
+  std::int64_t size_bytes = 0;  // Of zeros.
+  friend bool operator==(const FileDamage&, const FileDamage&) = default;
+};
+
+// Either way, and of all drifts of one clock together: a simulated clock runs at more than half
+// speed.
+inline constexpr std::int64_t kDriftPpmMax = 400'000;
+
+struct Parameters {
+  LinkTrouble link = {};             // Of net_delay.
+  FileDamage damage = {};            // Of fs_corrupt.
+  Duration step = Duration();        // Of clock_step; below 0: back.
+  std::int64_t drift_ppm = 0;        // Of clock_drift; below 0: slow.
+  std::int64_t rate_per_second = 0;  // Of load_burst and operator_throttle.
+  friend bool operator==(const Parameters&, const Parameters&) = default;
+};
+
+}  // namespace drydock::faults

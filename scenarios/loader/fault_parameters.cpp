@@ -1,0 +1,82 @@
+// faults: how much is done to links, files, clocks and producers.
+#include <algorithm>
+
+#include "faults/plan/catalogue.hpp"
+#include "scenarios/drill/units.hpp"
+#include "scenarios/loader/sections.hpp"
+#include "scenarios/loader/word.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// They are written in one piece.
+constexpr std::int64_t kZerosBytesMax = 64 << 20;
+
+faults::LinkTrouble read_link_trouble(const JsonAt& json) {
+  faults::LinkTrouble link;
+  if (json.has("latency")) link.latency = json.at("latency").duration();
+  if (json.has("loss")) link.loss_percent = json.at("loss").percent();
+  if (json.has("bandwidth")) link.bytes_per_second = json.at("bandwidth").bytes_per_second();
+  if (link == faults::LinkTrouble()) json.refuse("must have a latency, loss or bandwidth above 0");
+  return link;
+}
+
+faults::FileDamage read_damage(const JsonAt& json) {
+  faults::FileDamage damage;
+  damage.how = read_named<faults::Damage>(json.at("damage"));
+  damage.offset_bytes = json.at("offset").size();
+  if (damage.how != faults::Damage::zeros) {
+    if (json.has("size")) json.at("size").refuse("only zeros have a size");
+    return damage;
+  }
+  damage.size_bytes = json.at("size").size();
+  if (damage.size_bytes == 0 || damage.size_bytes > kZerosBytesMax) {
+    json.at("size").refuse("must be 1 B to 64 MiB");
+  }
+  return damage;
+}
+
+Duration read_step(const JsonAt& json) {
+  const std::string text = json.text();
+  const bool back = text.starts_with('-');
+  const std::optional<Duration> step = parse_duration(text.substr(back ? 1 : 0));
+  if (!step || *step == Duration() || *step > kDurationMax) {
+    json.refuse("must be a duration from 1 ns to " + text_of(kDurationMax) +
+                ", with - in front for a step back");
+  }
+  return back ? -*step : *step;
+}
+
+std::int64_t read_drift(const JsonAt& json) {
+  const std::int64_t ppm = json.count(-faults::kDriftPpmMax, faults::kDriftPpmMax);
+  if (ppm == 0) json.refuse("must not be 0");
+  return ppm;
+}
+
+std::int64_t read_rate(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
+  const std::int64_t rate = json.rate_per_second();
+  if (fault.kind != faults::FaultKind::operator_throttle) return rate;
+  const auto producer =
+      fault.on.by == faults::Selector::By::role
+          ? drill.producers.begin()
+          : std::ranges::find(drill.producers, fault.on.value, &ProducerSpec::name);
+  const std::int64_t own = producer->rate_per_second;
+  if (own > 0 && rate >= own) {
+    json.refuse("must be less than the producer's own " + std::to_string(own) + "/s");
+  }
+  return rate;
+}
+
+}  // namespace
+
+faults::Parameters read_parameters(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
+  faults::Parameters given;
+  if (takes(fault.kind, "latency")) given.link = read_link_trouble(json);
+  if (takes(fault.kind, "damage")) given.damage = read_damage(json);
+  if (takes(fault.kind, "by")) given.step = read_step(json.at("by"));
+  if (takes(fault.kind, "ppm")) given.drift_ppm = read_drift(json.at("ppm"));
+  if (takes(fault.kind, "rate")) given.rate_per_second = read_rate(json.at("rate"), fault, drill);
+  return given;
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,69 @@
+#include "scenarios/world_sim/admin_programs.hpp"
+
+#include "engine/wire/big_endian.hpp"
+#include "engine/wire/register_broker.hpp"
+#include "engine/wire/request_connection.hpp"
+#include "engine/wire/topic_admin.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// Of a person at a terminal; assumed.
+constexpr Duration kPatience = Duration::s(5);
+constexpr Duration kPause = Duration::s(1);
+
+template <class Fields>
+SharedBytes request_of(RequestCode code, const Fields& fields) {
+  return encode_command(request_head(code, 0), fields, {}, {});
+}
+
+// Error: cancelled.
+Task<Result<RemotingCommand>> insist(Context& context, Endpoint broker, SharedBytes request) {
+  const RequestConnectionOptions options{};
+  RequestConnection connection(context, broker, options);
+  for (;;) {
+    SharedBytes frame = SharedBytes::copy_of(request.span());
+    Result<RemotingCommand> answer =
+        co_await connection.ask(std::move(frame), context.clock.now() + kPatience);
+    if (answer) {
+      co_await connection.close();
+      co_return answer;
+    }
+    Result<void> slept = co_await sleep_for(context.clock, kPause);
+    if (!slept) co_return slept.error();
+  }
+}
+
+SharedBytes update_of(const TopicConfig& topic, Writes writes) {
+  UpdateTopicHeader header;
+  header.topic = topic.topic;
+  header.read_queues = topic.read_queues;
+  header.write_queues = topic.write_queues;
+  header.permissions = topic.permissions & ~permission::kWrite;
+  if (writes == Writes::allowed) header.permissions |= permission::kWrite;
+  return request_of(RequestCode::update_and_create_topic, header);
+}
+
+}  // namespace
+
+Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std::string> topics,
+                                Writes writes) {
+  const SharedBytes question = request_of(RequestCode::get_all_topic_config, NoFields());
+  Result<RemotingCommand> answer = co_await insist(context, broker, question);
+  if (!answer) co_return;
+  const std::optional<RegisterBrokerBody> table = decode_topic_table(as_text(answer->body.span()));
+  if (!table) co_return;
+  for (const TopicConfig& topic : table->topics) {
+    if (!topics.contains(topic.topic)) continue;
+    const SharedBytes update = update_of(topic, writes);
+    Result<RemotingCommand> updated = co_await insist(context, broker, update);
+    if (!updated) co_return;
+  }
+}
+
+Task<void> order_deletion(Context& context, Endpoint broker) {
+  const SharedBytes order = request_of(RequestCode::delete_expired_commitlog, NoFields());
+  [[maybe_unused]] Result<RemotingCommand> answer = co_await insist(context, broker, order);
+}
+
+}  // namespace drydock::scenarios
