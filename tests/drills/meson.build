@@ -10,6 +10,7 @@ foreach drill, source : {
   'topology': 'topology_drill.cpp',
   'partition': 'partition_drill.cpp',
   'catalogue': 'catalogue_drill.cpp',
+  'order-inventory': 'order_inventory_drill.cpp',
   'registries': 'registries_drill.cpp',
   'several': 'several_drill.cpp',
   'storage': 'storage_drill.cpp',
