@@ -19,8 +19,11 @@ bool reboots(const Fault& fault) {
   return fault.kind == FaultKind::host_power_loss || fault.kind == FaultKind::host_panic;
 }
 
+bool promotes(const Fault& fault) { return fault.kind == FaultKind::operator_promote; }
+
 bool restarts(const Fault& fault) {
-  return fault.kind == FaultKind::process_kill || fault.kind == FaultKind::operator_promote;
+  return fault.kind == FaultKind::process_kill || promotes(fault) ||
+         fault.kind == FaultKind::operator_restart;
 }
 
 bool destroys(const Fault& fault) { return fault.kind == FaultKind::host_destroy; }
@@ -73,18 +76,32 @@ class Survey {
         if (arena_.transient_pool) weigh_lost_memory(member, "its transient pool");
         return;
       case FaultKind::host_power_loss:
+      case FaultKind::fs_read_only:  // It ends with a reset.
       case FaultKind::host_panic: return weigh_lost_memory(member, "its page cache");
       case FaultKind::disk_error: return weigh_errors(fault, member);
       case FaultKind::disk_slow: return weigh_slowness(member);
+      case FaultKind::disk_wipe: return weigh_wipe(member);
+      case FaultKind::operator_free_disk:
       case FaultKind::disk_fill:
         if (member.role != "master" || arena_.copies == 1) return;
-        return suspend({progress}, "a full master deletes what its slave may not have yet");
+        return suspend({progress}, "the master deletes what its slave may not have yet");
       case FaultKind::disk_flush_lie:
+      case FaultKind::fs_corrupt:
       case FaultKind::fs_remove:
         return suspend({durability, delivery, integrity, progress},
                        "nothing repairs what " + std::string(name_of(fault.kind)) + " takes");
       case FaultKind::operator_promote:
       case FaultKind::operator_demote: return weigh_new_role(fault);
+      case FaultKind::process_pause:
+      case FaultKind::host_pause:
+      case FaultKind::clock_step:
+      case FaultKind::clock_drift:
+      case FaultKind::load_burst:
+      case FaultKind::operator_restart:
+      case FaultKind::operator_throttle:
+      case FaultKind::operator_wipe_write_permission:
+      case FaultKind::net_delay:
+      case FaultKind::net_reset:
       case FaultKind::net_partition:
       case FaultKind::net_stray_client:
       case FaultKind::disk_hang:
@@ -130,6 +147,11 @@ class Survey {
     if (factor <= kSlowerAtMost) return;
     suspend({durability, delivery, integrity, progress},
             "a disk may be so slow that its host gives commands up");
+  }
+
+  void weigh_wipe(const Member& broker) {
+    if (broker.role == "slave" && !suffers(broker, promotes)) return;
+    suspend({durability, delivery, integrity, progress}, "a disk that is needed is wiped");
   }
 
   void weigh_loss_of(const Member& member) {

@@ -59,22 +59,18 @@ void chained_crashes(Drawing& drawing) {
   }
 }
 
-// A rack or a zone loses its power.
-void domain_power(Drawing& drawing) {
+// A rack or a zone loses its power, or stands still.
+void hit_domain(Drawing& drawing) {
   const std::vector<std::string>& domains = drawing.broker().domains;
   if (domains.empty()) return;
   const std::string& domain = domains[drawing.random().below(domains.size())];
-  std::vector<std::string> hosts;
-  for (const Member& member : drawing.arena().members) {
-    const bool inside = std::ranges::count(member.domains, domain) > 0;
-    if (inside && std::ranges::count(hosts, member.host) == 0) hosts.push_back(member.host);
-  }
-  for (const std::string& host : hosts) drawing.add(host_power_loss, host);
+  drawing.add(drawing.one_of({host_power_loss, host_power_loss, host_pause}), domain).on.by =
+      Selector::By::label;
 }
 
-void consumer_power(Drawing& drawing) {
+void crash_consumer(Drawing& drawing) {
   if (const Member* const consumer = drawing.any("consumer")) {
-    drawing.add(host_power_loss, consumer->host);
+    drawing.add(drawing.one_of({process_kill, host_power_loss}), consumer->name);
   }
 }
 
@@ -83,18 +79,51 @@ void kill_name_server(Drawing& drawing) {
     drawing.add(process_kill, server->name);
 }
 
-Fault& cut_off(Drawing& drawing) {
+Fault& on_links(Drawing& drawing, FaultKind kind) {
   const Member* const peer = drawing.random().chance(2, 3) ? drawing.peer() : nullptr;
-  Fault& fault = on_broker(drawing, net_partition);
+  Fault& fault = on_broker(drawing, kind);
   if (peer != nullptr) fault.separation.from = Selector{Selector::By::name, peer->host};
   return fault;
 }
 
-void partition(Drawing& drawing) { cut_off(drawing); }
+void partition(Drawing& drawing) { on_links(drawing, net_partition); }
 
 void partition_one_way(Drawing& drawing) {
-  Fault& fault = cut_off(drawing);
+  Fault& fault = on_links(drawing, net_partition);
   fault.separation.direction = drawing.one_of({CutDirection::incoming, CutDirection::outgoing});
+}
+
+void lose_replies(Drawing& drawing) {
+  on_broker(drawing, net_partition).separation = {{}, CutDirection::outgoing, Traffic::clients};
+}
+
+void delay(Drawing& drawing) {
+  LinkTrouble& link = on_links(drawing, net_delay).parameters.link;
+  link.latency = Duration::ms(drawing.one_of({2, 20, 400}));
+  link.loss_percent = drawing.one_of({0, 0, 20});
+}
+
+void reset(Drawing& drawing) { on_links(drawing, net_reset); }
+
+void freeze(Drawing& drawing) { on_broker(drawing, drawing.one_of({process_pause, host_pause})); }
+
+void restart(Drawing& drawing) { on_broker(drawing, operator_restart); }
+
+void step_clock(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, clock_step);
+  fault.parameters.step = Duration::s(drawing.one_of({-3'600, -10, -1, 1, 10, 3'600}));
+}
+
+void drift_clock(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, clock_drift);
+  fault.parameters.drift_ppm = drawing.one_of({-100'000, 100'000});
+}
+
+// Short: a run costs what its messages cost.
+void burst(Drawing& drawing) {
+  Fault& fault = drawing.add(load_burst, drawing.any("producer")->name);
+  fault.parameters.rate_per_second = 1'000;
+  fault.lasts = std::min(*fault.lasts, Duration::ms(200));
 }
 
 void stray_client(Drawing& drawing) {
@@ -140,6 +169,17 @@ void lie(Drawing& drawing) {
   on_broker(drawing, host_power_loss);
 }
 
+void wipe(Drawing& drawing) { on_broker(drawing, disk_wipe); }
+
+void turn_read_only(Drawing& drawing) { on_broker(drawing, fs_read_only); }
+
+void truncate_small_file(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, fs_corrupt);
+  fault.file = drawing.broker().store_root +
+               drawing.one_of({"/config/topics.json", "/config/consumerOffset.json"});
+  fault.parameters.damage = {Damage::truncate, drawing.random().between(0, 40)};
+}
+
 void remove_file(Drawing& drawing) {
   Fault& fault = on_broker(drawing, fs_remove);
   fault.file = drawing.broker().store_root +
@@ -172,8 +212,8 @@ void in_turn(Drawing& drawing) {
 constexpr auto kGenerators = std::to_array<Generator>({
     {"kill9", "", 36, kill},
     {"power", "", 16, power},
-    {"power", "", 5, domain_power},
-    {"power", "", 5, consumer_power},
+    {"power", "", 5, hit_domain},
+    {"power", "", 5, crash_consumer},
     {"restartorder", "", 23, chained_crashes},
     {"partsym", "", 20, partition},
     {"race", "", 15, crash_at_event},
@@ -187,10 +227,22 @@ constexpr auto kGenerators = std::to_array<Generator>({
     {"enospc", "", 4, fill},
     {"partasym", "", 3, partition_one_way},
     {"bogusmsg", "", 1, stray_client},
+    {"netdelay", "", 7, delay},
+    {"netdelay", "", 3, reset},
+    {"pause", "", 10, freeze},
+    {"wipe", "", 8, wipe},
+    {"roleswitch", "", 7, restart},
+    {"load", "", 7, burst},
+    {"lostreply", "", 4, lose_replies},
+    {"erofs", "", 2, turn_read_only},
+    {"clock", "", 1, step_clock},
+    {"clock", "", 1, drift_clock},
+    {"ioslow", "load", 9, overlapping<slow, burst>},
     {"crashpoint", "power", 27, power_at_point},
     {"kill9", "restartorder", 24, in_turn<kill, kill>},
     {"corrupt", "power", 12, lie},
-    {"metatorn", "power", 9, in_turn<remove_file, power>},
+    {"metatorn", "power", 4, in_turn<remove_file, power>},
+    {"metatorn", "power", 5, in_turn<truncate_small_file, power>},
     {"eio", "power", 9, in_turn<errors, power>},
     {"partsym", "power", 9, overlapping<partition, power>},
     {"kill9", "nsfault", 9, overlapping<kill, kill_name_server>},

@@ -107,6 +107,15 @@ void find_damage_of_store(const RunResult& run, const std::vector<Expectation>& 
         Verdict::safety, "delivery-skipped",
         counted(run.deliveries.skipped, "message") + " in the queues that a consumer was put past");
   }
+  const LedgerReport& effects = run.deliveries.effects;
+  if (effects.missing > 0 && !allow(expectations, Metric::effects_missing)) {
+    findings.add(Verdict::safety, "effect-missing",
+                 counted(effects.missing, "order") + " consumed without effect");
+  }
+  if (effects.twice > 0 && !allow(expectations, Metric::effects_twice)) {
+    findings.add(Verdict::safety, "effect-twice",
+                 counted(effects.twice, "order") + " carried out twice");
+  }
 }
 
 // What a shared disk has seen itself.
@@ -310,6 +319,9 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
     case Metric::delivery_skipped: return run.deliveries.skipped;
     case Metric::undelivered: return run.deliveries.undelivered;
     case Metric::delivered_out_of_order: return run.deliveries.out_of_order;
+    case Metric::effects_done: return run.deliveries.effects.done;
+    case Metric::effects_missing: return run.deliveries.effects.missing;
+    case Metric::effects_twice: return run.deliveries.effects.twice;
     case Metric::stale_reads: return run.ownership.stale_reads;
     case Metric::foreign_writes: return run.ownership.foreign_writes;
     case Metric::properties_broken: return std::ssize(broken_properties(run));

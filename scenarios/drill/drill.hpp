@@ -202,6 +202,13 @@ struct ProducerSpec {
   bool latency_fault_tolerance = false;  // sendLatencyFaultEnable
 };
 
+// How a consumer of orders deals with those that come again: scenarios/workload/inventory.hpp.
+enum class Idempotence : std::uint8_t { skip_started, skip_succeeded, one_transaction };
+struct InventorySpec {
+  Idempotence idempotence = Idempotence::skip_started;
+  Duration statement;  // What each statement takes at its database.
+};
+
 // A consumer: reads every queue of a topic from the beginning, as messages come.
 struct ConsumerSpec {
   std::string name;  // Of its group, too.
@@ -213,6 +220,7 @@ struct ConsumerSpec {
   Duration after;        // From the start of the load to its own.
   Duration pause =
       Duration::ms(100);  // Before it asks again where an answer brought it no further.
+  std::optional<InventorySpec> inventory = std::nullopt;  // None: it only reads.
 };
 
 // The key and some body: see scenarios/workload/records.hpp.
@@ -330,11 +338,14 @@ inline constexpr const char* kAllOthers = "others";
 struct FaultSpec {
   faults::FaultKind kind = faults::FaultKind::count_;
   faults::Selector on;
-  std::variant<BetweenTimes, faults::AtEvent, faults::AtCrashPoint> when;
+  std::variant<BetweenTimes, faults::AtEvent, faults::AtCrashPoint, faults::AtLevel,
+               faults::AfterFault>
+      when;
   std::optional<Duration> lasts;
-  faults::Separation separation = {};  // Of net.partition; its `from` of net.stray-client, too.
+  faults::Separation separation = {};  // Of net.*.
   faults::DiskTrouble trouble = {};    // Of disk.*.
-  std::string file = {};               // Of fs.remove and fs.sync; of fs.lock: the directory.
+  std::string file = {};               // Of faults of a file; of fs.lock: the directory.
+  faults::Parameters parameters = {};
 };
 
 // One dimension of the matrix: a key of broker.conf, or a place of the scenario (it has a slash),
@@ -396,6 +407,8 @@ bool has_several_groups(const Drill& drill);
 std::string host_named(const Drill& drill, const std::string& name);
 // The host of what a selector means at the start; empty if there is none.
 std::string host_at_start(const Drill& drill, const faults::Selector& selector);
+// The same for a selector that may mean several, as a label does.
+std::vector<std::string> hosts_at_start(const Drill& drill, const faults::Selector& selector);
 
 // The disk that a host attaches together with others; null if it attaches none.
 const SharedDiskSpec* shared_disk_of(const Drill& drill, const std::string& host);

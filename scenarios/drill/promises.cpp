@@ -12,6 +12,11 @@ std::string promise_of_flush(const StoreConfiguration& store) {
     return "flushDiskType=SYNC_FLUSH: SEND_OK is given once a flush has covered the message, so "
            "it should survive a process kill and a power loss";
   }
+  if (store.has_transient_pool()) {
+    return "flushDiskType=ASYNC_FLUSH with transientStorePoolEnable=true: SEND_OK is given once "
+           "the message is in the broker's own memory, so nothing is promised for a process kill "
+           "until a commit, nor for a power loss until a flush";
+  }
   return "flushDiskType=ASYNC_FLUSH: SEND_OK is given once the message is in the page cache, so "
          "it should survive a process kill; a flush follows every " +
          text_of(store.flush_interval_commit_log) + " if " +

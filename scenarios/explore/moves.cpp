@@ -80,6 +80,21 @@ std::vector<Fault> plainer_than(const Fault& fault) {
   return plainer;
 }
 
+// As a story is told: by time, then those that wait for something.
+void add_in_order(Trial trial, std::vector<Trial>& trials) {
+  std::vector<Fault>& all = trial.plan.faults;
+  const auto names_another = [](const Fault& fault) {
+    return std::holds_alternative<faults::AfterFault>(fault.when);
+  };
+  const auto time_of = [](const Fault& fault) {
+    const auto* const at = std::get_if<AtTime>(&fault.when);
+    return at == nullptr ? kDurationMax : at->since_armed;
+  };
+  if (std::ranges::any_of(all, names_another) || std::ranges::is_sorted(all, {}, time_of)) return;
+  std::ranges::stable_sort(all, {}, time_of);
+  trials.push_back(std::move(trial));
+}
+
 // All faults earlier by the same whole seconds, so that they keep their distances.
 void add_shifts(const Trial& trial, std::vector<Trial>& trials) {
   std::optional<Duration> first;
@@ -118,23 +133,36 @@ void add_lighter_loads(const Trial& trial, const std::string& producer,
 
 }  // namespace
 
+Trial without_faults(Trial trial, std::size_t from, std::size_t count) {
+  std::vector<Fault>& rest = trial.plan.faults;
+  rest.erase(rest.begin() + from, rest.begin() + from + count);
+  for (Fault& fault : rest) {
+    auto* const after = std::get_if<faults::AfterFault>(&fault.when);
+    if (after == nullptr || after->index < from) continue;
+    if (after->index < from + count) {
+      fault.when = AtTime{after->delay};
+    } else {
+      after->index -= count;
+    }
+  }
+  return trial;
+}
+
 std::vector<Trial> with_fewer_faults(const Trial& trial) {
   std::vector<Trial> trials;
   const std::vector<Fault>& all = trial.plan.faults;
-  const std::ptrdiff_t count = std::ssize(all);
-  for (std::ptrdiff_t length = count; length > 0; length /= 2) {
-    for (std::ptrdiff_t from = 0; from + length <= count; from += length) {
-      std::vector<Fault>& rest = trials.emplace_back(trial).plan.faults;
-      rest.erase(rest.begin() + from, rest.begin() + from + length);
+  for (std::size_t count = all.size(); count > 0; count /= 2) {
+    for (std::size_t from = 0; from + count <= all.size(); from += count) {
+      trials.push_back(without_faults(trial, from, count));
     }
   }
-  for (std::ptrdiff_t first = 0; first < count; ++first) {
-    for (std::ptrdiff_t second = 0; second < count; ++second) {
+  for (std::size_t first = 0; first < all.size(); ++first) {
+    for (std::size_t second = 0; second < all.size(); ++second) {
       const std::optional<Fault> both = merged(all[first], all[second]);
       if (!both) continue;
-      std::vector<Fault>& rest = trials.emplace_back(trial).plan.faults;
-      rest[first] = *both;
-      rest.erase(rest.begin() + second);
+      Trial longer = trial;
+      longer.plan.faults[first] = *both;
+      trials.push_back(without_faults(std::move(longer), second, 1));
     }
   }
   return trials;
@@ -159,6 +187,7 @@ std::vector<Trial> with_smaller_cluster(const Trial& trial) {
 
 std::vector<Trial> with_plainer_faults(const Trial& trial) {
   std::vector<Trial> trials;
+  add_in_order(trial, trials);
   add_shifts(trial, trials);
   for (std::size_t i = 0; i < trial.plan.faults.size(); ++i) {
     for (Fault& fault : plainer_than(trial.plan.faults[i])) {

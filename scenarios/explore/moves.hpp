@@ -9,6 +9,9 @@
 
 namespace drydock::scenarios {
 
+// Without `count` faults from that place on. What waited for one of them comes at once.
+Trial without_faults(Trial trial, std::size_t from, std::size_t count);
+
 // Without half of the faults, a quarter, ... one; two of a kind on one target merged.
 std::vector<Trial> with_fewer_faults(const Trial& trial);
 // Without perturbation, a buggify site, a client, a node; at a lower rate, with fewer queues.

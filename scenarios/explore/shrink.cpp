@@ -37,8 +37,8 @@ class Shrinker {
   void drop_idle_faults() {
     const std::vector<std::int64_t>& began = best_.outcome.faults_began_ns;
     Trial trial = best_.trial;
-    for (std::ptrdiff_t i = std::ssize(began); i-- > 0;) {
-      if (began[i] < 0) trial.plan.faults.erase(trial.plan.faults.begin() + i);
+    for (std::size_t i = began.size(); i-- > 0;) {
+      if (began[i] < 0) trial = without_faults(std::move(trial), i, 1);
     }
     if (trial.plan != best_.trial.plan) step_to(std::move(trial), 1);
   }

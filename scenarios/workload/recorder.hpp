@@ -34,9 +34,13 @@ class Recorder {
   // The same for consumers.
   std::uint32_t consumer(const std::string& name, const std::string& topic);
   void delivered(const reports::DeliveryRecord& delivery);
+  void book(const reports::LedgerEntry& entry) { history_.ledger.push_back(entry); }
 
   // When the latest acknowledged send had been invoked: writes work since then. -1: none was.
   std::int64_t latest_acked_invocation_ns() const { return latest_acked_invocation_ns_; }
+
+  // Those that died with their clients stay among them.
+  std::int64_t unanswered_sends() const { return std::ssize(history_.sends) - completed_; }
 
   const reports::History& history() const { return history_; }
 
@@ -45,6 +49,7 @@ class Recorder {
   std::function<std::int32_t(Endpoint)> broker_at_;
   reports::History history_;
   std::int64_t latest_acked_invocation_ns_ = -1;
+  std::int64_t completed_ = 0;
 };
 
 }  // namespace drydock::scenarios

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/world_sim/testbed.hpp"
 #include "tests/fingerprint/crowd.hpp"
 #include "tests/fingerprint/drill_runs.hpp"
 
@@ -51,6 +52,15 @@ std::vector<Workload> workloads() {
                        summary_of});
       }
     }
+  }
+  // What a repro.json holds: every build draws the same drills, and runs them alike.
+  const scenarios::Campaign campaign = scenarios::campaign_of({scenarios::mode_named("classic")});
+  for (std::uint64_t seed = 1; seed <= 16; ++seed) {
+    const auto drill =
+        std::make_shared<const scenarios::Experiment>(load_trial(campaign.draw(seed).trial));
+    all.push_back({"explored-" + std::to_string(seed),
+                   [drill, seed] { return make_drill_run(*drill, 0, seed); },
+                   {}});
   }
   return all;
 }

@@ -276,7 +276,7 @@ void add_list(CLI::App& app, Chosen& chosen) {
   command->add_option("subject", *subject,
                       "behaviours: the switches, and what each side does; bugs: the seeded ones; "
                       "configuration: the keys of "
-                      "broker.conf, as docs/configuration.md");
+                      "broker.conf, as docs/configuration.md; faults: each kind with an example");
   command->callback([subject, &chosen] {
     if (subject->empty()) {
       chosen = list;
@@ -286,9 +286,11 @@ void add_list(CLI::App& app, Chosen& chosen) {
       chosen = list_bugs;
     } else if (*subject == "configuration") {
       chosen = list_configuration;
+    } else if (*subject == "faults") {
+      chosen = list_faults;
     } else {
       throw scenarios::InputError("list: there is no subject '" + *subject +
-                                  "'; known here: behaviours, bugs, configuration");
+                                  "'; known here: behaviours, bugs, configuration, faults");
     }
   });
 }

@@ -163,6 +163,7 @@ int list();
 int list_behaviours();
 int list_bugs();
 int list_configuration();
+int list_faults();
 int serve_broker(const ServeBrokerOptions& options);
 int serve_nameserver(const ServeNameserverOptions& options);
 int send(const SendOptions& options);

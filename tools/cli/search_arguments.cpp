@@ -96,7 +96,7 @@ void add_why(CLI::App& app, Chosen& chosen) {
   command->footer(
       "Exit status: 0 nothing is lost, or a change removes it; 1 none does; 4 losses are not "
       "known.\n"
-      "Example: drydock why scenarios/power-loss.json --conf docs/examples/broker.conf");
+      "Example: drydock why scenarios/power-loss.json --conf broker.conf");
 }
 
 void add_sensitivity(CLI::App& app, Chosen& chosen) {
