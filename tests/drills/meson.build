@@ -69,3 +69,9 @@ test('drydock-consume', python3,
   env: ['DRYDOCK=' + drydock_exe.full_path()],
   depends: drydock_exe,
   protocol: 'tap', suite: 'drills', timeout: 600)
+
+test('drydock-explore', python3,
+  args: files('explore.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: 'drills', timeout: 1200)

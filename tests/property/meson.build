@@ -82,3 +82,14 @@ test('property-broker',
     dependencies: [broker_dep, sim_fs_dep, sim_net_dep, gtest_dep, rapidcheck_dep]),
   suite: 'property', protocol: 'gtest', timeout: 600,
   env: {'RC_PARAMS': 'seed=20261130 max_success=60 max_size=60'})
+
+test('property-library',
+  executable('property-library',
+    custom_target('library_examples',
+      command: [python3, '@INPUT@'],
+      input: files('code_of_page.py', '../../docs/library.md'),
+      capture: true,
+      output: 'library_examples.cpp'),
+    dependencies: [scenarios_world_sim_dep, gtest_dep, rapidcheck_dep]),
+  suite: 'property', protocol: 'gtest', timeout: 300,
+  env: {'RC_PARAMS': 'seed=20261130 max_success=30'})

@@ -280,3 +280,11 @@ test('unit-sim-limits',
     cpp_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
     dependencies: [scenarios_world_sim_dep, gtest_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
+
+test('unit-explore',
+  executable('unit-explore',
+    'explore_checkers.cpp',
+    'explore_nemesis.cpp',
+    'explore_search.cpp',
+    dependencies: [scenarios_world_sim_dep, gtest_dep]),
+  suite: 'unit', protocol: 'gtest', timeout: 300)

@@ -1,0 +1,217 @@
+"""explore, shrink, replay, why, sensitivity, runs and merge from outside. Prints TAP; by hand:
+
+    DRYDOCK=build/tools/cli/drydock python3 tests/drills/explore.py [PART ...]
+"""
+
+import contextlib
+import json
+import os
+import re
+import sqlite3
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests" / "guards"))
+import tap  # noqa: E402
+
+DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
+FOUND = ROOT / "scenarios" / "found"
+
+
+class Commands:
+    """Runs drydock in a folder of its own, and reports on it."""
+
+    def __init__(self, report, folder):
+        self.check = report.check
+        self.folder = Path(folder)
+
+    def run(self, *arguments):
+        return subprocess.run([DRYDOCK, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True)
+
+    def expect(self, what, arguments, status, pattern=""):
+        done = self.run(*arguments)
+        self.check(what, done.returncode == status and bool(re.search(pattern, done.stdout, re.S)),
+                   f"status {done.returncode}\n{done.stdout[-4000:]}{done.stderr}")
+        return done.stdout
+
+    def sql(self, store, query):
+        with contextlib.closing(sqlite3.connect(self.folder / store)) as database:
+            return database.execute(query).fetchall()
+
+    def repro(self, folder):
+        return json.loads((self.folder / folder / "repro.json").read_text())
+
+    def write(self, name, content):
+        (self.folder / name).write_text(json.dumps(content))
+        return name
+
+
+def silence(drydock):
+    text = drydock.expect("2,000 hardened runs find nothing", ["explore", "--runs", 2000], 0,
+                          r"200 were run twice.*failed +0 of (199\d|2000)")
+    drydock.check("they reach every property", "NEVER" not in text, text)
+    drydock.check("kills and power losses meet a broker in every phase in which it runs",
+                  all(re.search(rf"^{kind} +\S+( +[\d,]+){{4}}$", text, re.M)
+                      for kind in ("process.kill", "host.power-loss")), text)
+    drydock.check("nothing is written where nothing fails", not list(drydock.folder.iterdir()))
+    drydock.expect("unlimited runs say so, and what they leave unchecked", ["explore", "--unlimited", "--runs", 100],
+                   0, r"unlimited faults, safety only.*not checked +progress in 100 runs")
+
+
+def sensitivity(drydock):
+    caught_as = {"ack-before-copy": "safety/acked-loss", "recovery-appends-behind-hole": "safety/corruption",
+                 "index-chain-loops": "safety/index.endless", "copy-timeout-told-as-refusal": "safety/failed_stored",
+                 "load-refuses-unfinished-file": "liveness/stuck-without-master"}
+    for bug, signature in caught_as.items():
+        drydock.expect(f"{bug} is found within 200 runs, and shrunk to at most 4 faults",
+                       ["sensitivity", "--bug", bug, "--runs", 200], 0, rf" [0-4] +[\d.]+ m?s  {signature}\n")
+    drydock.expect("what is not found is said", ["sensitivity", "--bug", "disk-stays-full", "--runs", 1], 1,
+                   "NOT FOUND.*0 of 1 found")
+
+
+def kept(drydock):
+    """What exploration has found once. These files outlive the builds that wrote them."""
+    for path in sorted(FOUND.glob("*.json")):
+        drydock.expect(f"{path.name} holds", ["run", path], 0)
+    for path in sorted(FOUND.glob("bugs/*.json")):
+        text = path.read_text()
+        signature = text[3:text.index(":")]
+        run = ["run", path, *(["--perturb"] if "--perturb" in text else [])]
+        drydock.run(*run, "--out", "out")
+        cells = json.loads((drydock.folder / "out" / "result.json").read_text())["cells"]
+        found = [each["signature"] for each in cells[0]["runs"]]
+        drydock.check(f"{path.stem} fails as {signature}", signature in found, str(found))
+        drydock.expect("and its drill passes without the bug", [*run, "--set", "behaviour/bugs=[]"], 0)
+
+
+def from_failure_to_drill(drydock):
+    found = "drydock-found/safety-acked-loss"
+    drydock.expect("a planted bug is found", ["explore", "--mode", "single", "--bug", "ack-before-flush",
+                                              "--runs", 60, "--shrink-for", "0s"], 1, f"replay {found}/repro.json")
+    drydock.expect("its repro replays", ["replay", f"{found}/repro.json"], 1, "the same failure, bit for bit")
+    drydock.expect("a shrink without time says how to go on",
+                   ["shrink", f"{found}/repro.json", "--for", "0s", "--out", "small"], 0, "its time was up")
+    small = "small/repro.json"
+    drydock.expect("and goes on in place", ["shrink", small, "--out", "small"], 0, r"to [12] in \d+ runs\n")
+    repro = drydock.repro("small")
+    drydock.check("a consumer, whom a loss does not need, is gone", "consumers" not in repro["scenario"]["load"])
+    drydock.run("run", "small/drill.json", "--out", "ran", *(["--perturb"] if repro["perturb"] else []))
+    drydock.check("drill.json is the same run", drydock.repro("ran")["runs"] == repro["runs"])
+
+    trace = drydock.expect("a trace has faults and events, and the verdict", ["replay", small, "--trace"], 1,
+                           r"store\.appended.*FAULT.*store\.recovery-finished.*bit for bit")
+    part = drydock.expect("a replay stops at an event", ["replay", small, "--trace", "--until", "serving.started:2"],
+                          0, r"broker-a +master +serves")
+    drydock.check("with the begin of the same trace", part.count(" serving.started ") == 2
+                  and trace.startswith(part[:part.index("STOP")].rsplit("\n", 1)[0]), part)
+    drydock.expect("a moment that never comes is told", ["replay", small, "--until", "9h"], 4, "the run is over")
+    recovered = float(re.findall(r"([\d.]+) +broker-a +store.recovery-finished", trace)[-1])
+    drydock.expect("no future brings back what recovery has cut",
+                   ["replay", small, "--at", f"{int(recovered * 1000) + 1}ms", "--branch", 5], 1,
+                   "5 of 5 branches.*the same failure")
+
+    repro["scenario"]["behaviour"]["set"] = {"config.rewritten-in-place": "faithful"}
+    drydock.expect("an engine that writes its configuration in another way gives the same failure",
+                   ["replay", drydock.write("edited.json", repro)], 1, "the same failure, on another way")
+    repro["scenario"]["behaviour"] = {"preset": "hardened"}
+    drydock.expect("without the bug there is nothing to shrink", ["shrink", drydock.write("mended.json", repro)], 4,
+                   "it does not fail")
+
+
+def why(drydock):
+    short = ["--seed", "1..2", "--set", "phases/warm=1s", "--set", "load/producers/producer/rate=20/s"]
+    drill = ROOT / "scenarios/power-loss.json"
+    drydock.expect("against a power loss RocketMQ's defaults need the synchronous flush", ["why", drill, *short], 0,
+                   r"cheapest change +flush.*\nnone +([1-9]\d*) .*\nflushDiskType=SYNC_FLUSH +0 +\1 ")
+    drydock.expect("who has it needs nothing", ["why", drill, *short, "--conf", ROOT / "docs/examples/broker.conf"],
+                   0, "cheapest change +none needed")
+
+
+def stores(drydock):
+    explore = ["explore", "--mode", "single", "--bug", "dispatch-skips-tail", "--shrink-for", "0s"]
+    for jobs in (1, 3):
+        drydock.run(*explore, "--runs", 40, "--jobs", jobs, "--store", f"jobs-{jobs}.db")
+    one, three = (drydock.sql(f"jobs-{jobs}.db", "SELECT seed, fingerprint FROM runs") for jobs in (1, 3))
+    drydock.check("guided rounds are the same with any number of jobs", one == three and len(one) == 40)
+    for shard in (1, 2):
+        drydock.run(*explore, "--runs", 8, "--shard", f"{shard}/2", "--store", f"{shard}.db")
+    drydock.expect("shards are merged", ["merge", "1.db", "2.db", "--into", "all.db"], 0, ": 16 runs added")
+    drydock.expect("once", ["merge", "1.db", "all.db", "--into", "all.db"], 0, ": 0 runs added")
+    drydock.check("together they are the first round",
+                  drydock.sql("all.db", "SELECT seed, fingerprint FROM runs ORDER BY seed") == one[:16])
+    failed = drydock.sql("all.db", "SELECT rowid FROM runs WHERE verdict = 'safety'")
+    runs = ["runs", "all.db"]
+    drydock.expect("runs are filtered", [*runs, "--where", "seed=1?"], 0, r"\A([^\n]+\n){8}\Z")
+    drydock.expect("grouped", [*runs, "--group-by", "drill"], 0, rf"16 +{len(failed)} +1 +single")
+    drydock.expect("shown by exploration", [*runs, "--trend"], 0, r"2/2 +8 .*1/2 +8 ")
+    drydock.expect("their coverage adds up", [*runs, "--coverage"], 0, r"pull.goes-on-inside-queue +always +16\n")
+    stored = json.loads(drydock.run(*runs, "--repro", failed[-1][0]).stdout)
+    drydock.expect("a stored failure replays", ["replay", drydock.write("stored.json", stored)], 1, "bit for bit")
+    drydock.expect("a plateau ends an exploration", ["explore", "--mode", "single", "--plateau", 2], 0, "plateau")
+    drydock.expect("no time, no answer", ["explore", "--for", "0s"], 4)
+
+
+def refusals(drydock):
+    drydock.run("explore", "--bug", "index-chain-loops", "--runs", 1, "--shrink-for", "0s", "--store", "good.db")
+    found = "drydock-found/safety-index.endless"
+    good = f"{found}/repro.json"
+    drydock.run("merge", "good.db", "--into", "newer.db")
+    drydock.sql("newer.db", "PRAGMA user_version = 2")
+    drydock.sql("foreign.db", "CREATE TABLE theirs (x)")
+
+    def with_fault(name, **fault):
+        repro = drydock.repro(found)
+        repro["scenario"]["faults"]["plan"] = [{"when": {"at": "0 s"}, "for": "1 s", **fault}]
+        return drydock.write(name, repro)
+
+    cases = [
+        (["replay", with_fault("nobody.json", do="process.kill", on="nobody")], "there is no process 'nobody'"),
+        (["shrink", with_fault("undone.json", do="host.destroy", on="broker-a")], "is never taken back"),
+        (["replay", drydock.write("old.json", {"format": "drydock-repro-1"})], "this drydock reads drydock-repro-2"),
+        (["runs", "newer.db"], "newer.db: its tables are of version 2"),
+        (["merge", "good.db", "newer.db", "--into", "made.db"], "newer.db: its tables are of version 2"),
+        (["explore", "--store", "foreign.db"], "foreign.db: is no database of drydock"),
+        (["explore", "--store", "old.json"], "old.json: file is not a database"),
+        (["runs", "none.db"], "none.db: unable to open"),
+        (["runs", "good.db", "--where", "colour=red"], "there is no column 'colour'"),
+        (["runs", "good.db", "--repro", 9], "has no run 9"),
+        (["explore", "--mode", "dledger"], "known here: single, classic"),
+        (["explore", "--preset", "safe"], "--preset: there is no 'safe'"),
+        (["sensitivity", "--bug", "ack-before-flsh"], "did you mean 'ack-before-flush'"),
+        (["explore", "--shard", "3/2"], "--shard: must be I/N"),
+        (["explore", "--for", "soon"], "--for: must be"),
+        (["explore", "--runs", 0], "--runs"),
+        (["explore", "--out", "old.json/below"], "is no directory"),
+        (["explore", "--set", "flushDiskType=SYNC_FLUSH"], "name a scenario"),
+        (["explore", ROOT / "scenarios/storage/hang.json"], "has no broker"),
+        (["replay", good, "--until", "store.flushed:0"], "--until: must be"),
+        (["replay", good, "--at", "9h", "--branch", 2], "--at: must be before the end"),
+        (["replay", good, "--run", 2], "--run: must be 1 to 1"),
+    ]
+
+    def files():
+        return {path: path.read_bytes() for path in drydock.folder.rglob("*") if path.is_file()}
+
+    before = files()
+    for arguments, wanted in cases:
+        done = drydock.run(*arguments)
+        drydock.check(f"{arguments[0]} refuses: {wanted}", done.returncode == 2 and done.stdout == ""
+                      and done.stderr.count("\n") == 1 and wanted in done.stderr, done.stdout + done.stderr)
+    drydock.check("no refusal has made or changed a file", files() == before)
+
+
+def main():
+    parts = {part.__name__: part
+             for part in (silence, sensitivity, kept, from_failure_to_drill, why, stores, refusals)}
+    report = tap.Report()
+    for name in sys.argv[1:] or parts:
+        with tempfile.TemporaryDirectory() as folder:
+            parts[name](Commands(report, folder))
+    return report.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

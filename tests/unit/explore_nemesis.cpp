@@ -1,0 +1,120 @@
+// The atlas on hand-made plans, and laws of what the nemesis draws.
+#include <gtest/gtest.h>
+
+#include <set>
+
+#include "faults/nemesis/generators.hpp"
+#include "faults/nemesis/nemesis.hpp"
+
+namespace drydock::faults {
+namespace {
+
+using enum FaultKind;
+
+Arena pair_of_brokers() {
+  return {.members = {{"a", "host-a", "master", {"rack=1"}, true, "/store", "/store/commitlog"},
+                      {"b", "host-b", "slave", {"rack=2"}, true, "/store", "/store/commitlog"},
+                      {"n", "host-n", "nameserver"},
+                      {"p", "host-p", "producer"},
+                      {"c", "host-c", "consumer"}},
+          .sync_flush = true,
+          .copies = 2};
+}
+
+Fault fault(FaultKind kind, const std::string& on, std::int64_t at_s) {
+  return {kind, {Selector::By::name, on}, AtTime{Duration::s(at_s)}, Duration::s(1)};
+}
+
+std::string suspended(const Arena& arena, std::vector<Fault> faults) {
+  std::string names;
+  for (const auto& [guarantee, reason] : suspended_by({std::move(faults)}, arena)) {
+    names.append(names.empty() ? "" : " ").append(name_of(guarantee));
+  }
+  return names;
+}
+constexpr const char* kAll = "durability delivery integrity progress";
+
+// Design, section 3.
+TEST(Atlas, FollowsWhatSurvivesWhat) {
+  Arena arena = pair_of_brokers();
+  arena.copies = 1;
+  EXPECT_EQ(suspended(arena, {fault(host_power_loss, "a", 1)}), "");
+  arena.sync_flush = false;
+  EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1), fault(host_panic, "b", 1)}), "");
+  for (const char* const master : {"a", "host-a", "master", "rack=1"}) {
+    EXPECT_EQ(suspended(arena, {fault(host_power_loss, master, 1)}), "durability delivery");
+  }
+  arena.transient_pool = true;
+  EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1)}), "durability delivery");
+}
+
+TEST(Atlas, AFailoverKeepsDurabilityIfSendsWaitedAndTheMasterIsGone) {
+  Arena arena = pair_of_brokers();
+  const Fault promote = fault(operator_promote, "b", 5);
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "delivery progress");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 9), promote}), kAll);
+  EXPECT_EQ(suspended(arena, {fault(disk_wipe, "b", 0), fault(host_destroy, "a", 1), promote}),
+            kAll);
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "progress");
+  arena.copies = 1;
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}),
+            "durability delivery progress");
+}
+
+TEST(Atlas, ErrorsOfADiskTakeARebootAfterThem) {
+  const Arena arena = pair_of_brokers();
+  const Fault errors = fault(disk_error, "a", 3);
+  EXPECT_EQ(suspended(arena, {errors, fault(host_panic, "a", 5)}), "");
+  EXPECT_EQ(suspended(arena, {errors, fault(host_panic, "a", 2)}), kAll);
+  EXPECT_EQ(suspended(arena, {errors, fault(host_panic, "b", 5)}), kAll);
+  EXPECT_EQ(suspended(arena, {errors, fault(process_kill, "a", 4), fault(host_panic, "a", 9)}),
+            kAll);
+}
+
+TEST(Atlas, SlownessesMultiply) {
+  Fault slow = fault(disk_slow, "a", 1);
+  slow.trouble.factor = 100;
+  EXPECT_EQ(suspended(pair_of_brokers(), {slow}), "");
+  EXPECT_EQ(suspended(pair_of_brokers(), {slow, slow}), kAll);
+}
+
+TEST(Nemesis, OnlyUnlimitedPlansGiveUpWhatWasPromised) {
+  const Arena arena = pair_of_brokers();
+  int beyond = 0;
+  for (std::uint64_t seed = 1; seed <= 500; ++seed) {
+    const Suspensions within = suspended_by(draw_faults(arena, Limits::atlas, seed).plan, arena);
+    EXPECT_FALSE(within.contains(Guarantee::durability) || within.contains(Guarantee::integrity))
+        << seed;
+    beyond += suspended_by(draw_faults(arena, Limits::unlimited, seed).plan, arena)
+                  .contains(Guarantee::durability);
+  }
+  EXPECT_GT(beyond, 0);
+}
+
+TEST(Nemesis, DrawsEveryGenerator) {
+  std::set<std::size_t> drawn;
+  for (std::uint64_t seed = 1; seed <= 2'000; ++seed) {
+    const DrawnPlan plan = draw_faults(pair_of_brokers(), Limits::unlimited, seed);
+    drawn.insert(plan.generators.begin(), plan.generators.end());
+  }
+  EXPECT_EQ(drawn.size(), generators().size());
+}
+
+// 1,000 tosses of a coin have a standard deviation of 16.
+TEST(Nemesis, AGeneratorThatOutweighsAllIsAloneInHalfOfTheRunsAndAbsentFromTheRest) {
+  std::vector<std::int64_t> weights(generators().size(), 1);
+  weights[0] = 1'000'000'000;
+  int alone = 0;
+  for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
+    const DrawnPlan plan = draw_faults(pair_of_brokers(), Limits::unlimited, seed, weights);
+    const std::set<std::size_t> drawn(plan.generators.begin(), plan.generators.end());
+    if (!drawn.contains(0)) continue;
+    EXPECT_EQ(drawn.size(), 1u);
+    ++alone;
+  }
+  EXPECT_NEAR(alone, 500, 64);
+}
+
+}  // namespace
+}  // namespace drydock::faults

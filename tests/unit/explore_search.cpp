@@ -1,0 +1,140 @@
+// Shrinking, guidance and remedies against made-up failures whose smallest form is known; trials
+// against the drills that they stand for.
+#include <gtest/gtest.h>
+
+#include "faults/nemesis/generators.hpp"
+#include "scenarios/explore/guidance.hpp"
+#include "scenarios/explore/moves.hpp"
+#include "scenarios/explore/remedies.hpp"
+#include "scenarios/world_sim/runner.hpp"
+#include "scenarios/world_sim/testbed.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+using faults::Fault;
+using enum faults::FaultKind;
+
+Fault fault(faults::FaultKind kind, std::int64_t at_us, std::int64_t lasts_ms) {
+  return {kind, {.value = "broker-a"}, faults::AtTime{Duration::us(at_us)}, Duration::ms(lasts_ms)};
+}
+
+bool has(const Trial& trial, faults::FaultKind kind, Duration at_least = {}) {
+  return std::ranges::any_of(trial.plan.faults, [&](const Fault& each) {
+    return each.kind == kind && each.lasts >= at_least;
+  });
+}
+
+// The failure takes a kill and a hang of two seconds; a kill alone fails in another way.
+class Shrink : public testing::Test {
+ protected:
+  Shrink() {
+    trial.plan.faults = {fault(net_partition, 1'234'567, 77), fault(disk_hang, 9'876'543, 4'321),
+                         fault(host_panic, 3'333'333, 12), fault(process_kill, 12'345'678, 987)};
+    trial.perturb = true;
+    means.survey = [](const Trial&) { return faults::Suspensions(); };
+    means.run = [](const Trial& step) {
+      if (!has(step, process_kill)) return Outcome{reports::Verdict::pass};
+      return Outcome{reports::Verdict::safety,
+                     has(step, disk_hang, Duration::s(2)) ? "it" : "other"};
+    };
+  }
+
+  Trial trial{ScenarioText()};
+  ShrinkMeans means;
+};
+
+TEST_F(Shrink, LeavesWhatTheSameFailureNeedsAtRoundTimes) {
+  const Shrunk shrunk = shrink(trial, means);
+  EXPECT_EQ(shrunk.end, ShrinkEnd::smallest);
+  EXPECT_FALSE(shrunk.trial.perturb);
+  const faults::Plan smallest{{fault(disk_hang, 0, 2'000), fault(process_kill, 1'000'000, 1'000)}};
+  EXPECT_EQ(text_of(shrunk.trial.plan), text_of(smallest));
+}
+
+TEST_F(Shrink, StaysInsideTheAtlas) {
+  means.survey = [](const Trial& step) {
+    faults::Suspensions suspended;
+    if (!has(step, host_panic)) suspended[faults::Guarantee::progress] = "no reboot";
+    return suspended;
+  };
+  EXPECT_TRUE(has(shrink(trial, means).trial, host_panic));
+}
+
+TEST_F(Shrink, StopsWhenToldAndGoesOnFromItsResult) {
+  int left = 5;
+  means.may_go_on = [&left] { return left-- > 0; };
+  const Shrunk part = shrink(trial, means);
+  EXPECT_EQ(part.end, ShrinkEnd::stopped);
+  EXPECT_EQ(part.runs, 2 + 5);
+  left = 10'000;
+  EXPECT_EQ(shrink(part.trial, means).trial.plan, shrink(trial, means).trial.plan);
+}
+
+TEST_F(Shrink, LooksForFlakinessFirst) {
+  int runs = 0;
+  means.run = [&runs](const Trial&) { return Outcome{.fingerprint = std::to_string(++runs)}; };
+  EXPECT_EQ(shrink(trial, means).end, ShrinkEnd::flaky);
+  EXPECT_EQ(runs, 2);
+}
+
+TEST_F(Shrink, AFaultGoesOnWaitingForTheSameOne) {
+  trial.plan.faults[3].when = faults::AfterFault{.index = 2};
+  EXPECT_EQ(std::get<faults::AfterFault>(without_faults(trial, 0, 2).plan.faults[1].when).index,
+            0u);
+}
+
+TEST(Guidance, FavoursWhatFindsNewsAndForgetsIt) {
+  Guidance guidance;
+  const std::vector<std::string> features = {"news"};
+  for (int i = 0; i < 3; ++i) guidance.take(std::vector<std::size_t>{1}, features);
+  for (int i = 0; i < 9; ++i) guidance.take(std::vector<std::size_t>{0}, features);
+  EXPECT_EQ(guidance.runs_without_news(), 11);
+  std::vector<std::int64_t> weights = guidance.next_round();
+  EXPECT_EQ(weights[0], faults::generators()[0].weight);
+  EXPECT_GT(weights[1], faults::generators()[1].weight);
+  for (int i = 0; i < 8; ++i) weights = guidance.next_round();
+  EXPECT_EQ(weights[1], faults::generators()[1].weight);
+}
+
+TEST(Remedies, TwoSettingsThatOnlyHelpTogetherComeBeforeASwitch) {
+  const Remedies all = {{.key = "a"}, {.key = "b"}, {.key = "c"}, {Remedy::Of::behaviour, "s"}};
+  const auto measure = [](const Remedies& remedies) {
+    const std::string text = text_of(remedies);
+    const bool safe = (text.contains('a') && text.contains('c')) || text.contains('s');
+    return Effect{.acked = 9, .lost = safe ? 0 : 1};
+  };
+  EXPECT_EQ(text_of(fewest_remedies(all, measure).value()), "a= + c=");
+  EXPECT_FALSE(fewest_remedies(all, [](const Remedies&) { return Effect{.acked = 0}; }));
+}
+
+TEST(Trial, IsTheSameRunAsItsCellAndWatchingChangesNothing) {
+  const Experiment mode = mode_named("classic");
+  for (const Cell* const cell : {&mode.cells.front(), &mode.cells.back()}) {
+    EXPECT_EQ(run_trial(trial_of(mode, *cell, 3)).fingerprint,
+              run_one(mode, *cell, 3, Verification::none).fingerprint);
+  }
+}
+
+TEST(Trial, EachBranchIsAnotherRunAndRepeats) {
+  const Trial trial = campaign_of({mode_named("single")}).with({}, 1).trial;
+  const auto fingerprint = [&](std::int64_t at_s, std::uint64_t number) {
+    return run_trial(trial, Branch{Duration::s(at_s), number}).fingerprint;
+  };
+  EXPECT_EQ(fingerprint(5, 1), fingerprint(5, 1));
+  EXPECT_NE(fingerprint(5, 1), fingerprint(5, 2));
+  EXPECT_EQ(fingerprint(9'999, 1), run_trial(trial).fingerprint);
+}
+
+TEST(Campaign, DrawsOnlyDrillsThatTheLoaderTakes) {
+  const Campaign campaign = campaign_of({mode_named("single"), mode_named("classic")},
+                                        {.limits = faults::Limits::unlimited});
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    const Trial trial = campaign.draw(seed).trial;
+    const Experiment written = load_scenario("drill.json", trial.drill().readable());
+    EXPECT_EQ(draw_plan(written.cells.at(0), seed), trial.plan) << seed;
+  }
+}
+
+}  // namespace
+}  // namespace drydock::scenarios
