@@ -43,7 +43,8 @@ scenarios::Experiment cluster_with(const Faults& set, const Change& change = {})
 class Trial {
  public:
   explicit Trial(const Faults& set, const Change& change = {})
-      : experiment_(cluster_with(set, change)), run_(experiment_, experiment_.cells.at(0), 1) {
+      : experiment_(cluster_with(set, change)),
+        run_(experiment_, experiment_.cells.at(0), experiment_.drill.seeds.first) {
     const faults::Plan plan = draw_plan(experiment_.cells.at(0), 1);
     const Faults printed = Json::parse(scenarios::text_of(plan)).get<Faults>();
     CHECK(draw_plan(cluster_with(printed, change).cells.at(0), 2) == plan);
@@ -89,6 +90,8 @@ Json companion_of(FaultKind kind) {
 
 void prepare_for(FaultKind kind, Json& json) {
   Json& master = json["conf"]["broker-a"];
+  // What a volatile cache loses is drawn; with the first seed the log is spared.
+  if (kind == FaultKind::disk_flush_lie) json["seeds"] = "2";
   if (kind == FaultKind::fs_sync) {
     master["flushDiskType"] = "ASYNC_FLUSH";
     master["flushIntervalCommitLog"] = 60'000;

@@ -375,6 +375,12 @@ def scenario_schema(report):
     names = drydock("list").stdout.split("events\n")[0].split()[1:]
     report.check("the schema knows the faults that the program knows",
                  schema["$defs"]["fault"]["properties"]["do"]["enum"] == names, str(names))
+    catalogue = drydock("list", "faults").stdout
+    examples = [json.loads(line.split("example:")[1]) for line in catalogue.splitlines() if "example:" in line]
+    report.check("list faults has an example of each", [each["do"] for each in examples] == names, catalogue)
+    problems = problems_of(schema, effective("docs/examples/faults.json"))
+    problems += problems_of(schema, {**effective("docs/examples/faults.json"), "faults": {"all": examples}})
+    report.check("the schema accepts the examples of faults", not problems, str(problems))
 
     def broken(change):
         drill = effective("scenarios/ack-matrix.json")
