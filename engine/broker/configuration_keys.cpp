@@ -153,6 +153,10 @@ constexpr std::array kHonoured = {
                 [](Configuration& c, std::string_view v) {
                   return set_bool(c.auto_create_topic_enable, v);
                 }},
+    HonouredKey{"autoMessageVersionOnTopicLen", kBool,
+                [](Configuration& c, std::string_view v) {
+                  return set_bool(c.store.auto_message_version_on_topic_len, v);
+                }},
     HonouredKey{
         "brokerClusterName", kText,
         [](Configuration& c, std::string_view v) { return set_text(c.broker_cluster_name, v); }},
@@ -412,6 +416,13 @@ constexpr std::array kHonoured = {
     HonouredKey{
         "readUnCommitted", kBool,
         [](Configuration& c, std::string_view v) { return set_bool(c.store.read_uncommitted, v); }},
+    HonouredKey{"recoverConcurrently", kBool,
+                [](Configuration& c,
+                   std::string_view v) { return set_bool(c.store.recover_concurrently, v); }},
+    HonouredKey{"recoverThreadPoolNums", "a whole number from 1 to 1000",
+                [](Configuration& c, std::string_view v) {
+                  return set_integer(c.store.recover_thread_pool_nums, v, 1, 1000);
+                }},
     HonouredKey{
         "redeleteHangedFileInterval", kPause,
         [](Configuration& c,

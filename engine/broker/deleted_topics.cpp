@@ -73,7 +73,7 @@ bool DeletedTopics::read(std::string_view text) {
   Table topics;
   for (const auto& [topic, member] : table->items()) {
     const Json* const queues = object_member(member, "queues");
-    if (!topic_name_allowed(topic) || !member.contains("logEnd") || queues == nullptr) return false;
+    if (!topic_may_exist(topic) || !member.contains("logEnd") || queues == nullptr) return false;
     const std::optional<std::int64_t> log_end = count_of(member["logEnd"]);
     if (!log_end) return false;
     Deleted& deleted = topics[topic];

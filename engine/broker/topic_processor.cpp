@@ -134,10 +134,19 @@ Task<SharedBytes> TopicProcessor::remove(RemotingCommand request) {
     co_return encode_answer(request.head, ResponseCode::invalid_parameter, why);
   }
   // What is sent while its queues are removed would be acknowledged, and lose its place in them.
+  // The table refuses clients; the store refuses commits and delayed messages, too. What the store
+  // has taken before goes with the topic, so it must be in the queues first.
   std::optional<Topics::Closed> closed;
+  std::optional<MessageStore::ClosedTopic> closed_in_store;
   const Behaviour& behaviour = parts_.configuration.store.behaviour;
   if (behaviour.hardened(BehaviourSwitch::topic_numbers_start_again)) {
     closed.emplace(parts_.topics.table, topic);
+    closed_in_store.emplace(parts_.store, topic);
+    Result<void> dispatched = co_await parts_.store.await_dispatch();
+    if (!dispatched) {
+      co_return encode_answer(request.head, ResponseCode::system_error,
+                              "messages are still on their way into the queues: ask again");
+    }
   }
   const std::string_view no_numbers =
       "where its numbering stops can't be written into deletedTopics.json: see the broker's log, "
@@ -151,9 +160,6 @@ Task<SharedBytes> TopicProcessor::remove(RemotingCommand request) {
   if (!deleted && deleted.error().code() == ErrorCode::cancelled) {
     co_return encode_answer(request.head, ResponseCode::system_error, "the broker stops");
   }
-  // What was sent meanwhile has used numbers up.
-  const bool still = co_await remember_numbers(topic);
-  if (!still) co_return encode_answer(request.head, ResponseCode::system_error, no_numbers);
   // Also of an earlier request that could not save it.
   if (parts_.topics.file.behind()) {
     const bool saved = co_await save_topics();

@@ -13,7 +13,8 @@ namespace {
 constexpr std::size_t kTopicCharactersMax = 127;
 
 // What a topic of the longest name takes in topics.json, at most; in a frame it takes less.
-constexpr std::size_t kTopicTextBytesMax = 2 * kTopicCharactersMax + 300;
+constexpr std::size_t kTopicTextBytesMax =
+    2 * (kRetryTopicPrefix.size() + kTopicCharactersMax) + 300;
 // Of the members of all topics that are kept without being understood, names and commas included.
 constexpr std::size_t kKeptBytesMax = 4 << 20;
 constexpr std::size_t kTableBytesMax = Topics::kCountMax * kTopicTextBytesMax + kKeptBytesMax;
@@ -36,6 +37,12 @@ bool allowed(char c) {
 bool topic_name_allowed(std::string_view topic) {
   return !topic.empty() && topic.size() <= kTopicCharactersMax &&
          std::ranges::all_of(topic, &allowed);
+}
+
+bool topic_may_exist(std::string_view topic) {
+  if (topic_name_allowed(topic)) return true;
+  return topic.starts_with(kRetryTopicPrefix) &&
+         topic_name_allowed(topic.substr(kRetryTopicPrefix.size()));
 }
 
 Topics::Topics(Options options, std::int64_t now_ms) : options_(std::move(options)) {
@@ -80,7 +87,7 @@ std::optional<std::int32_t> Topics::find_or_add(std::string_view topic, std::int
   if (closed_.contains(topic)) return std::nullopt;
   const auto found = topics_.find(topic);
   if (found != topics_.end()) return found->second.write_queues;
-  if (!topic_name_allowed(topic) || topics_.size() >= kCountMax) return std::nullopt;
+  if (!topic_may_exist(topic) || topics_.size() >= kCountMax) return std::nullopt;
   add_new(topic, queues, now_ms);
   return queues;
 }
@@ -148,7 +155,7 @@ bool Topics::follow(std::string_view text) {
 bool Topics::take(Table topics, RegisterBrokerBody read) {
   for (TopicConfig& topic : read.topics) {
     const std::string name = topic.topic;
-    if (topic_name_allowed(name)) topics.insert_or_assign(name, std::move(topic));
+    if (topic_may_exist(name)) topics.insert_or_assign(name, std::move(topic));
   }
   std::size_t kept = 0;
   for (const auto& [name, topic] : topics) kept += kept_bytes(topic);

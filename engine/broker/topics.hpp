@@ -20,6 +20,8 @@ namespace drydock {
 
 // Letters, digits, %, |, _ and -, at most 127 of them, at least one.
 bool topic_name_allowed(std::string_view topic);
+// Such a name, or that of the retry topic of a group with such a name, which may be longer.
+bool topic_may_exist(std::string_view topic);
 
 // The topics of a group: what failed, to be consumed again, and what has failed too often.
 inline constexpr std::string_view kRetryTopicPrefix = "%RETRY%";

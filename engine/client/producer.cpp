@@ -6,7 +6,9 @@
 #include "engine/client/routes.hpp"
 #include "engine/client/send_outcome.hpp"
 #include "engine/client/slow_brokers.hpp"
+#include "engine/wire/compression.hpp"
 #include "engine/wire/message_properties.hpp"
+#include "engine/wire/message_record.hpp"
 #include "engine/wire/send_message.hpp"
 
 namespace drydock {
@@ -15,6 +17,7 @@ namespace {
 
 constexpr Duration kEarly = Duration::ms(10);  // When a buggify site makes an attempt impatient.
 constexpr Duration kCloseIfLeft = Duration::ms(100);
+constexpr int kCompressionLevel = 5;  // That of RocketMQ's client.
 
 // FNV-1a, 32 bits.
 std::int32_t hash_of(std::string_view name) {
@@ -217,7 +220,12 @@ class Producer::Implementation {
     header.born_timestamp_ms = context_.clock.wall_now().count_ms();
     header.properties = as_text(properties.span());
     const CommandHead head = request_head(RequestCode::send_message_v2, opaque);
-    return encode_command(head, header, {}, message.body.span());
+    if (!options_.compress_from_bytes || message.body.size() < *options_.compress_from_bytes) {
+      return encode_command(head, header, {}, message.body.span());
+    }
+    header.sys_flag = sys_flag::kCompressed | sys_flag::kCompressionZlib;
+    const SharedBytes compressed = deflate_bytes(message.body.span(), kCompressionLevel);
+    return encode_command(head, header, {}, compressed.span());
   }
 
   MessageIdText next_unique_key() {

@@ -50,6 +50,9 @@ struct ProducerOptions {
   bool latency_fault_tolerance = false;
   std::int32_t default_topic_queue_nums = 4;   // What the client asks for if the topic is new.
   std::uint32_t sends_in_flight_max = 65'535;  // Further sends wait; RocketMQ's semaphore.
+  // If set, bodies of at least so many bytes are compressed with zlib (compressMsgBodyOverHowmuch,
+  // in RocketMQ 4096). Drills leave it unset: the sizes that they name are those that are stored.
+  std::optional<std::size_t> compress_from_bytes;
 };
 
 struct OutgoingMessage {

@@ -1,14 +1,33 @@
 #include "engine/client/received_message.hpp"
 
+#include "engine/wire/compression.hpp"
 #include "engine/wire/pull_message.hpp"
 
 namespace drydock {
+
+namespace {
+
+// Undoes the compression that `flags` name, if any, and takes the result off `room_bytes`.
+RecordFault inflate_body(SharedBytes& body, std::int32_t flags, std::size_t& room_bytes) {
+  if ((flags & sys_flag::kCompressed) == 0) return RecordFault::none;
+  const std::int32_t kind = flags & sys_flag::kCompressionMask;
+  if (kind != 0 && kind != sys_flag::kCompressionZlib) return RecordFault::unknown_compression;
+  const std::optional<std::string> plain = inflate_bytes(body.span(), room_bytes);
+  if (!plain) return RecordFault::body_does_not_inflate;
+  room_bytes -= plain->size();
+  body = SharedBytes::copy_of(*plain);
+  return RecordFault::none;
+}
+
+}  // namespace
 
 std::string describe(const DamagedRecord& record) {
   std::string line = "queue ";
   if (!record.queue.broker_name.empty()) line += record.queue.broker_name + "/";
   line += std::to_string(record.queue.queue_id);
-  line += ": a record of " + std::to_string(record.bytes) + " bytes is damaged and passed over (";
+  line += ": a record of " + std::to_string(record.bytes) + " bytes is ";
+  if (record.fault != RecordFault::unknown_compression) line += "damaged and ";
+  line += "passed over (";
   line += name_of(record.fault);
   line += "); it says of itself: queue offset " + std::to_string(record.queue_offset.value());
   line += ", store offset " + std::to_string(record.physical_offset.value());
@@ -22,6 +41,13 @@ ReadRecords read_records(const SharedBytes& records, const MessageQueue& queue,
     if (part.empty()) return SharedBytes();
     return records.slice(static_cast<std::size_t>(part.data() - records.data()), part.size());
   };
+  const auto note = [&](std::span<const std::byte> bytes, const RecordView& view,
+                        RecordFault fault) {
+    read.damaged.push_back(DamagedRecord{queue, QueueOffset(view.queue_offset),
+                                         PhysicalOffset(view.physical_offset), bytes.size(),
+                                         fault});
+  };
+  std::size_t room_bytes = kInflatedBytesMax;
   const auto take = [&](std::span<const std::byte> bytes, const RecordView& view) {
     ReceivedMessage message;
     message.queue = queue;
@@ -32,13 +58,9 @@ ReadRecords read_records(const SharedBytes& records, const MessageQueue& queue,
     message.body = share(view.body);
     message.properties = share(view.properties);
     if (!tags.contains(message.property(property::kTags))) return;
+    const RecordFault fault = inflate_body(message.body, view.sys_flag, room_bytes);
+    if (fault != RecordFault::none) return note(bytes, view, fault);
     read.messages.push_back(std::move(message));
-  };
-  const auto note = [&](std::span<const std::byte> bytes, const RecordView& view,
-                        RecordFault fault) {
-    read.damaged.push_back(DamagedRecord{queue, QueueOffset(view.queue_offset),
-                                         PhysicalOffset(view.physical_offset), bytes.size(),
-                                         fault});
   };
   for_each_record(records.span(), take, note);
   return read;

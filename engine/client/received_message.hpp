@@ -19,8 +19,8 @@ struct ReceivedMessage {
   QueueOffset queue_offset;        // Its index in the queue.
   PhysicalOffset physical_offset;  // Where the broker's log has it.
   std::int64_t store_ms = 0;       // When the broker stored it, in its wall time.
-  SharedBytes record;              // All of it, as the log holds it. The rest points into it.
-  SharedBytes body;
+  SharedBytes record;              // All of it, as the log holds it.
+  SharedBytes body;                // As it was before a producer compressed it.
   SharedBytes properties;
 
   std::string_view property(std::string_view name) const {
@@ -29,8 +29,8 @@ struct ReceivedMessage {
   }
 };
 
-// A piece of a pull's answer that is no whole record, or has a wrong check sum. No consumer gets
-// it.
+// A piece of a pull's answer that is no whole record, has a wrong check sum, or a body that can't
+// be inflated. No consumer gets it.
 struct DamagedRecord {
   MessageQueue queue;
   QueueOffset queue_offset;  // As it says itself; what is damaged may be just that.
@@ -40,6 +40,10 @@ struct DamagedRecord {
 };
 // A line for a log.
 std::string describe(const DamagedRecord& record);
+
+// What the compressed bodies of one answer may grow to, together: the 32 messages of a pull, each
+// as long as RocketMQ's producer allows by default.
+inline constexpr std::size_t kInflatedBytesMax = std::size_t{32} * (4 << 20);
 
 // The body of a pull's answer: the messages that are wanted.
 struct ReadRecords {

@@ -44,7 +44,7 @@ EncodedBatch encode_batch(const RecordContent& common, std::span<const std::byte
                           std::int64_t records_bytes_max) {
   EncodedBatch batch;
   JoinedProperties properties(common.properties, common.property_crc);
-  const std::size_t fixed_bytes = kRecordBytesMin + common.topic.size();
+  const std::size_t fixed_bytes = empty_record_bytes(common.topic.size());
   std::int64_t total = 0;
   BatchedMessage message;
   BatchReader sizes(body);

@@ -100,6 +100,13 @@ Task<AppendResult> CommitLog::append(Worker& worker, SharedBytes record, NextQue
   co_return result;
 }
 
+Task<Result<PhysicalOffset>> CommitLog::await_appends(Deadline deadline) {
+  // The lock is granted in the order in which it was asked for.
+  Result<Mutex::Permit> lock = co_await put_lock_.lock(deadline);
+  if (!lock) co_return lock.error();
+  co_return files_.wrote_to();
+}
+
 // The line is one that operators look for in RocketMQ's store.log.
 void CommitLog::unlocked(const AppendResult& result) {
   const Duration held = lock_held_for();
@@ -264,7 +271,7 @@ Task<Result<bool>> CommitLog::commit(Worker& worker, std::int32_t least_pages) {
     file->pooled->drop_buffer();
     pool_->give_back();
   }
-  committed_to_ = std::max(file->start + committed, files_.begin());
+  committed_to_ = std::max(file->start + committed, files_.first_start());
   context_.observer.event(EventName::store_committed, committed_to_.value());
   tell_readers();
   co_await context_.chaos.reach(CrashPoint::store_after_commit);
@@ -291,6 +298,7 @@ Task<Result<void>> CommitLog::flush(Worker& worker, std::int32_t least_pages) {
     Result<void> synced = co_await file->force(worker);
     if (!synced) outcome = flush_failed(file->start + readable, synced.error());
     if (stopped_ || (!outcome && outcome.error().code() == ErrorCode::cancelled)) co_return outcome;
+    if (!outcome && !failed_flush_advances()) co_return outcome;
     context_.observer.check(RunProperty::append_during_flush, file->readable() > readable);
     file->flushed = bugs_.has(SeededBug::flush_covers_late_appends) ? file->readable() : readable;
     flushed_to_ = std::max(file->start + file->flushed, files_.min_offset());
@@ -314,17 +322,24 @@ Task<Result<void>> CommitLog::sync(Worker& worker, PhysicalOffset from, Physical
   co_return Result<void>();
 }
 
+bool CommitLog::failed_flush_advances() const {
+  return behaviour_.faithful(BehaviourSwitch::flush_error_advances_position) &&
+         !behaviour_.follows(RocketMqRelease::later);
+}
+
 Result<void> CommitLog::flush_failed(PhysicalOffset at, Error error) {
   if (error.code() == ErrorCode::cancelled) return error;
   flush_has_failed_ = true;
-  const bool advances = behaviour_.faithful(BehaviourSwitch::flush_error_advances_position);
+  stopped_ = behaviour_.hardened(BehaviourSwitch::flush_error_advances_position);
   context_.observer.event(EventName::store_flush_failed, at.value(), error.status());
   std::string line = "flush of the commit log failed (";
   line += name_of(error.code());
-  line += advances ? "); the flushed position advances all the same"
-                   : "); the store takes no further message";
+  if (failed_flush_advances()) {
+    line += "); the flushed position advances all the same";
+  } else {
+    line += stopped_ ? "); the store takes no further message" : "); it is tried again";
+  }
   context_.observer.log(LogLevel::error, std::move(line));
-  stopped_ = !advances;
   return error;
 }
 

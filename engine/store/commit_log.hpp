@@ -60,6 +60,9 @@ class CommitLog {
   // old and new pages.
   Task<AppendResult> append(Worker& worker, SharedBytes record, NextQueueOffset& queue);
 
+  // Waits for the appends that have begun; gives where they end. Errors: timed_out, cancelled.
+  Task<Result<PhysicalOffset>> await_appends(Deadline deadline);
+
   // Appends bytes of another broker's log, which start at its offset `at`, at the end of this one.
   // An empty log begins with the file that holds `at`, and, as RocketMQ's, at its front whatever
   // `at` is. Errors: invalid_argument if they don't fit into the file; what `append` meets.
@@ -80,7 +83,8 @@ class CommitLog {
   // Makes readable bytes durable: of the file that holds the flushed position, if at least
   // `least_pages` pages of it are dirty (0: any byte). Ok also if there was nothing to do.
   // An error was reported as an event; whether the position has advanced is the behaviour switch
-  // flush.error-advances-position. With `hardened` the log takes no append afterwards.
+  // flush.error-advances-position. With `hardened` the log takes no append afterwards. In
+  // releases after 5.3.3 the position stays, and the next flush tries again.
   Task<Result<void>> flush(Worker& worker, std::int32_t least_pages);
 
   // Makes [from, end) durable, without a step of the flushed position. Errors: what a sync gave;
@@ -135,6 +139,7 @@ class CommitLog {
   // Readers can go further than before.
   void tell_readers();
   void commit_failed(Error error);
+  bool failed_flush_advances() const;
   Result<void> flush_failed(PhysicalOffset at, Error error);
   void unlocked(const AppendResult& result);
 

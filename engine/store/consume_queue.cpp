@@ -146,7 +146,8 @@ Result<ConsumeQueue::Appended> ConsumeQueue::write_failed(UnitFile& file,
                                                           Error error) {
   if (error.code() == ErrorCode::cancelled) return error;
   context_.observer.log(LogLevel::error, "can't write to " + files_.path_of(file.start));
-  if (options_.behaviour.hardened(BehaviourSwitch::queue_write_error_advances_position)) {
+  if (options_.behaviour.hardened(BehaviourSwitch::queue_write_error_advances_position) ||
+      options_.behaviour.follows(RocketMqRelease::later)) {
     return error;
   }
   wrote_unit(file, unit);
@@ -168,7 +169,8 @@ Task<Result<void>> ConsumeQueue::flush(Worker& worker, std::int32_t least_pages)
   if (!outcome) {
     if (outcome.error().code() == ErrorCode::cancelled) co_return outcome;
     outcome = flush_failed(outcome.error());
-    if (options_.behaviour.hardened(BehaviourSwitch::flush_error_advances_position)) {
+    if (options_.behaviour.hardened(BehaviourSwitch::flush_error_advances_position) ||
+        options_.behaviour.follows(RocketMqRelease::later)) {
       co_return outcome;
     }
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "engine/runtime/join.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
 namespace drydock {
@@ -10,6 +11,20 @@ namespace drydock {
 namespace {
 
 constexpr std::size_t kNameBytesMax = 255;
+
+// What the threads of a concurrent recovery share.
+struct RecoveryWork {
+  std::size_t next = 0;
+  std::optional<Error> error;
+};
+
+Task<void> recover_in_turn(Worker& worker, ConsumeQueues& queues, RecoveryWork& work) {
+  while (!work.error && work.next < queues.count()) {
+    ConsumeQueue& queue = queues.at(work.next++);
+    Result<void> recovered = co_await queue.recover(worker);
+    if (!recovered && !work.error) work.error = recovered.error();
+  }
+}
 
 }  // namespace
 
@@ -51,6 +66,20 @@ Task<Result<void>> ConsumeQueues::recover(Worker& worker) {
     Result<void> recovered = co_await queue->recover(worker);
     if (!recovered) co_return recovered;
   }
+  co_return Result<void>();
+}
+
+Task<Result<void>> ConsumeQueues::recover_concurrently(std::int32_t threads) {
+  ENSURE(threads > 0);
+  RecoveryWork work;
+  TaskScope pool(context_.scope);
+  const std::size_t needed = std::min(static_cast<std::size_t>(threads), all_.size());
+  for (std::size_t i = 1; i <= needed; ++i) {
+    Worker& worker = context_.workers.add("RecoverConsumeQueueThread_" + std::to_string(i));
+    pool.spawn(recover_in_turn(worker, *this, work));
+  }
+  co_await pool.join();
+  if (work.error) co_return *work.error;
   co_return Result<void>();
 }
 

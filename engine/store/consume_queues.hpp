@@ -29,6 +29,9 @@ class ConsumeQueues {
   Task<Result<void>> load(Worker& worker);
   // After load: each queue finds its end.
   Task<Result<void>> recover(Worker& worker);
+  // The same on up to `threads` new workers, each of which takes the next queue when it is free.
+  // Errors: the first one; no further queue is begun after it.
+  Task<Result<void>> recover_concurrently(std::int32_t threads);
   // Drops what points at or behind `end` of the log.
   Task<Result<void>> truncate(Worker& worker, PhysicalOffset end);
   // The log has no file at all.
@@ -42,7 +45,7 @@ class ConsumeQueues {
   Task<Result<void>> destroy_topic(Worker& worker, std::string topic);
   // One flush of every queue, each as ConsumeQueue::flush; goes on after errors. Gives the last
   // error. `rounds`: at most so many per queue, until what it had then is flushed, or a flush fails
-  // and leaves the position (hardened).
+  // and leaves the position.
   Task<Result<void>> flush(Worker& worker, std::int32_t least_pages, int rounds);
 
   // The queue; null if it has never had a message.

@@ -136,7 +136,7 @@ class MappedFileQueue {
     return files_.front()->available() ? files_.front()->start : files_.front()->end();
   }
   // Where the first file starts, also if that is to go.
-  Offset begin() const { return files_.empty() ? Offset() : files_.front()->start; }
+  Offset first_start() const { return files_.empty() ? Offset() : files_.front()->start; }
   // Readable up to here: the end of what was written, or of what was committed of it.
   Offset max_offset() const {
     return files_.empty() ? Offset() : files_.back()->start + files_.back()->readable();

@@ -22,6 +22,22 @@ constexpr Duration kBusyAtMost = Duration::ms(10'000'000);
 constexpr int kDispatchWaits = 50;
 constexpr Duration kDispatchWait = Duration::ms(100);
 
+// Whoever waits for dispatch while the store serves looks so often, for so long.
+constexpr Duration kCatchUpPoll = Duration::ms(1);
+constexpr Duration kCatchUpMax = Duration::s(5);
+
+// Difference: without autoMessageVersionOnTopicLen RocketMQ writes a long topic into a record of
+// version 1, where its length reads as negative. We refuse.
+std::size_t topic_bytes_max(std::string_view topic, const StoreConfiguration& configuration) {
+  const bool may_be_long =
+      topic.starts_with("%RETRY%") && configuration.auto_message_version_on_topic_len;
+  return may_be_long ? kLongTopicBytesMax : kTopicBytesMax;
+}
+
+std::int32_t queue_threads(const StoreConfiguration& configuration) {
+  return configuration.recover_concurrently ? configuration.recover_thread_pool_nums : 0;
+}
+
 ConsumeQueueOptions queue_options(const StoreConfiguration& configuration) {
   return {.directory = configuration.consume_queue_path(),
           .file_bytes = unit_file_bytes(configuration.mapped_file_size_consume_queue),
@@ -99,6 +115,7 @@ Task<Result<void>> MessageStore::load() {
                                 .content_check = configuration_.recovery_check(),
                                 .index = index_needs(),
                                 .indexed_to = index_.known_to(),
+                                .queue_threads = queue_threads(configuration_),
                                 .behaviour = configuration_.behaviour,
                                 .bugs = configuration_.bugs};
   StoreParts parts{context_, log_, queues_, checkpoint_, dispatcher_};
@@ -268,7 +285,9 @@ bool MessageStore::os_page_cache_busy() const {
 
 PutStatus MessageStore::admit(const IncomingMessage& message) const {
   if (!writable()) return PutStatus::service_not_available;
-  if (message.topic.empty() || message.topic.size() > kTopicBytesMax) {
+  const std::string_view topic = as_text(message.topic.span());
+  if (closed_topics_.contains(topic)) return PutStatus::service_not_available;
+  if (topic.empty() || topic.size() > topic_bytes_max(topic, configuration_)) {
     return PutStatus::message_illegal;
   }
   if (message.body.empty()) return PutStatus::message_illegal;
@@ -364,6 +383,7 @@ Task<BatchPutResult> MessageStore::append_batch(Worker& worker, IncomingMessage 
     co_return result;
   }
   const std::int64_t room = configuration_.mapped_file_size_commit_log - kBlankBytes;
+  if (configuration_.behaviour.follows(RocketMqRelease::later)) batch.properties = SharedBytes();
   EncodedBatch encoded =
       encode_batch(content_of(batch), batch.body.span(), std::min(room, kBatchRecordsBytesMax));
   result.put.status = encoded.status;
@@ -399,10 +419,13 @@ Task<Result<void>> MessageStore::append_raw(Worker& worker, PhysicalOffset at, S
 
 void MessageStore::note_appended(bool wait_store_ok) {
   const bool sync = group_commit_ != nullptr;
+  const bool always = configuration_.behaviour.follows(RocketMqRelease::v5_3_0);
+  const bool wakes_commit = always || configuration_.wake_commit_when_put_message;
+  const bool wakes_flush = always || configuration_.wake_flush_when_put_message;
   // With the pool and ASYNC_FLUSH a put is the commit's matter, and the flush is the commit's.
-  if (commit_ != nullptr) commit_->appended(!sync && configuration_.wake_commit_when_put_message);
+  if (commit_ != nullptr) commit_->appended(!sync && wakes_commit);
   if (sync && !waits_for_flush(wait_store_ok)) flush_->appended(true);
-  if (!sync && commit_ == nullptr) flush_->appended(configuration_.wake_flush_when_put_message);
+  if (!sync && commit_ == nullptr) flush_->appended(wakes_flush);
 }
 
 bool MessageStore::waits_for_flush(bool wait_store_ok) const {
@@ -440,6 +463,18 @@ void MessageStore::begin_queue_at(std::string_view topic, std::int32_t queue_id,
   const ConsumeQueue* const queue = queues_.find(topic, queue_id);
   if (queue != nullptr && queue->has_files()) return;
   queue_offsets_.of(topic, queue_id).set(next);
+}
+
+Task<Result<void>> MessageStore::await_dispatch() {
+  const Deadline deadline = context_.clock.now() + kCatchUpMax;
+  Result<PhysicalOffset> end = co_await log_.await_appends(deadline);
+  if (!end) co_return end.error();
+  while (dispatch_.position() < *end) {
+    if (context_.clock.now() >= deadline) co_return ErrorCode::timed_out;
+    Result<void> slept = co_await sleep_for(context_.clock, kCatchUpPoll);
+    if (!slept) co_return slept;
+  }
+  co_return Result<void>();
 }
 
 Task<Result<void>> MessageStore::delete_topic(Worker& worker, std::string topic) {

@@ -14,6 +14,8 @@
 // within a millisecond after.
 #pragma once
 
+#include <set>
+
 #include "engine/store/abort_file.hpp"
 #include "engine/store/commit_service.hpp"
 #include "engine/store/dispatch_service.hpp"
@@ -178,6 +180,21 @@ class MessageStore {
   // The transient pool is on and no buffer of it is free.
   bool transient_store_pool_deficient() const { return log_.free_buffers() == 0; }
   bool writable() const;
+  // As long as it lives, puts to the topic are answered with service_not_available.
+  class ClosedTopic {
+   public:
+    ClosedTopic(MessageStore& store, std::string topic)
+        : store_(store), topic_(store.closed_topics_.insert(std::move(topic))) {}
+    ClosedTopic(const ClosedTopic&) = delete;
+    ClosedTopic& operator=(const ClosedTopic&) = delete;
+    ~ClosedTopic() { store_.closed_topics_.erase(topic_); }
+
+   private:
+    MessageStore& store_;
+    std::multiset<std::string, std::less<>>::iterator topic_;
+  };
+  // Waits until every put that has begun is in its queue. Errors: timed_out after 5 s, cancelled.
+  Task<Result<void>> await_dispatch();
   // The topic has no messages any more, and its queues begin anew, unless topic.numbers-start-again
   // is hardened: then their numbering goes on. What lies in the log stays there, and what was not
   // dispatched yet, or is dispatched again by a recovery, comes back, as in RocketMQ; where the
@@ -241,6 +258,7 @@ class MessageStore {
   AbortFile abort_;
   MessageIndex index_;
   QueueOffsets queue_offsets_;
+  std::multiset<std::string, std::less<>> closed_topics_;
   RunningFlags flags_;
   Dispatcher dispatcher_;
   DispatchService dispatch_;

@@ -3,8 +3,19 @@
 #include <algorithm>
 
 #include "engine/store/record_reader.hpp"
+#include "engine/wire/big_endian.hpp"
 
 namespace drydock {
+
+namespace {
+
+// Whether the queues are taken for complete after an orderly stop.
+bool trusts_queues(const Behaviour& behaviour) {
+  return behaviour.follows(RocketMqRelease::v5_3_0) &&
+         behaviour.faithful(BehaviourSwitch::recovery_skips_record_at_queue_end);
+}
+
+}  // namespace
 
 std::int64_t recovery_timestamp(const CheckpointFields& checkpoint, IndexNeeds index) {
   constexpr std::int64_t kMarginMs = 3000;
@@ -35,6 +46,7 @@ RecoveryStep recovery_step(const RecordCheck& check, bool has_next) {
 
 bool dispatches_again(StopKind last_stop, PhysicalOffset physical, std::int64_t known_to,
                       Behaviour behaviour) {
+  if (last_stop == StopKind::orderly && trusts_queues(behaviour)) return false;
   if (last_stop == StopKind::crash || physical.value() > known_to) return true;
   return physical.value() == known_to &&
          behaviour.hardened(BehaviourSwitch::recovery_skips_record_at_queue_end);
@@ -74,6 +86,11 @@ class Walk {
       RecordView view;
       Result<RecordCheck> checked = co_await reader.check(at, file->size, view);
       if (!checked) co_return checked.error();
+      if (checked->fault == RecordFault::buffer_too_short) {
+        Result<bool> blank = co_await passes_for_blank(file, at);
+        if (!blank) co_return blank.error();
+        if (*blank) co_return has_next;
+      }
       if (trusting && checked->size > 0) checked->success = true;
       switch (recovery_step(*checked, has_next)) {
         case RecoveryStep::next_file: co_return true;
@@ -88,6 +105,17 @@ class Walk {
       result_.end = file->start + at;
       ++result_.records;
     }
+  }
+
+  // 5.3.0 does not compare the length of a record with the rest of its file. A message fails a
+  // later check then, but of a blank record only the magic is looked at.
+  Task<Result<bool>> passes_for_blank(LogFilePointer file, std::int64_t at) {
+    if (!options_.behaviour.follows(RocketMqRelease::v5_3_0)) co_return false;
+    if (file->size - at < kBlankBytes) co_return false;
+    Result<ByteChain> loaded = co_await file->map->load(worker_, at, kBlankBytes);
+    if (!loaded) co_return loaded.error();
+    const SharedBytes bytes = loaded->flatten();
+    co_return read_big_endian<std::uint32_t>(bytes.data() + 4) == kMagicBlank;
   }
 
   Task<Result<void>> accept(DispatchRequest request) {
@@ -128,13 +156,38 @@ std::string describe(const RecoveryResult& result) {
   return line;
 }
 
+// `known`: the file in which the queues end.
+Task<Result<std::size_t>> orderly_start_file(Worker& worker, StoreParts& parts,
+                                             RecoveryOptions options, std::size_t known) {
+  constexpr std::size_t kLastFiles = 3;
+  const auto& files = parts.log.files().files();
+  if (trusts_queues(options.behaviour)) co_return files.size() - std::min(kLastFiles, files.size());
+  if (!options.behaviour.follows(RocketMqRelease::later)) co_return known;
+  for (std::size_t i = known; i > 0; --i) {
+    const LogFilePointer file = files[i];
+    RecordReader reader(worker, file, options.content_check);
+    RecordView view;
+    Result<RecordCheck> first = co_await reader.check(0, file->size, view);
+    if (!first) co_return first.error();
+    if (first->good()) co_return i;
+  }
+  co_return std::size_t{0};
+}
+
+Task<Result<void>> recover_queues(Worker& worker, ConsumeQueues& queues, std::int32_t threads) {
+  if (threads > 0) return queues.recover_concurrently(threads);
+  return queues.recover(worker);
+}
+
 Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
                                           RecoveryOptions options) {
   const auto& files = parts.log.files().files();
   std::vector<PhysicalOffset> starts;
   for (const LogFilePointer& file : files) starts.push_back(file->start);
   if (options.last_stop == StopKind::orderly) {
-    co_return normal_start_file(starts, parts.queues.known_to());
+    const std::size_t known = normal_start_file(starts, parts.queues.known_to());
+    Result<std::size_t> start = co_await orderly_start_file(worker, parts, options, known);
+    co_return start;
   }
   std::int64_t recovery_ms = recovery_timestamp(parts.checkpoint.fields(), options.index);
   std::size_t latest = files.size() - 1;
@@ -183,7 +236,7 @@ Task<Result<void>> cut(Worker& worker, StoreParts& parts, PhysicalOffset end,
 Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
                                            RecoveryOptions options) {
   Observer& observer = parts.context.observer;
-  Result<void> queues = co_await parts.queues.recover(worker);
+  Result<void> queues = co_await recover_queues(worker, parts.queues, options.queue_threads);
   if (!queues) co_return queues.error();
   if (parts.log.files().files().empty()) {
     observer.event(EventName::store_recovery_started, 0);

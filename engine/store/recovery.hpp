@@ -18,6 +18,9 @@
 // those that have a unit; after an orderly stop only records that start behind the largest end that
 // a queue knows. Then units that point at or behind the end of the log are dropped. Records in
 // front of the start file are never dispatched again.
+//
+// Other releases, after an orderly stop: 5.3.0 starts at the third file from the end and dispatches
+// nothing; those after 5.3.3 go further back until a file begins with a good record.
 #pragma once
 
 #include <optional>
@@ -67,6 +70,7 @@ struct RecoveryOptions {
   IndexNeeds index = IndexNeeds::nothing;
   // Recovery starts in front of it, too: what lies behind it may lack in the index.
   std::optional<PhysicalOffset> indexed_to;
+  std::int32_t queue_threads = 0;  // That recover the queues; 0: the caller's does.
   Behaviour behaviour;
   SeededBugs bugs;
 };

@@ -107,7 +107,12 @@ struct StoreConfiguration {
   std::int32_t max_message_size = 4'194'304;             // maxMessageSize, bytes
   bool check_crc_on_recover = true;                      // checkCRCOnRecover
   bool enabled_append_prop_crc = false;                  // enabledAppendPropCRC
-  // Recovery looks at that CRC instead of the body's, if it looks at all.
+  // A retry topic of more than 127 bytes gets records of version 2; without it, none.
+  bool auto_message_version_on_topic_len = true;  // autoMessageVersionOnTopicLen
+  // The consume queues find their ends on so many threads. In RocketMQ these are BrokerConfig's.
+  bool recover_concurrently = false;           // recoverConcurrently
+  std::int32_t recover_thread_pool_nums = 32;  // recoverThreadPoolNums
+  // Recovery looks at the property CRC instead of the body's, if it looks at all.
   bool force_verify_prop_crc = false;  // forceVerifyPropCRC
   DelayLevels delay_levels;            // messageDelayLevel
   bool message_index_enable = true;    // messageIndexEnable

@@ -1,12 +1,16 @@
 #include "engine/types/behaviour.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace drydock {
 
 namespace {
 
-constexpr std::array<std::string_view, 2> kPresets = {"rocketmq-5.3.3", "hardened"};
+// The default comes first: of names that are equally near to a mistyped one, it is suggested.
+constexpr std::array<std::string_view, 6> kPresets = {"rocketmq-5.3.3",          "rocketmq-5.3.2",
+                                                      "rocketmq-5.3.1",          "rocketmq-5.3.0",
+                                                      "rocketmq-5.3.4-snapshot", "hardened"};
 
 constexpr auto kSwitches = static_cast<std::size_t>(BehaviourSwitch::count_);
 
@@ -145,7 +149,7 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "the same numbers are still in the log: a recovery that dispatches those, and a slave, give "
      "them the places of the new ones, of which all but the first are then in no queue",
      "its queues go on behind the numbers that they had, as config/deletedTopics.json remembers; "
-     "while they are removed, sends to it are refused",
+     "while they are removed, the store refuses every message for it",
      "BrokerTopicDeletion.NumbersOfATopicThatIsMadeAgainStartAgainOrGoOn, "
      "BrokerTopicDeletion.NewMessagesOfATopicThatWasMadeAgainAreLostInARecoveryOrNot, "
      "BrokerTopicDeletion.WhatIsSentMeanwhileIsTakenOrRefused",
@@ -203,10 +207,13 @@ std::optional<BehaviourSwitch> behaviour_switch_named(std::string_view name) {
 }
 
 std::optional<Behaviour> Behaviour::preset(std::string_view name) {
+  if (std::ranges::find(kPresets, name) == kPresets.end()) return std::nullopt;
   Behaviour behaviour;
-  if (name == kPresets[0]) return behaviour;
-  if (name != kPresets[1]) return std::nullopt;
-  behaviour.hardened_.set();
+  if (name == "rocketmq-5.3.0" || name == "rocketmq-5.3.1") {
+    behaviour.release_ = RocketMqRelease::v5_3_0;
+  }
+  if (name == "rocketmq-5.3.4-snapshot") behaviour.release_ = RocketMqRelease::later;
+  if (name == "hardened") behaviour.hardened_.set();
   return behaviour;
 }
 

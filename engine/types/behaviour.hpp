@@ -2,7 +2,7 @@
 //
 // Each hazardous default or quirk of RocketMQ that the engine models has a switch named
 // `area.what-it-does`. `faithful` is what RocketMQ 5.3.3 does, `hardened` is the repaired variant.
-// A preset sets all of them; single ones can be set on top.
+// A preset sets all of them and names a release; single switches can be set on top.
 #pragma once
 
 #include <bitset>
@@ -45,6 +45,14 @@ enum class BehaviourSwitch : std::uint16_t {
 
 enum class BehaviourValue : std::uint8_t { faithful, hardened };
 
+// The releases whose stores differ (storage reference, 0); docs/compatibility.md says how. Where a
+// switch is faithful, it is so to this release.
+enum class RocketMqRelease : std::uint8_t {
+  v5_3_0,  // And 5.3.1.
+  v5_3_3,  // And 5.3.2.
+  later,   // The branch develop of 2025-09-19, which calls itself 5.3.4-SNAPSHOT.
+};
+
 // A switch in words.
 struct BehaviourText {
   std::string_view name;      // "flush.error-advances-position" and so on.
@@ -76,9 +84,11 @@ class Behaviour {
     return hardened_.test(static_cast<std::size_t>(which));
   }
   bool faithful(BehaviourSwitch which) const { return !hardened(which); }
+  bool follows(RocketMqRelease release) const { return release_ == release; }
 
  private:
   std::bitset<static_cast<std::size_t>(BehaviourSwitch::count_)> hardened_;
+  RocketMqRelease release_ = RocketMqRelease::v5_3_3;
 };
 
 }  // namespace drydock

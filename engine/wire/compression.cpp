@@ -20,11 +20,11 @@ std::uint32_t body_crc(std::span<const std::byte> bytes) {
   return static_cast<std::uint32_t>(crc32_z(0, as_zlib(bytes), bytes.size())) & 0x7fff'ffff;
 }
 
-SharedBytes deflate_bytes(std::span<const std::byte> bytes) {
+SharedBytes deflate_bytes(std::span<const std::byte> bytes, int level) {
   uLongf size = compressBound(bytes.size());
   SharedBytes result = SharedBytes::allocate(size);
   auto* const into = reinterpret_cast<Bytef*>(result.writable().data());
-  const int done = compress2(into, &size, as_zlib(bytes), bytes.size(), Z_BEST_COMPRESSION);
+  const int done = compress2(into, &size, as_zlib(bytes), bytes.size(), level);
   ENSURE(done == Z_OK);
   return result.slice(0, size);
 }

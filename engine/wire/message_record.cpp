@@ -133,12 +133,19 @@ std::string_view name_of(RecordFault fault) {
     case RecordFault::no_property_crc: return "no property checksum";
     case RecordFault::property_crc: return "wrong property checksum";
     case RecordFault::length_mismatch: return "lengths do not add up";
+    case RecordFault::unknown_compression:
+      return "only bodies compressed with zlib are read, not LZ4 or ZSTD";
+    case RecordFault::body_does_not_inflate: return "compressed body is broken or too long";
   }
   return "unnamed";
 }
 
+std::size_t empty_record_bytes(std::size_t topic_bytes) {
+  return kRecordBytesMin + topic_bytes + (topic_bytes > kTopicBytesMax ? 1 : 0);
+}
+
 std::size_t record_bytes(const RecordContent& content) {
-  return kRecordBytesMin + content.body.size() + content.topic.size() +
+  return empty_record_bytes(content.topic.size()) + content.body.size() +
          stored_properties_bytes(content.properties, content.property_crc);
 }
 
@@ -149,7 +156,8 @@ SharedBytes encode_record(const RecordContent& content) {
 }
 
 void write_record(std::span<std::byte> into, const RecordContent& content) {
-  ENSURE(content.topic.size() <= kTopicBytesMax);
+  ENSURE(content.topic.size() <= kLongTopicBytesMax);
+  const bool version_2 = content.topic.size() > kTopicBytesMax;
   const std::size_t properties_bytes =
       stored_properties_bytes(content.properties, content.property_crc);
   ENSURE(properties_bytes <= kPropertiesBytesMax);
@@ -158,7 +166,7 @@ void write_record(std::span<std::byte> into, const RecordContent& content) {
   const std::size_t total = into.size();
   BigEndianWriter writer(into);
   writer.integer(static_cast<std::int32_t>(total));
-  writer.integer(kMagicV1);
+  writer.integer(version_2 ? kMagicV2 : kMagicV1);
   writer.integer(content.body.empty() ? 0 : body_crc(content.body));
   writer.integer(content.queue_id);
   writer.integer(content.flag);
@@ -173,7 +181,11 @@ void write_record(std::span<std::byte> into, const RecordContent& content) {
   writer.integer(content.prepared_offset);
   writer.integer(static_cast<std::int32_t>(content.body.size()));
   writer.bytes(content.body);
-  writer.integer(static_cast<std::int8_t>(content.topic.size()));
+  if (version_2) {
+    writer.integer(static_cast<std::int16_t>(content.topic.size()));
+  } else {
+    writer.integer(static_cast<std::int8_t>(content.topic.size()));
+  }
   writer.bytes(content.topic);
   writer.integer(static_cast<std::int16_t>(properties_bytes));
   ENSURE(writer.position() + properties_bytes == total);

@@ -13,8 +13,8 @@
 // counts the whole rest of the file although only 8 bytes are written. A CRC of the whole record
 // may be the last of its properties: see property_crc.hpp.
 //
-// We write version 1 with IPv4 hosts; version 2 (topics above 127 bytes) and IPv6 are understood
-// when reading.
+// Version 2 has another magic and topic_length:i16; it is written for topics above 127 bytes. We
+// write IPv4 hosts; IPv6 is understood when reading.
 #pragma once
 
 #include <array>
@@ -33,11 +33,15 @@ namespace drydock {
 inline constexpr std::uint32_t kMagicV1 = 0xDAA320A7;
 inline constexpr std::uint32_t kMagicV2 = 0xDAA320AB;
 inline constexpr std::uint32_t kMagicBlank = 0xCBD43194;
-inline constexpr std::int32_t kBlankBytes = 8;      // What is written of a blank record.
-inline constexpr std::size_t kRecordBytesMin = 91;  // No body, topic or properties.
-inline constexpr std::size_t kTopicBytesMax = 127;  // Version 1 has one signed byte for it.
+inline constexpr std::int32_t kBlankBytes = 8;          // What is written of a blank record.
+inline constexpr std::size_t kRecordBytesMin = 91;      // No body, topic or properties.
+inline constexpr std::size_t kTopicBytesMax = 127;      // Version 1 has one signed byte for it.
+inline constexpr std::size_t kLongTopicBytesMax = 255;  // Of a retry topic, in version 2.
 
 namespace sys_flag {
+inline constexpr std::int32_t kCompressed = 0x001;
+inline constexpr std::int32_t kCompressionMask = 0x700;  // 0 is zlib, too: older clients name none.
+inline constexpr std::int32_t kCompressionZlib = 0x300;
 inline constexpr std::int32_t kTransactionMask = 0x00C;
 inline constexpr std::int32_t kTransactionPrepared = 0x4;
 inline constexpr std::int32_t kTransactionCommit = 0x8;
@@ -58,7 +62,7 @@ struct RecordContent {
   std::int32_t reconsume_times = 0;
   std::int64_t prepared_offset = 0;
   std::span<const std::byte> body;
-  std::span<const std::byte> topic;       // At most kTopicBytesMax.
+  std::span<const std::byte> topic;       // At most kLongTopicBytesMax.
   std::span<const std::byte> properties;  // At most kPropertiesBytesMax as they are stored.
   PropertyCrc property_crc = PropertyCrc::none;
 };
@@ -70,6 +74,8 @@ struct RecordPlace {
   std::int64_t store_ms = 0;
 };
 
+// Of a record without body and properties.
+std::size_t empty_record_bytes(std::size_t topic_bytes);
 std::size_t record_bytes(const RecordContent& content);
 // The record with its place left open, and with it the value of its property CRC: both are filled
 // in by `place_record`, before anybody shares it.
@@ -116,6 +122,9 @@ enum class RecordFault : std::uint8_t {
   no_property_crc,
   property_crc,
   length_mismatch,  // The lengths inside do not add up to the total.
+  // Only consumers find these: a broker never looks into a body.
+  unknown_compression,
+  body_does_not_inflate,
 };
 
 std::string_view name_of(RecordFault fault);

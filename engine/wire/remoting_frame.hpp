@@ -30,7 +30,7 @@
 //   frame_server        accepts, cuts frames, hands requests to a handler; server_connection
 //   request_connection  one connection shared by all requests in flight, matched by opaque
 //
-// What it does not do yet: compressed messages.
+// What it does not do: LZ4 and ZSTD.
 //
 // This file: the frame.
 //

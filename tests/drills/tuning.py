@@ -1,4 +1,4 @@
-"""scenarios/tuning: what recipes of sysctl are worth, by disk and load. Prints TAP.
+"""scenarios/tuning: what recipes of sysctl are worth, by disk and load, and how long recovery takes. Prints TAP.
 
 The scenario's own expectations say what the kernel's law demands; here it is asked that they hold, that each
 recipe gets its verdict on each disk, and that what is not modelled is refused.
@@ -40,8 +40,23 @@ def figures_of(text, cell):
     return (found[1], " ".join(found[2].split())) if found else (None, "")
 
 
+def recovery_time(report):
+    with tempfile.TemporaryDirectory() as folder:
+        done = drydock("run", "scenarios/tuning/recovery-time.json", "--seed", "1", "--out", folder)
+        cells = json.loads((Path(folder) / "result.json").read_text())["cells"]
+    report.check("recovery-time: its expectations hold", done.returncode == 0, done.stdout)
+    recover = {cell["id"]: cell["runs"][0]["rto"]["stages_ns"]["recover"] for cell in cells}
+    table = [[recover[f"checkpoint-age={age},threads={threads}"] for threads in (1, 4, 32)]
+             for age in ("1s", "10s", "30s")]
+    report.check("more threads recover sooner, whatever the age of the checkpoint",
+                 all(one > four > many for one, four, many in table), str(recover))
+    report.check("an older checkpoint takes longer, however many threads there are",
+                 all(young < middle < old for young, middle, old in zip(*table)), str(recover))
+
+
 def main():
     report = tap.Report()
+    recovery_time(report)
     with tempfile.TemporaryDirectory() as folder:
         done = drydock("run", SCENARIO, "--seed", "1", "--out", folder)
         cells = json.loads((Path(folder) / "result.json").read_text())["cells"]

@@ -28,7 +28,8 @@ interop_env = [
   'INTEROP_INDEX=' + interop_index.full_path(),
 ]
 
-foreach name : ['properties', 'stores', 'recovery', 'property_crc', 'pool', 'frames', 'brokers', 'indexes']
+foreach name : ['properties', 'stores', 'recovery', 'property_crc', 'pool', 'frames', 'brokers', 'indexes',
+               'formats']
   test('interop-' + name, python3,
     args: files(name + '.py'),
     env: interop_env,

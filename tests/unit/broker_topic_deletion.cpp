@@ -12,6 +12,7 @@ namespace drydock::test {
 namespace {
 
 constexpr std::string_view kFile = "/store/config/deletedTopics.json";
+constexpr const char* kQueueFile = "/store/consumequeue/orders/0/00000000000000000000";
 
 template <class Fields>
 SharedBytes request(RequestCode code, const Fields& fields, std::string_view body = {}) {
@@ -27,10 +28,11 @@ SharedBytes make(std::string_view topic) {
 SharedBytes remove(std::string_view topic) {
   return request(RequestCode::delete_topic_in_broker, TopicStatsHeader{topic});
 }
-SharedBytes send(std::string_view topic) {
+SharedBytes send(std::string_view topic, std::string_view properties = {}) {
   SendMessageHeader header;
   header.producer_group = "g";
   header.topic = topic;
+  header.properties = properties;
   return request(RequestCode::send_message_v2, header, "body");
 }
 
@@ -139,6 +141,39 @@ TEST(BrokerTopicDeletion, WhatIsSentMeanwhileIsTakenOrRefused) {
   }
 }
 
+// Stored meanwhile, it would count as delivered, and its unit be removed with the queue.
+TEST(BrokerTopicDeletion, ADelayedMessageThatIsDueMeanwhileComesAfterwards) {
+  Deletion it(true, FlushDiskType::async_flush);
+  ASSERT_TRUE(it.does(make("orders")));
+  ASSERT_EQ(it.sent(), 0);
+  ASSERT_TRUE(it.does(send("orders", "DELAY\0012\002")));  // 5 s.
+  RawClient operator_client(it.world);
+  it.world.files.sync_time = Duration::s(6);
+  operator_client.send(remove("orders"));
+  ASSERT_EQ(operator_client.responses_within(Duration::s(100)).size(), 1u);
+  EXPECT_TRUE(it.world.files.exists(kQueueFile));
+}
+
+// Dispatched behind the deletion, it would bring a queue back.
+TEST(BrokerTopicDeletion, APutThatHasBegunIsWaitedForButNotForEver) {
+  for (const bool in_time : {true, false}) {
+    Deletion it(true, FlushDiskType::async_flush);
+    ASSERT_TRUE(it.does(make("orders")));
+    ASSERT_EQ(it.sent(), 0);
+    RawClient operator_client(it.world);
+    RawClient producer(it.world);
+    it.world.files.block_stores = true;
+    it.world.files.store_time = in_time ? Duration::ms(500) : Duration::s(6);
+    producer.send(send("orders"));
+    it.world.run_for(Duration::ms(10));
+    operator_client.send(remove("orders"));
+    const auto answers = operator_client.responses_within(Duration::s(20));
+    ASSERT_EQ(answers.size(), 1u);
+    EXPECT_EQ(answers[0].is(ResponseCode::success), in_time);
+    EXPECT_EQ(it.world.files.exists(kQueueFile), !in_time);
+  }
+}
+
 // What cannot be written down is not deleted, and can be asked for again.
 TEST(BrokerTopicDeletion, WithoutItsNumbersWrittenDownNoQueueIsDeleted) {
   Deletion it(true);
@@ -166,6 +201,14 @@ TEST(BrokerTopicDeletion, ATopicThatCouldNotBeTakenOutOfTheFileIsTakenOutWhenItI
   EXPECT_TRUE(it.does(remove("orders")));
   const Bytes& file = it.world.files.at("/store/config/topics.json").durable;
   EXPECT_EQ(as_text(file).find("orders"), std::string_view::npos);
+}
+
+TEST(DeletedTopics, ARetryTopicOfTheLongestGroupIsReadAgain) {
+  DeletedTopics topics;
+  ASSERT_TRUE(
+      topics.remember("%RETRY%" + std::string(127, 'g'), {{0, QueueOffset(1)}}, PhysicalOffset(9)));
+  DeletedTopics copy;
+  EXPECT_TRUE(copy.read(topics.write()));
 }
 
 TEST(DeletedTopics, AreReadAsTheyAreWrittenAndForgottenWithTheLog) {

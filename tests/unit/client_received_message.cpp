@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/wire/compression.hpp"
+
 namespace drydock::test {
 namespace {
 
@@ -25,6 +27,13 @@ class ReceivedMessages : public ::testing::Test {
       starts.push_back(bytes.size());
       bytes += as_text(record.span());
     }
+  }
+  void add(const SharedBytes& body, std::int32_t flags) {
+    RecordContent content;
+    content.sys_flag = flags;
+    content.body = body.span();
+    content.topic = as_byte_span("T");
+    bytes += as_text(encode_record(content).span());
   }
   ReadRecords read() const {
     return read_records(SharedBytes::copy_of(bytes), MessageQueue{"b", 2}, TagSet("*"));
@@ -75,6 +84,27 @@ TEST_F(ReceivedMessages, ALengthThatCannotBeTrueEndsTheBody) {
     EXPECT_EQ(result.damaged[0].bytes, bytes.size() - starts[1]) << wrong;
     bytes = before;
   }
+}
+
+TEST_F(ReceivedMessages, ZlibIsInflatedAndOtherCompressionsAreToldOf) {
+  const SharedBytes five = deflate_bytes(as_byte_span("five"));
+  add(five.slice(0, five.size() - 1), 0x301);
+  for (const std::int32_t flags : {0x001, 0x101, 0x201, 0x301}) add(five, flags);
+  const ReadRecords got = read();
+  EXPECT_EQ(bodies(got), "one two three four five five ");
+  ASSERT_EQ(got.damaged.size(), 3u);
+  EXPECT_EQ(got.damaged[0].fault, RecordFault::body_does_not_inflate);
+  EXPECT_EQ(got.damaged[1].fault, RecordFault::unknown_compression);
+  EXPECT_EQ(got.damaged[2].fault, RecordFault::unknown_compression);
+}
+
+TEST_F(ReceivedMessages, TheBodiesOfOneAnswerGrowToABound) {
+  const SharedBytes large = deflate_bytes(SharedBytes::zeros(kInflatedBytesMax / 32).span());
+  for (int i = 0; i < 33; ++i) add(large, 0x301);
+  const ReadRecords got = read();
+  EXPECT_EQ(got.messages.size(), 4u + 32u);
+  ASSERT_EQ(got.damaged.size(), 1u);
+  EXPECT_EQ(got.damaged[0].fault, RecordFault::body_does_not_inflate);
 }
 
 }  // namespace

@@ -154,7 +154,7 @@ TEST(Loader, SaysWhatMayHaveBeenMeant) {
   EXPECT_EQ(meant([](Json& j) { j["matrix"]["fault"][0] = "kil"; }), "'kill'?");
   EXPECT_EQ(meant([](Json& j) { j["phases"]["hold"]["until"] = "write-resume"; }),
             "'writes-resume'?");
-  EXPECT_EQ(meant([](Json& j) { j["behaviour"]["preset"] = "rocketmq-5.3.2"; }),
+  EXPECT_EQ(meant([](Json& j) { j["behaviour"]["preset"] = "rocketmq-5.33"; }),
             "'rocketmq-5.3.3'?");
   EXPECT_EQ(
       meant([](Json& j) { j["behaviour"]["set"] = {{"flush.errors-advance-position", "x"}}; }),

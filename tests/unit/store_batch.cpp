@@ -184,5 +184,59 @@ TEST(StoreBatch, EveryMessageIsFiledInTheIndex) {
   EXPECT_EQ(decode_index_header(world.files.at(*index).cached).count, 3);
 }
 
+TEST(StoreBatch, LaterReleasesLeaveTheCommonPropertiesOut) {
+  for (const std::string_view preset : Behaviour::preset_names()) {
+    StoreWorld world;
+    world.configuration.behaviour = *Behaviour::preset(preset);
+    BatchStore broker(world);
+    broker.put_batch(batch_of({{"one", "KEYS\x01k1\x02", 0}}));
+    std::vector<SharedBytes> keep;
+    const std::vector<RecordView> views = views_of(broker.get(0), keep);
+    ASSERT_EQ(views.size(), 1u);
+    const std::string common(preset == "rocketmq-5.3.4-snapshot" ? "" : kCommon);
+    EXPECT_EQ(as_text(views[0].properties), "KEYS\x01k1\x02" + common) << preset;
+  }
+}
+
+IncomingMessage to_topic(IncomingMessage what, std::string_view topic) {
+  what.topic = SharedBytes::copy_of(topic);
+  return what;
+}
+std::string retry_topic(std::size_t bytes) { return "%RETRY%" + std::string(bytes - 7, 'g'); }
+
+TEST(StoreLongTopic, Above127BytesMessagesAndBatchesGetRecordsOfVersion2) {
+  for (const std::size_t bytes : {127u, 128u, 255u}) {
+    StoreWorld world;
+    BatchStore broker(world);
+    const std::string topic = retry_topic(bytes);
+    broker.put_now(to_topic(message("one"), topic));
+    broker.put_batch(to_topic(batch_of(bodies(2, 10)), topic));
+    const GetRequest request{
+        .topic = topic, .queue_id = 0, .offset = QueueOffset(), .count_max = 9};
+    std::vector<SharedBytes> records;
+    const std::vector<RecordView> views = views_of(broker.get(request), records);
+    ASSERT_EQ(views.size(), 3u);
+    for (std::size_t i = 0; i < views.size(); ++i) {
+      EXPECT_EQ(as_text(views[i].topic), topic);
+      EXPECT_EQ(read_big_endian<std::uint32_t>(records[i].data() + 4),
+                bytes == 127 ? kMagicV1 : kMagicV2);
+    }
+  }
+}
+
+TEST(StoreLongTopic, OnlyRetryTopicsMayBeLongAndOnlyWithAutoMessageVersion) {
+  for (const bool automatic : {false, true}) {
+    StoreWorld world;
+    world.configuration.auto_message_version_on_topic_len = automatic;
+    StoreProcess broker(world);
+    const auto refused = [&broker](const std::string& topic) {
+      return broker.put_now(to_topic(message("one"), topic)).status == PutStatus::message_illegal;
+    };
+    EXPECT_EQ(refused(retry_topic(128)), !automatic);
+    EXPECT_TRUE(refused(retry_topic(256)));
+    EXPECT_TRUE(refused(std::string(128, 't')));
+  }
+}
+
 }  // namespace
 }  // namespace drydock::test

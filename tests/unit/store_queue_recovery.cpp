@@ -270,5 +270,42 @@ TEST(StoreQueueRecovery, UnitsOfAnEarlierLogFileThatWereNotFlushedAreLostByAPowe
             QueueOffset(2));  // Given for a second time.
 }
 
+// Six queues, each with a file behind its end, which recovery removes.
+void leave_queues_with_a_spare_file(StoreWorld& world) {
+  StoreProcess broker(world);
+  for (std::int32_t id = 0; id < 6; ++id) broker.put_now(message_of(10, id));
+  broker.stop();
+  for (std::int32_t id = 0; id < 6; ++id) {
+    world.files.put(queue_file(kUnitsPerFile, id), Bytes(kUnitsPerFile * kUnitBytes));
+  }
+}
+
+TEST(StoreQueueRecovery, AsManyQueuesAreRecoveredAtATimeAsThereAreThreads) {
+  for (const auto& [threads, rounds] : {std::pair(1, 6), std::pair(4, 2), std::pair(32, 1)}) {
+    StoreWorld world;
+    leave_queues_with_a_spare_file(world);
+    world.configuration.recover_concurrently = true;
+    world.configuration.recover_thread_pool_nums = threads;
+    world.files.remove_time = Duration::s(1);
+    StoreProcess broker(world);
+    world.run_for(Duration::s(rounds) - Duration::ms(1));
+    EXPECT_EQ(world.count(EventName::store_recovery_started), 1u);
+    world.run_for(Duration::ms(2));
+    EXPECT_EQ(world.count(EventName::store_recovery_started), 2u);
+    world.run_for(Duration::s(5));
+    for (std::int32_t id = 0; id < 6; ++id) EXPECT_EQ(broker.units(id).size(), 1u);
+  }
+}
+
+TEST(StoreQueueRecovery, AnErrorOfOneThreadFailsTheLoad) {
+  StoreWorld world;
+  leave_queues_with_a_spare_file(world);
+  world.configuration.recover_concurrently = true;
+  world.files.failing_path = "consumequeue/T/3";
+  world.files.remove_failures = 1;
+  StoreProcess broker(world);
+  EXPECT_TRUE(broker.error().has_value());
+}
+
 }  // namespace
 }  // namespace drydock::test

@@ -128,6 +128,8 @@ void add_send(CLI::App& app, Chosen& chosen) {
   command->add_option("--queue", options->queue, "Queue, with --to; without it the broker chooses");
   command->add_option("--count", options->count, "How many messages; without it 1");
   command->add_option("--body-size", options->body_size, "\"1 KiB\", 200B; without it 1 KiB");
+  command->add_flag("--compress", options->compress,
+                    "Compress bodies from 4 KiB on with zlib, as RocketMQ's client does");
   command->add_option("--keys", options->first_key,
                       "Key of the first message, counted up from there; without it 1");
   command->add_option("--in-flight", options->in_flight, "Sends at a time; without it 16");

@@ -111,6 +111,7 @@ struct SendOptions {
   std::uint32_t in_flight = 16;
   std::string timeout = "3 s";
   std::optional<std::string> acked;  // None: no file.
+  bool compress = false;
 };
 
 struct ConsumeOptions {

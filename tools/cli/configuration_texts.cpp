@@ -19,6 +19,8 @@ constexpr Meaning kMeanings[] = {
     {"accessMessageInMemoryMaxRatio", "share of the memory in which messages count as cached"},
     {"autoCreateSubscriptionGroup", "unknown groups get the defaults when they first consume"},
     {"autoCreateTopicEnable", "a send makes a topic that is missing"},
+    {"autoMessageVersionOnTopicLen",
+     "retry topics above 127 bytes get records of version 2; else their messages are refused"},
     {"brokerClusterName", "the cluster that the broker registers in"},
     {"brokerFastFailureEnable", "requests that have waited too long are answered SYSTEM_BUSY"},
     {"brokerIP1", "the address that clients are told"},
@@ -98,6 +100,8 @@ constexpr Meaning kMeanings[] = {
     {"pullMessageThreadPoolNums", "workers for pulls"},
     {"pullThreadPoolQueueCapacity", "pulls that may wait for a worker"},
     {"readUnCommitted", "consumers may read what has not reached the slaves"},
+    {"recoverConcurrently", "at a start several threads look for the ends of the consume queues"},
+    {"recoverThreadPoolNums", "threads of recoverConcurrently"},
     {"redeleteHangedFileInterval", "how often a first file is tried again that was in use"},
     {"registerBrokerTimeoutMills", "how long a registration may take"},
     {"registerNameServerPeriod", "how often the broker registers"},
@@ -174,8 +178,7 @@ constexpr Reason kReasons[] = {
     {"broadcast offsets are not kept by the broker", "broadcast* enableBroadcastOffsetStore"},
     {"replies between clients are not served", "*Reply* *reply*"},
     {"these requests do not wait for a pool of this size",
-     "*ThreadPoolNums *ThreadPoolNums* *QueueCapacity waitTimeMills* *ThreadNum "
-     "recoverConcurrently"},
+     "*ThreadPoolNums *ThreadPoolNums* *QueueCapacity waitTimeMills* *ThreadNum"},
 };
 
 constexpr std::string_view kAuthentication = "there is no authentication: every client is served";

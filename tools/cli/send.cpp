@@ -23,7 +23,8 @@ using scenarios::InputError;
 
 constexpr std::int64_t kBodyBytesMax = 16 * 1024 * 1024;  // The largest frame: reference, 12.1.
 constexpr std::uint64_t kSendsMax = 1'000'000'000;
-constexpr std::uint32_t kInFlightMax = 65'535;  // RocketMQ's own bound of sends in flight.
+constexpr std::uint32_t kInFlightMax = 65'535;    // RocketMQ's own bound of sends in flight.
+constexpr std::size_t kCompressFromBytes = 4096;  // compressMsgBodyOverHowmuch
 
 // What is to be sent, checked.
 struct Order {
@@ -36,6 +37,7 @@ struct Order {
   std::size_t body_bytes = 0;
   std::uint32_t in_flight = 1;
   Duration timeout;
+  bool compress = false;
 };
 
 Order order_of(const SendOptions& options) {
@@ -70,6 +72,7 @@ Order order_of(const SendOptions& options) {
     throw InputError("--body-size: must be 1 B to 16 MiB, " + std::string(scenarios::kSizeForm));
   }
   order.body_bytes = static_cast<std::size_t>(*body);
+  order.compress = options.compress;
   if (options.in_flight < 1 || options.in_flight > kInFlightMax) {
     throw InputError("--in-flight: must be 1 to " + std::to_string(kInFlightMax));
   }
@@ -176,6 +179,7 @@ class Sending {
   std::unique_ptr<Producer> make_producer(Context& context) const {
     ProducerOptions options;
     options.send_timeout = order_.timeout;
+    if (order_.compress) options.compress_from_bytes = kCompressFromBytes;
     if (!order_.name_servers) return std::make_unique<Producer>(context, order_.to[0], options);
     return std::make_unique<Producer>(context, NameServers{order_.to}, options);
   }

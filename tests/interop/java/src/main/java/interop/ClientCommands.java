@@ -28,6 +28,7 @@ import org.apache.rocketmq.client.producer.SendCallback;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.common.compression.CompressionType;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -53,6 +54,7 @@ final class ClientCommands {
      * oneway, batch, ordered (all into one queue by its number), delayed (level 1), timed (5 s), transaction (every
      * second one is rolled back), asked (transactions that are committed when the broker asks about
      * them, which is waited for). The body of message N is "body-N", its key "key-N", its tag A or B.
+     * repeats: the body is that text so many times. compression: of long bodies, ZLIB, LZ4 or ZSTD.
      */
     private static JSONObject send(JSONObject arguments) throws Exception {
         String how = arguments.getString("how");
@@ -64,6 +66,9 @@ final class ClientCommands {
         producer.setInstanceName("producer-" + ++instances);
         producer.setRetryTimesWhenSendFailed(0);
         producer.setSendMsgTimeout(10_000);
+        if (arguments.containsKey("compression")) {
+            producer.setCompressType(CompressionType.of(arguments.getString("compression")));
+        }
         producer.start();
         try {
             JSONArray results = new JSONArray();
@@ -174,7 +179,8 @@ final class ClientCommands {
         List<Message> messages = new ArrayList<>();
         int first = Stores.number(arguments, "first", 0);
         for (int i = first; i < first + Stores.number(arguments, "count", 10); ++i) {
-            byte[] body = ("body-" + i).getBytes(StandardCharsets.UTF_8);
+            byte[] body = ("body-" + i).repeat(Stores.number(arguments, "repeats", 1))
+                .getBytes(StandardCharsets.UTF_8);
             messages.add(new Message(arguments.getString("topic"), i % 2 == 0 ? "A" : "B", "key-" + i,
                 body));
         }
@@ -357,6 +363,7 @@ final class ClientCommands {
             JSONObject one = new JSONObject(true);
             one.put("key", message.getKeys());
             one.put("body", new String(message.getBody(), StandardCharsets.UTF_8));
+            one.put("record_bytes", message.getStoreSize());
             one.put("tag", message.getTags());
             one.put("queue", message.getQueueId());
             one.put("offset", message.getQueueOffset());
