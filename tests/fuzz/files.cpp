@@ -2,6 +2,7 @@
 // queues, property texts. The first byte says which. What was accepted is written as what is
 // accepted again, and then it is the same text; fixed fields come back as the same bytes.
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "engine/broker/consumer_offsets.hpp"
 #include "engine/broker/delay_offsets.hpp"
@@ -10,7 +11,9 @@
 #include "engine/broker/topics.hpp"
 #include "engine/store/checkpoint.hpp"
 #include "engine/store/consume_queue_unit.hpp"
+#include "engine/wire/json_text.hpp"
 #include "engine/wire/message_properties.hpp"
+#include "engine/wire/register_broker.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
 namespace drydock::fuzz {
@@ -85,7 +88,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view text = fuzz::text_of(data + 1, size - 1);
   const std::span<const std::byte> bytes = fuzz::bytes_of(data + 1, size - 1);
   switch (data[0] % 8) {  // '0' is divided by 8 without a rest.
-    case 0: fuzz::read_and_write(fuzz::no_topics(), fuzz::no_topics(), text); break;
+    case 0:
+      (void)decode_topic_table(text);
+      (void)read_ordered_json(text, JsonLimits());
+      fuzz::read_and_write(fuzz::no_topics(), fuzz::no_topics(), text);
+      break;
     case 1: fuzz::read_and_write(ConsumerOffsets(), ConsumerOffsets(), text); break;
     case 2: fuzz::read_and_write(DelayOffsets(), DelayOffsets(), text); break;
     case 3: fuzz::read_and_write(SubscriptionGroups(true), SubscriptionGroups(true), text); break;

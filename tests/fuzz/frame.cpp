@@ -36,5 +36,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     while (decoder.next(command) == FrameDecoder::Step::command) {
     }
   }
+  // Behind that byte and the length, which a mutation then need not get right.
+  RemotingCommand alone;
+  if (size > 5) (void)decode_command(SharedBytes::copy_of(bytes.subspan(5)), alone);
   return 0;
 }

@@ -32,6 +32,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   std::vector<std::byte> file(static_cast<std::size_t>(kSizes.file_bytes()));
   std::ranges::copy(bytes.first(std::min(bytes.size(), file.size())), file.begin());
+  (void)decode_index_header(file);
   for (std::int32_t hash = 0; hash < kSizes.slots; ++hash) {
     std::vector<PhysicalOffset> found;
     (void)query_index(file, kSizes, {.key_hash = hash, .count_max = 64, .begin_ms = -1}, found);

@@ -7,6 +7,7 @@
 #
 # name: [decoders compiled anew, libraries, inputs with clang, inputs with g++]
 fuzzers = {
+  'broker': [[], [broker_dep, client_dep, sim_net_dep], '500', '5000'],
   'clients': [
     ['engine/broker/delay_offsets.cpp', 'engine/broker/subscription_groups.cpp',
      'engine/broker/transactions.cpp', 'engine/store/delay_levels.cpp',
@@ -27,6 +28,10 @@ fuzzers = {
      'engine/wire/message_properties.cpp', 'engine/wire/register_broker_body.cpp'],
     [broker_dep, json_dep], '4000', '20000'],
   'frame': [['engine/wire/remoting_frame.cpp', 'engine/wire/json_header.cpp'], [wire_dep], '4000', '20000'],
+  'headers': [
+    ['engine/wire/consumer_offset.cpp', 'engine/wire/pull_message.cpp', 'engine/wire/register_broker.cpp',
+     'engine/wire/send_message.cpp', 'engine/wire/topic_admin.cpp'],
+    [wire_dep, json_dep], '4000', '20000'],
   'index': [['engine/store/index_file.cpp', 'scenarios/audit/index_check.cpp'],
     [store_dep, scenarios_audit_dep], '4000', '20000'],
   'links': [['engine/replication/ha_frames.cpp'], [replication_dep], '4000', '20000'],
@@ -35,8 +40,9 @@ fuzzers = {
      'sim/profiles/profile_reader.cpp', 'sim/profiles/quantity.cpp'],
     [sim_disk_dep, json_dep], '4000', '5000'],
   'record': [
-    ['engine/wire/message_record.cpp', 'engine/wire/property_crc.cpp', 'engine/wire/pull_message.cpp'],
-    [wire_dep], '4000', '20000'],
+    ['engine/wire/message_record.cpp', 'engine/wire/property_crc.cpp', 'engine/wire/pull_message.cpp',
+     'scenarios/audit/record_decoder.cpp'],
+    [client_dep, scenarios_audit_dep], '4000', '20000'],
   'repro': [['reports/render/repro.cpp'], [reports_render_dep, json_dep], '4000', '20000'],
   'requests': [
     ['engine/wire/send_message.cpp', 'engine/wire/query_message.cpp', 'engine/wire/message_batch.cpp',
@@ -53,6 +59,10 @@ fuzzers = {
      'scenarios/drill/json_position.cpp', 'scenarios/drill/units.cpp'],
     [scenarios_loader_dep, json_dep], '4000', '5000'],
   'store': [[], [store_commands_dep, sim_fs_dep], '150', '300'],
+  'texts': [
+    ['engine/broker/metrics_text.cpp', 'engine/wire/endpoint_text.cpp', 'engine/wire/message_id.cpp',
+     'engine/wire/tag_expression.cpp'],
+    [broker_dep], '4000', '20000'],
 }
 
 foreach name, parts : fuzzers

@@ -1,7 +1,11 @@
 // Records of a CommitLog that somebody else wrote, or a disk has damaged.
 #include <cstdint>
 
+#include "engine/client/received_message.hpp"
+#include "engine/wire/property_crc.hpp"
 #include "engine/wire/pull_message.hpp"
+#include "scenarios/audit/queue_entry.hpp"
+#include "scenarios/audit/record_decoder.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
 namespace drydock {
@@ -35,9 +39,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     RecordView view;
     const RecordCheck check =
         check_record(bytes, static_cast<std::int64_t>(size), content_check, view);
-    if (check.good()) ENSURE(static_cast<std::size_t>(check.size) <= size);
+    if (!check.good()) continue;
+    ENSURE(static_cast<std::size_t>(check.size) <= size);
   }
   (void)first_store_timestamp(bytes);
-  (void)for_each_record(bytes, [](std::span<const std::byte>, const RecordView&) {});
+  (void)for_each_record(bytes, [](std::span<const std::byte> record, const RecordView& view) {
+    (void)check_property_crc(record, view.properties);
+  });
+  (void)read_records(SharedBytes::copy_of(bytes), MessageQueue(), TagSet("*"));
+  // The judge has decoders of its own.
+  ENSURE(scenarios::decode_record(bytes).total_bytes <= std::ssize(bytes));
+  if (std::ssize(bytes) >= scenarios::kQueueEntryBytes) (void)scenarios::decode_queue_entry(bytes);
   return 0;
 }
