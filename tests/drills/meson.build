@@ -26,6 +26,11 @@ foreach drill, source : {
     suite: 'drills', timeout: 600)
 endforeach
 
+test('drill-requests',
+  executable('drill-requests', 'requests_drill.cpp',
+    dependencies: [broker_dep, client_dep, sim_net_dep, catch_dep]),
+  suite: 'drills', timeout: 600)
+
 test('drydock-command', python3,
   args: files('command_line.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

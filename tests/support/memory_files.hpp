@@ -7,6 +7,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -51,6 +52,9 @@ class MemoryFiles {
   Duration remove_time;                     // How long a removal takes.
   int remove_failures = 0;                  // So many removals fail.
   std::string failing_path;                 // Only calls for files whose path contains it fail.
+  bool removal_unmaps = false;              // A file that is removed loses its mappings at once.
+  // SIGSEGV: a store that had to wait finds its mapping gone. Without a handler the test ends.
+  std::function<void()> on_unmapped_store;
 
   std::unique_ptr<FileSystem> attach() { return std::make_unique<View>(*this); }
   void lose_power() {
@@ -181,9 +185,16 @@ class MemoryFiles {
       return true;
     }
     Task<Result<void>> store(Worker&, std::int64_t offset, SharedBytes bytes) override {
-      if (files_.store_time > Duration()) {
-        Result<void> waited = co_await files_.wait(files_.store_time);
+      MemoryFiles& files = files_;
+      const std::weak_ptr<bool> mapped = mapped_;
+      if (files.store_time > Duration()) {
+        Result<void> waited = co_await files.wait(files.store_time);
         if (!waited) co_return waited;
+      }
+      if (mapped.expired() || (files.removal_unmaps && !files.exists(node_->path))) {
+        ENSURE(files.on_unmapped_store != nullptr);
+        files.on_unmapped_store();
+        co_return ErrorCode::io_error;
       }
       if (files_.fails(files_.store_failures, node_->path)) co_return ErrorCode::no_space;
       put(offset, bytes.span());
@@ -220,6 +231,7 @@ class MemoryFiles {
     }
     MemoryFiles& files_;
     NodePointer node_;
+    std::shared_ptr<bool> mapped_ = std::make_shared<bool>();  // Goes with this object.
   };
 
   class Lock : public FileLock {

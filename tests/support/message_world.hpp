@@ -57,12 +57,14 @@ class MessageWorld : public BrokerWorld {
     }
     return -1;
   }
-  // All messages of a queue.
-  std::vector<Delivered> messages(std::string_view topic, std::int32_t queue_id = 0) {
+  // The messages of a queue, as far as one pull gives them.
+  std::vector<Delivered> messages(std::string_view topic, std::int32_t queue_id = 0,
+                                  QueueOffset from = QueueOffset()) {
     PullMessageHeader header;
     header.consumer_group = "reader";
     header.topic = topic;
     header.queue_id = queue_id;
+    header.queue_offset = from.value();
     header.sys_flag = pull_flag::kSubscription;
     std::vector<Delivered> all;
     const auto responses = client->ask(
