@@ -24,12 +24,18 @@ std::set<std::uint64_t> keys_in_queues(const FinalStore& store) {
   return keys;
 }
 
-// The keys whose messages have been deleted as too old, or in the way.
-std::set<std::uint64_t> expired_keys(const History& history, const FinalStore& store,
-                                     const std::vector<ReplicaFacts>& replicas) {
+// The delivered keys whose messages have been deleted as too old, or in the way.
+std::set<std::uint64_t> expired_keys(const History& history, const FinalStore& store) {
+  const auto whole = [](const MasterLife& life) { return life.expired.empty(); };
+  if (std::ranges::all_of(store.master_lives, whole)) return {};
+  std::map<std::uint64_t, const SendRecord*> sends;
+  for (const SendRecord& send : history.sends) sends.emplace(send.key, &send);
   std::set<std::uint64_t> keys;
-  for (const SendRecord& send : history.sends) {
-    if (has_expired(send, history.group_of(send), store, replicas)) keys.insert(send.key);
+  for (const DeliveryRecord& delivery : history.deliveries) {
+    const auto found = sends.find(delivery.key);
+    if (found == sends.end()) continue;
+    const SendRecord& send = *found->second;
+    if (has_expired(send, store) || has_expired(send, delivery, store)) keys.insert(send.key);
   }
   return keys;
 }
@@ -59,11 +65,10 @@ void count_undelivered(const History& history, const FinalStore& store,
 
 }  // namespace
 
-DeliveryReport check_deliveries(const History& history, const FinalStore& store,
-                                const std::vector<ReplicaFacts>& replicas) {
+DeliveryReport check_deliveries(const History& history, const FinalStore& store) {
   DeliveryReport report;
   const std::set<std::uint64_t> kept = keys_in_queues(store);
-  const std::set<std::uint64_t> expired = expired_keys(history, store, replicas);
+  const std::set<std::uint64_t> expired = expired_keys(history, store);
   std::set<std::pair<std::uint32_t, std::uint64_t>> seen;
   std::map<Line, Progress> progress;
   for (const DeliveryRecord& each : history.deliveries) {

@@ -14,8 +14,7 @@
 
 namespace drydock::reports {
 
-// `store.read` must hold. O(n log n). `replicas`: as for check_loss.
-DeliveryReport check_deliveries(const History& history, const FinalStore& store,
-                                const std::vector<ReplicaFacts>& replicas);
+// `store.read` must hold. O(n log n).
+DeliveryReport check_deliveries(const History& history, const FinalStore& store);
 
 }  // namespace drydock::reports

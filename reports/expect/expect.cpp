@@ -6,6 +6,7 @@
 #include "reports/evidence/disk_figures.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/rto/steady.hpp"
 #include "reports/waits/waits.hpp"
 
 namespace drydock::reports {
@@ -142,9 +143,16 @@ void find_broken_properties(const RunResult& run, Findings& findings) {
   }
 }
 
-// The run can't answer the question.
-bool unmeasured(Steady steady) {
-  return steady == Steady::no_baseline || steady == Steady::load_too_short;
+// Why the run can't tell whether a steady state was reached, which is not "never"; or empty.
+std::string_view why_unmeasured(const RunResult& run, const Expectation& expectation) {
+  if (expectation.metric == Metric::rto_steady && run.fault_took_effect()) {
+    const Steady steady = run.rto.steady;
+    if (steady == Steady::no_baseline || steady == Steady::load_too_short) return name_of(steady);
+  }
+  if (expectation.metric != Metric::recovery_steady) return {};
+  const auto counts = std::ranges::find(run.brokers, expectation.process, &BrokerCounts::broker);
+  if (counts == run.brokers.end() || counts->recovery_ns != kSteadyUntold) return {};
+  return "it takes a fault, acknowledgements of that broker before it, and 5 s of load after it";
 }
 
 // What it means that a bound on it is exceeded: damage, or poor service.
@@ -157,17 +165,17 @@ void find_broken_expectations(const RunResult& run, const std::vector<Expectatio
                               Findings& findings) {
   for (const Expectation& expectation : expectations) {
     if (is_of_store(expectation.metric) && !run.loss.read) continue;
+    if (const std::string_view why = why_unmeasured(run, expectation); !why.empty()) {
+      const std::string name(name_of(expectation.metric));
+      findings.add(Verdict::inconclusive, name, name + ": " + std::string(why));
+      continue;
+    }
     if (expectation.over != Over::every_run) continue;
     const auto value = value_of(expectation, run);
     if (holds_in(expectation, run)) continue;
     if (is_outage(expectation.metric) && !run.fault_took_effect()) {
       findings.add(Verdict::inconclusive, "fault-missed",
                    std::string(name_of(expectation.metric)) + ": no fault took effect");
-      continue;
-    }
-    if (expectation.metric == Metric::rto_steady && unmeasured(run.rto.steady)) {
-      findings.add(Verdict::inconclusive, "rto.steady",
-                   "rto.steady: " + std::string(name_of(run.rto.steady)));
       continue;
     }
     const Verdict verdict = verdict_of_broken(expectation.metric);
@@ -254,7 +262,7 @@ std::optional<std::int64_t> of_broker(const RunResult& run, const std::string& b
 // None: never.
 std::optional<std::int64_t> recovery_of(const RunResult& run, const std::string& broker) {
   const auto value = of_broker(run, broker, &BrokerCounts::recovery_ns);
-  return value == -1 ? std::nullopt : value;
+  return value == kNeverSteady || value == kSteadyUntold ? std::nullopt : value;
 }
 
 // Of one broker, if the expectation speaks of one; else of producers.
@@ -288,6 +296,7 @@ bool holds_for(const Expectation& expectation, std::optional<std::int64_t> value
 
 bool holds_in(const Expectation& expectation, const RunResult& run) {
   if (is_outage(expectation.metric) && !run.fault_took_effect()) return false;
+  if (!why_unmeasured(run, expectation).empty()) return false;
   return holds_for(expectation, value_of(expectation, run));
 }
 

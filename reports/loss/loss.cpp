@@ -115,12 +115,16 @@ bool uncovered_at_fault(const SendRecord& send, const StoreFacts& facts) {
 }
 
 // Of a message of that group.
-std::vector<CopyFate> fates_of(const SendRecord& send, const std::vector<ReplicaFacts>& replicas,
-                               std::int32_t group) {
+std::vector<CopyFate> fates_of(const SendRecord& send, const FinalStore& store,
+                               const std::vector<ReplicaFacts>& replicas, std::int32_t group) {
+  const MasterLife* const origin = origin_of(send, store);
   std::vector<CopyFate> fates;
   for (const ReplicaFacts& replica : replicas) {
     if (!met_the_fault(send, replica.store)) return {};
-    if (replica.group != group) {
+    // What it has at that offset may be another master's.
+    const bool never_had =
+        origin != nullptr && !origin->reached(fates.size(), send.physical_offset);
+    if (replica.group != group || never_had) {
       fates.push_back(CopyFate::not_received);
       continue;
     }
@@ -143,7 +147,7 @@ LostMessage lost_message(const SendRecord& send, const Found& found, const Final
   lost.physical_offset = send.physical_offset;
   lost.acked_ns = send.completed_ns;
   lost.behind_last_flush = uncovered;
-  lost.copies = fates_of(send, replicas, group);
+  lost.copies = fates_of(send, store, replicas, group);
   if (found.unread == nullptr) return lost;
   lost.in_log_at = found.unread->physical_offset;
   lost.queue_offset = found.unread->queue_offset;
@@ -171,7 +175,7 @@ void count_send(const SendRecord& send, const Found& found, const FinalStore& st
         report.at_risk += send.completed_ns <= facts.fault_ns || !found.intact;
       }
       if (found.intact) return;
-      if (found.unread == nullptr && has_expired(send, group, store, replicas)) {
+      if (found.unread == nullptr && has_expired(send, store)) {
         ++report.expired;
         return;
       }

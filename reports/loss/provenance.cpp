@@ -238,11 +238,16 @@ void follow_histories(LostMessage& message, std::size_t master, std::int64_t fau
   message.behind_last_flush = behind;
 }
 
-// Those of one group: the others have logs of their own, and have not got its messages.
-std::vector<StoreTrace> traces_of(const std::vector<StoreTrace>& traces, std::int32_t group) {
+// Those of one group: the others have logs of their own, and have not got its messages. Without
+// the appends of what other masters than `author` wrote, if that is known.
+std::vector<StoreTrace> traces_of(const std::vector<StoreTrace>& traces, std::int32_t group,
+                                  std::int32_t author) {
   std::vector<StoreTrace> own = traces;
   for (StoreTrace& trace : own) {
     if (trace.group != group) trace.events.clear();
+    std::erase_if(trace.events, [author](const StoreEvent& event) {
+      return author >= 0 && event.author >= 0 && event.author != author;
+    });
   }
   return own;
 }
@@ -284,14 +289,16 @@ const FaultFact* lie_about(const std::vector<FaultFact>& faults, const std::stri
 void trace_copies(const History& history, const std::vector<StoreTrace>& traces,
                   const std::vector<FaultFact>& faults, std::int64_t fault_ns, LossReport& loss) {
   const std::size_t traced = std::min(loss.lost.size(), kHistoriesMax);
-  std::map<std::int32_t, std::vector<StoreTrace>> by_group;
+  std::map<std::int32_t, std::vector<StoreTrace>> by_author;
   for (std::size_t i = 0; i < traced; ++i) {
     LostMessage& message = loss.lost[i];
     const auto send = std::ranges::find(history.sends, message.key, &SendRecord::key);
     if (send == history.sends.end() || message.physical_offset < 0) continue;
     const std::int32_t group = history.group_of(*send);
-    const auto own = by_group.try_emplace(group).first;
-    if (own->second.empty()) own->second = traces_of(traces, group);
+    const AttemptRecord* const acked = History::acked_attempt(*send);
+    const std::int32_t author = acked == nullptr ? -1 : acked->broker;
+    const auto own = by_author.try_emplace(author).first;
+    if (own->second.empty()) own->second = traces_of(traces, group, author);
     const std::vector<StoreTrace>& its = own->second;
     if (its.empty()) continue;
     message.histories = Copies(its, faults, message.physical_offset, send->invoked_ns).histories();

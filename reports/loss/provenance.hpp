@@ -7,7 +7,8 @@
 //   appended   the broker's log held it: the first append of that offset since the message was
 //              sent. The broker with the earliest one took it from the client. Another one has it
 //              from there, so an append after recovery has given the offset to other messages, or
-//              after the log it came from was gone, is none of this message
+//              after the log it came from was gone, is none of this message; nor is one of bytes
+//              that another master wrote than the one that acknowledged it
 //   flushed    the first completed flush that covered it
 //   ended      host.destroy took the disk; or it was in the transient pool, of which no commit had
 //              brought it to the page cache, and went with the process, whatever ended that; or
@@ -44,6 +45,7 @@ struct StoreEvent {
   std::int64_t time_ns = 0;
   std::int64_t from = 0;
   std::int64_t to = 0;
+  std::int32_t author = -1;  // Of an append: the master that wrote these bytes; -1: not known.
 };
 
 // All of it, in the order of time.

@@ -3,21 +3,51 @@
 #include <algorithm>
 
 namespace drydock::reports {
+namespace {
 
-bool has_expired(const SendRecord& send, std::int32_t group, const FinalStore& store,
-                 const std::vector<ReplicaFacts>& replicas) {
-  const std::int64_t offset = send.physical_offset;
-  const bool acked = send.outcome == SendOutcome::acked && offset >= 0;
-  if (!acked || offset >= store.expired_to_of(group)) return false;
-  // A recovery that was over before the answer came may have been behind the message. It was not:
-  // an answer of an earlier life does not outlive its connection by a recovery.
-  const auto without_it = [&](const MasterBegin& begin) {
-    return begin.at_ns > send.completed_ns && begin.end_of_log <= offset;
+// A record of a send, as a client has heard of it.
+struct Sighting {
+  std::int32_t broker = -1;  // That took it; -1: not known.
+  std::int64_t offset = -1;
+  std::int64_t at_ns = 0;
+};
+
+// Two lives may both have written that offset in the time in question. A single attempt went to the
+// first, and the word of it came late; a send that was tried again is taken to be of the last.
+const MasterLife* life_of(const SendRecord& send, const Sighting& seen, const FinalStore& store) {
+  const MasterLife* found = nullptr;
+  for (const MasterLife& life : store.master_lives) {
+    if (seen.broker >= 0 && life.broker != seen.broker) continue;
+    if (life.last_append_ns < send.invoked_ns || life.began_ns > seen.at_ns) continue;
+    if (!life.wrote.holds(seen.offset)) continue;
+    found = &life;
+    if (send.attempts.size() <= 1) break;
+  }
+  return found;
+}
+
+bool expired_in(const MasterLife* life, std::int64_t offset) {
+  return life != nullptr && any_holds(life->expired, offset);
+}
+
+}  // namespace
+
+const MasterLife* origin_of(const SendRecord& send, const FinalStore& store) {
+  const std::int32_t broker = send.attempts.empty() ? -1 : send.attempts.back().broker;
+  return life_of(send, {broker, send.physical_offset, send.completed_ns}, store);
+}
+
+bool has_expired(const SendRecord& send, const FinalStore& store) {
+  return expired_in(origin_of(send, store), send.physical_offset);
+}
+
+bool has_expired(const SendRecord& send, const DeliveryRecord& delivery, const FinalStore& store) {
+  const auto expired_at = [&](std::int32_t broker) {
+    const Sighting seen{broker, delivery.physical_offset, delivery.at_ns};
+    return expired_in(life_of(send, seen, store), seen.offset);
   };
-  return std::ranges::none_of(replicas, [&](const ReplicaFacts& replica) {
-    return replica.read && replica.group == group &&
-           std::ranges::any_of(replica.master_begins, without_it);
-  });
+  if (send.attempts.empty()) return expired_at(-1);
+  return std::ranges::any_of(send.attempts, expired_at, &AttemptRecord::broker);
 }
 
 }  // namespace drydock::reports

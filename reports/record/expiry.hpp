@@ -1,19 +1,18 @@
-// Which messages went with old files, as they should, and are not lost.
+// Which messages went with old files, as they should, and are not lost. It takes the deletion of
+// the very record: another one that got its offset later, or in another log, does not count.
 #pragma once
-
-#include <vector>
 
 #include "reports/record/final_store.hpp"
 #include "reports/record/history.hpp"
-#include "reports/record/run_result.hpp"
 
 namespace drydock::reports {
 
-// Whether an acknowledged message of that group lay in front of where the log that was read begins
-// now, in that log. Its place there may have been given out again since it was acknowledged: after
-// a failover to a log that had not got it, or after a recovery that cut the log in front of it.
-// Then it was lost before anything could expire.
-bool has_expired(const SendRecord& send, std::int32_t group, const FinalStore& store,
-                 const std::vector<ReplicaFacts>& replicas);
+// The life that wrote the record which the answer to a send names; null if it names none.
+const MasterLife* origin_of(const SendRecord& send, const FinalStore& store);
+
+// Whether that record has expired.
+bool has_expired(const SendRecord& send, const FinalStore& store);
+// The same of the record of this send that a consumer was given, whatever its producer was told.
+bool has_expired(const SendRecord& send, const DeliveryRecord& delivery, const FinalStore& store);
 
 }  // namespace drydock::reports

@@ -2,6 +2,7 @@
 // each group.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -68,10 +69,29 @@ struct DamagedEntries {
   friend bool operator==(const DamagedEntries&, const DamagedEntries&) = default;
 };
 
-// One log of several.
-struct StoredLog {
-  std::string broker;           // From which it was read.
-  std::int64_t expired_to = 0;  // As in FinalStore.
+// Physical offsets: [from, to).
+struct LogRange {
+  std::int64_t from = 0;
+  std::int64_t to = 0;
+
+  bool holds(std::int64_t offset) const { return from <= offset && offset < to; }
+};
+inline bool any_holds(const std::vector<LogRange>& ranges, std::int64_t offset) {
+  return std::ranges::any_of(ranges, [offset](LogRange range) { return range.holds(offset); });
+}
+
+// What a broker appended in one life as a master, and what became of it (log_origins.hpp).
+struct MasterLife {
+  std::int32_t broker = 0;  // An index of History::brokers.
+  std::int64_t began_ns = 0;
+  std::int64_t last_append_ns = 0;
+  LogRange wrote;
+  std::vector<LogRange> expired = {};  // Deleted by the rules for old files and full disks.
+  std::vector<std::vector<LogRange>> received = {};  // By broker: what its log has ever had of it.
+
+  bool reached(std::size_t other, std::int64_t offset) const {
+    return other < received.size() && any_holds(received[other], offset);
+  }
 };
 
 struct FinalStore {
@@ -79,9 +99,8 @@ struct FinalStore {
   std::string note;   // Why it was not.
   std::int64_t begin_offset = 0;
   std::int64_t end_offset = 0;
-  // What lay in front of it was deleted by the broker's rules for old files and full disks.
-  std::int64_t expired_to = 0;
-  std::vector<StoredCopy> copies;  // In log order.
+  std::vector<MasterLife> master_lives;  // Of all groups, in the order of time.
+  std::vector<StoredCopy> copies;        // In log order.
   std::vector<DamagedRange> damaged;
   std::vector<StoredQueue> queues;
   std::vector<DamagedEntries> damaged_entries;
@@ -90,16 +109,14 @@ struct FinalStore {
   std::int64_t index_missed = 0;
   std::int64_t index_endless = 0;
 
-  // By group, where there are several: then the three offsets above say nothing.
-  std::vector<StoredLog> logs;
+  // The broker that was read of each group, where there are several: then the two offsets above
+  // say nothing.
+  std::vector<std::string> logs;
 
-  std::int64_t expired_to_of(std::int32_t group) const {
-    return logs.empty() ? expired_to : logs.at(static_cast<std::size_t>(group)).expired_to;
-  }
   // "the log", or "the log of BROKER".
   std::string log_named(std::int32_t group) const {
     if (logs.empty()) return "the log";
-    return "the log of " + logs.at(static_cast<std::size_t>(group)).broker;
+    return "the log of " + logs.at(static_cast<std::size_t>(group));
   }
 };
 

@@ -85,6 +85,8 @@ struct DeliveryRecord {
   std::uint64_t key = 0;       // 0: it carries none of ours.
   std::int32_t queue_id = 0;
   std::int64_t queue_offset = 0;
+  std::int64_t physical_offset = -1;
+  std::int64_t at_ns = 0;
 
   friend bool operator==(const DeliveryRecord&, const DeliveryRecord&) = default;
 };

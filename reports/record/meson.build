@@ -1,5 +1,6 @@
 reports_record_lib = static_library('reports-record',
   'expiry.cpp',
+  'log_origins.cpp',
   'names.cpp',
   'numbers.cpp',
   dependencies: types_dep,

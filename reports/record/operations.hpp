@@ -55,7 +55,7 @@ struct BrokerCounts {
   std::int64_t sends_acked = 0;
   std::int64_t sends_busy = 0;
   // From the moment at which the last fault was over to the first seconds in which it acknowledges
-  // as much as before (reports/rto/steady.hpp); -1: never, or no fault has ended.
+  // as much as before (reports/rto/steady.hpp); -1: never, or a fault goes on; -2: unknown.
   std::int64_t recovery_ns = -1;
 
   friend bool operator==(const BrokerCounts&, const BrokerCounts&) = default;

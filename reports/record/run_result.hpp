@@ -37,7 +37,7 @@ struct FaultFact {
   std::string detail = {};                   // "data-writes": what of the target, or how.
   // Of a disk's: what is on it, "ext4", "ext4, data=journal", "xfs". Empty: not known.
   std::string file_system = {};
-  // As `rto_fault_ns`: rto.client of the first send that failed between this fault and the next
+  // As `rto_fault_ns`: the longest rto.client of sends that failed between this fault and the next
   // one. A fault whose effect comes later (a disk that fills) shows here alone.
   std::optional<std::int64_t> rto_client_ns = 0;
 

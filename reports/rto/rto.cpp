@@ -7,6 +7,28 @@
 #include "reports/rto/steady.hpp"
 
 namespace drydock::reports {
+namespace {
+
+// An acknowledged send, and the first SEND_OK of it and all that were invoked later.
+struct Served {
+  std::int64_t invoked_ns;
+  std::int64_t first_ack_ns;
+};
+
+// In the order of invocation.
+std::vector<Served> served_from(const History& history) {
+  std::vector<Served> served;
+  for (const SendRecord& send : history.sends) {
+    if (send.outcome == SendOutcome::acked) served.push_back({send.invoked_ns, send.completed_ns});
+  }
+  std::ranges::sort(served, {}, &Served::invoked_ns);
+  for (std::size_t i = served.size(); i-- > 1;) {
+    served[i - 1].first_ack_ns = std::min(served[i - 1].first_ack_ns, served[i].first_ack_ns);
+  }
+  return served;
+}
+
+}  // namespace
 
 std::optional<std::int64_t> first_ack_invoked_after(const History& history, std::int64_t after_ns) {
   std::optional<std::int64_t> first;
@@ -22,20 +44,32 @@ bool acked_in_time(const History& history, const SendRecord& send) {
          send.completed_ns - send.invoked_ns <= history.timeout_ns(send);
 }
 
-std::optional<std::int64_t> client_outage(const History& history, std::int64_t after_ns,
-                                          std::optional<std::int64_t> next_fault_ns) {
-  std::optional<std::int64_t> first_failed;
+ClientOutage client_outage(const History& history, std::int64_t after_ns,
+                           std::optional<std::int64_t> next_fault_ns) {
+  std::vector<const SendRecord*> failed;
+  std::int64_t last_invoked_ns = after_ns;
   for (const SendRecord& send : history.sends) {
+    last_invoked_ns = std::max(last_invoked_ns, send.invoked_ns);
     if (send.invoked_ns <= after_ns) continue;
     // What was still under way then may have failed because of that one.
     if (next_fault_ns && (send.completed_ns < 0 || send.completed_ns > *next_fault_ns)) continue;
-    if (acked_in_time(history, send)) continue;
-    if (!first_failed || send.invoked_ns < *first_failed) first_failed = send.invoked_ns;
+    if (!acked_in_time(history, send)) failed.push_back(&send);
   }
-  if (!first_failed) return 0;
-  const std::optional<std::int64_t> ack = first_ack_invoked_after(history, *first_failed);
-  if (!ack) return std::nullopt;
-  return *ack - *first_failed;
+  ClientOutage longest;
+  if (failed.empty()) return longest;
+  std::ranges::stable_sort(failed, {}, &SendRecord::invoked_ns);
+  const std::vector<Served> served = served_from(history);
+  for (const SendRecord* const send : failed) {
+    const std::int64_t began_ns = send->invoked_ns;
+    const auto next = std::ranges::upper_bound(served, began_ns, {}, &Served::invoked_ns);
+    const bool ended = next != served.end();
+    const std::int64_t length_ns = (ended ? next->first_ack_ns : last_invoked_ns) - began_ns;
+    if (!ended && (longest.began_ns < 0 || length_ns >= history.timeout_ns(*send))) {
+      return {began_ns, std::nullopt};
+    }
+    if (length_ns > *longest.length_ns) longest = {began_ns, length_ns};
+  }
+  return longest;
 }
 
 RtoReport measure_rto(const History& history, const BaselineReport& baseline,
@@ -51,8 +85,9 @@ RtoReport measure_rto(const History& history, const BaselineReport& baseline,
     if (completed <= fault_ns) continue;
     report.longest_stall_ns = std::max(report.longest_stall_ns, completed - send.invoked_ns);
   }
-  report.client_ns = client_outage(history, fault_ns, std::nullopt);
-  measure_steady(history, baseline, window, report);
+  const ClientOutage outage = client_outage(history, fault_ns, std::nullopt);
+  report.client_ns = outage.length_ns;
+  measure_steady(history, baseline, window, outage, report);
   return report;
 }
 

@@ -24,10 +24,16 @@ struct RtoWindow {
 RtoReport measure_rto(const History& history, const BaselineReport& baseline,
                       const RtoWindow& window, const StageTimes& ends);
 
-// `rto.client` of the first send that was invoked after `after_ns` and failed, before the next
-// fault if there is one: 0 if none did, none if nothing was acknowledged any more.
-std::optional<std::int64_t> client_outage(const History& history, std::int64_t after_ns,
-                                          std::optional<std::int64_t> next_fault_ns);
+// From the invocation of a send that failed to the first SEND_OK of one that was invoked later.
+struct ClientOutage {
+  std::int64_t began_ns = -1;                 // -1: no send failed.
+  std::optional<std::int64_t> length_ns = 0;  // None: nothing was acknowledged any more.
+};
+// `rto.client`: the longest one of the sends that were invoked after `after_ns` and failed, before
+// the next fault if there is one. Where sends fail now and then, the very last ones may: after an
+// outage that ended, one that begins less than a time-out before the last send counts up to there.
+ClientOutage client_outage(const History& history, std::int64_t after_ns,
+                           std::optional<std::int64_t> next_fault_ns);
 
 // Acknowledged, and within its time-out.
 bool acked_in_time(const History& history, const SendRecord& send);

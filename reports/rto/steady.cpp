@@ -6,6 +6,8 @@
 namespace drydock::reports {
 namespace {
 
+constexpr std::int64_t kWindowNs = kSteadySlots * kSteadySlotNs;
+
 // Completions that count, from the fault on, in the order of time.
 std::vector<std::int64_t> completions(const History& history, const RtoWindow& window) {
   std::vector<std::int64_t> times;
@@ -25,53 +27,78 @@ std::int64_t needed_per_slot(const BaselineReport& baseline) {
   return std::max<std::int64_t>(needed, 1);
 }
 
-bool holds_from(std::int64_t begin, const std::vector<std::int64_t>& times, std::int64_t needed) {
-  auto at = std::lower_bound(times.begin(), times.end(), begin);
-  for (std::int64_t slot = 1; slot <= kSteadySlots; ++slot) {
-    const auto end = std::lower_bound(at, times.end(), begin + slot * kSteadySlotNs);
-    if (end - at < needed) return false;
-    at = end;
+// What the rate has to be, and what it was.
+struct Rate {
+  std::int64_t needed;              // In each slot.
+  std::vector<std::int64_t> times;  // Of completions, in order.
+
+  bool holds(std::int64_t begin, std::int64_t slots) const {
+    auto at = std::lower_bound(times.begin(), times.end(), begin);
+    for (std::int64_t slot = 1; slot <= slots; ++slot) {
+      const auto end = std::lower_bound(at, times.end(), begin + slot * kSteadySlotNs);
+      if (end - at < needed) return false;
+      at = end;
+    }
+    return true;
   }
-  return true;
+  // The beginning of the first window that holds: `begin`, or a later completion.
+  std::optional<std::int64_t> first_window(std::int64_t begin, std::int64_t load_end_ns) const {
+    auto next = std::ranges::upper_bound(times, begin);
+    while (begin + kWindowNs <= load_end_ns) {
+      if (holds(begin, kSteadySlots)) return begin;
+      if (next == times.end()) break;
+      begin = *next++;
+    }
+    return std::nullopt;
+  }
+};
+
+bool is_baseline(const BaselineReport& baseline) {
+  return baseline.window_acked > 0 && baseline.window_ns >= kSteadySlotNs;
 }
 
 }  // namespace
 
 void measure_steady(const History& history, const BaselineReport& baseline, const RtoWindow& window,
-                    RtoReport& report) {
-  constexpr std::int64_t kWindowNs = kSteadySlots * kSteadySlotNs;
-  if (baseline.window_acked == 0 || baseline.window_ns < kSteadySlotNs) {
-    report.steady = Steady::no_baseline;
-    return;
-  }
-  const std::int64_t needed = needed_per_slot(baseline);
-  const std::vector<std::int64_t> times = completions(history, window);
-  std::vector<std::int64_t> begins = times;
-  begins.insert(begins.begin(), window.fault_ns);
-  for (const std::int64_t begin : begins) {
-    if (begin + kWindowNs > window.load_end_ns) break;
-    if (!holds_from(begin, times, needed)) continue;
+                    const ClientOutage& outage, RtoReport& report) {
+  report.steady = Steady::no_baseline;
+  if (!is_baseline(baseline)) return;
+  report.steady = Steady::not_reached;
+  const Rate rate{needed_per_slot(baseline), completions(history, window)};
+  const bool sank = outage.began_ns >= 0 && outage.began_ns + kSteadySlotNs <= window.load_end_ns &&
+                    !rate.holds(outage.began_ns, 1);
+  const std::int64_t from_ns = sank ? outage.began_ns : window.fault_ns;
+  if (const auto begin = rate.first_window(from_ns, window.load_end_ns)) {
     report.steady = Steady::reached;
-    report.steady_ns = begin - window.fault_ns;
+    report.steady_ns = *begin - window.fault_ns;
     return;
   }
-  const std::int64_t resumed = report.fault_ns ? window.fault_ns + *report.fault_ns : -1;
-  const bool too_short = resumed < 0 ? false : resumed + kWindowNs > window.load_end_ns;
-  report.steady = too_short ? Steady::load_too_short : Steady::not_reached;
+  const std::optional<std::int64_t> down_ns = sank ? outage.length_ns : report.fault_ns;
+  if (down_ns && from_ns + *down_ns + kWindowNs > window.load_end_ns) {
+    report.steady = Steady::load_too_short;
+  }
 }
 
 std::int64_t steady_at_broker(const History& history, std::int32_t broker, std::int64_t begin_ns,
                               std::int64_t end_ns, const RtoWindow& window) {
-  History own;
-  own.producers = history.producers;
+  if (window.fault_ns < 0) return kSteadyUntold;
+  BaselineReport baseline;
+  baseline.window_ns = std::min(end_ns - begin_ns, kWindowNs);
+  std::vector<std::int64_t> times;
   for (const SendRecord& send : history.sends) {
     const AttemptRecord* const acked = History::acked_attempt(send);
-    if (acked != nullptr && acked->broker == broker) own.sends.push_back(send);
+    if (acked == nullptr || acked->broker != broker || !acked_in_time(history, send)) continue;
+    const std::int64_t at_ns = send.completed_ns;
+    baseline.window_acked += at_ns >= end_ns - baseline.window_ns && at_ns < end_ns;
+    if (at_ns > window.fault_ns) times.push_back(at_ns);
   }
-  const BaselineReport baseline = measure_baseline(own, begin_ns, end_ns);
-  RtoReport report;
-  measure_steady(own, baseline, window, report);
-  return report.steady_ns.value_or(-1);
+  if (!is_baseline(baseline)) return kSteadyUntold;
+  std::ranges::sort(times);
+  const std::int64_t resumed_ns = times.empty() ? window.fault_ns : times.front();
+  const Rate rate{needed_per_slot(baseline), std::move(times)};
+  const auto begin = rate.first_window(window.fault_ns, window.load_end_ns);
+  if (begin) return *begin - window.fault_ns;
+  return resumed_ns + kWindowNs > window.load_end_ns ? kSteadyUntold : kNeverSteady;
 }
 
 }  // namespace drydock::reports

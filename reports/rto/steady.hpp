@@ -11,7 +11,8 @@
 // From when: windows begin at the fault, or at one of the completions that count and come later.
 // The figure is the time from the fault to the beginning of the first window that holds: 0 if the
 // rate never sank. The five seconds themselves are not part of it. A window has to end before the
-// load does.
+// load does. A fault may be felt only later: if the rate sank in the first second of the longest
+// outage (`rto.client`), no window begins before that outage.
 #pragma once
 
 #include "reports/record/history.hpp"
@@ -25,10 +26,13 @@ inline constexpr std::int64_t kSteadySlots = 5;
 
 // Sets `steady` and `steady_ns` of the report.
 void measure_steady(const History& history, const BaselineReport& baseline, const RtoWindow& window,
-                    RtoReport& report);
+                    const ClientOutage& outage, RtoReport& report);
+
+inline constexpr std::int64_t kNeverSteady = -1;
+inline constexpr std::int64_t kSteadyUntold = -2;  // No fault, no baseline, or too short a load.
 
 // The same of what one broker acknowledges, from any moment: `window.fault_ns`. Its baseline is
-// that of [begin_ns, end_ns). -1: never, or it cannot be told.
+// that of [begin_ns, end_ns). A time, or one of the two values above.
 std::int64_t steady_at_broker(const History& history, std::int32_t broker, std::int64_t begin_ns,
                               std::int64_t end_ns, const RtoWindow& window);
 

@@ -331,7 +331,7 @@ void read_brokers(const JsonAt& brokers, Drill& drill) {
   const auto masters = std::ranges::count(drill.brokers, "master", &BrokerSpec::role);
   if (masters == 0) brokers.refuse("must have a master");
   if (masters > 1 && masters != std::ssize(drill.brokers)) {
-    brokers.refuse("must have one master: whose slaves they are is not told of several");
+    brokers.refuse("must have one master: several masters can't have slaves yet");
   }
 }
 

@@ -70,7 +70,8 @@ Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination 
       recorder.delivered({.consumer = number,
                           .key = key_of(message),
                           .queue_id = message.queue.queue_id,
-                          .queue_offset = message.queue_offset.value()});
+                          .queue_offset = message.queue_offset.value(),
+                          .physical_offset = message.physical_offset.value()});
     }
   }
   consumer->note_consumed();

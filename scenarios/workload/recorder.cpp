@@ -38,6 +38,7 @@ void Recorder::delivered(const reports::DeliveryRecord& delivery) {
   reports::ConsumerRecord& consumer = history_.consumers.at(delivery.consumer);
   if (consumer.first_ns < 0) consumer.first_ns = now_();
   history_.deliveries.push_back(delivery);
+  history_.deliveries.back().at_ns = now_();
 }
 
 std::uint64_t Recorder::invoked(std::uint32_t producer, std::int64_t body_bytes) {

@@ -13,15 +13,23 @@ Context& EventLog::traced(Context& context, std::size_t broker, bool as_master) 
   return traced_.back()->context;
 }
 
-void EventLog::keep(const Entry& entry) {
+void EventLog::keep(Entry entry) {
   BrokerState& it = state(entry.broker);
   if (entry.name == EventName::store_recovery_finished) {
     it.last_append.reset();
     it.last_flush.reset();
     it.last_commit.reset();
     if (it.master) it.master_begins.push_back({entry.time_ns, entry.a});
+    using Role = reports::LogOrigins::Role;
+    origins_.recovered(entry.broker, it.master ? Role::master : Role::slave, entry.a,
+                       entry.time_ns);
     entries_.push_back(entry);
     return;
+  }
+  if (entry.name == EventName::store_appended) {
+    const reports::LogRange range{entry.a, entry.a + entry.b};
+    origins_.appended(entry.broker, range, entry.time_ns);
+    if (provenance_ == Provenance::full) entry.author = origins_.author_of(entry.broker, range);
   }
   auto& last = entry.name == EventName::store_appended    ? it.last_append
                : entry.name == EventName::store_committed ? it.last_commit
@@ -74,6 +82,12 @@ void EventLog::mounted(std::size_t broker) {
   }
 }
 
+void EventLog::serves_slave(std::size_t master, std::int64_t address) {
+  for (std::size_t slave = 0; slave < states_.size(); ++slave) {
+    if (states_[slave].address == address) origins_.follows(slave, master);
+  }
+}
+
 // The first word of a slave after it has connected.
 void EventLog::slave_acknowledged(std::size_t broker, std::int64_t address) {
   if (std::erase(state(broker).new_slaves, address) > 0) {
@@ -108,15 +122,21 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
       [[fallthrough]];
     case EventName::store_committed:
     case EventName::store_flushed: log_.keep({name, broker_, log_.kernel_.now(), a, b}); break;
-    case EventName::store_file_deleted: log_.state(broker_).expired_to = b; break;
+    case EventName::store_file_deleted: log_.origins_.deleted(broker_, b); break;
     case EventName::serving_started:
       log_.serving_.push_back(a);
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {
         life->serving_ns = log_.kernel_.now();
       }
       break;
-    case EventName::ha_slave_connected: log_.state(broker_).new_slaves.push_back(a); break;
-    case EventName::ha_slave_acknowledged: log_.slave_acknowledged(broker_, b); break;
+    case EventName::ha_slave_connected:
+      log_.state(broker_).new_slaves.push_back(a);
+      log_.serves_slave(broker_, a);
+      break;
+    case EventName::ha_slave_acknowledged:
+      log_.slave_acknowledged(broker_, b);
+      log_.serves_slave(broker_, b);
+      break;
     case EventName::client_route_changed:
       if (a > 0) log_.way_.routes_ns.push_back(log_.kernel_.now());
       break;
@@ -173,6 +193,7 @@ std::vector<reports::StoreEvent> EventLog::store_events(std::size_t broker) cons
     event.time_ns = entry.time_ns;
     event.to = entry.a;
     if (entry.name == EventName::store_appended) {
+      event.author = entry.author;
       event.from = entry.a;
       event.to = entry.a + entry.b;
     } else if (entry.name == EventName::store_committed) {
@@ -187,10 +208,6 @@ std::vector<reports::StoreEvent> EventLog::store_events(std::size_t broker) cons
 
 std::int64_t EventLog::end_of_log(std::size_t broker) const {
   return broker < ends_.size() ? ends_[broker] : 0;
-}
-
-std::int64_t EventLog::expired_to(std::size_t broker) const {
-  return broker < states_.size() ? states_[broker].expired_to : 0;
 }
 
 namespace {

@@ -11,6 +11,7 @@
 
 #include "engine/runtime/context.hpp"
 #include "reports/loss/provenance.hpp"
+#include "reports/record/log_origins.hpp"
 #include "reports/record/run_result.hpp"
 #include "reports/rto/stages.hpp"
 #include "sim/kernel/kernel.hpp"
@@ -41,6 +42,8 @@ class EventLog {
   void promoted(std::size_t broker) { next_life(broker).promoted_ns = kernel_.now(); }
   void power_back(std::size_t broker);
   void mounted(std::size_t broker);
+  // Masters name their slaves by the addresses of their hosts.
+  void has_address(std::size_t broker, std::int64_t address) { state(broker).address = address; }
 
   // Where the broker's log stood when the fault came, and what the first recovery after it
   // accepted. `fault_ns` < 0: there was no fault.
@@ -49,8 +52,7 @@ class EventLog {
   std::vector<reports::MasterBegin> master_begins(std::size_t broker) const;
   // The end of its log as the last recovery or append left it; 0 if there was none.
   std::int64_t end_of_log(std::size_t broker) const;
-  // Where its log begins because it has deleted older files; 0 if it has not.
-  std::int64_t expired_to(std::size_t broker) const;
+  const reports::LogOrigins& origins() const { return origins_; }
   // With full provenance: all that the broker told of its log.
   std::vector<reports::StoreEvent> store_events(std::size_t broker) const;
   const reports::PropertyCounts& properties() const { return properties_; }
@@ -71,6 +73,7 @@ class EventLog {
     std::int64_t time_ns;
     std::int64_t a;
     std::int64_t b;
+    std::int32_t author = -1;  // As in StoreEvent.
   };
   // What is known of a broker besides the lives that it has led.
   struct BrokerState {
@@ -81,7 +84,7 @@ class EventLog {
     std::optional<std::size_t> last_append;
     std::optional<std::size_t> last_flush;
     std::optional<std::size_t> last_commit;
-    std::int64_t expired_to = 0;
+    std::int64_t address = -1;
     bool master = false;  // In its latest life.
     std::vector<reports::MasterBegin> master_begins;
     std::int64_t registered_ns = 0;  // The latest time in this life, or that of its start.
@@ -112,7 +115,8 @@ class EventLog {
     Context context;
   };
 
-  void keep(const Entry& entry);
+  void keep(Entry entry);
+  void serves_slave(std::size_t master, std::int64_t address);
   void life_begins(std::size_t broker);
   BrokerState& state(std::size_t broker);
   reports::BrokerLife& next_life(std::size_t broker) { return state(broker).next; }
@@ -129,6 +133,7 @@ class EventLog {
   std::vector<std::int64_t> serving_;     // Process ids.
   std::vector<std::int64_t> registered_;  // Process ids.
   std::vector<BrokerState> states_;       // By broker.
+  reports::LogOrigins origins_;
   reports::WayBack way_;
   reports::PropertyCounts properties_ = {};
   std::vector<std::unique_ptr<Traced>> traced_;

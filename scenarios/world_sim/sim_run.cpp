@@ -329,20 +329,25 @@ std::vector<reports::FaultFact> SimRun::fault_facts() const {
 
 // Each fault's own outage, and that of the one that counts.
 void SimRun::take_outages(reports::RunResult& run) const {
+  const reports::History& history = world_.recorder().history();
+  std::int64_t first_ns = std::numeric_limits<std::int64_t>::max();
   for (reports::FaultFact& fault : run.faults) {
     if (!fault.breaks || fault.began_ns < 0) continue;
-    fault.rto_fault_ns = outage(run.baseline, fault.began_ns).fault_ns;
+    first_ns = std::min(first_ns, fault.began_ns);
+    const auto served = reports::first_ack_invoked_after(history, fault.began_ns);
+    if (served) fault.rto_fault_ns = *served - fault.began_ns;
     std::optional<std::int64_t> next_ns;
     for (const reports::FaultFact& other : run.faults) {
       const bool later = other.breaks && other.began_ns > fault.began_ns;
       if (later && (!next_ns || other.began_ns < *next_ns)) next_ns = other.began_ns;
     }
-    const reports::History& history = world_.recorder().history();
-    fault.rto_client_ns = reports::client_outage(history, fault.began_ns, next_ns);
+    fault.rto_client_ns = reports::client_outage(history, fault.began_ns, next_ns).length_ns;
   }
   const reports::FaultFact* const counted = run.fault();
   if (counted == nullptr || counted->began_ns < 0) return;
   run.rto = outage(run.baseline, counted->began_ns);
+  // Never less than that of any one fault, whichever of them counts.
+  run.rto.client_ns = reports::client_outage(history, first_ns, std::nullopt).length_ns;
 }
 
 // From when on each broker has had as much to do as before, once the last fault was over.
@@ -352,7 +357,6 @@ void SimRun::take_recoveries(reports::RunResult& run) const {
     if (fault.breaks && fault.began_ns >= 0 && fault.ended_ns < 0) return;
     if (fault.breaks) over_ns = std::max(over_ns, fault.ended_ns);
   }
-  if (over_ns < 0) return;
   const reports::History& history = world_.recorder().history();
   const reports::RtoWindow window{over_ns, load_end_ns_};
   for (std::size_t i = 0; i < run.brokers.size(); ++i) {
@@ -408,21 +412,18 @@ void SimRun::give_up_files() {
 
 reports::FinalStore SimRun::final_store() {
   reports::FinalStore all;
-  // A broker may have deleted files while the judge was on its way to them.
-  for (const std::size_t broker : judged_) {
-    const auto group = static_cast<std::size_t>(group_of(drill(), broker));
-    stores_[group].expired_to = world_.events().expired_to(broker);
-  }
   if (stores_.size() == 1) all = std::move(stores_.front());
   if (stores_.size() > 1) {
     for (std::size_t group = 0; group < stores_.size(); ++group) {
       const std::string& broker = drill().brokers[group].name;
-      all.logs.push_back({broker, stores_[group].expired_to});
+      all.logs.push_back(broker);
       label(stores_[group], static_cast<std::int32_t>(group), broker);
       add(std::move(stores_[group]), all);
     }
   }
   for (reports::FinalStore& file : files_) add(std::move(file), all);
+  // Only now: a broker may have deleted files while the judge was on its way to them.
+  all.master_lives = world_.events().origins().lives(judged_);
   return all;
 }
 
@@ -469,7 +470,7 @@ reports::RunResult SimRun::result() {
   run.loss = reports::check_loss(history, store, run.replicas);
   if (store.read) {
     run.order = reports::check_order(history, store);
-    run.deliveries = reports::check_deliveries(history, store, run.replicas);
+    run.deliveries = reports::check_deliveries(history, store);
     if (provenance_ == Provenance::full) {
       reports::trace_copies(history, store_traces(), run.faults, fault_ns, run.loss);
     }

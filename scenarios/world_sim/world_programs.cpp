@@ -39,6 +39,7 @@ void SimWorld::add_broker(const BrokerSpec& spec, const BrokerConfiguration& con
   };
   brokers_.push_back(std::make_unique<Service>(*this, spec.name, spec.role, machine(spec.host),
                                                std::move(program)));
+  events_.has_address(index, machine(spec.host).host->address());
   // A user's file speaks of the user's hosts; these have addresses of their own.
   BrokerConfiguration here = configuration;
   here.broker_ip1 = 0;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "reports/loss/explain.hpp"
+#include "reports/rto/steady.hpp"
 #include "tests/drills/drill_file.hpp"
 
 namespace drydock::drills {
@@ -180,6 +181,82 @@ SCENARIO("what the first of two recoveries cut stays lost when its place has exp
   }
 }
 
+// A master and its slave with small files, a producer and a consumer, for three minutes.
+reports::RunResult run_pair(const std::string& faults) {
+  Json json = Json::parse(R"({
+    "drill": "pair", "title": "A master and its slave", "seeds": "1..1",
+    "topology": {
+      "hosts": {"m": {"disk": {"profile": "local-nvme", "size": "8 GiB"}},
+                "s": {"disk": {"profile": "local-nvme", "size": "8 GiB"}}, "n": {}, "c": {}},
+      "brokers": {"a": {"host": "m", "role": "master"}, "b": {"host": "s", "role": "slave"}},
+      "name_servers": {"ns": {"host": "n"}}},
+    "conf": {"a": {"mappedFileSizeCommitLog": 262144}, "b": {"mappedFileSizeCommitLog": 262144}},
+    "behaviour": {"preset": "rocketmq-5.3.3"},
+    "load": {
+      "producers": {"p": {"host": "c", "topic": "drill", "queues": 2, "body": "1 KiB",
+                          "rate": "20/s", "in_flight": 32, "timeout": "3 s", "retries": 0}},
+      "consumers": {"r": {"host": "c", "topic": "drill"}}},
+    "phases": {"warm": "10 s", "inject": "120 s", "hold": "60 s", "heal": "1 s", "settle": "10 s",
+               "judge": "60 s"},
+    "matrix": {"fault": ["these"]}, "expectations": []})");
+  json["faults"]["these"] = Json::parse("[" + faults + "]");
+  const scenarios::Experiment experiment = scenarios::make_experiment(
+      scenarios::parse_drill("pair.json", json.dump()), {{"broker.conf", "", ""}}, {});
+  return run_cell(experiment, {{"fault", "these"}}, 1).runs.at(0);
+}
+
+// One more fault: the broker's disk is so full that it deletes files, and still takes sends.
+std::string and_deletes(const std::string& broker) {
+  return R"(, {"do": "disk.fill", "used": 87, "when": {"at": "30 s"}, "on": ")" + broker + "\"}";
+}
+
+SCENARIO("what a master takes after its slave's promotion is lost, whoever deletes", "[several]") {
+  const std::string two_masters = R"({"do": "operator.promote", "on": "b", "when": {"at": "1 s"}},
+      {"do": "process.kill", "on": "a", "when": {"at": "70 s"}})";
+  const reports::RunResult kept = run_pair(two_masters);
+  REQUIRE(kept.loss.lost.size() > 100);
+  const reports::LossMechanism mechanism = reports::mechanism_of({kept});
+  CHECK(mechanism.kept_broken.empty());
+  CHECK(mechanism.copies.at(1).of_fate[static_cast<std::size_t>(reports::CopyFate::flushed)] == 0);
+  const reports::RunResult deleted = run_pair(two_masters + and_deletes("a") + and_deletes("b"));
+  CHECK(deleted.loss.expired > 0);
+  CHECK(deleted.loss.lost.size() == kept.loss.lost.size());
+}
+
+SCENARIO("a promotion loses nothing that either broker has deleted", "[several]") {
+  const std::string broker = GENERATE("a", "b");
+  // In its last second the master gets no sends: its slave has all that it has.
+  const reports::RunResult run = run_pair(
+      R"({"do": "net.partition", "on": "a", "from": "c", "when": {"at": "99 s"}, "for": "2 s"},
+         {"do": "host.destroy", "on": "m", "when": {"at": "100 s"}},
+         {"do": "operator.promote", "on": "b", "when": {"at": "101 s"}})" +
+      and_deletes(broker));
+  REQUIRE(run.loss.read);
+  CHECK((run.loss.expired > 0) == (broker == "b"));
+  INFO(reports::explain(reports::mechanism_of({run})));
+  CHECK(run.loss.lost.empty());
+  CHECK(run.deliveries.gone == 0);
+}
+
+SCENARIO("a send without an answer that was delivered and deleted is not gone", "[several]") {
+  const std::string cut_off =
+      R"({"do": "net.partition", "on": "a", "from": "c", "when": {"at": "1 s"}, "for": "4 s"})";
+  REQUIRE(run_pair(cut_off).loss.unknown_stored > 0);
+  const reports::RunResult run = run_pair(cut_off + and_deletes("a"));
+  CHECK(run.loss.unknown_stored == 0);
+  CHECK(run.deliveries.delivered > run.loss.acked);
+  CHECK(run.deliveries.gone == 0);
+}
+
+SCENARIO("a short outage does not hide the long one that an earlier fault brings", "[several]") {
+  const reports::RunResult run = run_pair(
+      R"({"do": "disk.fill", "on": "a", "used": 95, "when": {"at": "0 s"}, "for": "130 s"},
+         {"do": "process.kill", "on": "a", "when": {"at": "1 s"}, "for": "1 s"})");
+  CHECK(run.rto.client_ns.value() >= Duration::s(60).count_ns());
+  CHECK(run.rto.client_ns == run.fault()->rto_client_ns);
+  CHECK(run.rto.steady_ns.value() >= Duration::s(120).count_ns());
+}
+
 // A full disk, on which the log of files of 64 KiB gets no further one, whose room is given back
 // while its host is dark: after some seconds, or in the phase `heal`.
 reports::RunResult run_full_in_the_dark(bool until_heal) {
@@ -257,7 +334,7 @@ SCENARIO("two masters share a topic, and both logs are read", "[several]") {
     // 34 s of inject, hold and heal.
     CHECK(run.brokers.at(0).sends_acked == 1700);
     CHECK(run.brokers.at(1).sends_acked == 1700);
-    CHECK(run.brokers.at(0).recovery_ns == -1);  // Of nothing.
+    CHECK(run.brokers.at(0).recovery_ns == reports::kSteadyUntold);  // Of nothing.
   }
 }
 

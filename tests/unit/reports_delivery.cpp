@@ -26,11 +26,10 @@ class Deliveries : public ::testing::Test {
   void deliver(std::uint64_t key, std::uint32_t consumer = 0) {
     history.deliveries.push_back({consumer, key, 0, static_cast<std::int64_t>(key) - 1});
   }
-  DeliveryReport check() const { return check_deliveries(history, store, replicas); }
+  DeliveryReport check() const { return check_deliveries(history, store); }
 
   History history;
   FinalStore store;
-  std::vector<ReplicaFacts> replicas;
 };
 
 TEST_F(Deliveries, EachMessageOnceIsAllThereIsToSay) {
@@ -82,14 +81,19 @@ TEST_F(Deliveries, AMessageThatHasExpiredIsNotGone) {
   send.key = 1;
   send.outcome = SendOutcome::acked;
   send.physical_offset = 0;
+  send.completed_ns = 1;
   history.sends.push_back(send);
   store.copies.erase(store.copies.begin());
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5, .gone = 1}));
-  store.expired_to = 1;
+  store.master_lives = {{.wrote = {0, 500}, .expired = {{0, 100}}}};
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5}));
-  // A recovery had cut it before anything could expire.
-  replicas.push_back({.broker = "broker-a", .role = "master", .read = true});
-  replicas[0].master_begins = {{send.completed_ns + 1, 0}};
+  // Its producer had no answer: where it lay, the consumer alone was told.
+  history.sends[0].outcome = SendOutcome::unknown;
+  history.sends[0].physical_offset = -1;
+  history.deliveries[0].physical_offset = 0;
+  EXPECT_EQ(check(), (DeliveryReport{.delivered = 5}));
+  // A recovery had cut it, and what has expired got its offset afterwards.
+  store.master_lives[0].began_ns = 2;
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5, .gone = 1}));
 }
 

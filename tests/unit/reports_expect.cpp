@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "reports/expect/expect.hpp"
+#include "reports/rto/steady.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -178,6 +179,8 @@ TEST(Verdicts, ABrokerRecoversOrNever) {
   soon.bound.reset();
   soon.comparison = Comparison::equal;
   EXPECT_EQ(verdict_of(run, {soon}), Verdict::pass) << text_of(soon);
+  run.brokers[1].recovery_ns = kSteadyUntold;
+  EXPECT_EQ(verdict_of(run, {soon}), Verdict::inconclusive);
 }
 
 TEST(Verdicts, ASteadyStateThatCouldNotBeMeasuredIsInconclusive) {

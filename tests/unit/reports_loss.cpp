@@ -36,6 +36,14 @@ StoredCopy copy_of(std::uint64_t key) {
   return copy;
 }
 
+// A master that has written five records, and deleted so many.
+MasterLife life_of(std::int32_t broker, std::int64_t deleted) {
+  MasterLife life{broker, 0, 100, {0, 5 * kRecord}, {{0, deleted * kRecord}}};
+  life.received.resize(static_cast<std::size_t>(broker) + 1);
+  life.received.back().push_back(life.wrote);
+  return life;
+}
+
 // Five acknowledged sends, all stored and in their queue.
 class LossChecker : public testing::Test {
  protected:
@@ -87,40 +95,18 @@ TEST_F(LossChecker, NamesAnAcknowledgedMessageThatIsGone) {
 }
 
 TEST_F(LossChecker, WhatWentWithAnOldFileHasExpiredAndIsNotLost) {
-  store.expired_to = kRecord;
+  store.master_lives = {life_of(0, 1)};
   std::erase_if(store.copies, [](const StoredCopy& copy) { return copy.key <= 2; });
   const LossReport report = check();
   EXPECT_EQ(report.expired, 1) << "of two that are gone the one in front of the log's begin";
   EXPECT_EQ(report.lost.size(), 1u);
 }
 
-// Its place was given out again since.
-TEST_F(LossChecker, WhatARecoveryHadCutIsLostHoweverFarTheLogHasExpiredSince) {
-  store.expired_to = 5 * kRecord;
-  std::erase_if(store.copies, [](const StoredCopy& copy) { return copy.key == 4; });
-  facts.appended_to = 3 * kRecord;  // Where the fault found it says nothing of what came later.
-  const std::int64_t acked_ns = history.sends[3].completed_ns;
-  const auto lost_after = [&](std::vector<MasterBegin> begins, bool read = true) {
-    ReplicaFacts replica{"broker-a", "master", facts, false};
-    replica.read = read;
-    replica.master_begins = std::move(begins);
-    const LossReport report = check_loss(history, store, {replica});
-    EXPECT_EQ(report.expired + static_cast<std::int64_t>(report.lost.size()), 1);
-    return report.lost.size();
-  };
-  EXPECT_EQ(lost_after({}), 0u);
-  EXPECT_EQ(lost_after({{0, 0}, {acked_ns + 1, 5 * kRecord}}), 0u);
-  EXPECT_EQ(lost_after({{acked_ns + 1, 3 * kRecord}}), 1u);
-  // Whichever of several it was.
-  EXPECT_EQ(lost_after({{acked_ns + 1, 3 * kRecord}, {acked_ns + 2, 5 * kRecord}}), 1u);
-  EXPECT_EQ(lost_after({{acked_ns + 1, 5 * kRecord}, {acked_ns + 2, 3 * kRecord}}), 1u);
-  EXPECT_EQ(lost_after({{acked_ns + 1, 3 * kRecord}}, false), 0u) << "in a log that nobody reads";
-}
-
 // Two brokers with a log each: an offset says something together with its log only.
 TEST_F(LossChecker, WhatOneLogHasDeletedIsNotGoneFromTheOther) {
   history.brokers = {{"broker-a", 0}, {"broker-b", 1}};
-  store.logs = {{"broker-a", 5 * kRecord}, {"broker-b", 0}};
+  store.logs = {"broker-a", "broker-b"};
+  store.master_lives = {life_of(0, 5), life_of(1, 0)};
   const auto acked_by = [this](std::uint64_t key, std::int32_t broker) {
     history.sends[key - 1].attempts = {{key, 0, SendOutcome::acked, false, broker}};
     std::erase_if(store.copies, [key](const StoredCopy& copy) { return copy.key == key; });
@@ -151,7 +137,7 @@ TEST_F(LossChecker, WhatOneLogHasDeletedIsNotGoneFromTheOther) {
 }
 
 TEST_F(LossChecker, AnAnswerThatDidNotSayWhereDoesNotExpire) {
-  store.expired_to = kRecord;
+  store.master_lives = {life_of(0, 1)};
   history.sends[0].physical_offset = -1;
   std::erase_if(store.copies, [](const StoredCopy& copy) { return copy.key == 1; });
   EXPECT_EQ(check().lost.size(), 1u);

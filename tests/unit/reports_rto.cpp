@@ -66,10 +66,21 @@ TEST(Rto, AClientsOutageIsOfTheFaultBehindWhichItsSendFailed) {
   const History history = history_of({acked(101, 104), unknown(110, 160), acked(200, 230),
                                       unknown(290, 340), unknown(310, 360), acked(400, 410)});
   constexpr std::int64_t kNext = 300;
-  EXPECT_EQ(client_outage(history, kFault, kNext), 120);
-  EXPECT_EQ(client_outage(history, 120, kNext), 0) << "what was under way at the next one";
-  EXPECT_EQ(client_outage(history, kNext, {}), 100);
-  EXPECT_EQ(client_outage(history_of({unknown(110, 160)}), kFault, {}), std::nullopt);
+  EXPECT_EQ(client_outage(history, kFault, kNext).length_ns, 120);
+  EXPECT_EQ(client_outage(history, 120, kNext).length_ns, 0)
+      << "what was under way at the next one";
+  EXPECT_EQ(client_outage(history, kNext, {}).length_ns, 100);
+  EXPECT_EQ(client_outage(history_of({unknown(110, 160)}), kFault, {}).length_ns, std::nullopt);
+}
+
+TEST(Rto, AShortOutageDoesNotHideALongOneBehindIt) {
+  History history =
+      history_of({unknown(110, 115), acked(120, 125), unknown(200, 205), acked(700, 710)});
+  EXPECT_EQ(measured(history).client_ns, 510);
+  history.sends.push_back(unknown(900, 905));
+  EXPECT_EQ(measured(history).client_ns, 510) << "the last send alone is no outage without an end";
+  history.sends.push_back(unknown(950, 955));
+  EXPECT_EQ(measured(history).client_ns, std::nullopt);
 }
 
 // A disk that fills is felt when the next file of the log is due: sends right behind it succeed.
@@ -155,7 +166,24 @@ TEST(Steady, OfOneBrokerIsThatOfWhatItAcknowledges) {
   const RtoWindow window{10 * kSecond, 30 * kSecond};
   EXPECT_EQ(steady_at_broker(history, 0, 0, 10 * kSecond, window), 0);
   EXPECT_EQ(steady_at_broker(history, 1, 0, 10 * kSecond, window), 4 * kSecond + 1'000'000);
-  EXPECT_EQ(steady_at_broker(history, 2, 0, 10 * kSecond, window), -1) << "it never had any";
+  EXPECT_EQ(steady_at_broker(history, 2, 0, 10 * kSecond, window), kSteadyUntold)
+      << "it never had any";
+  EXPECT_EQ(steady_at_broker(history, 1, 0, 10 * kSecond, {10 * kSecond, 17 * kSecond}),
+            kSteadyUntold);
+  history.sends.resize(1'200);
+  EXPECT_EQ(steady_at_broker(history, 1, 0, 10 * kSecond, window), kNeverSteady);
+}
+
+TEST(Steady, LiesBehindAnOutageThatComesLongAfterItsFault) {
+  const auto down_until = [](std::int64_t second) {
+    return steady_report(steady_load(40, 20 * kSecond, second * kSecond), 10 * kSecond,
+                         40 * kSecond);
+  };
+  EXPECT_EQ(down_until(30).steady_ns, 20 * kSecond + 1'000'000);
+  EXPECT_EQ(down_until(38).steady, Steady::load_too_short);
+  EXPECT_EQ(down_until(40).steady, Steady::not_reached);
+  const History one_failed = steady_load(40, 20 * kSecond, 20 * kSecond + 1);
+  EXPECT_EQ(steady_report(one_failed, 10 * kSecond, 40 * kSecond).steady_ns, 0);
 }
 
 TEST(Steady, IsZeroIfTheRateNeverSank) {

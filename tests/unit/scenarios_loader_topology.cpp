@@ -70,12 +70,11 @@ TEST(Loader, SeveralMastersAreAGroupEach) {
 TEST(Loader, RefusesOfSeveralMastersWhatIsNotTold) {
   EXPECT_EQ(refusal(two_masters([](Json& j) { j["topology"].erase("name_servers"); })),
             "/topology/brokers: several masters need name_servers, which tell clients of them");
-  EXPECT_EQ(
-      refusal(two_masters([](Json& j) {
-        j["topology"]["hosts"]["h3"] = j["topology"]["hosts"]["h"];
-        j["topology"]["brokers"]["s"] = {{"host", "h3"}, {"role", "slave"}};
-      })),
-      "/topology/brokers: must have one master: whose slaves they are is not told of several");
+  EXPECT_EQ(refusal(two_masters([](Json& j) {
+              j["topology"]["hosts"]["h3"] = j["topology"]["hosts"]["h"];
+              j["topology"]["brokers"]["s"] = {{"host", "h3"}, {"role", "slave"}};
+            })),
+            "/topology/brokers: must have one master: several masters can't have slaves yet");
   EXPECT_EQ(refusal(two_masters([](Json& j) {
               j["load"]["consumers"]["r"] = {{"host", "c"}, {"topic", "t"}, {"broker", "b"}};
             })),

@@ -1,0 +1,117 @@
+#include "reports/record/log_origins.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace drydock::reports {
+namespace {
+
+void join(std::vector<LogRange>& ranges, LogRange more) {
+  for (LogRange& range : ranges) {
+    if (more.from > range.to || more.to < range.from) continue;
+    range = {std::min(range.from, more.from), std::max(range.to, more.to)};
+    return;
+  }
+  ranges.push_back(more);
+}
+
+}  // namespace
+
+LogOrigins::Log& LogOrigins::log_of(std::size_t broker) {
+  if (broker >= logs_.size()) logs_.resize(broker + 1);
+  return logs_[broker];
+}
+
+void LogOrigins::recovered(std::size_t broker, Role role, std::int64_t end, std::int64_t now_ns) {
+  Log& log = log_of(broker);
+  // The life before may have ended between an append and the word of it.
+  const std::int64_t told_to = log.parts.empty() ? log.end : log.parts.back().range.to;
+  if (end > told_to) {
+    extend(broker, {told_to, end});
+    if (log.role == Role::master) lives_[log.life].last_append_ns = now_ns;  // At the latest.
+  }
+  log.end = end;
+  const std::optional<Role> before = std::exchange(log.role, role);
+  if (role == Role::slave) return;
+  if (before == Role::slave) {
+    for (Log& other : logs_) other.replaced = &other != &log;
+    expire(std::exchange(log.deleted, {}), lives_);
+  }
+  log.life = lives_.size();
+  lives_.push_back({.broker = static_cast<std::int32_t>(broker),
+                    .began_ns = now_ns,
+                    .last_append_ns = now_ns,
+                    .wrote = {end, end}});
+}
+
+void LogOrigins::follows(std::size_t slave, std::size_t master) {
+  log_of(master);
+  if (slave != master) log_of(slave).master = master;
+}
+
+void LogOrigins::appended(std::size_t broker, LogRange range, std::int64_t now_ns) {
+  Log& log = log_of(broker);
+  const std::int64_t cut = std::min(log.end, range.from);
+  while (!log.parts.empty() && log.parts.back().range.from >= cut) log.parts.pop_back();
+  if (!log.parts.empty()) log.parts.back().range.to = std::min(log.parts.back().range.to, cut);
+  if (log.role == Role::master) {
+    range.from = cut;  // With the unused end of the file before.
+    lives_[log.life].last_append_ns = now_ns;
+  }
+  extend(broker, range);
+  log.end = range.to;
+}
+
+void LogOrigins::extend(std::size_t broker, LogRange range) {
+  const Log& log = logs_[broker];
+  if (log.role == Role::master) {
+    LogRange& wrote = lives_[log.life].wrote;
+    wrote = {std::min(wrote.from, range.from), range.to};
+    return add(broker, {log.life, range});
+  }
+  if (!log.master) return;
+  for (const Part& part : logs_[*log.master].parts) {
+    const LogRange both{std::max(part.range.from, range.from), std::min(part.range.to, range.to)};
+    if (both.from < both.to) add(broker, {part.life, both});
+  }
+}
+
+void LogOrigins::add(std::size_t broker, Part part) {
+  std::vector<std::vector<LogRange>>& received = lives_[part.life].received;
+  if (broker >= received.size()) received.resize(broker + 1);
+  join(received[broker], part.range);
+  std::vector<Part>& parts = logs_[broker].parts;
+  if (parts.empty() || parts.back().life != part.life || parts.back().range.to != part.range.from) {
+    parts.push_back(part);
+  } else {
+    parts.back().range.to = part.range.to;
+  }
+}
+
+void LogOrigins::deleted(std::size_t broker, std::int64_t begin) {
+  Log& log = log_of(broker);
+  for (Part part : log.parts) {
+    part.range.to = std::min({part.range.to, begin, log.end});
+    if (part.range.from < part.range.to) log.deleted.push_back(part);
+  }
+  if (log.role == Role::master && !log.replaced) expire(std::exchange(log.deleted, {}), lives_);
+}
+
+void LogOrigins::expire(const std::vector<Part>& parts, std::vector<MasterLife>& lives) {
+  for (const Part& part : parts) join(lives[part.life].expired, part.range);
+}
+
+std::int32_t LogOrigins::author_of(std::size_t broker, LogRange range) const {
+  for (const Part& part : logs_.at(broker).parts) {
+    if (part.range.from <= range.from && range.to <= part.range.to) return lives_[part.life].broker;
+  }
+  return -1;
+}
+
+std::vector<MasterLife> LogOrigins::lives(const std::vector<std::size_t>& read) const {
+  std::vector<MasterLife> all = lives_;
+  for (const std::size_t broker : read) expire(logs_.at(broker).deleted, all);
+  return all;
+}
+
+}  // namespace drydock::reports

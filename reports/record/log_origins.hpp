@@ -1,0 +1,61 @@
+// Which master wrote each part of each broker's log, followed from what the brokers tell.
+//
+// An offset alone names no message: it is given out again after a recovery has cut the log, and
+// twice while a group has two masters. Within one life of one master it is given out once.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "reports/record/final_store.hpp"
+
+namespace drydock::reports {
+
+// Brokers are numbered as in History::brokers.
+class LogOrigins {
+ public:
+  enum class Role : std::uint8_t { master, slave };
+
+  // A life begins, with a log that ends at `end`.
+  void recovered(std::size_t broker, Role role, std::int64_t end, std::int64_t now_ns);
+  // From now on the slave appends what this master sends.
+  void follows(std::size_t slave, std::size_t master);
+  void appended(std::size_t broker, LogRange range, std::int64_t now_ns);
+  // The rules for old files and full disks have deleted everything in front of `begin`.
+  void deleted(std::size_t broker, std::int64_t begin);
+
+  // The master that wrote this part of the broker's log; -1: several did, or it is not known.
+  std::int32_t author_of(std::size_t broker, LogRange range) const;
+
+  // In the order of their beginning. Expired is what a broker that readers had has deleted: one of
+  // `read`, or a master before another one was promoted. What a mere slave deletes, or a master
+  // that has been replaced, readers should still find.
+  std::vector<MasterLife> lives(const std::vector<std::size_t>& read) const;
+
+ private:
+  struct Part {
+    std::size_t life = 0;  // An index of `lives_`.
+    LogRange range;
+  };
+  struct Log {
+    std::optional<Role> role;
+    bool replaced = false;              // Another broker has been promoted since.
+    std::size_t life = 0;               // Of a master: its present one.
+    std::optional<std::size_t> master;  // Of a slave.
+    std::int64_t end = 0;
+    // In order. Those behind `end` stay until the next append: another recovery may find them.
+    std::vector<Part> parts;
+    std::vector<Part> deleted;  // While readers did not have this broker.
+  };
+
+  Log& log_of(std::size_t broker);
+  void add(std::size_t broker, Part part);
+  void extend(std::size_t broker, LogRange range);
+  static void expire(const std::vector<Part>& parts, std::vector<MasterLife>& lives);
+
+  std::vector<Log> logs_;
+  std::vector<MasterLife> lives_;
+};
+
+}  // namespace drydock::reports
