@@ -90,7 +90,7 @@ bool EndTransactionProcessor::too_late(const StoredMessage& half,
                                        const EndTransactionHeader& header) const {
   if (header.from_check) return false;
   const Immunity immunity = immunity_of(half.properties(), configuration_.transaction_timeout);
-  const std::int64_t age_ms = context_.clock.wall_now().count_ms() - half.origin().born_ms;
+  const std::int64_t age_ms = age_ms_of(half.origin().born_ms, context_.clock.wall_now());
   return immunity.own && age_ms > immunity.length.count_ms();
 }
 

@@ -111,7 +111,7 @@ bool TransactionCheck::older_than_the_log(std::int64_t age_ms) const {
 
 Task<TransactionCheck::Step> TransactionCheck::look_at(const StoredMessage& half, Ops& ops,
                                                        std::int64_t walk_ms) {
-  const std::int64_t age_ms = context_.clock.wall_now().count_ms() - half.origin().born_ms;
+  const std::int64_t age_ms = age_ms_of(half.origin().born_ms, context_.clock.wall_now());
   const std::int64_t checks = checks_of(half.properties());
   if (checks >= configuration_.transaction_check_max || older_than_the_log(age_ms)) {
     const bool gone = co_await discard(half);

@@ -45,6 +45,12 @@ struct Immunity {
 };
 Immunity immunity_of(std::string_view properties, Duration timeout);
 
+// When a message was born, its producer says, who may say anything: the difference wraps as Java's.
+constexpr std::int64_t age_ms_of(std::int64_t born_ms, WallTime now) {
+  return static_cast<std::int64_t>(static_cast<std::uint64_t>(now.count_ms()) -
+                                   static_cast<std::uint64_t>(born_ms));
+}
+
 // How often a half message was asked about.
 std::int64_t checks_of(std::string_view properties);
 

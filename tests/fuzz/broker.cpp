@@ -56,6 +56,10 @@ std::vector<std::string> seeds() {
           " i=TRAN_MSG\1true\2PGROUP\1P\2\thalf\n37 producerGroup=P tranStateTableOffset=0 "
           "commitLogOffset=0 commitOrRollback=8 msgId=i",
       "310" + fields + " i=DELAY\0011\2\tlater\n320" + fields + " m=true\t" + batch,
+      // An age that no number holds.
+      "310" + fields +
+          " g=-9223372036854775808 i=TRAN_MSG\1true\2PGROUP\1P\2\thalf\n37 producerGroup=P "
+          "tranStateTableOffset=0 commitLogOffset=0 commitOrRollback=12 msgId=i",
       "41\t" + locks + "\n42\t" + locks + "\n38 consumerGroup=G\n35 clientID=c consumerGroup=G"};
 }
 
