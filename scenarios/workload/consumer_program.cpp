@@ -70,7 +70,8 @@ Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination 
       recorder.delivered({.consumer = number,
                           .key = key_of(message),
                           .queue_id = message.queue.queue_id,
-                          .queue_offset = message.queue_offset.value()});
+                          .queue_offset = message.queue_offset.value(),
+                          .physical_offset = message.physical_offset.value()});
       if (!spec.inventory) continue;
       InventoryListener listener{context.clock, *spec.inventory, orders, recorder, number};
       Result<void> consumed = co_await listener.consume(key_of(message));
