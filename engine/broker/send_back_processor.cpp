@@ -61,6 +61,10 @@ Task<SendBackProcessor::Answer> SendBackProcessor::put_back(Worker& worker,
   const std::int32_t times_max =
       says_how_often ? *header.max_reconsume_times : group->retry_times_max;
   std::string topic = retry_topic_of(header.group);
+  // The store would refuse it only when its delay is over, and its level would never get past it.
+  if (topic.size() > kTopicBytesMax && !configuration_.store.auto_message_version_on_topic_len) {
+    co_return Answer{ResponseCode::system_error, name_of(PutStatus::message_illegal)};
+  }
   std::optional<std::int32_t> queue_id = queue_of(topic, group->retry_queues);
   if (!queue_id) co_return Answer{ResponseCode::system_error, "the topic does not exist"};
 

@@ -72,10 +72,7 @@ Task<void> SendProcessor::store_batch(std::shared_ptr<ServerConnection> connecti
 void SendProcessor::answer_batch(ServerConnection& connection, const RemotingCommand& request,
                                  std::int32_t queue_id, const BatchPutResult& stored) {
   const ResponseCode code = response_code_of(stored.put.status);
-  if (!counts_as_sent(stored.put.status)) {
-    refuse(connection, request, Refusal{code, name_of(stored.put.status)});
-    return;
-  }
+  if (!counts_as_sent(stored.put.status)) return answer(connection, request, queue_id, stored.put);
   if (request.is_one_way()) return;
   SendBatchResponse fields{{}, queue_id, stored.put.queue_offset};
   OffsetMessageId id{store_.store_host(), stored.put.offset};

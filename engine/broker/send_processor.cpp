@@ -14,7 +14,10 @@ namespace {
 constexpr std::int32_t kRetryQueues = 1;
 constexpr std::int32_t kDeadLetterQueues = 1;
 constexpr std::int16_t kVersion349 = 121;  // From here on clients say how often they retry.
-constexpr std::uint64_t kLateMs = 500;     // Of SeededBug::ack_before_append, at most.
+// Operators look for the marker (storage reference, 6.2).
+constexpr std::string_view kStoreBusy =
+    "[PC_SYNCHRONIZED]broker busy, start flow control for a while";
+constexpr std::uint64_t kLateMs = 500;  // Of SeededBug::ack_before_append, at most.
 
 // The part of the ext fields that a view of the header points into.
 SharedBytes share(const RemotingCommand& request, std::string_view view) {
@@ -273,7 +276,8 @@ void SendProcessor::answer(ServerConnection& connection, const RemotingCommand& 
                            std::int32_t queue_id, const PutResult& result) {
   const ResponseCode code = response_code_of(result.status);
   if (!counts_as_sent(result.status)) {
-    refuse(connection, request, Refusal{code, name_of(result.status)});
+    const bool busy = result.status == PutStatus::os_page_cache_busy;
+    refuse(connection, request, Refusal{code, busy ? kStoreBusy : name_of(result.status)});
     return;
   }
   if (request.is_one_way()) return;

@@ -1,5 +1,7 @@
 #include "engine/client/received_message.hpp"
 
+#include <algorithm>
+
 #include "engine/wire/compression.hpp"
 #include "engine/wire/pull_message.hpp"
 
@@ -7,14 +9,17 @@ namespace drydock {
 
 namespace {
 
+// Deflate spends at least 2 bits on 258 bytes. A body that fails is charged what it may have cost.
+constexpr std::size_t kZlibRatioMax = 1'032;
+
 // Undoes the compression that `flags` name, if any, and takes the result off `room_bytes`.
 RecordFault inflate_body(SharedBytes& body, std::int32_t flags, std::size_t& room_bytes) {
   if ((flags & sys_flag::kCompressed) == 0) return RecordFault::none;
   const std::int32_t kind = flags & sys_flag::kCompressionMask;
   if (kind != 0 && kind != sys_flag::kCompressionZlib) return RecordFault::unknown_compression;
   const std::optional<std::string> plain = inflate_bytes(body.span(), room_bytes);
+  room_bytes -= plain ? plain->size() : std::min(room_bytes, body.size() * kZlibRatioMax);
   if (!plain) return RecordFault::body_does_not_inflate;
-  room_bytes -= plain->size();
   body = SharedBytes::copy_of(*plain);
   return RecordFault::none;
 }

@@ -2,6 +2,7 @@
 #include <cstdint>
 
 #include "engine/client/received_message.hpp"
+#include "engine/wire/compression.hpp"
 #include "engine/wire/property_crc.hpp"
 #include "engine/wire/pull_message.hpp"
 #include "scenarios/audit/queue_entry.hpp"
@@ -25,8 +26,12 @@ std::vector<std::string> fuzz::seeds() {
   second[7] = '\xab';
   second.insert(92, 1, '\0');
   second[3] = static_cast<char>(second[3] + 1);
-  return {one, one + one, second, one + fuzz::text_of(encode_blank(100)),
-          fuzz::text_of(whole.span())};
+  return {one,
+          one + one,
+          second,
+          one + fuzz::text_of(encode_blank(100)),
+          fuzz::text_of(whole.span()),
+          fuzz::text_of(deflate_bytes(record.span()).span())};
 }
 
 }  // namespace drydock
@@ -47,6 +52,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     (void)check_property_crc(record, view.properties);
   });
   (void)read_records(SharedBytes::copy_of(bytes), MessageQueue(), TagSet("*"));
+  const RecordContent compressed{
+      .sys_flag = sys_flag::kCompressed, .body = bytes, .topic = as_byte_span("T")};
+  if (size > 0) (void)read_records(encode_record(compressed), MessageQueue(), TagSet("*"));
   // The judge has decoders of its own.
   ENSURE(scenarios::decode_record(bytes).total_bytes <= std::ssize(bytes));
   if (std::ssize(bytes) >= scenarios::kQueueEntryBytes) (void)scenarios::decode_queue_entry(bytes);

@@ -141,6 +141,20 @@ TEST_F(BrokerRetry, ASendToTheRetryTopicOfAGroupThatHoldsLocksIsADeadLetter) {
   EXPECT_EQ(world.messages("%DLQ%G").size(), 1u);
 }
 
+TEST(BrokerRetryGroups, WhatNoRecordCouldHoldLaterDoesNotBlockADelayLevel) {
+  BrokerConfiguration configuration = small_broker();
+  configuration.store.auto_message_version_on_topic_len = false;
+  MessageWorld world(configuration);
+  ASSERT_EQ(world.send("orders"), 0);
+  const std::string group(125, 'g');
+  SendBackHeader header;
+  header.group = group;
+  EXPECT_EQ(world.code_of(encode_command(request_head(RequestCode::consumer_send_msg_back, 1),
+                                         header, {}, {})),
+            1);
+  EXPECT_TRUE(world.messages("SCHEDULE_TOPIC_XXXX", 2).empty());
+}
+
 TEST(BrokerRetryGroups, WithoutAutoCreationAGroupDoesNotExist) {
   BrokerConfiguration configuration = small_broker();
   configuration.auto_create_subscription_group = false;
