@@ -155,7 +155,7 @@ class Survey {
   }
 
   void weigh_loss_of(const Member& member) {
-    if (member.role == "slave" || member.role == "consumer") return;
+    if (member.role == "slave") return;
     suspend({progress}, member.name + " is gone for good");
     if (member.role != "master") return;
     suspend({delivery}, "a master gives consumers what no slave has yet");

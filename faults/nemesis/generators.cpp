@@ -54,7 +54,11 @@ void chained_crashes(Drawing& drawing) {
   for (std::int64_t more = drawing.random().between(1, 3); more > 0; --more) {
     const Member* const next = drawing.any(drawing.one_of({"master", "slave"}));
     if (next == nullptr) continue;
-    next == &drawing.broker() ? drawing.afterwards() : drawing.meanwhile();
+    if (next == &drawing.broker()) {
+      drawing.afterwards();
+    } else {
+      drawing.meanwhile();
+    }
     drawing.add(drawing.one_of({process_kill, host_power_loss}), next->name);
   }
 }

@@ -308,7 +308,7 @@ std::string explain_destruction(const LossMechanism& m, std::string text) {
 // With several faults the traces of the lost messages tell which one it was.
 std::string explain_several(const LossMechanism& m) {
   if (m.acked == 0) return "nothing was acknowledged";
-  if (m.lost == 0) return "every acknowledged message outlived all faults";
+  if (m.lost == 0) return "every acknowledged message outlived all faults, or expired";
   std::string text;
   for (const auto& [how, count] : m.lost_with) {
     text += (text.empty() ? ": " : ", ") + count_text(count) + " " + how;

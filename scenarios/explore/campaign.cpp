@@ -15,10 +15,12 @@ using faults::Guarantee;
 constexpr std::int64_t kIndexEntriesJudged = 100'000;
 
 // Name servers forget a broker after 120 s; it registers, and clients ask for routes, every 30 s.
-constexpr const char* kHealUntilWrites =
-    R"({"at_most": "180 s", "until": "writes-resume", "then": "2 s"})";
-constexpr const char* kHealUntilServing =
-    R"({"at_most": "30 s", "until": "brokers-serving", "then": "5 s"})";
+constexpr Duration kHealTime = Duration::s(180);
+
+Duration heal_time_of(const Drill& drill) {
+  const Duration boot = std::ranges::max(drill.hosts, {}, &HostSpec::boot).boot;
+  return std::max(drill.phases.heal.at_most, kHealTime + boot);
+}
 
 faults::Member member_of(const Drill& drill, const std::string& name, const std::string& host,
                          const std::string& role) {
@@ -52,7 +54,8 @@ void set_demands(ScenarioText& scenario, const faults::Suspensions& suspended,
                  const StoreConfiguration& store) {
   const bool progress = !suspended.contains(Guarantee::progress);
   scenario.set("/demands", progress ? "safety-and-progress" : "safety");
-  scenario.set_json("/phases/heal", progress ? kHealUntilWrites : kHealUntilServing);
+  scenario.set_json("/phases/heal", progress ? R"({"until": "writes-resume", "then": "2 s"})"
+                                             : R"({"until": "brokers-serving", "then": "5 s"})");
   scenario.set_json("/expectations", "[]");
   for (const std::string& condition : conditions_of(suspended, store)) {
     scenario.set("/expectations/-/every_run", condition);
@@ -71,6 +74,33 @@ void check(const CampaignOptions& options) {
     if (seeded_bug_named(bug)) continue;
     throw InputError("--bug: there is no '" + bug + "'; drydock list bugs shows them" +
                      did_you_mean<SeededBug>(bug));
+  }
+}
+
+void check(const Experiment& experiment, const HasVolatileCache& has_cache) {
+  const auto refuse = [&experiment](const std::string& why) {
+    throw InputError(experiment.drill.source.at("/topology") + ": " + why);
+  };
+  if (experiment.drill.brokers.empty()) {
+    refuse("has no broker to explore; drydock run --seed N..M tries its own faults");
+  }
+  if (has_several_groups(experiment.drill))
+    refuse("has several masters; explore one group at a time");
+  for (const Cell& cell : experiment.cells) {
+    if (suspended_by({}, arena_of(drill_of(experiment, cell), cell, has_cache)).empty()) continue;
+    refuse(
+        "has fewer brokers than sends wait for; add slaves, or change brokerRole or "
+        "inSyncReplicas");
+  }
+}
+
+// It decides for whom sends wait.
+void set_preset(Experiment& experiment, const std::string& preset) {
+  for (Cell& cell : experiment.cells) {
+    Drill drill;
+    drill.behaviour = drill_of(experiment, cell).behaviour;
+    drill.behaviour.preset = preset;
+    for (BrokerConfiguration& broker : cell.brokers) broker.store.behaviour = behaviour_in(drill);
   }
 }
 
@@ -112,17 +142,8 @@ Campaign::Campaign(std::vector<Experiment> experiments, CampaignOptions options,
   ENSURE(!experiments_.empty());
   check(options_);
   for (Experiment& experiment : experiments_) {
-    if (experiment.drill.brokers.empty()) {
-      throw InputError(experiment.drill.source.at("/topology") +
-                       ": has no broker to explore; drydock run --seed N..M tries its own faults");
-    }
-    if (!options_.preset) continue;
-    for (Cell& cell : experiment.cells) {  // The preset decides for whom sends wait.
-      Drill drill;
-      drill.behaviour = drill_of(experiment, cell).behaviour;
-      drill.behaviour.preset = *options_.preset;
-      for (BrokerConfiguration& broker : cell.brokers) broker.store.behaviour = behaviour_in(drill);
-    }
+    if (options_.preset) set_preset(experiment, *options_.preset);
+    check(experiment, has_cache_);
   }
 }
 
@@ -153,6 +174,7 @@ DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
   trial.scenario.set("/phases/inject", text_of(arena.inject));
   trial.scenario.set("/phases/hold", text_of(arena.hold));
   set_demands(trial.scenario, suspended, master_of(drill, cell).store);
+  trial.scenario.set("/phases/heal/at_most", text_of(heal_time_of(drill)));
   set_behaviour(trial);
   return {std::move(trial), drill.id, cell.id, std::move(drawn.generators), std::move(suspended)};
 }

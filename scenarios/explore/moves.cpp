@@ -42,7 +42,9 @@ std::optional<Fault> merged(Fault first, const Fault& second) {
   const auto* const later = std::get_if<AtTime>(&second.when);
   if (first.kind != second.kind || first.on != second.on || !second.lasts) return std::nullopt;
   if (!begin || !later || later->since_armed <= begin->since_armed) return std::nullopt;
-  first.lasts = later->since_armed - begin->since_armed + *second.lasts;
+  const Duration to_its_end = later->since_armed - begin->since_armed + *second.lasts;
+  if (!first.lasts || *first.lasts >= to_its_end) return std::nullopt;
+  first.lasts = to_its_end;
   return first;
 }
 

@@ -11,6 +11,8 @@ namespace {
 constexpr std::uint64_t kSchedulesForFaults = 8;
 constexpr std::uint64_t kSchedules = 2;
 
+Trial without_any(const Trial& trial) { return without_faults(trial, 0, trial.plan.faults.size()); }
+
 class Shrinker {
  public:
   Shrinker(Shrunk& best, const ShrinkMeans& means)
@@ -19,8 +21,15 @@ class Shrinker {
         suspended_(means.survey(best.trial).value_or(faults::Suspensions())) {}
 
   void run() {
+    if (step_to(without_any(best_.trial), 1)) return simplify();
+    needs_faults_ = true;
     drop_idle_faults();
     exhaust(with_fewer_faults, 1);
+    simplify();
+  }
+
+ private:
+  void simplify() {
     for (std::int64_t before = -1; before != steps_;) {
       before = steps_;
       exhaust(with_fewer_faults, kSchedulesForFaults);
@@ -33,7 +42,12 @@ class Shrinker {
     }
   }
 
- private:
+  // With less load or time, a bound such as `send.acked >= 60` breaks without any fault.
+  bool fails_by_itself(const Trial& trial) {
+    ++best_.runs;
+    return means_.run(without_any(trial)).signature == best_.outcome.signature;
+  }
+
   void drop_idle_faults() {
     const std::vector<std::int64_t>& began = best_.outcome.faults_began_ns;
     Trial trial = best_.trial;
@@ -67,6 +81,7 @@ class Shrinker {
       ++best_.runs;
       Outcome outcome = means_.run(trial);
       if (outcome.signature != best_.outcome.signature) continue;
+      if (needs_faults_ && fails_by_itself(trial)) return false;
       best_.trial = std::move(trial);
       best_.outcome = std::move(outcome);
       ++steps_;
@@ -79,6 +94,7 @@ class Shrinker {
   Shrunk& best_;
   const ShrinkMeans& means_;
   faults::Suspensions suspended_;
+  bool needs_faults_ = false;
   std::int64_t steps_ = 0;
 };
 

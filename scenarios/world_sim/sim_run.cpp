@@ -89,16 +89,44 @@ bool SimRun::advance() {
 }
 
 void SimRun::watch_healing() {
+  const reports::History& history = world_.recorder().history();
+  while (deliveries_seen_ < history.deliveries.size()) {
+    const reports::DeliveryRecord& delivery = history.deliveries[deliveries_seen_++];
+    const auto send =
+        std::ranges::lower_bound(history.sends, delivery.key, {}, &reports::SendRecord::key);
+    if (send == history.sends.end() || send->invoked_ns <= heal_begin_ns_) continue;
+    fed_consumers_.insert(history.consumers[delivery.consumer].name);
+  }
   if (middle_of_heal_ || kernel().now() < (heal_begin_ns_ + phase_end_ns_) / 2) return;
   middle_of_heal_ = world_.look();
 }
 
+const ConsumerSpec* SimRun::starving_consumer() const {
+  for (const ConsumerSpec& consumer : drill().consumers) {
+    if (!fed_consumers_.contains(consumer.name)) return &consumer;
+  }
+  return nullptr;
+}
+
+bool SimRun::healed() const {
+  if (!writes_resumed()) return false;
+  if (drill().demands != reports::Demands::safety_and_progress) return true;
+  return starving_consumer() == nullptr && world_.brokers_serving();
+}
+
 void SimRun::take_stall() {
   if (drill().phases.heal.until != PhaseEnd::writes_resume) return;
-  if (cell_.brokers.empty() || writes_resumed()) return;
+  if (cell_.brokers.empty() || healed()) return;
   const reports::ClusterLook end = world_.look();
-  stall_ =
-      reports::diagnose_stall(middle_of_heal_.value_or(end), end, copies_awaited(drill(), cell_));
+  if (!writes_resumed()) {
+    stall_ =
+        reports::diagnose_stall(middle_of_heal_.value_or(end), end, copies_awaited(drill(), cell_));
+  } else if (const ConsumerSpec* const consumer = starving_consumer()) {
+    stall_ = {"stuck", "delivery", consumer->name + " gets nothing of what was sent since"};
+  } else {
+    stall_ = {"stuck", "slave",
+              "not every broker serves and has registered; the last error: " + end.last_error};
+  }
 }
 
 void SimRun::judge(reports::RunResult& result) const {
@@ -118,7 +146,7 @@ bool SimRun::writes_resumed() const {
 bool SimRun::has_come(const PhaseSpec& phase) {
   switch (phase.until) {
     case PhaseEnd::time: return false;
-    case PhaseEnd::writes_resume: return writes_resumed();
+    case PhaseEnd::writes_resume: return phase_ == Phase::heal ? healed() : writes_resumed();
     case PhaseEnd::brokers_serving: return world_.brokers_serving();
     case PhaseEnd::slaves_caught_up: return world_.slaves_caught_up();
     case PhaseEnd::event:
@@ -182,6 +210,7 @@ void SimRun::enter(Phase phase) {
       world_.stop_producers();
       return;
     case Phase::judge:
+      deliveries_before_judge_ = world_.recorder().history().deliveries.size();
       world_.stop_consumers();
       start_judge();
       return;
@@ -347,8 +376,11 @@ void SimRun::take_outages(reports::RunResult& run) const {
   const reports::FaultFact* const counted = run.fault();
   if (counted == nullptr || counted->began_ns < 0) return;
   run.rto = outage(run.baseline, counted->began_ns);
-  // Never less than that of any one fault, whichever of them counts.
+  // The longest of all faults, whichever of them counts; never, if one of them ended all writes.
   run.rto.client_ns = reports::client_outage(history, first_ns, std::nullopt).length_ns;
+  for (const reports::FaultFact& fault : run.faults) {
+    if (!fault.rto_fault_ns && !fault.rto_client_ns) run.rto.client_ns.reset();
+  }
 }
 
 // From when on each broker has had as much to do as before, once the last fault was over.
@@ -428,6 +460,22 @@ reports::FinalStore SimRun::final_store() {
   return all;
 }
 
+// A request that its client has given up may arrive when the judge has taken the end of the log,
+// and still reach a consumer that is stopping. It is not gone: nobody has looked for it.
+reports::DeliveryReport SimRun::deliveries(const reports::FinalStore& store) const {
+  const reports::History& history = world_.recorder().history();
+  if (history.deliveries.size() == deliveries_before_judge_) {
+    return reports::check_deliveries(history, store);
+  }
+  reports::History judged = history;
+  const auto unread = [&store](const reports::DeliveryRecord& delivery) {
+    return delivery.physical_offset >= store.end_offset;
+  };
+  std::vector<reports::DeliveryRecord>& all = judged.deliveries;
+  all.erase(std::remove_if(all.begin() + deliveries_before_judge_, all.end(), unread), all.end());
+  return reports::check_deliveries(judged, store);
+}
+
 reports::RunResult SimRun::result() {
   ENSURE(phase_ == Phase::over);
   give_up_files();
@@ -471,7 +519,7 @@ reports::RunResult SimRun::result() {
   run.loss = reports::check_loss(history, store, run.replicas);
   if (store.read) {
     run.order = reports::check_order(history, store);
-    run.deliveries = reports::check_deliveries(history, store);
+    run.deliveries = deliveries(store);
     run.deliveries.effects = reports::check_ledger(history);
     if (provenance_ == Provenance::full) {
       reports::trace_copies(history, store_traces(), run.faults, fault_ns, run.loss);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "reports/record/final_store.hpp"
@@ -47,6 +48,10 @@ class SimRun : public sim::Verifiable {
   // Of a phase `heal` that waits for writes: a look at its middle, and at its end why none came.
   void watch_healing();
   void take_stall();
+  // Where progress is demanded of all: a consumer that has got nothing of what was sent since
+  // `heal` began; null if there is none.
+  const ConsumerSpec* starving_consumer() const;
+  bool healed() const;
   void enter(Phase phase);
   // What each host has done to its disk since `before`.
   std::vector<reports::DiskUse> disks_since(const std::vector<reports::DiskUse>& before);
@@ -60,6 +65,7 @@ class SimRun : public sim::Verifiable {
   bool asks_for_index() const;
   // All that was read.
   reports::FinalStore final_store();
+  reports::DeliveryReport deliveries(const reports::FinalStore& store) const;
   // Files that nobody will ever read: all that was in them is lost, and that is an answer.
   void give_up_files();
   bool judging_still() const;
@@ -91,6 +97,9 @@ class SimRun : public sim::Verifiable {
   std::int64_t warm_begin_ns_ = 0;
   std::int64_t warm_end_ns_ = 0;
   std::int64_t heal_begin_ns_ = 0;
+  std::size_t deliveries_seen_ = 0;
+  std::size_t deliveries_before_judge_ = 0;
+  std::set<std::string> fed_consumers_;
   std::optional<reports::ClusterLook> middle_of_heal_;
   std::optional<reports::Stall> stall_;
   std::int64_t load_end_ns_ = 0;

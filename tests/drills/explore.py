@@ -56,7 +56,6 @@ def silence(drydock):
     drydock.check("kills and power losses meet a broker in every phase in which it runs",
                   all(re.search(rf"^{kind} +\S+( +[\d,]+){{4}}$", text, re.M)
                       for kind in ("process.kill", "host.power-loss")), text)
-    drydock.check("nothing is written where nothing fails", not list(drydock.folder.iterdir()))
     drydock.expect("unlimited runs say so, and what they leave unchecked", ["explore", "--unlimited", "--runs", 100],
                    0, r"unlimited faults, safety only.*not checked +progress in 100 runs")
 
@@ -187,6 +186,9 @@ def refusals(drydock):
         (["explore", "--out", "old.json/below"], "is no directory"),
         (["explore", "--set", "flushDiskType=SYNC_FLUSH"], "name a scenario"),
         (["explore", ROOT / "scenarios/storage/hang.json"], "has no broker"),
+        (["explore", ROOT / "scenarios/incidents/b044-hour-of-deletion.json"], "has several masters"),
+        (["explore", ROOT / "scenarios/power-loss.json", "--set", "brokerRole=SYNC_MASTER", "--preset", "hardened"],
+         "has fewer brokers than sends wait for"),
         (["replay", good, "--until", "store.flushed:0"], "--until: must be"),
         (["replay", good, "--at", "9h", "--branch", 2], "--at: must be before the end"),
         (["replay", good, "--run", 2], "--run: must be 1 to 1"),

@@ -66,9 +66,21 @@ TEST_F(Shrink, StopsWhenToldAndGoesOnFromItsResult) {
   means.may_go_on = [&left] { return left-- > 0; };
   const Shrunk part = shrink(trial, means);
   EXPECT_EQ(part.end, ShrinkEnd::stopped);
-  EXPECT_EQ(part.runs, 2 + 5);
+  EXPECT_LE(part.runs, 2 + 2 * 5);  // A step that fails is run without its faults, too.
   left = 10'000;
   EXPECT_EQ(shrink(part.trial, means).trial.plan, shrink(trial, means).trial.plan);
+}
+
+TEST_F(Shrink, DoesNotBreakALowerBoundByTakingTheLoadAway) {
+  constexpr const char* kRate = "/load/producers/p/rate";
+  trial.scenario.set(kRate, "50/s");
+  means.run = [](const Trial& step) {
+    const bool few = has(step, process_kill) || step.scenario.at(kRate) != "50/s";
+    return few ? Outcome{reports::Verdict::slo, "slo/send.acked"} : Outcome{reports::Verdict::pass};
+  };
+  const Trial small = shrink(trial, means).trial;
+  EXPECT_TRUE(has(small, process_kill));
+  EXPECT_EQ(small.scenario.at(kRate), "50/s");
 }
 
 TEST_F(Shrink, LooksForFlakinessFirst) {
@@ -124,6 +136,30 @@ TEST(Trial, EachBranchIsAnotherRunAndRepeats) {
   EXPECT_EQ(fingerprint(5, 1), fingerprint(5, 1));
   EXPECT_NE(fingerprint(5, 1), fingerprint(5, 2));
   EXPECT_EQ(fingerprint(9'999, 1), run_trial(trial).fingerprint);
+}
+
+TEST(Trial, ProgressIsDemandedOfConsumersAndSlavesToo) {
+  const Experiment mode = mode_named("classic");
+  Trial trial = trial_of(mode, mode.cells.front(), 1);
+  trial.scenario.set("/demands", "safety-and-progress");
+  trial.scenario.set_json("/phases/heal", R"({"at_most": "5 s", "until": "writes-resume"})");
+  EXPECT_EQ(run_trial(trial).signature, "");
+  for (const auto& [host, missing] :
+       {std::pair("consumer-host", "delivery"), {"slave-host", "slave"}}) {
+    trial.scenario.set("/topology/hosts/" + std::string(host) + "/boot", "1 h");
+    trial.plan.faults = {fault(host_panic, 0, 1)};
+    trial.plan.faults[0].on.value = host;
+    EXPECT_EQ(run_trial(trial).signature, "liveness/stuck-without-" + std::string(missing));
+  }
+}
+
+TEST(Trial, AnOutageWithoutEndIsNotHiddenByAnEarlierOne) {
+  const Experiment mode = mode_named("single");
+  Trial trial = trial_of(mode, mode.cells.front(), 1);
+  trial.plan.faults = {fault(process_kill, 0, 1'000), fault(host_destroy, 27'900'000, 0)};
+  trial.plan.faults[1].lasts.reset();
+  const Experiment drill = load_trial(trial);
+  EXPECT_FALSE(run_one(drill, drill.cells[0], 1, Verification::none).rto.client_ns);
 }
 
 TEST(Campaign, DrawsOnlyDrillsThatTheLoaderTakes) {

@@ -334,8 +334,8 @@ TEST(Answer, NamesCellsOfTheSameFaultsByTheirValues) {
   EXPECT_NE(answer.lost.find(". " + fault + "late): 0 of "), std::string::npos) << answer.lost;
   EXPECT_TRUE(answer.why.starts_with(fault + "power-loss): 225 messages were lost: "))
       << answer.why;
-  EXPECT_TRUE(
-      answer.why.ends_with(". " + fault + "late): every acknowledged message outlived all faults"))
+  EXPECT_TRUE(answer.why.ends_with(
+      ". " + fault + "late): every acknowledged message outlived all faults, or expired"))
       << answer.why;
 }
 

@@ -89,6 +89,8 @@ void ExplorationReport::take(const ExploredRun& run) {
     return;
   }
   if (outcome.failed()) ++failed_;
+  if (!outcome.failed() && !run.drawn.suspended.contains(faults::Guarantee::integrity))
+    ++unexcused_;
   Group& group = groups_[outcome.signature];
   const bool smaller =
       run.drawn.trial.plan.faults.size() < group.example.drawn.trial.plan.faults.size();
@@ -129,7 +131,7 @@ int ExplorationReport::exit_status() const {
     if (group.example.outcome.verdict == reports::Verdict::harness) return kInternalError;
   }
   if (failed_ > 0) return kDamageFound;
-  return passed_ > 0 ? 0 : kInconclusive;
+  return passed_ > 0 && acked_ > 0 && unexcused_ * 100 <= runs_ ? 0 : kInconclusive;
 }
 
 std::string coverage_text(const Coverage& coverage) {

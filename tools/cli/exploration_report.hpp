@@ -23,13 +23,15 @@ class ExplorationReport {
   std::string failures() const;
   std::string summary() const;
   // Design, section 0. Drawn faults may leave nobody to read a store, so it is 4 only if no run
-  // gave an answer.
+  // gave an answer, nothing was acknowledged, or more than 1 % gave none though their integrity was
+  // in force.
   int exit_status() const;
 
  private:
   std::int64_t runs_ = 0;
   std::int64_t passed_ = 0;
   std::int64_t failed_ = 0;
+  std::int64_t unexcused_ = 0;  // Inconclusive, and not for damage that the plan allows.
   std::int64_t repeated_ = 0;
   std::int64_t faults_ = 0;  // That took effect.
   std::int64_t acked_ = 0;

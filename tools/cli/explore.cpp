@@ -17,6 +17,10 @@ namespace {
 using scenarios::InputError;
 
 constexpr std::int64_t kRunsByDefault = 1'000;
+constexpr const char* kOfOwnScenario =
+    "scenario      its own faults and expectations are not used; switches that its cells set "
+    "stay;\n"
+    "              the index is checked only with a maxIndexNum of up to 100000\n";
 
 Seeds seeds_of(const ExploreOptions& options) {
   const char* const end = options.shard.data() + options.shard.size();
@@ -30,9 +34,19 @@ Seeds seeds_of(const ExploreOptions& options) {
   return {static_cast<std::uint64_t>(options.first_seed) + index - 1, count};
 }
 
+// Who brings a broker.conf asks about it, not about cells that set its keys otherwise.
+scenarios::Experiment as_configured(scenarios::Experiment experiment,
+                                    const ExperimentOptions& given) {
+  const auto differs = [](const scenarios::Cell& cell) { return !cell.changes.empty(); };
+  if (!given.conf.empty() && !std::ranges::all_of(experiment.cells, differs)) {
+    std::erase_if(experiment.cells, differs);
+  }
+  return experiment;
+}
+
 std::vector<scenarios::Experiment> experiments_of(const ExploreOptions& options) {
   const ExperimentOptions& given = options.experiment;
-  if (!given.scenario.empty()) return {experiment_of(given)};
+  if (!given.scenario.empty()) return {as_configured(experiment_of(given), given)};
   if (given.conf.empty() && given.set.empty()) return modes_named(options.modes);
   throw InputError(
       "--conf, --set: modes draw their own configuration; name a scenario, such as "
@@ -81,14 +95,23 @@ class StopRule {
   std::optional<Clock::time_point> end_;
 };
 
+std::string directory_of(const std::string& out, std::string signature) {
+  std::ranges::replace(signature, '/', '-');
+  return out + "/" + signature;
+}
+
 // False: interrupted; the rounds before that count.
 bool run_rounds(Explorer& explorer, const StopRule& rule, ExplorationReport& report,
-                std::optional<RunDatabase>& database) {
+                std::optional<RunDatabase>& database, const std::string& out) {
   Progress progress(rule.runs());
   try {
     while (const std::int64_t left = rule.runs_left(explorer)) {
       const std::vector<ExploredRun> round = explorer.next_round(left, progress);
       for (const ExploredRun& run : round) report.take(run);
+      for (const auto& [signature, group] : report.groups()) {
+        save_failure(directory_of(out, signature), group.example.drawn.trial,
+                     group.example.outcome);
+      }
       if (database) database->add(round, explorer.guidance().coverage());
       progress.remark(report.failures());
     }
@@ -98,26 +121,16 @@ bool run_rounds(Explorer& explorer, const StopRule& rule, ExplorationReport& rep
   return true;
 }
 
-std::string directory_of(const std::string& out, std::string signature) {
-  std::ranges::replace(signature, '/', '-');
-  return out + "/" + signature;
-}
-
-// All are saved before the first is shrunk, which takes time.
 void hand_over(const ExplorationReport& report, const TrialPool& pool, const std::string& out,
                Duration shrink_for) {
-  std::vector<const ExploredRun*> failures;
   for (const auto& [signature, group] : report.groups()) {
-    if (!group.example.outcome.failed()) continue;
-    failures.push_back(&group.example);
-    save_failure(directory_of(out, signature), group.example.drawn.trial, group.example.outcome);
-  }
-  for (const ExploredRun* const run : failures) {
-    const scenarios::Trial& trial = run->drawn.trial;
-    const std::string directory = directory_of(out, run->outcome.signature);
-    print("\n" + run->outcome.signature + ": seed " + std::to_string(trial.seed) + ", " +
-          run->drawn.drill + ", " + reports::text_of(run->drawn.cell) + "\n");
-    scenarios::Shrunk shrunk{trial, run->outcome};
+    const ExploredRun& run = group.example;
+    if (!run.outcome.failed()) continue;
+    const scenarios::Trial& trial = run.drawn.trial;
+    const std::string directory = directory_of(out, signature);
+    print("\n" + signature + ": seed " + std::to_string(trial.seed) + ", " + run.drawn.drill +
+          ", " + reports::text_of(run.drawn.cell) + "\n");
+    scenarios::Shrunk shrunk{trial, run.outcome};
     if (shrink_for > Duration()) {
       shrunk = pool.shrink(trial, shrink_for, directory);
       print("  " + text_of(shrunk, trial) + "\n");
@@ -146,8 +159,9 @@ int explore(const ExploreOptions& options) {
   }
 
   print("exploring     " + subject + "\n");
+  if (!options.experiment.scenario.empty()) print(kOfOwnScenario);
   ExplorationReport report;
-  const bool finished = run_rounds(explorer, rule, report, database);
+  const bool finished = run_rounds(explorer, rule, report, database, options.out);
   if (rule.on_plateau(explorer)) {
     print("plateau       nothing new in the last " +
           reports::counted(explorer.guidance().runs_without_news(), "run") + "\n");

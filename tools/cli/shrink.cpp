@@ -17,6 +17,10 @@ int shrink(const ShrinkOptions& options) {
   print(text_of(shrunk, trial) + "\n");
   if (shrunk.end == scenarios::ShrinkEnd::flaky) return kInternalError;
   if (shrunk.end == scenarios::ShrinkEnd::no_failure) return kInconclusive;
+  const std::string& recorded = repro.run(options.run).signature;
+  if (shrunk.outcome.signature != recorded) {
+    print("it is another failure than the recorded " + printable(recorded) + "\n");
+  }
   print(fault_lines(shrunk.trial) + shrunk.outcome.signature + ": " +
         printable(shrunk.outcome.note) + "\nwritten: " + options.out +
         "/repro.json, and drill.json beside it\n");

@@ -143,11 +143,15 @@ int why(const WhyOptions& options) {
     for (std::uint64_t i = 0; i < seeds.count(); ++i) runs.push_back({&cell, seeds.first + i});
   }
 
-  reports::Answer answer = reports::answer_of(judged(experiment, runs, options.pool));
+  const reports::DrillResult result = judged(experiment, runs, options.pool);
+  reports::Answer answer = reports::answer_of(result);
   Study study(experiment, runs, options.pool);
   if (study({}).lost == 0) {
+    const bool passed = reports::exit_status(result.cells) == 0;
+    if (!passed)
+      answer.change = "none was tried: not all runs pass, but none shows a loss to remove";
     print(reports::first_screen(answer, terminal_width()));
-    return study({}).unread == 0 ? 0 : kInconclusive;
+    return passed ? 0 : kInconclusive;
   }
   const Remedies all = remedies_for(drill, experiment.cells.front());
   const std::optional<Remedies> fewest = fewest_remedies(all, std::ref(study));
