@@ -62,9 +62,10 @@ TEST(Loader, RefusesWhatIsNotImplementedByName) {
       refusal([](Json& j) { j["topology"]["hosts"]["h"]["graphics_card"] = "1"; }),
       "/topology/hosts/h/graphics_card: not supported; known here: labels, disk, boot, dirty, "
       "kernel, memory, open_files, cpu");
-  EXPECT_EQ(refusal([](Json& j) { j["record"] = Json::object(); }),
-            "/record: not supported; known here: drill, title, why, seeds, topology, conf, "
-            "behaviour, load, phases, faults, expectations, matrix");
+  EXPECT_EQ(
+      refusal([](Json& j) { j["record"] = Json::object(); }),
+      "/record: not supported; known here: drill, title, why, seeds, demands, topology, conf, "
+      "behaviour, load, phases, faults, expectations, matrix");
   EXPECT_EQ(refusal([](Json& j) { j["faults"]["kill"][0]["do"] = "net.cut"; }),
             "/faults/kill/0/do: 'net.cut' is not supported; drydock list shows the kinds "
             "of faults");
