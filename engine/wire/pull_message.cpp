@@ -48,7 +48,9 @@ HeaderFault decode_pull_message_header(std::span<const std::byte> ext_fields,
   while (fields.next(key, value)) {
     const auto required = std::ranges::find(kRequired, key);
     if (!read_field(key, value, header)) return {key};
-    if (required != kRequired.end() && !value.empty()) seen |= 1u << (required - kRequired.begin());
+    if (required == kRequired.end()) continue;
+    const std::uint32_t bit = 1u << (required - kRequired.begin());
+    seen = value.empty() ? seen & ~bit : seen | bit;  // Of two of one name the last counts.
   }
   for (std::size_t i = 0; i < kRequired.size(); ++i) {
     if ((seen & (1u << i)) == 0) return {kRequired[i]};

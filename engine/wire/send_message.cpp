@@ -59,7 +59,8 @@ HeaderFault decode_header(std::span<const std::byte> ext_fields, SendMessageHead
     const char letter = letter_of_name(key);
     if (letter == 0) continue;
     if (!read_field(letter, value, header)) return {key};
-    if (!value.empty()) seen |= 1u << (letter - 'a');
+    const std::uint32_t bit = 1u << (letter - 'a');
+    seen = value.empty() ? seen & ~bit : seen | bit;  // Of two of one name the last counts.
   }
   for (const char& name : kRequired) {
     if ((seen & (1u << (name - 'a'))) == 0) return {{&name, 1}};

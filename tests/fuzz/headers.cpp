@@ -63,9 +63,11 @@ std::vector<std::string> seeds() {
       "compressed=false bodyCrc32=0 heartbeatTimeoutMillis=5 heartbeatTimeoutMills=5 "
       "enableActingMaster=false";
   return {pull,
+          pull + " topic=",
           registration,
           text_of(encoded(FieldText{pull}).span()),
           "a=P b=T c=TBW102 d=4 e=0 f=0 g=1 h=0 i=K\1v\2 j=0 k=false l=3 m=false",
+          "a=P b=T c=TBW102 d=4 e=0 f=0 g=1 h=0 c=",
           "topic=T readQueueNums=4 writeQueueNums=4 perm=6 order=false topicSysFlag=0 attributes=",
           "msgId=0A00000200002A9F0000000000001000 queueId=0 queueOffset=7 offset=7",
           "suggestWhichBrokerId=0 nextBeginOffset=1 minOffset=0 maxOffset=1",
