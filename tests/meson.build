@@ -4,6 +4,9 @@
 # property and fuzz under clang's sanitizers. GoogleTest programs say
 # `protocol: 'gtest'`, so that every case is counted. A test's name occurs once.
 python3 = import('python').find_installation('python3')
+# For sources of tests that spend their time in the libraries, which stay optimised. Optimising the
+# assertions doubles the time of g++, and triples that of clang with sanitizers.
+unoptimised_dep = declare_dependency(compile_args: '-O0')
 
 subdir('guards')
 subdir('compiler')

@@ -17,6 +17,6 @@ contract_exe = executable('contract',
   'sim_node.cpp',
   'sim_shared_disk.cpp',
   'sim_world.cpp',
-  dependencies: [sim_net_dep, sim_fs_dep, linux_dep, contract_gtest_dep])
+  dependencies: [sim_net_dep, sim_fs_dep, linux_dep, contract_gtest_dep, unoptimised_dep])
 
 test('contract', contract_exe, suite: 'contract', protocol: 'gtest', timeout: 300)

@@ -19,7 +19,7 @@ test('unit-host',
     'host_host.cpp',
     'host_memory.cpp',
     'host_process.cpp',
-    dependencies: [sim_host_dep, gtest_dep]),
+    dependencies: [sim_host_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-runtime',
@@ -48,7 +48,7 @@ test('unit-reports',
     'reports_rto.cpp',
     dependencies: [reports_evidence_dep, reports_expect_dep, reports_loss_dep, reports_order_dep, reports_delivery_dep, reports_render_dep,
       reports_rto_dep,
-      gtest_dep]),
+      gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-net',
@@ -59,7 +59,7 @@ test('unit-net',
     'net_processes.cpp',
     'net_stream.cpp',
     'net_waits.cpp',
-    dependencies: [sim_net_dep, gtest_dep]),
+    dependencies: [sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-kernel',
@@ -91,7 +91,7 @@ test('unit-fs',
     'fs_writeback.cpp',
     'fs_xfs.cpp',
     'host_jvm.cpp',
-    dependencies: [sim_fs_dep, gtest_dep]),
+    dependencies: [sim_fs_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-throttle',
@@ -113,7 +113,7 @@ test('unit-wire',
     'wire_query_message.cpp',
     'wire_send_message.cpp',
     'wire_topic_route.cpp',
-    dependencies: [wire_dep, sim_net_dep, gtest_dep]),
+    dependencies: [wire_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-store',
@@ -139,13 +139,13 @@ test('unit-store',
     'store_time_lookup.cpp',
     'store_transient_pool.cpp',
     'store_warm_up.cpp',
-    dependencies: [store_dep, sim_fs_dep, gtest_dep]),
+    dependencies: [store_dep, sim_fs_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-faults',
   executable('unit-faults',
     'faults_on_sim.cpp',
-    dependencies: [faults_on_sim_dep, gtest_dep]),
+    dependencies: [faults_on_sim_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-scenarios',
@@ -165,14 +165,14 @@ test('unit-scenarios',
     'scenarios_queue_audit.cpp',
     'scenarios_shared_disk.cpp',
     'scenarios_units.cpp',
-    dependencies: [scenarios_audit_dep, sim_host_dep, scenarios_loader_dep, json_dep, gtest_dep]),
+    dependencies: [scenarios_audit_dep, sim_host_dep, scenarios_loader_dep, json_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-nameserver',
   executable('unit-nameserver',
     'nameserver_route_table.cpp',
     'nameserver_serve.cpp',
-    dependencies: [broker_dep, nameserver_dep, client_dep, sim_net_dep, gtest_dep]),
+    dependencies: [broker_dep, nameserver_dep, client_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-broker',
@@ -194,7 +194,7 @@ test('unit-broker',
     'broker_runtime_info.cpp',
     'broker_serve.cpp',
     cpp_args: '-DDRYDOCK_EXAMPLES="' + meson.project_source_root() / 'docs/examples"',
-    dependencies: [broker_dep, client_dep, sim_net_dep, sim_fs_dep, gtest_dep]),
+    dependencies: [broker_dep, client_dep, sim_net_dep, sim_fs_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-broker-messages',
@@ -203,7 +203,7 @@ test('unit-broker-messages',
     'broker_delay.cpp',
     'broker_retry.cpp',
     'broker_transactions.cpp',
-    dependencies: [broker_dep, client_dep, sim_net_dep, gtest_dep]),
+    dependencies: [broker_dep, client_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-behaviour',
@@ -213,7 +213,7 @@ test('unit-behaviour',
     'behaviour_replication.cpp',
     'behaviour_store.cpp',
     cpp_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-    dependencies: [broker_dep, client_dep, sim_net_dep, gtest_dep]),
+    dependencies: [broker_dep, client_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-client',
@@ -225,7 +225,7 @@ test('unit-client',
     'client_route_cache.cpp',
     'client_routes.cpp',
     'client_slow_brokers.cpp',
-    dependencies: [broker_dep, nameserver_dep, client_dep, sim_net_dep, gtest_dep]),
+    dependencies: [broker_dep, nameserver_dep, client_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-disk',
@@ -243,7 +243,7 @@ test('unit-disk',
     'disk_this_vm.cpp',
     'disk_time_outs.cpp',
     'disk_token_bucket.cpp',
-    dependencies: [sim_fs_dep, gtest_dep]),
+    dependencies: [sim_fs_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-profiles',
@@ -263,7 +263,7 @@ test('unit-replication',
     'broker_slave_metadata.cpp',
     'replication_classic.cpp',
     'replication_ha_frames.cpp',
-    dependencies: [broker_dep, client_dep, nameserver_dep, sim_net_dep, gtest_dep]),
+    dependencies: [broker_dep, client_dep, nameserver_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-pagecache',
@@ -273,14 +273,14 @@ test('unit-pagecache',
     'pagecache_read_ahead.cpp',
     'pagecache_throttle_law.cpp',
     cpp_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-    dependencies: [sim_pagecache_dep, gtest_dep]),
+    dependencies: [sim_pagecache_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-sim-limits',
   executable('unit-sim-limits',
     'sim_limits.cpp',
     cpp_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-    dependencies: [scenarios_world_sim_dep, gtest_dep]),
+    dependencies: [scenarios_world_sim_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-explore',
@@ -288,5 +288,5 @@ test('unit-explore',
     'explore_checkers.cpp',
     'explore_nemesis.cpp',
     'explore_search.cpp',
-    dependencies: [scenarios_world_sim_dep, gtest_dep]),
+    dependencies: [scenarios_world_sim_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)

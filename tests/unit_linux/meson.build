@@ -14,5 +14,5 @@ test('unit-linux',
     'refused_ring.cpp',
     'route.cpp',
     'stand_in.cpp',
-    dependencies: [broker_dep, nameserver_dep, client_dep, linux_dep, gtest_dep]),
+    dependencies: [broker_dep, nameserver_dep, client_dep, linux_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
