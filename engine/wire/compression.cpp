@@ -1,5 +1,6 @@
 #include "engine/wire/compression.hpp"
 
+#include <libdeflate.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -17,7 +18,8 @@ const Bytef* as_zlib(std::span<const std::byte> bytes) {
 }  // namespace
 
 std::uint32_t body_crc(std::span<const std::byte> bytes) {
-  return static_cast<std::uint32_t>(crc32_z(0, as_zlib(bytes), bytes.size())) & 0x7fff'ffff;
+  // Unlike zlib's, it uses carry-less multiplication.
+  return libdeflate_crc32(0, bytes.data(), bytes.size()) & 0x7fff'ffff;
 }
 
 SharedBytes deflate_bytes(std::span<const std::byte> bytes, int level) {

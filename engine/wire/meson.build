@@ -29,8 +29,8 @@ wire_lib = static_library('wire',
   'tag_expression.cpp',
   'topic_admin.cpp',
   'topic_route.cpp',
-  dependencies: [runtime_dep, json_dep, dependency('zlib')],
+  dependencies: [runtime_dep, json_dep, dependency('zlib'), dependency('libdeflate')],
   include_directories: root_include)
 wire_dep = declare_dependency(link_with: wire_lib,
-  dependencies: [runtime_dep, json_dep, dependency('zlib')])
+  dependencies: [runtime_dep, json_dep, dependency('zlib'), dependency('libdeflate')])
 engine_archives += wire_lib

@@ -64,7 +64,7 @@ test('property-store',
   executable('property-store',
     'recovery_laws.cpp',
     'store_laws.cpp',
-    dependencies: [store_dep, sim_host_dep, gtest_dep, rapidcheck_dep, zlib_dep]),
+    dependencies: [store_dep, sim_host_dep, gtest_dep, rapidcheck_dep, dependency('zlib')]),
   suite: 'property', protocol: 'gtest', timeout: 600,
   env: {'RC_PARAMS': 'seed=20261130 max_success=500'})
 
