@@ -232,6 +232,28 @@ def compare_fingerprints(others):
     return total
 
 
+def compare_replays(others):
+    """What the drydock of one build has found and shrunk is replayed by every build."""
+    heading("a repro on every build")
+    total = Count()
+    bug, folder = "ack-before-copy", f"{GCC.shown}/found"
+    repro = f"{folder}/{bug}/repro.json"
+    (ROOT / repro).unlink(missing_ok=True)
+    run([f"{GCC.shown}/tools/cli/drydock", "sensitivity", "--bug", bug, "--out", folder])
+    recorded = json.loads((ROOT / repro).read_text())["runs"][0]
+    expected = f"{recorded['fingerprint']} {recorded['signature']}\n"
+    for configuration in (GCC, *others):
+        got, problem = fingerprints(configuration, "--replay", repro)
+        if got == expected:
+            say(f"{configuration.name}: the same failure, bit for bit")
+            total.passed += 1
+        else:
+            total.failures.append(Failure(f"replay with {configuration.name}",
+                                          problem or first_difference(expected, got),
+                                          f"{configuration.shown}/{FINGERPRINT} --replay {repro}"))
+    return total
+
+
 def guarded(part, *arguments):
     """Runs a part; an error of ours is one failure, not the end of the run."""
     started = time.monotonic()
@@ -255,6 +277,7 @@ def main():
     for configuration in others if options.quick else (INTEROP, *others):
         total.add(guarded(run_configuration, configuration))
     total.add(guarded(compare_fingerprints, others))
+    total.add(guarded(compare_replays, others))
 
     if total.not_run:
         heading("NOT RUN")

@@ -1,6 +1,9 @@
 #include "tests/fingerprint/drill_runs.hpp"
 
+#include <fstream>
+
 #include "scenarios/world_sim/sim_run.hpp"
+#include "scenarios/world_sim/testbed.hpp"
 #include "tests/drills/drill_file.hpp"
 
 namespace drydock::fingerprint {
@@ -22,6 +25,15 @@ std::string summary_of(sim::Verifiable& over) {
          " lost=" + std::to_string(result.loss.lost.size()) +
          " rto.fault=" + std::to_string(result.rto.fault_ns.value_or(-1)) +
          " p99=" + std::to_string(result.baseline.latency_p99_ns);
+}
+
+std::string replay(const std::string& file) {
+  const drills::Json repro = drills::Json::parse(std::ifstream(file));
+  scenarios::Experiment experiment = scenarios::load_scenario(file, repro.at("scenario").dump());
+  experiment.perturb = repro.at("perturb");
+  const std::uint64_t seed = repro.at("runs").at(0).at("seed");
+  const scenarios::Outcome outcome = run_trial(trial_of(experiment, experiment.cells.at(0), seed));
+  return outcome.fingerprint + " " + outcome.signature;
 }
 
 }  // namespace drydock::fingerprint

@@ -24,4 +24,7 @@ std::unique_ptr<sim::Verifiable> make_drill_run(const scenarios::Experiment& exp
                                                 std::size_t cell, std::uint64_t seed);
 std::string summary_of(sim::Verifiable& over);
 
+// "FINGERPRINT SIGNATURE" of the run in a repro.json of `drydock explore`.
+std::string replay(const std::string& file);
+
 }  // namespace drydock::fingerprint

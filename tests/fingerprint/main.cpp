@@ -4,6 +4,7 @@
 //   --jobs N   in N processes; the lines and their order stay the same
 //   --verify   each workload twice, side by side: names the first event that differs (status 3)
 //   --events   adds the number of events to each line
+//   --replay FILE   instead of all that, the fingerprint and signature of a repro.json
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -169,12 +170,15 @@ int main(int argc, char** argv) {
     const std::string argument = argv[i];
     if (argument == "--verify") {
       options.verify = true;
+    } else if (argument == "--replay" && i + 1 < argc) {
+      std::cout << drydock::fingerprint::replay(argv[i + 1]) << "\n";
+      return 0;
     } else if (argument == "--events") {
       options.events = true;
     } else if (argument == "--jobs" && i + 1 < argc && std::atoi(argv[i + 1]) > 0) {
       options.jobs = static_cast<std::size_t>(std::atoi(argv[++i]));
     } else {
-      std::cerr << "usage: drydock-fingerprint [--jobs N] [--verify] [--events]\n";
+      std::cerr << "usage: drydock-fingerprint [--jobs N] [--verify] [--events] | --replay FILE\n";
       return 2;
     }
   }
