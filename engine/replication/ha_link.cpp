@@ -71,11 +71,14 @@ Task<void> HaMaster::Link::ship() {
         co_await store_.read_log(worker_, next_, configuration_.transfer_batch_size);
     if (!bytes) co_return;
     if (!bytes->empty()) {
-      while (!may_ship(next_ + static_cast<std::int64_t>(bytes->size()))) {
+      const PhysicalOffset end = next_ + static_cast<std::int64_t>(bytes->size());
+      const Deadline heartbeat = last_write_ + configuration_.heartbeat_interval + kIdlePoll;
+      while (!may_ship(end) && context_.clock.now() < heartbeat) {
         store_.log_advanced().reset();
-        Result<void> flushed = co_await store_.log_advanced().wait();
-        if (!flushed) co_return;
+        Result<void> flushed = co_await store_.log_advanced().wait(heartbeat);
+        if (!flushed && flushed.error().code() == ErrorCode::cancelled) co_return;
       }
+      if (!may_ship(end)) continue;
       const bool sent = co_await send(std::move(*bytes));
       if (!sent) co_return;
       continue;

@@ -94,6 +94,11 @@ Task<bool> HaSlave::take(HaFrame frame) {
                                                std::to_string(end.value()) + "; connection closed");
     co_return false;
   }
+  if (store_.configuration().bugs.has(SeededBug::full_frame_loses_last_byte) &&
+      std::ssize(frame.body) == configuration_.transfer_batch_size) {
+    frame.body = SharedBytes::copy_of(frame.body.span());
+    frame.body.writable().back() = std::byte();
+  }
   if (!frame.body.empty()) {
     // RocketMQ ignores what comes of it: a failed append shows as a log that did not grow.
     Result<void> appended =

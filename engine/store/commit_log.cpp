@@ -56,14 +56,16 @@ Task<Result<void>> CommitLog::truncate(Worker& worker, PhysicalOffset end) {
 // Difference: in RocketMQ a flush or commit that has not come to a file before it is gone never
 // goes on.
 Task<bool> CommitLog::destroy_first(Worker& worker, Duration forcibly_after) {
-  const PhysicalOffset start = files_.files().front()->start;
+  // Readers lose it now, however long its name stays.
+  if (const LogFile& first = *files_.files().front(); first.available()) {
+    context_.observer.event(EventName::store_file_deleted, first.start.value(),
+                            first.end().value());
+  }
   const bool gone = co_await files_.destroy_first(worker, forcibly_after);
   if (!gone) co_return false;
   flushed_to_ = std::max(flushed_to_, files_.min_offset());
   committed_to_ = std::max(committed_to_, files_.min_offset());
   advanced_.set();
-  context_.observer.event(EventName::store_file_deleted, start.value(),
-                          files_.min_offset().value());
   co_return true;
 }
 
@@ -130,6 +132,11 @@ Task<AppendResult> CommitLog::append_locked(Worker& worker, SharedBytes record,
     co_return result;
   }
   LogFile& file = **room;
+  note_store_ms(result.store_ms);
+  // Recovery takes the time of a file's first record for the latest of all in front of it.
+  if (file.wrote == 0 && behaviour_.hardened(BehaviourSwitch::checkpoint_ahead_of_queues)) {
+    result.store_ms = latest_store_ms_;
+  }
   result.start = file.start + file.wrote;
   result.queue_offset = queue.get();
   const RecordPlace place{result.queue_offset, result.start, result.store_ms};
@@ -295,8 +302,10 @@ Task<Result<void>> CommitLog::flush(Worker& worker, std::int32_t least_pages) {
   Result<void> outcome;
   if (file->needs_flush(least_pages)) {
     co_await context_.chaos.reach(CrashPoint::store_before_flush);
-    Result<void> synced = co_await file->force(worker);
-    if (!synced) outcome = flush_failed(file->start + readable, synced.error());
+    if (least_pages == 0 || !bugs_.has(SeededBug::lazy_flush_syncs_nothing)) {
+      Result<void> synced = co_await file->force(worker);
+      if (!synced) outcome = flush_failed(file->start + readable, synced.error());
+    }
     if (stopped_ || (!outcome && outcome.error().code() == ErrorCode::cancelled)) co_return outcome;
     if (!outcome && !failed_flush_advances()) co_return outcome;
     context_.observer.check(RunProperty::append_during_flush, file->readable() > readable);

@@ -116,6 +116,8 @@ class CommitLog {
   std::int32_t free_buffers() const;
   // Store timestamp of the last append that a flush with 0 least pages saw; 0 before the first.
   std::int64_t flushed_store_ms() const { return flushed_store_ms_; }
+  // The log has a record of that time, which a clock that steps back may not have reached again.
+  void note_store_ms(std::int64_t ms) { latest_store_ms_ = std::max(latest_store_ms_, ms); }
   // A flush failed and the hardened behaviour stopped the log.
   bool stopped() const { return stopped_; }
 
@@ -159,6 +161,7 @@ class CommitLog {
   PhysicalOffset committed_to_;
   bool commit_failing_ = false;  // The last commit failed; the log has said so.
   std::int64_t flushed_store_ms_ = 0;
+  std::int64_t latest_store_ms_ = 0;
   bool stopped_ = false;
   bool flush_has_failed_ = false;
 };

@@ -76,6 +76,7 @@ class ConsumeQueue {
   std::int64_t known_to() const { return known_to_; }
   QueueOffset flushed_offset() const { return queue_offset_at(flushed_to_); }
   bool has_unflushed() const { return flushed_to_ < files_.max_offset(); }
+  const UnitFiles& files() const { return files_; }
   bool has_files() const { return !files_.files().empty(); }
   std::string_view topic() const { return topic_; }
   const std::string& directory() const { return files_.directory(); }

@@ -55,7 +55,10 @@ Task<Result<void>> ConsumeQueue::recover(Worker& worker) {
   const std::vector<UnitFilePointer> files = files_.files();
   if (files.empty()) co_return Result<void>();
   UnitPosition end;
-  for (std::size_t i = files.size() - std::min(kFilesRead, files.size()); i < files.size(); ++i) {
+  const bool exact = options_.behaviour.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
+  // More files than RocketMQ reads may have been filled since the last flush.
+  const std::size_t trusted = exact ? 0 : files.size() - std::min(kFilesRead, files.size());
+  for (std::size_t i = trusted; i < files.size(); ++i) {
     Result<UnitRun> run = co_await run_in(worker, files[i], 0, kNoEnd);
     if (!run) co_return run.error();
     end = files[i]->start + run->count * kUnitBytes;
@@ -64,7 +67,6 @@ Task<Result<void>> ConsumeQueue::recover(Worker& worker) {
   }
   // RocketMQ takes for flushed what it finds, though after a kill it may be in the page cache
   // alone.
-  const bool exact = options_.behaviour.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
   flushed_to_ = exact ? files.front()->start : end;
   Result<void> cut = co_await files_.truncate(worker, end);
   if (!cut) co_return cut;

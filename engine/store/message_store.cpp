@@ -90,7 +90,7 @@ MessageStore::MessageStore(Context& context, StoreConfiguration configuration, E
       dispatch_(context, log_, dispatcher_, visible_to(configuration_), log_kind(configuration_),
                 configuration_.cpu.dispatch, *stats_),
       queue_flush_(context, queues_, checkpoint_, configuration_),
-      retention_(context, log_, queues_, index_, flags_, configuration_),
+      retention_(context, log_, queues_, dispatch_, queue_flush_, index_, flags_, configuration_),
       reader_(log_, queues_, configuration_),
       flush_scope_(context.scope),
       commit_scope_(context.scope),
@@ -108,6 +108,7 @@ Task<Result<void>> MessageStore::load() {
   const bool crashed =
       *aborted && !configuration_.bugs.has(SeededBug::crash_taken_for_orderly_stop);
   const StopKind last_stop = crashed ? StopKind::crash : StopKind::orderly;
+  pulls_closed_ = crashed && configuration_.bugs.has(SeededBug::pulls_stay_closed_after_crash);
   Result<void> loaded = co_await load_files(last_stop);
   if (!loaded) co_return loaded;
 
@@ -349,6 +350,10 @@ Task<PutResult> MessageStore::append(Worker& worker, IncomingMessage message) {
   if (configuration_.enabled_append_prop_crc) {
     message.properties = without_property(std::move(message.properties), property::kCrc);
   }
+  if (configuration_.bugs.has(SeededBug::contended_put_loses_properties) &&
+      log_.lock_held_for() > Duration()) {
+    message.properties = SharedBytes();
+  }
   result.status = check_sizes(message);
   if (result.status != PutStatus::put_ok) {
     note_put(result, 0, false);
@@ -368,6 +373,12 @@ Task<PutResult> MessageStore::append(Worker& worker, IncomingMessage message) {
   SharedBytes record = encode_record(content);
   const AppendResult appended = co_await log_.append(worker, std::move(record), queue);
   result = result_of(appended, result.began);
+  if (configuration_.bugs.has(SeededBug::append_repeated_at_roll) && appended.start.value() > 0 &&
+      appended.start.value() % configuration_.mapped_file_size_commit_log == 0) {
+    SharedBytes again = encode_record(content);
+    [[maybe_unused]] const AppendResult second =
+        co_await log_.append(worker, std::move(again), queue);
+  }
   note_put(result, 1, message.wait_store_ok);
   co_return result;
 }
@@ -435,6 +446,10 @@ bool MessageStore::waits_for_flush(bool wait_store_ok) const {
 
 Task<PutStatus> MessageStore::await_flush(PutResult placed, bool wait_store_ok) {
   if (!waits_for_flush(wait_store_ok)) co_return PutStatus::put_ok;
+  if (backs_off_) {
+    Result<void> slept = co_await sleep_for(context_.clock, Duration::s(1));
+    if (!slept) co_return PutStatus::unknown_error;
+  }
   FlushRequest request(placed.offset + placed.bytes);
   group_commit_->submit(request);
   const Deadline deadline = context_.clock.now() + configuration_.sync_flush_timeout;
@@ -444,6 +459,7 @@ Task<PutStatus> MessageStore::await_flush(PutResult placed, bool wait_store_ok) 
   }
   const bool flushed = answered && request.answer() == FlushAnswer::flushed;
   context_.observer.check(RunProperty::flush_wait_fails, !flushed);
+  if (!flushed && configuration_.bugs.has(SeededBug::back_off_never_ends)) backs_off_ = true;
   if (configuration_.bugs.has(SeededBug::flush_failure_answered_ok)) co_return PutStatus::put_ok;
   co_return flushed ? PutStatus::put_ok : PutStatus::flush_disk_timeout;
 }
@@ -491,7 +507,7 @@ Task<Result<void>> MessageStore::delete_topic(Worker& worker, std::string topic)
 }
 
 Task<Result<GetResult>> MessageStore::get_message(Worker& worker, GetRequest request) {
-  if (phase_ != Phase::serving) co_return GetResult();
+  if (phase_ != Phase::serving || pulls_closed_) co_return GetResult();
   const MonotonicTime began = context_.clock.now();
   Result<GetResult> result = co_await reader_.get(worker, request);
   const std::size_t found = result ? result->records.size() : 0;

@@ -270,6 +270,8 @@ class MessageStore {
   std::unique_ptr<CommitRealTimeService> commit_;  // Null without the transient pool.
   std::unique_ptr<FileLock> lock_;
   Phase phase_ = Phase::closed;
+  bool backs_off_ = false;  // Only a seeded bug sets this one, or the next.
+  bool pulls_closed_ = false;
   TaskScope flush_scope_;        // The flush service alone: it ends by itself.
   TaskScope commit_scope_;       // As flush_scope_.
   TaskScope dispatch_scope_;     // The dispatch service alone: cancelled once it is done.

@@ -58,6 +58,23 @@ Task<std::int32_t> QueueFlushService::next_round() {
   co_return cancelled ? -1 : least_pages;
 }
 
+Task<bool> QueueFlushService::flush_all(Worker& worker) {
+  Result<void> flushed = co_await flush_queues(worker, 0, kRoundsExact);
+  co_return flushed.has_value();
+}
+
+Task<Result<void>> QueueFlushService::flush_queues(Worker& worker, std::int32_t least_pages,
+                                                   int rounds) {
+  Result<Mutex::Permit> alone = co_await flushing_.lock();
+  if (!alone) co_return alone.error();
+  // A further sync would succeed without the pages that the failed one gave up.
+  if (failed_) co_return ErrorCode::io_error;
+  Result<void> flushed = co_await queues_.flush(worker, least_pages, rounds);
+  failed_ = !flushed && flushed.error().code() != ErrorCode::cancelled &&
+            behaviour_.hardened(BehaviourSwitch::flush_error_advances_position);
+  co_return flushed;
+}
+
 Task<bool> QueueFlushService::flush(std::int32_t least_pages, int rounds) {
   // Units that are dispatched while we flush are not covered by it.
   const bool exact =
@@ -65,13 +82,9 @@ Task<bool> QueueFlushService::flush(std::int32_t least_pages, int rounds) {
   const std::int64_t covered_ms =
       exact ? checkpoint_.dispatched_ms() : checkpoint_.fields().logics_ms;
   if (exact) rounds = kRoundsExact;
-  Result<void> flushed = co_await queues_.flush(worker_, least_pages, rounds);
+  Result<void> flushed = co_await flush_queues(worker_, least_pages, rounds);
   if (!flushed && flushed.error().code() == ErrorCode::cancelled) co_return false;
-  if (!flushed && behaviour_.hardened(BehaviourSwitch::flush_error_advances_position)) {
-    failed_ = true;
-    co_return true;
-  }
-  if (least_pages > 0) co_return true;
+  if (failed_ || least_pages > 0) co_return true;
   if (exact && !flushed) co_return true;
   checkpoint_.set_logics_ms(covered_ms);
   Result<void> written = co_await checkpoint_.flush(worker_);

@@ -19,12 +19,16 @@ class QueueFlushService {
   // The service's loop; it returns soon after `stop`, having flushed what is left.
   Task<void> run();
   void stop();
+  // Makes all units durable now, on the caller's worker. False: they may not be.
+  Task<bool> flush_all(Worker& worker);
   // A flush failed and the hardened behaviour has stopped the store.
   bool stopped() const { return failed_; }
 
  private:
   // Waits until the next round with something to flush; gives its least pages. -1: cancelled.
   Task<std::int32_t> next_round();
+  // Errors: as ConsumeQueues::flush; io_error ever after one that has stopped the store.
+  Task<Result<void>> flush_queues(Worker& worker, std::int32_t least_pages, int rounds);
   // False: cancelled.
   Task<bool> flush(std::int32_t least_pages, int rounds);
 
@@ -36,6 +40,7 @@ class QueueFlushService {
   Duration interval_;
   FlushSchedule schedule_;
   Event stop_;
+  Mutex flushing_;  // Of two syncs at a time only one is told of an error.
   bool failed_ = false;
 };
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/store/clean_pages.hpp"
 #include "engine/store/record_reader.hpp"
 #include "engine/wire/big_endian.hpp"
 
@@ -101,6 +102,7 @@ class Walk {
       Result<void> accepted = co_await accept(request);
       if (!accepted) co_return accepted.error();
       parts_.checkpoint.set_confirm_offset(file->start + at);
+      parts_.log.note_store_ms(request.store_ms);
       at += checked->size;
       result_.end = file->start + at;
       ++result_.records;
@@ -206,6 +208,16 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
   co_return std::size_t{0};
 }
 
+template <class Offset>
+Task<Result<void>> rewrite_from(Worker& worker, const MappedFileQueue<Offset>& queue,
+                                std::size_t first) {
+  for (std::size_t i = first; i < queue.files().size(); ++i) {
+    Result<void> rewritten = co_await rewrite_cached_pages(worker, *queue.files()[i]->map);
+    if (!rewritten) co_return rewritten;
+  }
+  co_return Result<void>();
+}
+
 // The seeded bug's: the last file is there, and nothing is written in it.
 Task<Result<bool>> ends_with_unfinished_file(Worker& worker, StoreParts& parts) {
   const LogFilePointer last = parts.log.files().files().back();
@@ -236,6 +248,14 @@ Task<Result<void>> cut(Worker& worker, StoreParts& parts, PhysicalOffset end,
 Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
                                            RecoveryOptions options) {
   Observer& observer = parts.context.observer;
+  const bool after_crash = options.last_stop == StopKind::crash;
+  parts.log.note_store_ms(parts.checkpoint.fields().logics_ms);
+  const bool rewrites =
+      after_crash && options.behaviour.hardened(BehaviourSwitch::recovery_trusts_clean_pages);
+  for (std::size_t i = 0; rewrites && i < parts.queues.count(); ++i) {
+    Result<void> rewritten = co_await rewrite_from(worker, parts.queues.at(i).files(), 0);
+    if (!rewritten) co_return rewritten.error();
+  }
   Result<void> queues = co_await recover_queues(worker, parts.queues, options.queue_threads);
   if (!queues) co_return queues.error();
   if (parts.log.files().files().empty()) {
@@ -259,18 +279,21 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   if (!start) co_return start.error();
   observer.event(EventName::store_recovery_started,
                  parts.log.files().files()[*start]->start.value());
+  if (rewrites) {
+    Result<void> rewritten = co_await rewrite_from(worker, parts.log.files(), *start);
+    if (!rewritten) co_return rewritten.error();
+  }
 
   const std::int64_t known_to = parts.queues.known_to();
   Walk walk(worker, parts, options, known_to);
   Result<void> walked = co_await walk.run(*start);
   if (!walked) co_return walked.error();
-  if (options.last_stop == StopKind::crash) {
+  if (after_crash) {
     Result<void> flushed = co_await parts.queues.flush(worker, 0, kFlushRoundsMax);
     if (!flushed && flushed.error().code() == ErrorCode::cancelled) co_return flushed.error();
   }
   RecoveryResult result = walk.result();
   result.start = parts.log.files().files()[*start]->start;
-  const bool after_crash = options.last_stop == StopKind::crash;
   if (after_crash && options.bugs.has(SeededBug::recovery_appends_behind_hole)) {
     const std::int64_t pages = (result.end.value() + kPageBytes - 1) / kPageBytes;
     result.end = PhysicalOffset(pages * kPageBytes);

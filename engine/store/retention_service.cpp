@@ -13,11 +13,14 @@ constexpr Duration kFirstRound = Duration::s(60);
 }  // namespace
 
 RetentionService::RetentionService(Context& context, CommitLog& log, ConsumeQueues& queues,
+                                   const DispatchService& dispatch, QueueFlushService& queue_flush,
                                    MessageIndex& index, RunningFlags& flags,
                                    const StoreConfiguration& configuration)
     : context_(context),
       log_(log),
       queues_(queues),
+      dispatch_(dispatch),
+      queue_flush_(queue_flush),
       index_(index),
       flags_(flags),
       configuration_(configuration),
@@ -93,6 +96,12 @@ Task<Result<int>> RetentionService::delete_log_files(bool whatever_age) {
     if (!whatever_age) {
       const bool expired = co_await first_has_expired();
       if (!expired) break;
+    }
+    // Without its records, only the units say which numbers a queue has given out.
+    if (configuration_.behaviour.hardened(BehaviourSwitch::queue_gap_shifts_numbers)) {
+      if (dispatch_.position() < log_.files().files().front()->end()) break;
+      const bool durable = co_await queue_flush_.flush_all(worker_);
+      if (!durable) break;
     }
     const bool gone =
         co_await log_.destroy_first(worker_, retention_.destroy_maped_file_interval_forcibly);

@@ -13,15 +13,19 @@
 
 #include "engine/store/commit_log.hpp"
 #include "engine/store/consume_queues.hpp"
+#include "engine/store/dispatch_service.hpp"
 #include "engine/store/message_index.hpp"
+#include "engine/store/queue_flush_service.hpp"
 #include "engine/store/running_flags.hpp"
 
 namespace drydock {
 
 class RetentionService {
  public:
-  RetentionService(Context& context, CommitLog& log, ConsumeQueues& queues, MessageIndex& index,
-                   RunningFlags& flags, const StoreConfiguration& configuration);
+  RetentionService(Context& context, CommitLog& log, ConsumeQueues& queues,
+                   const DispatchService& dispatch, QueueFlushService& queue_flush,
+                   MessageIndex& index, RunningFlags& flags,
+                   const StoreConfiguration& configuration);
 
   // Until cancelled.
   Task<void> run();
@@ -45,6 +49,8 @@ class RetentionService {
   Context& context_;
   CommitLog& log_;
   ConsumeQueues& queues_;
+  const DispatchService& dispatch_;
+  QueueFlushService& queue_flush_;
   MessageIndex& index_;
   RunningFlags& flags_;
   const StoreConfiguration& configuration_;

@@ -21,6 +21,7 @@
 //   retention_service     deletes files that are old, or in the way
 //   checkpoint, abort_file  the two small files that tell recovery where to look
 //   recovery              where log and queues end after a stop or a crash
+//   clean_pages           what a failed write has left in the page cache is written again
 //   index_file            one file of the index by message keys, as bytes (pure)
 //   message_index         files messages by their keys, and finds them again
 //   queue_offsets         the next index of every queue

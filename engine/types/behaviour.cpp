@@ -55,9 +55,13 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "number: "
      "where files of the log were deleted that no flush of the queue had covered, every later "
      "message "
-     "has another index than its number says",
-     "a queue of which nothing is left in the log begins anew at the number of the record",
-     "StoreBehaviour.AQueueThatIsShorterThanWhatIsDeletedShiftsItsNumbersOrNot", "S 3.1, B005"},
+     "has another index than its number says; if none is left in the log, numbers are given out "
+     "again, and consumers pass them over",
+     "the queues are flushed before a file of the log is deleted; a queue of which nothing is left "
+     "in the log begins anew at the number of the record",
+     "StoreBehaviour.AQueueThatIsShorterThanWhatIsDeletedShiftsItsNumbersOrNot, "
+     "scenarios/found/deleted-before-queue-flush.json",
+     "S 3.1, B005"},
     {"abort.not-synced",
      "the abort file is not synced: a power loss soon after the start takes it, and the next start "
      "takes the stop for an orderly one: recovery trusts the index, and what the queues know",
@@ -89,6 +93,12 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "StoreBehaviour.WhatRecoveryAcceptsIsDurableOrNot, "
      "StoreBehaviour.AnOrderlyStopSyncsOneFileOfTheLogOrAll, BrokerLaws.EverySwitchBreaksThem",
      "S 5.5, B029"},
+    {"recovery.trusts-clean-pages",
+     "after a failed write, a start without a reboot accepts pages that Linux keeps as clean ones "
+     "and the disk lacks: the next reboot leaves a hole, and takes what was acknowledged behind it",
+     "after a crash, what the page cache has of the queues, and of the log that recovery reads, is "
+     "written again, which takes as long as writing that much",
+     "scenarios/found/restart-after-failed-write.json", "S 7.3, B026"},
     {"recovery.leaves-old-records",
      "recovery moves positions only: old records stay behind the end of the log, and a later "
      "recovery takes them for the log's own once it ends where one of them begins; old units stay "
@@ -99,8 +109,11 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "StoreBehaviour.OldRecordsBehindTheEndComeBackOrNot", "S 13.9, B088"},
     {"checkpoint.ahead-of-queues",
      "the checkpoint takes a message for dispatched when its unit is in the page cache, up to 60 s "
-     "before a flush covers it: after a power loss recovery may start behind units that are gone",
-     "when a flush has covered it",
+     "before a flush covers it: after a power loss recovery may start behind units that are gone; "
+     "so it may after the clock has stepped back, and of a queue it reads the last three files "
+     "only",
+     "when a flush has covered it; no file of the log begins with an earlier time than a record "
+     "before it has, and all files of a queue are read",
      "StoreBehaviour.UnitsThatNoFlushCoveredAreMadeAgainOrNot, BrokerLaws.EverySwitchBreaksThem",
      "S 5.1, S 13.14, B002, B004"},
     {"index.forgets-unfinished-file",

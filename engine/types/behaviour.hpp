@@ -25,6 +25,7 @@ enum class BehaviourSwitch : std::uint16_t {
   files_names_not_synced,
   recovery_skips_record_at_queue_end,
   recovery_counts_tail_as_flushed,
+  recovery_trusts_clean_pages,
   recovery_leaves_old_records,
   checkpoint_ahead_of_queues,
   index_forgets_unfinished_file,

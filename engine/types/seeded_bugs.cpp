@@ -59,6 +59,18 @@ constexpr auto kTexts = std::to_array<SeededBugText>({
     {"slave-connects-once", "a slave whose connection has ended does not come back", ""},
     {"pull-skips-message",
      "a pull that finds several messages tells the consumer to go on one too far", ""},
+    {"full-frame-loses-last-byte",
+     "of a frame of haTransferBatchSize bytes a slave appends a zero in place of the last one", ""},
+    {"back-off-never-ends", "once a flush has timed out, every later send first waits for a second",
+     ""},
+    {"contended-put-loses-properties",
+     "a message that finds the put lock held is stored without its properties", ""},
+    {"append-repeated-at-roll", "the record that begins a further file is appended twice", ""},
+    {"pulls-stay-closed-after-crash",
+     "a store that has recovered from a crash gives no message out", ""},
+    {"lazy-flush-syncs-nothing",
+     "an asynchronous flush that is not a thorough one moves the flushed position without a sync",
+     ""},
 });
 static_assert(kTexts.size() == static_cast<std::size_t>(SeededBug::count_));
 

@@ -40,6 +40,12 @@ enum class SeededBug : std::uint16_t {
   queue_offsets_start_again,
   slave_connects_once,
   pull_skips_message,
+  full_frame_loses_last_byte,
+  back_off_never_ends,
+  contended_put_loses_properties,
+  append_repeated_at_roll,
+  pulls_stay_closed_after_crash,
+  lazy_flush_syncs_nothing,
   count_,
 };
 

@@ -27,6 +27,8 @@ struct Member {
   bool volatile_cache = false;            // Of a broker's disk.
   std::string store_root = {};            // Of a broker.
   std::string log_directory = {};
+  std::string queue_file = {};       // The first one of some queue.
+  std::int64_t rate_per_second = 0;  // Of a producer; 0: it has none.
 
   bool is_broker() const { return role == "master" || role == "slave"; }
 };
@@ -34,9 +36,11 @@ struct Member {
 struct Arena {
   std::vector<Member> members;  // A master and a producer at least.
   // What SEND_OK stands for:
-  bool sync_flush = false;      // A flush of the master.
-  bool transient_pool = false;  // Without that, not even its page cache.
-  int copies = 1;               // So many logs, the master's included.
+  bool sync_flush = false;             // A flush of the master.
+  bool transient_pool = false;         // Without that, not even its page cache.
+  int copies = 1;                      // So many logs, the master's included.
+  bool clients_ask_for_routes = true;  // Or else some of them knows one broker, and no other.
+  bool slaves_know_topics = true;      // They have asked their master before any fault.
   // Faults begin within `inject`; `hold`, which follows, lets the last ones end.
   Duration inject = Duration::s(20);
   Duration hold = Duration::s(8);

@@ -21,11 +21,6 @@ bool reboots(const Fault& fault) {
 
 bool promotes(const Fault& fault) { return fault.kind == FaultKind::operator_promote; }
 
-bool restarts(const Fault& fault) {
-  return fault.kind == FaultKind::process_kill || promotes(fault) ||
-         fault.kind == FaultKind::operator_restart;
-}
-
 bool destroys(const Fault& fault) { return fault.kind == FaultKind::host_destroy; }
 
 class Survey {
@@ -68,6 +63,12 @@ class Survey {
     for (const Guarantee guarantee : guarantees) suspended_.emplace(guarantee, reason);
   }
 
+  void suspend_all(const std::string& reason) {
+    suspend({durability, delivery, integrity, progress, replication, resumption}, reason);
+  }
+
+  bool has_slave() const { return std::ranges::count(arena_.members, "slave", &Member::role) > 0; }
+
   void weigh(const Fault& fault, const Member& member) {
     if (destroys(fault)) return weigh_loss_of(member);
     if (!member.is_broker()) return;
@@ -82,19 +83,17 @@ class Survey {
       case FaultKind::disk_slow: return weigh_slowness(member);
       case FaultKind::disk_wipe: return weigh_wipe(member);
       case FaultKind::operator_free_disk:
-      case FaultKind::disk_fill:
-        if (member.role != "master" || arena_.copies == 1) return;
-        return suspend({progress}, "the master deletes what its slave may not have yet");
+      case FaultKind::disk_fill: return weigh_deletion(member);
+      case FaultKind::clock_step:
+        return suspend({resumption}, "a checkpoint holds times of a clock that steps");
       case FaultKind::disk_flush_lie:
       case FaultKind::fs_corrupt:
       case FaultKind::fs_remove:
-        return suspend({durability, delivery, integrity, progress},
-                       "nothing repairs what " + std::string(name_of(fault.kind)) + " takes");
+        return suspend_all("nothing repairs what " + std::string(name_of(fault.kind)) + " takes");
       case FaultKind::operator_promote:
       case FaultKind::operator_demote: return weigh_new_role(fault);
       case FaultKind::process_pause:
       case FaultKind::host_pause:
-      case FaultKind::clock_step:
       case FaultKind::clock_drift:
       case FaultKind::load_burst:
       case FaultKind::operator_restart:
@@ -117,23 +116,17 @@ class Survey {
   void weigh_lost_memory(const Member& broker, const std::string& what) {
     if (broker.role != "master" || arena_.sync_flush) return;
     suspend({durability, delivery}, "sends wait for no flush, and the master loses " + what);
-    if (arena_.copies > 1) suspend({progress}, "a slave may have more than its master has kept");
-    if (suffers(broker, destroys)) suspend({integrity}, "the slave's log may mix two histories");
+    strand_slaves("a slave may have more than its master has kept");
+    if (suffers(broker, destroys)) suspend_all("the slave's log may mix two histories");
   }
 
-  // Linux keeps a page whose write has failed in the cache, as a clean one.
   void weigh_errors(const Fault& errors, const Member& broker) {
     const std::optional<Duration> begin = begin_of(errors);
     const auto reboots_afterwards = [&](const Fault& fault) {
       return reboots(fault) && begin && errors.lasts && begin_of(fault) > *begin + *errors.lasts;
     };
     if (!suffers(broker, reboots_afterwards)) {
-      suspend({durability, delivery, integrity, progress},
-              "a store stops at an error of its disk, and nobody reboots its host");
-    }
-    if (suffers(broker, restarts)) {
-      suspend({durability, delivery, integrity, progress},
-              "after a failed write, a start without a reboot trusts pages that the disk lacks");
+      suspend_all("a store stops at an error of its disk, and nobody reboots its host");
     }
   }
 
@@ -145,21 +138,38 @@ class Survey {
       factor = std::min(factor * fault.trouble.factor, kSlowerAtMost + 1);
     }
     if (factor <= kSlowerAtMost) return;
-    suspend({durability, delivery, integrity, progress},
-            "a disk may be so slow that its host gives commands up");
+    suspend_all("a disk may be so slow that its host gives commands up");
+  }
+
+  void weigh_deletion(const Member& broker) {
+    if (broker.role == "master")
+      strand_slaves("the master deletes what its slave may not have yet");
+  }
+
+  void strand_slaves(const std::string& reason) {
+    if (has_slave()) suspend({replication}, reason);
+    if (arena_.copies > 1) suspend({progress}, reason);
   }
 
   void weigh_wipe(const Member& broker) {
-    if (broker.role == "slave" && !suffers(broker, promotes)) return;
-    suspend({durability, delivery, integrity, progress}, "a disk that is needed is wiped");
+    if (broker.role == "slave" && !suffers(broker, promotes)) {
+      return suspend({resumption}, "a slave that is wiped knows no offsets of consumers");
+    }
+    suspend_all("a disk that is needed is wiped");
   }
 
   void weigh_loss_of(const Member& member) {
     if (member.role == "slave") return;
-    suspend({progress}, member.name + " is gone for good");
+    const bool replaced = member.role == "master" && std::ranges::any_of(plan_.faults, promotes) &&
+                          arena_.clients_ask_for_routes;
+    if (!replaced) suspend({progress}, member.name + " is gone for good");
     if (member.role != "master") return;
+    // scenarios/found/promoted-without-topic.json
+    if (!arena_.slaves_know_topics)
+      suspend({progress}, "a slave is promoted before it knows the topics");
     suspend({delivery}, "a master gives consumers what no slave has yet");
     const auto brokers = std::ranges::count_if(arena_.members, &Member::is_broker);
+    if (brokers > 2) strand_slaves("another slave may have more than the one that is promoted");
     if (arena_.copies > 1 && arena_.copies >= brokers) return;
     suspend({durability}, "the master is gone for good, and sends did not wait for every slave");
   }
@@ -170,8 +180,7 @@ class Survey {
     };
     for (const Member& member : arena_.members) {
       if (member.role != "master" || suffers(member, destroys_before)) continue;
-      suspend({durability, delivery, integrity, progress},
-              "roles change while the master exists, and nothing fences it");
+      suspend_all("roles change while the master exists, and nothing fences it");
     }
   }
 
@@ -187,6 +196,8 @@ std::string_view name_of(Guarantee guarantee) {
     case durability: return "durability";
     case delivery: return "delivery";
     case integrity: return "integrity";
+    case replication: return "replication";
+    case resumption: return "resumption";
     case progress: break;
   }
   return "progress";

@@ -15,10 +15,12 @@ namespace drydock::faults {
 
 // No plan suspends that only what was sent and not refused is stored, nor a property of the engine.
 enum class Guarantee : std::uint8_t {
-  durability,  // What was acknowledged can be read.
-  delivery,    // What a consumer was given stays, and it is put past nothing.
-  integrity,   // Log, queues and index are undamaged, agree, and keep the order of sending.
-  progress,    // Once everything is healed, writes resume.
+  durability,   // What was acknowledged can be read.
+  delivery,     // What a consumer was given stays, and it is put past nothing.
+  integrity,    // What was flushed stays; log, queues and index agree, in the order of sending.
+  progress,     // Once everything is healed, writes resume.
+  replication,  // Slaves follow their master, and have what it has.
+  resumption,   // Consumers and recoveries go on near where they were.
 };
 std::string_view name_of(Guarantee guarantee);
 

@@ -157,6 +157,16 @@ void errors(Drawing& drawing) {
   fault.trouble.times = drawing.one_of({0, 1, 3});
 }
 
+// Among all writes these are too few to be met.
+void errors_of_small_file(Drawing& drawing) {
+  const Member& broker = drawing.broker();
+  Fault& fault = on_broker(drawing, disk_error);
+  fault.lasts = Duration::s(3);
+  fault.trouble.part = DiskPart::data_writes;
+  fault.trouble.range =
+      DiskRange{drawing.one_of({broker.queue_file, broker.store_root + "/checkpoint"})};
+}
+
 void cut_disk(Drawing& drawing) { on_broker(drawing, disk_cut); }
 
 // Beyond the level at which old files are deleted, or the one at which sends are refused.
@@ -164,6 +174,24 @@ void fill(Drawing& drawing) {
   Fault& fault = on_broker(drawing, disk_fill);
   fault.trouble.used_percent = drawing.one_of({87, 95});
   fault.lasts = drawing.arena().hold;
+}
+
+void free_disk(Drawing& drawing) { on_broker(drawing, operator_free_disk); }
+
+// Deleting takes a while; then few queues have anything left in the log.
+void free_disk_then_crash(Drawing& drawing) {
+  on_broker(drawing, operator_free_disk).when = AtTime{};
+  on_broker(drawing, drawing.one_of({process_kill, host_power_loss}));
+}
+
+void throttle(Drawing& drawing) {
+  const Member& producer = *drawing.any("producer");
+  if (producer.rate_per_second == 1) return;
+  drawing.add(operator_throttle, producer.name).parameters.rate_per_second = 1;
+}
+
+void forbid_writes(Drawing& drawing) {
+  drawing.add(operator_wipe_write_permission, drawing.any("master")->name);
 }
 
 void lie(Drawing& drawing) {
@@ -241,19 +269,28 @@ constexpr auto kGenerators = std::to_array<Generator>({
     {"erofs", "", 2, turn_read_only},
     {"clock", "", 1, step_clock},
     {"clock", "", 1, drift_clock},
+    {"clock", "power", 2, overlapping<step_clock, power>},
+    {"retention", "", 2, free_disk},
+    {"retention", "", 5, free_disk_then_crash},
+    {"roleswitch", "", 1, throttle},
+    {"roleswitch", "", 1, forbid_writes},
     {"ioslow", "load", 9, overlapping<slow, burst>},
     {"crashpoint", "power", 27, power_at_point},
     {"kill9", "restartorder", 24, in_turn<kill, kill>},
     {"corrupt", "power", 12, lie},
     {"metatorn", "power", 4, in_turn<remove_file, power>},
     {"metatorn", "power", 5, in_turn<truncate_small_file, power>},
-    {"eio", "power", 9, in_turn<errors, power>},
+    {"eio", "power", 6, in_turn<errors, power>},
+    {"eio", "power", 3, in_turn<errors_of_small_file, power>},
     {"partsym", "power", 9, overlapping<partition, power>},
     {"kill9", "nsfault", 9, overlapping<kill, kill_name_server>},
     {"kill9", "roleswitch", 9, promote_beside_master},
     // Not in the catalogue: they widen the moment between an append and its flush.
     {"iostall", "power", 9, overlapping<hang, power>},
     {"ioslow", "power", 9, overlapping<slow, power>},
+    // Nor are these: a start on what a failed write has left, and a consumer that asks the slave.
+    {"eio", "", 5, in_turn<in_turn<errors, kill>, power>},
+    {"kill9", "", 5, overlapping<kill, crash_consumer>},
 });
 
 }  // namespace

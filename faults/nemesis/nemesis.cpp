@@ -35,6 +35,8 @@ bool extend(Plan& plan, const std::vector<Fault>& episode, const Arena& arena, L
             const Suspensions& allowed) {
   Plan longer = plan;
   longer.faults.insert(longer.faults.end(), episode.begin(), episode.end());
+  // Operators act on something that is broken.
+  if (std::ranges::none_of(longer.faults, breaks, &Fault::kind)) return false;
   if (limits == Limits::atlas && suspends_more(suspended_by(longer, arena), allowed)) return false;
   plan = std::move(longer);
   return !episode.empty();
@@ -42,6 +44,7 @@ bool extend(Plan& plan, const std::vector<Fault>& episode, const Arena& arena, L
 
 Suspensions allowed_in(const Arena& arena, std::uint64_t seed) {
   Suspensions allowed = suspended_by({}, arena);
+  allowed.insert({{Guarantee::replication, ""}, {Guarantee::resumption, ""}});
   if (!arena.sync_flush && is_on("flush-window", seed)) {
     allowed.insert({{Guarantee::durability, ""}, {Guarantee::delivery, ""}});
   }
@@ -54,7 +57,7 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
   const Member* const slave = drawing.any("slave");
   if (slave == nullptr || random.chance(1, 2)) return;
   const AtTime last{arena.inject + arena.hold};
-  Suspensions allowed;
+  Suspensions allowed = suspended_by(plan, arena);
   if (random.chance(1, 2)) {
     drawing.add(FaultKind::host_destroy, slave->name).when = last;
   } else {
@@ -64,7 +67,9 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
     }
     drawing.add(FaultKind::host_destroy, drawing.any("master")->name);
     drawing.add(FaultKind::operator_promote, slave->name).when = last;
-    allowed = {{Guarantee::delivery, ""}, {Guarantee::progress, ""}};
+    allowed.insert(
+        {{Guarantee::delivery, ""}, {Guarantee::progress, ""}, {Guarantee::replication, ""}});
+    if (arena.copies == 1) allowed.emplace(Guarantee::durability, "");
   }
   extend(plan, drawing.take(), arena, limits, allowed);
 }

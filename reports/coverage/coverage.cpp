@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "reports/record/run_result.hpp"
+
 namespace drydock::reports {
 
 std::string_view name_of(BrokerPhase phase) {
@@ -80,12 +82,16 @@ BrokerPhase CoverageWatch::phase_of(const Broker& broker) const {
 }
 
 void CoverageWatch::fault(std::string_view kind, std::string_view target) {
-  if (brokers_.empty()) return;
-  target = target.substr(0, target.find_first_of(" ,"));  // "HOST from OTHER"
-  const auto hit = std::ranges::find_if(brokers_, [&](const Broker& broker) {
-    return broker.name == target || broker.host == target;
-  });
-  faults_.insert(fault_feature(kind, phase_of(hit == brokers_.end() ? brokers_.front() : *hit)));
+  // Of "HOST from OTHER" the first side.
+  const FaultFact fault{.target = std::string(target.substr(0, target.find(" from ")))};
+  bool met = false;
+  for (const Broker& broker : brokers_) {
+    if (!fault.hits(broker.name) && !fault.hits(broker.host)) continue;
+    faults_.insert(fault_feature(kind, phase_of(broker)));
+    met = true;
+  }
+  if (met || brokers_.empty()) return;
+  faults_.insert(fault_feature(std::string(kind).append(kElsewhere), phase_of(brokers_.front())));
 }
 
 std::vector<std::string> CoverageWatch::features() const {

@@ -30,6 +30,8 @@ enum class BrokerPhase : std::uint8_t {
 };
 std::string_view name_of(BrokerPhase phase);
 
+// Behind the kind of a fault that has hit a client or a name server.
+inline constexpr std::string_view kElsewhere = "(elsewhere)";
 std::string fault_feature(std::string_view kind, BrokerPhase phase);
 // False of what happens for each message.
 bool is_rare(EventName event);
@@ -40,8 +42,8 @@ class CoverageWatch {
   void add_broker(std::string name, std::string host);
 
   void event(const TraceEvent& event);
-  // A fault takes effect now. One whose target is no broker or broker's host counts for the first
-  // broker.
+  // A fault takes effect now. One whose target is no broker or broker's host is noted with
+  // kElsewhere, and the phase of the first broker.
   void fault(std::string_view kind, std::string_view target);
 
   std::vector<std::string> features() const;

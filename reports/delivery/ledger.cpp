@@ -1,23 +1,25 @@
 #include "reports/delivery/ledger.hpp"
 
-#include <map>
-#include <utility>
-
 namespace drydock::reports {
 
-LedgerReport check_ledger(const History& history) {
-  // By consumer and key. An order that is in here with none was consumed.
-  std::map<std::pair<std::uint32_t, std::uint64_t>, std::int64_t> reservations;
-  for (const LedgerEntry& entry : history.ledger) {
-    reservations[{entry.consumer, entry.key}] += entry.what == LedgerEntry::What::reserved ? 1 : 0;
+void LedgerChecker::take(const LedgerEntry& entry) {
+  if (entry.consumer >= books_.size()) books_.resize(entry.consumer + 1);
+  std::vector<Order>& book = books_[entry.consumer];
+  if (entry.key >= book.size()) book.resize(entry.key + 1, Order::unseen);
+  Order& order = book[entry.key];
+
+  if (entry.what == LedgerEntry::What::consumed) {
+    if (order != Order::unseen) return;
+    order = Order::missing;
+    ++report_.missing;
+  } else if (order == Order::done) {
+    order = Order::done_twice;
+    ++report_.twice;
+  } else if (order != Order::done_twice) {
+    if (order == Order::missing) --report_.missing;
+    order = Order::done;
+    ++report_.done;
   }
-  LedgerReport report;
-  for (const auto& [order, count] : reservations) {
-    if (count == 0) ++report.missing;
-    if (count > 0) ++report.done;
-    if (count > 1) ++report.twice;
-  }
-  return report;
 }
 
 }  // namespace drydock::reports

@@ -10,7 +10,17 @@
 
 namespace drydock::reports {
 
-// O(n log n).
-LedgerReport check_ledger(const History& history);
+// Entries stream by; it keeps a byte for each order and consumer.
+class LedgerChecker {
+ public:
+  void take(const LedgerEntry& entry);
+  const LedgerReport& report() const { return report_; }
+
+ private:
+  enum class Order : std::uint8_t { unseen, missing, done, done_twice };
+
+  std::vector<std::vector<Order>> books_;  // By consumer and key.
+  LedgerReport report_;
+};
 
 }  // namespace drydock::reports

@@ -166,7 +166,8 @@ std::string_view why_unmeasured(const RunResult& run, const Expectation& expecta
 
 // What it means that a bound on it is exceeded: damage, or poor service.
 Verdict verdict_of_broken(Metric metric) {
-  const bool of_service = is_time(metric) || is_of_sends(metric) || is_of_broker(metric);
+  const bool of_service = is_time(metric) || is_of_sends(metric) || is_of_broker(metric) ||
+                          metric == Metric::recovery_needless_bytes;
   return of_service ? Verdict::slo : Verdict::safety;
 }
 
@@ -328,6 +329,11 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
     case Metric::delivery_skipped: return run.deliveries.skipped;
     case Metric::undelivered: return run.deliveries.undelivered;
     case Metric::delivered_out_of_order: return run.deliveries.out_of_order;
+    case Metric::flushed_loss: return run.loss.lost_flushed;
+    case Metric::stored_twice: return run.loss.stored_twice;
+    case Metric::replicas_unequal: return run.loss.replicas_unequal;
+    case Metric::delivery_rewind: return run.deliveries.rewind_ns;
+    case Metric::recovery_needless_bytes: return run.needless_scan_bytes;
     case Metric::effects_done: return run.deliveries.effects.done;
     case Metric::effects_missing: return run.deliveries.effects.missing;
     case Metric::effects_twice: return run.deliveries.effects.twice;
@@ -406,9 +412,9 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Dema
   }
 }
 
-void give_up(RunResult& run, std::string why) {
+void give_up(RunResult& run, std::string why, std::string_view cause) {
   run.verdict = Verdict::harness;
-  run.signature = "harness/no-answer";
+  run.signature = "harness/" + std::string(cause);
   run.note = std::move(why);
   LossReport loss;
   loss.read = false;

@@ -36,7 +36,8 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell,
 
 // Makes of it the result of a run in which the simulator itself failed: `harness`, and `why` as its
 // note. What only the final store tells is not known of it, and what was is dropped.
-void give_up(RunResult& run, std::string why);
+// `cause` is for the signature.
+void give_up(RunResult& run, std::string why, std::string_view cause = "exception");
 
 // Sets the expectations' answers and the cell's verdict from its runs.
 void judge_cell(CellResult& cell, const std::vector<Expectation>& of_the_cell);

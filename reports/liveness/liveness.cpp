@@ -30,12 +30,14 @@ Stall not_copying(const BrokerLook& middle, const BrokerLook& end, const BrokerL
               ", that of its master at " + count_text(master.end_of_log)};
 }
 
+bool is_master(const BrokerLook& broker) { return broker.master && !broker.destroyed; }
+
 Stall find_missing(const ClusterLook& middle, const ClusterLook& end, int copies) {
   const std::vector<BrokerLook>& brokers = end.brokers;
   const auto earlier = [&](const BrokerLook& broker) {
     return *std::ranges::find(middle.brokers, broker.name, &BrokerLook::name);
   };
-  const auto master = std::ranges::find(brokers, true, &BrokerLook::master);
+  const auto master = std::ranges::find_if(brokers, is_master);
   if (master == brokers.end()) return {"stuck", "master", "no broker is a master"};
   if (!master->serves) return not_serving(earlier(*master), *master);
 
@@ -53,13 +55,31 @@ Stall find_missing(const ClusterLook& middle, const ClusterLook& end, int copies
   return not_copying(earlier(*slave), *slave, *master, connections);
 }
 
+Stall with_last_error(Stall stall, const ClusterLook& end) {
+  if (!end.last_error.empty()) stall.detail += "; the last error: " + end.last_error;
+  return stall;
+}
+
 }  // namespace
 
 Stall diagnose_stall(const ClusterLook& middle, const ClusterLook& end, int copies) {
   ENSURE(middle.brokers.size() == end.brokers.size());
-  Stall stall = find_missing(middle, end, copies);
-  if (!end.last_error.empty()) stall.detail += "; the last error: " + end.last_error;
-  return stall;
+  return with_last_error(find_missing(middle, end, copies), end);
+}
+
+std::optional<Stall> diagnose_slaves(const ClusterLook& middle, const ClusterLook& end,
+                                     std::optional<std::int64_t> offset) {
+  const auto master = std::ranges::find_if(end.brokers, is_master);
+  const auto connections =
+      static_cast<std::int64_t>(end.slave_connections - middle.slave_connections);
+  for (std::size_t i = 0; i < end.brokers.size(); ++i) {
+    const BrokerLook& broker = end.brokers[i];
+    if (broker.destroyed) continue;
+    if (!broker.serves) return with_last_error(not_serving(middle.brokers.at(i), broker), end);
+    if (!offset || broker.end_of_log > *offset || master == end.brokers.end()) continue;
+    return with_last_error(not_copying(middle.brokers.at(i), broker, *master, connections), end);
+  }
+  return std::nullopt;
 }
 
 }  // namespace drydock::reports

@@ -5,6 +5,8 @@
 //   stuck       what is missing has not moved between them
 //   livelocked  it was started or connected again and again, and came no further
 //   slow        it came further: more time might do
+//
+// `healing` says whether clients are served as before, once writes have resumed.
 #pragma once
 
 #include <cstdint>
@@ -23,6 +25,7 @@ struct BrokerLook {
   int lives = 0;
   std::int64_t end_of_log = 0;     // Physical offset.
   std::int64_t disk_commands = 0;  // That its host has completed so far.
+  bool destroyed = false;
 };
 
 struct ClusterLook {
@@ -33,5 +36,9 @@ struct ClusterLook {
 
 // Both looks have the same brokers. `copies`: that a send waits for, the master's included.
 Stall diagnose_stall(const ClusterLook& middle, const ClusterLook& end, int copies);
+// Of a cluster that takes writes: a slave that does not serve, or whose log has not come beyond
+// `offset` if that is given; none if there is no such slave.
+std::optional<Stall> diagnose_slaves(const ClusterLook& middle, const ClusterLook& end,
+                                     std::optional<std::int64_t> offset);
 
 }  // namespace drydock::reports

@@ -1,4 +1,5 @@
 reports_liveness_lib = static_library('reports-liveness',
+  'healing.cpp',
   'liveness.cpp',
   dependencies: reports_record_dep,
   include_directories: root_include)

@@ -11,49 +11,21 @@ namespace {
 
 // The copies of one key.
 struct Found {
-  std::int64_t copies = 0;             // Those that a queue leads to.
+  std::int32_t copies = 0;             // Those that a queue leads to.
   bool intact = false;                 // One of them is.
   const StoredCopy* unread = nullptr;  // An intact one that is in the log alone.
 };
 
-// Sends sorted by key, each with the copies that were found of it.
-class Ledger {
- public:
-  explicit Ledger(const History& history) {
-    for (const SendRecord& send : history.sends) rows_.push_back({&send, {}});
-    std::sort(rows_.begin(), rows_.end(),
-              [](const Row& a, const Row& b) { return a.send->key < b.send->key; });
-    for (std::size_t i = 1; i < rows_.size(); ++i) {
-      ENSURE(rows_[i - 1].send->key != rows_[i].send->key);
-    }
-  }
-  // Null if nobody sent it: its key was never sent, or not by this attempt.
-  Found* find(const StoredCopy& copy) {
-    if (!copy.key_known) return nullptr;
-    const auto row =
-        std::lower_bound(rows_.begin(), rows_.end(), copy.key,
-                         [](const Row& a, std::uint64_t wanted) { return a.send->key < wanted; });
-    if (row == rows_.end() || row->send->key != copy.key) return nullptr;
-    return made(*row->send, copy.attempt) ? &row->found : nullptr;
-  }
-  template <class Visit>
-  void for_each(Visit visit) const {
-    for (const Row& row : rows_) visit(*row.send, row.found);
-  }
+// By the places of their sends in the history.
+using Findings = std::vector<Found>;
 
- private:
-  // Attempts are known once the send has ended.
-  static bool made(const SendRecord& send, std::uint64_t attempt) {
-    if (send.attempts.empty() || attempt == 0) return true;
-    return std::ranges::find(send.attempts, attempt, &AttemptRecord::id) != send.attempts.end();
-  }
-
-  struct Row {
-    const SendRecord* send;
-    Found found;
-  };
-  std::vector<Row> rows_;
-};
+// Its key was sent, and by this attempt. Attempts are known once the send has ended.
+bool was_sent(const StoredCopy& copy, const History& history) {
+  const SendRecord* const send = history.find(copy.key);
+  if (!copy.key_known || send == nullptr) return false;
+  if (send->attempts.empty() || copy.attempt == 0) return true;
+  return std::ranges::count(send->attempts, copy.attempt, &AttemptRecord::id) > 0;
+}
 
 void add_damage(std::string what, LossReport& report) {
   ++report.corrupt;
@@ -73,9 +45,10 @@ void count_copy(const FinalStore& store, const StoredCopy& copy, Found& found, L
   }
 }
 
-void count_copies(const FinalStore& store, Ledger& ledger, LossReport& report) {
+void count_copies(const History& history, const FinalStore& store, Findings& findings,
+                  LossReport& report) {
   for (const StoredCopy& copy : store.copies) {
-    Found* const found = ledger.find(copy);
+    Found* const found = was_sent(copy, history) ? &findings[copy.key - 1] : nullptr;
     if (found == nullptr && copy.torn_properties) {
       add_damage(
           store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
@@ -157,6 +130,18 @@ LostMessage lost_message(const SendRecord& send, const Found& found, const Final
   return lost;
 }
 
+// A master flushes whole records, a slave what it has got: so much may belong to one besides its
+// body.
+constexpr std::int64_t kRecordOverheadMax = 1'024;
+
+bool was_flushed(const SendRecord& send, const FinalStore& store,
+                 const std::vector<ReplicaFacts>& replicas) {
+  const MasterLife* const origin = origin_of(send, store);
+  if (origin == nullptr || !any_holds(origin->flushed, send.physical_offset)) return false;
+  return replicas.at(static_cast<std::size_t>(origin->broker)).read ||
+         any_holds(origin->flushed, send.physical_offset + send.body_bytes + kRecordOverheadMax);
+}
+
 // Of the log of the master that the group had at first.
 StoreFacts facts_of_master(const std::vector<ReplicaFacts>& replicas, std::int32_t group) {
   const auto master = std::ranges::find(replicas, group, &ReplicaFacts::group);
@@ -168,6 +153,9 @@ void count_send(const SendRecord& send, const Found& found, const FinalStore& st
                 const std::vector<ReplicaFacts>& replicas, std::int32_t group, LossReport& report) {
   const StoreFacts facts = facts_of_master(replicas, group);
   const bool stored = found.copies > 0;
+  if (!send.attempts.empty()) {
+    report.stored_twice += std::max<std::int64_t>(found.copies - std::ssize(send.attempts), 0);
+  }
   switch (send.outcome) {
     case SendOutcome::acked:
       ++report.acked;
@@ -179,6 +167,7 @@ void count_send(const SendRecord& send, const Found& found, const FinalStore& st
         ++report.expired;
         return;
       }
+      if (was_flushed(send, store, replicas)) ++report.lost_flushed;
       report.lost.push_back(
           lost_message(send, found, store, replicas, group, uncovered_at_fault(send, facts)));
       return;
@@ -206,11 +195,12 @@ LossReport check_loss(const History& history, const FinalStore& store,
   LossReport report;
   report.index_missed = store.index_missed;
   report.index_endless = store.index_endless;
-  Ledger ledger(history);
-  count_copies(store, ledger, report);
-  ledger.for_each([&](const SendRecord& send, const Found& found) {
-    count_send(send, found, store, replicas, history.group_of(send), report);
-  });
+  Findings findings(history.sends.size());
+  count_copies(history, store, findings, report);
+  for (const SendRecord& send : history.sends) {
+    ENSURE(history.find(send.key) == &send);
+    count_send(send, findings[send.key - 1], store, replicas, history.group_of(send), report);
+  }
   return report;
 }
 

@@ -6,7 +6,8 @@
 //   stopped_files   file systems that stopped themselves, in words
 //   provenance   how each copy of a lost message came and went
 //
-// This file: the checker. Pure.
+// This file: the checker. Pure; one pass over the store and one over the sends, with 16 bytes for
+// each of these.
 #pragma once
 
 #include "reports/record/final_store.hpp"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
 #include <vector>
 
@@ -11,76 +10,64 @@
 namespace drydock::reports {
 namespace {
 
-// The first copy of a send in one queue.
-struct Place {
-  const SendRecord* send = nullptr;
-  std::uint64_t invocation = 0;  // Its index in the history.
-  std::uint32_t producer = 0;
-  std::int32_t group = 0;  // Whose queue it is.
-  std::int32_t queue_id = 0;
-  std::int64_t queue_offset = 0;
-  std::int64_t physical_offset = 0;
-};
+// What readers get of one producer in one queue, in the order of that queue.
+using Line = std::vector<const StoredCopy*>;
+// By producer, group of brokers and queue id.
+using Lines = std::map<std::tuple<std::uint32_t, std::int32_t, std::int32_t>, Line>;
 
-auto position(const Place& place) {
-  return std::tuple(place.producer, place.group, place.queue_id, place.queue_offset,
-                    place.physical_offset);
-}
-
-bool same_line(const Place& a, const Place& b) {
-  return a.producer == b.producer && a.group == b.group && a.queue_id == b.queue_id;
-}
-
-// Places by producer, queue, and position in the queue, one per send and queue.
-std::vector<Place> places_of(const History& history, const FinalStore& store) {
-  std::map<std::uint64_t, std::uint64_t> invocations;
-  for (const SendRecord& send : history.sends) {
-    invocations.emplace(send.key, invocations.size());
-  }
-  std::vector<Place> places;
+Lines lines_of(const History& history, const FinalStore& store) {
+  Lines lines;
   for (const StoredCopy& copy : store.copies) {
-    const auto found = invocations.find(copy.key);
-    if (!copy.key_known || found == invocations.end()) continue;  // A phantom.
-    if (!copy.in_queue) continue;                                 // No reader gets it.
-    const SendRecord& send = history.sends[found->second];
-    places.push_back({&send, found->second, send.producer, copy.group, copy.queue_id,
-                      copy.queue_offset, copy.physical_offset});
+    const SendRecord* const send = history.find(copy.key);
+    if (!copy.key_known || send == nullptr || !copy.in_queue) continue;
+    lines[{send->producer, copy.group, copy.queue_id}].push_back(&copy);
   }
-  std::ranges::sort(places, {}, position);
-  std::set<std::tuple<std::uint64_t, std::int32_t, std::int32_t>> seen;
-  std::erase_if(places, [&](const Place& place) {
-    return !seen.emplace(place.invocation, place.group, place.queue_id).second;
-  });
-  return places;
+  const auto place = [](const StoredCopy* copy) {
+    return std::pair(copy->queue_offset, copy->physical_offset);
+  };
+  for (auto& [name, line] : lines) {
+    if (!std::ranges::is_sorted(line, {}, place)) std::ranges::sort(line, {}, place);
+  }
+  return lines;
 }
 
-bool acked_in_queue(const History& history, const Place& place) {
-  return place.send->outcome == SendOutcome::acked &&
-         std::ranges::any_of(place.send->attempts, [&](const AttemptRecord& attempt) {
-           return attempt.outcome == SendOutcome::acked && attempt.queue_id == place.queue_id &&
-                  history.group_of(attempt) == place.group;
+bool acked_in_queue(const History& history, const SendRecord& send, const StoredCopy& copy) {
+  return send.outcome == SendOutcome::acked &&
+         std::ranges::any_of(send.attempts, [&](const AttemptRecord& attempt) {
+           return attempt.outcome == SendOutcome::acked && attempt.queue_id == copy.queue_id &&
+                  history.group_of(attempt) == copy.group;
          });
+}
+
+// The latest invocation so far is kept: a message that was acknowledged before it comes too late.
+// `seen`: by key; all false before and after.
+void check_line(const History& history, const Line& line, std::vector<bool>& seen,
+                OrderReport& report) {
+  const StoredCopy* latest = line.front();
+  for (const StoredCopy* const copy : line) {
+    if (seen[copy->key]) continue;
+    seen[copy->key] = true;
+    if (copy->key >= latest->key) {
+      latest = copy;
+      continue;
+    }
+    const SendRecord& send = *history.find(copy->key);
+    if (latest->key <= send.invoked_by_completion || !acked_in_queue(history, send, *copy))
+      continue;
+    if (++report.violations > static_cast<std::int64_t>(kOrderExamplesMax)) continue;
+    report.examples.push_back(
+        {copy->key, latest->key, copy->queue_id, copy->queue_offset, latest->queue_offset});
+  }
+  for (const StoredCopy* const copy : line) seen[copy->key] = false;
 }
 
 }  // namespace
 
-// Along each queue the latest invocation so far is kept: a message that was acknowledged before it
-// comes too late.
 OrderReport check_order(const History& history, const FinalStore& store) {
   ENSURE(store.read);
   OrderReport report;
-  const std::vector<Place> places = places_of(history, store);
-  const Place* latest = nullptr;
-  for (const Place& place : places) {
-    if (latest != nullptr && !same_line(*latest, place)) latest = nullptr;
-    const bool late = latest != nullptr && acked_in_queue(history, place) &&
-                      latest->invocation >= place.send->invoked_by_completion;
-    if (late && ++report.violations <= static_cast<std::int64_t>(kOrderExamplesMax)) {
-      report.examples.push_back({place.send->key, latest->send->key, place.queue_id,
-                                 place.queue_offset, latest->queue_offset});
-    }
-    if (latest == nullptr || place.invocation > latest->invocation) latest = &place;
-  }
+  std::vector<bool> seen(history.sends.size() + 1);
+  for (const auto& [name, line] : lines_of(history, store)) check_line(history, line, seen, report);
   return report;
 }
 

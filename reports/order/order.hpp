@@ -21,7 +21,7 @@ namespace drydock::reports {
 
 inline constexpr std::size_t kOrderExamplesMax = 10;
 
-// `store.read` must hold. O(n log n).
+// `store.read` must hold. 8 bytes a copy; linear where queues follow the log.
 OrderReport check_order(const History& history, const FinalStore& store);
 
 }  // namespace drydock::reports

@@ -30,6 +30,11 @@ enum class Metric : std::uint8_t {
   delivery_skipped,
   undelivered,
   delivered_out_of_order,
+  flushed_loss,
+  stored_twice,
+  replicas_unequal,
+  delivery_rewind,
+  recovery_needless_bytes,
   effects_done,
   effects_missing,
   effects_twice,
@@ -76,8 +81,6 @@ bool is_of_waits(Metric metric);
 bool is_of_broker(Metric metric);
 // Whether it speaks of one consumer.
 bool is_of_consumer(Metric metric);
-// Whether the judge has to read the index for it.
-bool is_of_index(Metric metric);
 // Whether it speaks of one host's disk.
 bool is_of_disks(Metric metric);
 

@@ -88,6 +88,7 @@ struct MasterLife {
   LogRange wrote;
   std::vector<LogRange> expired = {};  // Deleted by the rules for old files and full disks.
   std::vector<std::vector<LogRange>> received = {};  // By broker: what its log has ever had of it.
+  std::vector<LogRange> flushed = {};                // By a broker that the judge has read.
 
   bool reached(std::size_t other, std::int64_t offset) const {
     return other < received.size() && any_holds(received[other], offset);

@@ -4,6 +4,8 @@
 //   record   the types of what was recorded: history, final store, facts of a run, results
 //   loss     the checker: which acknowledged messages are gone, and what else is wrong
 //   order    the checker: which messages a queue holds in another order than they were sent in
+//   delivery the checkers of what consumers were given, and of what they made of it
+//   replicas the checker: where a slave differs from its master
 //   liveness the checker: why a healed cluster takes no writes
 //   coverage what a run has exercised
 //   rto      for how long nothing could be written
@@ -43,9 +45,12 @@ struct AttemptRecord {
   friend bool operator==(const AttemptRecord&, const AttemptRecord&) = default;
 };
 
+// Of a message that carries no key that was sent.
+inline constexpr std::uint64_t kNoKey = 0;
+
 // One logical send: one key, one or more attempts.
 struct SendRecord {
-  std::uint64_t key = 0;
+  std::uint64_t key = 0;       // Its place in History::sends, from 1.
   std::uint32_t producer = 0;  // An index of History::producers.
   std::int64_t body_bytes = 0;
   // In the order of their invocation; none are known of a send that the run ended before.
@@ -76,13 +81,14 @@ struct ConsumerRecord {
   std::string name;
   std::string topic;
   std::int64_t started_ns = 0;
-  std::int64_t first_ns = -1;  // When it was given its first message; -1: never.
+  std::int64_t first_ns = -1;         // When it was given its first message; -1: never.
+  std::uint64_t newest_key = kNoKey;  // The highest that it was given.
 };
 
 // A message that a consumer was given.
 struct DeliveryRecord {
   std::uint32_t consumer = 0;  // An index of History::consumers.
-  std::uint64_t key = 0;       // 0: it carries none of ours.
+  std::uint64_t key = kNoKey;
   std::int32_t queue_id = 0;
   std::int64_t queue_offset = 0;
   std::int64_t physical_offset = -1;
@@ -102,14 +108,18 @@ struct LedgerEntry {
   What what = What::reserved;
 };
 
+// Sends are kept, since only the judge can tell whether one is lost. Deliveries and entries of
+// ledgers go to their checkers as they happen.
 struct History {
   std::vector<BrokerRecord> brokers;
   std::vector<ProducerRecord> producers;
   std::vector<ConsumerRecord> consumers;
-  std::vector<SendRecord> sends;           // In the order of their invocation.
-  std::vector<DeliveryRecord> deliveries;  // In the order in which they came.
-  std::vector<LedgerEntry> ledger;
+  std::vector<SendRecord> sends;  // In the order of their invocation.
 
+  // Null if nobody has sent it.
+  const SendRecord* find(std::uint64_t key) const {
+    return key == kNoKey || key > sends.size() ? nullptr : &sends[key - 1];
+  }
   std::int64_t timeout_ns(const SendRecord& send) const {
     return producers.at(send.producer).timeout_ns;
   }

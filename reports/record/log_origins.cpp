@@ -30,7 +30,7 @@ void LogOrigins::recovered(std::size_t broker, Role role, std::int64_t end, std:
     extend(broker, {told_to, end});
     if (log.role == Role::master) lives_[log.life].last_append_ns = now_ns;  // At the latest.
   }
-  log.end = end;
+  log.end = log.flushed_to = end;
   const std::optional<Role> before = std::exchange(log.role, role);
   if (role == Role::slave) return;
   if (before == Role::slave) {
@@ -80,12 +80,25 @@ void LogOrigins::add(std::size_t broker, Part part) {
   std::vector<std::vector<LogRange>>& received = lives_[part.life].received;
   if (broker >= received.size()) received.resize(broker + 1);
   join(received[broker], part.range);
-  std::vector<Part>& parts = logs_[broker].parts;
+  put_behind(logs_[broker].parts, part);
+}
+
+void LogOrigins::put_behind(std::vector<Part>& parts, Part part) {
   if (parts.empty() || parts.back().life != part.life || parts.back().range.to != part.range.from) {
     parts.push_back(part);
   } else {
     parts.back().range.to = part.range.to;
   }
+}
+
+void LogOrigins::flushed(std::size_t broker, std::int64_t end) {
+  Log& log = log_of(broker);
+  end = std::min(end, log.end);
+  for (Part part : log.parts) {
+    part.range = {std::max(part.range.from, log.flushed_to), std::min(part.range.to, end)};
+    if (part.range.from < part.range.to) put_behind(log.flushed, part);
+  }
+  log.flushed_to = std::max(log.flushed_to, end);
 }
 
 void LogOrigins::deleted(std::size_t broker, std::int64_t begin) {
@@ -110,7 +123,10 @@ std::int32_t LogOrigins::author_of(std::size_t broker, LogRange range) const {
 
 std::vector<MasterLife> LogOrigins::lives(const std::vector<std::size_t>& read) const {
   std::vector<MasterLife> all = lives_;
-  for (const std::size_t broker : read) expire(logs_.at(broker).deleted, all);
+  for (const std::size_t broker : read) {
+    expire(logs_.at(broker).deleted, all);
+    for (const Part& part : logs_[broker].flushed) join(all[part.life].flushed, part.range);
+  }
   return all;
 }
 

@@ -22,6 +22,8 @@ class LogOrigins {
   // From now on the slave appends what this master sends.
   void follows(std::size_t slave, std::size_t master);
   void appended(std::size_t broker, LogRange range, std::int64_t now_ns);
+  // A flush has covered the log up to `end`.
+  void flushed(std::size_t broker, std::int64_t end);
   // The rules for old files and full disks have deleted everything in front of `begin`.
   void deleted(std::size_t broker, std::int64_t begin);
 
@@ -44,6 +46,8 @@ class LogOrigins {
     std::size_t life = 0;               // Of a master: its present one.
     std::optional<std::size_t> master;  // Of a slave.
     std::int64_t end = 0;
+    std::int64_t flushed_to = 0;
+    std::vector<Part> flushed;  // At any time, whatever has become of them.
     // In order. Those behind `end` stay until the next append: another recovery may find them.
     std::vector<Part> parts;
     std::vector<Part> deleted;  // While readers did not have this broker.
@@ -52,6 +56,7 @@ class LogOrigins {
   Log& log_of(std::size_t broker);
   void add(std::size_t broker, Part part);
   void extend(std::size_t broker, LogRange range);
+  static void put_behind(std::vector<Part>& parts, Part part);
   static void expire(const std::vector<Part>& parts, std::vector<MasterLife>& lives);
 
   std::vector<Log> logs_;

@@ -115,6 +115,11 @@ std::string_view name_of(Metric metric) {
     case Metric::delivery_skipped: return "delivery_skipped";
     case Metric::undelivered: return "undelivered";
     case Metric::delivered_out_of_order: return "delivered_out_of_order";
+    case Metric::flushed_loss: return "flushed_loss";
+    case Metric::stored_twice: return "stored_twice";
+    case Metric::replicas_unequal: return "replicas.unequal";
+    case Metric::delivery_rewind: return "delivery.rewind";
+    case Metric::recovery_needless_bytes: return "recovery.needless_bytes";
     case Metric::effects_done: return "effects.done";
     case Metric::effects_missing: return "effects.missing";
     case Metric::effects_twice: return "effects.twice";
@@ -150,8 +155,8 @@ std::string_view name_of(Metric metric) {
 bool is_time(Metric metric) {
   return is_outage(metric) || metric == Metric::registration_gap ||
          metric == Metric::recovery_steady || metric == Metric::delivery_first ||
-         metric == Metric::wait_longest || metric == Metric::wait_total ||
-         metric == Metric::send_p50 || metric == Metric::send_p99 ||
+         metric == Metric::delivery_rewind || metric == Metric::wait_longest ||
+         metric == Metric::wait_total || metric == Metric::send_p50 || metric == Metric::send_p99 ||
          metric == Metric::send_longest || metric == Metric::disk_read_await;
 }
 
@@ -164,7 +169,7 @@ bool is_of_store(Metric metric) {
   const bool of_devices = metric == Metric::stale_reads || metric == Metric::foreign_writes;
   return !is_outage(metric) && !is_of_sends(metric) && !is_of_waits(metric) &&
          !is_of_broker(metric) && !is_of_consumer(metric) && !is_of_disks(metric) && !of_devices &&
-         metric != Metric::properties_broken;
+         metric != Metric::properties_broken && metric != Metric::recovery_needless_bytes;
 }
 
 bool is_of_sends(Metric metric) {
@@ -187,10 +192,6 @@ bool is_of_broker(Metric metric) {
 }
 
 bool is_of_consumer(Metric metric) { return metric == Metric::delivery_first; }
-
-bool is_of_index(Metric metric) {
-  return metric == Metric::index_missed || metric == Metric::index_endless;
-}
 
 bool is_of_disks(Metric metric) {
   return metric >= Metric::disk_reads_per_s && metric <= Metric::disk_hit_percent;

@@ -185,6 +185,13 @@ struct LossReport {
   // never ends; 0 if no expectation speaks of the index.
   std::int64_t index_missed = 0;
   std::int64_t index_endless = 0;
+  // Of `lost`, those that the broker which was read had flushed: no window of an asynchronous flush
+  // or copy explains them.
+  std::int64_t lost_flushed = 0;
+  std::int64_t stored_twice = 0;  // Of `duplicates`, those beyond one for each attempt.
+  // Records in which slaves differ from their master (reports/replicas); 0 if no expectation speaks
+  // of them.
+  std::int64_t replicas_unequal = 0;
 
   // Lost, although the log has it: its queue does not lead to it.
   std::int64_t lost_in_log() const {
@@ -232,6 +239,9 @@ struct DeliveryReport {
                                   // those to which the consumer had not come yet.
   std::int64_t out_of_order = 0;  // First given after a later one of their queue.
   LedgerReport effects = {};
+  // How long before the first fault the oldest record had been delivered that came again: by so
+  // much the stored offsets were behind.
+  std::int64_t rewind_ns = 0;
 
   friend bool operator==(const DeliveryReport&, const DeliveryReport&) = default;
 };
@@ -385,10 +395,10 @@ struct TakeoverFacts {
   friend bool operator==(const TakeoverFacts&, const TakeoverFacts&) = default;
 };
 
-// Why a cluster that was healed took no writes (reports/liveness).
+// Why a cluster that was healed did not work as before (reports/liveness).
 struct Stall {
-  std::string manner;   // "stuck", "livelocked" or "slow".
-  std::string missing;  // "master", "slave", "copy" or "answer".
+  std::string manner;   // "stuck", "livelocked", "slow" or "metastable".
+  std::string missing;  // "master", "slave", "copy", "answer", "route", "delivery" or "speed".
   std::string detail;
 };
 
@@ -420,6 +430,7 @@ struct RunResult {
   OrderReport order;
   DeliveryReport deliveries;
   RtoReport rto;
+  std::int64_t needless_scan_bytes = 0;  // The most of any recovery (reports/rto/needless_scan).
   BaselineReport baseline;
   std::vector<SendsReport> sends;     // Of all producers together, then of each.
   std::vector<DiskUse> disks;         // During the phase `hold`: of each host with a disk.

@@ -161,6 +161,9 @@ Json json_of(const LossReport& loss) {
           {"corrupt", of_store(loss.corrupt)},
           {"damage", loss.damage},
           {"phantoms", of_store(loss.phantoms)},
+          {"lost_flushed", of_store(loss.lost_flushed)},
+          {"stored_twice", of_store(loss.stored_twice)},
+          {"replicas_unequal", of_store(loss.replicas_unequal)},
           {"index_missed", of_store(loss.index_missed)},
           {"index_endless", of_store(loss.index_endless)}};
 }
@@ -180,6 +183,9 @@ LossReport loss_from(const Json& json) {
   loss.corrupt = json.at("corrupt");
   loss.damage = json.at("damage").get<std::vector<std::string>>();
   loss.phantoms = json.at("phantoms");
+  loss.lost_flushed = json.at("lost_flushed");
+  loss.stored_twice = json.at("stored_twice");
+  loss.replicas_unequal = json.at("replicas_unequal");
   loss.index_missed = json.at("index_missed");
   loss.index_endless = json.at("index_endless");
   return loss;
@@ -207,6 +213,7 @@ Json json_of(const DeliveryReport& deliveries, bool store_read) {
           {"gone", of_store(deliveries.gone)},
           {"undelivered", of_store(deliveries.undelivered)},
           {"out_of_order", of_store(deliveries.out_of_order)},
+          {"rewind_ns", of_store(deliveries.rewind_ns)},
           {"effects_done", of_store(deliveries.effects.done)},
           {"effects_missing", of_store(deliveries.effects.missing)},
           {"effects_twice", of_store(deliveries.effects.twice)}};
@@ -220,7 +227,8 @@ DeliveryReport deliveries_from(const Json& json) {
           json.at("gone"),
           json.at("undelivered"),
           json.at("out_of_order"),
-          effects};
+          effects,
+          json.at("rewind_ns")};
 }
 
 OrderReport order_from(const Json& json) {
@@ -412,6 +420,7 @@ Json json_of(const RunResult& run) {
                {"ownership",
                 {{"stale_reads", run.ownership.stale_reads},
                  {"foreign_writes", run.ownership.foreign_writes}}},
+               {"needless_scan_bytes", run.needless_scan_bytes},
                {"takeovers", takeovers}};
   add_operations(json, run);
   return json;
@@ -535,6 +544,7 @@ RunResult run_from_json(const std::string& text) {
   }
   run.ownership = {json.at("ownership").at("stale_reads"),
                    json.at("ownership").at("foreign_writes")};
+  run.needless_scan_bytes = json.at("needless_scan_bytes");
   for (const Json& each : json.at("takeovers")) run.takeovers.push_back(takeover_from(each));
   return run;
 }

@@ -1,4 +1,5 @@
 reports_rto_lib = static_library('reports-rto',
+  'needless_scan.cpp',
   'rto.cpp',
   'stages.cpp',
   'steady.cpp',

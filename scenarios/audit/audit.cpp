@@ -8,6 +8,7 @@
 #include "engine/runtime/sync.hpp"
 #include "scenarios/audit/log_walk.hpp"
 #include "scenarios/audit/queue_files.hpp"
+#include "scenarios/audit/record_decoder.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -17,6 +18,8 @@ namespace {
 constexpr Duration kDispatchTime = Duration::s(1);
 // Unless it waits for a disk or for memory: then it is looked at so often.
 constexpr Duration kLookInterval = Duration::ms(100);
+// More than a record of the default maxMessageSize.
+constexpr std::int64_t kPieceBytes = 5 << 20;
 
 class Audit {
  public:
@@ -73,10 +76,12 @@ class Audit {
     Result<std::vector<FileInfo>> files =
         co_await context_.files.list(worker_, request_.commit_log_path);
     if (!files) co_return failed("list", request_.commit_log_path, files.error());
+    const std::int64_t expired_to = request_.begin_offset ? request_.begin_offset() : 0;
+    store_.begin_offset = expired_to;
     std::int64_t next = -1;
     for (const FileInfo& info : *files) {
       const std::int64_t begin = position_of_name(info.name);
-      if (info.is_directory || begin < 0) continue;
+      if (info.is_directory || begin < expired_to) continue;
       if (begin >= request_.end_offset) break;
       if (next < 0) store_.begin_offset = begin;
       if (next >= 0 && begin != next)
@@ -86,7 +91,7 @@ class Audit {
       if (!read) co_return false;
       next = begin + request_.file_bytes;
     }
-    const std::int64_t from = std::max<std::int64_t>(next, 0);
+    const std::int64_t from = std::max(next, expired_to);
     if (request_.end_offset > from) {
       store_.damaged.push_back({from, request_.end_offset - from, "the last files are missing"});
     }
@@ -100,14 +105,30 @@ class Audit {
   };
 
   Task<bool> walk_file(LogFile file) {
-    const std::int64_t length = end_of(file) - file.begin;
-    Result<SharedBytes> bytes = co_await read(file, 0, length);
+    std::int64_t at = file.begin;
+    // A piece at a time: all but the front of a file may be one blank record.
+    while (end_of(file) - at > kPieceBytes) {
+      Result<SharedBytes> piece = co_await read(file, at - file.begin, kPieceBytes);
+      if (!piece) co_return failed("read", file.path, piece.error());
+      const WholeMessages whole = whole_messages(piece->span());
+      const std::size_t damaged_before = store_.damaged.size();
+      walk_log_file(at, piece->span().first(whole.bytes), names_, store_);
+      if (store_.damaged.size() > damaged_before) {
+        store_.damaged.back().bytes = end_of(file) - store_.damaged.back().physical_offset;
+        co_return true;
+      }
+      at += static_cast<std::int64_t>(whole.bytes);
+      if (at + whole.blank_bytes == end_of(file)) co_return true;
+      if (whole.bytes == 0) break;
+    }
+    const std::int64_t length = end_of(file) - at;
+    Result<SharedBytes> bytes = co_await read(file, at - file.begin, length);
     if (!bytes) co_return failed("read", file.path, bytes.error());
     const auto present = static_cast<std::int64_t>(bytes->size());
     if (present != length) {
-      store_.damaged.push_back({file.begin + present, length - present, "the file ends early"});
+      store_.damaged.push_back({at + present, length - present, "the file ends early"});
     }
-    walk_log_file(file.begin, bytes->span(), names_, store_);
+    walk_log_file(at, bytes->span(), names_, store_);
     co_return true;
   }
 

@@ -23,6 +23,8 @@ struct AuditRequest {
   std::optional<IndexRequest> index;  // None: nobody asks for what the index finds.
   // Whether the broker has a round of its dispatch under way. Empty: there is no such broker.
   std::function<bool()> dispatching;
+  // Files in front of it have expired, and wait for their removal. Empty: none do.
+  std::function<std::int64_t()> begin_offset = {};
 };
 
 // Lets a second pass, in which the broker dispatches the end of its log, and waits for as long as

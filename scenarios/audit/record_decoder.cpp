@@ -1,6 +1,6 @@
 #include "scenarios/audit/record_decoder.hpp"
 
-#include <zlib.h>
+#include <libdeflate.h>
 
 #include <algorithm>
 #include <optional>
@@ -62,8 +62,7 @@ DecodedRecord damaged(std::string_view why) {
 
 // CRC-32 without its highest bit, as RocketMQ stores it.
 std::uint32_t checksum_of(std::span<const std::byte> bytes) {
-  const auto* const data = reinterpret_cast<const Bytef*>(bytes.data());
-  return static_cast<std::uint32_t>(crc32(0, data, static_cast<uInt>(bytes.size()))) & 0x7fffffff;
+  return libdeflate_crc32(0, bytes.data(), bytes.size()) & 0x7fffffff;
 }
 
 // Ten decimal digits, the lowest one first; none if that is not what they are.
@@ -118,6 +117,18 @@ DecodedRecord decode_message(std::span<const std::byte> bytes, std::uint32_t mag
 }
 
 }  // namespace
+
+WholeMessages whole_messages(std::span<const std::byte> bytes) {
+  for (std::size_t at = 0;;) {
+    Cursor head(bytes.subspan(at));
+    const auto total = static_cast<std::size_t>(head.integer(4));
+    const auto magic = static_cast<std::uint32_t>(head.integer(4));
+    if (head.beyond()) return {at};
+    if (magic == kMagicBlank) return {at, static_cast<std::int64_t>(total)};
+    if (total == 0 || total > bytes.size() - at) return {at};
+    at += total;
+  }
+}
 
 DecodedRecord decode_record(std::span<const std::byte> bytes) {
   Cursor head(bytes);

@@ -50,6 +50,13 @@ struct DecodedRecord {
 // into `bytes`.
 DecodedRecord decode_record(std::span<const std::byte> bytes);
 
+// The messages at the start of some bytes of a file that end within them, by their heads alone.
+struct WholeMessages {
+  std::size_t bytes = 0;
+  std::int64_t blank_bytes = 0;  // That a blank record behind them claims; 0: none is there.
+};
+WholeMessages whole_messages(std::span<const std::byte> bytes);
+
 // The value of a property in RocketMQ's encoding (name 0x01 value 0x02 ...), or empty. The last one
 // of several counts.
 std::string_view property(std::string_view properties, std::string_view name);

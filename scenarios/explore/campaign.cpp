@@ -17,6 +17,9 @@ constexpr std::int64_t kIndexEntriesJudged = 100'000;
 // Name servers forget a broker after 120 s; it registers, and clients ask for routes, every 30 s.
 constexpr Duration kHealTime = Duration::s(180);
 
+// For topics and offsets.
+constexpr Duration kSlaveAsksEvery = Duration::s(63);
+
 Duration heal_time_of(const Drill& drill) {
   const Duration boot = std::ranges::max(drill.hosts, {}, &HostSpec::boot).boot;
   return std::max(drill.phases.heal.at_most, kHealTime + boot);
@@ -31,12 +34,23 @@ faults::Member member_of(const Drill& drill, const std::string& name, const std:
   return member;
 }
 
+// Of those that a consumer may be given when it starts again (HA reference, section 9). It stores
+// them after 10 s and then every 5 s, which the master saves. A second is for the way.
+Duration age_of_offsets(const Drill& drill, const Cell& cell) {
+  const Duration saved = Duration::s(11) + master_of(drill, cell).flush_consumer_offset_interval;
+  return drill.brokers.size() > 1 ? std::max(saved, kSlaveAsksEvery + Duration::s(6)) : saved;
+}
+
 // Loss, corruption, disorder and skipped messages are damage unless an expectation allows them; the
 // others only if one forbids them.
-std::vector<std::string> conditions_of(const faults::Suspensions& suspended,
-                                       const StoreConfiguration& store) {
-  std::vector<std::string> conditions = {"failed_stored = 0"};
-  if (suspended.contains(Guarantee::durability)) conditions.emplace_back("acked_loss >= 0");
+std::vector<std::string> conditions_of(const faults::Suspensions& suspended, const Drill& drill,
+                                       const Cell& cell) {
+  const StoreConfiguration& store = master_of(drill, cell).store;
+  std::vector<std::string> conditions = {"failed_stored = 0", "stored_twice = 0"};
+  if (suspended.contains(Guarantee::durability)) {
+    conditions.emplace_back("acked_loss >= 0");
+    if (!suspended.contains(Guarantee::integrity)) conditions.emplace_back("flushed_loss = 0");
+  }
   if (suspended.contains(Guarantee::delivery)) {
     conditions.emplace_back("delivery_skipped >= 0");
   } else {
@@ -47,17 +61,24 @@ std::vector<std::string> conditions_of(const faults::Suspensions& suspended,
   } else if (store.message_index_enable && store.index.entries <= kIndexEntriesJudged) {
     conditions.insert(conditions.end(), {"index.endless = 0", "index.missed = 0"});
   }
+  if (!suspended.contains(Guarantee::replication) && drill.brokers.size() > 1) {
+    conditions.emplace_back("replicas.unequal = 0");
+  }
+  if (!suspended.contains(Guarantee::resumption)) {
+    conditions.emplace_back("recovery.needless_bytes = 0");
+    conditions.push_back("delivery.rewind <= " + text_of(age_of_offsets(drill, cell)));
+  }
   return conditions;
 }
 
-void set_demands(ScenarioText& scenario, const faults::Suspensions& suspended,
-                 const StoreConfiguration& store) {
+void set_demands(ScenarioText& scenario, const faults::Suspensions& suspended, const Drill& drill,
+                 const Cell& cell) {
   const bool progress = !suspended.contains(Guarantee::progress);
   scenario.set("/demands", progress ? "safety-and-progress" : "safety");
-  scenario.set_json("/phases/heal", progress ? R"({"until": "writes-resume", "then": "2 s"})"
+  scenario.set_json("/phases/heal", progress ? R"({"until": "writes-resume", "then": "1 s"})"
                                              : R"({"until": "brokers-serving", "then": "5 s"})");
   scenario.set_json("/expectations", "[]");
-  for (const std::string& condition : conditions_of(suspended, store)) {
+  for (const std::string& condition : conditions_of(suspended, drill, cell)) {
     scenario.set("/expectations/-/every_run", condition);
   }
   scenario.erase("/why");
@@ -114,6 +135,8 @@ faults::Arena arena_of(const Drill& drill, const Cell& cell, const HasVolatileCa
     broker.volatile_cache = has_cache(*disk_of(drill, spec.host));
     broker.store_root = cell.brokers[i].store.store_path_root;
     broker.log_directory = cell.brokers[i].store.commit_log_path();
+    broker.queue_file = cell.brokers[i].store.consume_queue_path() + "/" +
+                        drill.producers.at(0).topic + "/0/" + std::string(20, '0');
     arena.members.push_back(std::move(broker));
   }
   const auto add_all = [&](const auto& specs, const char* role) {
@@ -122,7 +145,10 @@ faults::Arena arena_of(const Drill& drill, const Cell& cell, const HasVolatileCa
     }
   };
   add_all(drill.name_servers, "nameserver");
-  add_all(drill.producers, "producer");
+  for (const ProducerSpec& spec : drill.producers) {
+    arena.members.push_back(member_of(drill, spec.name, spec.host, "producer"));
+    arena.members.back().rate_per_second = spec.rate_per_second;
+  }
   add_all(drill.consumers, "consumer");
 
   const StoreConfiguration& store = master_of(drill, cell).store;
@@ -130,6 +156,11 @@ faults::Arena arena_of(const Drill& drill, const Cell& cell, const HasVolatileCa
   arena.sync_flush = waits && store.flush_disk_type == FlushDiskType::sync_flush;
   arena.transient_pool = store.has_transient_pool();
   arena.copies = waits ? copies_awaited(drill, cell) : 1;
+  const auto asks = [](const auto& client) { return client.broker.empty(); };
+  arena.clients_ask_for_routes =
+      std::ranges::all_of(drill.producers, asks) && std::ranges::all_of(drill.consumers, asks);
+  arena.slaves_know_topics =
+      drill.phases.warm.until == PhaseEnd::time && drill.phases.warm.at_most > kSlaveAsksEvery;
   arena.inject = std::max(arena.inject, drill.phases.inject.at_most);
   return arena;
 }
@@ -173,7 +204,7 @@ DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
   trial.plan = std::move(drawn.plan);
   trial.scenario.set("/phases/inject", text_of(arena.inject));
   trial.scenario.set("/phases/hold", text_of(arena.hold));
-  set_demands(trial.scenario, suspended, master_of(drill, cell).store);
+  set_demands(trial.scenario, suspended, drill, cell);
   trial.scenario.set("/phases/heal/at_most", text_of(heal_time_of(drill)));
   set_behaviour(trial);
   return {std::move(trial), drill.id, cell.id, std::move(drawn.generators), std::move(suspended)};

@@ -101,6 +101,9 @@ Effect effect_of(std::span<const Outcome> outcomes) {
     effect.lost += std::max<std::int64_t>(outcome.lost, 0);
     if (outcome.lost < 0) ++effect.unread;
     if (outcome.rto_ns < 0) ++effect.unresumed;
+    // safety/acked_loss is an expected loss that has not come.
+    const bool unsafe = outcome.verdict == reports::Verdict::safety && outcome.lost == 0;
+    if (unsafe && outcome.signature != "safety/acked_loss") effect.damage = outcome.signature;
     rtos.push_back(outcome.rto_ns < 0 ? kNever : outcome.rto_ns);
     p99s.push_back(outcome.p99_ns);
   }

@@ -33,6 +33,7 @@ struct Effect {
   std::int64_t unresumed = 0;  // Runs without a write after their fault.
   std::int64_t rto_ns = -1;    // Median; -1: never.
   std::int64_t p99_ns = 0;     // Median.
+  std::string damage = {};  // The signature of a run that is unsafe in another way than by a loss.
 
   // A cluster that acknowledges nothing loses nothing, and is no remedy.
   bool loses_nothing() const { return lost == 0 && unread == 0 && acked > 0; }

@@ -9,7 +9,7 @@ scenarios_workload_lib = static_library('scenarios-workload',
   'records.cpp',
   'standby_program.cpp',
   'writer_program.cpp',
-  dependencies: [client_dep, scenarios_drill_dep],
+  dependencies: [reports_delivery_dep, client_dep, scenarios_drill_dep],
   include_directories: root_include)
 scenarios_workload_dep = declare_dependency(link_with: scenarios_workload_lib,
-  dependencies: [client_dep, scenarios_drill_dep])
+  dependencies: [reports_delivery_dep, client_dep, scenarios_drill_dep])

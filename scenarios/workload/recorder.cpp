@@ -34,11 +34,17 @@ std::uint32_t Recorder::consumer(const std::string& name, const std::string& top
   return index;
 }
 
-void Recorder::delivered(const reports::DeliveryRecord& delivery) {
+void Recorder::delivered(reports::DeliveryRecord delivery) {
   reports::ConsumerRecord& consumer = history_.consumers.at(delivery.consumer);
   if (consumer.first_ns < 0) consumer.first_ns = now_();
-  history_.deliveries.push_back(delivery);
-  history_.deliveries.back().at_ns = now_();
+  if (history_.find(delivery.key) == nullptr) delivery.key = reports::kNoKey;
+  consumer.newest_key = std::max(consumer.newest_key, delivery.key);
+  delivery.at_ns = now_();
+  deliveries_.take(delivery);
+}
+
+void Recorder::book(const reports::LedgerEntry& entry) {
+  if (history_.find(entry.key) != nullptr) ledger_.take(entry);
 }
 
 std::uint64_t Recorder::invoked(std::uint32_t producer, std::int64_t body_bytes) {

@@ -9,7 +9,8 @@
 #include <vector>
 
 #include "engine/client/producer.hpp"
-#include "reports/record/history.hpp"
+#include "reports/delivery/delivery.hpp"
+#include "reports/delivery/ledger.hpp"
 
 namespace drydock::scenarios {
 
@@ -33,8 +34,8 @@ class Recorder {
 
   // The same for consumers.
   std::uint32_t consumer(const std::string& name, const std::string& topic);
-  void delivered(const reports::DeliveryRecord& delivery);
-  void book(const reports::LedgerEntry& entry) { history_.ledger.push_back(entry); }
+  void delivered(reports::DeliveryRecord delivery);
+  void book(const reports::LedgerEntry& entry);
 
   // When the latest acknowledged send had been invoked: writes work since then. -1: none was.
   std::int64_t latest_acked_invocation_ns() const { return latest_acked_invocation_ns_; }
@@ -43,11 +44,15 @@ class Recorder {
   std::int64_t unanswered_sends() const { return std::ssize(history_.sends) - completed_; }
 
   const reports::History& history() const { return history_; }
+  const reports::DeliveryChecker& deliveries() const { return deliveries_; }
+  const reports::LedgerChecker& ledger() const { return ledger_; }
 
  private:
   std::function<std::int64_t()> now_;
   std::function<std::int32_t(Endpoint)> broker_at_;
   reports::History history_;
+  reports::DeliveryChecker deliveries_;
+  reports::LedgerChecker ledger_;
   std::int64_t latest_acked_invocation_ns_ = -1;
   std::int64_t completed_ = 0;
 };

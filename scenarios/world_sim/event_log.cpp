@@ -15,9 +15,13 @@ Context& EventLog::traced(Context& context, std::size_t broker, bool as_master) 
 
 void EventLog::keep(Entry entry) {
   BrokerState& it = state(entry.broker);
-  if (entry.name == EventName::store_flushed) it.flushed_to = entry.a;
+  if (entry.name == EventName::store_flushed) {
+    it.flushed_to = entry.a;
+    origins_.flushed(entry.broker, entry.a);
+  }
   if (entry.name == EventName::store_recovery_finished) {
     it.flushed_to = entry.a;
+    if (entry.a < it.begin) it.begin = 0;  // It is another log.
     it.last_append.reset();
     it.last_flush.reset();
     it.last_commit.reset();
@@ -124,7 +128,15 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
       [[fallthrough]];
     case EventName::store_committed:
     case EventName::store_flushed: log_.keep({name, broker_, log_.kernel_.now(), a, b}); break;
-    case EventName::store_file_deleted: log_.origins_.deleted(broker_, b); break;
+    case EventName::store_file_deleted:
+      log_.origins_.deleted(broker_, b);
+      log_.state(broker_).begin = std::max(log_.state(broker_).begin, b);
+      break;
+    case EventName::store_recovery_started: {
+      BrokerState& it = log_.state(broker_);
+      if (it.lives > 1) it.earliest_scan = std::min(it.earliest_scan.value_or(a), a);
+      break;
+    }
     case EventName::serving_started:
       log_.serving_.push_back(a);
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {

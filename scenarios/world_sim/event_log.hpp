@@ -50,10 +50,16 @@ class EventLog {
   reports::StoreFacts store_facts(std::size_t broker, std::int64_t fault_ns) const;
   // Where its log ended when it began to serve as the master; all of its lives as one.
   std::vector<reports::MasterBegin> master_begins(std::size_t broker) const;
+  // What lies in front of it has expired, also if its file is still there, or there again.
+  std::int64_t begin_of_log(std::size_t broker) const { return states_.at(broker).begin; }
   // The end of its log as the last recovery or append left it; 0 if there was none.
   std::int64_t end_of_log(std::size_t broker) const;
   // How far the last flush or recovery has covered it. The broker has begun a life.
   std::int64_t flushed_to(std::size_t broker) const { return states_.at(broker).flushed_to; }
+  // The lowest offset at which a recovery has begun, but for that of its first start.
+  std::optional<std::int64_t> earliest_scan(std::size_t broker) const {
+    return states_.at(broker).earliest_scan;
+  }
   const reports::LogOrigins& origins() const { return origins_; }
   // With full provenance: all that the broker told of its log.
   std::vector<reports::StoreEvent> store_events(std::size_t broker) const;
@@ -86,8 +92,10 @@ class EventLog {
     std::optional<std::size_t> last_append;
     std::optional<std::size_t> last_flush;
     std::optional<std::size_t> last_commit;
+    std::int64_t begin = 0;
     std::int64_t flushed_to = 0;
     std::int64_t address = -1;
+    std::optional<std::int64_t> earliest_scan;
     bool master = false;  // In its latest life.
     std::vector<reports::MasterBegin> master_begins;
     std::int64_t registered_ns = 0;  // The latest time in this life, or that of its start.

@@ -15,6 +15,7 @@ scenarios_world_sim_lib = static_library('scenarios-world-sim',
   'memory_of_host.cpp',
   'pool_of_broker.cpp',
   'modelled.cpp',
+  'run_healing.cpp',
   'runner.cpp',
   'sim_run.cpp',
   'sim_world.cpp',
@@ -29,8 +30,8 @@ scenarios_world_sim_lib = static_library('scenarios-world-sim',
   'world_operators.cpp',
   'world_programs.cpp',
   dependencies: [nameserver_dep, scenarios_audit_dep, scenarios_loader_dep, reports_loss_dep, reports_order_dep, reports_delivery_dep, reports_evidence_dep, reports_rto_dep, reports_latency_dep,
-    reports_liveness_dep, reports_coverage_dep, scenarios_explore_dep, faults_on_sim_dep, sim_net_dep, sim_disk_dep, sim_fs_dep],
+    reports_liveness_dep, reports_replicas_dep, reports_coverage_dep, scenarios_explore_dep, faults_on_sim_dep, sim_net_dep, sim_disk_dep, sim_fs_dep],
   include_directories: root_include)
 scenarios_world_sim_dep = declare_dependency(link_with: scenarios_world_sim_lib,
   dependencies: [nameserver_dep, scenarios_audit_dep, scenarios_loader_dep, reports_loss_dep, reports_order_dep, reports_delivery_dep, reports_evidence_dep, reports_rto_dep, reports_latency_dep,
-    reports_liveness_dep, reports_coverage_dep, scenarios_explore_dep, faults_on_sim_dep, sim_net_dep, sim_disk_dep, sim_fs_dep])
+    reports_liveness_dep, reports_replicas_dep, reports_coverage_dep, scenarios_explore_dep, faults_on_sim_dep, sim_net_dep, sim_disk_dep, sim_fs_dep])

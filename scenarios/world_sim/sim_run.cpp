@@ -5,13 +5,12 @@
 #include <limits>
 #include <utility>
 
-#include "reports/delivery/delivery.hpp"
-#include "reports/delivery/ledger.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/loss/provenance.hpp"
 #include "reports/order/order.hpp"
+#include "reports/rto/needless_scan.hpp"
 #include "reports/rto/rto.hpp"
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
@@ -51,6 +50,25 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
 }
 
+// The checkpoint is written by each thorough flush of the queues, with the time of the last
+// thorough flush of the log; recovery takes 3 s off (storage reference, 5.1). One more is for the
+// disk.
+reports::ScanAllowance allowance_of(const StoreConfiguration& store, std::int64_t calm_until_ns) {
+  const Duration age =
+      store.flush_consume_queue_thorough_interval + store.flush_interval_consume_queue +
+      store.flush_commit_log_thorough_interval + store.flush_interval_commit_log + Duration::s(4);
+  return {calm_until_ns - age.count_ns(), store.message_index_enable ? store.index.entries : 0,
+          store.mapped_file_size_commit_log};
+}
+
+// When the first of them took effect, if that was before `end_ns`.
+std::int64_t calm_until(const std::vector<reports::FaultFact>& faults, std::int64_t end_ns) {
+  for (const reports::FaultFact& fault : faults) {
+    if (fault.began_ns >= 0) end_ns = std::min(end_ns, fault.began_ns);
+  }
+  return end_ns;
+}
+
 }  // namespace
 
 SimRun::SimRun(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
@@ -78,55 +96,17 @@ const PhaseSpec* SimRun::spec_of(Phase phase) const {
   return nullptr;
 }
 
-bool SimRun::advance() {
+bool SimRun::advance() { return advance_within(std::numeric_limits<std::int64_t>::max()); }
+
+bool SimRun::advance_within(std::int64_t limit_ns) {
   if (phase_ == Phase::over) return false;
   if (kernel().now() >= second_end_ns_) take_evidence();
   if (phase_ == Phase::heal) watch_healing();
-  if (!ends_early() && kernel().step(phase_end_ns_)) return true;
+  if (!ends_early() && kernel().step(std::min(phase_end_ns_, limit_ns))) return true;
+  if (!ends_early() && limit_ns < phase_end_ns_) return false;
   if (!ends_early()) kernel().run_until(phase_end_ns_);
   enter(next(phase_));
   return phase_ != Phase::over;
-}
-
-void SimRun::watch_healing() {
-  const reports::History& history = world_.recorder().history();
-  while (deliveries_seen_ < history.deliveries.size()) {
-    const reports::DeliveryRecord& delivery = history.deliveries[deliveries_seen_++];
-    const auto send =
-        std::ranges::lower_bound(history.sends, delivery.key, {}, &reports::SendRecord::key);
-    if (send == history.sends.end() || send->invoked_ns <= heal_begin_ns_) continue;
-    fed_consumers_.insert(history.consumers[delivery.consumer].name);
-  }
-  if (middle_of_heal_ || kernel().now() < (heal_begin_ns_ + phase_end_ns_) / 2) return;
-  middle_of_heal_ = world_.look();
-}
-
-const ConsumerSpec* SimRun::starving_consumer() const {
-  for (const ConsumerSpec& consumer : drill().consumers) {
-    if (!fed_consumers_.contains(consumer.name)) return &consumer;
-  }
-  return nullptr;
-}
-
-bool SimRun::healed() const {
-  if (!writes_resumed()) return false;
-  if (drill().demands != reports::Demands::safety_and_progress) return true;
-  return starving_consumer() == nullptr && world_.brokers_serving();
-}
-
-void SimRun::take_stall() {
-  if (drill().phases.heal.until != PhaseEnd::writes_resume) return;
-  if (cell_.brokers.empty() || healed()) return;
-  const reports::ClusterLook end = world_.look();
-  if (!writes_resumed()) {
-    stall_ =
-        reports::diagnose_stall(middle_of_heal_.value_or(end), end, copies_awaited(drill(), cell_));
-  } else if (const ConsumerSpec* const consumer = starving_consumer()) {
-    stall_ = {"stuck", "delivery", consumer->name + " gets nothing of what was sent since"};
-  } else {
-    stall_ = {"stuck", "slave",
-              "not every broker serves and has registered; the last error: " + end.last_error};
-  }
 }
 
 void SimRun::judge(reports::RunResult& result) const {
@@ -197,11 +177,15 @@ void SimRun::enter(Phase phase) {
       if (refused) throw InputError(drill().source.at("/faults") + ": " + *refused);
       return;
     }
-    case Phase::heal:
+    case Phase::heal: {
+      const reports::History& history = world_.recorder().history();
+      healing_.emplace(history, reports::measure_baseline(history, warm_begin_ns_, warm_end_ns_),
+                       warm_end_ns_);
       disks_in_hold_ = disks_since(disks_before_hold_);
       heal_begin_ns_ = now;
       world_.injector().heal();
       return;
+    }
     case Phase::settle:
       load_end_ns_ = now;
       take_stall();
@@ -210,7 +194,7 @@ void SimRun::enter(Phase phase) {
       world_.stop_producers();
       return;
     case Phase::judge:
-      deliveries_before_judge_ = world_.recorder().history().deliveries.size();
+      judge_begin_ns_ = now;
       world_.stop_consumers();
       start_judge();
       return;
@@ -276,12 +260,14 @@ void SimRun::judge_brokers() {
       note_ = std::to_string(writable.size()) + " brokers take writes at judge; read is " +
               drill().brokers[broker].name + ", which became the master last";
     }
+    judged_.push_back(broker);
     judge_broker(broker, stores_[group]);
   }
+  if (!asks_for(reports::Metric::replicas_unequal)) return;
+  for (const std::size_t slave : world_.serving_slaves()) judge_broker(slave, slaves_[slave]);
 }
 
 void SimRun::judge_broker(std::size_t broker, reports::FinalStore& findings) {
-  judged_.push_back(broker);
   const StoreConfiguration& store = cell_.brokers[broker].store;
   AuditRequest request;
   request.commit_log_path = store.commit_log_path();
@@ -289,21 +275,22 @@ void SimRun::judge_broker(std::size_t broker, reports::FinalStore& findings) {
   request.end_offset = world_.events().end_of_log(broker);
   request.consume_queue_path = store.consume_queue_path();
   request.queue_file_bytes = store.mapped_file_size_consume_queue;
-  if (asks_for_index()) {
+  const bool index =
+      asks_for(reports::Metric::index_missed) || asks_for(reports::Metric::index_endless);
+  if (index && !slaves_.contains(broker)) {
     request.index = IndexRequest{.directory = store.index_path(),
                                  .slots = store.index.slots,
                                  .entries_max = store.index.entries};
   }
+  request.begin_offset = [this, broker] { return world_.events().begin_of_log(broker); };
   request.dispatching = [this, broker] { return world_.dispatching(broker); };
   judges_.push_back(world_.start_judge(broker, [request, &findings](Context& context) {
     return run_audit(context, request, findings);
   }));
 }
 
-bool SimRun::asks_for_index() const {
-  return std::ranges::any_of(cell_.expectations, [](const reports::Expectation& expectation) {
-    return reports::is_of_index(expectation.metric);
-  });
+bool SimRun::asks_for(reports::Metric metric) const {
+  return std::ranges::count(cell_.expectations, metric, &reports::Expectation::metric) > 0;
 }
 
 void SimRun::judge_writers() {
@@ -460,20 +447,33 @@ reports::FinalStore SimRun::final_store() {
   return all;
 }
 
-// A request that its client has given up may arrive when the judge has taken the end of the log,
-// and still reach a consumer that is stopping. It is not gone: nobody has looked for it.
-reports::DeliveryReport SimRun::deliveries(const reports::FinalStore& store) const {
-  const reports::History& history = world_.recorder().history();
-  if (history.deliveries.size() == deliveries_before_judge_) {
-    return reports::check_deliveries(history, store);
+reports::ReplicaDifferences SimRun::compare_replicas() const {
+  reports::ReplicaDifferences all;
+  if (!store_read()) return all;
+  for (const auto& [broker, store] : slaves_) {
+    const reports::ReplicaDifferences found =
+        store.read ? reports::compare_replica(stores_.front(), store)
+                   : reports::ReplicaDifferences{1, "cannot be read: " + store.note};
+    all.records += found.records;
+    if (all.first.empty() && !found.first.empty()) {
+      all.first = drill().brokers[broker].name + " " + found.first;
+    }
   }
-  reports::History judged = history;
-  const auto unread = [&store](const reports::DeliveryRecord& delivery) {
-    return delivery.physical_offset >= store.end_offset;
-  };
-  std::vector<reports::DeliveryRecord>& all = judged.deliveries;
-  all.erase(std::remove_if(all.begin() + deliveries_before_judge_, all.end(), unread), all.end());
-  return reports::check_deliveries(judged, store);
+  return all;
+}
+
+std::int64_t SimRun::needless_scan_bytes(std::int64_t calm_until_ns) const {
+  std::int64_t most = 0;
+  for (std::size_t broker = 0; broker < cell_.brokers.size(); ++broker) {
+    const std::optional<std::int64_t> start = world_.events().earliest_scan(broker);
+    if (!start) continue;
+    const reports::ScanAllowance allowance =
+        allowance_of(cell_.brokers[broker].store, calm_until_ns);
+    most =
+        std::max(most, reports::needless_scan_bytes(world_.recorder().history(),
+                                                    group_of(drill(), broker), *start, allowance));
+  }
+  return most;
 }
 
 reports::RunResult SimRun::result() {
@@ -486,11 +486,15 @@ reports::RunResult SimRun::result() {
   run.events = kernel().events();
   run.virtual_ns = kernel().now();
   const bool read = store_read();
+  const reports::ReplicaDifferences differences = compare_replicas();
   reports::FinalStore store = final_store();
   store.read = read;
   run.note = store.note.empty() ? note_ : store.note;
+  if (run.note.empty()) run.note = differences.first;
   run.plan = text_of(plan_);
   run.faults = fault_facts();
+  const std::int64_t calm_until_ns = calm_until(run.faults, load_end_ns_);
+  run.needless_scan_bytes = needless_scan_bytes(calm_until_ns);
   run.baseline = reports::measure_baseline(history, warm_begin_ns_, warm_end_ns_);
   take_outages(run);
   const std::int64_t fault_ns = run.fault() == nullptr ? -1 : run.fault()->began_ns;
@@ -519,8 +523,10 @@ reports::RunResult SimRun::result() {
   run.loss = reports::check_loss(history, store, run.replicas);
   if (store.read) {
     run.order = reports::check_order(history, store);
-    run.deliveries = deliveries(store);
-    run.deliveries.effects = reports::check_ledger(history);
+    run.loss.replicas_unequal = differences.records;
+    run.deliveries =
+        world_.recorder().deliveries().report(history, store, {calm_until_ns, judge_begin_ns_});
+    run.deliveries.effects = world_.recorder().ledger().report();
     if (provenance_ == Provenance::full) {
       reports::trace_copies(history, store_traces(), run.faults, fault_ns, run.loss);
     }

@@ -1,12 +1,14 @@
 // One (drill, cell, seed), phase by phase.
 #pragma once
 
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
 
+#include "reports/liveness/healing.hpp"
 #include "reports/record/final_store.hpp"
 #include "reports/record/run_result.hpp"
+#include "reports/replicas/replicas.hpp"
 #include "scenarios/world_sim/sim_world.hpp"
 #include "sim/kernel/verify.hpp"
 
@@ -22,6 +24,9 @@ class SimRun : public sim::Verifiable {
 
   sim::Kernel& kernel() override { return world_.kernel(); }
   bool advance() override;
+  // The same, unless the next event comes after `limit_ns`: then nothing happens, and it is false.
+  bool advance_within(std::int64_t limit_ns);
+  bool over() const { return phase_ == Phase::over; }
 
   // Load and faults are over; what is left is to read everything back.
   bool judging() const { return phase_ == Phase::judge; }
@@ -48,9 +53,9 @@ class SimRun : public sim::Verifiable {
   // Of a phase `heal` that waits for writes: a look at its middle, and at its end why none came.
   void watch_healing();
   void take_stall();
-  // Where progress is demanded of all: a consumer that has got nothing of what was sent since
-  // `heal` began; null if there is none.
-  const ConsumerSpec* starving_consumer() const;
+  bool demands_progress_of_all() const;
+  // Beyond which the logs of slaves have to come; none if nobody asks for them.
+  std::optional<std::int64_t> offset_to_copy() const;
   bool healed() const;
   void enter(Phase phase);
   // What each host has done to its disk since `before`.
@@ -59,13 +64,14 @@ class SimRun : public sim::Verifiable {
   void take_evidence();
   void start_judge();
   void judge_brokers();
-  // The store of one broker, whose findings are those of a group.
   void judge_broker(std::size_t broker, reports::FinalStore& store);
   void judge_writers();
-  bool asks_for_index() const;
+  bool asks_for(reports::Metric metric) const;
+  // Of all slaves together.
+  reports::ReplicaDifferences compare_replicas() const;
+  std::int64_t needless_scan_bytes(std::int64_t calm_until_ns) const;
   // All that was read.
   reports::FinalStore final_store();
-  reports::DeliveryReport deliveries(const reports::FinalStore& store) const;
   // Files that nobody will ever read: all that was in them is lost, and that is an answer.
   void give_up_files();
   bool judging_still() const;
@@ -85,11 +91,12 @@ class SimRun : public sim::Verifiable {
   Provenance provenance_;
   faults::Plan plan_;
   std::string note_;
-  std::vector<reports::FinalStore> stores_;  // Of each group of brokers.
-  std::vector<reports::FinalStore> files_;   // Of bare writers.
+  std::vector<reports::FinalStore> stores_;            // Of each group of brokers.
+  std::vector<reports::FinalStore> files_;             // Of bare writers.
+  std::map<std::size_t, reports::FinalStore> slaves_;  // By broker, if somebody asks for them.
   SimWorld world_;
   std::vector<sim::SimProcess*> judges_;
-  std::vector<std::size_t> judged_;  // The brokers whose stores they read.
+  std::vector<std::size_t> judged_;  // The masters whose stores they read.
   Phase phase_ = Phase::start;
   std::int64_t phase_end_ns_ = 0;
   bool ending_early_ = false;
@@ -97,9 +104,8 @@ class SimRun : public sim::Verifiable {
   std::int64_t warm_begin_ns_ = 0;
   std::int64_t warm_end_ns_ = 0;
   std::int64_t heal_begin_ns_ = 0;
-  std::size_t deliveries_seen_ = 0;
-  std::size_t deliveries_before_judge_ = 0;
-  std::set<std::string> fed_consumers_;
+  std::int64_t judge_begin_ns_ = 0;
+  std::optional<reports::Healing> healing_;
   std::optional<reports::ClusterLook> middle_of_heal_;
   std::optional<reports::Stall> stall_;
   std::int64_t load_end_ns_ = 0;

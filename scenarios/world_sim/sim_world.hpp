@@ -7,7 +7,7 @@
 //   stray_programs, admin_programs  programs that only faults start
 //   modelled    what the simulation lacks, takes for granted and leaves out
 //   event_log   what the engine told of its store
-//   sim_run     one (drill, cell, seed), phase by phase
+//   sim_run     one (drill, cell, seed), phase by phase; run_healing: its phase `heal`
 //   runner      from that to a judged result
 //   trace_reader  the named events of a run, as they happen
 //   testbed     the same for generated runs, and for tests of your own
@@ -73,6 +73,7 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   // The brokers that take writes now, by their places in the topology: those that are masters and
   // serve; the one that was promoted last first.
   std::vector<std::size_t> writable_brokers() const;
+  std::vector<std::size_t> serving_slaves() const;
   reports::ClusterLook look();
   // From now on network, disks and the perturbed schedule draw other numbers, for each `branch`.
   void reseed(std::uint64_t branch);

@@ -45,16 +45,16 @@ std::vector<std::string> run_covered(SimRun& run, const Drill& drill,
   for (const BrokerSpec& broker : drill.brokers) coverage.add_broker(broker.name, broker.host);
   TraceReader trace(run, drill, std::bind_front(&reports::CoverageWatch::event, &coverage));
   FaultNews news(run);
-  while (run.advance()) {
-    news.tell([&](const faults::Fault& fault, const faults::FaultStatus& status) {
-      if (status.state != State::active) return;
-      trace.catch_up();
-      coverage.fault(name_of(fault.kind), status.target);
-    });
-    if (branch && run.kernel().now() >= branch->at.count_ns()) {
-      run.world().reseed(std::exchange(branch, std::nullopt)->number);
-    }
+  const auto cover = [&](const faults::Fault& fault, const faults::FaultStatus& status) {
+    if (status.state != State::active) return;
+    trace.catch_up();
+    coverage.fault(name_of(fault.kind), status.target);
+  };
+  if (branch) {
+    while (run.advance_within(branch->at.count_ns())) news.tell(cover);
+    run.world().reseed(branch->number);
   }
+  while (run.advance()) news.tell(cover);
   trace.catch_up();
   return coverage.features();
 }
@@ -163,15 +163,14 @@ Standstill watch_trial(const Trial& trial, const Watcher& watcher) {
     go_on = go_on && watcher.event(event);
   });
   FaultNews news(run);
-  bool over = false;
-  while (go_on && !over && (!watcher.until || run.kernel().now() < watcher.until->count_ns())) {
-    over = !run.advance();
+  const std::int64_t until_ns = watcher.until ? watcher.until->count_ns() : INT64_MAX;
+  while (go_on && run.advance_within(until_ns)) {
     news.tell([&](const faults::Fault& fault, const faults::FaultStatus& status) {
       watcher.fault(run.kernel().now(), news_of(fault, status));
     });
     trace.catch_up();
   }
-  return {run.kernel().now(), over, run.world().look()};
+  return {run.kernel().now(), run.over(), run.world().look()};
 }
 
 }  // namespace drydock::scenarios

@@ -44,7 +44,8 @@ bool SimWorld::serving(const Service& broker) const {
   const sim::SimProcess* const process = broker.process;
   // One that its virtual machine has stopped will go on.
   const bool runs = process != nullptr && process->runs_past(StopCause::safepoint);
-  return runs && events_.serving(process->id());
+  // One that is stopping, to start in another role, does not serve in that yet.
+  return runs && !broker.start_when_ended && events_.serving(process->id());
 }
 
 bool SimWorld::brokers_serving() const {
@@ -96,6 +97,14 @@ std::vector<std::size_t> SimWorld::writable_brokers() const {
   return masters;
 }
 
+std::vector<std::size_t> SimWorld::serving_slaves() const {
+  std::vector<std::size_t> slaves;
+  for (std::size_t i = 0; i < brokers_.size(); ++i) {
+    if (brokers_[i]->role == "slave" && serving(*brokers_[i])) slaves.push_back(i);
+  }
+  return slaves;
+}
+
 reports::ClusterLook SimWorld::look() {
   reports::ClusterLook look;
   for (const auto& broker : brokers_) {
@@ -106,7 +115,8 @@ reports::ClusterLook SimWorld::look() {
                             .serves = serving(*broker),
                             .lives = broker->lives,
                             .end_of_log = events_.end_of_log(look.brokers.size()),
-                            .disk_commands = io.reads + io.writes});
+                            .disk_commands = io.reads + io.writes,
+                            .destroyed = broker->machine.destroyed});
   }
   look.slave_connections = kernel_.triggers().occurrences(EventName::ha_slave_connected);
   look.last_error = last_error_;

@@ -119,8 +119,7 @@ void SimWorld::destroy(const std::string& host) {
 
 bool SimWorld::promote(const std::string& name) {
   Service* const found = service(name);
-  if (found == nullptr || found->role != "slave" || found->process == nullptr) return false;
-  if (!found->process->runs_past(StopCause::safepoint)) return false;
+  if (found == nullptr || found->role != "slave" || found->machine.destroyed) return false;
   found->role = "master";
   found->master_since = ++promotions_;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
@@ -128,6 +127,7 @@ bool SimWorld::promote(const std::string& name) {
   }
   found->configuration->ha = promoted_;
   found->configuration->broker_id = 0;
+  if (process(name) == nullptr) return true;  // It is the master from its next start on.
   found->start_when_ended = true;
   found->process->terminate();
   return true;

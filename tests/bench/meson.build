@@ -45,3 +45,9 @@ executable('bench-stack',
   dependencies: [scenarios_world_sim_dep, json_dep],
   include_directories: root_include,
   build_by_default: false)
+
+executable('bench-checkers',
+  'checkers/main.cpp',
+  dependencies: [scenarios_workload_dep, reports_loss_dep, reports_order_dep],
+  include_directories: root_include,
+  build_by_default: false)

@@ -1,6 +1,7 @@
 """explore, shrink, replay, why, sensitivity, runs and merge from outside. Prints TAP; by hand:
 
-    DRYDOCK=build/tools/cli/drydock python3 tests/drills/explore.py [PART ...]
+    DRYDOCK=build/tools/cli/drydock DRYDOCK_EDITED=build/tests/drills/drydock-edited \\
+        python3 tests/drills/explore.py [PART ...]
 """
 
 import contextlib
@@ -28,11 +29,11 @@ class Commands:
         self.check = report.check
         self.folder = Path(folder)
 
-    def run(self, *arguments):
-        return subprocess.run([DRYDOCK, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True)
+    def run(self, *arguments, program=DRYDOCK):
+        return subprocess.run([program, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True)
 
-    def expect(self, what, arguments, status, pattern=""):
-        done = self.run(*arguments)
+    def expect(self, what, arguments, status, pattern="", program=DRYDOCK):
+        done = self.run(*arguments, program=program)
         self.check(what, done.returncode == status and bool(re.search(pattern, done.stdout, re.S)),
                    f"status {done.returncode}\n{done.stdout[-4000:]}{done.stderr}")
         return done.stdout
@@ -51,7 +52,7 @@ class Commands:
 
 def silence(drydock):
     text = drydock.expect("2,000 hardened runs find nothing", ["explore", "--runs", 2000], 0,
-                          r"200 were run twice.*failed +0 of (199\d|2000)")
+                          r"200 were run twice.*failed +0 of 2000")
     drydock.check("they reach every property", "NEVER" not in text, text)
     drydock.check("kills and power losses meet a broker in every phase in which it runs",
                   all(re.search(rf"^{kind} +\S+( +[\d,]+){{4}}$", text, re.M)
@@ -66,15 +67,19 @@ def sensitivity(drydock):
                  "load-refuses-unfinished-file": "liveness/stuck-without-master"}
     for bug, signature in caught_as.items():
         drydock.expect(f"{bug} is found within 200 runs, and shrunk to at most 4 faults",
-                       ["sensitivity", "--bug", bug, "--runs", 200], 0, rf" [0-4] +[\d.]+ m?s  {signature}\n")
-    drydock.expect("what is not found is said", ["sensitivity", "--bug", "disk-stays-full", "--runs", 1], 1,
+                       ["sensitivity", "--bug", bug, "--runs", 200, "--out", "."], 0,
+                       rf" [0-4] +[\d.]+ m?s  {signature}\n")
+        drydock.expect("after a harmless edit of the engine its repro gives the same failure",
+                       ["replay", f"{bug}/repro.json"], 1, "the same failure, on another way",
+                       program=os.path.abspath(os.environ["DRYDOCK_EDITED"]))
+    drydock.expect("what is not found is said", ["sensitivity", "--bug", "load-refuses-short-queue", "--runs", 1], 1,
                    "NOT FOUND.*0 of 1 found")
 
 
 def kept(drydock):
     """What exploration has found once. These files outlive the builds that wrote them."""
     for path in sorted(FOUND.glob("*.json")):
-        drydock.expect(f"{path.name} holds", ["run", path], 0)
+        drydock.expect(f"{path.name} holds", ["run", path, *(["--perturb"] if "--perturb" in path.read_text() else [])], 0)
     for path in sorted(FOUND.glob("bugs/*.json")):
         text = path.read_text()
         signature = text[3:text.index(":")]
@@ -83,13 +88,47 @@ def kept(drydock):
         cells = json.loads((drydock.folder / "out" / "result.json").read_text())["cells"]
         found = [each["signature"] for each in cells[0]["runs"]]
         drydock.check(f"{path.stem} fails as {signature}", signature in found, str(found))
+        if path.stem == "dispatch-before-flush":  # A signature names one checker only.
+            drydock.check("what was delivered is gone", cells[0]["runs"][0]["deliveries"]["gone"] > 0)
         drydock.expect("and its drill passes without the bug", [*run, "--set", "behaviour/bugs=[]"], 0)
+
+
+def windows(drydock):
+    """RocketMQ loses messages where docs/loss-windows.md says so, and nowhere else."""
+    page = (ROOT / "docs/loss-windows.md").read_text()
+    drydock.check("every window has its drill",
+                  all((ROOT / path).is_file() for path in re.findall(r"`(scenarios/\S+)`", page)))
+    drydock.expect("those of one broker are as wide as they are said to be",
+                   ["run", ROOT / "scenarios/flush-windows.json"], 0)
+    closed = dict.fromkeys(re.findall(r"\| `([a-z.-]+)` \| `scenarios", page), "hardened")
+
+    def losses(mode, switches, runs):
+        """Seeds that lose what was promised or flushed, whichever damage their signature names."""
+        store = f"{mode}-{len(switches)}.db"
+        drydock.run("explore", ROOT / f"scenarios/modes/{mode}.json", "--preset", "rocketmq-5.3.3", "--runs", runs,
+                    "--set", f"behaviour/set={json.dumps(switches)}", "--store", store, "--shrink-for", "0s")
+        (answered,), = drydock.sql(store, "SELECT count(lost) FROM runs")
+        drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", answered >= 0.98 * runs)
+        return [seed for seed, unchecked, repro
+                in drydock.sql(store, "SELECT seed, unchecked, repro FROM runs WHERE lost > 0 AND verdict != 'pass'")
+                if "durability" not in unchecked or flushed_loss(json.loads(repro)) > 0]
+
+    def flushed_loss(repro):
+        drydock.run("run", drydock.write("drill.json", repro["scenario"]), "--out", "out",
+                    *(["--perturb"] if repro["perturb"] else []))
+        cells = json.loads((drydock.folder / "out" / "result.json").read_text())["cells"]
+        return cells[0]["runs"][0]["loss"]["lost_flushed"]
+
+    for mode in ("single", "classic"):
+        drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(mode, {}, 60)))
+        seeds = losses(mode, closed, int(os.environ.get("DRYDOCK_RUNS", 300)))
+        drydock.check(f"with those windows closed, {mode} does not", not seeds, f"seeds {seeds}")
 
 
 def from_failure_to_drill(drydock):
     found = "drydock-found/safety-acked-loss"
     drydock.expect("a planted bug is found", ["explore", "--mode", "single", "--bug", "ack-before-flush",
-                                              "--runs", 60, "--shrink-for", "0s"], 1, f"replay {found}/repro.json")
+                                              "--runs", 100, "--shrink-for", "0s"], 1, f"replay {found}/repro.json")
     drydock.expect("its repro replays", ["replay", f"{found}/repro.json"], 1, "the same failure, bit for bit")
     drydock.expect("a shrink without time says how to go on",
                    ["shrink", f"{found}/repro.json", "--for", "0s", "--out", "small"], 0, "its time was up")
@@ -106,15 +145,15 @@ def from_failure_to_drill(drydock):
                           0, r"broker-a +master +serves")
     drydock.check("with the begin of the same trace", part.count(" serving.started ") == 2
                   and trace.startswith(part[:part.index("STOP")].rsplit("\n", 1)[0]), part)
+    early = drydock.expect("and at a time", ["replay", small, "--trace", "--until", "500ms"], 0, "STOP")
+    times = [float(time) for time in re.findall(r"^ +(\d+\.\d{9}) ", early, re.M)]
+    drydock.check("before any later event", 0 < max(times) <= 0.5, early)
     drydock.expect("a moment that never comes is told", ["replay", small, "--until", "9h"], 4, "the run is over")
     recovered = float(re.findall(r"([\d.]+) +broker-a +store.recovery-finished", trace)[-1])
     drydock.expect("no future brings back what recovery has cut",
                    ["replay", small, "--at", f"{int(recovered * 1000) + 1}ms", "--branch", 5], 1,
                    "5 of 5 branches.*the same failure")
 
-    repro["scenario"]["behaviour"]["set"] = {"config.rewritten-in-place": "faithful"}
-    drydock.expect("an engine that writes its configuration in another way gives the same failure",
-                   ["replay", drydock.write("edited.json", repro)], 1, "the same failure, on another way")
     repro["scenario"]["behaviour"] = {"preset": "hardened"}
     drydock.expect("without the bug there is nothing to shrink", ["shrink", drydock.write("mended.json", repro)], 4,
                    "it does not fail")
@@ -191,6 +230,7 @@ def refusals(drydock):
          "has fewer brokers than sends wait for"),
         (["replay", good, "--until", "store.flushed:0"], "--until: must be"),
         (["replay", good, "--at", "9h", "--branch", 2], "--at: must be before the end"),
+        (["why", good, "--run", 2], "--run: must be 1 to 1"),
         (["replay", good, "--run", 2], "--run: must be 1 to 1"),
     ]
 
@@ -207,7 +247,7 @@ def refusals(drydock):
 
 def main():
     parts = {part.__name__: part
-             for part in (silence, sensitivity, kept, from_failure_to_drill, why, stores, refusals)}
+             for part in (silence, sensitivity, kept, windows, from_failure_to_drill, why, stores, refusals)}
     report = tap.Report()
     for name in sys.argv[1:] or parts:
         with tempfile.TemporaryDirectory() as folder:

@@ -75,8 +75,17 @@ test('drydock-consume', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: 'drills', timeout: 600)
 
+# The linker takes the edited file in place of the one in the archive.
+edited_exe = executable('drydock-edited',
+  custom_target('edited_store',
+    command: [python3, '@INPUT@', '@OUTPUT@'],
+    input: files('edit_engine.py', '../../engine/store/message_store.cpp'),
+    output: 'edited_store.cpp'),
+  objects: drydock_exe.extract_all_objects(recursive: false),
+  dependencies: drydock_deps)
+
 test('drydock-explore', python3,
   args: files('explore.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
+  env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_EDITED=' + edited_exe.full_path()],
+  depends: [drydock_exe, edited_exe],
   protocol: 'tap', suite: 'drills', timeout: 1200)

@@ -43,6 +43,18 @@ struct Ended {
   std::array<std::uint64_t, static_cast<std::size_t>(EventName::count_)> events{};
 };
 
+Ended run_to_end(const scenarios::Experiment& experiment, const scenarios::Cell& cell) {
+  scenarios::SimRun run(experiment, cell, 1);
+  while (run.advance()) {
+  }
+  Ended ended;
+  ended.result = run.result();
+  for (std::size_t i = 0; i < ended.events.size(); ++i) {
+    ended.events[i] = run.kernel().triggers().occurrences(static_cast<EventName>(i));
+  }
+  return ended;
+}
+
 // The cell {async, `flush`} with these faults.
 Ended run(const scenarios::Experiment& experiment, std::vector<scenarios::FaultSpec> faults,
           const std::string& flush = "SYNC_FLUSH") {
@@ -53,15 +65,7 @@ Ended run(const scenarios::Experiment& experiment, std::vector<scenarios::FaultS
     if (wanted) cell = each;
   }
   cell.faults = std::move(faults);
-  scenarios::SimRun run(experiment, cell, 1);
-  while (run.advance()) {
-  }
-  Ended ended;
-  ended.result = run.result();
-  for (std::size_t i = 0; i < ended.events.size(); ++i) {
-    ended.events[i] = run.kernel().triggers().occurrences(static_cast<EventName>(i));
-  }
-  return ended;
+  return run_to_end(experiment, cell);
 }
 
 scenarios::Experiment small_files(const std::function<void(Json&)>& change = {}) {
@@ -111,16 +115,6 @@ SCENARIO("every buggify site changes what happens", "[registries]") {
   }
 }
 
-// What only an error of the disk, or damage in its files, brings about: no fault of a drill makes
-// those yet. The unit tests of the store do, each by its name.
-const std::map<EventName, const char*> kOnlyWithADamagedDisk = {
-    {EventName::store_flush_failed, "unit-store: StoreFlush"},
-    {EventName::store_dispatch_skipped, "unit-store: StoreDispatch"},
-    {EventName::store_queue_gap, "unit-store: StoreConsumeQueue"},
-    {EventName::store_queue_flush_failed, "unit-store: StoreConsumeQueue"},
-    {EventName::store_queue_write_failed, "unit-store: StoreConsumeQueue"},
-};
-
 SCENARIO("every event is told in a drill", "[registries]") {
   const scenarios::Experiment plain = small_files();
   const scenarios::Experiment pooled = pooled_files();
@@ -159,10 +153,12 @@ SCENARIO("every event is told in a drill", "[registries]") {
   };
   const std::string all_at_once = kSmallFiles + std::string("deleteFileBatchMax=100\n");
   count(run(load(kMatrix, all_at_once, filled_late), {filled, away}));
+  const scenarios::Experiment damage = load("tests/drills/damage.json", "");
+  for (const scenarios::Cell& cell : damage.cells) count(run_to_end(damage, cell));
   for (std::size_t i = 0; i < events.size(); ++i) {
     const auto name = static_cast<EventName>(i);
     INFO(name_of(name));
-    CHECK((events[i] > 0) != kOnlyWithADamagedDisk.contains(name));
+    CHECK(events[i] > 0);
   }
 }
 

@@ -1,9 +1,12 @@
-// Stalls, coverage, properties and demands, on hand-made records.
+// Stalls, healing, replicas, scans, coverage, properties and demands, on hand-made records.
 #include <gtest/gtest.h>
 
 #include "reports/coverage/coverage.hpp"
 #include "reports/expect/expect.hpp"
+#include "reports/liveness/healing.hpp"
 #include "reports/liveness/liveness.hpp"
+#include "reports/replicas/replicas.hpp"
+#include "reports/rto/needless_scan.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -40,6 +43,152 @@ TEST_F(Liveness, ASlaveIsBlamedOnlyIfSendsWaitForIt) {
   end.brokers[1].runs = end.brokers[1].serves = false;
   EXPECT_EQ(stall(2), "stuck without slave");
   EXPECT_EQ(stall(1), "stuck without answer");
+}
+
+TEST_F(Liveness, ASlaveThatNobodyWaitsForHasToServeAndToFollow) {
+  EXPECT_FALSE(diagnose_slaves(middle, end, std::nullopt));
+  EXPECT_FALSE(diagnose_slaves(middle, end, 0));
+  EXPECT_EQ(diagnose_slaves(middle, end, 100).value().missing, "copy");
+  end.brokers[1].serves = false;
+  EXPECT_EQ(diagnose_slaves(middle, end, std::nullopt).value().missing, "slave");
+  end.brokers[1].destroyed = true;
+  EXPECT_FALSE(diagnose_slaves(middle, end, 100));
+}
+
+constexpr std::int64_t kMs = 1'000'000;
+
+// Send k is invoked at k ms, and lies at 100 k.
+void add_sends(History& history, int count, std::int64_t takes_ms,
+               SendOutcome outcome = SendOutcome::acked) {
+  for (int i = 0; i < count; ++i) {
+    const std::int64_t key = std::ssize(history.sends) + 1;
+    history.sends.push_back({.key = static_cast<std::uint64_t>(key),
+                             .invoked_ns = key * kMs,
+                             .completed_ns = (key + takes_ms) * kMs,
+                             .outcome = outcome,
+                             .physical_offset = key * 100});
+  }
+}
+
+class Healed : public testing::Test {
+ protected:
+  Healed() {
+    history.producers.push_back({"p"});
+    add_sends(history, 10, 5);
+  }
+  Healing heal() const {
+    return Healing(history, {.acked = 10, .latency_p99_ns = 5 * kMs}, 100 * kMs);
+  }
+  static std::string missing(Healing& healing) {
+    healing.follow();
+    return healing.stall().value_or(Stall()).missing;
+  }
+
+  History history;
+};
+
+TEST_F(Healed, SlownessThatOutlivesTheFaultsIsMetastable) {
+  Healing healing = heal();
+  add_sends(history, 32, 111);
+  EXPECT_EQ(missing(healing), "speed");
+  EXPECT_EQ(healing.first_offset(), 1'100);
+  add_sends(history, 12, 110);
+  EXPECT_EQ(missing(healing), "");
+}
+
+TEST_F(Healed, SoAreRefusalsUnlessThereWereAsManyBefore) {
+  const auto refuse_half = [this] {
+    add_sends(history, 8, 5);
+    add_sends(history, 8, 5, SendOutcome::failed);
+  };
+  Healing after_calm = heal();
+  refuse_half();
+  EXPECT_EQ(missing(after_calm), "speed");
+  Healing after_overload = heal();
+  refuse_half();
+  EXPECT_EQ(missing(after_overload), "");
+}
+
+TEST_F(Healed, AConsumerStarvesUntilItHasANewMessage) {
+  history.consumers.push_back({.name = "c", .newest_key = 10});
+  Healing healing = heal();
+  add_sends(history, 16, 5);
+  EXPECT_EQ(missing(healing), "delivery");
+  history.consumers[0].newest_key = 11;
+  EXPECT_EQ(missing(healing), "");
+}
+
+TEST_F(Healed, AConsumerThatWorksOffABacklogDoesNotStarve) {
+  history.consumers.push_back({.name = "c", .newest_key = 3});
+  Healing healing = heal();
+  add_sends(history, 16, 5);
+  healing.halfway();
+  EXPECT_EQ(missing(healing), "delivery");
+  history.consumers[0].newest_key = 4;
+  EXPECT_EQ(missing(healing), "");
+}
+
+TEST_F(Healed, OneProducerThatIsServedDoesNotSpeakForAnother) {
+  history.producers.push_back({"q"});
+  Healing healing = heal();
+  add_sends(history, 16, 5);
+  EXPECT_EQ(missing(healing), "answer");
+  add_sends(history, 1, 5);
+  history.sends.back().producer = 1;
+  EXPECT_EQ(missing(healing), "");
+}
+
+TEST(NeedlessScan, IsWhatLiesInFrontOfTheFileWithTheOldestMessageThatMayBeNeeded) {
+  History history;
+  add_sends(history, 100, 0);
+  // 79 is the newest settled one; 15 further back is 64, at 6,400, in the file of 6,000.
+  const ScanAllowance allowance{80 * kMs, 15, 1'000};
+  EXPECT_EQ(needless_scan_bytes(history, 0, 9'000, allowance), 0);
+  EXPECT_EQ(needless_scan_bytes(history, 0, 6'000, allowance), 0);
+  EXPECT_EQ(needless_scan_bytes(history, 0, 2'000, allowance), 4'000);
+  EXPECT_EQ(needless_scan_bytes(history, 0, 0, {10 * kMs, 15, 1'000}), 0) << "a young log";
+}
+
+// Five records of 100 bytes on both.
+class Replicas : public testing::Test {
+ protected:
+  Replicas() {
+    master.read = true;
+    for (std::uint64_t key = 1; key <= 5; ++key, master.end_offset += 100) {
+      master.copies.push_back({.key = key,
+                               .intact = true,
+                               .physical_offset = master.end_offset,
+                               .record_bytes = 100,
+                               .in_queue = true});
+    }
+    slave = master;
+  }
+  std::string first() const { return compare_replica(master, slave).first; }
+
+  FinalStore master;
+  FinalStore slave;
+};
+
+TEST_F(Replicas, MayBeginAndEndElsewhere) {
+  master.copies.erase(master.copies.begin());
+  master.begin_offset = 100;
+  slave.copies.resize(3);
+  slave.end_offset = 399;
+  EXPECT_EQ(compare_replica(master, slave).records, 0);
+  slave.end_offset = 400;
+  EXPECT_EQ(first(), "lacks the record at 300");
+}
+
+TEST_F(Replicas, DifferInRecordsBytesOrQueues) {
+  slave.copies[4].key = 9;
+  EXPECT_EQ(first(), "has another record at 400");
+  slave.copies[3].intact = false;
+  EXPECT_EQ(first(), "has other bytes in the record at 300");
+  slave.copies[2].in_queue = false;
+  EXPECT_EQ(first(), "has no entry of a queue for the record at 200");
+  master.copies.erase(master.copies.begin() + 1);
+  EXPECT_EQ(first(), "has a record of its own at 100");
+  EXPECT_EQ(compare_replica(master, slave).records, 4);
 }
 
 std::string signature_of(RunResult run, Demands demands, const std::optional<Stall>& stall = {}) {
@@ -80,11 +229,16 @@ TEST(Coverage, AFaultMeetsThePhaseOfItsOwnBroker) {
   watch.fault("2", "host-b from host-a");
   watch.event({0, "host-a", "a", EventName::store_appended, 0, 100});
   watch.fault("3", "host-a");
+  watch.fault("4", "host-a, host-b");
+  watch.fault("5", "consumer");
   watch.event({0, "host-a", "a", EventName::store_flushed, 100});
   watch.event({0, "host-a", "", EventName::host_power_lost});
   const std::vector<std::string> expected = {"fault 1 recovering",
                                              "fault 2 down",
                                              "fault 3 unflushed",
+                                             "fault 4 down",
+                                             "fault 4 unflushed",
+                                             "fault 5(elsewhere) unflushed",
                                              "state down down",
                                              "state recovering down",
                                              "state unflushed down",

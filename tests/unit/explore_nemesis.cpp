@@ -32,7 +32,7 @@ std::string suspended(const Arena& arena, std::vector<Fault> faults) {
   }
   return names;
 }
-constexpr const char* kAll = "durability delivery integrity progress";
+constexpr const char* kAll = "durability delivery integrity progress replication resumption";
 
 // Design, section 3.
 TEST(Atlas, FollowsWhatSurvivesWhat) {
@@ -42,10 +42,11 @@ TEST(Atlas, FollowsWhatSurvivesWhat) {
   arena.sync_flush = false;
   EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1), fault(host_panic, "b", 1)}), "");
   for (const char* const master : {"a", "host-a", "master", "rack=1"}) {
-    EXPECT_EQ(suspended(arena, {fault(host_power_loss, master, 1)}), "durability delivery");
+    EXPECT_EQ(suspended(arena, {fault(host_power_loss, master, 1)}),
+              "durability delivery replication");
   }
   arena.transient_pool = true;
-  EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1)}), "durability delivery");
+  EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1)}), "durability delivery replication");
 }
 
 TEST(Atlas, AFailoverKeepsDurabilityIfSendsWaitedAndTheMasterIsGone) {
@@ -58,6 +59,8 @@ TEST(Atlas, AFailoverKeepsDurabilityIfSendsWaitedAndTheMasterIsGone) {
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "progress");
   arena.copies = 1;
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "durability delivery");
+  arena.slaves_know_topics = false;
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}),
             "durability delivery progress");
 }
@@ -68,8 +71,7 @@ TEST(Atlas, ErrorsOfADiskTakeARebootAfterThem) {
   EXPECT_EQ(suspended(arena, {errors, fault(host_panic, "a", 5)}), "");
   EXPECT_EQ(suspended(arena, {errors, fault(host_panic, "a", 2)}), kAll);
   EXPECT_EQ(suspended(arena, {errors, fault(host_panic, "b", 5)}), kAll);
-  EXPECT_EQ(suspended(arena, {errors, fault(process_kill, "a", 4), fault(host_panic, "a", 9)}),
-            kAll);
+  EXPECT_EQ(suspended(arena, {errors, fault(process_kill, "a", 4), fault(host_panic, "a", 9)}), "");
 }
 
 TEST(Atlas, SlownessesMultiply) {

@@ -24,10 +24,15 @@ class Deliveries : public ::testing::Test {
     history.consumers = {{"a", "t"}, {"b", "u"}};
   }
   void deliver(std::uint64_t key, std::uint32_t consumer = 0) {
-    history.deliveries.push_back({consumer, key, 0, static_cast<std::int64_t>(key) - 1});
+    deliveries.push_back({consumer, key, 0, static_cast<std::int64_t>(key) - 1});
   }
-  DeliveryReport check() const { return check_deliveries(history, store); }
+  DeliveryReport check(DeliveryChecker::Moments moments = {}) const {
+    DeliveryChecker checker;
+    for (const DeliveryRecord& delivery : deliveries) checker.take(delivery);
+    return checker.report(history, store, moments);
+  }
 
+  std::vector<DeliveryRecord> deliveries;
   History history;
   FinalStore store;
 };
@@ -41,7 +46,7 @@ TEST_F(Deliveries, WhatHasNotComeYetIsNotSkipped) {
   deliver(1);
   deliver(2);
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 2, .undelivered = 3}));
-  history.deliveries.clear();
+  deliveries.clear();
   EXPECT_EQ(check(), (DeliveryReport{.undelivered = 5}));
 }
 
@@ -54,7 +59,7 @@ TEST_F(Deliveries, AMessageThatWasPassedOverIsSkipped) {
 TEST_F(Deliveries, AMessageThatFirstComesAfterALaterOneOfItsQueueIsOutOfOrder) {
   for (const std::uint64_t key : {1u, 3u, 2u, 5u, 4u}) deliver(key);
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5, .out_of_order = 2}));
-  history.deliveries.clear();
+  deliveries.clear();
   // After a restart a consumer begins earlier: what comes again is no disorder.
   for (const std::uint64_t key : {1u, 2u, 3u, 2u, 3u, 4u, 5u}) deliver(key);
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5, .again = 2}));
@@ -90,7 +95,7 @@ TEST_F(Deliveries, AMessageThatHasExpiredIsNotGone) {
   // Its producer had no answer: where it lay, the consumer alone was told.
   history.sends[0].outcome = SendOutcome::unknown;
   history.sends[0].physical_offset = -1;
-  history.deliveries[0].physical_offset = 0;
+  deliveries[0].physical_offset = 0;
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5}));
   // A recovery had cut it, and what has expired got its offset afterwards.
   store.master_lives[0].began_ns = 2;
@@ -99,7 +104,7 @@ TEST_F(Deliveries, AMessageThatHasExpiredIsNotGone) {
 
 TEST_F(Deliveries, MessagesWithoutAKeyOfOursAreNotOneMessage) {
   deliver(1);
-  for (int i = 0; i < 3; ++i) history.deliveries.push_back({0, 0, 0, 1 + i});
+  for (int i = 0; i < 3; ++i) deliveries.push_back({0, 0, 0, 1 + i});
   EXPECT_EQ(check().delivered, 1);
   EXPECT_EQ(check().again, 0);
 }
@@ -124,8 +129,27 @@ TEST_F(Deliveries, WhoGoesBackHasPassedOverWhatLiesBeforeTheFurthest) {
 // Its place was given to another message, which the consumer has got; the first one is there too.
 TEST_F(Deliveries, AMessageAtTheFurthestPlaceItselfIsPassed) {
   deliver(1);
-  history.deliveries.push_back({0, 9, 0, 1});
+  deliveries.push_back({0, 9, 0, 1});
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 2, .skipped = 1, .gone = 1, .undelivered = 4}));
+}
+
+TEST_F(Deliveries, TheRewindIsHowLongBeforeTheFirstFaultWhatComesAgainHadCome) {
+  deliveries = {{0, 1, 0, 0, 0, 10}, {0, 2, 0, 1, 100, 30}, {0, 3, 0, 2, 200, 60}};
+  const DeliveryChecker::Moments fault_at_50{.calm_until_ns = 50};
+  EXPECT_EQ(check(fault_at_50).rewind_ns, 0);
+  deliveries.push_back({0, 3, 0, 2, 200, 70});
+  EXPECT_EQ(check(fault_at_50).rewind_ns, 0) << "it had come after the fault";
+  deliveries.push_back({0, 1, 0, 3, 300, 80});
+  EXPECT_EQ(check(fault_at_50).rewind_ns, 0) << "the record of a retry is read for the first time";
+  deliveries.push_back({0, 2, 0, 1, 100, 90});
+  EXPECT_EQ(check(fault_at_50).rewind_ns, 20);
+}
+
+TEST_F(Deliveries, WhatIsStoredAfterTheJudgeHasLookedIsNotGone) {
+  store.end_offset = 500;
+  deliveries = {{0, 6, 0, 5, 500, 90}};
+  EXPECT_EQ(check({.judged_ns = 80}).gone, 0);
+  EXPECT_EQ(check({.judged_ns = 100}).gone, 1);
 }
 
 }  // namespace

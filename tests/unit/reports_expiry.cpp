@@ -43,6 +43,24 @@ class Expiry : public testing::Test {
   std::int64_t now = 0;
 };
 
+TEST_F(Expiry, AFlushCountsForTheRecordsThatWereThereAndOnTheBrokerThatIsRead) {
+  const auto flushed = [this](const SendRecord& send, std::size_t broker) {
+    const FinalStore store = read(broker);
+    return any_holds(origin_of(send, store)->flushed, send.physical_offset);
+  };
+  const SendRecord first = acked(0, 0);
+  logs.flushed(0, 100);
+  const SendRecord second = acked(0, 100);
+  begin(0, Role::master, 0);
+  acked(0, 0);
+  const SendRecord in_its_place = acked(0, 100);
+  logs.flushed(0, 200);
+  EXPECT_TRUE(flushed(first, 0)) << "though recovery has cut it";
+  EXPECT_FALSE(flushed(second, 0));
+  EXPECT_TRUE(flushed(in_its_place, 0));
+  EXPECT_FALSE(flushed(in_its_place, 1));
+}
+
 TEST_F(Expiry, WhatARecoveryCutDoesNotExpireWithTheNextRecordAtItsOffset) {
   const SendRecord kept = acked(0, 0);
   SendRecord cut = acked(0, 100);

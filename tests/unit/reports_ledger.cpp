@@ -13,9 +13,9 @@ LedgerEntry consumed(std::uint64_t key, std::uint32_t consumer = 0) {
   return {consumer, key, LedgerEntry::What::consumed};
 }
 LedgerReport check(std::vector<LedgerEntry> entries) {
-  History history;
-  history.ledger = std::move(entries);
-  return check_ledger(history);
+  LedgerChecker checker;
+  for (const LedgerEntry& entry : entries) checker.take(entry);
+  return checker.report();
 }
 
 TEST(Ledger, AnOrderThatComesAgainAndIsSkippedIsDoneOnce) {

@@ -66,6 +66,28 @@ class LossChecker : public testing::Test {
   StoreFacts facts;
 };
 
+TEST_F(LossChecker, TellsALossOfWhatWasFlushedFromOneInsideTheWindow) {
+  store.master_lives = {life_of(0, 0)};
+  store.master_lives[0].flushed = {{0, 3 * kRecord}};
+  store.copies.resize(3);
+  EXPECT_EQ(check().lost.size(), 2u);
+  EXPECT_EQ(check().lost_flushed, 0);
+  store.copies.resize(1);
+  EXPECT_EQ(check_loss(history, store, {{.read = true}}).lost_flushed, 2);
+  store.master_lives[0].flushed = {{0, 3 * kRecord - 1}};
+  EXPECT_EQ(check_loss(history, store, {{.read = false}}).lost_flushed, 1)
+      << "a slave had a part of the third";
+}
+
+TEST_F(LossChecker, ADuplicateThatNoRetryExplainsIsStoredTwice) {
+  store.copies.push_back(copy_of(2));
+  EXPECT_EQ(check().stored_twice, 1);
+  history.sends[1].attempts.push_back({9, 0, SendOutcome::acked});
+  store.copies.back().attempt = 9;
+  EXPECT_EQ(check().duplicates, 1);
+  EXPECT_EQ(check().stored_twice, 0);
+}
+
 TEST_F(LossChecker, FindsNothingWhereNothingIsWrong) {
   LossReport expected;
   expected.acked = 5;

@@ -37,6 +37,15 @@ std::string runs_with(const Coverage& coverage, const std::string& feature, cons
   return found == coverage.end() ? none : count_text(found->second);
 }
 
+// Unless it would be empty.
+void add_row(const Coverage& coverage, const std::string& kind, reports::Rows& rows) {
+  std::vector<std::string> row = {kind};
+  for (std::size_t phase = 0; phase < kPhases; ++phase) {
+    row.push_back(runs_with(coverage, fault_feature(kind, static_cast<BrokerPhase>(phase)), "."));
+  }
+  if (std::cmp_less(std::ranges::count(row, "."), kPhases)) rows.push_back(std::move(row));
+}
+
 std::string fault_matrix(const Coverage& coverage) {
   reports::Rows rows(1, {"runs in which a fault met a broker"});
   for (std::size_t phase = 0; phase < kPhases; ++phase) {
@@ -45,15 +54,10 @@ std::string fault_matrix(const Coverage& coverage) {
   std::string never;
   for (int i = 0; i < static_cast<int>(faults::FaultKind::count_); ++i) {
     const std::string kind(name_of(static_cast<faults::FaultKind>(i)));
-    std::vector<std::string> row = {kind};
-    for (std::size_t phase = 0; phase < kPhases; ++phase) {
-      row.push_back(runs_with(coverage, fault_feature(kind, static_cast<BrokerPhase>(phase)), "."));
-    }
-    if (std::cmp_equal(std::ranges::count(row, "."), kPhases)) {
-      never += (never.empty() ? "" : ", ") + kind;
-    } else {
-      rows.push_back(std::move(row));
-    }
+    const std::size_t before = rows.size();
+    add_row(coverage, kind, rows);
+    add_row(coverage, kind + std::string(reports::kElsewhere), rows);
+    if (rows.size() == before) never += (never.empty() ? "" : ", ") + kind;
   }
   return reports::table_of(rows, "l" + std::string(kPhases, 'r')) +
          (never.empty() ? "" : line("never fired", never));

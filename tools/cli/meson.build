@@ -22,6 +22,8 @@ store_commands_lib = static_library('store-commands',
   include_directories: root_include)
 store_commands_dep = declare_dependency(link_with: store_commands_lib,
   dependencies: [broker_dep, linux_dep, scenarios_audit_dep, reports_render_dep, json_dep])
+drydock_deps = [store_commands_dep, broker_dep, nameserver_dep, client_dep, linux_dep, scenarios_audit_dep, scenarios_workload_dep,
+  scenarios_world_sim_dep, reports_render_dep, sim_profiles_dep, fidelity_dep, json_dep, cli11_dep, sqlite_deps]
 drydock_exe = executable('drydock',
   'arguments.cpp',
   'calibrate.cpp',
@@ -62,6 +64,5 @@ drydock_exe = executable('drydock',
     '-DDRYDOCK_VERSION="' + meson.project_version() + '"',
     '-DDRYDOCK_COMPILER="' + compiler.get_id() + ' ' + compiler.version() + '"',
   ],
-  dependencies: [store_commands_dep, broker_dep, nameserver_dep, client_dep, linux_dep, scenarios_audit_dep, scenarios_workload_dep,
-    scenarios_world_sim_dep, reports_render_dep, sim_profiles_dep, fidelity_dep, json_dep, cli11_dep, sqlite_deps],
+  dependencies: drydock_deps,
   include_directories: root_include)

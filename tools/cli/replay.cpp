@@ -43,6 +43,7 @@ int replay_whole(const ReproFile& repro, const std::vector<reports::ReproRun>& r
 
 std::string ending_of(const Outcome& outcome, const reports::ReproRun& recorded) {
   if (outcome.verdict == reports::Verdict::pass) return "no longer fails";
+  if (!outcome.failed()) return "no answer: " + outcome.signature;
   const bool same = outcome.signature == recorded.signature;
   return (same ? "the same failure: " : "another failure: ") + outcome.signature;
 }

@@ -60,7 +60,7 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
   if (!answer.crashed) return reports::run_from_json(answer.text);
   reports::RunResult run;
   run.seed = seed;
-  reports::give_up(run, answer.text);
+  reports::give_up(run, answer.text, answer.cause);
   return run;
 }
 

@@ -89,6 +89,7 @@ void add_why(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
       app.add_subcommand("why", "Which change removes a loss, and what it costs");
   const auto options = options_for<WhyOptions>(command, chosen, why);
+  command->add_option("--run", options->run, "Which run of a repro.json; without it the first");
   add_experiment(*command, options->experiment);
   command->get_option("scenario")->description("A drill, or a repro.json");
   command->add_option("--seed", options->seeds, "N or N..M; without it ten, from its own on");

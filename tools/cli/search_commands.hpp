@@ -59,7 +59,8 @@ struct ReplayOptions {
 };
 
 struct WhyOptions {
-  ExperimentOptions experiment;  // Its scenario may be a repro.json.
+  std::optional<std::int64_t> run;  // Of a repro.json, from 1.
+  ExperimentOptions experiment;     // Its scenario may be a repro.json.
   std::optional<std::string> seeds;
   PoolOptions pool;
 };

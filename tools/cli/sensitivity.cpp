@@ -18,10 +18,11 @@ struct Hunt {
   std::optional<ExploredRun> found;
 };
 
-// A failure counts for the bug only if the same trial passes without it.
-bool is_due_to_bug(const ExploredRun& run, const TrialPool& pool) {
-  if (!run.outcome.failed()) return false;
-  scenarios::Trial sound = run.drawn.trial;
+// A failure counts for the bug only if a checker has found it, and the same trial passes without
+// it.
+bool is_due_to_bug(scenarios::Trial sound, const scenarios::Outcome& outcome,
+                   const TrialPool& pool) {
+  if (!outcome.failed() || outcome.verdict == reports::Verdict::harness) return false;
   sound.scenario.erase("/behaviour/bugs");
   return pool.run(sound).verdict == reports::Verdict::pass;
 }
@@ -34,7 +35,7 @@ Hunt hunt_in(const scenarios::Campaign& campaign, const TrialPool& pool, std::in
     for (ExploredRun& run : explorer.next_round(runs_max - hunt.runs, progress)) {
       ++hunt.runs;
       hunt.cpu_ns += run.outcome.cpu_ns;
-      if (!is_due_to_bug(run, pool)) continue;
+      if (!is_due_to_bug(run.drawn.trial, run.outcome, pool)) continue;
       hunt.found = std::move(run);
       return hunt;
     }
@@ -79,17 +80,19 @@ int sensitivity(const SensitivityOptions& options) {
       print_row(bug, {count_text(hunt.runs), duration_text(hunt.cpu_ns), "", "", ""}, "NOT FOUND");
       continue;
     }
-    ++found;
     const scenarios::Trial& trial = hunt.found->drawn.trial;
     const auto directory = options.out ? std::optional(*options.out + "/" + bug) : std::nullopt;
     const Duration before = cpu_used();
     const scenarios::Shrunk shrunk = pool.shrink(trial, shrink_for, directory);
+    const bool still_due = is_due_to_bug(shrunk.trial, shrunk.outcome, pool);
+    if (still_due) ++found;
     print_row(
         bug,
         {count_text(hunt.runs), duration_text(hunt.cpu_ns),
          std::to_string(trial.plan.faults.size()), std::to_string(shrunk.trial.plan.faults.size()),
          duration_text((cpu_used() - before).count_ns())},
-        hunt.found->outcome.signature);
+        hunt.found->outcome.signature +
+            (still_due ? "" : "; SHRUNK TO WHAT FAILS WITHOUT THE BUG"));
   }
   const std::int64_t median = reports::quantile(runs, 50);
   print("\n" + count_text(found) + " of " + count_text(std::ssize(bugs)) + " found; median " +

@@ -20,8 +20,8 @@ namespace {
 using scenarios::Outcome;
 using scenarios::Trial;
 
-Outcome no_answer(const std::string& why) {
-  const reports::RunResult run = run_of({.crashed = true, .text = why}, 0);
+Outcome no_answer(const Answer& crash) {
+  const reports::RunResult run = run_of(crash, 0);
   return {.verdict = run.verdict, .signature = run.signature, .note = run.note};
 }
 
@@ -32,7 +32,7 @@ std::string answer_of(const TrialPool::Work& work, std::size_t number) {
   try {
     outcome = work(number);
   } catch (const std::exception& error) {
-    outcome = no_answer(error.what());
+    outcome = no_answer({true, error.what(), "exception"});
   }
   outcome.cpu_ns = (cpu_used() - before).count_ns();
   return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
@@ -63,7 +63,7 @@ std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
   });
   const bool finished = pool.run(count, [&](std::uint64_t number, const Answer& answer) {
     outcomes[number] =
-        answer.crashed ? no_answer(answer.text) : nlohmann::json::parse(answer.text).get<Outcome>();
+        answer.crashed ? no_answer(answer) : nlohmann::json::parse(answer.text).get<Outcome>();
     done();
   });
   if (!finished) throw Interrupted();

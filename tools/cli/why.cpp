@@ -26,8 +26,10 @@ using scenarios::Remedies;
 constexpr std::uint64_t kSeedsByDefault = 10;
 
 // The cells in question and no others; its drill's seeds begin with the one in question.
-scenarios::Experiment subject_of(const ExperimentOptions& options) {
+scenarios::Experiment subject_of(const ExperimentOptions& options,
+                                 std::optional<std::int64_t> run) {
   if (!ReproFile::is_one(options.scenario)) {
+    if (run) throw InputError("--run: numbers the runs of a repro.json; for a scenario use --seed");
     scenarios::Experiment experiment = experiment_of(options);
     std::erase_if(experiment.cells,
                   [](const scenarios::Cell& cell) { return !cell.changes.empty(); });
@@ -39,7 +41,17 @@ scenarios::Experiment subject_of(const ExperimentOptions& options) {
     throw InputError("--conf, --set: a repro.json has its configuration; name a scenario instead");
   }
   const ReproFile repro(options.scenario);
-  return scenarios::load_trial(repro.trial_of(repro.run(1)));
+  return scenarios::load_trial(repro.trial_of(repro.run(run.value_or(1))));
+}
+
+Remedies remedies_of_all_cells(const scenarios::Experiment& experiment) {
+  Remedies all;
+  for (const scenarios::Cell& cell : experiment.cells) {
+    for (const scenarios::Remedy& remedy : remedies_for(drill_of(experiment, cell), cell)) {
+      if (std::ranges::count(all, remedy) == 0) all.push_back(remedy);
+    }
+  }
+  return all;
 }
 
 // The same runs, under whatever remedies are asked for.
@@ -123,6 +135,7 @@ std::string advice_of(const std::optional<Remedies>& fewest, Study& study) {
                        reports::duration_text(before.p99_ns) + " → " +
                        reports::duration_text(after.p99_ns) + ", rto.fault " + rto_text(before) +
                        " → " + rto_text(after);
+  if (!after.damage.empty()) advice += "; other damage stays: " + after.damage;
   if (after.unresumed <= before.unresumed) return advice;
   return advice + "; but in " + reports::counted(after.unresumed, "run") + " writes never resume";
 }
@@ -130,7 +143,7 @@ std::string advice_of(const std::optional<Remedies>& fewest, Study& study) {
 }  // namespace
 
 int why(const WhyOptions& options) {
-  const scenarios::Experiment experiment = subject_of(options.experiment);
+  const scenarios::Experiment experiment = subject_of(options.experiment, options.run);
   const scenarios::Drill& drill = drill_of(experiment, experiment.cells.front());
   if (drill.brokers.empty()) {
     throw InputError(options.experiment.scenario +
@@ -153,7 +166,7 @@ int why(const WhyOptions& options) {
     print(reports::first_screen(answer, terminal_width()));
     return passed ? 0 : kInconclusive;
   }
-  const Remedies all = remedies_for(drill, experiment.cells.front());
+  const Remedies all = remedies_of_all_cells(experiment);
   const std::optional<Remedies> fewest = fewest_remedies(all, std::ref(study));
   std::vector<Remedies> tried(1);
   if (fewest && fewest->size() > 1) tried.push_back(*fewest);

@@ -1,6 +1,7 @@
 #include "tools/cli/worker_pool.hpp"
 
 #include <poll.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -58,6 +59,27 @@ bool write_heading(int descriptor, const Heading& heading) {
   throw std::runtime_error(std::string(what) + ": " + std::strerror(errno));
 }
 
+std::string content_of(int descriptor) {
+  std::string text(static_cast<std::size_t>(std::max<off_t>(::lseek(descriptor, 0, SEEK_END), 0)),
+                   ' ');
+  ::lseek(descriptor, 0, SEEK_SET);
+  return read_all(descriptor, text.data(), text.size()) ? text : "";
+}
+
+// `status`: as of waitpid. `said`: on its standard error stream.
+Answer crash_of(int status, const std::string& said) {
+  std::string cause = WIFSIGNALED(status) ? "signal " + std::to_string(WTERMSIG(status))
+                                          : "exit status " + std::to_string(WEXITSTATUS(status));
+  std::string text = "its worker process ended with " + cause;
+  if (const std::size_t at = said.rfind("ENSURE failed: "); at != said.npos) {
+    const std::string line = said.substr(at, said.find('\n', at) - at);  // It ends with PATH:LINE.
+    text += "; " + line;
+    cause = "ensure " + line.substr(line.find_last_of("/ ") + 1);
+  }
+  std::ranges::replace_if(cause, [](char c) { return c == ' ' || c == ':'; }, '-');
+  return {true, text, cause};
+}
+
 // SIGINT and SIGTERM set a flag while the pool works; SIGPIPE is an error of the write instead.
 class Signals {
  public:
@@ -110,12 +132,15 @@ WorkerPool::Worker WorkerPool::start() {
   int from[2];
   if (::pipe(to) != 0) fail("pipe");
   if (::pipe(from) != 0) fail("pipe");
+  const int errors = ::memfd_create("errors", 0);
+  if (errors < 0) fail("memfd_create");
   std::fflush(nullptr);
   const pid_t pid = ::fork();
   if (pid < 0) fail("fork");
   if (pid == 0) {
     ::close(to[1]);
     ::close(from[0]);
+    ::dup2(errors, STDERR_FILENO);
     serve(to[0], from[1]);
   }
   ::close(to[0]);
@@ -124,6 +149,7 @@ WorkerPool::Worker WorkerPool::start() {
   worker.pid = pid;
   worker.to = to[1];
   worker.from = from[0];
+  worker.errors = errors;
   return worker;
 }
 
@@ -137,15 +163,17 @@ void WorkerPool::give(Worker& worker) {
   (void)write_all(worker.to, reinterpret_cast<const char*>(&worker.number), sizeof(worker.number));
 }
 
-std::string WorkerPool::bury(Worker& worker) {
+Answer WorkerPool::bury(Worker& worker) {
   ::close(worker.to);
   ::close(worker.from);
   int status = 0;
   while (::waitpid(worker.pid, &status, 0) < 0 && errno == EINTR) {
   }
+  const std::string said = content_of(worker.errors);
+  ::close(worker.errors);
+  std::fputs(said.c_str(), stderr);
   worker = Worker();
-  if (WIFSIGNALED(status)) return "signal " + std::to_string(WTERMSIG(status));
-  return "exit status " + std::to_string(WEXITSTATUS(status));
+  return crash_of(status, said);
 }
 
 std::optional<Answer> WorkerPool::take(Worker& worker) {
@@ -169,9 +197,10 @@ std::optional<Answer> WorkerPool::take(Worker& worker) {
     const Duration had = limit_ * static_cast<std::int64_t>(worker.parts);
     answer.text =
         "stopped after " + scenarios::text_of(had) + " of real time; --limit gives it more";
+    answer.cause = "time-limit";
     replace(worker);
   } else {
-    answer.text = "its worker process ended with " + bury(worker);
+    answer = bury(worker);
     worker = start();
   }
   return answer;

@@ -19,6 +19,8 @@ namespace drydock::cli {
 struct Answer {
   bool crashed = false;
   std::string text;
+  // Of a crash, the same for its like: "time-limit", "signal-11", "ensure-journal.cpp-120".
+  std::string cause = {};
 };
 
 // Workers are forked from this process, so they know everything that it knew, and live until the
@@ -47,8 +49,9 @@ class WorkerPool {
  private:
   struct Worker {
     pid_t pid = -1;
-    int to = -1;    // We write numbers.
-    int from = -1;  // We read answers.
+    int to = -1;      // We write numbers.
+    int from = -1;    // We read answers.
+    int errors = -1;  // A file in memory, which is its standard error stream.
     bool busy = false;
     bool out_of_time = false;  // It has been killed for that.
     std::uint64_t number = 0;
@@ -65,7 +68,7 @@ class WorkerPool {
   void replace(Worker& worker);
   // Kills workers whose time is up; how they ended is found out as for a crash.
   void end_stuck_workers();
-  std::string bury(Worker& worker);
+  Answer bury(Worker& worker);
   void stop();
 
   std::size_t jobs_;

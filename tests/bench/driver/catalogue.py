@@ -16,6 +16,7 @@ PROGRAMS = {
     "kernel-no-fingerprint": "bench-kernel",
     "kernel-stream": "bench-kernel",
     "fidelity": "bench-fidelity",
+    "checkers": "bench-checkers",
     "stack": "bench-stack",
     "stack-judged": "bench-stack",
     "storage": "bench-storage",
@@ -203,6 +204,21 @@ def store(_with_peers):
                                        minimum=lambda medians: 300_000.0)])
 
 
+def checkers(_with_peers):
+    def operations(record):
+        return 3 * record["messages"]  # A send, a delivery, and the judge's read.
+
+    def bytes_each(medians, _):
+        record = medians.records["checkers"]
+        return record["max_rss_kb"] * 1024 / operations(record)
+
+    yield Series("checkers queue", "queue", ["--messages", 1_500_000], ["checkers"],
+                 lambda record: operations(record) / record["cpu_s"], "operations/CPU s", "checkers", ["messages"],
+                 [Target("operations", score, "operations/CPU s", "checkers", minimum=lambda medians: 1e6),
+                  Target("memory of an operation", bytes_each, "B", "checkers", peers=False,
+                         maximum=lambda medians: 200.0)])
+
+
 def fidelity(_with_peers):
     inside = Target("inside", lambda medians, _: medians.records["fidelity"]["timeouts"],
                     "of 24", "fidelity", peers=False, minimum=lambda medians: 22.0)
@@ -212,6 +228,7 @@ def fidelity(_with_peers):
 
 
 BENCHMARKS = {
+    "checkers": (checkers, "loss, order and deliveries: recording and checking a long history"),
     "fidelity": (fidelity, "the 24 experiments of drydock fidelity, and how many are inside"),
     "storage": (storage, "page cache, file system and disk: stores, faults, fsyncs, memory"),
     "store": (store, "a broker's store alone: log, queues and index, ASYNC_FLUSH, no network"),

@@ -1,0 +1,82 @@
+#include "reports/liveness/healing.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "reports/record/numbers.hpp"
+
+namespace drydock::reports {
+namespace {
+
+constexpr std::int64_t kLatencySlackNs = 100'000'000;
+
+}  // namespace
+
+Healing::Healing(const History& history, const BaselineReport& baseline, std::int64_t warm_end_ns)
+    : history_(history),
+      last_old_key_(history.sends.size()),
+      next_(history.sends.size()),
+      latency_max_ns_(baseline.acked > 0 ? 2 * baseline.latency_p99_ns + kLatencySlackNs
+                                         : INT64_MAX),
+      producers_(history.producers.size()) {
+  std::vector<Service> before(producers_.size());
+  for (const SendRecord& send : history.sends) {
+    if (send.invoked_ns >= warm_end_ns) break;
+    Service& service = before.at(send.producer);
+    ++service.sends;
+    if (is_good(send)) ++service.good;
+    producers_[send.producer].good_needed = 3 * kWindow * service.good / (4 * service.sends);
+  }
+}
+
+bool Healing::is_good(const SendRecord& send) const {
+  return send.outcome == SendOutcome::acked &&
+         send.completed_ns - send.invoked_ns <= latency_max_ns_;
+}
+
+void Healing::follow() {
+  while (next_ < history_.sends.size() && history_.sends[next_].completed_ns >= 0) {
+    const SendRecord& send = history_.sends[next_++];
+    if (!first_offset_ && send.outcome == SendOutcome::acked) first_offset_ = send.physical_offset;
+    producers_.resize(history_.producers.size());
+    Service& service = producers_.at(send.producer);
+    if (is_good(send)) ++service.good;
+    if (service.good >= service.good_needed) service.as_before = true;
+    if (++service.sends % kWindow == 0) service.good_in_last = std::exchange(service.good, 0);
+  }
+}
+
+bool Healing::as_before() const { return std::ranges::all_of(producers_, &Service::as_before); }
+
+const ConsumerRecord* Healing::starving_consumer() const {
+  for (const ConsumerRecord& consumer : history_.consumers) {
+    if (consumer.newest_key <= last_old_key_) return &consumer;
+  }
+  return nullptr;
+}
+
+std::optional<Stall> Healing::stall() const {
+  for (std::size_t i = 0; i < history_.consumers.size(); ++i) {
+    const ConsumerRecord& consumer = history_.consumers[i];
+    const bool at_work =
+        i < consumers_halfway_.size() && consumer.newest_key > consumers_halfway_[i].newest_key;
+    if (at_work || consumer.newest_key > last_old_key_) continue;
+    return Stall{"stuck", "delivery", consumer.name + " gets nothing of what was sent since"};
+  }
+  for (std::size_t i = 0; i < producers_.size(); ++i) {
+    const Service& service = producers_[i];
+    const std::string& name = history_.producers[i].name;
+    const bool all_good = service.sends > 0 && service.good == service.sends;
+    if (service.as_before || all_good) continue;
+    if (service.sends < kWindow)
+      return Stall{"stuck", "answer",
+                   name + " has ended " + counted(service.sends, "send") + " since"};
+    return Stall{"metastable", "speed",
+                 count_text(service.good_in_last) + " of the last " + count_text(kWindow) +
+                     " sends of " + name + " were acknowledged as fast as before the faults, not " +
+                     count_text(service.good_needed) + " or more"};
+  }
+  return std::nullopt;
+}
+
+}  // namespace drydock::reports
