@@ -343,6 +343,11 @@ class Broker : private FrameServer::Handler, private HeldPulls::Waker, private A
       return encode_command(response_head(request.head, ResponseCode::success), NoFields(), {},
                             as_byte_span(table));
     }
+    if (request.is(RequestCode::check_store_health)) {
+      const ResponseCode health =
+          store_.failed() ? ResponseCode::system_error : ResponseCode::success;
+      return encode_answer(request.head, health, "");
+    }
     if (request.is(RequestCode::get_all_consumer_offset)) return whole(request, offsets_);
     if (request.is(RequestCode::get_all_delay_offset)) return whole(request, delay_offsets_);
     if (request.is(RequestCode::get_all_subscription_groups)) return whole(request, groups_);

@@ -275,8 +275,7 @@ Task<void> MessageStore::finish_dispatch() {
 }
 
 bool MessageStore::writable() const {
-  return phase_ == Phase::serving && !flags_.any() && !log_.stopped() && !dispatcher_.given_up() &&
-         !queue_flush_.stopped();
+  return phase_ == Phase::serving && !flags_.any() && !failed();
 }
 
 bool MessageStore::os_page_cache_busy() const {

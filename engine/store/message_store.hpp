@@ -180,6 +180,8 @@ class MessageStore {
   // The transient pool is on and no buffer of it is free.
   bool transient_store_pool_deficient() const { return log_.free_buffers() == 0; }
   bool writable() const;
+  // Whether it has stopped itself after an error: only a new start makes it writable again.
+  bool failed() const { return log_.stopped() || dispatcher_.given_up() || queue_flush_.stopped(); }
   // As long as it lives, puts to the topic are answered with service_not_available.
   class ClosedTopic {
    public:

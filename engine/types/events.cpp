@@ -38,6 +38,11 @@ std::string_view name_of(EventName name) {
     case EventName::client_route_changed: return "client.route-changed";
     case EventName::slave_metadata_pulled: return "slave.metadata-pulled";
     case EventName::store_committed: return "store.committed";
+    case EventName::fence_step: return "fence.step";
+    case EventName::fence_shadow: return "fence.shadow";
+    case EventName::fence_promoting: return "fence.promoting";
+    case EventName::fence_master: return "fence.master";
+    case EventName::fence_demoting: return "fence.demoting";
     case EventName::count_: break;
   }
   return "unnamed";
@@ -63,6 +68,23 @@ std::string_view name_of(CrashPoint point) {
     case CrashPoint::store_after_abort_removed: return "store.after-abort-removed";
     case CrashPoint::store_before_commit: return "store.before-commit";
     case CrashPoint::store_after_commit: return "store.after-commit";
+    case CrashPoint::fence_probe: return "fence.probe";
+    case CrashPoint::fence_enrol: return "fence.enrol";
+    case CrashPoint::fence_purge_before: return "fence.purge-before";
+    case CrashPoint::fence_claim: return "fence.claim";
+    case CrashPoint::fence_confirm: return "fence.confirm";
+    case CrashPoint::fence_mark: return "fence.mark";
+    case CrashPoint::fence_purge_after: return "fence.purge-after";
+    case CrashPoint::fence_check: return "fence.check";
+    case CrashPoint::fence_mount: return "fence.mount";
+    case CrashPoint::fence_start: return "fence.start";
+    case CrashPoint::fence_ready: return "fence.ready";
+    case CrashPoint::fence_unmark: return "fence.unmark";
+    case CrashPoint::fence_renew: return "fence.renew";
+    case CrashPoint::fence_stop_service: return "fence.stop-service";
+    case CrashPoint::fence_stop_process: return "fence.stop-process";
+    case CrashPoint::fence_unmount: return "fence.unmount";
+    case CrashPoint::fence_release: return "fence.release";
     case CrashPoint::count_: break;
   }
   return "unnamed";

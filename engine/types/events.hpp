@@ -44,6 +44,11 @@ enum class EventName : std::uint16_t {
   client_route_changed,      // a: queues to which the client may send now
   slave_metadata_pulled,     // a: of how many of its four tables the master had the present state
   store_committed,           // a: in the page cache up to here; of the transient pool, and at start
+  fence_step,                // a: the FenceStep that a prober has ended, b: its StepOutcome
+  fence_shadow,              // a: the FenceFinding with which a prober enters this state
+  fence_promoting,           // a: the same
+  fence_master,              // a: the same
+  fence_demoting,            // a: the same
   count_,
 };
 
@@ -66,8 +71,30 @@ enum class CrashPoint : std::uint16_t {
   store_after_abort_removed,    // An orderly stop is done but for the lock.
   store_before_commit,          // Records are in the transient pool and not in the page cache.
   store_after_commit,           // They are in the page cache, no flush was told.
+  // Of probers and node agents, one for each FenceStep.
+  fence_probe,
+  fence_enrol,
+  fence_purge_before,
+  fence_claim,
+  fence_confirm,
+  fence_mark,
+  fence_purge_after,
+  fence_check,
+  fence_mount,
+  fence_start,
+  fence_ready,
+  fence_unmark,
+  fence_renew,
+  fence_stop_service,
+  fence_stop_process,
+  fence_unmount,
+  fence_release,
   count_,
 };
+
+// So many of them, the first ones, are places in a broker.
+inline constexpr int kBrokerCrashPoints = static_cast<int>(CrashPoint::fence_probe);
+constexpr bool is_of_fencing(CrashPoint point) { return point >= CrashPoint::fence_probe; }
 
 // Places where the engine may be asked to take its rarer path: `chaos.fire(site)`.
 enum class BuggifySite : std::uint16_t {

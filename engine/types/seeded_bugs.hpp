@@ -46,8 +46,27 @@ enum class SeededBug : std::uint16_t {
   append_repeated_at_roll,
   pulls_stay_closed_after_crash,
   lazy_flush_syncs_nothing,
+  // The negative controls of fencing.
+  no_fence,
+  lease_alone,
+  plain_preempt,
+  no_first_purge,
+  no_second_purge,
+  no_processing_bit,
+  bit_in_lease_only,
+  no_holder_check,
+  no_confirming_report,
+  mount_before_purge,
+  registrants_may_write,
+  shadow_may_not_read,
+  lease_ignores_data_path,
   count_,
 };
+
+// Whether it is a mistake of prober or node agent, which only fenced brokers have.
+constexpr bool is_of_fencing(SeededBug bug) {
+  return bug >= SeededBug::no_fence && bug <= SeededBug::lease_ignores_data_path;
+}
 
 struct SeededBugText {
   std::string_view name;

@@ -79,6 +79,8 @@ enum class RequestCode : std::int32_t {
   get_topic_config = 351,
   lite_pull_message = 361,  // As pull_message; RocketMQ has other threads for it.
   broker_heartbeat = 904,
+  // Drydock's own, for a prober: success, unless the store has stopped itself after an error.
+  check_store_health = 31'001,
 };
 
 enum class ResponseCode : std::int32_t {

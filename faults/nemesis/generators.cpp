@@ -25,8 +25,7 @@ void kill(Drawing& drawing) { on_broker(drawing, process_kill); }
 void power(Drawing& drawing) { on_broker(drawing, any_reboot(drawing)); }
 
 void crash_at_point(Drawing& drawing, FaultKind kind) {
-  const auto point =
-      static_cast<CrashPoint>(drawing.random().below(static_cast<int>(CrashPoint::count_)));
+  const auto point = static_cast<CrashPoint>(drawing.random().below(kBrokerCrashPoints));
   const bool in_recovery = drydock::name_of(point).starts_with("store.recovery-");
   if (in_recovery) on_broker(drawing, kind);
   const std::uint64_t most = in_recovery ? 1 : drawing.one_of<std::uint64_t>({2, 10, 200});

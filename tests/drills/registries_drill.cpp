@@ -1,5 +1,6 @@
 // What has a name can happen: each event, crash point and buggify site of the registries occurs in
 // a drill. A name that nothing reaches any more fails here.
+// Those of fencing take another topology: fenced.py.
 #include <catch2/catch.hpp>
 
 #include <array>
@@ -80,7 +81,7 @@ scenarios::Experiment pooled_files() {
 SCENARIO("every crash point is reached, and a kill there loses nothing", "[registries]") {
   const scenarios::Experiment plain = small_files();
   const scenarios::Experiment pooled = pooled_files();
-  for (std::size_t i = 0; i < static_cast<std::size_t>(CrashPoint::count_); ++i) {
+  for (int i = 0; i < kBrokerCrashPoints; ++i) {
     const auto point = static_cast<CrashPoint>(i);
     INFO(name_of(point));
     std::vector<scenarios::FaultSpec> faults = {killed_at(point, "broker-a")};
@@ -157,6 +158,7 @@ SCENARIO("every event is told in a drill", "[registries]") {
   for (const scenarios::Cell& cell : damage.cells) count(run_to_end(damage, cell));
   for (std::size_t i = 0; i < events.size(); ++i) {
     const auto name = static_cast<EventName>(i);
+    if (name_of(name).starts_with("fence.")) continue;
     INFO(name_of(name));
     CHECK(events[i] > 0);
   }

@@ -160,6 +160,7 @@ class Cell {
 SCENARIO("every seeded bug is found, and the reason names it", "[seeded-bugs]") {
   for (std::uint16_t i = 0; i < static_cast<std::uint16_t>(SeededBug::count_); ++i) {
     const auto bug = static_cast<SeededBug>(i);
+    if (is_of_fencing(bug)) continue;  // fenced.py hunts them.
     DYNAMIC_SECTION(name_of(bug)) {
       if (!hunt_for(bug)) {  // tests/drills/explore.py replays it.
         CHECK_NOTHROW(read("scenarios/found/bugs/" + std::string(name_of(bug)) + ".json"));

@@ -7,6 +7,9 @@
 #
 # name: [decoders compiled anew, libraries, inputs with clang, inputs with g++]
 fuzzers = {
+  'agent': [
+    ['engine/fencing/agent.cpp', 'engine/fencing/agent_protocol.cpp', 'engine/fencing/lease_block.cpp'],
+    [fencing_dep, sim_disk_dep, sim_net_dep], '2000', '20000'],
   'broker': [[], [broker_dep, client_dep, sim_net_dep], '500', '5000'],
   'clients': [
     ['engine/broker/delay_offsets.cpp', 'engine/broker/subscription_groups.cpp',

@@ -41,7 +41,7 @@ void draw_moment(FaultSpec& fault) {
   if (kind == 0) {
     fault.when = faults::AtEvent{one_of(kEvents), evenly<std::uint64_t>(1, 200)};
   } else if (kind == 1 && fault.kind == FaultKind::process_kill) {
-    const auto point = static_cast<CrashPoint>(evenly(0, static_cast<int>(CrashPoint::count_)));
+    const auto point = static_cast<CrashPoint>(evenly(0, kBrokerCrashPoints));
     fault.when = faults::AtCrashPoint{point, evenly<std::uint64_t>(1, 60)};
   } else {
     const Duration at = Duration::us(evenly<std::int64_t>(0, 3'000'000));

@@ -276,6 +276,13 @@ test('unit-pagecache',
     dependencies: [sim_pagecache_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
+test('unit-fencing',
+  executable('unit-fencing',
+    'fencing_agent.cpp',
+    'fencing_machine.cpp',
+    dependencies: [fencing_dep, sim_disk_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
+  suite: 'unit', protocol: 'gtest', timeout: 300)
+
 test('unit-sim-limits',
   executable('unit-sim-limits',
     'sim_limits.cpp',

@@ -1,0 +1,37 @@
+#include "engine/fencing/lease_block.hpp"
+
+#include "engine/wire/big_endian.hpp"
+#include "engine/wire/compression.hpp"
+
+namespace drydock {
+namespace {
+
+constexpr std::uint32_t kMagic = 0x44444c53;
+
+}  // namespace
+
+SharedBytes encode_lease(const Lease& lease) {
+  SharedBytes block = SharedBytes::zeros(kLeaseBlockBytes);
+  BigEndianWriter writer(block.writable());
+  writer.integer(kMagic);
+  writer.integer(lease.owner.packed().value);
+  writer.integer(lease.version);
+  writer.integer(static_cast<std::uint8_t>(lease.state));
+  writer.integer(body_crc(block.span().first(writer.position())));
+  return block;
+}
+
+std::optional<Lease> decode_lease(std::span<const std::byte> block) {
+  BigEndianReader reader(block);
+  if (reader.integer<std::uint32_t>() != kMagic) return std::nullopt;
+  Lease lease;
+  lease.owner = FenceKey::unpacked(reader.integer<std::uint64_t>());
+  lease.version = reader.integer<std::uint64_t>();
+  lease.state = static_cast<LeaseState>(reader.integer<std::uint8_t>());
+  const std::uint32_t checksum = body_crc(block.first(reader.position()));
+  if (reader.integer<std::uint32_t>() != checksum || !reader.ok()) return std::nullopt;
+  if (lease.state > LeaseState::released) return std::nullopt;
+  return lease;
+}
+
+}  // namespace drydock

@@ -1,0 +1,149 @@
+// Pure: see the header.
+#include "engine/fencing/machine.hpp"
+
+#include <algorithm>
+
+#include "engine/types/ensure.hpp"
+
+namespace drydock {
+namespace {
+
+std::uint32_t highest_incarnation(const FenceView& view, const Leases& leases) {
+  std::uint32_t highest = 0;
+  for (const std::optional<FenceKey>& key : {view.own, view.peer}) {
+    if (key) highest = std::max(highest, key->incarnation);
+  }
+  for (const std::optional<Lease>& lease : leases) {
+    if (lease) highest = std::max(highest, lease->owner.incarnation);
+  }
+  return highest;
+}
+
+bool was_written(const std::optional<Lease>& lease) { return lease && lease->version > 0; }
+
+}  // namespace
+
+FenceKey FenceMachine::key() const {
+  const bool has_bit = !rules_.bugs.has(SeededBug::no_processing_bit) &&
+                       !rules_.bugs.has(SeededBug::bit_in_lease_only);
+  if (step_ != FenceStep::mark || !has_bit) return key_;
+  FenceKey marked = key_;
+  marked.processing = true;
+  marked.round = static_cast<std::uint8_t>(version_ % FenceKey::kRounds);
+  return marked;
+}
+
+Duration FenceMachine::patience() const {
+  const bool is_routine = state() == FenceState::shadow || state() == FenceState::master;
+  return is_routine || step_ == FenceStep::stop_service ? rules_.window() : rules_.step_timeout;
+}
+
+FenceFinding FenceMachine::take(const StepResult& result) {
+  FenceFinding finding = FenceFinding::none;
+  // A probe that fails says that this node is in trouble, not that its peer is.
+  if (step_ == FenceStep::probe && result.outcome == StepOutcome::ok) {
+    ENSURE(result.view.has_value());
+    finding = judge_probe(*result.view, result.leases);
+  }
+  if (step_ == FenceStep::renew) finding = judge_renewal(result);
+  const FenceState before = state();
+  step_ = with_seeded_bugs(step_after(step_, result.outcome, finding), result.outcome);
+  if (state() != before) {
+    misses_.reset();
+    peer_back_.reset();
+    renewed_ = result.now;
+  }
+  return finding;
+}
+
+FenceFinding FenceMachine::judge_probe(const FenceView& view, const Leases& leases) {
+  count_miss(view, leases);
+  if (own(leases)) version_ = std::max(version_, own(leases)->version);
+  // A holder keeps its key: SPDK knows it by the one with which it has acquired.
+  key_.incarnation = view.holds() ? view.own->incarnation : highest_incarnation(view, leases) + 1;
+  victim_ = view.holder;
+  if (is_vacant(view, leases)) return FenceFinding::vacant;
+  // A shadow may not write, so a key that keeps changing is its sign of life.
+  const bool wants_back = preferred() && rules_.failback && !view.holds();
+  return !view.own || wants_back ? FenceFinding::unannounced : FenceFinding::none;
+}
+
+// A lease that is torn, or older than one seen before, is no progress.
+void FenceMachine::count_miss(const FenceView& view, const Leases& leases) {
+  bool moved = std::exchange(holder_, view.holder) != view.holder;
+  if (const std::optional<Lease>& lease = peers(leases)) {
+    const std::pair seen(lease->owner.incarnation, lease->version);
+    moved = moved || seen > newest_;
+    newest_ = std::max(newest_, seen);
+  }
+  misses_ = moved || !misses_ ? 0 : std::min(*misses_ + 1, rules_.recovery_misses);
+}
+
+bool FenceMachine::is_vacant(const FenceView& view, const Leases& leases) const {
+  const bool silent = *misses_ >= rules_.misses;
+  // Its peer has had a window to take over.
+  if (view.holds()) return silent && (!rules_.claims_wait || has_tenure(view, leases));
+  if (!view.holder) return silent || (preferred() && std::ranges::none_of(leases, was_written));
+  if (view.holder != view.peer) return false;  // Somebody else's disk.
+
+  const auto says = [&](LeaseState state) {
+    const std::optional<Lease>& lease = peers(leases);
+    return lease && lease->owner == view.holder && lease->version == newest_.second &&
+           lease->state == state;
+  };
+  const bool recovers = rules_.bugs.has(SeededBug::bit_in_lease_only) ? says(LeaseState::processing)
+                                                                      : view.holder->processing;
+  if (recovers) return *misses_ >= rules_.recovery_misses;
+  return silent || says(LeaseState::released);
+}
+
+bool FenceMachine::has_tenure(const FenceView& view, const Leases& leases) const {
+  return view.holds() && own(leases) && own(leases)->owner == view.own->plain();
+}
+
+bool FenceMachine::is_fenced(const FenceView& view, const Leases& leases) const {
+  if (rules_.bugs.has(SeededBug::no_fence)) return false;
+  if (!rules_.bugs.has(SeededBug::lease_alone)) return !view.holds();
+  return peers(leases) && peers(leases)->owner.incarnation > key_.incarnation;
+}
+
+FenceFinding FenceMachine::judge_renewal(const StepResult& result) {
+  if (result.view && is_fenced(*result.view, result.leases)) return FenceFinding::fenced;
+  if (result.outcome != StepOutcome::ok) {
+    return result.now - renewed_ >= rules_.window() ? FenceFinding::lapsed : FenceFinding::none;
+  }
+  renewed_ = result.now;
+  ENSURE(result.view.has_value());
+  return is_wanted_back(*result.view, result.now) ? FenceFinding::wanted_back : FenceFinding::none;
+}
+
+bool FenceMachine::is_wanted_back(const FenceView& view, MonotonicTime now) {
+  if (preferred() || !rules_.failback) return false;
+  if (std::exchange(peer_, view.peer) == view.peer || !view.peer) return false;
+  if (!peer_back_ || now - peer_moved_ > rules_.window()) peer_back_ = now;
+  peer_moved_ = now;
+  return now - *peer_back_ >= *rules_.failback;
+}
+
+std::optional<Lease> FenceMachine::last_lease(const FenceView& view, const Leases& leases) {
+  if (!has_tenure(view, leases)) return std::nullopt;
+  key_ = view.own->plain();
+  version_ = std::max(version_, own(leases)->version);
+  return next_lease(LeaseState::released);
+}
+
+FenceStep FenceMachine::with_seeded_bugs(FenceStep next, StepOutcome outcome) const {
+  using enum FenceStep;
+  const SeededBugs& bugs = rules_.bugs;
+  if (next == purge_before && bugs.has(SeededBug::no_first_purge)) next = claim;
+  if (next == claim && (bugs.has(SeededBug::no_fence) || bugs.has(SeededBug::lease_alone)))
+    return mark;
+  if (next == confirm && bugs.has(SeededBug::no_confirming_report)) return mark;
+  if (next == purge_after && bugs.has(SeededBug::no_second_purge)) return check;
+  if (!bugs.has(SeededBug::mount_before_purge)) return next;
+  if (step_ == purge_after) return start;
+  if (step_ == mount && outcome == StepOutcome::ok) return purge_after;
+  return next == purge_after ? check : next;
+}
+
+}  // namespace drydock

@@ -1,0 +1,205 @@
+#include "engine/fencing/prober.hpp"
+
+#include <algorithm>
+
+#include "engine/fencing/agent_link.hpp"
+#include "engine/wire/request_connection.hpp"
+
+namespace drydock {
+namespace {
+
+StepOutcome outcome_of(const Result<void>& result) {
+  if (result) return StepOutcome::ok;
+  if (result.error() == ErrorCode::timed_out) return StepOutcome::timed_out;
+  return result.error() == ErrorCode::connection_reset ? StepOutcome::agent_lost
+                                                       : StepOutcome::denied;
+}
+
+EventName event_of(FenceState state) {
+  switch (state) {
+    case FenceState::shadow: return EventName::fence_shadow;
+    case FenceState::promoting: return EventName::fence_promoting;
+    case FenceState::master: return EventName::fence_master;
+    case FenceState::demoting: break;
+  }
+  return EventName::fence_demoting;
+}
+
+class Prober {
+ public:
+  Prober(Context& context, const ProberConfiguration& configuration,
+         std::unique_ptr<BlockDevice> probe_device)
+      : context_(context),
+        configuration_(configuration),
+        machine_(configuration.rules),
+        agent_(context.network, configuration.agent_port),
+        broker_(context, {context.network.address(), configuration.broker_port}, {}),
+        area_(context, std::move(probe_device), configuration.place),
+        tasks_(context.scope) {}
+
+  Task<void> run() {
+    tasks_.spawn(take_steps());
+    tasks_.spawn(show_recovery());
+    [[maybe_unused]] Result<void> asked = co_await context_.terminate.wait();
+    tasks_.cancel();
+    co_await tasks_.join();
+    co_await broker_.close();
+    co_await area_.close();
+  }
+
+ private:
+  MonotonicTime now() const { return context_.clock.now(); }
+  Duration interval() const { return configuration_.rules.interval; }
+
+  Task<void> take_steps() {
+    Deadline deadline = kNever;
+    MonotonicTime next_round;  // Never sooner than an interval after the last one began.
+    for (bool again = false;;) {
+      const FenceStep step = machine_.step();
+      if (step == FenceStep::probe || step == FenceStep::renew) {
+        Result<void> slept = co_await sleep_until(next_round);
+        if (!slept) co_return;
+        next_round = now() + interval();
+        again = false;
+      }
+      co_await context_.chaos.reach(crash_point_of(step));
+      if (!again) deadline = now() + machine_.patience();
+      StepResult result;
+      Result<void> done = co_await take_step(result, deadline);
+      if (tasks_.cancelled()) co_return;
+      result.outcome = outcome_of(done);
+      result.now = now();
+      tell(result);
+      // An agent that stays away gets no more time than one that is slow.
+      again = result.outcome == StepOutcome::agent_lost && machine_.step() == step;
+      if (!done && machine_.state() == state_of(step)) {
+        Result<void> slept = co_await sleep_for(context_.clock, kProberPause);
+        if (!slept) co_return;
+      }
+    }
+  }
+
+  void tell(const StepResult& result) {
+    const FenceStep step = machine_.step();
+    const FenceFinding finding = machine_.take(result);
+    context_.observer.event(EventName::fence_step, static_cast<std::int64_t>(step),
+                            static_cast<std::int64_t>(result.outcome));
+    if (machine_.recovering()) {
+      recovering_.set();
+    } else {
+      recovering_.reset();
+    }
+    if (machine_.state() == state_of(step)) return;
+    context_.observer.event(event_of(machine_.state()), static_cast<std::int64_t>(finding));
+  }
+
+  // The agent's part of the step, then the prober's own.
+  Task<Result<void>> take_step(StepResult& result, Deadline deadline) {
+    if (now() >= deadline) co_return ErrorCode::timed_out;
+    Result<FenceView> view = co_await ask_agent(deadline);
+    if (!view) co_return view.error();
+    result.view = *view;
+    switch (machine_.step()) {
+      case FenceStep::probe: co_return co_await read_leases(result, deadline);
+      case FenceStep::mark: co_return co_await write_lease(LeaseState::processing, deadline);
+      case FenceStep::ready: co_return co_await await_broker(deadline);
+      case FenceStep::renew: co_return co_await renew(result, deadline);
+      case FenceStep::release: co_return co_await release(result, deadline);
+      default: co_return Result<void>();
+    }
+  }
+
+  Task<Result<FenceView>> ask_agent(Deadline deadline) {
+    return agent_.ask({configuration_.secret, configuration_.volume, machine_.step(),
+                       machine_.key(), machine_.victim()},
+                      deadline);
+  }
+
+  Task<Result<void>> read_leases(StepResult& result, Deadline deadline) {
+    Result<Leases> leases = co_await area_.read(deadline);
+    if (!leases) co_return leases.error();
+    result.leases = *leases;
+    co_return Result<void>();
+  }
+
+  Task<Result<void>> write_lease(LeaseState state, Deadline deadline) {
+    return area_.write(machine_.next_lease(state), deadline);
+  }
+
+  Task<Result<void>> ask_broker(Deadline deadline) {
+    SharedBytes request =
+        encode_command(request_head(RequestCode::check_store_health, 0), NoFields(), {}, {});
+    Result<RemotingCommand> answer = co_await broker_.ask(std::move(request), deadline);
+    if (!answer && answer.error() == ErrorCode::timed_out) co_return answer.error();
+    if (!answer || !answer->is(ResponseCode::success)) co_return ErrorCode::io_error;
+    co_return Result<void>();
+  }
+
+  // For as long as the agent says that its process is there.
+  Task<Result<void>> await_broker(Deadline deadline) {
+    for (;;) {
+      Result<void> healthy = co_await ask_broker(deadline);
+      if (healthy) co_return healthy;
+      Result<void> slept = co_await sleep_for(context_.clock, kProberPause);
+      if (!slept || now() >= deadline) co_return ErrorCode::timed_out;
+      Result<FenceView> there = co_await ask_agent(deadline);
+      if (!there) co_return there.error();
+    }
+  }
+
+  Task<Result<void>> renew(StepResult& result, Deadline deadline) {
+    const SeededBugs& bugs = configuration_.rules.bugs;
+    if (bugs.has(SeededBug::lease_alone)) {
+      Result<void> read = co_await read_leases(result, deadline);
+      if (!read) co_return read;
+    }
+    if (machine_.is_fenced(*result.view, result.leases)) co_return ErrorCode::reservation_conflict;
+    Result<void> healthy = co_await ask_broker(deadline);
+    if (!healthy) co_return healthy;
+    if (!bugs.has(SeededBug::lease_ignores_data_path)) {
+      Result<void> proven = co_await area_.prove_data_path(deadline);
+      if (!proven) co_return proven;
+    }
+    co_return co_await write_lease(LeaseState::serving, deadline);
+  }
+
+  Task<Result<void>> release(StepResult& result, Deadline deadline) {
+    if (!result.view->holds()) co_return Result<void>();
+    Result<void> read = co_await read_leases(result, deadline);
+    if (!read) co_return read;
+    const std::optional<Lease> last = machine_.last_lease(*result.view, result.leases);
+    if (!last) co_return Result<void>();
+    co_return co_await area_.write(*last, deadline);
+  }
+
+  // A write that fails is a sign of life that the peer does not get; nothing else follows from it.
+  Task<void> show_recovery() {
+    for (;;) {
+      Result<void> begun = co_await recovering_.wait();
+      Result<void> slept = co_await sleep_for(context_.clock, interval());
+      if (!begun || !slept) co_return;
+      if (!machine_.recovering()) continue;
+      [[maybe_unused]] Result<void> shown =
+          co_await write_lease(LeaseState::processing, now() + interval());
+    }
+  }
+
+  Context& context_;
+  const ProberConfiguration& configuration_;
+  FenceMachine machine_;
+  AgentLink agent_;
+  RequestConnection broker_;
+  ProbeArea area_;
+  Event recovering_;
+  TaskScope tasks_;
+};
+
+}  // namespace
+
+Task<void> run_prober(Context& context, ProberConfiguration configuration,
+                      std::unique_ptr<BlockDevice> probe_device) {
+  Prober prober(context, configuration, std::move(probe_device));
+  co_await prober.run();
+}
+
+}  // namespace drydock

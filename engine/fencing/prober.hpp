@@ -1,0 +1,29 @@
+// The prober: takes the steps that its machine names, and tells it how they ended.
+#pragma once
+
+#include "engine/fencing/agent_protocol.hpp"
+#include "engine/fencing/machine.hpp"
+#include "engine/fencing/probe_area.hpp"
+
+namespace drydock {
+
+// Between two questions to a broker that recovers, and before a step that failed is tried again.
+// Assumed: short beside any probe interval.
+inline constexpr Duration kProberPause = Duration::ms(50);
+
+struct ProberConfiguration {
+  FenceRules rules;
+  ProbePlace place;
+  std::uint16_t broker_port = 0;  // Both on its own host.
+  std::uint16_t agent_port = 0;
+  std::uint8_t volume = 0;  // As the agent's whitelist has them.
+  AgentSecret secret = {};
+};
+
+// Runs until `context.terminate` is set, and then leaves all as it is: its next life takes that
+// down. `probe_device` is all that it has of any device. Emits `fence_step` after each step, and
+// then the event of the state that it enters, if it does.
+Task<void> run_prober(Context& context, ProberConfiguration configuration,
+                      std::unique_ptr<BlockDevice> probe_device);
+
+}  // namespace drydock
