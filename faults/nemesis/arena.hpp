@@ -4,6 +4,7 @@
 //   atlas       which guarantees a plan puts out of force
 //   drawing     targets, moments and spans, drawn
 //   generators  episodes: one fault, or a few that public incidents show together
+//   fence_atlas, fence_episodes  the same for fenced brokers
 //   nemesis     swarm, weights and atlas: from a seed to a plan
 //
 // What it does not do: run anything, or know how a scenario is written.
@@ -33,6 +34,21 @@ struct Member {
   bool is_broker() const { return role == "master" || role == "slave"; }
 };
 
+// A fenced broker and its shared disk.
+struct Volume {
+  struct Node {
+    std::string host;
+    std::string agent;
+    std::string prober;
+  };
+  std::string broker;
+  Node home;  // The master at first.
+  Node shadow;
+  Duration window;           // N: so long a shadow waits for the lease to move.
+  bool claims_wait = false;  // The disk awaits the commands of a preempted host, and aborts none.
+  int links = 1;             // Between each host and the disk.
+};
+
 struct Arena {
   std::vector<Member> members;  // A master and a producer at least.
   // What SEND_OK stands for:
@@ -44,6 +60,7 @@ struct Arena {
   // Faults begin within `inject`; `hold`, which follows, lets the last ones end.
   Duration inject = Duration::s(20);
   Duration hold = Duration::s(8);
+  std::vector<Volume> volumes = {};  // One for each broker, or none.
 };
 
 }  // namespace drydock::faults

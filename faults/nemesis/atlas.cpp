@@ -1,4 +1,5 @@
 #include "faults/nemesis/atlas.hpp"
+#include "faults/nemesis/fence_atlas.hpp"
 
 #include <algorithm>
 
@@ -108,6 +109,13 @@ class Survey {
       case FaultKind::fs_lock:
       case FaultKind::fs_sync:
       case FaultKind::host_destroy:
+      case FaultKind::fence_unregister:
+      case FaultKind::fence_forget:
+      case FaultKind::fence_deny:
+      case FaultKind::cache_scan:
+      case FaultKind::cache_dirty:
+      case FaultKind::disk_destroy:
+      case FaultKind::fs_defragment:
       case FaultKind::count_: return;
     }
   }
@@ -204,6 +212,7 @@ std::string_view name_of(Guarantee guarantee) {
 }
 
 Suspensions suspended_by(const Plan& plan, const Arena& arena) {
+  if (!arena.volumes.empty()) return suspended_with_fencing(plan, arena);
   return Survey(plan, arena).take();
 }
 

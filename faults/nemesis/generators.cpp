@@ -1,4 +1,5 @@
 #include "faults/nemesis/generators.hpp"
+#include "faults/nemesis/fence_episodes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -290,6 +291,30 @@ constexpr auto kGenerators = std::to_array<Generator>({
     // Nor are these: a start on what a failed write has left, and a consumer that asks the slave.
     {"eio", "", 5, in_turn<in_turn<errors, kill>, power>},
     {"kill9", "", 5, overlapping<kill, crash_consumer>},
+    // Of fenced brokers. These weights are chosen: most goes where there are most steps to hit.
+    {"takeover", "", 12, fence_episodes::fail_master, Brokers::fenced},
+    {"agent", "", 6, fence_episodes::hit_program, Brokers::fenced},
+    {"agent", "", 40, fence_episodes::fail_step, Brokers::fenced},
+    {"crashpoint", "", 25, fence_episodes::crash_at_step, Brokers::fenced},
+    {"race", "", 8, fence_episodes::race_for_disk, Brokers::fenced},
+    {"ghostwrite", "", 6, fence_episodes::ghost_write, Brokers::fenced},
+    {"stalecache", "", 4, fence_episodes::dirty_shadow, Brokers::fenced},
+    {"stalecache", "", 5, fence_episodes::stale_shadow, Brokers::fenced},
+    {"fencefault", "", 16, fence_episodes::lose_registration, Brokers::fenced},
+    {"wipe", "", 4, fence_episodes::destroy_node, Brokers::fenced},
+    {"crashpoint", "", 4, kill_at_point, Brokers::fenced},
+    {"crashpoint", "", 6, power_at_point, Brokers::fenced},
+    {"power", "", 4, power, Brokers::fenced},
+    {"power", "", 3, hit_domain, Brokers::fenced},
+    {"partsym", "", 4, partition, Brokers::fenced},
+    {"iostall", "", 4, hang, Brokers::fenced},
+    {"ioslow", "", 4, slow, Brokers::fenced},
+    {"eio", "", 4, errors, Brokers::fenced},
+    {"pathfault", "", 3, cut_disk, Brokers::fenced},
+    {"pause", "", 4, freeze, Brokers::fenced},
+    {"clock", "", 4, drift_clock, Brokers::fenced},
+    {"clock", "", 1, step_clock, Brokers::fenced},
+    {"nsfault", "", 2, kill_name_server, Brokers::fenced},
 });
 
 }  // namespace

@@ -9,6 +9,9 @@
 
 namespace drydock::faults {
 
+// Whether an arena has volumes.
+enum class Brokers : std::uint8_t { unfenced, fenced };
+
 struct Generator {
   // The class of faults, or the two, as the catalogue of incidents tags them. A run that has
   // switched one of them off does not draw it.
@@ -19,6 +22,7 @@ struct Generator {
   int weight;
   // Adds nothing if the arena lacks what it takes.
   void (*draw)(Drawing& drawing);
+  Brokers of = Brokers::unfenced;  // Other arenas never draw it.
 };
 
 std::span<const Generator> generators();

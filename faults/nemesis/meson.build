@@ -1,6 +1,8 @@
 faults_nemesis_lib = static_library('faults-nemesis',
   'atlas.cpp',
   'drawing.cpp',
+  'fence_atlas.cpp',
+  'fence_episodes.cpp',
   'generators.cpp',
   'nemesis.cpp',
   dependencies: faults_plan_dep,

@@ -19,12 +19,15 @@ bool is_on(std::string_view fault_class, std::uint64_t seed) {
 }
 
 // Running sums of the weights of this run.
-std::vector<std::int64_t> swarm(std::uint64_t seed, std::span<const std::int64_t> weights) {
+std::vector<std::int64_t> swarm(const Arena& arena, std::uint64_t seed,
+                                std::span<const std::int64_t> weights) {
   ENSURE(weights.empty() || weights.size() == generators().size());
   std::vector<std::int64_t> sums;
   for (const Generator& generator : generators()) {
     const std::int64_t weight = weights.empty() ? generator.weight : weights[sums.size()];
-    sums.push_back(is_on(generator.first, seed) && is_on(generator.second, seed) ? weight : 0);
+    const bool fits = (generator.of == Brokers::unfenced) == arena.volumes.empty();
+    sums.push_back(fits && is_on(generator.first, seed) && is_on(generator.second, seed) ? weight
+                                                                                         : 0);
   }
   std::partial_sum(sums.begin(), sums.end(), sums.begin());
   return sums;
@@ -45,7 +48,7 @@ bool extend(Plan& plan, const std::vector<Fault>& episode, const Arena& arena, L
 Suspensions allowed_in(const Arena& arena, std::uint64_t seed) {
   Suspensions allowed = suspended_by({}, arena);
   allowed.insert({{Guarantee::replication, ""}, {Guarantee::resumption, ""}});
-  if (!arena.sync_flush && is_on("flush-window", seed)) {
+  if (!arena.sync_flush && (!arena.volumes.empty() || is_on("flush-window", seed))) {
     allowed.insert({{Guarantee::durability, ""}, {Guarantee::delivery, ""}});
   }
   return allowed;
@@ -78,7 +81,7 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
 
 DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
                       std::span<const std::int64_t> weights) {
-  const std::vector<std::int64_t> sums = swarm(seed, weights);
+  const std::vector<std::int64_t> sums = swarm(arena, seed, weights);
   const Suspensions allowed = allowed_in(arena, seed);
   RandomStream random(seed, "nemesis/episodes");
   const std::int64_t episodes = sums.back() == 0 ? 0 : random.between(1, kEpisodesMax);

@@ -74,7 +74,8 @@ Undo SimInjector::begin_on(std::size_t index, const std::string& target) {
       return fault.kind == FaultKind::load_burst ? targets_.burst(target, rate)
                                                  : targets_.throttle(target, rate);
     case Subject::host: return begin_on_host(fault, target);
-    case Subject::disk: return begin_on_disk(index, target);
+    case Subject::volume:
+    case Subject::disk: return begin_on_disks(index, target);
     case Subject::files: return begin_on_files(index, target);
     case Subject::links: break;  // Not target by target.
   }
@@ -175,9 +176,27 @@ void SimInjector::add_drift(const std::string& host, std::int64_t ppm) {
   targets_.host(host).clock().set_drift(std::clamp(all, -kDriftPpmMax, kDriftPpmMax) * 1'000);
 }
 
-Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host) {
+Undo SimInjector::begin_on_disks(std::size_t index, const std::string& host) {
   const Fault& fault = plan_.faults[index];
-  sim::SimDisk* const disk = targets_.disk(host);
+  const std::vector<sim::SimDisk*> volumes = targets_.volumes(host, fault.on);
+  if (volumes.empty() && of_disk(fault.kind)) {
+    return begin_on_disk(index, host, targets_.disk(host), Reach::all_hosts);
+  }
+  std::vector<Undo> all;
+  for (sim::SimDisk* const disk : volumes) {
+    Undo undo = of_disk(fault.kind) ? begin_on_disk(index, host, disk, Reach::this_host)
+                                    : targets_.begin_on_volume(fault.kind, host, *disk);
+    if (undo) all.push_back(std::move(undo));
+  }
+  if (all.empty()) return nullptr;
+  return [all] {
+    for (const Undo& undo : all) undo();
+  };
+}
+
+Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host, sim::SimDisk* disk,
+                                Reach reach) {
+  const Fault& fault = plan_.faults[index];
   if (disk == nullptr) return nullptr;
   const bool powered = targets_.host(host).powered();
   Undo undo;
@@ -193,6 +212,7 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host) {
   } else {
     if (!disk->powered()) return nullptr;
     sim::DiskFault effect = disk_fault_of(fault.kind, fault.trouble);
+    if (reach == Reach::this_host) effect.commands.host = targets_.host(host).id().value();
     if (const std::optional<DiskRange>& range = fault.trouble.range) {
       effect.commands.ranges = targets_.bytes_of(host, *range);
       if (effect.commands.ranges.empty()) return nullptr;
@@ -200,6 +220,7 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host) {
     const sim::DiskFaultId trouble = disk->begin(std::move(effect));
     undo = [disk, trouble] { disk->end(trouble); };
   }
+  if (reach == Reach::this_host) return undo;  // The disk outlives the host.
   return [this, host, undo] {
     if (!targets_.destroyed(host)) undo();
   };

@@ -100,6 +100,16 @@ class Targets {
   // These two miss a broker that does not serve; the first one a slave, too.
   virtual Undo wipe_write_permission(const std::string& broker) = 0;
   virtual bool delete_expired_files(const std::string& broker) = 0;
+
+  // Of clusters with fenced brokers. The shared disks of a host that a selector means: that of a
+  // broker or prober, or else all.
+  virtual std::vector<sim::SimDisk*> volumes(const std::string& /*host*/, const Selector&) {
+    return {};
+  }
+  // A fault of Subject::volume on one of those.
+  virtual Undo begin_on_volume(FaultKind, const std::string& /*host*/, sim::SimDisk&) {
+    return nullptr;
+  }
 };
 
 class SimInjector : public Injector {
@@ -183,7 +193,10 @@ class SimInjector : public Injector {
   Undo begin_on_process(const Fault& fault, const std::string& name);
   Undo begin_on_broker(const Fault& fault, const std::string& name);
   Undo begin_on_host(const Fault& fault, const std::string& name);
-  Undo begin_on_disk(std::size_t index, const std::string& host);
+  // Whose commands a fault of a disk concerns.
+  enum class Reach : std::uint8_t { all_hosts, this_host };
+  Undo begin_on_disk(std::size_t index, const std::string& host, sim::SimDisk* disk, Reach reach);
+  Undo begin_on_disks(std::size_t index, const std::string& host);
   Undo begin_on_files(std::size_t index, const std::string& host);
   Undo hold_dark(const std::string& host);
   Undo make_read_only(const std::string& host);

@@ -15,9 +15,10 @@ enum class Subject : std::uint8_t {
   broker,
   producer,
   host,
-  links,  // Those between hosts and others.
-  disk,   // That of a host, its own or a shared one.
-  files,  // The file system on a host's own disk.
+  links,   // Those between hosts and others.
+  disk,    // That of a host, its own or a shared one.
+  files,   // The file system on a host's own disk.
+  volume,  // The shared disk of a fenced broker, as one of its two hosts has it.
 };
 constexpr bool is_process(Subject subject) { return subject < Subject::host; }
 
@@ -30,8 +31,10 @@ struct KindEntry {
   Harm harm;
   std::string_view members;  // In a scenario, besides do, on, when and for; blanks between them.
   std::string_view does;
-  std::string_view ends;       // Empty: nothing takes it back.
-  std::string_view example;    // As in a scenario; it fits docs/examples/faults.json.
+  std::string_view ends;  // Empty: nothing takes it back.
+  // As in a scenario. It fits docs/examples/faults.json; of a volume,
+  // scenarios/fenced/pairing.json.
+  std::string_view example;
   std::string_view incidents;  // Classes of public reports that need it, and some of the cases.
 };
 

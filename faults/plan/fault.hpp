@@ -61,6 +61,13 @@ enum class FaultKind : std::uint8_t {
   operator_throttle,
   operator_wipe_write_permission,
   operator_free_disk,
+  fence_unregister,
+  fence_forget,
+  fence_deny,
+  cache_scan,
+  cache_dirty,
+  disk_destroy,
+  fs_defragment,
   count_,
 };
 

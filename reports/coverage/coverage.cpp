@@ -22,6 +22,10 @@ std::string fault_feature(std::string_view kind, BrokerPhase phase) {
   return "fault " + std::string(kind) + " " + std::string(name_of(phase));
 }
 
+std::string step_feature(FenceStep step, StepOutcome outcome) {
+  return "step " + std::string(name_of(step)) + " " + std::string(name_of(outcome));
+}
+
 bool is_rare(EventName event) {
   switch (event) {
     case EventName::store_appended:
@@ -30,6 +34,7 @@ bool is_rare(EventName event) {
     case EventName::store_dispatched:
     case EventName::store_queue_flushed:
     case EventName::ha_slave_acknowledged:
+    case EventName::fence_step:
     case EventName::send_acknowledged: return false;
     default: return true;
   }
@@ -51,6 +56,9 @@ void CoverageWatch::event(const TraceEvent& event) {
     if (std::exchange(state_[i], phase) != phase) changed = true;
   }
   if (changed) states_.insert(state_);
+  if (event.name == EventName::fence_step) {
+    steps_.emplace(static_cast<FenceStep>(event.a), static_cast<StepOutcome>(event.b));
+  }
   if (!is_rare(event.name)) return;
   if (last_rare_) pairs_.insert({*last_rare_, event.name});
   last_rare_ = event.name;
@@ -104,6 +112,7 @@ std::vector<std::string> CoverageWatch::features() const {
     features.push_back("pair " + std::string(drydock::name_of(first)) + " " +
                        std::string(drydock::name_of(second)));
   }
+  for (const auto& [step, outcome] : steps_) features.push_back(step_feature(step, outcome));
   return features;
 }
 

@@ -4,6 +4,7 @@
 //   fault KIND PHASE       a fault of that kind found its broker in that phase
 //   state PHASE PHASE ...  the brokers were in these phases at the same time
 //   pair EVENT EVENT       two rare events came one after the other
+//   step STEP OUTCOME      a step of a prober ended in that way
 //
 // An exploration counts the runs that have each feature, steers towards new ones, and stops when
 // none come any more. The trace streams by; what is kept does not grow with its length.
@@ -15,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "engine/types/fence_steps.hpp"
 #include "reports/record/trace.hpp"
 
 namespace drydock::reports {
@@ -33,6 +35,7 @@ std::string_view name_of(BrokerPhase phase);
 // Behind the kind of a fault that has hit a client or a name server.
 inline constexpr std::string_view kElsewhere = "(elsewhere)";
 std::string fault_feature(std::string_view kind, BrokerPhase phase);
+std::string step_feature(FenceStep step, StepOutcome outcome);
 // False of what happens for each message.
 bool is_rare(EventName event);
 
@@ -67,6 +70,7 @@ class CoverageWatch {
   std::set<std::string> faults_;
   std::set<std::vector<BrokerPhase>> states_;
   std::set<std::pair<EventName, EventName>> pairs_;
+  std::set<std::pair<FenceStep, StepOutcome>> steps_;
 };
 
 }  // namespace drydock::reports

@@ -1,9 +1,11 @@
 #include "reports/expect/expect.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <limits>
 
 #include "reports/evidence/disk_figures.hpp"
+#include "reports/fencing/takeovers.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/rto/steady.hpp"
@@ -132,6 +134,42 @@ void find_damage_of_ownership(const RunResult& run, const std::vector<Expectatio
                  counted(run.ownership.foreign_writes, "block") +
                      " written against the rules of ownership (I1)");
   }
+}
+
+// None: no broker is fenced; of a time also: none was taken over.
+std::optional<std::int64_t> of_fencing(Metric metric, const RunResult& run) {
+  if (!run.fencing) return std::nullopt;
+  const FencingReport& fencing = *run.fencing;
+  switch (metric) {
+    case Metric::takeovers: return std::ssize(fencing.takeovers);
+    case Metric::interrupted_recoveries: return fencing.interrupted_recoveries;
+    case Metric::dual_writers: return fencing.dual_writers;
+    case Metric::unfenced_takeovers: return fencing.unfenced_takeovers;
+    case Metric::blind_renewals: return fencing.blind_renewals;
+    case Metric::ghost_acks: return fencing.ghost_acks;
+    case Metric::loss_beyond_ghost_acks: return std::ssize(run.loss.lost) - fencing.ghost_acks_lost;
+    case Metric::masterless: return fencing.masterless_ns;
+    default: break;
+  }
+  const FencedTakeover* const longest = longest_takeover(fencing);
+  if (longest == nullptr) return std::nullopt;
+  const std::int64_t service_ns = sum_of(longest->stages_ns);
+  return metric == Metric::rto_service ? service_ns
+                                       : std::abs(service_ns - sum_of(longest->predicted_ns));
+}
+
+void find_damage_of_fencing(const RunResult& run, const std::vector<Expectation>& expectations,
+                            Findings& findings) {
+  const auto find = [&](Metric metric, std::string_view checker, const std::string& what) {
+    const std::int64_t count = of_fencing(metric, run).value_or(0);
+    if (count == 0 || allow(expectations, metric)) return;
+    findings.add(Verdict::safety, checker, what + ", " + counted(count, "time"));
+  };
+  find(Metric::dual_writers, "dual-writers", "both nodes ran the broker and could write");
+  find(Metric::unfenced_takeovers, "unfenced-takeover", "a node took over without the reservation");
+  find(Metric::interrupted_recoveries, "interrupted-recovery",
+       "a live recoverer was preempted (I3)");
+  find(Metric::blind_renewals, "blind-renewal", "the lease was renewed while the data path hung");
 }
 
 // Those that must always hold, and did not.
@@ -365,6 +403,16 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
     case Metric::wait_longest: return waits_at(run, expectation).longest_ns;
     case Metric::wait_total: return waits_at(run, expectation).total_ns;
     case Metric::wait_count: return waits_at(run, expectation).count;
+    case Metric::takeovers:
+    case Metric::interrupted_recoveries:
+    case Metric::dual_writers:
+    case Metric::unfenced_takeovers:
+    case Metric::blind_renewals:
+    case Metric::ghost_acks:
+    case Metric::loss_beyond_ghost_acks:
+    case Metric::masterless:
+    case Metric::rto_service:
+    case Metric::rto_service_error: return of_fencing(expectation.metric, run);
     case Metric::count_: break;
   }
   return std::nullopt;
@@ -380,6 +428,7 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Dema
   }
   if (run.loss.read) find_damage_of_store(run, of_its_cell, findings);
   find_damage_of_ownership(run, of_its_cell, findings);
+  find_damage_of_fencing(run, of_its_cell, findings);
   if (!allow(of_its_cell, Metric::properties_broken)) find_broken_properties(run, findings);
   for (const TakeoverFacts& takeover : run.takeovers) {
     if (takeover.completed) continue;

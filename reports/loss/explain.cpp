@@ -421,6 +421,7 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
     }
     m.read_runs += run.loss.read;
     m.takeovers += std::ranges::count_if(run.takeovers, &TakeoverFacts::completed);
+    if (run.fencing) m.ghost_acks_lost += run.fencing->ghost_acks_lost;
     m.ownership.stale_reads += run.ownership.stale_reads;
     m.ownership.foreign_writes += run.ownership.foreign_writes;
     m.acked += run.loss.read ? run.loss.acked : 0;
@@ -446,10 +447,18 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
 
 std::string explain(const LossMechanism& m) {
   if (m.unread_runs > 0 && m.read_runs == 0) return explain_unread(m);
+  if (m.fault == "disk.destroy") {
+    return "outside the promise: disk.destroy takes the shared disk, and fencing keeps no second "
+           "copy";
+  }
+  const std::string ghosts = "a broker that was already fenced had acknowledged " +
+                             lost_messages(m.ghost_acks_lost) + " (ghost acks)";
+  if (m.lost > 0 && m.ghost_acks_lost == m.lost) return ghosts + unread_besides(m);
   const bool broken = m.ownership != OwnershipReport();
   if (broken && m.fault.empty()) return explain_caches(m) + unread_besides(m);
   std::string text = explain_without_example(m) + unread_besides(m);
   if (broken) text += "; " + text_of(m.ownership);
+  if (m.ghost_acks_lost > 0) text += "; " + ghosts;
   return m.example.empty() ? text : text + " (" + m.example + ")";
 }
 

@@ -64,6 +64,7 @@ struct LossMechanism {
   // Of all runs: completed takeovers of a shared disk, and the blocks that broke the rules of
   // ownership.
   std::int64_t takeovers = 0;
+  std::int64_t ghost_acks_lost = 0;  // Of `lost`: a broker that was fenced had acknowledged them.
   OwnershipReport ownership;
   std::string example;  // What became of the copies of the first lost message that was traced.
 };

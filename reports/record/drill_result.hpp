@@ -62,6 +62,16 @@ enum class Metric : std::uint8_t {
   wait_longest,  // These three at the place that goes with them: "wait.journal.longest".
   wait_total,
   wait_count,
+  takeovers,  // These ten are of fenced brokers.
+  interrupted_recoveries,
+  dual_writers,
+  unfenced_takeovers,
+  blind_renewals,
+  ghost_acks,
+  loss_beyond_ghost_acks,
+  masterless,
+  rto_service,
+  rto_service_error,
   count_,
 };
 std::string_view name_of(Metric metric);
@@ -83,6 +93,8 @@ bool is_of_broker(Metric metric);
 bool is_of_consumer(Metric metric);
 // Whether it speaks of one host's disk.
 bool is_of_disks(Metric metric);
+// Whether only fenced brokers have it.
+bool is_of_fencing(Metric metric);
 
 enum class Comparison : std::uint8_t { equal, less_equal, less, greater_equal, greater };
 std::string_view name_of(Comparison comparison);

@@ -10,6 +10,7 @@ struct Sighting {
   std::int32_t broker = -1;  // That took it; -1: not known.
   std::int64_t offset = -1;
   std::int64_t at_ns = 0;
+  std::uint32_t address = 0;  // Of that broker; 0: not known.
 };
 
 // Two lives may both have written that offset in the time in question. A single attempt went to the
@@ -18,6 +19,7 @@ const MasterLife* life_of(const SendRecord& send, const Sighting& seen, const Fi
   const MasterLife* found = nullptr;
   for (const MasterLife& life : store.master_lives) {
     if (seen.broker >= 0 && life.broker != seen.broker) continue;
+    if (seen.address != 0 && life.address != 0 && life.address != seen.address) continue;
     if (life.last_append_ns < send.invoked_ns || life.began_ns > seen.at_ns) continue;
     if (!life.wrote.holds(seen.offset)) continue;
     found = &life;
@@ -33,8 +35,8 @@ bool expired_in(const MasterLife* life, std::int64_t offset) {
 }  // namespace
 
 const MasterLife* origin_of(const SendRecord& send, const FinalStore& store) {
-  const std::int32_t broker = send.attempts.empty() ? -1 : send.attempts.back().broker;
-  return life_of(send, {broker, send.physical_offset, send.completed_ns}, store);
+  const AttemptRecord last = send.attempts.empty() ? AttemptRecord() : send.attempts.back();
+  return life_of(send, {last.broker, send.physical_offset, send.completed_ns, last.address}, store);
 }
 
 bool has_expired(const SendRecord& send, const FinalStore& store) {

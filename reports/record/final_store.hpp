@@ -89,6 +89,8 @@ struct MasterLife {
   std::vector<LogRange> expired = {};  // Deleted by the rules for old files and full disks.
   std::vector<std::vector<LogRange>> received = {};  // By broker: what its log has ever had of it.
   std::vector<LogRange> flushed = {};                // By a broker that the judge has read.
+  // Of its host, if the broker is fenced: two such lives may give the same offsets out at one time.
+  std::uint32_t address = 0;
 
   bool reached(std::size_t other, std::int64_t offset) const {
     return other < received.size() && any_holds(received[other], offset);

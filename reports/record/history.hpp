@@ -6,6 +6,7 @@
 //   order    the checker: which messages a queue holds in another order than they were sent in
 //   delivery the checkers of what consumers were given, and of what they made of it
 //   replicas the checker: where a slave differs from its master
+//   fencing  the checkers of takeovers, and their times
 //   liveness the checker: why a healed cluster takes no writes
 //   coverage what a run has exercised
 //   rto      for how long nothing could be written
@@ -39,8 +40,9 @@ struct AttemptRecord {
   std::uint64_t id = 0;       // Its own among those of its client process; the message carries it.
   std::int32_t queue_id = 0;  // For which queue it asked.
   SendOutcome outcome = SendOutcome::unknown;
-  bool busy = false;         // The broker refused it as SYSTEM_BUSY (response code 2).
-  std::int32_t broker = -1;  // To which it went: an index of History::brokers; -1: not known.
+  bool busy = false;          // The broker refused it as SYSTEM_BUSY (response code 2).
+  std::int32_t broker = -1;   // To which it went: an index of History::brokers; -1: not known.
+  std::uint32_t address = 0;  // Of the host to which it went; a fenced broker has two.
 
   friend bool operator==(const AttemptRecord&, const AttemptRecord&) = default;
 };

@@ -147,13 +147,23 @@ std::string_view name_of(Metric metric) {
     case Metric::wait_longest: return "wait.PLACE.longest";
     case Metric::wait_total: return "wait.PLACE.total";
     case Metric::wait_count: return "wait.PLACE.count";
+    case Metric::takeovers: return "takeovers";
+    case Metric::interrupted_recoveries: return "interrupted_recoveries";
+    case Metric::dual_writers: return "dual_writers";
+    case Metric::unfenced_takeovers: return "unfenced_takeovers";
+    case Metric::blind_renewals: return "blind_renewals";
+    case Metric::ghost_acks: return "ghost_acks";
+    case Metric::loss_beyond_ghost_acks: return "loss_beyond_ghost_acks";
+    case Metric::masterless: return "masterless";
+    case Metric::rto_service: return "rto.service";
+    case Metric::rto_service_error: return "rto.service.error";
     case Metric::count_: break;
   }
   return "unnamed";
 }
 
 bool is_time(Metric metric) {
-  return is_outage(metric) || metric == Metric::registration_gap ||
+  return is_outage(metric) || metric == Metric::masterless || metric == Metric::registration_gap ||
          metric == Metric::recovery_steady || metric == Metric::delivery_first ||
          metric == Metric::delivery_rewind || metric == Metric::wait_longest ||
          metric == Metric::wait_total || metric == Metric::send_p50 || metric == Metric::send_p99 ||
@@ -162,10 +172,12 @@ bool is_time(Metric metric) {
 
 bool is_outage(Metric metric) {
   return metric == Metric::rto_fault || metric == Metric::rto_client ||
-         metric == Metric::rto_steady;
+         metric == Metric::rto_steady || metric == Metric::rto_service ||
+         metric == Metric::rto_service_error;
 }
 
 bool is_of_store(Metric metric) {
+  if (is_of_fencing(metric)) return metric == Metric::loss_beyond_ghost_acks;
   const bool of_devices = metric == Metric::stale_reads || metric == Metric::foreign_writes;
   return !is_outage(metric) && !is_of_sends(metric) && !is_of_waits(metric) &&
          !is_of_broker(metric) && !is_of_consumer(metric) && !is_of_disks(metric) && !of_devices &&
@@ -192,6 +204,10 @@ bool is_of_broker(Metric metric) {
 }
 
 bool is_of_consumer(Metric metric) { return metric == Metric::delivery_first; }
+
+bool is_of_fencing(Metric metric) {
+  return metric >= Metric::takeovers && metric <= Metric::rto_service_error;
+}
 
 bool is_of_disks(Metric metric) {
   return metric >= Metric::disk_reads_per_s && metric <= Metric::disk_hit_percent;

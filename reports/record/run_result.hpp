@@ -395,6 +395,31 @@ struct TakeoverFacts {
   friend bool operator==(const TakeoverFacts&, const TakeoverFacts&) = default;
 };
 
+// A node has become the Master of a fenced broker, other than at the start of the run.
+struct FencedTakeover {
+  std::string broker;
+  std::string host;
+  bool failback = false;
+  // Of the fault that stopped the lease; of a failback, or without a fault, when a node acted.
+  std::int64_t began_ns = 0;
+  StageTimes stages_ns{};     // Spans, up to `recover`.
+  StageTimes predicted_ns{};  // The same, from the scenario alone: N is `detect`, M the rest.
+  friend bool operator==(const FencedTakeover&, const FencedTakeover&) = default;
+};
+
+// Of all fenced brokers together; reports/fencing defines each figure.
+struct FencingReport {
+  std::int64_t interrupted_recoveries = 0;  // I3.
+  std::int64_t dual_writers = 0;
+  std::int64_t unfenced_takeovers = 0;
+  std::int64_t blind_renewals = 0;
+  std::int64_t ghost_acks = 0;
+  std::int64_t ghost_acks_lost = 0;
+  std::int64_t masterless_ns = 0;
+  std::vector<FencedTakeover> takeovers;  // By broker, then by time.
+  friend bool operator==(const FencingReport&, const FencingReport&) = default;
+};
+
 // Why a cluster that was healed did not work as before (reports/liveness).
 struct Stall {
   std::string manner;   // "stuck", "livelocked", "slow" or "metastable".
@@ -442,7 +467,8 @@ struct RunResult {
   std::vector<RefusedOpens> refused_opens;  // By process.
   std::vector<StoppedFileSystem> stopped_file_systems;
   OwnershipReport ownership;
-  std::vector<TakeoverFacts> takeovers;  // One per standby.
+  std::vector<TakeoverFacts> takeovers;                 // One per standby.
+  std::optional<FencingReport> fencing = std::nullopt;  // None: no broker is fenced.
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

@@ -354,6 +354,43 @@ TakeoverFacts takeover_from(const Json& json) {
   return takeover;
 }
 
+Json json_of(const FencingReport& fencing) {
+  Json takeovers = Json::array();
+  for (const FencedTakeover& each : fencing.takeovers) {
+    takeovers.push_back({{"broker", each.broker},
+                         {"host", each.host},
+                         {"failback", each.failback},
+                         {"began_ns", each.began_ns},
+                         {"stages_ns", json_of(each.stages_ns)},
+                         {"predicted_ns", json_of(each.predicted_ns)}});
+  }
+  return {{"interrupted_recoveries", fencing.interrupted_recoveries},
+          {"dual_writers", fencing.dual_writers},
+          {"unfenced_takeovers", fencing.unfenced_takeovers},
+          {"blind_renewals", fencing.blind_renewals},
+          {"ghost_acks", fencing.ghost_acks},
+          {"ghost_acks_lost", fencing.ghost_acks_lost},
+          {"masterless_ns", fencing.masterless_ns},
+          {"takeovers", takeovers}};
+}
+
+FencingReport fencing_from(const Json& json) {
+  FencingReport fencing;
+  fencing.interrupted_recoveries = json.at("interrupted_recoveries");
+  fencing.dual_writers = json.at("dual_writers");
+  fencing.unfenced_takeovers = json.at("unfenced_takeovers");
+  fencing.blind_renewals = json.at("blind_renewals");
+  fencing.ghost_acks = json.at("ghost_acks");
+  fencing.ghost_acks_lost = json.at("ghost_acks_lost");
+  fencing.masterless_ns = json.at("masterless_ns");
+  for (const Json& each : json.at("takeovers")) {
+    fencing.takeovers.push_back({each.at("broker"), each.at("host"), each.at("failback"),
+                                 each.at("began_ns"), stages_from(each.at("stages_ns")),
+                                 stages_from(each.at("predicted_ns"))});
+  }
+  return fencing;
+}
+
 Json json_of(const PropertyCounts& counts) {
   Json json = Json::object();
   for (std::size_t i = 0; i < counts.size(); ++i) {
@@ -422,6 +459,7 @@ Json json_of(const RunResult& run) {
                  {"foreign_writes", run.ownership.foreign_writes}}},
                {"needless_scan_bytes", run.needless_scan_bytes},
                {"takeovers", takeovers}};
+  if (run.fencing) json["fencing"] = json_of(*run.fencing);
   add_operations(json, run);
   return json;
 }
@@ -530,6 +568,7 @@ RunResult run_from_json(const std::string& text) {
   run.rto = rto_from(json.at("rto"));
   run.baseline = baseline_from(json.at("baseline"));
   for (const Json& each : json.at("sends")) run.sends.push_back(sends_from(each));
+  if (json.contains("fencing")) run.fencing = fencing_from(json.at("fencing"));
   take_operations(json, run);
   for (const Json& wait : json.at("waits")) run.waits.push_back(wait_from(wait));
   for (const Json& refused : json.at("refused_opens")) {

@@ -8,6 +8,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/answer.hpp"
 #include "reports/render/evidence.hpp"
+#include "reports/render/fencing.hpp"
 #include "reports/render/layout.hpp"
 #include "reports/render/summary.hpp"
 #include "reports/waits/waits.hpp"
@@ -282,7 +283,8 @@ std::string takeovers(const DrillResult& result) {
   bool any = false;
   for (const CellResult& cell : result.cells) {
     const CellSummary s = summarise(cell);
-    any = any || s.takeovers > 0 || s.ownership != OwnershipReport();
+    const bool fenced = !cell.runs.empty() && cell.runs.front().fencing;  // Those have their own.
+    any = any || s.takeovers > 0 || (s.ownership != OwnershipReport() && !fenced);
     rows.push_back({cell_name(cell), count_text(s.takeovers), count_text(s.ownership.stale_reads),
                     count_text(s.ownership.foreign_writes)});
     for (const Spread& step : s.takeover_steps) {
@@ -362,10 +364,11 @@ std::string render_text(const DrillResult& result, std::size_t width) {
   out += "\n" + cells_table(result);
   out += "\n" + counted_apart(result);
   for (const std::string& part :
-       {deliveries_of(result), orders_of(result), outage(result), takeovers(result), sends(result),
-        waits(result), render_remedies(result, width), expectations(result, width),
-        failed_runs(result, width), list("warnings", facts.warnings, width),
-        list("assumed", facts.assumed, width), list("not modelled", facts.not_modelled, width)}) {
+       {deliveries_of(result), orders_of(result), outage(result), takeovers(result),
+        fencing_tables(result), sends(result), waits(result), render_remedies(result, width),
+        expectations(result, width), failed_runs(result, width),
+        list("warnings", facts.warnings, width), list("assumed", facts.assumed, width),
+        list("not modelled", facts.not_modelled, width)}) {
     if (!part.empty()) out += "\n" + part;
   }
   out += "\n" + paragraph("",

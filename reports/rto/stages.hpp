@@ -11,7 +11,7 @@
 //   route    → the client knows where to send
 //   client   → completion of the first SEND_OK invoked after the fault
 //
-// fence, attach and check have nothing to take time in this version. The moments are those of the
+// attach takes no time yet; for fence and check see reports/fencing. The moments are those of the
 // last broker life that began to serve between the fault and that SEND_OK: the master's, started
 // again; a promoted slave's; a slave's without which nothing was acknowledged. Without such a life
 // (a partition) all of rto.fault up to a slave's acknowledgement is `resync`, if sends wait for

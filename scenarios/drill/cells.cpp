@@ -10,6 +10,7 @@
 #include "scenarios/drill/conf_key.hpp"
 #include "scenarios/drill/digest.hpp"
 #include "scenarios/drill/effective.hpp"
+#include "scenarios/drill/fenced.hpp"
 #include "scenarios/drill/promises.hpp"
 
 namespace drydock::scenarios {
@@ -66,6 +67,20 @@ SeededBugs bugs_in(const Drill& drill) {
   SeededBugs bugs;
   for (const std::string& bug : drill.behaviour.bugs) bugs.plant(*seeded_bug_named(bug));
   return bugs;
+}
+
+// Any two fenced brokers may come to run on one host.
+void make_room(const Drill& drill, std::vector<BrokerConfiguration>& brokers) {
+  constexpr std::uint16_t kPortsApart = 10;
+  std::uint16_t port = BrokerConfiguration().listen_port;
+  for (std::size_t i = 0; i < brokers.size(); ++i, port += kPortsApart) {
+    brokers[i].listen_port = port;
+    brokers[i].ha.listen_port = 0;
+    StoreConfiguration& store = brokers[i].store;
+    const std::string mount_point = mount_point_of(*drill.brokers[i].fencing);
+    store.store_path_root.insert(0, mount_point);
+    if (!store.store_path_commit_log.empty()) store.store_path_commit_log.insert(0, mount_point);
+  }
 }
 
 // Builds the cells of one experiment.
@@ -267,6 +282,7 @@ class Expansion {
       configuration.store.behaviour = behaviour_in(drill);
       configuration.store.bugs = bugs_in(drill);
     }
+    if (is_fenced(drill)) make_room(drill, cell.brokers);
     cell.faults = faults_of(cell);
     for (const reports::Expectation& expectation : drill_.expectations) {
       if (reports::applies_to(expectation, cell.id)) cell.expectations.push_back(expectation);
@@ -357,9 +373,13 @@ std::string behaviour_of(const Drill& drill) {
   }
   for (const std::string& bug : drill.behaviour.bugs) text += ", WITH THE SEEDED BUG " + bug;
   std::set<std::string> in_cells;
+  std::set<std::string> presets;
   for (const auto& [cell, variant] : drill.variants) {
     in_cells.insert(variant->behaviour.bugs.begin(), variant->behaviour.bugs.end());
+    presets.insert(variant->behaviour.preset);
   }
+  presets.erase(drill.behaviour.preset);
+  for (const std::string& preset : presets) text += ", in some cells " + preset;
   for (const std::string& bug : drill.behaviour.bugs) in_cells.erase(bug);
   for (const std::string& bug : in_cells) text += ", IN SOME CELLS WITH THE SEEDED BUG " + bug;
   return text;
@@ -447,7 +467,12 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
       apply(own, key, value, "--set", expansion.warnings());
     }
     facts.configuration = durability_settings(own);
-    facts.promises = promises_of(own, drill.brokers.size() > 1);
+    facts.promises = promises_of(own, drill.brokers.size() > 1 && !is_fenced(drill));
+    if (is_fenced(drill)) {
+      facts.promises.emplace_back(
+          "fencing: what was flushed should survive the loss of a host; nothing is promised for "
+          "the loss of the shared disk");
+    }
   }
   for (const WriterSpec& writer : drill.writers) facts.promises.push_back(promise_of(writer));
   facts.warnings = expansion.warnings();

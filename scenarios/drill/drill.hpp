@@ -106,6 +106,7 @@ struct SharedDiskSpec {
   DiskSpec disk;
   std::vector<std::string> attached_to;  // At least two hosts.
   std::string mounted_by;                // Holds the reservation from the start, and mounts it.
+  std::string target = "spec";           // Whose reservations it has: "spec", "nvmet" or "spdk".
 };
 
 // The kernel's vm.dirty_*: what it writes back by itself, and when writers wait.
@@ -176,6 +177,29 @@ struct JvmSpec {
   std::string perf_data;
 };
 
+// Where the leases of a fenced broker are.
+enum class ProbeLayout : std::uint8_t {
+  partition,  // Behind the file system, under the same reservation.
+  device,     // On a small disk of their own, which nobody reserves.
+  file,       // In a file, whose blocks both hosts were told when it was made.
+};
+
+// A broker on a shared disk, with a shadow on the other host that attaches it: docs/fencing.md. The
+// defaults are assumed (reference on HA timelines, section 8).
+struct FencingSpec {
+  std::string disk;
+  std::string shadow_host;
+  ProbeLayout probe_area = ProbeLayout::partition;
+  Duration interval = Duration::s(1);
+  int misses = 5;
+  int recovery_misses = 15;  // Instead of `misses`, while the holder's key has the processing bit.
+  Duration step_timeout = Duration::s(60);
+  Duration start = Duration::ms(1'500);  // From the agent's order until the broker's program runs.
+  std::optional<Duration> failback = std::nullopt;  // After its own host has been back for so long.
+
+  Duration window() const { return interval * misses; }
+};
+
 struct BrokerSpec {
   std::string name;
   std::string host;
@@ -183,6 +207,13 @@ struct BrokerSpec {
   JvmSpec jvm;
   // Keys of broker.conf that the drill sets on top of the user's file.
   std::vector<std::pair<std::string, std::string>> set;
+  std::optional<FencingSpec> fencing = std::nullopt;  // All brokers of a drill have it, or none.
+};
+
+// A node agent or a prober: they come with fenced brokers.
+struct FenceProgramSpec {
+  std::string name;
+  std::string host;
 };
 
 // A producer. With a rate it is an open loop: sends are due at fixed times whether or not earlier
@@ -382,6 +413,7 @@ struct Drill {
   std::vector<LinkSpec> links;
   std::vector<NameServerSpec> name_servers;
   std::vector<BrokerSpec> brokers;
+  std::vector<FenceProgramSpec> fence_programs;
   BehaviourSpec behaviour;
   std::vector<ProducerSpec> producers;
   std::vector<ConsumerSpec> consumers;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/types/random_stream.hpp"
+#include "scenarios/drill/fenced.hpp"
 #include "scenarios/drill/units.hpp"
 #include "scenarios/loader/did_you_mean.hpp"
 
@@ -34,6 +35,32 @@ faults::Member member_of(const Drill& drill, const std::string& name, const std:
   return member;
 }
 
+faults::Volume volume_for(const Drill& drill, const BrokerSpec& broker) {
+  const auto node = [&broker](const std::string& host) {
+    return faults::Volume::Node{host, agent_name(host), prober_name(broker.name, host)};
+  };
+  const SharedDiskSpec& disk = volume_of(drill, *broker.fencing);
+  return {broker.name,
+          node(broker.host),
+          node(broker.fencing->shadow_host),
+          broker.fencing->window(),
+          claims_wait(disk),
+          disk.disk.links};
+}
+
+void add_conditions_of_fencing(const faults::Suspensions& suspended, const Drill& drill,
+                               std::vector<std::string>& conditions) {
+  if (suspended.contains(Guarantee::integrity)) {
+    conditions.insert(conditions.end(), {"foreign_writes >= 0", "stale_reads >= 0",
+                                         "dual_writers >= 0", "interrupted_recoveries >= 0"});
+  }
+  if (suspended.contains(Guarantee::progress)) return;
+  Duration bound;
+  for (const BrokerSpec& broker : drill.brokers)
+    bound = std::max(bound, masterless_bound(*broker.fencing));
+  conditions.push_back("masterless <= " + text_of(bound));
+}
+
 // Of those that a consumer may be given when it starts again (HA reference, section 9). It stores
 // them after 10 s and then every 5 s, which the master saves. A second is for the way.
 Duration age_of_offsets(const Drill& drill, const Cell& cell) {
@@ -61,7 +88,9 @@ std::vector<std::string> conditions_of(const faults::Suspensions& suspended, con
   } else if (store.message_index_enable && store.index.entries <= kIndexEntriesJudged) {
     conditions.insert(conditions.end(), {"index.endless = 0", "index.missed = 0"});
   }
-  if (!suspended.contains(Guarantee::replication) && drill.brokers.size() > 1) {
+  if (is_fenced(drill)) {
+    add_conditions_of_fencing(suspended, drill, conditions);
+  } else if (!suspended.contains(Guarantee::replication) && drill.brokers.size() > 1) {
     conditions.emplace_back("replicas.unequal = 0");
   }
   if (!suspended.contains(Guarantee::resumption)) {
@@ -105,7 +134,7 @@ void check(const Experiment& experiment, const HasVolatileCache& has_cache) {
   if (experiment.drill.brokers.empty()) {
     refuse("has no broker to explore; drydock run --seed N..M tries its own faults");
   }
-  if (has_several_groups(experiment.drill))
+  if (has_several_groups(experiment.drill) && !is_fenced(experiment.drill))
     refuse("has several masters; explore one group at a time");
   for (const Cell& cell : experiment.cells) {
     if (suspended_by({}, arena_of(drill_of(experiment, cell), cell, has_cache)).empty()) continue;
@@ -138,6 +167,7 @@ faults::Arena arena_of(const Drill& drill, const Cell& cell, const HasVolatileCa
     broker.queue_file = cell.brokers[i].store.consume_queue_path() + "/" +
                         drill.producers.at(0).topic + "/0/" + std::string(20, '0');
     arena.members.push_back(std::move(broker));
+    if (spec.fencing) arena.volumes.push_back(volume_for(drill, spec));
   }
   const auto add_all = [&](const auto& specs, const char* role) {
     for (const auto& spec : specs) {
@@ -175,6 +205,10 @@ Campaign::Campaign(std::vector<Experiment> experiments, CampaignOptions options,
   for (Experiment& experiment : experiments_) {
     if (options_.preset) set_preset(experiment, *options_.preset);
     check(experiment, has_cache_);
+    for (const std::string& bug : options_.bugs) {
+      if (is_fenced(experiment.drill) || !is_of_fencing(*seeded_bug_named(bug))) continue;
+      throw InputError("--bug: " + bug + " takes fenced brokers, as --mode fenced has them");
+    }
   }
 }
 

@@ -5,6 +5,7 @@
 #include "engine/types/behaviour.hpp"
 #include "engine/types/seeded_bugs.hpp"
 #include "scenarios/drill/conf_key.hpp"
+#include "scenarios/drill/fenced.hpp"
 #include "scenarios/loader/did_you_mean.hpp"
 #include "scenarios/loader/sections.hpp"
 #include "scenarios/loader/word.hpp"
@@ -176,7 +177,10 @@ void read_behaviour(const JsonAt& behaviour, Drill& drill) {
   if (behaviour.has("bugs")) {
     for (const JsonAt& bug : behaviour.at("bugs").items()) {
       drill.behaviour.bugs.push_back(bug.text());
-      if (seeded_bug_named(bug.text())) continue;
+      const std::optional<SeededBug> known = seeded_bug_named(bug.text());
+      if (known && is_of_fencing(*known) && !is_fenced(drill))
+        bug.refuse("is a bug of fencing, and no broker is fenced");
+      if (known) continue;
       bug.refuse("there is no such seeded bug; see drydock list" +
                  did_you_mean<SeededBug>(bug.text()));
     }
@@ -225,6 +229,8 @@ void read_load(const JsonAt& load, Drill& drill) {
       drill.consumers.push_back(read_consumer(name, consumers.at(name), drill));
     }
   }
+  if (is_fenced(drill) && load.has("readers"))
+    load.at("readers").refuse("a topology with a fenced broker has none yet");
   for (const char* key : {"writers", "standbys"}) {
     if (load.has(key)) load.at(key).refuse("a topology with a broker has none yet");
   }

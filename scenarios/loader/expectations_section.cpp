@@ -5,6 +5,7 @@
 #include <sstream>
 #include <utility>
 
+#include "scenarios/drill/fenced.hpp"
 #include "scenarios/drill/units.hpp"
 #include "scenarios/loader/did_you_mean.hpp"
 #include "scenarios/loader/sections.hpp"
@@ -212,6 +213,9 @@ reports::Expectation read_expectation(const JsonAt& json, const Drill& drill) {
   read_condition(json.at(over), expectation);
   if (expectation.over == reports::Over::total && reports::is_time(expectation.metric)) {
     json.at(over).refuse("times have no total");
+  }
+  if (reports::is_of_fencing(expectation.metric) && !is_fenced(drill)) {
+    json.at(over).refuse("speaks of takeovers, and no broker in /topology/brokers has fencing");
   }
   const auto keeps_one = [](const ConsumerSpec& each) { return each.inventory.has_value(); };
   if (reports::name_of(expectation.metric).starts_with("effects.") &&

@@ -59,6 +59,7 @@ Names names_for(Subject subject, const Drill& drill) {
   Names names = names_of(drill.brokers);
   if (subject == Subject::broker) return names;
   append(names, names_of(drill.name_servers));
+  append(names, names_of(drill.fence_programs));
   append(names, names_of(drill.producers));
   append(names, names_of(drill.consumers));
   if (subject != Subject::process) append(names, names_of(drill.hosts));
@@ -214,7 +215,8 @@ void refuse_pointless(const JsonAt& json, const FaultSpec& fault, const Drill& d
       json.at("on").refuse("must be a master: nobody writes to a slave");
     }
   }
-  if (!std::holds_alternative<faults::AtCrashPoint>(fault.when)) return;
+  const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
+  if (at == nullptr || is_of_fencing(at->point)) return;
   const std::vector<std::string> hosts = hosts_at_start(drill, fault.on);
   const bool by_label = fault.on.by == faults::Selector::By::label;
   const auto on_a_host_meant = [&](const BrokerSpec& each) {
@@ -295,6 +297,7 @@ FaultSpec read_fault(const JsonAt& json, const Drill& drill, Operators operators
   fault.kind = *kind;
   fault.on = read_selector(json.at("on"), fault.kind, drill);
   read_trigger(json.at("when"), drill, earlier, fault);
+  refuse_misplaced_fence_fault(json, fault, drill);
   refuse_pointless(json, fault, drill, operators);
   if (json.has("for")) fault.lasts = json.at("for").duration();
   if (fault.lasts && !faults::is_taken_back(fault.kind)) {

@@ -14,10 +14,11 @@ void refuse_fixed_path(const JsonAt& json, const std::string& path) {
        {"topology/hosts/", "topology/disks/", "behaviour/set/", "load/", "phases/", "faults/"}) {
     if (path.starts_with(part)) return;
   }
-  if (path == "behaviour/bugs") return;
+  if (path == "behaviour/bugs" || path == "behaviour/preset") return;
+  if (path.starts_with("topology/brokers/") && path.contains("/fencing/")) return;
   json.refuse(
-      "only places in topology/hosts, topology/disks, behaviour/set, load, phases and faults, and "
-      "behaviour/bugs, can be varied");
+      "only places in topology/hosts, topology/disks, a broker's fencing, behaviour/set, load, "
+      "phases and faults, and behaviour/bugs and behaviour/preset, can be varied");
 }
 
 // A named choice of several keys of broker.conf and places of the scenario.

@@ -25,6 +25,13 @@ std::string read_conf_value(const JsonAt& keys, const std::string& key);
 // How the file system on a disk of that size is made and mounted, on a host with that kernel.
 MountSpec read_mount(const JsonAt& json, std::int64_t disk_bytes, const std::string& kernel);
 void read_topology(const JsonAt& topology, Drill& drill);
+// Of a broker on that host. The shared disks and the brokers before it have been read.
+FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill);
+// Once all brokers are read: checks that they and the shared disks fit, and adds agents and
+// probers.
+void complete_fencing(const JsonAt& topology, Drill& drill);
+// Refuses a fault that takes a fenced broker and meets none, or the other way round.
+void refuse_misplaced_fence_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill);
 void read_conf(const JsonAt& conf, Drill& drill);
 void read_behaviour(const JsonAt& behaviour, Drill& drill);
 void read_load(const JsonAt& load, Drill& drill);

@@ -190,18 +190,30 @@ void refuse_without_disk(const JsonAt& hosts, const Drill& drill) {
 // Sends and their dispatch are what has a price.
 void refuse_without_broker(const JsonAt& hosts, const Drill& drill) {
   for (const HostSpec& host : drill.hosts) {
-    const auto here = [&host](const BrokerSpec& broker) { return broker.host == host.name; };
+    const auto here = [&host](const BrokerSpec& broker) {
+      return broker.host == host.name ||
+             (broker.fencing && broker.fencing->shadow_host == host.name);
+    };
     if (!host.cpu || std::ranges::any_of(drill.brokers, here)) continue;
     hosts.at(host.name).at("cpu").refuse(
         "no broker runs on its host, and nothing else has a price");
   }
 }
 
-SharedDiskSpec read_shared_disk(const std::string& name, const JsonAt& json, const Drill& drill) {
+std::string read_target(const JsonAt& json) {
+  const std::string target = json.text();
+  if (target == "spec" || target == "nvmet" || target == "spdk") return target;
+  json.refuse("must be one of spec, nvmet, spdk" + did_you_mean(target, {"spec", "nvmet", "spdk"}));
+}
+
+SharedDiskSpec read_shared_disk(const std::string& name, const JsonAt& topology,
+                                const Drill& drill) {
+  const JsonAt json = topology.at("disks").at(name);
   refuse_reserved(name, json);
   json.allow_only({"profile", "size", "throttle", "io_timeout", "links", "link_loss_timeout",
-                   "mount", "attached_to", "mounted_by"});
+                   "mount", "attached_to", "mounted_by", "target"});
   SharedDiskSpec shared{.name = name};
+  if (json.has("target")) shared.target = read_target(json.at("target"));
   for (const JsonAt& item : json.at("attached_to").items()) {
     const std::string host = read_host_name(item, drill);
     if (std::ranges::find(shared.attached_to, host) != shared.attached_to.end()) {
@@ -210,8 +222,10 @@ SharedDiskSpec read_shared_disk(const std::string& name, const JsonAt& json, con
     if (std::ranges::find(drill.hosts, host, &HostSpec::name)->disk) {
       item.refuse("has a disk of its own; this version gives a host one disk");
     }
-    if (const SharedDiskSpec* const other = shared_disk_of(drill, host)) {
-      item.refuse("attaches '" + other->name + "' already; this version gives a host one disk");
+    const SharedDiskSpec* const other = shared_disk_of(drill, host);
+    if (other != nullptr && !topology.has("brokers")) {
+      item.refuse("attaches '" + other->name +
+                  "' already; without fenced brokers a host has one disk");
     }
     shared.attached_to.push_back(host);
   }
@@ -279,10 +293,11 @@ LinkSpec read_link(const JsonAt& json, const Drill& drill) {
 
 BrokerSpec read_broker(const std::string& name, const JsonAt& json, const Drill& drill) {
   refuse_reserved(name, json);
-  json.allow_only({"host", "role", "heap", "jvm"});
+  json.allow_only({"host", "role", "heap", "jvm", "fencing"});
   BrokerSpec broker;
   broker.name = name;
   broker.host = read_host_name(json.at("host"), drill);
+  if (json.has("fencing")) broker.fencing = read_fencing(json.at("fencing"), broker.host, drill);
   broker.role = json.has("role") ? json.at("role").name() : "master";
   if (broker.role != "master" && broker.role != "slave") {
     json.at("role").refuse("role '" + broker.role +
@@ -291,10 +306,10 @@ BrokerSpec read_broker(const std::string& name, const JsonAt& json, const Drill&
   }
   for (const HostSpec& host : drill.hosts) {
     if (host.name != broker.host) continue;
-    if (shared_disk_of(drill, host.name) != nullptr) {
-      json.refuse("its host shares a disk, and brokers on such a disk are not simulated yet");
+    if (shared_disk_of(drill, host.name) != nullptr && !broker.fencing) {
+      json.refuse("its host shares a disk, so it must have fencing");
     }
-    if (!host.disk) json.refuse("its host has no disk");
+    if (!host.disk && !broker.fencing) json.refuse("its host has no disk");
     if (json.has("jvm")) broker.jvm = read_jvm(json.at("jvm"), host);
     if (!json.has("heap")) continue;
     if (!host.memory) {
@@ -364,7 +379,7 @@ void read_topology(const JsonAt& topology, Drill& drill) {
   if (topology.has("disks")) {
     const JsonAt disks = topology.at("disks");
     for (const std::string& name : disks.keys()) {
-      drill.shared_disks.push_back(read_shared_disk(name, disks.at(name), drill));
+      drill.shared_disks.push_back(read_shared_disk(name, topology, drill));
     }
   }
   refuse_without_disk(hosts, drill);
@@ -380,9 +395,6 @@ void read_topology(const JsonAt& topology, Drill& drill) {
   }
   if (topology.has("brokers")) read_brokers(topology.at("brokers"), drill);
   refuse_without_broker(hosts, drill);
-  if (!drill.brokers.empty() && !drill.shared_disks.empty()) {
-    topology.at("disks").refuse("a topology with a broker has none yet");
-  }
   if (topology.has("name_servers")) {
     const JsonAt name_servers = topology.at("name_servers");
     for (const std::string& name : name_servers.keys()) {
@@ -390,6 +402,7 @@ void read_topology(const JsonAt& topology, Drill& drill) {
     }
     std::ranges::sort(drill.name_servers, {}, &NameServerSpec::name);
   }
+  complete_fencing(topology, drill);
   if (has_several_groups(drill) && drill.name_servers.empty()) {
     topology.at("brokers").refuse("several masters need name_servers, which tell clients of them");
   }

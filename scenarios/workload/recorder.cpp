@@ -62,7 +62,7 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
   for (const SendAttempt& attempt : outcome.attempts) {
     send.attempts.push_back({attempt.id, attempt.queue_id, outcome_of(attempt.status),
                              attempt.detail == SendDetail::system_busy,
-                             broker_at_ ? broker_at_(attempt.broker) : -1});
+                             broker_at_ ? broker_at_(attempt.broker) : -1, attempt.broker.address});
   }
   ++completed_;
   send.completed_ns = now_();

@@ -61,6 +61,19 @@ Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std:
   }
 }
 
+Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues) {
+  for (const auto& entry : queues) {
+    TopicConfig topic;
+    topic.topic = entry.first;
+    topic.read_queues = topic.write_queues = entry.second;
+    topic.permissions = permission::kRead;
+    const SharedBytes update = update_of(topic, Writes::allowed);
+    Result<RemotingCommand> made = co_await insist(context, broker, update);
+    if (!made) co_return;
+  }
+  [[maybe_unused]] Result<void> slept = co_await sleep_for(context.clock, kPause);
+}
+
 Task<void> order_deletion(Context& context, Endpoint broker) {
   const SharedBytes order = request_of(RequestCode::delete_expired_commitlog, NoFields());
   [[maybe_unused]] Result<RemotingCommand> answer = co_await insist(context, broker, order);

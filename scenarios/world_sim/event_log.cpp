@@ -121,6 +121,8 @@ void EventLog::Tap::check(RunProperty property, bool holds) {
 }
 
 void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
+  // A life that was fenced may go on beside the next one. What it does is not in the broker's log.
+  if (broker_ != kNoBroker && life_ != log_.state(broker_).lives) return behind_.event(name, a, b);
   switch (name) {
     case EventName::store_recovery_finished:
     case EventName::store_appended:

@@ -106,7 +106,10 @@ class EventLog {
   class Tap : public Observer {
    public:
     Tap(EventLog& log, std::size_t broker, Observer& behind)
-        : log_(log), broker_(broker), behind_(behind) {}
+        : log_(log),
+          broker_(broker),
+          life_(broker == kNoBroker ? 0 : log.state(broker).lives),
+          behind_(behind) {}
     void event(EventName name, std::int64_t a, std::int64_t b) override;
     void check(RunProperty property, bool holds) override;
     void log(LogLevel level, std::string line) override { behind_.log(level, std::move(line)); }
@@ -114,6 +117,7 @@ class EventLog {
    private:
     EventLog& log_;
     std::size_t broker_;
+    std::size_t life_;
     Observer& behind_;
   };
   struct Traced {

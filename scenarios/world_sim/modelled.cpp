@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "faults/plan/catalogue.hpp"
+#include "scenarios/drill/fenced.hpp"
 #include "scenarios/drill/units.hpp"
 #include "scenarios/world_sim/cpu_of_host.hpp"
 #include "scenarios/world_sim/host_disk.hpp"
@@ -76,9 +77,22 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
   for (const SharedDiskSpec& shared : drill.shared_disks) {
     lines.push_back("disk " + shared.name + ": " + assumptions_of(shared.disk));
     add_mount("disk " + shared.name, shared.disk.mount, lines);
+    if (claims_wait(shared)) {
+      lines.push_back("disk " + shared.name + ": reservations as " + shared.target +
+                      " has them; a claim waits for what a preempted host has in flight");
+      continue;
+    }
     lines.push_back("disk " + shared.name +
                     ": reservations as the NVMe specification has them; what a preempted host has "
                     "in flight is aborted");
+  }
+  for (const BrokerSpec& broker : drill.brokers) {
+    if (!broker.fencing) continue;
+    lines.push_back(
+        broker.name + ": its program needs " + text_of(broker.fencing->start) +
+        " to start, and M follows that one to one; a reservation command takes as long as a read, "
+        "and a purge only what it writes; its ports are the topology's, and its paths lie below " +
+        mount_point_of(*broker.fencing));
   }
   for (const StandbySpec& standby : drill.standbys) {
     if (standby.pause == Duration()) continue;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "reports/expect/expect.hpp"
+#include "reports/fencing/takeovers.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/loss/provenance.hpp"
@@ -138,7 +139,7 @@ bool SimRun::has_come(const PhaseSpec& phase) {
 
 bool SimRun::ends_early() {
   if (phase_ == Phase::start) return world_.brokers_serving() && world_.shared_disks_mounted();
-  if (phase_ == Phase::settle) return !world_.producers_running();
+  if (phase_ == Phase::settle) return !world_.producers_running() && world_.fencing_at_rest();
   if (phase_ == Phase::judge) return !judging_still();
   const PhaseSpec* const spec = spec_of(phase_);
   if (spec->until == PhaseEnd::time || ending_early_ || !has_come(*spec)) return false;
@@ -245,6 +246,7 @@ void SimRun::judge_brokers() {
   const std::size_t groups = several ? drill().brokers.size() : 1;
   stores_.resize(groups);
   for (std::size_t group = 0; group < groups; ++group) {
+    if (give_up_volume(group)) continue;
     std::vector<std::size_t> writable = world_.writable_brokers();
     std::erase_if(writable, [&](std::size_t broker) {
       return !std::cmp_equal(group_of(drill(), broker), group);
@@ -362,7 +364,7 @@ void SimRun::take_outages(reports::RunResult& run) const {
   }
   const reports::FaultFact* const counted = run.fault();
   if (counted == nullptr || counted->began_ns < 0) return;
-  run.rto = outage(run.baseline, counted->began_ns);
+  run.rto = outage(run, counted->began_ns);
   // The longest of all faults, whichever of them counts; never, if one of them ended all writes.
   run.rto.client_ns = reports::client_outage(history, first_ns, std::nullopt).length_ns;
   for (const reports::FaultFact& fault : run.faults) {
@@ -393,7 +395,8 @@ std::vector<reports::ReplicaFacts> SimRun::replica_facts(std::int64_t fault_ns) 
     replica.broker = brokers[i].name;
     replica.role = brokers[i].role;
     replica.store = world_.events().store_facts(i, fault_ns);
-    replica.destroyed = world_.destroyed(brokers[i].host);
+    replica.destroyed =
+        brokers[i].fencing ? world_.volume_destroyed(i) : world_.destroyed(brokers[i].host);
     replica.host = brokers[i].host;
     replica.read = std::ranges::find(judged_, i) != judged_.end();
     replica.group = group_of(drill(), i);
@@ -444,6 +447,7 @@ reports::FinalStore SimRun::final_store() {
   for (reports::FinalStore& file : files_) add(std::move(file), all);
   // Only now: a broker may have deleted files while the judge was on its way to them.
   all.master_lives = world_.events().origins().lives(judged_);
+  place_lives(all.master_lives);
   return all;
 }
 
@@ -496,6 +500,7 @@ reports::RunResult SimRun::result() {
   const std::int64_t calm_until_ns = calm_until(run.faults, load_end_ns_);
   run.needless_scan_bytes = needless_scan_bytes(calm_until_ns);
   run.baseline = reports::measure_baseline(history, warm_begin_ns_, warm_end_ns_);
+  take_takeovers(run);
   take_outages(run);
   const std::int64_t fault_ns = run.fault() == nullptr ? -1 : run.fault()->began_ns;
   run.replicas = replica_facts(fault_ns);
@@ -521,6 +526,7 @@ reports::RunResult SimRun::result() {
   run.ownership = world_.ownership();
   run.takeovers = world_.takeovers();
   run.loss = reports::check_loss(history, store, run.replicas);
+  check_fencing(run);
   if (store.read) {
     run.order = reports::check_order(history, store);
     run.loss.replicas_unequal = differences.records;
@@ -550,16 +556,16 @@ std::vector<reports::StoreTrace> SimRun::store_traces() const {
   return traces;
 }
 
-reports::RtoReport SimRun::outage(const reports::BaselineReport& baseline,
-                                  std::int64_t fault_ns) const {
+reports::RtoReport SimRun::outage(const reports::RunResult& run, std::int64_t fault_ns) const {
   const reports::History& history = world_.recorder().history();
   const reports::RtoWindow window{fault_ns, load_end_ns_};
   const auto served = reports::first_ack_invoked_after(history, window.fault_ns);
   reports::StageTimes ends = reports::kNoStageEnds;
   if (served) {
     ends = reports::stage_ends(world_.events().way_back(), sends(), window.fault_ns, *served);
+    if (run.fencing) reports::put_stage_ends(*run.fencing, fault_ns, *served, ends);
   }
-  return reports::measure_rto(history, baseline, window, ends);
+  return reports::measure_rto(history, run.baseline, window, ends);
 }
 
 reports::Sends SimRun::sends() const {

@@ -79,10 +79,17 @@ class SimRun : public sim::Verifiable {
   std::vector<reports::FaultFact> fault_facts() const;
   void take_outages(reports::RunResult& run) const;
   void take_recoveries(reports::RunResult& run) const;
+  // run_fencing.cpp. The first needs the run's faults, the second the first and the run's loss.
+  void take_takeovers(reports::RunResult& run) const;
+  void check_fencing(reports::RunResult& run) const;
+  // Says of each life of a fenced broker on which host it was.
+  void place_lives(std::vector<reports::MasterLife>& lives) const;
+  // True if the disk of that fenced broker is gone: all is lost, and that is an answer.
+  bool give_up_volume(std::size_t group);
   // As of a moment; -1: at the end.
   std::vector<reports::ReplicaFacts> replica_facts(std::int64_t fault_ns) const;
   std::vector<reports::StoreTrace> store_traces() const;
-  reports::RtoReport outage(const reports::BaselineReport& baseline, std::int64_t fault_ns) const;
+  reports::RtoReport outage(const reports::RunResult& run, std::int64_t fault_ns) const;
   // Whether SEND_OK waits for a slave, by the master's configuration and what the client asks for.
   reports::Sends sends() const;
 

@@ -21,6 +21,7 @@ SimWorld::SimWorld(const Experiment& experiment, const Cell& cell, std::uint64_t
   for (const NameServerSpec& spec : drill.name_servers) add_name_server(spec);
   for (std::size_t i = 0; i < drill.brokers.size(); ++i) {
     add_broker(drill.brokers[i], cell.brokers[i]);
+    if (drill.brokers[i].fencing) add_fencing(i, drill);
   }
   follow_masters();
   std::vector<reports::BrokerRecord> known;
@@ -32,7 +33,9 @@ SimWorld::SimWorld(const Experiment& experiment, const Cell& cell, std::uint64_t
   for (const ConsumerSpec& spec : drill.consumers) add_consumer(spec, drill, cell);
   for (const WriterSpec& spec : drill.writers) add_writer(spec);
   for (const ReaderSpec& spec : drill.readers) add_reader(spec);
-  for (const SharedDiskSpec& spec : drill.shared_disks) add_owner(spec);
+  for (const SharedDiskSpec& spec : drill.shared_disks) {
+    if (fenced_.empty()) add_owner(spec);
+  }
   takeovers_.resize(drill.standbys.size());
   for (const StandbySpec& spec : drill.standbys) add_standby(spec, drill);
 }

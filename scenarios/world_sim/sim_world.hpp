@@ -3,8 +3,9 @@
 //
 //   sim_world   kernel, hosts, network, disks and processes of one drill, and their supervisors; by
 //               subject in world_hosts, world_programs, world_lives, world_faults, world_links,
-//               world_operators, world_facts
+//               world_operators, world_facts, world_fencing, world_volumes
 //   stray_programs, admin_programs  programs that only faults start
+//   volume_programs, fence_witness, takeover_forecast, run_fencing  around fenced brokers
 //   modelled    what the simulation lacks, takes for granted and leaves out
 //   event_log   what the engine told of its store
 //   sim_run     one (drill, cell, seed), phase by phase; run_healing: its phase `heal`
@@ -17,6 +18,7 @@
 #pragma once
 
 #include <array>
+#include <deque>
 #include <functional>
 #include <list>
 #include <map>
@@ -26,6 +28,7 @@
 #include <tuple>
 #include <vector>
 
+#include "engine/fencing/agent.hpp"
 #include "engine/store/store_stats.hpp"
 #include "faults/on_sim/sim_injector.hpp"
 #include "reports/liveness/liveness.hpp"
@@ -33,8 +36,10 @@
 #include "scenarios/workload/destination.hpp"
 #include "scenarios/workload/recorder.hpp"
 #include "scenarios/world_sim/event_log.hpp"
+#include "scenarios/world_sim/fence_witness.hpp"
 #include "sim/disk/sim_disk.hpp"
 #include "sim/fs/node_control.hpp"
+#include "sim/host/processes.hpp"
 #include "sim/net/network.hpp"
 
 namespace drydock::scenarios {
@@ -106,6 +111,13 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   bool shares_disk(const std::string& host) { return machine(host).shared != nullptr; }
   // Which host has mounted by now what this one mounted at the start.
   std::string final_owner(const std::string& host) const;
+  // Every fenced broker has a Master that serves, and no takeover or failback is in sight.
+  bool fencing_at_rest() const;
+  // One for each broker, or none.
+  std::vector<const reports::FenceHistory*> fence_histories() const;
+  bool volume_destroyed(std::size_t broker) const {
+    return !fenced_.empty() && !fenced_[broker].disk->powered();
+  }
   // The last error line that a process wrote, or empty.
   const std::string& last_error() const { return last_error_; }
 
@@ -142,6 +154,10 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   faults::Undo throttle(const std::string& producer, std::int64_t rate_per_second) override;
   faults::Undo wipe_write_permission(const std::string& broker) override;
   bool delete_expired_files(const std::string& broker) override;
+  std::vector<sim::SimDisk*> volumes(const std::string& host,
+                                     const faults::Selector& selector) override;
+  faults::Undo begin_on_volume(faults::FaultKind kind, const std::string& host,
+                               sim::SimDisk& disk) override;
 
  private:
   struct Machine {
@@ -150,6 +166,8 @@ class SimWorld : public faults::Targets, public sim::HostListener {
     std::unique_ptr<sim::Host> host;
     std::unique_ptr<sim::HostFiles> files;
     std::unique_ptr<sim::SimHostControl> control;  // Of a host that attaches a shared disk.
+    std::unique_ptr<sim::SimProcesses> processes;  // Of a host with a node agent.
+    AgentConfiguration agent;
     Duration boot;
     CpuPrices prices;               // Of its broker's work, where that takes time.
     std::int64_t memory_bytes = 0;  // 0: it never runs out.
@@ -181,6 +199,7 @@ class SimWorld : public faults::Targets, public sim::HostListener {
     std::optional<BrokerConfiguration> configuration;  // Of a broker's next life.
     std::vector<std::shared_ptr<StoreStats>> stats;    // Of its lives.
     bool start_when_ended = false;
+    bool of_agent = false;               // No supervisor starts it.
     std::optional<sim::JvmOptions> jvm;  // Of each of its lives; none: no program of Java.
     int lives = 0;
     sim::SimProcess* process = nullptr;  // The present life, or the last one.
@@ -197,6 +216,32 @@ class SimWorld : public faults::Targets, public sim::HostListener {
     static void on_run(Wakeup& wakeup) {
       auto& self = static_cast<Service&>(wakeup);
       self.world.start(self);
+    }
+  };
+
+  // A fenced broker has a service on each of its two nodes, of which 0 is its own host. The one
+  // that has last started as the holder is in `brokers_`, and is what the broker's name means.
+  struct Fenced {
+    const FencingSpec* spec = nullptr;
+    sim::SimDisk* disk = nullptr;
+    sim::SimDisk* lease_disk = nullptr;
+    std::int64_t lease_offset = 0;
+    sim::SimProcess* pinning = nullptr;  // Makes the file of the leases; then the probers start.
+    std::map<std::string, int> topics;   // With their queues: what an operator makes at the start.
+    sim::SimProcess* making_topics = nullptr;
+    std::unique_ptr<Service> spare;  // The other one.
+    std::array<Service*, 2> brokers = {};
+    std::array<Service*, 2> probers = {};
+    std::array<std::size_t, 2> grants = {};  // Its places in the agents' whitelists.
+    std::optional<FenceWitness> witness;
+
+    VolumeGrant& grant(std::size_t node) const {
+      return brokers[node]->machine.agent.volumes[grants[node]];
+    }
+    std::optional<std::size_t> node_on(const Machine& on) const {
+      if (&brokers[0]->machine == &on) return 0;
+      if (&brokers[1]->machine == &on) return 1;
+      return std::nullopt;
     }
   };
 
@@ -234,6 +279,17 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   void add_reader(const ReaderSpec& spec);
   void add_owner(const SharedDiskSpec& spec);
   void add_standby(const StandbySpec& spec, const Drill& drill);
+  void add_fencing(std::size_t broker, const Drill& drill);
+  void place_leases(Fenced& fenced, const sim::FileSystemOptions& files);
+  void add_agent(Machine& on, Duration start_time);
+  void add_prober(Fenced& fenced, std::size_t node, const SharedDiskSpec& disk);
+  void start_fencing();
+  void pin_leases(Fenced& fenced);
+  void make_topics_of(Fenced& fenced);
+  ProcessId launch_fenced(std::size_t broker, std::size_t node);
+  void fenced_process_ended(const sim::SimProcess& process);
+  // What a fault starts there; empty if it misses.
+  static sim::Program stray_on_volume(faults::FaultKind kind, Fenced& fenced, std::size_t node);
   // `broker`: a name, or empty.
   Destination destination_of(const std::string& broker, const Drill& drill, const Cell& cell);
   Machine& machine(const std::string& host_name);
@@ -243,9 +299,9 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   static void terminate(const std::vector<std::unique_ptr<Service>>& services);
   // Writes down what happened to a host, for the brokers on it.
   void log(const sim::Host& host, void (EventLog::*what)(std::size_t broker));
-  std::array<const Services*, 8> all_services() const {
-    return {&brokers_, &name_servers_, &producers_, &consumers_,
-            &writers_, &readers_,      &owners_,    &standbys_};
+  std::array<const Services*, 9> all_services() const {
+    return {&brokers_, &name_servers_, &producers_, &consumers_,     &writers_,
+            &readers_, &owners_,       &standbys_,  &fence_programs_};
   }
   // Adds what a life of a service has waited for.
   void count_waits(const Service& service, WaitLedger& ledger) const;
@@ -256,6 +312,7 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   void apply_throttles(Service& producer);
   void apply_write_bans(Service& broker);
   void start(Service& service);
+  void begin_life(Service& service);
   sim::SimProcess& spawn(Machine& machine, const std::string& name);
 
   // Order matters: what is declared first outlives what follows.
@@ -274,7 +331,8 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   bool loading_ = false;      // Producers belong to what a host starts when it boots.
   faults::SimInjector injector_;
   sim::SimNetwork network_;
-  std::vector<std::unique_ptr<sim::SimDisk>> shared_disks_;  // As in the topology.
+  // As in the topology; then those that hold nothing but leases.
+  std::vector<std::unique_ptr<sim::SimDisk>> shared_disks_;
   std::vector<reports::OomKill> oom_kills_;
   std::vector<reports::StoppedFileSystem> stopped_file_systems_;
   std::vector<reports::TakeoverFacts> takeovers_;  // As the standbys.
@@ -288,7 +346,9 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   std::vector<std::unique_ptr<Service>> readers_;
   std::vector<std::unique_ptr<Service>> owners_;
   std::vector<std::unique_ptr<Service>> standbys_;
-  std::set<std::string> topics_;  // To which producers send.
+  std::vector<std::unique_ptr<Service>> fence_programs_;  // Node agents and probers.
+  std::deque<Fenced> fenced_;                             // As the brokers, or empty.
+  std::set<std::string> topics_;                          // To which producers send.
   std::vector<sim::SimProcess*> bursts_;
   std::list<Degradation> degradations_;
   std::map<HostPair, sim::LinkProfile> sound_links_;   // As they were before any of those.

@@ -49,6 +49,7 @@ bool SimWorld::serving(const Service& broker) const {
 }
 
 bool SimWorld::brokers_serving() const {
+  if (!fencing_at_rest()) return false;
   return std::ranges::all_of(brokers_, [this](const auto& broker) {
     if (broker->machine.destroyed) return true;
     return serving(*broker) && (name_servers_.empty() || events_.registered(broker->process->id()));
@@ -108,7 +109,9 @@ std::vector<std::size_t> SimWorld::serving_slaves() const {
 reports::ClusterLook SimWorld::look() {
   reports::ClusterLook look;
   for (const auto& broker : brokers_) {
-    const sim::IoCounters io = broker->machine.disk->queue_of(broker->machine.host->id()).io();
+    sim::SimDisk& disk =
+        broker->of_agent ? *fenced_[look.brokers.size()].disk : *broker->machine.disk;
+    const sim::IoCounters io = disk.queue_of(broker->machine.host->id()).io();
     look.brokers.push_back({.name = broker->name,
                             .master = broker->role == "master",
                             .runs = process(broker->name) != nullptr,
@@ -116,7 +119,7 @@ reports::ClusterLook SimWorld::look() {
                             .lives = broker->lives,
                             .end_of_log = events_.end_of_log(look.brokers.size()),
                             .disk_commands = io.reads + io.writes,
-                            .destroyed = broker->machine.destroyed});
+                            .destroyed = broker->machine.destroyed && !broker->of_agent});
   }
   look.slave_connections = kernel_.triggers().occurrences(EventName::ha_slave_connected);
   look.last_error = last_error_;

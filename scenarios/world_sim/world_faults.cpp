@@ -34,7 +34,8 @@ std::vector<std::string> SimWorld::hosts_labelled(const std::string& label) {
 
 std::vector<std::string> SimWorld::processes_on(const std::string& host) {
   std::vector<std::string> names;
-  for (const auto* const services : {&brokers_, &name_servers_, &producers_, &consumers_}) {
+  for (const auto* const services :
+       {&brokers_, &name_servers_, &producers_, &consumers_, &fence_programs_}) {
     for (const auto& service : *services) {
       if (service->machine.host->name() == host) names.push_back(service->name);
     }
@@ -113,7 +114,7 @@ void SimWorld::destroy(const std::string& host) {
   Machine& lost = machine(host);
   lost.destroyed = true;
   for (const auto& broker : brokers_) {
-    if (&broker->machine == &lost) broker->role = "gone";
+    if (&broker->machine == &lost && !broker->of_agent) broker->role = "gone";
   }
 }
 

@@ -1,6 +1,7 @@
 // Hosts, disks and the network of a drill, as its topology has them.
 #include <algorithm>
 
+#include "scenarios/drill/fenced.hpp"
 #include "scenarios/world_sim/cpu_of_host.hpp"
 #include "scenarios/world_sim/device_path.hpp"
 #include "scenarios/world_sim/host_disk.hpp"
@@ -40,7 +41,8 @@ void SimWorld::add_shared_disk(const SharedDiskSpec& spec, const Drill& drill) {
   sim::DiskOptions options;
   options.name = spec.name;
   options.capacity_bytes = spec.disk.bytes;
-  options.reservations = sim::spec_reservations();
+  options.reservations = sim::reservations_named(spec.target);
+  options.owned_from_first_write = is_fenced(drill);
   put_profile(spec.disk, options);
   shared_disks_.push_back(
       std::make_unique<sim::SimDisk>(kernel_, DiskId(number), std::move(options)));
@@ -80,8 +82,10 @@ void SimWorld::add_machine(const HostSpec& spec, const Drill& drill) {
     const SharedDiskSpec& shared = drill.shared_disks[i];
     if (std::ranges::find(shared.attached_to, spec.name) == shared.attached_to.end()) continue;
     machine->shared = shared_disks_[i].get();
-    machine->files =
-        std::make_unique<sim::HostFiles>(kernel_, *machine->host, files_of(spec, shared.disk));
+    if (machine->files == nullptr) {
+      machine->files =
+          std::make_unique<sim::HostFiles>(kernel_, *machine->host, files_of(spec, shared.disk));
+    }
     machine->files->attach_disk(*machine->shared, device_of(shared.name));
     machine->control = std::make_unique<sim::SimHostControl>(*machine->files);
   }

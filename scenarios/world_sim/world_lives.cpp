@@ -17,6 +17,7 @@ void SimWorld::start_services() {
   for (const auto& name_server : name_servers_) start(*name_server);
   for (const auto& broker : brokers_) start(*broker);
   for (const auto& owner : owners_) start(*owner);
+  start_fencing();
 }
 
 void SimWorld::start_producers() {
@@ -52,6 +53,7 @@ void SimWorld::terminate(const std::vector<std::unique_ptr<Service>>& services) 
 }
 
 void SimWorld::process_ended(sim::Host&, sim::SimProcess& process) {
+  fenced_process_ended(process);
   for (const Services* const services : all_services()) {
     for (const auto& service : *services) {
       if (service->process != &process) continue;
@@ -89,6 +91,7 @@ void SimWorld::power_restored(sim::Host& host) {
   for (const auto& name_server : name_servers_) boot(*name_server);
   for (const auto& broker : brokers_) boot(*broker);
   for (const auto& owner : owners_) boot(*owner);
+  for (const auto& program : fence_programs_) boot(*program);
   if (loading_) {
     for (const auto& producer : producers_) boot(*producer);
     for (const auto& writer : writers_) {
@@ -119,7 +122,7 @@ void SimWorld::log(const sim::Host& host, void (EventLog::*what)(std::size_t bro
 }
 
 void SimWorld::start(Service& service) {
-  if (!service.machine.host->powered()) return;
+  if (!service.machine.host->powered() || service.of_agent) return;
   // A client that comes back after its time would never be told to stop.
   if (service.role == "producer" && !loading_) return;
   if (service.role == "consumer" && !reading_) return;
@@ -127,6 +130,10 @@ void SimWorld::start(Service& service) {
     if (service.process->ending()) kernel_.after(service, kRestartRetry);
     return;
   }
+  begin_life(service);
+}
+
+void SimWorld::begin_life(Service& service) {
   // A life of its own draws numbers of its own.
   const std::string name = service.name + "#" + std::to_string(++service.lives);
   service.process = &spawn(service.machine, name);

@@ -69,6 +69,7 @@ void SimWorld::follow_masters() {
 
 std::int32_t SimWorld::broker_at(Endpoint endpoint) const {
   const auto found = std::ranges::find_if(brokers_, [endpoint](const auto& broker) {
+    if (broker->of_agent) return broker->configuration->listen_port == endpoint.port;
     return broker->machine.host->address() == endpoint.address;
   });
   return found == brokers_.end() ? -1 : static_cast<std::int32_t>(found - brokers_.begin());

@@ -42,6 +42,8 @@ class DiskCommand : public Wakeup {
   Urgency urgency() const { return urgency_; }
   std::int64_t offset() const { return offset_; }
   std::int64_t length() const { return length_; }
+  // The id of the host that has submitted it.
+  std::uint32_t host() const { return host_; }
   // Its place in the order of submission to the disk.
   std::uint64_t number() const { return sequence_; }
   // Write: what is written. Read, and a report of reservations: what was read, once completed

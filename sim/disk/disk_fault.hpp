@@ -28,6 +28,8 @@ struct CommandSet {
     std::uint32_t count = 1;
   };
   std::optional<HardwareQueue> queue = std::nullopt;
+  // Those of the host with this id: the fault is one of its path.
+  std::optional<std::uint32_t> host = std::nullopt;
 
   bool has(const DiskCommand& command) const;
 };

@@ -288,6 +288,9 @@ void SimDisk::finish(DiskCommand& command) {
   } else {
     outcome = apply(command);
     if (outcome && !claim_under_way) audit_write(command);
+    if (witness_ != nullptr && outcome && command.command_ == DiskCommand::Kind::write) {
+      witness_->written(*this, command);
+    }
   }
   if (command.path_ != nullptr) command.completed(outcome);
 }

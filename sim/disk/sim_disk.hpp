@@ -67,6 +67,10 @@ struct DiskOptions {
   std::optional<ReservationOptions> reservations = std::nullopt;
   // Of every host's block layer. Those that the profile knows are taken from it.
   BlockQueueOptions queue = {};
+  // For I1 an ownership begins with the owner's first write, not with its claim: a host whose claim
+  // was interrupted holds the reservation, and does no harm for as long as it leaves the disk
+  // alone.
+  bool owned_from_first_write = false;
 };
 
 // What a file system keeps with the disk besides the bytes of its blocks: see sim/fs. The disk only
@@ -74,6 +78,16 @@ struct DiskOptions {
 class DiskFormat {
  public:
   virtual ~DiskFormat() = default;
+};
+
+// Hears what happens on a disk, at the moment at which it does, and changes nothing.
+class DiskWitness {
+ public:
+  virtual ~DiskWitness() = default;
+  // Also after a command that has left them as they were.
+  virtual void reservations_changed() = 0;
+  // The whole write has landed.
+  virtual void written(const SimDisk& disk, const DiskCommand& write) = 0;
 };
 
 class SimDisk final : private ThrottleLine::Exit {
@@ -112,6 +126,13 @@ class SimDisk final : private ThrottleLine::Exit {
   // Whether the path's host holds the reservation.
   bool owned_by(const DiskPath& path) const;
   OwnershipAudit& ownership() { return ownership_; }
+  // One at a time; it lives for as long as commands complete.
+  void set_witness(DiskWitness& witness) { witness_ = &witness; }
+  // For how long the device has had the oldest write for which the host waits; 0: there is none.
+  Duration oldest_write_of(HostId host);
+  // The device loses a registration and tells nobody; with that of the holder goes the reservation.
+  // It offers reservations.
+  void forget_registrant(const Registrant& registrant);
 
   DiskFormat* format() const { return format_.get(); }
   void set_format(std::unique_ptr<DiskFormat> format) { format_ = std::move(format); }
@@ -272,6 +293,8 @@ class SimDisk final : private ThrottleLine::Exit {
   std::optional<NamespaceReservations> reservations_;
   std::optional<ReservationHost> last_owner_;
   OwnershipAudit ownership_;
+  std::uint32_t written_generation_ = 0;  // The latest in which the owner has written.
+  DiskWitness* witness_ = nullptr;
   std::vector<ReservationHost> controllers_;                     // By number.
   std::map<std::uint32_t, Listener> notice_logs_;                // By controller.
   std::map<std::uint32_t, std::unique_ptr<BlockQueue>> queues_;  // By host.

@@ -1,4 +1,5 @@
 // What becomes of the commands of a host that is lost, or that does not want to wait any longer.
+#include <algorithm>
 #include <utility>
 
 #include "sim/disk/disk_path.hpp"
@@ -29,6 +30,15 @@ BlockQueue& SimDisk::queue_of(HostId host) {
     queue = std::make_unique<BlockQueue>(kernel_, *this, options);
   }
   return *queue;
+}
+
+Duration SimDisk::oldest_write_of(HostId host) {
+  std::int64_t since = kernel_.now();
+  for_each_command([host, &since](DiskCommand& command) {
+    if (command.host_ != host.value() || command.command_ != DiskCommand::Kind::write) return;
+    if (command.sent_ && command.path_ != nullptr) since = std::min(since, command.sent_at_);
+  });
+  return Duration::ns(kernel_.now() - since);
 }
 
 bool SimDisk::abort(DiskCommand& command) {

@@ -56,6 +56,7 @@ bool SimDisk::execute_reservation(DiskCommand& command) {
   ReservationOutcome outcome = change_reservation(command);
   const bool done = outcome.status == NvmeStatus::success;
   if (done) note_owner();
+  if (done && witness_ != nullptr) witness_->reservations_changed();
   if (done) tell_hosts(outcome.notices);
   if (done && aborts(*command.reservation_) && begin_fence(command, std::move(outcome.preempted))) {
     return false;
@@ -96,6 +97,14 @@ void SimDisk::tell_hosts(const std::vector<ReservationNoticeTo>& notices) {
   }
 }
 
+void SimDisk::forget_registrant(const Registrant& registrant) {
+  const ReservationHost host{.identifier = registrant.host_identifier, .controller = 0};
+  const RegisterRequest request{.action = RegisterAction::unregister, .current = registrant.key};
+  const ReservationOutcome outcome = reservations_->add_or_remove(host, request);
+  ENSURE(outcome.status == NvmeStatus::success);
+  if (witness_ != nullptr) witness_->reservations_changed();
+}
+
 void SimDisk::note_owner() {
   const std::optional<ReservationHost> owner = reservations_->holder();
   if (!owner || (last_owner_ && last_owner_->is(*owner))) return;
@@ -112,6 +121,8 @@ bool SimDisk::owned_by(const DiskPath& path) const {
 void SimDisk::audit_write(const DiskCommand& command) {
   if (!last_owner_ || command.command_ != DiskCommand::Kind::write) return;
   const bool by_owner = last_owner_->is(controllers_[command.controller_]);
+  if (by_owner) written_generation_ = generation_;
+  if (options_.owned_from_first_write && written_generation_ != generation_) return;
   // Before the first owner, in generation 0, nobody could be taken by surprise.
   const std::uint32_t stored_in = command.stored_in_.value_or(generation_);
   const bool older = stored_in > 0 && stored_in < generation_;

@@ -261,6 +261,8 @@ Task<Result<FileInfo>> ProcessFiles::info(Worker& worker, std::string path) {
 }
 
 Task<Result<void>> ProcessFiles::sync_directory(Worker& worker, std::string path) {
+  // A host without a disk of its own has only mount points there, in its memory.
+  if (path == "/" && !table_->mounted(path)) co_return Result<void>();
   Result<MountTable::Place> place = file_at(path);
   if (!place) co_return place.error();
   Mount& mount = *place->mount;

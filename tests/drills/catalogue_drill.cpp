@@ -148,6 +148,13 @@ bool shows(FaultKind kind, Trial& trial) {
     case FaultKind::operator_wipe_write_permission:
       // From the look at the route, 30 s into the load, to the end at 44 s there is no queue.
       return std::abs(run.loss.failed - 700) <= 20 && trial.healed();
+    case FaultKind::fence_unregister:
+    case FaultKind::fence_forget:
+    case FaultKind::fence_deny:
+    case FaultKind::cache_scan:
+    case FaultKind::cache_dirty:
+    case FaultKind::disk_destroy:
+    case FaultKind::fs_defragment:
     case FaultKind::count_: break;
   }
   return false;
@@ -157,6 +164,7 @@ SCENARIO("every example fires, and has an effect that is absent without it", "[c
   const std::string page = read("docs/faults.md");
   const std::string schema = read("scenarios/schema.json");
   for (const faults::KindEntry& entry : faults::catalogue()) {
+    if (entry.subject == faults::Subject::volume) continue;  // See fenced.py.
     const std::string name(entry.name);
     DYNAMIC_SECTION(name) {
       const Change prepare = [&entry](Json& json) { prepare_for(entry.kind, json); };
@@ -253,6 +261,7 @@ SCENARIO("faults of any kinds may overlap in any order", "[catalogue]") {
   const scenarios::Experiment plain = cluster_with(Faults());
   std::vector<scenarios::FaultSpec> kinds;
   for (const faults::KindEntry& entry : faults::catalogue()) {
+    if (entry.subject == faults::Subject::volume) continue;  // See fenced.py.
     const Faults set{timed(entry.kind, 0, 0), example(FaultKind::host_power_loss)};
     kinds.push_back(cluster_with(set).cells.at(0).faults.at(0));
   }

@@ -1,6 +1,7 @@
 // The atlas on hand-made plans, and laws of what the nemesis draws.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 
 #include "faults/nemesis/generators.hpp"
@@ -100,7 +101,7 @@ TEST(Nemesis, DrawsEveryGenerator) {
     const DrawnPlan plan = draw_faults(pair_of_brokers(), Limits::unlimited, seed);
     drawn.insert(plan.generators.begin(), plan.generators.end());
   }
-  EXPECT_EQ(drawn.size(), generators().size());
+  EXPECT_EQ(std::ssize(drawn), std::ranges::count(generators(), Brokers::unfenced, &Generator::of));
 }
 
 // 1,000 tosses of a coin have a standard deviation of 16.

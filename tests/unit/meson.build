@@ -279,8 +279,9 @@ test('unit-pagecache',
 test('unit-fencing',
   executable('unit-fencing',
     'fencing_agent.cpp',
+    'fencing_checkers.cpp',
     'fencing_machine.cpp',
-    dependencies: [fencing_dep, sim_disk_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
+    dependencies: [fencing_dep, reports_fencing_dep, sim_disk_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 
 test('unit-sim-limits',

@@ -71,12 +71,13 @@ TEST(SharedDisks, AreRefusedWhereTheyMakeNoSense) {
             at + "attached_to: must be two hosts or more; the disk of one host stands there");
   EXPECT_EQ(refusal([](Json& j) { disk(j)["attached_to"] = {"a", "own"}; }),
             at + "attached_to/1: has a disk of its own; this version gives a host one disk");
-  EXPECT_EQ(refusal([](Json& j) {
-              j["topology"]["disks"]["d2"] = disk(j);
-              j["topology"]["disks"]["d2"]["attached_to"] = {"c", "b"};
-            }),
-            "/topology/disks/d2/attached_to/1: attaches 'd1' already; this version gives a host "
-            "one disk");
+  EXPECT_EQ(
+      refusal([](Json& j) {
+        j["topology"]["disks"]["d2"] = disk(j);
+        j["topology"]["disks"]["d2"]["attached_to"] = {"c", "b"};
+      }),
+      "/topology/disks/d2/attached_to/1: attaches 'd1' already; without fenced brokers a host has "
+      "one disk");
   EXPECT_EQ(refusal([](Json& j) { disk(j)["mounted_by"] = "c"; }),
             at + "mounted_by: does not attach it: see attached_to");
   EXPECT_EQ(refusal([](Json& j) { disk(j)["mounted_by"] = "x"; }),
@@ -86,16 +87,15 @@ TEST(SharedDisks, AreRefusedWhereTheyMakeNoSense) {
             "/topology/disks");
 }
 
-TEST(SharedDisks, AreForHostsWithoutABroker) {
+TEST(SharedDisks, AreForNoBrokerWithoutFencing) {
   const Change with_broker = [](Json& j) {
     j["topology"]["brokers"]["broker"] = {{"host", "b"}};
     j["load"] = Json::object();
   };
   EXPECT_EQ(refusal(with_broker),
-            "/topology/brokers/broker: its host shares a disk, and brokers on such a disk are not "
-            "simulated yet");
+            "/topology/brokers/broker: its host shares a disk, so it must have fencing");
   EXPECT_EQ(refusal([](Json& j) { j["topology"]["brokers"]["broker"] = {{"host", "own"}}; }),
-            "/topology/disks: a topology with a broker has none yet");
+            "/topology/disks: with shared disks every broker must have fencing");
 }
 
 TEST(SharedDisks, AreWrittenByTheHostThatMountsThem) {

@@ -278,7 +278,8 @@ void add_list(CLI::App& app, Chosen& chosen) {
   command->add_option("subject", *subject,
                       "behaviours: the switches, and what each side does; bugs: the seeded ones; "
                       "configuration: the keys of "
-                      "broker.conf, as docs/configuration.md; faults: each kind with an example");
+                      "broker.conf, as docs/configuration.md; faults: each kind with an example; "
+                      "fencing: the steps of a takeover");
   command->callback([subject, &chosen] {
     if (subject->empty()) {
       chosen = list;
@@ -290,9 +291,12 @@ void add_list(CLI::App& app, Chosen& chosen) {
       chosen = list_configuration;
     } else if (*subject == "faults") {
       chosen = list_faults;
+    } else if (*subject == "fencing") {
+      chosen = list_fencing;
     } else {
-      throw scenarios::InputError("list: there is no subject '" + *subject +
-                                  "'; known here: behaviours, bugs, configuration, faults");
+      throw scenarios::InputError(
+          "list: there is no subject '" + *subject +
+          "'; known here: behaviours, bugs, configuration, faults, fencing");
     }
   });
 }

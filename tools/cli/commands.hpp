@@ -165,6 +165,8 @@ int list_behaviours();
 int list_bugs();
 int list_configuration();
 int list_faults();
+// The steps of a takeover and their transitions, as docs/fencing.md has them.
+int list_fencing();
 int serve_broker(const ServeBrokerOptions& options);
 int serve_nameserver(const ServeNameserverOptions& options);
 int send(const SendOptions& options);

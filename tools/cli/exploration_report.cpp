@@ -63,6 +63,23 @@ std::string fault_matrix(const Coverage& coverage) {
          (never.empty() ? "" : line("never fired", never));
 }
 
+// Empty if no prober has run.
+std::string step_matrix(const Coverage& coverage) {
+  if (!coverage.contains(reports::step_feature(FenceStep::probe, StepOutcome::ok))) return "";
+  reports::Rows rows(1, {"runs in which a step of fencing ended"});
+  for (std::size_t i = 0; i < kStepOutcomes; ++i)
+    rows[0].emplace_back(name_of(static_cast<StepOutcome>(i)));
+  for (std::size_t row = 0; row < kFenceSteps; ++row) {
+    const auto step = static_cast<FenceStep>(row);
+    rows.emplace_back(1, std::string(name_of(step)));
+    for (std::size_t i = 0; i < kStepOutcomes; ++i) {
+      rows.back().push_back(
+          runs_with(coverage, reports::step_feature(step, static_cast<StepOutcome>(i)), "NEVER"));
+    }
+  }
+  return reports::table_of(rows, "l" + std::string(kStepOutcomes, 'r')) + "\n";
+}
+
 std::string properties(const Coverage& coverage) {
   reports::Rows rows(1, {"property", "kind", "runs in which it held"});
   for (int i = 0; i < static_cast<int>(RunProperty::count_); ++i) {
@@ -145,7 +162,7 @@ std::string coverage_text(const Coverage& coverage) {
   };
   return line("covered", counted(count("state "), "state") + " of the brokers, " +
                              counted(count("pair "), "pair") + " of events") +
-         "\n" + fault_matrix(coverage) + "\n" + properties(coverage);
+         "\n" + fault_matrix(coverage) + "\n" + step_matrix(coverage) + properties(coverage);
 }
 
 }  // namespace drydock::cli

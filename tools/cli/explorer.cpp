@@ -47,7 +47,8 @@ std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& p
 
 std::vector<scenarios::Experiment> modes_named(const std::vector<std::string>& names) {
   std::vector<scenarios::Experiment> modes;
-  for (const std::string& name : names.empty() ? scenarios::mode_names() : names) {
+  const std::vector<std::string> usual = {"single", "classic"};
+  for (const std::string& name : names.empty() ? usual : names) {
     modes.push_back(scenarios::mode_named(name));
   }
   return modes;

@@ -39,7 +39,7 @@ class Explorer {
   scenarios::Guidance guidance_;
 };
 
-// Those with these names; none: all.
+// Those with these names; none: single and classic.
 std::vector<scenarios::Experiment> modes_named(const std::vector<std::string>& names);
 
 }  // namespace drydock::cli

@@ -29,7 +29,8 @@ void add_explore(CLI::App& app, Chosen& chosen) {
   const auto options = options_for<ExploreOptions>(command, chosen, explore);
   add_experiment(*command, options->experiment);
   CLI::Option* const scenario = command->get_option("scenario")->required(false);
-  add_list(*command, "--mode", options->modes, "single or classic; without it or a scenario, all")
+  add_list(*command, "--mode", options->modes,
+           "single, classic or fenced; without it or a scenario, the first two")
       ->excludes(scenario);
   command->add_option("--preset", options->preset,
                       "Of behaviour; without it hardened, or the scenario's");

@@ -1,0 +1,98 @@
+#include "faults/nemesis/fence_atlas.hpp"
+
+#include <algorithm>
+
+#include "faults/plan/catalogue.hpp"
+
+namespace drydock::faults {
+namespace {
+
+using enum FaultKind;
+
+// It leaves no mount behind that its node does not take down in time, and no command under way.
+bool is_clean(const Fault& fault) {
+  return fault.kind == host_power_loss || fault.kind == host_panic || fault.kind == fence_forget ||
+         fault.kind == fence_unregister || fault.kind == clock_step ||
+         entry_of(fault.kind).subject == Subject::links;
+}
+
+// Whether the link stays cut until everything that was on it has landed.
+bool outlasts_late_writes(const Fault& cut, const Plan& plan, const Arena& arena) {
+  const auto* const at = std::get_if<AtTime>(&cut.when);
+  const Duration late_by = cut.trouble.late_by;
+  if (at == nullptr || at->since_armed + late_by >= arena.inject + arena.hold) return false;
+  if (std::ranges::count(plan.faults, disk_slow, &Fault::kind) > 0) return false;
+  const auto has_one_link = [](const Volume& volume) { return volume.links == 1; };
+  return cut.lasts.value_or(Duration::max()) > late_by &&
+         std::ranges::all_of(arena.volumes, has_one_link);
+}
+
+// Empty if no fence is needed that the design lacks.
+std::string why_unsafe(const Fault& fault, const Plan& plan, const Arena& arena) {
+  switch (fault.kind) {
+    case disk_destroy: return "the only copy is on the shared disk";
+    case disk_flush_lie: return "nothing repairs what disk.flush-lie takes";
+    case fs_defragment: return "the blocks of the leases may become another file's";
+    case fence_forget:
+      if (std::ranges::all_of(plan.faults, is_clean)) return "";
+      return "a disk without its reservation takes the writes of a node that was left behind";
+    case cache_dirty:
+      if (fault.when == Trigger(AtTime{}) &&
+          std::ranges::count(plan.faults, host_pause, &Fault::kind) == 0)
+        return "";
+      return "pages that become dirty behind the first purge land";
+    case disk_cut:
+      if (fault.trouble.late_by == Duration() || outlasts_late_writes(fault, plan, arena))
+        return "";
+      return "no reservation keeps a late write from overtaking those of its own host";
+    default: return "";
+  }
+}
+
+std::string why_stuck(const Plan& plan, const Arena& arena) {
+  const auto destroyed = std::ranges::find(plan.faults, host_destroy, &Fault::kind);
+  if (destroyed == plan.faults.end()) return "";
+  if (std::ranges::count(plan.faults, host_destroy, &Fault::kind) > 1)
+    return "several hosts are gone for good";
+  const auto is_a_node = [&](const Volume& volume) {
+    return volume.home.host == destroyed->on.value || volume.shadow.host == destroyed->on.value;
+  };
+  const auto goes_with_it = [&](const Member& member) {
+    return !member.is_broker() && member.host == destroyed->on.value;
+  };
+  if (std::ranges::none_of(arena.volumes, is_a_node) ||
+      std::ranges::any_of(arena.members, goes_with_it)) {
+    return "a host is gone for good that no shadow stands in for";
+  }
+  if (plan.faults.size() == 1 || std::ranges::none_of(arena.volumes, &Volume::claims_wait))
+    return "";
+  return "a claim may be left in doubt, and the peer that would settle it is gone for good";
+}
+
+}  // namespace
+
+Suspensions suspended_with_fencing(const Plan& plan, const Arena& arena) {
+  using enum Guarantee;
+  Suspensions suspended;
+  const auto suspend = [&suspended](std::initializer_list<Guarantee> guarantees,
+                                    const std::string& reason) {
+    if (reason.empty()) return;
+    for (const Guarantee guarantee : guarantees) suspended.emplace(guarantee, reason);
+  };
+  for (const Fault& fault : plan.faults) {
+    suspend({durability, delivery, integrity, progress, resumption},
+            why_unsafe(fault, plan, arena));
+    if (fault.kind == clock_step)
+      suspend({resumption}, "a checkpoint holds times of a clock that steps");
+    if (entry_of(fault.kind).subject == Subject::links) continue;
+    if (!arena.sync_flush)
+      suspend({durability, delivery},
+              "sends wait for no flush, and a takeover leaves the page cache behind");
+    if (!arena.clients_ask_for_routes)
+      suspend({progress}, "a client knows only one host of its broker");
+  }
+  suspend({progress}, why_stuck(plan, arena));
+  return suspended;
+}
+
+}  // namespace drydock::faults

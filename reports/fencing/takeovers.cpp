@@ -1,0 +1,134 @@
+#include "reports/fencing/takeovers.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace drydock::reports {
+namespace {
+
+using enum FenceEvent::Kind;
+
+constexpr std::size_t kServiceStages = static_cast<std::size_t>(Stage::recover) + 1;
+
+std::optional<Stage> stage_ended_by(const FenceEvent& event) {
+  switch (event.kind) {
+    case promoting: return Stage::detect;
+    case marked:
+    case purged: return Stage::fence;
+    case checked: return Stage::check;
+    case mounted: return Stage::mount;
+    case broker_serves: return Stage::recover;
+    default: return std::nullopt;
+  }
+}
+
+// Since a broker last came to serve.
+struct Term {
+  std::int64_t served_ns = -1;
+  std::int64_t renewed_ns = -1;       // By its Master, for the last time.
+  const FenceEvent* acted = nullptr;  // The first step towards the next one.
+};
+
+// The first fault since the last renewal; if that renewal was under way, the last one before it.
+std::int64_t cause_of(const std::vector<FaultFact>& faults, const Term& term) {
+  const std::int64_t acted_ns = term.acted->time_ns;
+  std::int64_t first_since = acted_ns;
+  std::int64_t last_before = -1;
+  for (const FaultFact& fault : faults) {
+    if (!fault.breaks || fault.began_ns < term.served_ns) continue;
+    if (fault.began_ns >= term.renewed_ns) {
+      first_since = std::min(first_since, fault.began_ns);
+    } else {
+      last_before = std::max(last_before, fault.began_ns);
+    }
+  }
+  return first_since < acted_ns || last_before < 0 ? first_since : last_before;
+}
+
+StageTimes spans_of(const StageTimes& ends, std::int64_t at_ns) {
+  StageTimes spans{};
+  for (std::size_t stage = 0; stage < kServiceStages; ++stage) {
+    spans[stage] = std::max<std::int64_t>(ends[stage] - at_ns, 0);
+    at_ns += spans[stage];
+  }
+  return spans;
+}
+
+}  // namespace
+
+std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
+                                         const std::vector<FaultFact>& faults) {
+  std::vector<FencedTakeover> takeovers;
+  std::array<StageTimes, 2> ends = {};
+  std::array<bool, 2> is_master = {};
+  Term term;
+  for (const FenceEvent& event : history.events) {
+    if (leaves_state(event)) is_master[event.node] = event.kind == master;
+    if (term.acted == nullptr) {
+      if (event.kind == lease_written && is_master[event.node]) term.renewed_ns = event.time_ns;
+      if (event.kind == promoting || event.kind == yielding) term.acted = &event;
+    }
+    if (const auto stage = stage_ended_by(event)) {
+      ends[event.node][static_cast<std::size_t>(*stage)] = event.time_ns;
+    }
+    if (event.kind != broker_serves || term.acted == nullptr) continue;
+    if (term.served_ns >= 0) {
+      const bool failback = term.acted->kind == yielding;
+      const std::int64_t began_ns = failback ? term.acted->time_ns : cause_of(faults, term);
+      takeovers.push_back({history.broker, history.hosts[event.node], failback, began_ns,
+                           spans_of(ends[event.node], began_ns), history.predicted_ns});
+    }
+    term = {.served_ns = event.time_ns};
+  }
+  return takeovers;
+}
+
+std::int64_t masterless_ns(const FenceHistory& history, std::int64_t from_ns,
+                           std::int64_t until_ns) {
+  std::array<bool, 2> holding = {};
+  std::array<bool, 2> serving = {};
+  std::int64_t longest = 0;
+  const auto go_to = [&](std::int64_t time_ns) {
+    const bool has_master = (holding[0] && serving[0]) || (holding[1] && serving[1]);
+    if (has_master) from_ns = std::max(from_ns, time_ns);
+    longest = std::max(longest, time_ns - from_ns);
+  };
+  for (const FenceEvent& event : history.events) {
+    go_to(std::min(event.time_ns, until_ns));
+    if (event.kind == holds || event.kind == holds_no_more)
+      holding[event.node] = event.kind == holds;
+    if (event.kind == broker_serves || event.kind == broker_ended)
+      serving[event.node] = event.kind == broker_serves;
+  }
+  go_to(until_ns);
+  return longest;
+}
+
+std::int64_t sum_of(const StageTimes& spans) {
+  return std::accumulate(spans.begin(), spans.end(), std::int64_t{0});
+}
+
+const FencedTakeover* longest_takeover(const FencingReport& report) {
+  const FencedTakeover* longest = nullptr;
+  for (const FencedTakeover& each : report.takeovers) {
+    if (each.failback) continue;
+    if (longest == nullptr || sum_of(each.stages_ns) > sum_of(longest->stages_ns)) longest = &each;
+  }
+  return longest;
+}
+
+void put_stage_ends(const FencingReport& report, std::int64_t fault_ns, std::int64_t served_ns,
+                    StageTimes& ends) {
+  std::int64_t latest_ns = fault_ns;
+  for (const FencedTakeover& each : report.takeovers) {
+    const std::int64_t ended_ns = each.began_ns + sum_of(each.stages_ns);
+    if (ended_ns <= latest_ns || ended_ns > served_ns) continue;
+    latest_ns = each.began_ns;
+    for (std::size_t stage = 0; stage < kServiceStages; ++stage) {
+      latest_ns += each.stages_ns[stage];
+      ends[stage] = latest_ns;
+    }
+  }
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,34 @@
+// When a fenced broker changed hands, and where the time went.
+//
+//   detect   fault → the node that succeeds begins to promote; attempts that failed are in here
+//   fence    → first purge, claim, confirming report, processing bit and second purge are done
+//   check, mount
+//   recover  → the broker has started and serves
+//
+// Their sum is `rto.service`. Deciding takes no time of its own: each probe has a report.
+#pragma once
+
+#include <optional>
+
+#include "reports/record/fence_history.hpp"
+
+namespace drydock::reports {
+
+// Each time that a broker came to serve, but for the first.
+std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
+                                         const std::vector<FaultFact>& faults);
+
+// The longest time in [from_ns, until_ns] in which no node held the disk with a broker that served.
+std::int64_t masterless_ns(const FenceHistory& history, std::int64_t from_ns,
+                           std::int64_t until_ns);
+
+std::int64_t sum_of(const StageTimes& spans);
+// The one that `rto.service` speaks of: the longest that is no failback. Null if there is none.
+const FencedTakeover* longest_takeover(const FencingReport& report);
+
+// Puts the moments of the last takeover that ended in (fault_ns, served_ns] into `ends`, if any
+// did.
+void put_stage_ends(const FencingReport& report, std::int64_t fault_ns, std::int64_t served_ns,
+                    StageTimes& ends);
+
+}  // namespace drydock::reports

@@ -1,0 +1,62 @@
+// What happened around the shared disk of one fenced broker. Times: ns since the start of the run.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "reports/record/run_result.hpp"
+
+namespace drydock::reports {
+
+struct FenceEvent {
+  enum class Kind : std::uint8_t {
+    // As the device saw it. At first nobody holds, and both may write.
+    holds,
+    holds_no_more,
+    may_write,
+    may_not_write,
+    lease_written,
+    // As the host saw it.
+    broker_started,
+    broker_ended,
+    prober_ended,
+    // As broker and prober told it.
+    broker_recovered,  // Its store has.
+    broker_serves,
+    promoting,
+    marked,  // Recovery begins.
+    purged,  // For the second time.
+    checked,
+    mounted,
+    master,
+    demoting,
+    yielding,  // Demoting, for a failback.
+  };
+  std::int64_t time_ns = 0;
+  Kind kind = Kind::holds;
+  std::size_t node = 0;
+  // Of lease_written: for how long the shared disk had had a write of that node without ending it.
+  std::int64_t stuck_ns = 0;
+};
+
+// Whether a prober that was Promoting or Master is so no longer.
+inline bool leaves_state(const FenceEvent& event) {
+  using enum FenceEvent::Kind;
+  return event.kind == master || event.kind == demoting || event.kind == yielding ||
+         event.kind == prober_ended;
+}
+
+struct FenceHistory {
+  std::string broker;
+  std::int32_t broker_index = 0;          // In History::brokers.
+  std::array<std::string, 2> hosts = {};  // By node.
+  std::array<std::uint32_t, 2> addresses = {};
+  std::int64_t window_ns = 0;
+  std::int64_t recovery_window_ns = 0;  // After so long without a lease a processing bit expires.
+  StageTimes predicted_ns = {};
+  std::vector<FenceEvent> events = {};  // In the order in which they happened.
+};
+
+}  // namespace drydock::reports

@@ -1,0 +1,66 @@
+// drydock list fencing: the prober's table as Markdown.
+#include <map>
+#include <string>
+
+#include "engine/fencing/transitions.hpp"
+#include "tools/cli/commands.hpp"
+#include "tools/cli/output_file.hpp"
+
+namespace drydock::cli {
+namespace {
+
+std::string cell(std::string_view text) { return " " + std::string(text) + " |"; }
+std::string cell(FenceStep step) { return cell("`" + std::string(name_of(step)) + "`"); }
+
+std::string diagram() {
+  std::map<std::pair<FenceState, FenceState>, std::string> edges;
+  const auto add = [&edges](FenceStep from, FenceStep to, std::string_view label) {
+    if (state_of(from) == state_of(to)) return;
+    std::string& labels = edges[{state_of(from), state_of(to)}];
+    if (!labels.contains(label)) labels += (labels.empty() ? "" : ", or ") + std::string(label);
+  };
+  for (const StepRow& row : step_rows()) {
+    for (const FenceStep next : row.next) {
+      add(row.step, next,
+          next == row.next.front() ? "after " + std::string(name_of(row.step)) : "a step fails");
+    }
+  }
+  for (const FindingRow& row : finding_rows()) add(row.step, row.next, row.when);
+  std::string text =
+      "```mermaid\nstateDiagram-v2\n  [*] --> " + std::string(name_of(state_of(kFirstStep))) + "\n";
+  for (const auto& [edge, labels] : edges) {
+    text += "  " + std::string(name_of(edge.first)) + " --> " + std::string(name_of(edge.second)) +
+            ": " + labels + "\n";
+  }
+  return text + "```\n";
+}
+
+std::string steps() {
+  std::string text = "| state | step | does | without it |";
+  for (std::size_t i = 0; i < kStepOutcomes; ++i)
+    text += cell(name_of(static_cast<StepOutcome>(i)));
+  text += "\n|---|---|---|---|---|---|---|---|\n";
+  for (const StepRow& row : step_rows()) {
+    text += "|" + cell(name_of(state_of(row.step))) + cell(row.step) + cell(row.does) +
+            cell(row.without);
+    for (const FenceStep next : row.next) text += next == row.step ? cell("again") : cell(next);
+    text += "\n";
+  }
+  return text;
+}
+
+std::string findings() {
+  std::string text = "| after | if | comes instead |\n|---|---|---|\n";
+  for (const FindingRow& row : finding_rows())
+    text += "|" + cell(row.step) + cell(row.when) + cell(row.next) + "\n";
+  return text;
+}
+
+}  // namespace
+
+int list_fencing() {
+  print(diagram() + "\n" + steps() + "\n" + findings());
+  return 0;
+}
+
+}  // namespace drydock::cli
