@@ -89,3 +89,9 @@ test('drydock-explore', python3,
   env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_EDITED=' + edited_exe.full_path()],
   depends: [drydock_exe, edited_exe],
   protocol: 'tap', suite: 'drills', timeout: 1200)
+
+test('drydock-fenced', python3,
+  args: files('fenced.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: 'drills', timeout: 1200)

@@ -1,0 +1,159 @@
+"""Takeover by fencing from outside. Prints TAP; by hand:
+
+    DRYDOCK=build/tools/cli/drydock python3 tests/drills/fenced.py [PART ...]
+"""
+
+import json
+import re
+import sys
+import tempfile
+
+from explore import ROOT, Commands, tap
+
+FENCED = ROOT / "scenarios" / "fenced"
+PAGE = ROOT / "docs" / "fencing.md"
+
+
+def scenario(name):
+    return json.loads(re.sub(r"^\s*//.*", "", (FENCED / name).read_text(), flags=re.M))
+
+
+def runs_in(drydock, folder):
+    """The first run of each cell."""
+    return {cell["id"]: cell["runs"][0] for cell in json.loads((drydock.folder / folder / "result.json").read_text())["cells"]}
+
+
+def holds(drydock, what, path, out):
+    done = drydock.run("run", path, "--seed", "1..2", "--out", out)
+    drydock.check(what, done.returncode == 0, done.stderr + done.stdout.split("\nassumed")[0][-3000:])
+    return done.stdout
+
+
+def stages(run):
+    return run["fencing"]["takeovers"][0]["stages_ns"]
+
+
+def drills(drydock):
+    texts = {path.stem: holds(drydock, f"{path.name} holds", path, path.stem) for path in sorted(FENCED.glob("*.json"))}
+    drydock.check("N and M are printed beside their prediction",
+                  bool(re.search(r"N: detect.*N \+ M\n.*\n  predicted +2\.00 s", texts["takeover"])), texts["takeover"])
+    drydock.check("a lost disk is outside the promise", "outside the promise" in texts["disk-lost"], texts["disk-lost"])
+
+    runs = runs_in(drydock, "takeover")
+    crash, alone = (runs[f"fault={fault},preset=hardened,window=5s"] for fault in ("node-crash", "no-control-plane"))
+    drydock.check("without name server and network a takeover is the same, to the millisecond",
+                  all(abs(stages(crash)[stage] - ns) < 1e6 for stage, ns in stages(alone).items()), f"{stages(crash)} {stages(alone)}")
+    whole = crash["rto"]["stages_ns"]
+    drydock.check("rto.fault is rto.service, route and client", whole["route"] > 0
+                  and {**whole, "route": 0, "client": 0} == stages(crash), str(whole))
+
+    recover = {cell[len("sweep="):]: stages(run)["recover"] for cell, run in runs_in(drydock, "recovery-time").items()}
+    for rising in (["base", "256-queues", "1024-queues"], ["1024-queues-32-threads", "1024-queues"],
+                   ["base", "4-times-the-bytes", "16-times-the-bytes"],
+                   ["16-times-the-bytes-young-checkpoint", "16-times-the-bytes"]):
+        drydock.check("M rises: " + ", ".join(rising), all(recover[a] < recover[b] for a, b in zip(rising, rising[1:])), str(recover))
+
+
+def silence(drydock):
+    text = drydock.expect("2,000 runs of the pairing find nothing", ["explore", "--mode", "fenced", "--runs", 2000], 0,
+                          r"failed +0 of 2000")
+    steps = re.findall(r"^\| \w+ \| `([\w-]+)`", drydock.run("list", "fencing").stdout, re.M)
+    drydock.check("each step ends in each of the four ways", len(steps) == 17
+                  and all(re.search(rf"^{step}( +[\d,]+){{4}}$", text, re.M) for step in steps), text)
+
+
+def controls(drydock):
+    """The page says how each negative control is caught, and links its drill."""
+    rows = re.findall(r"^\| \[([\w-]+)\]\((\S+)\) \|.* `(\S+)` \|$", PAGE.read_text(), re.M)
+    bugs = [line.split(":")[0] for line in drydock.run("list", "bugs").stdout.splitlines()]
+    drydock.check("the page has all of them",
+                  [row[0] for row in rows] == bugs[bugs.index("no-fence"):bugs.index("lease-ignores-data-path") + 1], str(rows))
+    for bug, link, signature in rows:
+        drydock.expect(f"{bug} is found within 1,000 runs", ["sensitivity", "--bug", bug, "--runs", 1000, "--shrink-for", "0s"], 0)
+        text = (PAGE.parent / link).read_text()  # explore.py runs it, with the bug and without.
+        drydock.check("its drill has at most 4 faults", text.startswith(f"// {signature}:") and text.count('"do"') <= 4, text)
+
+
+def registries(drydock):
+    """What registries_drill and catalogue_drill do for the names that need no fenced broker."""
+    listed = drydock.run("list").stdout
+    events = re.findall(r"  (fence\.\S+)", listed[listed.index("\nevents"):listed.index("\ncrash points")])
+    points = re.findall(r"  (fence\.\S+)", listed[listed.index("\ncrash points"):listed.index("\nbuggify")])
+    drill = scenario("pairing.json")
+    drill["phases"]["hold"] = "25 s"
+    drill["load"]["producers"]["producer"]["rate"] = "5/s"
+    drill["topology"]["brokers"]["broker-a"]["fencing"]["probe_area"] = "file"
+    # With the failback the prober on a takes every step.
+    first = {"do": "process.kill", "on": "broker-a", "when": {"at": "0 s"}}
+    stay = {"do": "process.pause", "on": "broker-a-prober@b", "when": {"at": "0 s"}, "for": "7 s"}
+
+    def killed(on, when):
+        return [first, stay, {"do": "process.kill", "on": on, "when": when, "for": "100 ms"}]
+
+    faults = {f"event-{name}": killed("agent@b", {"event": name}) for name in events}
+    for name in points:
+        faults[f"prober-{name}"] = killed("broker-a-prober@a", {"crash_point": name})
+        faults[f"agent-{name}"] = killed("agent@a", {"crash_point": name})
+    kinds = ("fence.unregister", "fence.forget", "fence.deny", "cache.scan", "cache.dirty", "fs.defragment", "disk.destroy")
+    examples = {each["do"]: each for each in map(json.loads, re.findall(r'\{"do".*\}', drydock.run("list", "faults").stdout))}
+    faults |= {kind: [examples[kind]] for kind in kinds}
+    drill["faults"] = {name.replace(".", "-"): each for name, each in faults.items()}
+    drill["matrix"] = {"fault": list(drill["faults"])}
+    drill["expectations"] = [{"cells": {"fault": "disk-destroy"}, "every_run": "acked_loss > 0"}]
+    drydock.check("there are events and crash points", (len(events), len(points)) == (5, 17))
+    holds(drydock, "each of them comes, a kill there loses nothing, and each example fires",
+          drydock.write("all.json", drill), "out")
+    page, schema = (ROOT / "docs" / "faults.md").read_text(), (ROOT / "scenarios" / "schema.json").read_text()
+    drydock.check("page and schema have each kind", all(f"| `{kind}` |" in page and f'"{kind}"' in schema for kind in kinds))
+
+
+def page(drydock):
+    table = drydock.expect("the table is printed", ["list", "fencing"], 0, "stateDiagram")
+    drydock.check("docs/fencing.md has what `drydock list fencing` prints", table in PAGE.read_text(), table)
+    drydock.check("and names every drill", all(path.name in PAGE.read_text() for path in FENCED.glob("*.json")))
+
+
+def refusals(drydock):
+    def changed(setting, path=FENCED / "pairing.json"):
+        return ["check", path, "--set", setting]
+
+    def fault(kind, on, when='{"at": "0 s"}'):
+        return changed(f'faults/one-host=[{{"do": "{kind}", "on": "{on}", "when": {when}}}]')
+
+    fencing = "topology/brokers/broker-a/fencing/"
+    unfenced = ROOT / "scenarios" / "power-loss.json"
+    for arguments, wanted in [
+        (changed(fencing + "disk=d3"), "there is no disk 'd3'"),
+        (changed(fencing + "disk=d2"), "must be mounted_by the broker's host"),
+        (changed(fencing + "misses=1"), "from 2 to 1000"),
+        (changed(fencing + "recovery_misses=4"), "from 5 to 3000"),
+        (changed(fencing + "interval=0 s"), "must be 100 ms to 60 s"),
+        (changed(fencing + "step_timeout=1 s"), "no broker would ever start"),
+        (changed(fencing + "start=1 s"), "the same start"),
+        (changed(fencing + "probe_area=files"), "did you mean 'file'"),
+        (changed("topology/disks/d1/target=spkd", FENCED / "disk-lost.json"), "one of spec, nvmet, spdk"),
+        (changed('topology/disks/d2/mount={"type": "xfs"}'), "mounts all disks of a host alike"),
+        (changed("topology/brokers/broker-b/role=slave"), "a shadow, and no slaves"),
+        (fault("fence.forget", "name-host"), "has no disk of a fenced broker"),
+        (fault("fs.defragment", "a"), "no broker's probe_area is a file"),
+        (fault("process.kill", "broker-a", '{"crash_point": "fence.claim"}'), "nobody else reaches that point"),
+        (changed('/behaviour={"bugs": ["no-fence"]}', unfenced), "no broker is fenced"),
+        (changed('/expectations=[{"every_run": "takeovers = 0"}]', unfenced), "speaks of takeovers"),
+        (["explore", "--bug", "no-fence"], "takes fenced brokers"),
+    ]:
+        done = drydock.run(*arguments)
+        drydock.check(f"refused: {wanted}", done.returncode == 2 and done.stdout == ""
+                      and done.stderr.count("\n") == 1 and wanted in done.stderr, done.stderr)
+
+
+def main():
+    parts = {part.__name__: part for part in (drills, silence, controls, registries, page, refusals)}
+    report = tap.Report()
+    for name in sys.argv[1:] or parts:
+        with tempfile.TemporaryDirectory() as folder:
+            parts[name](Commands(report, folder))
+    return report.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
