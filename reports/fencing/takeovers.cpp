@@ -73,8 +73,10 @@ std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
     }
     if (event.kind != broker_serves || term.acted == nullptr) continue;
     if (term.served_ns >= 0) {
-      const bool failback = term.acted->kind == yielding;
-      const std::int64_t began_ns = failback ? term.acted->time_ns : cause_of(faults, term);
+      const bool yielded = term.acted->kind == yielding;
+      // One that ends where it began has failed, and is an outage like any other.
+      const bool failback = yielded && event.node != term.acted->node;
+      const std::int64_t began_ns = yielded ? term.acted->time_ns : cause_of(faults, term);
       takeovers.push_back({history.broker, history.hosts[event.node], failback, began_ns,
                            spans_of(ends[event.node], began_ns), history.predicted_ns});
     }
