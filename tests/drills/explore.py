@@ -51,14 +51,15 @@ class Commands:
 
 
 def silence(drydock):
-    text = drydock.expect("2,000 hardened runs find nothing", ["explore", "--runs", 2000], 0,
+    text = drydock.expect("2,000 hardened runs find nothing",
+                          ["explore", "--mode", "single", "--mode", "classic", "--runs", 2000], 0,
                           r"200 were run twice.*failed +0 of 2000")
     drydock.check("they reach every property", "NEVER" not in text, text)
     drydock.check("kills and power losses meet a broker in every phase in which it runs",
                   all(re.search(rf"^{kind} +\S+( +[\d,]+){{4}}$", text, re.M)
                       for kind in ("process.kill", "host.power-loss")), text)
     drydock.expect("unlimited runs say so, and what they leave unchecked", ["explore", "--unlimited", "--runs", 100],
-                   0, r"unlimited faults, safety only.*not checked +progress in 100 runs")
+                   0, r"single, classic, fenced;.*unlimited faults, safety only.*not checked +progress in 100 runs")
 
 
 def sensitivity(drydock):

@@ -139,7 +139,7 @@ def refusals(drydock):
         (fault("process.kill", "broker-a", '{"crash_point": "fence.claim"}'), "nobody else reaches that point"),
         (changed('/behaviour={"bugs": ["no-fence"]}', unfenced), "no broker is fenced"),
         (changed('/expectations=[{"every_run": "takeovers = 0"}]', unfenced), "speaks of takeovers"),
-        (["explore", "--bug", "no-fence"], "takes fenced brokers"),
+        (["explore", "--mode", "single", "--bug", "no-fence"], "takes fenced brokers"),
     ]:
         done = drydock.run(*arguments)
         drydock.check(f"refused: {wanted}", done.returncode == 2 and done.stdout == ""

@@ -47,7 +47,9 @@ scenarios::Experiment as_configured(scenarios::Experiment experiment,
 std::vector<scenarios::Experiment> experiments_of(const ExploreOptions& options) {
   const ExperimentOptions& given = options.experiment;
   if (!given.scenario.empty()) return {as_configured(experiment_of(given), given)};
-  if (given.conf.empty() && given.set.empty()) return modes_named(options.modes);
+  if (given.conf.empty() && given.set.empty()) {
+    return modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
+  }
   throw InputError(
       "--conf, --set: modes draw their own configuration; name a scenario, such as "
       "scenarios/power-loss.json");

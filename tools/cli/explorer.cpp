@@ -45,10 +45,18 @@ std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& p
   return round;
 }
 
+std::vector<std::string> modes_for(const std::vector<std::string>& bugs) {
+  if (bugs.empty()) return scenarios::mode_names();
+  for (const std::string& name : bugs) {
+    const std::optional<SeededBug> bug = seeded_bug_named(name);
+    if (bug && is_of_fencing(*bug)) return {"fenced"};
+  }
+  return {"single", "classic"};
+}
+
 std::vector<scenarios::Experiment> modes_named(const std::vector<std::string>& names) {
   std::vector<scenarios::Experiment> modes;
-  const std::vector<std::string> usual = {"single", "classic"};
-  for (const std::string& name : names.empty() ? usual : names) {
+  for (const std::string& name : names) {
     modes.push_back(scenarios::mode_named(name));
   }
   return modes;

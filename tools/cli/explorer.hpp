@@ -39,7 +39,8 @@ class Explorer {
   scenarios::Guidance guidance_;
 };
 
-// Those with these names; none: single and classic.
+// Those in which these seeded bugs are hunted; without a bug, all.
+std::vector<std::string> modes_for(const std::vector<std::string>& bugs);
 std::vector<scenarios::Experiment> modes_named(const std::vector<std::string>& names);
 
 }  // namespace drydock::cli

@@ -30,7 +30,7 @@ void add_explore(CLI::App& app, Chosen& chosen) {
   add_experiment(*command, options->experiment);
   CLI::Option* const scenario = command->get_option("scenario")->required(false);
   add_list(*command, "--mode", options->modes,
-           "single, classic or fenced; without it or a scenario, the first two")
+           "single, classic or fenced; without it or a scenario, all, or those of --bug")
       ->excludes(scenario);
   command->add_option("--preset", options->preset,
                       "Of behaviour; without it hardened, or the scenario's");

@@ -65,17 +65,16 @@ std::vector<std::string> bugs_of(const SensitivityOptions& options) {
 int sensitivity(const SensitivityOptions& options) {
   const TrialPool pool(options.pool);
   const Duration shrink_for = duration_of("--shrink-for", options.shrink_for);
-  const std::vector<scenarios::Experiment> unfenced = modes_named({});
-  const std::vector<scenarios::Experiment> fenced = modes_named({"fenced"});
   const std::vector<std::string> bugs = bugs_of(options);
-  (void)scenarios::campaign_of(fenced, {.bugs = bugs});  // It refuses unknown ones.
+  // It refuses unknown ones.
+  (void)scenarios::campaign_of(modes_named(modes_for(bugs)), {.bugs = bugs});
   if (options.out) check_directory(*options.out);
 
   print_row("seeded bug", {"runs", "CPU", "faults", "shrunk", "CPU"}, "caught as");
   std::vector<std::int64_t> runs;
   std::int64_t found = 0;
   for (const std::string& bug : bugs) {
-    const auto& modes = is_of_fencing(*seeded_bug_named(bug)) ? fenced : unfenced;
+    const std::vector<scenarios::Experiment> modes = modes_named(modes_for({bug}));
     const Hunt hunt = hunt_in(scenarios::campaign_of(modes, {.bugs = {bug}}), pool, options.runs);
     runs.push_back(hunt.found ? hunt.runs : options.runs + 1);
     if (!hunt.found) {
