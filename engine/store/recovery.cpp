@@ -290,7 +290,10 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   if (!walked) co_return walked.error();
   if (after_crash) {
     Result<void> flushed = co_await parts.queues.flush(worker, 0, kFlushRoundsMax);
-    if (!flushed && flushed.error().code() == ErrorCode::cancelled) co_return flushed.error();
+    const bool heeds = options.behaviour.hardened(BehaviourSwitch::flush_error_advances_position);
+    if (!flushed && (heeds || flushed.error().code() == ErrorCode::cancelled)) {
+      co_return flushed.error();
+    }
   }
   RecoveryResult result = walk.result();
   result.start = parts.log.files().files()[*start]->start;
