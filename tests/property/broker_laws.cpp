@@ -246,6 +246,12 @@ void expect_broken_by_the_hazard_alone(const std::vector<Story>& stories) {
   for (const Story& story : stories) {
     TrialOptions planted = hardened();
     plant(planted, story);
+    // Writing the cached pages again syncs the tail, too.
+    if (planted.behaviour.faithful(BehaviourSwitch::recovery_counts_tail_as_flushed)) {
+      Story also = story;
+      also.hazard = BehaviourSwitch::recovery_trusts_clean_pages;
+      plant(planted, also);
+    }
     const Broken broken = first_broken(story, planted, kSeeds);
     EXPECT_GT(broken.seed, 0u) << name_of_hazard(story);
     const Broken without = first_broken(story, hardened(), broken.seed);
