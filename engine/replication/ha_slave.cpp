@@ -100,10 +100,15 @@ Task<bool> HaSlave::take(HaFrame frame) {
     frame.body.writable().back() = std::byte();
   }
   if (!frame.body.empty()) {
-    // RocketMQ ignores what comes of it: a failed append shows as a log that did not grow.
     Result<void> appended =
         co_await store_.append_raw(worker_, frame.offset, std::move(frame.body));
     if (!appended && appended.error().code() == ErrorCode::cancelled) co_return false;
+    // RocketMQ goes on. The next frame then shows the gap, but not to a log that is still empty.
+    const Behaviour& behaviour = store_.configuration().behaviour;
+    if (!appended && behaviour.hardened(BehaviourSwitch::ha_empty_slave_skips_files)) {
+      context_.observer.log(LogLevel::error, "can't append to the log; connection closed");
+      co_return false;
+    }
   }
   if (store_.log_end() <= reported_) co_return true;
   const bool sent = co_await report();

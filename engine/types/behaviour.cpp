@@ -194,8 +194,10 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "scenarios/found/slave-ahead-of-flush.json", "H 1.5, B046"},
     {"ha.empty-slave-skips-files",
      "an empty slave is given the last file of the log only, and its report then counts as a copy "
-     "of everything in front of that",
-     "it is given the whole log", "scenarios/found/empty-slave.json", "H 1.5"},
+     "of everything in front of that; if its first append fails, its log begins with the next "
+     "frame",
+     "it is given the whole log, and asks again after a failed append",
+     "scenarios/found/empty-slave.json", "H 1.5"},
     {"jvm.safepoint-coupling",
      "a safepoint of the broker's Java virtual machine waits for a thread that is stuck in a store "
      "into, or a load from, a mapped file, and every other thread stands still until it comes back",
