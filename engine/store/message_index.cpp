@@ -339,15 +339,17 @@ Task<void> MessageIndex::flush_full(FilePointer file) {
   }
 }
 
-Task<void> MessageIndex::shutdown(Worker& worker) {
+Task<bool> MessageIndex::shutdown(Worker& worker) {
   co_await flush_scope_.join();
   for (std::size_t i = 0; i < files_.size(); ++i) {
     const FilePointer file = files_[i];
     Result<void> synced = co_await file->map->sync(worker, 0, sizes_.file_bytes());
-    if (!synced && synced.error().code() == ErrorCode::cancelled) co_return;
     if (synced) continue;
+    flush_failed_ = true;
+    if (synced.error().code() == ErrorCode::cancelled) break;
     context_.observer.log(LogLevel::error, "flush of " + path_of(file->name) + " failed");
   }
+  co_return !exact_ || !flush_failed_;
 }
 
 Task<Result<IndexAnswer>> MessageIndex::query(Worker& worker, MessageQuery query) {

@@ -109,8 +109,9 @@ class MessageIndex {
   // Errors: what reading gave.
   Task<Result<IndexAnswer>> query(Worker& worker, MessageQuery query);
 
-  // Makes every file durable.
-  Task<void> shutdown(Worker& worker);
+  // Makes every file durable. False: the index is the hardened one and a flush of this life has
+  // failed, so the next start must take this stop for a crash.
+  Task<bool> shutdown(Worker& worker);
 
   // A message was given up. The store takes no further one.
   bool given_up() const { return given_up_; }

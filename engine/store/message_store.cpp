@@ -240,14 +240,13 @@ Task<void> MessageStore::shutdown() {
   co_await finish_dispatch();
   queue_flush_.stop();
   co_await queue_flush_scope_.join();
-  co_await index_.shutdown(worker_);
+  const bool index_durable = co_await index_.shutdown(worker_);
   service_scope_.cancel();
   co_await service_scope_.join();
   Result<void> flushed = co_await checkpoint_.flush(worker_);
   if (!flushed) context_.observer.log(LogLevel::error, "can't write the checkpoint file");
   const bool durable = co_await secure_tail();
-  const bool whole =
-      durable && !log_.stopped() && !dispatcher_.given_up() && !queue_flush_.stopped();
+  const bool whole = durable && index_durable && !failed();
   if (was_writable && whole && dispatch_.behind() == 0) {
     Result<void> removed = co_await abort_.remove(worker_);
     if (!removed) context_.observer.log(LogLevel::error, "can't remove the abort file");

@@ -134,6 +134,43 @@ TEST(StoreOnDisk, AFlushThatTheDeviceRefusesLosesAnAcknowledgedMessageOfTheFaith
   }
 }
 
+bool has_abort_file(DiskWorld& world) {
+  std::optional<bool> there;
+  sim::SimProcess& reader = world.host().spawn("reader");
+  reader.attach(std::make_unique<NoNetwork>(), world.disk_files.attach(reader));
+  reader.start([&](Context& context) -> Task<void> {
+    AbortFile abort(context, "/store", Behaviour());
+    Result<bool> exists = co_await abort.exists(context.workers.add("reader"));
+    ENSURE(exists.has_value());
+    there = *exists;
+  });
+  world.run_for(Duration::s(1));
+  return there.value();
+}
+
+TEST(StoreOnDisk, AStopThatCannotFlushTheHardenedIndexCountsAsACrash) {
+  for (const bool fails : {false, true}) {
+    StoreConfiguration configuration = store_with(FlushDiskType::sync_flush);
+    configuration.message_index_enable = true;
+    configuration.index = {100, 100};
+    configuration.flush_consume_queue_least_pages = 0;
+    configuration.behaviour.set(BehaviourSwitch::index_forgets_unfinished_file,
+                                BehaviourValue::hardened);
+    DiskWorld world(configuration);
+    Started broker(world);
+    ASSERT_EQ(broker.put_now(message_of(700)).status, PutStatus::put_ok);
+    world.run_for(Duration::s(2));
+    // One for the checkpoint behind the queues, one for the index: nothing else is dirty.
+    if (fails)
+      world.disk.fail_next(sim::DiskCommand::Kind::write, sim::DiskCommand::Purpose::data, 2,
+                           ErrorCode::io_error);
+    broker.stop();
+    world.run_for(Duration::s(1));
+    EXPECT_EQ(world.count(EventName::store_flush_failed), 0u);
+    EXPECT_EQ(has_abort_file(world), fails);
+  }
+}
+
 // The journal is committed every 5 s, and nothing is flushed before.
 TEST(StoreOnDisk, APowerLossSoonAfterTheStartTakesTheAbortFileOrNot) {
   for (const bool hardened : {false, true}) {
@@ -143,17 +180,7 @@ TEST(StoreOnDisk, APowerLossSoonAfterTheStartTakesTheAbortFileOrNot) {
     DiskWorld world(configuration);
     Started broker(world);
     world.power_cycle();
-    std::optional<bool> there;
-    sim::SimProcess& reader = world.host().spawn("reader");
-    reader.attach(std::make_unique<NoNetwork>(), world.disk_files.attach(reader));
-    reader.start([&](Context& context) -> Task<void> {
-      AbortFile abort(context, "/store", Behaviour());
-      Result<bool> exists = co_await abort.exists(context.workers.add("reader"));
-      ENSURE(exists.has_value());
-      there = *exists;
-    });
-    world.run_for(Duration::s(1));
-    EXPECT_EQ(there, hardened);
+    EXPECT_EQ(has_abort_file(world), hardened);
   }
 }
 
