@@ -25,7 +25,8 @@ Healing::Healing(const History& history, const BaselineReport& baseline, std::in
     Service& service = before.at(send.producer);
     ++service.sends;
     if (is_good(send)) ++service.good;
-    producers_[send.producer].good_needed = 3 * kWindow * service.good / (4 * service.sends);
+    producers_[send.producer].good_needed =
+        std::max<std::int64_t>(3 * kWindow * service.good / (4 * service.sends), 1);
   }
 }
 

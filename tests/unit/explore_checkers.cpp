@@ -109,6 +109,15 @@ TEST_F(Healed, SoAreRefusalsUnlessThereWereAsManyBefore) {
   EXPECT_EQ(missing(after_overload), "");
 }
 
+TEST_F(Healed, AProducerThatWasNeverServedWellStillNeedsOneGoodSend) {
+  for (SendRecord& send : history.sends) send.outcome = SendOutcome::failed;
+  Healing healing = heal();
+  add_sends(history, 16, 5, SendOutcome::failed);
+  EXPECT_EQ(missing(healing), "speed");
+  add_sends(history, 1, 5);
+  EXPECT_EQ(missing(healing), "");
+}
+
 TEST_F(Healed, AConsumerStarvesUntilItHasANewMessage) {
   history.consumers.push_back({.name = "c", .newest_key = 10});
   Healing healing = heal();
