@@ -9,6 +9,7 @@ namespace drydock::on_linux {
 // status Invalid Opcode. Drydock cannot drive a device that has them yet.
 class UnsupportedReservations : public Reservations {
  public:
+  HostIdentifier host_identifier() const override { return {}; }
   Task<Result<void>> register_key(Worker& worker, ReservationKey key,
                                   PersistThroughPowerLoss persist) override;
   Task<Result<void>> replace_key(Worker& worker, ReservationKey current,

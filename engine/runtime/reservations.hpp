@@ -21,6 +21,8 @@ class Reservations {
  public:
   virtual ~Reservations() = default;
 
+  // By which a report names this host (Feature 81h). It may be another one after a reboot.
+  virtual HostIdentifier host_identifier() const = 0;
   // Adds this host with `key`. Conflict if it is registered with another key.
   virtual Task<Result<void>> register_key(Worker& worker, ReservationKey key,
                                           PersistThroughPowerLoss persist) = 0;

@@ -238,7 +238,7 @@ bool BlockQueue::cut(int number, LinkLoss loss) {
   link.state = LinkState::cut;
   for_each_sent([this, number, &link, &loss](DiskCommand& command) {
     if (command.link_ != number) return;
-    disk_.leave_behind(command, loss.late_by);
+    disk_.leave_behind(command, loss);
     link.lost->push_back(command);
   });
   kernel_.after(*link.timer, loss.noticed_after);

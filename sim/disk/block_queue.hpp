@@ -66,6 +66,10 @@ struct LinkLoss {
   // Writes on their way reach the device, or what they do shows there, this much later than they
   // would have; without it they go on as if nothing had happened.
   Duration late_by;
+  // Writes of data have not left the host yet, and will be sent from the writer's own memory. When
+  // the repetition of one has completed, each further write of data of that host refills that
+  // memory, from its front: the worst case, one buffer for all (incident B107).
+  bool zero_copy = false;
 };
 
 class BlockQueue final : private ThrottleLine::Exit {

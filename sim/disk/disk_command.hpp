@@ -101,12 +101,13 @@ class DiskCommand : public Wakeup {
   WriteDurability durability_ = WriteDurability::device_cache;
   Urgency urgency_ = Urgency::exempt;
   // At the host.
-  bool tagged_ = false;        // Has one of the queue's tags.
-  bool in_writeback_ = false;  // Counted by its writeback throttle.
-  bool throttled_ = false;     // Has waited in the block throttle.
-  bool blocks_ = false;        // Whoever submitted it.
-  bool aborted_ = false;       // The host has tried to, since it was sent last.
-  int tries_ = 0;              // How often it was sent again.
+  bool tagged_ = false;         // Has one of the queue's tags.
+  bool in_writeback_ = false;   // Counted by its writeback throttle.
+  bool throttled_ = false;      // Has waited in the block throttle.
+  bool blocks_ = false;         // Whoever submitted it.
+  bool aborted_ = false;        // The host has tried to, since it was sent last.
+  bool shares_buffer_ = false;  // A write and its straggler: see LinkLoss.
+  int tries_ = 0;               // How often it was sent again.
   int link_ = 0;
   std::int64_t sent_at_ = -1;  // -1: never.
   std::int64_t tagged_at_ = 0;

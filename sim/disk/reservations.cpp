@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/types/ensure.hpp"
+
 namespace drydock::sim {
 namespace {
 
@@ -269,6 +271,14 @@ NvmeStatus NamespaceReservations::check(const ReservationHost& host, NvmeCommand
   const Access allowed = allowed_access(type_, role_of(host));
   const bool refused = (wanted.reads && !allowed.reads) || (wanted.writes && !allowed.writes);
   return refused ? NvmeStatus::reservation_conflict : NvmeStatus::success;
+}
+
+void NamespaceReservations::pass_registration(const ReservationHost& from,
+                                              const ReservationHost& to) {
+  ENSURE(find(to) == nullptr);
+  for (Registration& one : registrations_) {
+    if (one.host.is(from)) one.host = to;
+  }
 }
 
 void NamespaceReservations::lose_power() {

@@ -113,6 +113,8 @@ class NamespaceReservations {
 
   // The device loses its power. Without persistence everything is forgotten.
   void lose_power();
+  // What `from` has, if anything, is that of `to` from now on, who has nothing yet.
+  void pass_registration(const ReservationHost& from, const ReservationHost& to);
 
  private:
   struct Registration {

@@ -143,6 +143,7 @@ void SimDisk::submit(std::unique_ptr<DiskCommand> command, DiskPath& path) {
   submitted.host_ = path.host_id();
   submitted.controller_ = path.controller();
   submitted.set_label(EventKind::device, id_.value());
+  if (buffers_shared_) refill_buffers(submitted);
   commands_.push_back(submitted.place_);
   submitted.queue_->submit(submitted);
 }

@@ -133,6 +133,9 @@ class SimDisk final : private ThrottleLine::Exit {
   // The device loses a registration and tells nobody; with that of the holder goes the reservation.
   // It offers reservations.
   void forget_registrant(const Registrant& registrant);
+  // The host is a stranger from now on, as after a reboot with a new identifier: its registration
+  // and what it has in flight stay behind under one that nobody has. It offers reservations.
+  void estrange(const HostIdentifier& identifier);
 
   DiskFormat* format() const { return format_.get(); }
   void set_format(std::unique_ptr<DiskFormat> format) { format_ = std::move(format); }
@@ -201,7 +204,9 @@ class SimDisk final : private ThrottleLine::Exit {
   // Before its commands: what was told by controllers of the queue and not read is lost.
   void controllers_reset(const BlockQueue& queue);
   void take_back(DiskCommand& command);
-  void leave_behind(DiskCommand& command, Duration late_by);
+  void leave_behind(DiskCommand& command, LinkLoss loss);
+  // The write is made in the memory of those that are still to be sent from there: see LinkLoss.
+  void refill_buffers(const DiskCommand& write);
   void replace(DiskCommand& command, std::unique_ptr<DiskCommand> by, Duration late_by);
   void make_new(DiskCommand& command);
   void fail(DiskCommand& command);
@@ -306,6 +311,7 @@ class SimDisk final : private ThrottleLine::Exit {
   std::int64_t slowness_per_mille_ = 1000;
   std::uint32_t generation_ = 0;
   bool powered_ = true;
+  bool buffers_shared_ = false;  // With a straggler, at any time.
   RandomStream read_stream_;
   RandomStream write_stream_;
   RandomStream flush_stream_;

@@ -55,7 +55,7 @@ bool SimDisk::reset(DiskCommand& command) {
     return true;
   }
   const bool comes_back = hang->reset != Hang::Reset::fails;
-  leave_behind(command, Duration());
+  leave_behind(command, LinkLoss());
   return comes_back;
 }
 
@@ -69,20 +69,41 @@ void SimDisk::take_back(DiskCommand& command) {
 }
 
 // The device goes on with it, but with what has no effect.
-void SimDisk::leave_behind(DiskCommand& command, Duration late_by) {
+void SimDisk::leave_behind(DiskCommand& command, LinkLoss loss) {
   if (command.command_ == DiskCommand::Kind::write) {
     const Straggler::Write write{.offset = command.offset_,
                                  .bytes = command.bytes_,
                                  .purpose = command.purpose_,
                                  .durability = command.durability_,
                                  .stored_in = command.stored_in_};
-    return replace(command, std::make_unique<Straggler>(write), late_by);
+    std::unique_ptr<DiskCommand> straggler = std::make_unique<Straggler>(write);
+    if (loss.zero_copy && command.purpose_ == DiskCommand::Purpose::data) {
+      buffers_shared_ = command.shares_buffer_ = straggler->shares_buffer_ = true;
+      command.started_ = command.held_ = false;
+    }
+    return replace(command, std::move(straggler), loss.late_by);
   }
   if (command.command_ == DiskCommand::Kind::reservation) {
     const Straggler::Reserve reserve{*command.reservation_};
-    return replace(command, std::make_unique<Straggler>(reserve), late_by);
+    return replace(command, std::make_unique<Straggler>(reserve), loss.late_by);
   }
   take_back(command);
+}
+
+void SimDisk::refill_buffers(const DiskCommand& write) {
+  if (write.command_ != DiskCommand::Kind::write || write.purpose_ != DiskCommand::Purpose::data)
+    return;
+  std::vector<std::int64_t> awaited;  // Offsets. A write comes before its straggler.
+  for_each_command([&write, &awaited](DiskCommand& command) {
+    if (!command.shares_buffer_ || command.host_ != write.host_) return;
+    if (command.queue_ != nullptr) return awaited.push_back(command.offset_);
+    if (command.started_ || std::ranges::count(awaited, command.offset_) > 0) return;
+    const SharedBytes before = command.bytes_.flatten();
+    const std::size_t refilled = std::min(before.size(), write.bytes_.size());
+    ByteChain after(write.bytes_.flatten().slice(0, refilled));
+    after.append(before.slice(refilled, before.size() - refilled));
+    command.bytes_ = std::move(after);
+  });
 }
 
 void SimDisk::replace(DiskCommand& command, std::unique_ptr<DiskCommand> by, Duration late_by) {

@@ -105,6 +105,25 @@ void SimDisk::forget_registrant(const Registrant& registrant) {
   if (witness_ != nullptr) witness_->reservations_changed();
 }
 
+void SimDisk::estrange(const HostIdentifier& identifier) {
+  HostIdentifier unused = identifier;
+  for (std::size_t i = 0; i < 4; ++i)
+    unused[4 - i] = static_cast<std::uint8_t>((controllers_.size() + 1) >> (8 * i));
+  const std::uint32_t controller = add_controller(unused);
+  const ReservationHost host{identifier};
+  reservations_->pass_registration(host, controllers_[controller]);
+  if (last_owner_ && last_owner_->is(host)) last_owner_ = controllers_[controller];
+  for_each_command([this, &host, controller](DiskCommand& command) {
+    if (host.is(controllers_[command.controller_])) command.controller_ = controller;
+  });
+  for (Fence& fence : fences_) {
+    for (ReservationHost& awaited : fence.hosts) {
+      if (awaited.is(host)) awaited = controllers_[controller];
+    }
+  }
+  if (witness_ != nullptr) witness_->reservations_changed();
+}
+
 void SimDisk::note_owner() {
   const std::optional<ReservationHost> owner = reservations_->holder();
   if (!owner || (last_owner_ && last_owner_->is(*owner))) return;

@@ -15,6 +15,7 @@ class SimReservations : public Reservations {
   SimReservations(const SimReservations&) = delete;
   SimReservations& operator=(const SimReservations&) = delete;
 
+  HostIdentifier host_identifier() const override { return host_identifier_of(path_.host()); }
   Task<Result<void>> register_key(Worker& worker, ReservationKey key,
                                   PersistThroughPowerLoss persist) override;
   Task<Result<void>> replace_key(Worker& worker, ReservationKey current,

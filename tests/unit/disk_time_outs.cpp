@@ -204,6 +204,21 @@ TEST(Links, WhatIsLateOnACutLinkOverwritesWhatIsNewer) {
   EXPECT_EQ(world.on_device(0), 'a');
 }
 
+// Incident B107: the block gets bytes that nobody has written to it.
+TEST(Links, WithoutACopyWhatIsLateCarriesWhatItsBufferHoldsByThen) {
+  for (const bool repeated : {false, true}) {
+    DiskWorld world(impatient(2));
+    const auto write = world.write(0, 'a');
+    world.run_for(Duration::us(10));
+    world.path.queue().cut(0, {.late_by = Duration::s(10), .zero_copy = true});
+    world.run_for(Duration::s(repeated ? 6 : 1));
+    world.write(1, 'b');
+    world.run_for(Duration::s(10));
+    EXPECT_TRUE(write->ok());
+    EXPECT_EQ(world.on_device(0), repeated ? 'b' : 'a');
+  }
+}
+
 TEST(Links, WithoutAnotherOneCommandsWaitUntilItIsMended) {
   DiskWorld world(impatient());
   world.path.queue().cut(0, {});
