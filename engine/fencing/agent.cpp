@@ -17,6 +17,10 @@ bool same(const AgentSecret& a, const AgentSecret& b) {
   return ((a[0] ^ b[0]) | (a[1] ^ b[1])) == 0;
 }
 
+bool only_looks(FenceStep step) {
+  return step == FenceStep::probe || step == FenceStep::renew || step == FenceStep::ready;
+}
+
 class Agent {
  public:
   Agent(Context& context, const AgentConfiguration& configuration, AgentPowers& powers)
@@ -39,7 +43,10 @@ class Agent {
       Result<Semaphore::Permit> place = co_await places_.acquire();
       if (!place) co_return;
       Result<std::unique_ptr<Stream>> stream = co_await listener.accept();
+      if (tasks_.cancelled()) co_return;
       if (!stream) {
+        context_.observer.log(LogLevel::warning,
+                              "can't accept: " + std::string(name_of(stream.error().code())));
         [[maybe_unused]] Result<void> slept = co_await sleep_for(context_.clock, kPatience);
       } else if ((*stream)->peer().address != context_.network.address()) {
         audit("refused: another host");
@@ -81,10 +88,12 @@ class Agent {
 
   Task<AgentAnswer> carry_out(AgentRequest request, std::uint64_t connection) {
     AgentVolume& volume = volumes_[request.volume];
+    const std::string what = configuration_.volumes[request.volume].device + " " +
+                             std::string(name_of(request.step)) + ", incarnation " +
+                             std::to_string(request.key.incarnation);
+    if (!only_looks(request.step)) context_.observer.log(LogLevel::info, "begin " + what);
     Result<FenceView> view = co_await volume.carry_out(request, connection);
-    const std::string outcome(view ? "done" : name_of(view.error().code()));
-    audit(configuration_.volumes[request.volume].device + " " + std::string(name_of(request.step)) +
-          ", incarnation " + std::to_string(request.key.incarnation) + ": " + outcome);
+    audit(what + ": " + std::string(view ? "done" : name_of(view.error().code())));
     co_await context_.chaos.reach(crash_point_of(request.step));
     const AgentAnswer answer{view.has_value(), view ? *view : FenceView()};
     co_return answer;

@@ -33,6 +33,8 @@ struct VolumeGrant {
   std::string device;
   std::string mount_point;
   std::string program;  // The broker.
+  // A preempt finds the holder by the key with which it has acquired, as on SPDK.
+  bool keeps_first_key = false;
 };
 
 struct AgentConfiguration {
@@ -52,7 +54,9 @@ struct AgentPowers {
 // taken. It keeps nothing across its lives: each step looks at what is there, so it may be asked
 // for again. A connection that comes from another host, or sends anything but a request with the
 // secret of its volume, is closed. Each request leaves one line in the log, which begins with
-// "audit", when it has been carried out or refused. The configuration outlives the process.
+// "audit", when it has been carried out or refused. One that changes something is announced by a
+// line with "begin", so that an agent that is killed leaves a trace. The configuration outlives the
+// process.
 Task<void> run_agent(Context& context, const AgentConfiguration& configuration, AgentPowers powers);
 
 }  // namespace drydock

@@ -41,6 +41,7 @@ SharedBytes encode_agent_answer(const AgentAnswer& answer) {
   put(writer, answer.view.holder);
   put(writer, answer.view.own);
   put(writer, answer.view.peer);
+  put(writer, answer.view.former);
   return bytes;
 }
 
@@ -65,6 +66,7 @@ std::optional<AgentAnswer> decode_agent_answer(std::span<const std::byte> bytes)
   answer.view.holder = take_key(reader);
   answer.view.own = take_key(reader);
   answer.view.peer = take_key(reader);
+  answer.view.former = take_key(reader);
   if (!std::ranges::equal(encode_agent_answer(answer).span(), bytes)) return std::nullopt;
   return answer;
 }

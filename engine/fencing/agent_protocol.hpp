@@ -2,7 +2,7 @@
 // size and hold no name or path, so there is nothing to ask for but a step on a known volume.
 //
 //   request  magic "DDAG" (4)  secret (16)  volume (1)  step (1)  key (8)  victim (9)
-//   answer   done (1)  holder (9)  own (9)  peer (9)
+//   answer   done (1)  holder (9)  own (9)  peer (9)  former (9)
 //
 // Big-endian. Nine bytes are a key that may be missing: 1 and the key, or zeros.
 #pragma once
@@ -17,7 +17,7 @@
 namespace drydock {
 
 inline constexpr std::size_t kAgentRequestBytes = 39;
-inline constexpr std::size_t kAgentAnswerBytes = 28;
+inline constexpr std::size_t kAgentAnswerBytes = 37;
 
 // It travels as it is, and never leaves the host.
 using AgentSecret = std::array<std::uint64_t, 2>;

@@ -1,6 +1,12 @@
 #include "engine/fencing/agent_reservation.hpp"
 
 namespace drydock {
+namespace {
+
+// A peer registers once in a probe interval, which is far longer than one attempt takes.
+constexpr int kMarkAttempts = 3;
+
+}  // namespace
 
 ReservationType AgentReservation::type() const {
   if (bugs_.has(SeededBug::registrants_may_write))
@@ -12,7 +18,9 @@ ReservationType AgentReservation::type() const {
 Task<Result<FenceView>> AgentReservation::look() {
   Result<ReservationReport> report = co_await device_->report(worker_);
   if (!report) co_return report.error();
-  co_return view_of(*report, self_);
+  FenceView view = view_of(*report, self_, device_->host_identifier());
+  if (view.former && bugs_.has(SeededBug::trusts_listed_key)) view.own = view.former;
+  co_return view;
 }
 
 Task<Result<void>> AgentReservation::set_key(std::optional<FenceKey> present, FenceKey key) {
@@ -26,22 +34,42 @@ Task<Result<void>> AgentReservation::preempt(FenceKey key, FenceKey victim) {
   return device_->preempt_and_abort(worker_, key.packed(), victim.packed(), type());
 }
 
+// It cannot write, so nothing of it is awaited. Devices differ in what they answer if it has gone.
+Task<Result<void>> AgentReservation::remove_bystander(FenceKey key, FenceKey bystander) {
+  const ReservationKey own = key.packed();
+  const ReservationKey other = bystander.packed();
+  Result<void> removed = co_await device_->preempt(worker_, own, other, type());
+  if (!removed && removed.error() != ErrorCode::reservation_conflict) co_return removed;
+  co_return Result<void>();
+}
+
 Task<Result<void>> AgentReservation::enrol(FenceKey key) {
   Result<FenceView> view = co_await look();
   if (!view) co_return view.error();
   if (view->holds()) co_return ErrorCode::reservation_conflict;
-  co_return co_await set_key(view->own, key);
+  Result<void> enrolled = co_await set_key(view->own, key);
+  if (!enrolled || !view->former || view->former == view->holder) co_return enrolled;
+  co_return co_await remove_bystander(key, *view->former);
+}
+
+// The device would refuse a stale key, too; but SPDK accepts the one that acquired.
+Task<Result<FenceView>> AgentReservation::look_for(std::optional<FenceKey> victim) {
+  Result<FenceView> view = co_await look();
+  if (!view || !view->holder || bugs_.has(SeededBug::no_holder_check)) co_return view;
+  const bool own = view->holds() && victim && view->holder->plain() == victim->plain();
+  if (view->holder != victim && !own) co_return ErrorCode::reservation_conflict;
+  co_return view;
 }
 
 Task<Result<void>> AgentReservation::claim(FenceKey key, std::optional<FenceKey> victim) {
-  Result<FenceView> view = co_await look();
+  Result<FenceView> before = co_await look_for(victim);
+  if (!before) co_return before.error();
+  Result<void> enrolled = co_await set_key(before->own, key);
+  if (!enrolled) co_return enrolled;
+  Result<FenceView> view = co_await look_for(victim);  // See `mark_alone`.
   if (!view) co_return view.error();
   if (bugs_.has(SeededBug::no_holder_check)) victim = view->holder;
-  // The device would refuse a stale key, too; but SPDK accepts the one that acquired.
-  if (view->holder && view->holder != victim) co_return ErrorCode::reservation_conflict;
-  Result<void> enrolled = co_await set_key(view->own, key);
-  if (!enrolled) co_return enrolled;
-  if (!victim || victim->same_node(key)) {
+  if (!victim || (victim->same_node(key) && victim != view->former)) {
     const ReservationKey packed = key.packed();
     co_return co_await device_->acquire(worker_, packed, type());
   }
@@ -75,7 +103,31 @@ Task<Result<void>> AgentReservation::mark(FenceKey key) {
   if (!view) co_return view.error();
   const bool never_claims = bugs_.has(SeededBug::no_fence) || bugs_.has(SeededBug::lease_alone);
   if (!view->own && !never_claims) co_return ErrorCode::reservation_conflict;
+  if (keeps_first_key_ && view->holder) co_return co_await mark_alone(key, *view);
   co_return co_await set_key(view->own, key);
+}
+
+// The bit does not make the key stale that a peer is about to claim. So both change their key and
+// then look: if this node then is the only registrant, whoever claims will see the bit. It removes
+// the peer with its plain key, since that command may pass the reservation.
+Task<Result<void>> AgentReservation::mark_alone(FenceKey key, FenceView view) {
+  const FenceKey plain = key.plain();
+  for (int attempt = 0; attempt < kMarkAttempts && view.holds(); ++attempt) {
+    if (view.peer) {
+      Result<void> cleared = co_await set_key(view.own, plain);
+      if (!cleared) co_return cleared;
+      view.own = plain;
+      Result<void> removed = co_await remove_bystander(plain, *view.peer);
+      if (!removed) co_return removed;
+    }
+    Result<void> marked = co_await set_key(view.own, key);
+    if (!marked) co_return marked;
+    Result<FenceView> after = co_await look();
+    if (!after) co_return after.error();
+    view = *after;
+    if (view.holds() && !view.peer) co_return Result<void>();
+  }
+  co_return ErrorCode::reservation_conflict;
 }
 
 Task<Result<void>> AgentReservation::unmark() {

@@ -55,7 +55,7 @@ Result<bool> AgentVolume::open() {
   if (!reservation_) {
     Result<std::unique_ptr<Reservations>> opened = powers_.host.open_reservations(grant_.device);
     if (!opened) return opened.error();
-    reservation_.emplace(std::move(*opened), worker_, grant_.self, bugs_);
+    reservation_.emplace(std::move(*opened), worker_, grant_.self, grant_.keeps_first_key, bugs_);
   }
   return !disk->mount_point.empty();
 }

@@ -44,17 +44,30 @@ struct FenceView {
   std::optional<FenceKey> holder = std::nullopt;  // It may be of another cluster.
   std::optional<FenceKey> own = std::nullopt;
   std::optional<FenceKey> peer = std::nullopt;
+  // Of this node under a host identifier that it no longer has.
+  std::optional<FenceKey> former = std::nullopt;
 
   bool holds() const { return own && holder == own; }
   friend bool operator==(const FenceView&, const FenceView&) = default;
 };
 
-inline FenceView view_of(const ReservationReport& report, FenceKey self) {
+// Of several registrants of one kind, that which holds, or else the newest.
+inline FenceView view_of(const ReservationReport& report, FenceKey self,
+                         const HostIdentifier& identifier) {
   FenceView view;
   for (const Registrant& registrant : report.registrants) {
     const FenceKey key = FenceKey::unpacked(registrant.key.value);
     if (registrant.holds) view.holder = key;
-    if (key.cluster == self.cluster) (key.node == self.node ? view.own : view.peer) = key;
+    if (key.cluster != self.cluster) continue;
+    const auto offer_to = [&](std::optional<FenceKey>& kind) {
+      const bool newer = !kind || (kind != view.holder && key.incarnation > kind->incarnation);
+      if (registrant.holds || newer) kind = key;
+    };
+    if (key.node != self.node) {
+      offer_to(view.peer);
+    } else {
+      offer_to(registrant.host_identifier == identifier ? view.own : view.former);
+    }
   }
   return view;
 }

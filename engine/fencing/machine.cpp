@@ -8,9 +8,12 @@
 namespace drydock {
 namespace {
 
+// Assumed: a host that has been repaired should not wait for days.
+constexpr Duration kBackOffMax = Duration::s(3'600);
+
 std::uint32_t highest_incarnation(const FenceView& view, const Leases& leases) {
   std::uint32_t highest = 0;
-  for (const std::optional<FenceKey>& key : {view.own, view.peer}) {
+  for (const std::optional<FenceKey>& key : {view.own, view.peer, view.former}) {
     if (key) highest = std::max(highest, key->incarnation);
   }
   for (const std::optional<Lease>& lease : leases) {
@@ -43,29 +46,40 @@ FenceFinding FenceMachine::take(const StepResult& result) {
   // A probe that fails says that this node is in trouble, not that its peer is.
   if (step_ == FenceStep::probe && result.outcome == StepOutcome::ok) {
     ENSURE(result.view.has_value());
-    finding = judge_probe(*result.view, result.leases);
+    finding = judge_probe(*result.view, result.leases, result.now);
   }
   if (step_ == FenceStep::renew) finding = judge_renewal(result);
+  if (finding == FenceFinding::wanted_back) yielded_ = Yielded{result.now, 0};
+  if (finding == FenceFinding::vacant) judge_failback(result.now);
   const FenceState before = state();
   step_ = with_seeded_bugs(step_after(step_, result.outcome, finding), result.outcome);
   if (state() != before) {
     misses_.reset();
+    doubted_since_.reset();
     peer_back_.reset();
     renewed_ = result.now;
   }
   return finding;
 }
 
-FenceFinding FenceMachine::judge_probe(const FenceView& view, const Leases& leases) {
+FenceFinding FenceMachine::judge_probe(const FenceView& view, const Leases& leases,
+                                       MonotonicTime now) {
+  const bool same_claim = holder_ && view.holder && holder_->plain() == view.holder->plain();
   count_miss(view, leases);
+  if (!is_unconfirmed(view, leases)) {
+    doubted_since_.reset();
+  } else if (!doubted_since_ || !same_claim) {
+    doubted_since_ = now;
+  }
   if (own(leases)) version_ = std::max(version_, own(leases)->version);
   // A holder keeps its key: SPDK knows it by the one with which it has acquired.
   key_.incarnation = view.holds() ? view.own->incarnation : highest_incarnation(view, leases) + 1;
   victim_ = view.holder;
-  if (is_vacant(view, leases)) return FenceFinding::vacant;
+  if (is_vacant(view, leases, now)) return FenceFinding::vacant;
   // A shadow may not write, so a key that keeps changing is its sign of life.
   const bool wants_back = preferred() && rules_.failback && !view.holds();
-  return !view.own || wants_back ? FenceFinding::unannounced : FenceFinding::none;
+  const bool twice = view.former && view.former != view.holder && !view.holds();
+  return !view.own || twice || wants_back ? FenceFinding::unannounced : FenceFinding::none;
 }
 
 // A lease that is torn, or older than one seen before, is no progress.
@@ -74,17 +88,19 @@ void FenceMachine::count_miss(const FenceView& view, const Leases& leases) {
   if (const std::optional<Lease>& lease = peers(leases)) {
     const std::pair seen(lease->owner.incarnation, lease->version);
     moved = moved || seen > newest_;
+    if (yielded_ && seen > newest_ && lease->state == LeaseState::serving)
+      ++yielded_->peer_renewals;
     newest_ = std::max(newest_, seen);
   }
   misses_ = moved || !misses_ ? 0 : std::min(*misses_ + 1, rules_.recovery_misses);
 }
 
-bool FenceMachine::is_vacant(const FenceView& view, const Leases& leases) const {
+bool FenceMachine::is_vacant(const FenceView& view, const Leases& leases, MonotonicTime now) const {
   const bool silent = *misses_ >= rules_.misses;
-  // Its peer has had a window to take over.
-  if (view.holds()) return silent && (!rules_.claims_wait || has_tenure(view, leases));
   if (!view.holder) return silent || (preferred() && std::ranges::none_of(leases, was_written));
-  if (view.holder != view.peer) return false;  // Somebody else's disk.
+  if (doubted_since_ && (!rules_.quiesce || now - *doubted_since_ < *rules_.quiesce)) return false;
+  if (view.holder->same_node(key_)) return silent;  // Its peer has had a window to take over.
+  if (view.holder != view.peer) return false;       // Somebody else's disk.
 
   const auto says = [&](LeaseState state) {
     const std::optional<Lease>& lease = peers(leases);
@@ -97,8 +113,16 @@ bool FenceMachine::is_vacant(const FenceView& view, const Leases& leases) const 
   return silent || says(LeaseState::released);
 }
 
+// The victim of such a claim may have writes left that it has given up, and that its own claim
+// would not wait for. Without `quiesce` it takes that risk, since nobody else will ever go on.
+bool FenceMachine::is_unconfirmed(const FenceView& view, const Leases& leases) const {
+  if (!rules_.claims_wait || !view.holder) return false;
+  if (view.holder->same_node(key_)) return !has_tenure(view, leases);
+  return rules_.quiesce && view.holder == view.peer && newest_.first != view.holder->incarnation;
+}
+
 bool FenceMachine::has_tenure(const FenceView& view, const Leases& leases) const {
-  return view.holds() && own(leases) && own(leases)->owner == view.own->plain();
+  return view.holder && own(leases) && own(leases)->owner == view.holder->plain();
 }
 
 bool FenceMachine::is_fenced(const FenceView& view, const Leases& leases) const {
@@ -122,11 +146,21 @@ bool FenceMachine::is_wanted_back(const FenceView& view, MonotonicTime now) {
   if (std::exchange(peer_, view.peer) == view.peer || !view.peer) return false;
   if (!peer_back_ || now - peer_moved_ > rules_.window()) peer_back_ = now;
   peer_moved_ = now;
-  return now - *peer_back_ >= *rules_.failback;
+  return now - *peer_back_ >= *failback_;
+}
+
+// A shadow may not write, so only a failback shows whether the preferred node can serve.
+void FenceMachine::judge_failback(MonotonicTime now) {
+  if (!yielded_) return;
+  const Duration waited = std::max(*failback_, rules_.window());
+  const bool lasted = rules_.interval * yielded_->peer_renewals >= waited;
+  const Duration longer = std::min(std::max(waited, now - yielded_->at) * 2, kBackOffMax);
+  failback_ = lasted ? *rules_.failback : std::max(longer, *rules_.failback);
+  yielded_.reset();
 }
 
 std::optional<Lease> FenceMachine::last_lease(const FenceView& view, const Leases& leases) {
-  if (!has_tenure(view, leases)) return std::nullopt;
+  if (!view.holds() || !has_tenure(view, leases)) return std::nullopt;
   key_ = view.own->plain();
   version_ = std::max(version_, own(leases)->version);
   return next_lease(LeaseState::released);

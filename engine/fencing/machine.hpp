@@ -28,10 +28,14 @@ struct FenceRules {
   int misses = 0;
   int recovery_misses = 0;  // Instead, while the peer's key has the processing bit.
   Duration step_timeout;    // Of the steps of Promoting and Demoting.
-  std::optional<Duration> failback = std::nullopt;  // For so long node 0 has to be back.
+  // For so long node 0 has to be back; if it then serves for less, twice as long as that wait or
+  // that attempt took.
+  std::optional<Duration> failback = std::nullopt;
   // The device awaits the commands of a preempted host instead of aborting them. Then a claim that
   // was not seen to complete may hold the reservation and have fenced nothing.
   bool claims_wait = false;
+  // No command stays in the device for longer, so such a claim counts after this time. None: never.
+  std::optional<Duration> quiesce = std::nullopt;
   SeededBugs bugs = {};
 
   Duration window() const { return interval * misses; }
@@ -59,6 +63,9 @@ class FenceMachine {
   Duration patience() const;
   // Between mark and unmark: the lease is to be written every interval.
   bool recovering() const { return step_ > FenceStep::mark && step_ <= FenceStep::unmark; }
+  // Of a Shadow: it would take over, but the holder's claim may have fenced nothing. See
+  // FenceRules.
+  bool in_doubt() const { return doubted_since_ && misses_ >= rules_.misses; }
   // Whether a Master has lost the disk.
   bool is_fenced(const FenceView& view, const Leases& leases) const;
 
@@ -70,12 +77,20 @@ class FenceMachine {
   std::optional<Lease> last_lease(const FenceView& view, const Leases& leases);
 
  private:
-  FenceFinding judge_probe(const FenceView& view, const Leases& leases);
+  // For a failback.
+  struct Yielded {
+    MonotonicTime at;
+    std::int64_t peer_renewals;  // Probes since that saw one.
+  };
+
+  FenceFinding judge_probe(const FenceView& view, const Leases& leases, MonotonicTime now);
   FenceFinding judge_renewal(const StepResult& result);
   void count_miss(const FenceView& view, const Leases& leases);
-  bool is_vacant(const FenceView& view, const Leases& leases) const;
+  bool is_vacant(const FenceView& view, const Leases& leases, MonotonicTime now) const;
+  void judge_failback(MonotonicTime now);
+  bool is_unconfirmed(const FenceView& view, const Leases& leases) const;
   bool is_wanted_back(const FenceView& view, MonotonicTime now);
-  // It holds, and has written a lease with that key: its claim was confirmed.
+  // This node has written a lease with the key that holds: that claim was confirmed.
   bool has_tenure(const FenceView& view, const Leases& leases) const;
   FenceStep with_seeded_bugs(FenceStep next, StepOutcome outcome) const;
   bool preferred() const { return rules_.self.node == 0; }
@@ -96,12 +111,15 @@ class FenceMachine {
   std::optional<int> misses_;  // None before its first probe.
   std::optional<FenceKey> holder_;
   std::pair<std::uint32_t, std::uint64_t> newest_;  // Incarnation and version of the peer's lease.
+  std::optional<MonotonicTime> doubted_since_;
+  std::optional<Yielded> yielded_;
 
   // Of a Master.
   MonotonicTime renewed_;
   std::optional<FenceKey> peer_;
   MonotonicTime peer_moved_;
   std::optional<MonotonicTime> peer_back_;
+  std::optional<Duration> failback_ = rules_.failback;  // Longer after one that has failed.
 };
 
 }  // namespace drydock

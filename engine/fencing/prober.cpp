@@ -81,7 +81,9 @@ class Prober {
 
   void tell(const StepResult& result) {
     const FenceStep step = machine_.step();
+    const bool doubted = machine_.in_doubt();
     const FenceFinding finding = machine_.take(result);
+    if (machine_.in_doubt() && !doubted) tell_doubt();
     context_.observer.event(EventName::fence_step, static_cast<std::int64_t>(step),
                             static_cast<std::int64_t>(result.outcome));
     if (machine_.recovering()) {
@@ -91,6 +93,15 @@ class Prober {
     }
     if (machine_.state() == state_of(step)) return;
     context_.observer.event(event_of(machine_.state()), static_cast<std::int64_t>(finding));
+  }
+
+  void tell_doubt() {
+    const std::string way_out = configuration_.rules.quiesce
+                                    ? "waiting for the disk to quiesce"
+                                    : "only the peer can go on, since fencing has no quiesce";
+    context_.observer.log(
+        LogLevel::error,
+        "a claim was cut short, and writes of its victim may still land; " + way_out);
   }
 
   // The agent's part of the step, then the prober's own.

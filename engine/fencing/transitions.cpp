@@ -19,7 +19,7 @@ constexpr auto kSteps = std::to_array<StepRow>({
      "nobody notices a failure"},
     {enrol,
      {probe, probe, probe, probe},
-     "register a new key",
+     "register a new key, and remove that of a former host identifier",
      "a Master cannot tell that its peer is back"},
     {purge_before,
      {claim, stop_process, stop_process, purge_before},
@@ -80,7 +80,8 @@ static_assert(kSteps.size() == kFenceSteps);
 static_assert(std::ranges::is_sorted(kSteps, {}, &StepRow::step));
 
 constexpr auto kFindings = std::to_array<FindingRow>({
-    {probe, FenceFinding::unannounced, enrol, "it is not registered, or wants the disk back"},
+    {probe, FenceFinding::unannounced, enrol,
+     "it is not registered, or twice, or wants the disk back"},
     {probe, FenceFinding::vacant, purge_before, "the lease stands still, or is released"},
     {renew, FenceFinding::fenced, stop_process, "the report shows that it does not hold"},
     {renew, FenceFinding::lapsed, stop_service, "no renewal has succeeded for one window"},

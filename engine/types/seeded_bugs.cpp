@@ -89,6 +89,8 @@ constexpr auto kTexts = std::to_array<SeededBugText>({
      "the reservation is of type 3, under which a registered shadow may write", ""},
     {"shadow-may-not-read",
      "the reservation is of type 2, under which a shadow cannot read the lease", ""},
+    {"trusts-listed-key", "a node knows its registration by the key, not by the host identifier",
+     "B103"},
     {"lease-ignores-data-path",
      "the lease is renewed for as long as the broker answers on the network", "B118"},
 });

@@ -59,6 +59,7 @@ enum class SeededBug : std::uint16_t {
   mount_before_purge,
   registrants_may_write,
   shadow_may_not_read,
+  trusts_listed_key,
   lease_ignores_data_path,
   count_,
 };

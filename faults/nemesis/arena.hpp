@@ -47,6 +47,7 @@ struct Volume {
   Duration window;           // N: so long a shadow waits for the lease to move.
   bool claims_wait = false;  // The disk awaits the commands of a preempted host, and aborts none.
   int links = 1;             // Between each host and the disk.
+  bool quiesce = false;      // The scenario says how long the disk keeps a command at most.
 };
 
 struct Arena {

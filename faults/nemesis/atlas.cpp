@@ -112,6 +112,7 @@ class Survey {
       case FaultKind::fence_unregister:
       case FaultKind::fence_forget:
       case FaultKind::fence_deny:
+      case FaultKind::fence_new_identity:
       case FaultKind::cache_scan:
       case FaultKind::cache_dirty:
       case FaultKind::disk_destroy:

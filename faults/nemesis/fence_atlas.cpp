@@ -16,12 +16,15 @@ bool is_clean(const Fault& fault) {
          entry_of(fault.kind).subject == Subject::links;
 }
 
+bool may_stay_in_doubt(const Volume& volume) { return volume.claims_wait && !volume.quiesce; }
+
 // Whether the link stays cut until everything that was on it has landed.
 bool outlasts_late_writes(const Fault& cut, const Plan& plan, const Arena& arena) {
   const auto* const at = std::get_if<AtTime>(&cut.when);
   const Duration late_by = cut.trouble.late_by;
-  if (at == nullptr || at->since_armed + late_by >= arena.inject + arena.hold) return false;
   if (std::ranges::count(plan.faults, disk_slow, &Fault::kind) > 0) return false;
+  if (late_by == Duration()) return true;
+  if (at == nullptr || at->since_armed + late_by >= arena.inject + arena.hold) return false;
   const auto has_one_link = [](const Volume& volume) { return volume.links == 1; };
   return cut.lasts.value_or(Duration::max()) > late_by &&
          std::ranges::all_of(arena.volumes, has_one_link);
@@ -36,14 +39,18 @@ std::string why_unsafe(const Fault& fault, const Plan& plan, const Arena& arena)
     case fence_forget:
       if (std::ranges::all_of(plan.faults, is_clean)) return "";
       return "a disk without its reservation takes the writes of a node that was left behind";
+    case fence_new_identity:
+      if (std::ranges::none_of(arena.volumes, may_stay_in_doubt) ||
+          std::ranges::count(plan.faults, disk_cut, &Fault::kind) == 0)
+        return "";
+      return "no claim waits for the late writes of an identifier that is no longer registered";
     case cache_dirty:
       if (fault.when == Trigger(AtTime{}) &&
           std::ranges::count(plan.faults, host_pause, &Fault::kind) == 0)
         return "";
       return "pages that become dirty behind the first purge land";
     case disk_cut:
-      if (fault.trouble.late_by == Duration() || outlasts_late_writes(fault, plan, arena))
-        return "";
+      if (outlasts_late_writes(fault, plan, arena)) return "";
       return "no reservation keeps a late write from overtaking those of its own host";
     default: return "";
   }
@@ -64,9 +71,9 @@ std::string why_stuck(const Plan& plan, const Arena& arena) {
       std::ranges::any_of(arena.members, goes_with_it)) {
     return "a host is gone for good that no shadow stands in for";
   }
-  if (plan.faults.size() == 1 || std::ranges::none_of(arena.volumes, &Volume::claims_wait))
-    return "";
-  return "a claim may be left in doubt, and the peer that would settle it is gone for good";
+  if (plan.faults.size() == 1 || std::ranges::none_of(arena.volumes, may_stay_in_doubt)) return "";
+  return "without a time to quiesce only the peer settles a claim in doubt, and that is gone for "
+         "good";
 }
 
 }  // namespace

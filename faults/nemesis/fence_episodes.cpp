@@ -126,6 +126,13 @@ void lose_registration(Drawing& drawing) {
     loss.when = at(drawing.random().chance(1, 2) ? FenceStep::claim : any_step(drawing));
 }
 
+void change_identity(Drawing& drawing) {
+  const std::string& host = any_node(drawing).host;
+  drawing.add(host_power_loss, host);
+  drawing.meanwhile();
+  drawing.add(fence_new_identity, host);
+}
+
 void destroy_node(Drawing& drawing) { drawing.add(host_destroy, any_node(drawing).host); }
 
 }  // namespace drydock::faults::fence_episodes

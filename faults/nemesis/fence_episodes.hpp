@@ -23,6 +23,8 @@ void dirty_shadow(Drawing& drawing);
 void stale_shadow(Drawing& drawing);
 // The disk loses one registration or all of them, in a takeover or at any moment.
 void lose_registration(Drawing& drawing);
+// A host comes back from a power loss with another host identifier.
+void change_identity(Drawing& drawing);
 void destroy_node(Drawing& drawing);
 
 }  // namespace drydock::faults::fence_episodes

@@ -315,6 +315,9 @@ constexpr auto kGenerators = std::to_array<Generator>({
     {"clock", "", 4, drift_clock, Brokers::fenced},
     {"clock", "", 1, step_clock, Brokers::fenced},
     {"nsfault", "", 2, kill_name_server, Brokers::fenced},
+    {"fencefault", "", 5, fence_episodes::change_identity, Brokers::fenced},
+    {"netdelay", "", 2, delay, Brokers::fenced},
+    {"netdelay", "", 1, reset, Brokers::fenced},
 });
 
 }  // namespace

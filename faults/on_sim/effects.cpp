@@ -207,7 +207,9 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host, sim:
     if (!powered) return nullptr;
     const HostId id = targets_.host(host).id();
     const int link = disk->queue_of(id).link();
-    if (!disk->queue_of(id).cut(link, {.late_by = fault.trouble.late_by})) return nullptr;
+    const sim::LinkLoss loss{.late_by = fault.trouble.late_by,
+                             .zero_copy = fault.trouble.zero_copy};
+    if (!disk->queue_of(id).cut(link, loss)) return nullptr;
     undo = [disk, id, link] { disk->queue_of(id).mend(link); };
   } else {
     if (!disk->powered()) return nullptr;

@@ -48,10 +48,10 @@ constexpr KindEntry kCatalogue[] = {
      "the disk obeys a flush again",
      R"({"do": "disk.flush-lie", "on": "role:master", "when": {"at": "1 s"}, "for": "2 s"})",
      "power"},
-    {FaultKind::disk_cut, "disk.cut", Subject::disk, Harm::breaks, "late_by",
+    {FaultKind::disk_cut, "disk.cut", Subject::disk, Harm::breaks, "late_by zero_copy",
      "the link between a host and its disk swallows what is on it", "the link to the disk is back",
      R"({"do": "disk.cut", "on": "role:master", "when": {"at": "1 s"}, "for": "2 s"})",
-     "pathfault, ghostwrite: B104, B106, B122"},
+     "pathfault, ghostwrite: B104, B106, B107, B122"},
     {FaultKind::disk_fill, "disk.fill", Subject::disk, Harm::breaks, "used",
      "another tenant takes room of the file system", "the other tenant's file is gone",
      R"({"do": "disk.fill", "on": "role:master", "used": 100, )"
@@ -181,6 +181,9 @@ constexpr KindEntry kCatalogue[] = {
     {FaultKind::fs_defragment, "fs.defragment", Subject::volume, Harm::breaks, "",
      "the file of the leases, where probe_area is a file, gets other blocks", "",
      R"({"do": "fs.defragment", "on": "broker-a", "when": {"at": "1 s"}})", "fencefault"},
+    {FaultKind::fence_new_identity, "fence.new-identity", Subject::volume, Harm::breaks, "",
+     "a host that is down comes back with another host identifier; its old registration stays", "",
+     R"({"do": "fence.new-identity", "on": "b", "when": {"at": "1 s"}})", "fencefault: B103"},
 };
 
 constexpr bool follows_the_enumeration() {

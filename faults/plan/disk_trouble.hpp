@@ -60,6 +60,7 @@ struct DiskTrouble {
   std::int32_t used_percent = 100;                // Of disk_fill: as df counts.
   // Of disk_cut: what is on its way lands this much later than it would have.
   Duration late_by = Duration();
+  bool zero_copy = false;  // And is sent from memory that its writer may have used again by then.
   friend bool operator==(const DiskTrouble&, const DiskTrouble&) = default;
 };
 

@@ -68,6 +68,7 @@ enum class FaultKind : std::uint8_t {
   cache_dirty,
   disk_destroy,
   fs_defragment,
+  fence_new_identity,
   count_,
 };
 

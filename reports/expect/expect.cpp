@@ -149,6 +149,8 @@ std::optional<std::int64_t> of_fencing(Metric metric, const RunResult& run) {
     case Metric::ghost_acks: return fencing.ghost_acks;
     case Metric::loss_beyond_ghost_acks: return std::ssize(run.loss.lost) - fencing.ghost_acks_lost;
     case Metric::masterless: return fencing.masterless_ns;
+    case Metric::unreserved: return fencing.unreserved_ns;
+    case Metric::two_masters: return fencing.two_masters_ns;
     default: break;
   }
   const FencedTakeover* const longest = longest_takeover(fencing);
@@ -411,6 +413,8 @@ std::optional<std::int64_t> value_of(const Expectation& expectation, const RunRe
     case Metric::ghost_acks:
     case Metric::loss_beyond_ghost_acks:
     case Metric::masterless:
+    case Metric::unreserved:
+    case Metric::two_masters:
     case Metric::rto_service:
     case Metric::rto_service_error: return of_fencing(expectation.metric, run);
     case Metric::count_: break;

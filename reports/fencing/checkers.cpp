@@ -76,16 +76,19 @@ std::int64_t count_blind_renewals(const FenceHistory& history) {
 }
 
 std::vector<std::uint64_t> ghost_acks(const FenceHistory& history, const History& sends) {
-  std::map<std::int64_t, std::uint32_t> holder_since;
+  std::map<std::int64_t, const FenceEvent*> holder_since;
   for (const FenceEvent& event : history.events) {
-    if (event.kind == holds) holder_since[event.time_ns] = history.addresses[event.node];
+    if (event.kind == holds) holder_since[event.time_ns] = &event;
   }
   std::vector<std::uint64_t> keys;
   for (const SendRecord& send : sends.sends) {
     const AttemptRecord* const attempt = History::acked_attempt(send);
     if (attempt == nullptr || attempt->broker != history.broker_index) continue;
     const auto later = holder_since.upper_bound(send.completed_ns);
-    if (later != holder_since.begin() && std::prev(later)->second != attempt->address)
+    if (later == holder_since.begin()) continue;
+    const FenceEvent& taken = *std::prev(later)->second;
+    if (history.addresses[taken.node] == attempt->address) continue;
+    if (send.physical_offset < 0 || send.physical_offset >= taken.answerable_to)
       keys.push_back(send.key);
   }
   return keys;

@@ -30,7 +30,8 @@ std::int64_t count_unfenced_takeovers(const FenceHistory& history);
 std::int64_t count_blind_renewals(const FenceHistory& history);
 
 // The keys of sends whose SEND_OK came from a node that the other one had taken the disk from, in
-// rising order. The time is the client's, so one that was on its way at that moment counts, too.
+// rising order. Not those that it had flushed by then (with ASYNC_FLUSH: appended), and whose
+// answer was only late.
 std::vector<std::uint64_t> ghost_acks(const FenceHistory& history, const History& sends);
 
 // Adds all of these.

@@ -54,6 +54,39 @@ StageTimes spans_of(const StageTimes& ends, std::int64_t at_ns) {
   return spans;
 }
 
+struct Node {
+  bool holds = false;
+  bool runs = false;  // Its broker.
+  bool serves = false;
+  bool is_master = false;
+
+  void take(const FenceEvent& event) {
+    using Kind = FenceEvent::Kind;
+    if (event.kind == Kind::holds || event.kind == holds_no_more) holds = event.kind == Kind::holds;
+    if (event.kind == broker_started) runs = true;
+    if (event.kind == broker_serves) serves = true;
+    if (event.kind == broker_ended) runs = serves = false;
+    if (leaves_state(event)) is_master = event.kind == master;
+  }
+};
+
+// The longest time in [from_ns, until_ns] all through which the two nodes were so.
+std::int64_t longest_time(const FenceHistory& history, std::int64_t from_ns, std::int64_t until_ns,
+                          bool (*are_so)(Node, Node)) {
+  std::array<Node, 2> nodes;
+  std::int64_t longest = 0;
+  const auto go_to = [&](std::int64_t time_ns) {
+    if (!are_so(nodes[0], nodes[1])) from_ns = std::max(from_ns, time_ns);
+    longest = std::max(longest, time_ns - from_ns);
+  };
+  for (const FenceEvent& event : history.events) {
+    go_to(std::min(event.time_ns, until_ns));
+    nodes[event.node].take(event);
+  }
+  go_to(until_ns);
+  return longest;
+}
+
 }  // namespace
 
 std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
@@ -87,23 +120,19 @@ std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
 
 std::int64_t masterless_ns(const FenceHistory& history, std::int64_t from_ns,
                            std::int64_t until_ns) {
-  std::array<bool, 2> holding = {};
-  std::array<bool, 2> serving = {};
-  std::int64_t longest = 0;
-  const auto go_to = [&](std::int64_t time_ns) {
-    const bool has_master = (holding[0] && serving[0]) || (holding[1] && serving[1]);
-    if (has_master) from_ns = std::max(from_ns, time_ns);
-    longest = std::max(longest, time_ns - from_ns);
-  };
-  for (const FenceEvent& event : history.events) {
-    go_to(std::min(event.time_ns, until_ns));
-    if (event.kind == holds || event.kind == holds_no_more)
-      holding[event.node] = event.kind == holds;
-    if (event.kind == broker_serves || event.kind == broker_ended)
-      serving[event.node] = event.kind == broker_serves;
-  }
-  go_to(until_ns);
-  return longest;
+  return longest_time(history, from_ns, until_ns, [](Node a, Node b) {
+    return !(a.holds && a.serves) && !(b.holds && b.serves);
+  });
+}
+
+std::int64_t unreserved_ns(const FenceHistory& history, std::int64_t until_ns) {
+  return longest_time(history, 0, until_ns,
+                      [](Node a, Node b) { return (a.runs || b.runs) && !a.holds && !b.holds; });
+}
+
+std::int64_t two_masters_ns(const FenceHistory& history, std::int64_t until_ns) {
+  return longest_time(history, 0, until_ns,
+                      [](Node a, Node b) { return a.is_master && b.is_master; });
 }
 
 std::int64_t sum_of(const StageTimes& spans) {

@@ -21,6 +21,10 @@ std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
 // The longest time in [from_ns, until_ns] in which no node held the disk with a broker that served.
 std::int64_t masterless_ns(const FenceHistory& history, std::int64_t from_ns,
                            std::int64_t until_ns);
+// The longest time in which a broker ran and neither node held the disk (incident B110).
+std::int64_t unreserved_ns(const FenceHistory& history, std::int64_t until_ns);
+// The longest time in which both probers took themselves for the Master (incident B122).
+std::int64_t two_masters_ns(const FenceHistory& history, std::int64_t until_ns);
 
 std::int64_t sum_of(const StageTimes& spans);
 // The one that `rto.service` speaks of: the longest that is no failback. Null if there is none.

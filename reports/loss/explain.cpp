@@ -422,6 +422,7 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
     m.read_runs += run.loss.read;
     m.takeovers += std::ranges::count_if(run.takeovers, &TakeoverFacts::completed);
     if (run.fencing) m.ghost_acks_lost += run.fencing->ghost_acks_lost;
+    if (run.fencing) m.lost_with_disk += run.fencing->lost_with_disk;
     m.ownership.stale_reads += run.ownership.stale_reads;
     m.ownership.foreign_writes += run.ownership.foreign_writes;
     m.acked += run.loss.read ? run.loss.acked : 0;
@@ -447,9 +448,13 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
 
 std::string explain(const LossMechanism& m) {
   if (m.unread_runs > 0 && m.read_runs == 0) return explain_unread(m);
-  if (m.fault == "disk.destroy") {
+  if (m.lost_with_disk > 0) {
+    const std::int64_t others = m.lost - m.lost_with_disk;
     return "outside the promise: disk.destroy takes the shared disk, and fencing keeps no second "
-           "copy";
+           "copy" +
+           (others > 0 ? "; that does not explain " + lost_messages(others) +
+                             " of disks that are still there"
+                       : "");
   }
   const std::string ghosts = "a broker that was already fenced had acknowledged " +
                              lost_messages(m.ghost_acks_lost) + " (ghost acks)";

@@ -65,6 +65,7 @@ struct LossMechanism {
   // ownership.
   std::int64_t takeovers = 0;
   std::int64_t ghost_acks_lost = 0;  // Of `lost`: a broker that was fenced had acknowledged them.
+  std::int64_t lost_with_disk = 0;   // Of `lost`: their shared disk is gone for good.
   OwnershipReport ownership;
   std::string example;  // What became of the copies of the first lost message that was traced.
 };

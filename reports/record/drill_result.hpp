@@ -70,6 +70,8 @@ enum class Metric : std::uint8_t {
   ghost_acks,
   loss_beyond_ghost_acks,
   masterless,
+  unreserved,
+  two_masters,
   rto_service,
   rto_service_error,
   count_,

@@ -39,6 +39,8 @@ struct FenceEvent {
   std::size_t node = 0;
   // Of lease_written: for how long the shared disk had had a write of that node without ending it.
   std::int64_t stuck_ns = 0;
+  // Of holds: up to this physical offset the other node's broker had done what SEND_OK stands for.
+  std::int64_t answerable_to = 0;
 };
 
 // Whether a prober that was Promoting or Master is so no longer.
@@ -56,6 +58,7 @@ struct FenceHistory {
   std::int64_t window_ns = 0;
   std::int64_t recovery_window_ns = 0;  // After so long without a lease a processing bit expires.
   StageTimes predicted_ns = {};
+  bool sync_flush = false;
   std::vector<FenceEvent> events = {};  // In the order in which they happened.
 };
 

@@ -155,6 +155,8 @@ std::string_view name_of(Metric metric) {
     case Metric::ghost_acks: return "ghost_acks";
     case Metric::loss_beyond_ghost_acks: return "loss_beyond_ghost_acks";
     case Metric::masterless: return "masterless";
+    case Metric::unreserved: return "unreserved";
+    case Metric::two_masters: return "two_masters";
     case Metric::rto_service: return "rto.service";
     case Metric::rto_service_error: return "rto.service.error";
     case Metric::count_: break;
@@ -163,7 +165,8 @@ std::string_view name_of(Metric metric) {
 }
 
 bool is_time(Metric metric) {
-  return is_outage(metric) || metric == Metric::masterless || metric == Metric::registration_gap ||
+  return is_outage(metric) || metric == Metric::masterless || metric == Metric::unreserved ||
+         metric == Metric::two_masters || metric == Metric::registration_gap ||
          metric == Metric::recovery_steady || metric == Metric::delivery_first ||
          metric == Metric::delivery_rewind || metric == Metric::wait_longest ||
          metric == Metric::wait_total || metric == Metric::send_p50 || metric == Metric::send_p99 ||

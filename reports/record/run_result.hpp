@@ -416,6 +416,9 @@ struct FencingReport {
   std::int64_t ghost_acks = 0;
   std::int64_t ghost_acks_lost = 0;
   std::int64_t masterless_ns = 0;
+  std::int64_t unreserved_ns = 0;
+  std::int64_t two_masters_ns = 0;
+  std::int64_t lost_with_disk = 0;        // Acknowledged by a broker whose disk is gone for good.
   std::vector<FencedTakeover> takeovers;  // By broker, then by time.
   friend bool operator==(const FencingReport&, const FencingReport&) = default;
 };

@@ -1,5 +1,7 @@
 #include "reports/render/fencing.hpp"
 
+#include <algorithm>
+
 #include "reports/fencing/takeovers.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
@@ -16,6 +18,8 @@ std::string title_of(const CellResult& cell) {
 
 void add_counts(const CellResult& cell, Rows& rows) {
   std::vector<std::int64_t> totals;
+  std::int64_t unreserved = 0;
+  std::int64_t two_masters = 0;
   for (const RunResult& run : cell.runs) {
     if (!run.fencing) continue;
     const FencingReport& its = *run.fencing;
@@ -24,10 +28,14 @@ void add_counts(const CellResult& cell, Rows& rows) {
          its.interrupted_recoveries, its.dual_writers, its.ghost_acks, its.ghost_acks_lost});
     totals.resize(counts.size());
     for (std::size_t i = 0; i < counts.size(); ++i) totals[i] += counts[i];
+    unreserved = std::max(unreserved, its.unreserved_ns);
+    two_masters = std::max(two_masters, its.two_masters_ns);
   }
   if (totals.empty()) return;
   rows.emplace_back(1, title_of(cell));
   for (const std::int64_t total : totals) rows.back().push_back(count_text(total));
+  for (const std::int64_t longest : {unreserved, two_masters})
+    rows.back().push_back(duration_text(longest));
 }
 
 std::vector<std::string> medians(const std::string& title, const std::vector<StageTimes>& runs) {
@@ -62,8 +70,8 @@ void add_times(const CellResult& cell, Rows& rows) {
 }  // namespace
 
 std::string fencing_tables(const DrillResult& result) {
-  Rows counts(1, {"fencing (totals)", "takeovers", "I1", "I2", "I3", "dual writers", "ghost acks",
-                  "of them lost"});
+  Rows counts(1, {"fencing (totals; longest times)", "takeovers", "I1", "I2", "I3", "dual writers",
+                  "ghost acks", "of them lost", "unreserved", "two Masters"});
   Rows times(1, {"rto.service (medians)", "N: detect", "fence", "check", "mount", "recover", "M",
                  "N + M"});
   for (const CellResult& cell : result.cells) {
@@ -71,8 +79,8 @@ std::string fencing_tables(const DrillResult& result) {
     add_times(cell, times);
   }
   if (counts.size() == 1) return "";
-  const std::string alignment = "lrrrrrrr";
-  return table_of(counts, alignment) + (times.size() == 1 ? "" : "\n" + table_of(times, alignment));
+  return table_of(counts, "lrrrrrrrrr") +
+         (times.size() == 1 ? "" : "\n" + table_of(times, "lrrrrrrr"));
 }
 
 }  // namespace drydock::reports

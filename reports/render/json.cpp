@@ -371,6 +371,9 @@ Json json_of(const FencingReport& fencing) {
           {"ghost_acks", fencing.ghost_acks},
           {"ghost_acks_lost", fencing.ghost_acks_lost},
           {"masterless_ns", fencing.masterless_ns},
+          {"unreserved_ns", fencing.unreserved_ns},
+          {"two_masters_ns", fencing.two_masters_ns},
+          {"lost_with_disk", fencing.lost_with_disk},
           {"takeovers", takeovers}};
 }
 
@@ -383,6 +386,9 @@ FencingReport fencing_from(const Json& json) {
   fencing.ghost_acks = json.at("ghost_acks");
   fencing.ghost_acks_lost = json.at("ghost_acks_lost");
   fencing.masterless_ns = json.at("masterless_ns");
+  fencing.unreserved_ns = json.at("unreserved_ns");
+  fencing.two_masters_ns = json.at("two_masters_ns");
+  fencing.lost_with_disk = json.at("lost_with_disk");
   for (const Json& each : json.at("takeovers")) {
     fencing.takeovers.push_back({each.at("broker"), each.at("host"), each.at("failback"),
                                  each.at("began_ns"), stages_from(each.at("stages_ns")),

@@ -196,6 +196,7 @@ struct FencingSpec {
   Duration step_timeout = Duration::s(60);
   Duration start = Duration::ms(1'500);  // From the agent's order until the broker's program runs.
   std::optional<Duration> failback = std::nullopt;  // After its own host has been back for so long.
+  std::optional<Duration> quiesce = std::nullopt;   // No command stays in the disk for longer.
 
   Duration window() const { return interval * misses; }
 };

@@ -32,5 +32,9 @@ inline Duration masterless_bound(const FencingSpec& fencing) {
   return fencing.window() * 2 + fencing.interval * (fencing.recovery_misses + 1) + fencing.start +
          fencing.step_timeout;
 }
+// What comes on top if a claim was cut short.
+inline Duration time_in_doubt(const Drill& drill, const FencingSpec& fencing) {
+  return claims_wait(volume_of(drill, fencing)) ? fencing.quiesce.value_or(Duration()) : Duration();
+}
 
 }  // namespace drydock::scenarios

@@ -58,6 +58,7 @@ void add_trouble(const faults::Fault& fault, nlohmann::json& json) {
   if (fault.kind == FaultKind::disk_flush_lie) return;
   if (fault.kind == FaultKind::disk_cut) {
     json["late_by"] = text_of(trouble.late_by);
+    if (trouble.zero_copy) json["zero_copy"] = true;
     return;
   }
   if (fault.kind == FaultKind::disk_fill) {

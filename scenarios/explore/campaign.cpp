@@ -23,7 +23,12 @@ constexpr Duration kSlaveAsksEvery = Duration::s(63);
 
 Duration heal_time_of(const Drill& drill) {
   const Duration boot = std::ranges::max(drill.hosts, {}, &HostSpec::boot).boot;
-  return std::max(drill.phases.heal.at_most, kHealTime + boot);
+  Duration doubt;
+  for (const BrokerSpec& broker : drill.brokers) {
+    if (broker.fencing) doubt = std::max(doubt, time_in_doubt(drill, *broker.fencing));
+  }
+  // If that was in a failback, the next one waits twice as long.
+  return std::max(drill.phases.heal.at_most, kHealTime + boot + doubt * 3);
 }
 
 faults::Member member_of(const Drill& drill, const std::string& name, const std::string& host,
@@ -45,7 +50,8 @@ faults::Volume volume_for(const Drill& drill, const BrokerSpec& broker) {
           node(broker.fencing->shadow_host),
           broker.fencing->window(),
           claims_wait(disk),
-          disk.disk.links};
+          disk.disk.links,
+          broker.fencing->quiesce.has_value()};
 }
 
 void add_conditions_of_fencing(const faults::Suspensions& suspended, const Drill& drill,
@@ -57,7 +63,8 @@ void add_conditions_of_fencing(const faults::Suspensions& suspended, const Drill
   if (suspended.contains(Guarantee::progress)) return;
   Duration bound;
   for (const BrokerSpec& broker : drill.brokers)
-    bound = std::max(bound, masterless_bound(*broker.fencing));
+    bound =
+        std::max(bound, masterless_bound(*broker.fencing) + time_in_doubt(drill, *broker.fencing));
   conditions.push_back("masterless <= " + text_of(bound));
 }
 

@@ -57,6 +57,7 @@ faults::DiskTrouble read_trouble_on(const std::string& host, const JsonAt& json,
   if (fault.kind == FaultKind::disk_flush_lie) return trouble;
   if (fault.kind == FaultKind::disk_cut) {
     if (json.has("late_by")) trouble.late_by = json.at("late_by").duration();
+    if (json.has("zero_copy")) trouble.zero_copy = json.at("zero_copy").boolean();
     return trouble;
   }
   if (fault.kind == FaultKind::disk_fill) {

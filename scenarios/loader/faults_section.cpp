@@ -286,7 +286,7 @@ FaultSpec read_fault(const JsonAt& json, const Drill& drill, Operators operators
   json.allow_only({"do",     "on",        "when",  "for",     "from",    "direction", "part",
                    "factor", "times",     "range", "status",  "abort",   "reset",     "late_by",
                    "file",   "directory", "used",  "traffic", "latency", "loss",      "bandwidth",
-                   "damage", "offset",    "size",  "by",      "ppm",     "rate"});
+                   "damage", "offset",    "size",  "by",      "ppm",     "rate",      "zero_copy"});
   FaultSpec fault;
   const auto kind = faults::fault_kind_named(json.at("do").text());
   if (!kind) {

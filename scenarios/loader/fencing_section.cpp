@@ -38,6 +38,12 @@ void read_times(const JsonAt& json, FencingSpec& fencing) {
   }
   if (json.has("failback") && json.at("failback").text() != "never")
     fencing.failback = json.at("failback").duration();
+  if (json.has("quiesce") && json.at("quiesce").text() != "never")
+    fencing.quiesce = json.at("quiesce").duration();
+  if (fencing.quiesce &&
+      (*fencing.quiesce <= Duration() || *fencing.quiesce > Duration::s(3'600))) {
+    json.at("quiesce").refuse("must be never, or more than 0 s and at most 1 h");
+  }
 }
 
 void add_program(const JsonAt& topology, FenceProgramSpec program, Drill& drill) {
@@ -79,7 +85,7 @@ void refuse_unreached_point(const JsonAt& json, const FaultSpec& fault, const Dr
 
 FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill) {
   json.allow_only({"disk", "probe_area", "interval", "misses", "recovery_misses", "step_timeout",
-                   "start", "failback"});
+                   "start", "failback", "quiesce"});
   FencingSpec fencing;
   const JsonAt named = json.at("disk");
   fencing.disk = named.name();

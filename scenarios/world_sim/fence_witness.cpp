@@ -28,6 +28,7 @@ Context& FenceWitness::tapped(Context& context, std::size_t node) {
 
 void FenceWitness::note(Kind kind, std::size_t node) {
   history_.events.push_back({nodes_[node].host->kernel().now(), kind, node});
+  if (kind == Kind::holds) history_.events.back().answerable_to = nodes_[1 - node].answerable_to;
   if (kind == Kind::prober_ended) nodes_[node].state = FenceState::demoting;
 }
 
@@ -73,7 +74,15 @@ void FenceWitness::hear(std::size_t node, EventName name, std::int64_t a, std::i
       return note(static_cast<FenceFinding>(a) == FenceFinding::wanted_back ? Kind::yielding
                                                                             : Kind::demoting,
                   node);
-    case EventName::store_recovery_finished: return note(Kind::broker_recovered, node);
+    case EventName::store_appended:
+      if (!history_.sync_flush) nodes_[node].answerable_to = a + b;
+      return;
+    case EventName::store_flushed:
+      if (history_.sync_flush) nodes_[node].answerable_to = a;
+      return;
+    case EventName::store_recovery_finished:
+      nodes_[node].answerable_to = a;
+      return note(Kind::broker_recovered, node);
     case EventName::serving_started:
       if (!holds(1 - node)) note(Kind::broker_serves, node);
       return;

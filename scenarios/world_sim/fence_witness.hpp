@@ -43,6 +43,7 @@ class FenceWitness final : public sim::DiskWitness {
     bool may_write = true;
     FenceState state = FenceState::demoting;
     bool well = false;
+    std::int64_t answerable_to = 0;  // See FenceEvent.
   };
   class Tap final : public Observer {
    public:

@@ -77,14 +77,6 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
   for (const SharedDiskSpec& shared : drill.shared_disks) {
     lines.push_back("disk " + shared.name + ": " + assumptions_of(shared.disk));
     add_mount("disk " + shared.name, shared.disk.mount, lines);
-    if (claims_wait(shared)) {
-      lines.push_back("disk " + shared.name + ": reservations as " + shared.target +
-                      " has them; a claim waits for what a preempted host has in flight");
-      continue;
-    }
-    lines.push_back("disk " + shared.name +
-                    ": reservations as the NVMe specification has them; what a preempted host has "
-                    "in flight is aborted");
   }
   for (const BrokerSpec& broker : drill.brokers) {
     if (!broker.fencing) continue;
@@ -122,6 +114,24 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
   lines.push_back(
       "client: connects again after 100 ms, twice as long after each failure, at most "
       "1 s (whether RocketMQ's own waits was not looked up)");
+  return lines;
+}
+
+std::vector<std::string> reservation_assumptions(const Drill& drill) {
+  std::vector<std::string> lines;
+  for (const SharedDiskSpec& shared : drill.shared_disks) {
+    lines.push_back(
+        "disk " + shared.name + ": reservations as " +
+        (claims_wait(shared)
+             ? shared.target + " has them; a claim waits for what a preempted host has in flight"
+             : "the NVMe specification has them; what a preempted host has in flight is aborted"));
+  }
+  for (const BrokerSpec& broker : drill.brokers) {
+    if (!broker.fencing || time_in_doubt(drill, *broker.fencing) == Duration()) continue;
+    lines.push_back(broker.name +
+                    ": its probers believe that no command stays in the disk for more than " +
+                    text_of(*broker.fencing->quiesce));
+  }
   return lines;
 }
 

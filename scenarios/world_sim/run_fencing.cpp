@@ -17,12 +17,24 @@ void SimRun::take_takeovers(reports::RunResult& run) const {
                       std::back_inserter(report.takeovers));
     report.masterless_ns =
         std::max(report.masterless_ns, reports::masterless_ns(*history, calm_ns, judge_begin_ns_));
+    report.unreserved_ns =
+        std::max(report.unreserved_ns, reports::unreserved_ns(*history, judge_begin_ns_));
+    report.two_masters_ns =
+        std::max(report.two_masters_ns, reports::two_masters_ns(*history, judge_begin_ns_));
   }
 }
 
 void SimRun::check_fencing(reports::RunResult& run) const {
   for (const reports::FenceHistory* const history : world_.fence_histories()) {
     reports::check_fencing(*history, world_.recorder().history(), run.loss, *run.fencing);
+  }
+  if (!run.fencing) return;
+  for (const reports::LostMessage& lost : run.loss.lost) {
+    const reports::SendRecord& send = world_.recorder().history().sends.at(lost.key - 1);
+    const reports::AttemptRecord* const attempt = reports::History::acked_attempt(send);
+    if (attempt == nullptr || attempt->broker < 0) continue;
+    run.fencing->lost_with_disk +=
+        world_.volume_destroyed(static_cast<std::size_t>(attempt->broker));
   }
 }
 

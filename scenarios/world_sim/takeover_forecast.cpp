@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/store/consume_queue_unit.hpp"
 #include "scenarios/drill/fenced.hpp"
 #include "scenarios/world_sim/host_disk.hpp"
 #include "sim/fs/volume_image.hpp"
@@ -12,8 +13,8 @@ namespace {
 using reports::Stage;
 
 constexpr std::int64_t kMedian = 500'000;
-// Claim: report, register, preempt. Confirm: report. Mark: report, register.
-constexpr std::int64_t kReservationCommands = 6;
+// Claim: report, register, report, preempt. Confirm: report. Mark: report, register.
+constexpr std::int64_t kReservationCommands = 7;
 // Of a record without its body, with the workload's properties; rounded.
 constexpr std::int64_t kRecordOverheadBytes = 200;
 // The least that a commit of the journal has: descriptor, inode, commit record.
@@ -79,6 +80,19 @@ Duration time_of_queue(const sim::DiskProfile& profile, const StoreConfiguration
          profile.flush.at(kMedian) * (syncs_names ? 1 + kDirectoriesOfQueue : 1);
 }
 
+// The full files of a queue are read and flushed, too: RocketMQ two of them, a hardened store all.
+Duration time_of_full_files(const sim::DiskProfile& profile, const StoreConfiguration& store,
+                            const Load& load) {
+  if (load.queues == 0) return Duration();
+  const std::int64_t file = store.mapped_file_size_consume_queue;
+  std::int64_t full = within(load.age, load.sends_per_s) / load.queues * kUnitBytes / file;
+  if (store.behaviour.faithful(BehaviourSwitch::checkpoint_ahead_of_queues))
+    full = std::min<std::int64_t>(full, 2);
+  return (profile.read.at(kMedian) + transfer(file, profile.read_bytes_per_s) +
+          profile.flush.at(kMedian)) *
+         full;
+}
+
 }  // namespace
 
 reports::StageTimes forecast_takeover(const Drill& drill, const BrokerSpec& broker,
@@ -100,7 +114,8 @@ reports::StageTimes forecast_takeover(const Drill& drill, const BrokerSpec& brok
       load.age / fencing.interval + (sync ? within(load.age, load.sends_per_s) : 0);
   const std::int64_t journal = sim::VolumeImage(spec.bytes, files).log_end() * sim::kPageBytes;
   const std::int64_t replayed = std::min(commits, journal / 2 / kCommitBytes) * kCommitBytes;
-  const Duration queues = time_of_queue(profile, store) * load.queues;
+  const Duration queues =
+      (time_of_queue(profile, store) + time_of_full_files(profile, store, load)) * load.queues;
   const std::int64_t scanned = std::min(bytes_to_scan(load, store), spec.bytes);
 
   reports::StageTimes spans{};

@@ -54,6 +54,7 @@ void SimWorld::add_fencing(std::size_t index, const Drill& drill) {
   history.window_ns = fenced.spec->window().count_ns();
   history.recovery_window_ns = (fenced.spec->interval * fenced.spec->recovery_misses).count_ns();
   history.predicted_ns = forecast_takeover(drill, spec, store);
+  history.sync_flush = store.flush_disk_type == FlushDiskType::sync_flush;
   fenced.witness.emplace(std::move(history), *fenced.disk,
                          std::array{home.machine.host.get(), other.host.get()});
 
@@ -127,6 +128,7 @@ void SimWorld::add_prober(Fenced& fenced, std::size_t node, const SharedDiskSpec
       .step_timeout = spec.step_timeout,
       .failback = spec.failback,
       .claims_wait = claims_wait(disk),
+      .quiesce = spec.quiesce,
       .bugs = on.agent.bugs};
   its.place.canary_file = mount_point_of(spec) + "/canary";
   if (spec.probe_area == ProbeLayout::file)
@@ -138,7 +140,8 @@ void SimWorld::add_prober(Fenced& fenced, std::size_t node, const SharedDiskSpec
   for (std::uint64_t& half : its.secret) half = secrets.below(UINT64_MAX);
   fenced.grants[node] = its.volume;
   on.agent.volumes.push_back(
-      {its.secret, its.rules.self, device_of(spec.disk), mount_point_of(spec), broker.name});
+      {its.secret, its.rules.self, device_of(spec.disk), mount_point_of(spec), broker.name,
+       fenced.disk->options().reservations->holder_key == sim::HolderKey::acquired_with});
 
   sim::Program program = [&fenced, &on, node, its](Context& context) mutable {
     its.place.offset_bytes = fenced.lease_offset;

@@ -52,6 +52,10 @@ faults::Undo SimWorld::begin_on_volume(FaultKind kind, const std::string& host,
     case FaultKind::fence_unregister:
       return for_good(!fenced.witness->holds(node) && forget_registrants(disk, on.host.get()));
     case FaultKind::fence_forget: return for_good(forget_registrants(disk, nullptr));
+    case FaultKind::fence_new_identity:
+      if (on.host->powered()) return nullptr;
+      disk.estrange(sim::host_identifier_of(*on.host));
+      return for_good(true);
     case FaultKind::disk_destroy: disk.lose_power(); return for_good(true);
     case FaultKind::fence_deny:
       ++fenced.grant(node).secret[0];

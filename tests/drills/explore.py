@@ -246,9 +246,9 @@ def refusals(drydock):
     drydock.check("no refusal has made or changed a file", files() == before)
 
 
-def main():
-    parts = {part.__name__: part
-             for part in (silence, sensitivity, kept, windows, from_failure_to_drill, why, stores, refusals)}
+def main(*functions):
+    """Runs those that the command line names, or all, each in a folder of its own."""
+    parts = {part.__name__: part for part in functions}
     report = tap.Report()
     for name in sys.argv[1:] or parts:
         with tempfile.TemporaryDirectory() as folder:
@@ -257,4 +257,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(silence, sensitivity, kept, windows, from_failure_to_drill, why, stores, refusals))

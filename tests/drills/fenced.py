@@ -6,12 +6,12 @@
 import json
 import re
 import sys
-import tempfile
 
-from explore import ROOT, Commands, tap
+from explore import ROOT, main
 
 FENCED = ROOT / "scenarios" / "fenced"
 PAGE = ROOT / "docs" / "fencing.md"
+START_NS = 1_500_000_000
 
 
 def scenario(name):
@@ -49,9 +49,15 @@ def drills(drydock):
 
     recover = {cell[len("sweep="):]: stages(run)["recover"] for cell, run in runs_in(drydock, "recovery-time").items()}
     for rising in (["base", "256-queues", "1024-queues"], ["1024-queues-32-threads", "1024-queues"],
-                   ["base", "4-times-the-bytes", "16-times-the-bytes"],
+                   ["base", "60-files-a-queue"], ["base", "4-times-the-bytes", "16-times-the-bytes"],
                    ["16-times-the-bytes-young-checkpoint", "16-times-the-bytes"]):
         drydock.check("M rises: " + ", ".join(rising), all(recover[a] < recover[b] for a, b in zip(rising, rising[1:])), str(recover))
+    for cell, run in runs_in(drydock, "recovery-time").items():
+        takeover = run["fencing"]["takeovers"][0]
+        seen, predicted = (sum(spans.values()) - spans["detect"] - START_NS
+                           for spans in (takeover["stages_ns"], takeover["predicted_ns"]))
+        drydock.check(f"{cell}: M without the configured start is predicted within a factor of 2",
+                      predicted / 2 < seen < predicted * 2, f"{seen} {predicted}")
 
 
 def silence(drydock):
@@ -94,9 +100,11 @@ def registries(drydock):
     for name in points:
         faults[f"prober-{name}"] = killed("broker-a-prober@a", {"crash_point": name})
         faults[f"agent-{name}"] = killed("agent@a", {"crash_point": name})
-    kinds = ("fence.unregister", "fence.forget", "fence.deny", "cache.scan", "cache.dirty", "fs.defragment", "disk.destroy")
+    kinds = ("fence.unregister", "fence.forget", "fence.deny", "cache.scan", "cache.dirty", "fs.defragment", "disk.destroy",
+             "fence.new-identity")
     examples = {each["do"]: each for each in map(json.loads, re.findall(r'\{"do".*\}', drydock.run("list", "faults").stdout))}
     faults |= {kind: [examples[kind]] for kind in kinds}
+    faults["fence.new-identity"].insert(0, {"do": "host.power-loss", "on": "b", "when": {"at": "0 s"}, "for": "2 s"})
     drill["faults"] = {name.replace(".", "-"): each for name, each in faults.items()}
     drill["matrix"] = {"fault": list(drill["faults"])}
     drill["expectations"] = [{"cells": {"fault": "disk-destroy"}, "every_run": "acked_loss > 0"}]
@@ -129,6 +137,7 @@ def refusals(drydock):
         (changed(fencing + "recovery_misses=4"), "from 5 to 3000"),
         (changed(fencing + "interval=0 s"), "must be 100 ms to 60 s"),
         (changed(fencing + "step_timeout=1 s"), "no broker would ever start"),
+        (changed(fencing + "quiesce=0 s"), "more than 0 s"),
         (changed(fencing + "start=1 s"), "the same start"),
         (changed(fencing + "probe_area=files"), "did you mean 'file'"),
         (changed("topology/disks/d1/target=spkd", FENCED / "disk-lost.json"), "one of spec, nvmet, spdk"),
@@ -146,14 +155,5 @@ def refusals(drydock):
                       and done.stderr.count("\n") == 1 and wanted in done.stderr, done.stderr)
 
 
-def main():
-    parts = {part.__name__: part for part in (drills, silence, controls, registries, page, refusals)}
-    report = tap.Report()
-    for name in sys.argv[1:] or parts:
-        with tempfile.TemporaryDirectory() as folder:
-            parts[name](Commands(report, folder))
-    return report.finish()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(drills, silence, controls, registries, page, refusals))

@@ -46,6 +46,13 @@ test('property-fences',
   suite: 'property', protocol: 'gtest', timeout: 300,
   env: {'RC_PARAMS': 'seed=20261130 max_success=3000 max_size=300'})
 
+test('property-probers',
+  executable('property-probers',
+    'prober_laws.cpp',
+    dependencies: [fencing_dep, gtest_dep, rapidcheck_dep]),
+  suite: 'property', protocol: 'gtest', timeout: 300,
+  env: {'RC_PARAMS': 'seed=20261225 max_success=20000 max_size=40'})
+
 test('property-codecs',
   executable('property-codecs',
     'codec_laws.cpp',

@@ -27,12 +27,14 @@ class AgentWorld final : private HostControl, private Processes {
 
   std::vector<std::string> calls;  // All that touch something: "mount /dev/d1 /mnt/d1".
   std::vector<std::string> audit;
+  std::vector<std::string> other_lines;
 
   AgentWorld() {
     network_.add_host(here_);
     network_.add_host(elsewhere_);
-    here_.set_log_sink(
-        [this](const std::string&, LogLevel, const std::string& line) { audit.push_back(line); });
+    here_.set_log_sink([this](const std::string&, LogLevel, const std::string& line) {
+      (line.starts_with("audit ") ? audit : other_lines).push_back(line);
+    });
     configuration_.volumes.push_back({kSecret, kKey, "/dev/d1", "/mnt/d1", "broker"});
     restart_agent();
   }

@@ -53,6 +53,13 @@ TEST(NodeAgent, TakesEveryStepButTheClaimAgainAfterARestartAndMountsAndStartsOnc
   EXPECT_EQ(world.report().type, ReservationType::write_exclusive);
 }
 
+TEST(NodeAgent, AnnouncesWhatChangesSomething) {
+  AgentWorld world;
+  ask(world, probe);
+  ask(world, claim);
+  EXPECT_EQ(world.other_lines, Lines{"begin /dev/d1 claim, incarnation 3"});
+}
+
 TEST(NodeAgent, RefusesWhatIsNotOfItsProber) {
   AgentWorld world;
   const auto with = [&world](auto change) {

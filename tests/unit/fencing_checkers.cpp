@@ -68,6 +68,7 @@ TEST(FenceCheckers, GhostAcksComeFromTheNodeThatHasLostTheDisk) {
     SendRecord& send = sends.sends.emplace_back();
     send.key = sends.sends.size();
     send.completed_ns = at;
+    send.physical_offset = 100 * std::ssize(sends.sends);
     send.outcome = outcome;
     send.attempts.push_back({.broker = broker, .address = address});
   };
@@ -79,6 +80,9 @@ TEST(FenceCheckers, GhostAcksComeFromTheNodeThatHasLostTheDisk) {
   add(112, 11, 0, SendOutcome::acked);
   const FenceHistory history = with({{110, holds, 1}});
   EXPECT_EQ(ghost_acks(history, sends), (std::vector<std::uint64_t>{2, 6}));
+  const FenceHistory flushed_before =
+      with({{.time_ns = 110, .kind = holds, .node = 1, .answerable_to = 600}});
+  EXPECT_EQ(ghost_acks(flushed_before, sends), (std::vector<std::uint64_t>{6}));
   LossReport loss;
   for (const std::uint64_t key : {1, 6}) loss.lost.emplace_back().key = key;
   FencingReport report;
@@ -127,6 +131,28 @@ TEST(FenceTimes, CountFromTheFaultAndOfAFailbackFromItsBegin) {
   EXPECT_EQ(masterless_ns(history, 205, 300), 15);
   EXPECT_EQ(masterless_ns(history, 205, 340), 39);
   EXPECT_EQ(masterless_ns(history, 360, 400), 0);
+}
+
+TEST(FenceTimes, AFailbackThatEndsWhereItBeganIsAnOutage) {
+  FencingReport report;
+  report.takeovers = takeovers_in(with({{101, broker_serves, 0},
+                                        {300, yielding, 0},
+                                        {305, promoting, 1},
+                                        {370, promoting, 0},
+                                        {380, broker_serves, 0}}),
+                                  {});
+  ASSERT_NE(longest_takeover(report), nullptr);
+  EXPECT_EQ(sum_of(longest_takeover(report)->stages_ns), 80);
+}
+
+TEST(FenceTimes, ADiskIsExposedOnlyWhileABrokerRuns) {
+  EXPECT_EQ(unreserved_ns(with({{110, holds_no_more, 0}, {110, holds, 1}}), 200), 0);
+  EXPECT_EQ(unreserved_ns(with({{110, holds_no_more, 0}, {117, broker_ended, 0}}), 200), 7);
+}
+
+TEST(FenceTimes, TwoMastersLastUntilOneDemotes) {
+  EXPECT_EQ(two_masters_ns(with({{101, master, 0}, {110, demoting, 0}, {113, master, 1}}), 200), 0);
+  EXPECT_EQ(two_masters_ns(with({{101, master, 0}, {110, master, 1}, {113, demoting, 0}}), 200), 3);
 }
 
 }  // namespace

@@ -133,6 +133,19 @@ TEST(FenceShadow, LeavesAClaimInDoubtToItsPeerWhereClaimsWait) {
   EXPECT_EQ(where_they_abort.steps(), 4);
 }
 
+TEST(FenceShadow, CountsAClaimInDoubtOnceTheDiskHasQuiesced) {
+  FenceRules rules = kRules;
+  rules.claims_wait = true;
+  rules.quiesce = Duration::s(30);
+  for (const FenceView view : {FenceView{kOwn, kOwn},
+                               {kOwn, FenceKey{1, 1, 6}, {}, kOwn},
+                               {FenceKey{1, 0, 6}, kOwn, FenceKey{1, 0, 6}}}) {
+    Node node(rules);
+    node.view = view;
+    EXPECT_EQ(node.steps(), 1 + 30);
+  }
+}
+
 TEST(FenceMaster, LapsesAfterAWindowAndKillsItsBrokerAtOnceIfItIsFenced) {
   Node node;
   node.become_master();
@@ -153,6 +166,27 @@ TEST(FenceMaster, YieldsOnlyToAPreferredNodeThatKeepsShowingLife) {
   EXPECT_EQ(node.steps(), kStays);
   EXPECT_EQ(node.steps([&] { ++node.view.peer->incarnation; }), 11);
   EXPECT_EQ(node.machine.step(), stop_service);
+}
+
+TEST(FenceMaster, WaitsTwiceAsLongAfterEachFailbackThatDidNotLast) {
+  FenceRules rules = kRules;
+  rules.failback = Duration::s(10);
+  Node node(rules);
+  const auto wait_before_a_term_of = [&node](int renewals) {
+    node.become_master();
+    node.view.peer = kPeer;
+    const int waited = node.steps([&] { ++node.view.peer->incarnation; }) - 1;
+    node.go_to(probe);
+    node.view = {kPeer, kOwn, kPeer};
+    for (int i = 0; i < renewals; ++i, node.take()) ++node.leases[0]->version;
+    return waited;
+  };
+  EXPECT_EQ(wait_before_a_term_of(0), 10);
+  EXPECT_EQ(wait_before_a_term_of(5), 20);
+  EXPECT_EQ(wait_before_a_term_of(40), 40);
+  EXPECT_EQ(wait_before_a_term_of(0), 10);
+  node.now = node.now + Duration::s(30);  // An attempt that takes longer than its wait.
+  EXPECT_GT(wait_before_a_term_of(0), 60);
 }
 
 }  // namespace

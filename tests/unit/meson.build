@@ -281,6 +281,7 @@ test('unit-fencing',
     'fencing_agent.cpp',
     'fencing_checkers.cpp',
     'fencing_machine.cpp',
+    'fencing_reservation.cpp',
     dependencies: [fencing_dep, reports_fencing_dep, sim_disk_dep, sim_net_dep, gtest_dep, unoptimised_dep]),
   suite: 'unit', protocol: 'gtest', timeout: 300)
 

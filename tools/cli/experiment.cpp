@@ -106,6 +106,12 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options) {
   scenarios::check_pools(experiment);
   experiment.facts.version = kVersion;
   experiment.facts.assumed = scenarios::assumptions_of(experiment.drill);
+  for (const scenarios::Cell& cell : experiment.cells) {
+    for (std::string& line : scenarios::reservation_assumptions(drill_of(experiment, cell))) {
+      std::vector<std::string>& assumed = experiment.facts.assumed;
+      if (std::ranges::count(assumed, line) == 0) assumed.push_back(std::move(line));
+    }
+  }
   for (std::string& line : scenarios::pool_assumptions(experiment)) {
     experiment.facts.assumed.push_back(std::move(line));
   }
