@@ -3,8 +3,12 @@
 namespace drydock {
 namespace {
 
-// A peer registers once in a probe interval, which is far longer than one attempt takes.
-constexpr int kMarkAttempts = 3;
+// To remove a peer whose key changes meanwhile. It does so at most twice in a row.
+constexpr int kAttempts = 3;
+
+bool is_left(FenceKey victim, const FenceView& view) {
+  return view.peer && view.peer->plain() == victim.plain();
+}
 
 }  // namespace
 
@@ -80,7 +84,22 @@ Task<Result<void>> AgentReservation::claim(FenceKey key, std::optional<FenceKey>
     Result<void> passed = co_await preempt(key, plain);
     if (!passed && passed.error() != ErrorCode::reservation_conflict) co_return passed;
   }
-  co_return co_await preempt(key, *victim);
+  Result<void> preempted = co_await preempt(key, *victim);
+  if (!preempted || !keeps_first_key_) co_return preempted;
+  co_return co_await finish_claim(key, *victim);
+}
+
+// A victim that has set its bit at that moment has lost the reservation and kept its registration.
+// Its `mark` fails; if this claim did too, nobody would go on.
+Task<Result<void>> AgentReservation::finish_claim(FenceKey key, FenceKey victim) {
+  for (int attempt = 0; attempt < kAttempts; ++attempt) {
+    Result<FenceView> view = co_await look();
+    if (!view) co_return view.error();
+    if (!view->holds() || !is_left(victim, *view)) break;
+    Result<void> removed = co_await preempt(key, *view->peer);
+    if (!removed) co_return removed;
+  }
+  co_return Result<void>();
 }
 
 Task<Result<void>> AgentReservation::confirm(FenceKey key, std::optional<FenceKey> victim) {
@@ -93,8 +112,8 @@ Task<Result<void>> AgentReservation::confirm(FenceKey key, std::optional<FenceKe
     view = again;
   }
   if (!view) co_return view.error();
-  const bool victim_is_left = victim && view->peer && view->peer->plain() == victim->plain();
-  if (view->holder != key || victim_is_left) co_return ErrorCode::reservation_conflict;
+  if (view->holder != key || (victim && is_left(*victim, *view)))
+    co_return ErrorCode::reservation_conflict;
   co_return Result<void>();
 }
 
@@ -112,7 +131,7 @@ Task<Result<void>> AgentReservation::mark(FenceKey key) {
 // the peer with its plain key, since that command may pass the reservation.
 Task<Result<void>> AgentReservation::mark_alone(FenceKey key, FenceView view) {
   const FenceKey plain = key.plain();
-  for (int attempt = 0; attempt < kMarkAttempts && view.holds(); ++attempt) {
+  for (int attempt = 0; attempt < kAttempts && view.holds(); ++attempt) {
     if (view.peer) {
       Result<void> cleared = co_await set_key(view.own, plain);
       if (!cleared) co_return cleared;

@@ -41,6 +41,7 @@ class AgentReservation {
   Task<Result<void>> set_key(std::optional<FenceKey> present, FenceKey key);
   Task<Result<void>> preempt(FenceKey key, FenceKey victim);
   Task<Result<void>> remove_bystander(FenceKey key, FenceKey bystander);
+  Task<Result<void>> finish_claim(FenceKey key, FenceKey victim);
   Task<Result<void>> mark_alone(FenceKey key, FenceView view);
   ReservationType type() const;
 

@@ -69,6 +69,8 @@ int interrupted_recoveries(sim::ReservationOptions target, bool keeps_first_key)
     agents.begin(1, Duration::us(400),
                  [](AgentReservation& it) { return it.claim(kPeer, kHolder); });
     agents.run();
+    const bool peer_has_won = agents.succeeded[1] && agents.view(1) == FenceView{kPeer, kPeer};
+    EXPECT_TRUE(agents.succeeded[0] || peer_has_won) << race;
     begun += agents.succeeded[0];
     interrupted += agents.succeeded[0] && !agents.view(0).holds();
   }
