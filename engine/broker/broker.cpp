@@ -344,8 +344,10 @@ class Broker : private FrameServer::Handler, private HeldPulls::Waker, private A
                             as_byte_span(table));
     }
     if (request.is(RequestCode::check_store_health)) {
-      const ResponseCode health =
-          store_.failed() ? ResponseCode::system_error : ResponseCode::success;
+      const bool blind = store_.configuration().bugs.has(SeededBug::lease_ignores_data_path);
+      const ResponseCode health = store_.failed() || (store_.hangs() && !blind)
+                                      ? ResponseCode::system_error
+                                      : ResponseCode::success;
       return encode_answer(request.head, health, "");
     }
     if (request.is(RequestCode::get_all_consumer_offset)) return whole(request, offsets_);

@@ -86,6 +86,10 @@ Task<Result<void>> CommitLog::close_last_file(Worker& worker) {
   co_return closed;
 }
 
+Duration CommitLog::flushing_for() const {
+  return flushing_since_ ? context_.clock.now() - *flushing_since_ : Duration();
+}
+
 Duration CommitLog::lock_held_for() const {
   return locked_since_ ? context_.clock.now() - *locked_since_ : Duration();
 }
@@ -303,7 +307,9 @@ Task<Result<void>> CommitLog::flush(Worker& worker, std::int32_t least_pages) {
   if (file->needs_flush(least_pages)) {
     co_await context_.chaos.reach(CrashPoint::store_before_flush);
     if (least_pages == 0 || !bugs_.has(SeededBug::lazy_flush_syncs_nothing)) {
+      flushing_since_ = context_.clock.now();
       Result<void> synced = co_await file->force(worker);
+      flushing_since_.reset();
       if (!synced) outcome = flush_failed(file->start + readable, synced.error());
     }
     if (stopped_ || (!outcome && outcome.error().code() == ErrorCode::cancelled)) co_return outcome;

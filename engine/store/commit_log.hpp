@@ -123,6 +123,8 @@ class CommitLog {
 
   // How long the present holder has had the put lock; zero if nobody has it.
   Duration lock_held_for() const;
+  // How long the present `flush` has waited for the disk; zero if none does.
+  Duration flushing_for() const;
 
   LogFiles& files() { return files_; }
   const LogFiles& files() const { return files_; }
@@ -157,6 +159,7 @@ class CommitLog {
   Event grew_;
   Event advanced_;
   std::optional<MonotonicTime> locked_since_;
+  std::optional<MonotonicTime> flushing_since_;
   PhysicalOffset flushed_to_;
   PhysicalOffset committed_to_;
   bool commit_failing_ = false;  // The last commit failed; the log has said so.

@@ -182,6 +182,10 @@ class MessageStore {
   bool writable() const;
   // Whether it has stopped itself after an error: only a new start makes it writable again.
   bool failed() const { return log_.stopped() || dispatcher_.given_up() || queue_flush_.stopped(); }
+  // Whether a flush of the log, or an append, has been under way for longer than syncFlushTimeout.
+  bool hangs() const {
+    return std::max(log_.flushing_for(), log_.lock_held_for()) > configuration_.sync_flush_timeout;
+  }
   // As long as it lives, puts to the topic are answered with service_not_available.
   class ClosedTopic {
    public:

@@ -216,7 +216,7 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host, sim:
     sim::DiskFault effect = disk_fault_of(fault.kind, fault.trouble);
     if (reach == Reach::this_host) effect.commands.host = targets_.host(host).id().value();
     if (const std::optional<DiskRange>& range = fault.trouble.range) {
-      effect.commands.ranges = targets_.bytes_of(host, *range);
+      effect.commands.ranges = targets_.bytes_of(host, *disk, *range);
       if (effect.commands.ranges.empty()) return nullptr;
     }
     const sim::DiskFaultId trouble = disk->begin(std::move(effect));

@@ -42,8 +42,9 @@ class Targets {
   virtual sim::Host& host(const std::string& name) = 0;
   // The disk of a host; null if it has none, or has lost it for good.
   virtual sim::SimDisk* disk(const std::string& host) = 0;
-  // The bytes of the host's disk that a range means now; none if there are none.
+  // The bytes of this disk of the host that a range means now; none if there are none.
   virtual std::vector<sim::CommandSet::Range> bytes_of(const std::string& host,
+                                                       const sim::SimDisk& disk,
                                                        const DiskRange& range) = 0;
   // Somebody else takes room of the file system on the host's disk until `used_percent` of it are
   // in use; false if they are already. `fault` is the number by which `empty` gives it back. The

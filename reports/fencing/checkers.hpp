@@ -25,8 +25,9 @@ std::int64_t count_dual_writers(const FenceHistory& history);
 // reservation at any time of that promotion.
 std::int64_t count_unfenced_takeovers(const FenceHistory& history);
 
-// Renewals of a Master with a write that had been stuck for a whole window. The first of a row does
-// not count: the prober may have stood still between its proof and its write.
+// Renewals of a Master with a write that had hung for a whole window; one that is only slow has no
+// bound. The first of a row does not count: the prober may have stood still between its proof and
+// its write.
 std::int64_t count_blind_renewals(const FenceHistory& history);
 
 // The keys of sends whose SEND_OK came from a node that the other one had taken the disk from, in

@@ -37,7 +37,7 @@ struct FenceEvent {
   std::int64_t time_ns = 0;
   Kind kind = Kind::holds;
   std::size_t node = 0;
-  // Of lease_written: for how long the shared disk had had a write of that node without ending it.
+  // Of lease_written: for how long the shared disk had had a hung write of that node.
   std::int64_t stuck_ns = 0;
   // Of holds: up to this physical offset the other node's broker had done what SEND_OK stands for.
   std::int64_t answerable_to = 0;

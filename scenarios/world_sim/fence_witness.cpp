@@ -56,7 +56,7 @@ void FenceWitness::written(const sim::SimDisk& disk, const sim::DiskCommand& wri
   if (&disk != lease_disk_ || inside < 0 || inside >= kProbeAreaBytes) return;
   const std::size_t node = write.host() == nodes_[0].host->id().value() ? 0 : 1;
   note(Kind::lease_written, node);
-  history_.events.back().stuck_ns = disk_.oldest_write_of(nodes_[node].host->id()).count_ns();
+  history_.events.back().stuck_ns = disk_.oldest_hung_write_of(nodes_[node].host->id()).count_ns();
 }
 
 void FenceWitness::hear(std::size_t node, EventName name, std::int64_t a, std::int64_t b) {

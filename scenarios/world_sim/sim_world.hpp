@@ -126,7 +126,7 @@ class SimWorld : public faults::Targets, public sim::HostListener {
   sim::SimProcess* process(const std::string& name) override;
   sim::Host& host(const std::string& name) override;
   sim::SimDisk* disk(const std::string& host) override;
-  std::vector<sim::CommandSet::Range> bytes_of(const std::string& host,
+  std::vector<sim::CommandSet::Range> bytes_of(const std::string& host, const sim::SimDisk& disk,
                                                const faults::DiskRange& range) override;
   bool fill(const std::string& host, std::size_t fault, std::int32_t used_percent) override;
   void empty(const std::string& host, std::size_t fault) override;

@@ -71,16 +71,24 @@ sim::SimDisk* SimWorld::disk(const std::string& host) {
 }
 
 std::vector<sim::CommandSet::Range> SimWorld::bytes_of(const std::string& host,
+                                                       const sim::SimDisk& disk,
                                                        const faults::DiskRange& range) {
   constexpr std::int64_t kEnd = std::numeric_limits<std::int64_t>::max();
   const std::int64_t end = range.size_bytes ? range.from_bytes + *range.size_bytes : kEnd;
   if (range.file.empty()) return {{range.from_bytes, end}};
   std::vector<sim::CommandSet::Range> bytes;
   const Machine& on = machine(host);
-  if (on.disk == nullptr || on.files == nullptr) return bytes;  // Files of a shared disk: nobody's.
+  if (on.files == nullptr) return bytes;
+  // A shared disk is mounted at the first name of the path, if at all.
+  const std::string point = on.disk == nullptr ? range.file.substr(0, range.file.find('/', 1)) : "";
+  const auto shared = point.empty() ? nullptr : on.files->mounted_at(point);
+  if (on.disk == nullptr &&
+      (shared == nullptr || &shared->path.disk() != &disk || point == range.file))
+    return bytes;
+  sim::Mount& mount = shared ? *shared->mount : on.files->mount();
   const std::int64_t page = sim::kPageBytes;
   const sim::PageRange pages{range.from_bytes / page, end == kEnd ? kEnd : (end + page - 1) / page};
-  for (const sim::BlockRun& run : on.files->mount().blocks_of(range.file, pages)) {
+  for (const sim::BlockRun& run : mount.blocks_of(range.file.substr(point.size()), pages)) {
     bytes.push_back({run.block * page, (run.block + run.count) * page});
   }
   return bytes;

@@ -128,8 +128,9 @@ class SimDisk final : private ThrottleLine::Exit {
   OwnershipAudit& ownership() { return ownership_; }
   // One at a time; it lives for as long as commands complete.
   void set_witness(DiskWitness& witness) { witness_ = &witness; }
-  // For how long the device has had the oldest write for which the host waits; 0: there is none.
-  Duration oldest_write_of(HostId host);
+  // For how long the device has had the oldest hung write for which the host waits; 0: there is
+  // none.
+  Duration oldest_hung_write_of(HostId host);
   // The device loses a registration and tells nobody; with that of the holder goes the reservation.
   // It offers reservations.
   void forget_registrant(const Registrant& registrant);

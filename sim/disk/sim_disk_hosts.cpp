@@ -32,11 +32,11 @@ BlockQueue& SimDisk::queue_of(HostId host) {
   return *queue;
 }
 
-Duration SimDisk::oldest_write_of(HostId host) {
+Duration SimDisk::oldest_hung_write_of(HostId host) {
   std::int64_t since = kernel_.now();
   for_each_command([host, &since](DiskCommand& command) {
     if (command.host_ != host.value() || command.command_ != DiskCommand::Kind::write) return;
-    if (command.sent_ && command.path_ != nullptr) since = std::min(since, command.sent_at_);
+    if (command.held_ && command.path_ != nullptr) since = std::min(since, command.sent_at_);
   });
   return Duration::ns(kernel_.now() - since);
 }

@@ -55,7 +55,7 @@ class Cluster : public Targets {
   sim::Host& host(const std::string&) override { return host_; }
   sim::SimDisk* disk(const std::string& host) override { return host == "h" ? &disk_ : nullptr; }
   // "/f" is in block 1, "/empty" nowhere.
-  std::vector<sim::CommandSet::Range> bytes_of(const std::string&,
+  std::vector<sim::CommandSet::Range> bytes_of(const std::string&, const sim::SimDisk&,
                                                const DiskRange& range) override {
     if (range.file == "/empty") return {};
     if (range.file == "/f") return {{sim::kPageBytes, 2 * sim::kPageBytes}};
