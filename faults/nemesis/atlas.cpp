@@ -8,9 +8,6 @@ namespace {
 
 using enum Guarantee;
 
-// Commands of milliseconds then stay below the 30 s of nvme_core.io_timeout.
-constexpr std::int64_t kSlowerAtMost = 1'000;
-
 std::optional<Duration> begin_of(const Fault& fault) {
   const auto* const at = std::get_if<AtTime>(&fault.when);
   return at == nullptr ? std::nullopt : std::optional(at->since_armed);

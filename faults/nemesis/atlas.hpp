@@ -13,6 +13,9 @@
 
 namespace drydock::faults {
 
+// Commands of milliseconds then stay below the 30 s of nvme_core.io_timeout.
+inline constexpr std::int64_t kSlowerAtMost = 1'000;
+
 // No plan suspends that only what was sent and not refused is stored, nor a property of the engine.
 enum class Guarantee : std::uint8_t {
   durability,   // What was acknowledged can be read.

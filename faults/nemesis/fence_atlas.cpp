@@ -30,6 +30,16 @@ bool outlasts_late_writes(const Fault& cut, const Plan& plan, const Arena& arena
          std::ranges::all_of(arena.volumes, has_one_link);
 }
 
+// Factors multiply, and a broker may move to any host.
+std::int64_t slowness_of(const Plan& plan) {
+  std::int64_t factor = 1;
+  for (const Fault& fault : plan.faults) {
+    if (fault.kind == disk_slow)
+      factor = std::min(factor * fault.trouble.factor, kSlowerAtMost + 1);
+  }
+  return factor;
+}
+
 // Empty if no fence is needed that the design lacks.
 std::string why_unsafe(const Fault& fault, const Plan& plan, const Arena& arena) {
   switch (fault.kind) {
@@ -44,6 +54,9 @@ std::string why_unsafe(const Fault& fault, const Plan& plan, const Arena& arena)
           std::ranges::count(plan.faults, disk_cut, &Fault::kind) == 0)
         return "";
       return "no claim waits for the late writes of an identifier that is no longer registered";
+    case disk_slow:
+      if (slowness_of(plan) <= kSlowerAtMost) return "";
+      return "a disk may be so slow that its commands outlast the fault, and any time to quiesce";
     case cache_dirty:
       if (fault.when == Trigger(AtTime{}) &&
           std::ranges::count(plan.faults, host_pause, &Fault::kind) == 0)

@@ -240,6 +240,7 @@ void SimWorld::wipe(const std::string& host) {
 
 void SimWorld::restart(const std::string& name) {
   Service* const found = service(name);
+  if (found != nullptr && found->of_agent) return;  // Only its node agent starts it.
   sim::SimProcess* const life = process(name);
   if (life != nullptr && !life->ending() && life->context().terminate.is_set()) {
     found->start_when_ended = true;
