@@ -86,9 +86,15 @@ class Behaviour {
   bool faithful(BehaviourSwitch which) const { return !hardened(which); }
   bool follows(RocketMqRelease release) const { return release_ == release; }
 
+  // With legacy timing, the engine waits, retries and saves exactly as in Drydock 0.1, even where
+  // RocketMQ differs. It exists so that a stored drydock-repro-2 file replays as it was recorded.
+  void use_legacy_timing() { legacy_timing_ = true; }
+  bool legacy_timing() const { return legacy_timing_; }
+
  private:
   std::bitset<static_cast<std::size_t>(BehaviourSwitch::count_)> hardened_;
   RocketMqRelease release_ = RocketMqRelease::v5_3_3;
+  bool legacy_timing_ = false;
 };
 
 }  // namespace drydock

@@ -29,6 +29,7 @@
 #include "engine/types/time.hpp"
 #include "faults/plan/fault.hpp"
 #include "reports/record/drill_result.hpp"
+#include "scenarios/src/drill/timing.hpp"
 
 namespace drydock::scenarios {
 
@@ -450,6 +451,7 @@ struct Drill {
   const HaRules* ha = nullptr;      // The HA mode. The loader sets it.
   std::vector<FenceProgramSpec> fence_programs;
   BehaviourSpec behaviour;
+  TimingProfile timing;
   std::vector<TopicSpec> topics;  // Only the declared ones.
   std::vector<ProducerSpec> producers;
   std::vector<ConsumerSpec> consumers;

@@ -1,0 +1,33 @@
+// A timing profile: how long it takes to start and to stop RocketMQ's processes. The file format is
+// described in docs/timing.md.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "engine/types/time.hpp"
+
+namespace drydock::scenarios {
+
+// Measured times, in ascending order. A run draws a quantile and interpolates between its two
+// neighbours, so one sample is a constant and two are a uniform range. No sample means no time.
+using TimeSamples = std::vector<Duration>;
+
+struct TimingProfile {
+  std::string source;  // Where the times come from, in one line for reports.
+  // From the launch until the process accepts connections, with an almost empty store and without
+  // heap pre-touch.
+  TimeSamples broker_start;
+  TimeSamples name_server_start;
+  TimeSamples broker_stop;  // From SIGTERM until the process has exited.
+  // How fast a JVM with -XX:+AlwaysPreTouch touches its heap. If it is 0, that takes no time.
+  std::int64_t pre_touch_bytes_per_second = 0;
+  // Selects the timing of Drydock 0.1. The other members are then empty.
+  bool legacy = false;
+};
+
+// Returns the content of a profile file. Members without a value are left out, and so keep their
+// defaults when the file is read.
+std::string text_of(const TimingProfile& profile);
+
+}  // namespace drydock::scenarios
