@@ -1,0 +1,67 @@
+// Runs a drill on Linux with Apache RocketMQ's own name server, brokers and Java client. The
+// phases, the faults, the read-back and the checkers are those of every other run.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/record/run_result.hpp"
+#include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/world_linux/scratch_directory.hpp"
+
+namespace drydock::scenarios {
+
+// A JDK and one release of RocketMQ. All paths are absolute.
+struct RocketMqInstall {
+  std::string java;        // The `java` program of a JDK. A JRE cannot compile the client.
+  std::string class_path;  // The broker, the name server, the client and their dependencies.
+  std::string version;     // For example "5.3.3".
+  std::string cache;       // A writable directory, which keeps the compiled client between runs.
+};
+
+// One measured start or stop of a server.
+struct ProcessTime {
+  enum class Step : std::uint8_t {
+    broker_start,       // From the launch until the port accepts connections.
+    name_server_start,  // From the launch until the port accepts connections.
+    broker_stop,        // From SIGTERM until the process has exited.
+  };
+  Step step = Step::broker_start;
+  // True for a start with the whole cluster, when all JVMs compete for the processors, and for the
+  // stop of such an incarnation. False for a later incarnation.
+  bool first = false;
+  Duration time;
+};
+
+struct RocketMqRun {
+  reports::RunResult result;
+  std::vector<ProcessTime> times;
+};
+
+// Gives each broker for which the scenario states neither `jvm` nor `heap` a heap of 512 MiB
+// without pre-touch. Call this before the runs of both worlds, so that they use the same values.
+void use_small_heaps(Experiment& experiment);
+
+// Returns why RocketMQ cannot reproduce the cell on any machine, such as "the fault
+// host.power-loss", or nothing.
+std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, const Cell& cell);
+
+// Returns what this machine lacks for the cell (a free port, root for a partition) in one line with
+// a remedy, or nothing.
+std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell);
+
+// Returns true if each run gets its own network namespace. Only then can runs overlap in time.
+bool rocketmq_runs_are_isolated();
+
+// Compiles the Java client into the cache, unless it is there. Call this once before the runs.
+// Throws InputError with one line.
+void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& scratch);
+
+// Runs one (cell, seed) and judges it. The cell must have passed both checks above. Call this in a
+// worker process, as `run_on_linux`: the caller may be left in a network namespace. A JVM that
+// cannot start gives the verdict `harness`, with the reason in the note.
+RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
+                            const ScratchDirectory& scratch, const RocketMqInstall& install);
+
+}  // namespace drydock::scenarios
