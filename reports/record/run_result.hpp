@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -505,6 +506,8 @@ struct RunResult {
   std::vector<TakeoverFacts> takeovers;                 // One per standby.
   std::optional<FencingReport> fencing = std::nullopt;  // None: no broker is fenced.
   std::set<Probe> missing_probes = {};                  // Empty in simulation.
+  // How many sends ended with each result: "acked", or a name of SendDetail such as "timed-out".
+  std::map<std::string, std::int64_t> statuses = {};
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

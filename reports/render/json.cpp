@@ -488,6 +488,7 @@ Json json_of(const RunResult& run) {
                  {"foreign_writes", run.ownership.foreign_writes}}},
                {"needless_scan_bytes", run.needless_scan_bytes},
                {"takeovers", takeovers}};
+  json["statuses"] = run.statuses;
   for (const Probe probe : run.missing_probes) json["missing_probes"].push_back(name_of(probe));
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));
   if (run.fencing) json["fencing"] = json_of(*run.fencing);
@@ -666,6 +667,7 @@ RunResult run_from_json(const std::string& text) {
   run.ownership = {json.at("ownership").at("stale_reads"),
                    json.at("ownership").at("foreign_writes")};
   run.needless_scan_bytes = json.at("needless_scan_bytes");
+  run.statuses = json.value("statuses", decltype(run.statuses)());
   for (const Json& each : json.at("takeovers")) run.takeovers.push_back(takeover_from(each));
   return run;
 }

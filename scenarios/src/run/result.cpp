@@ -245,6 +245,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     if (!cause.empty()) run.note = run.note.empty() ? cause : cause + "; " + run.note;
   }
   run.plan = text_of(plan);
+  run.statuses = cluster.recorder.statuses();
   run.faults = fault_facts(cluster, plan);
   const std::int64_t calm_until_ns = calm_until(run.faults, times.settle_ns);
   run.needless_scan_bytes = needless_scan_bytes(cluster, calm_until_ns);

@@ -94,6 +94,7 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
                              broker_at_ ? broker_at_(attempt.broker) : -1, attempt.broker.address});
   }
   ++completed_;
+  ++sends_by_detail_[outcome.detail];
   send.completed_ns = now_();
   send.invoked_by_completion = history_.sends.size();
   send.outcome = outcome_of(outcome.status);
@@ -105,6 +106,14 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
   latest_acked_invocation_ns_ = std::max(latest_acked_invocation_ns_, send.invoked_ns);
   std::int64_t& in_group_ns = latest_acked_by_group_ns_[history_.group_of(send)];
   in_group_ns = std::max(in_group_ns, send.invoked_ns);
+}
+
+std::map<std::string, std::int64_t> Recorder::statuses() const {
+  std::map<std::string, std::int64_t> counts;
+  for (const auto& [detail, count] : sends_by_detail_) {
+    counts.emplace(detail == SendDetail::none ? "acked" : name_of(detail), count);
+  }
+  return counts;
 }
 
 std::int64_t Recorder::latest_acked_in_every_group_ns() const {

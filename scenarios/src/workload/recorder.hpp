@@ -61,6 +61,8 @@ class Recorder {
 
   // Why the sends failed that ended before the first acknowledgement.
   const SendFailures& early_failures() const { return early_failures_; }
+  // Returns RunResult::statuses.
+  std::map<std::string, std::int64_t> statuses() const;
   const reports::History& history() const { return history_; }
   const reports::DeliveryChecker& deliveries() const { return deliveries_; }
   const reports::LedgerChecker& ledger() const { return ledger_; }
@@ -72,6 +74,7 @@ class Recorder {
   reports::DeliveryChecker deliveries_;
   reports::LedgerChecker ledger_;
   SendFailures early_failures_;
+  std::map<SendDetail, std::int64_t> sends_by_detail_;
   std::int64_t latest_acked_invocation_ns_ = -1;
   std::map<std::int32_t, std::int64_t> latest_acked_by_group_ns_;
   std::int64_t completed_ = 0;
