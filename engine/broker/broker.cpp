@@ -91,6 +91,9 @@ class Broker : private FrameServer::Handler,
     if (is_slave() && configuration_.broker_id <= 0) {
       co_return failed("a slave's brokerId must be larger than 0", ErrorCode::invalid_argument);
     }
+    if (!configuration_.store.behaviour.legacy_timing()) {
+      context_.observer.event(EventName::broker_loading, 0);
+    }
     Result<void> topics = co_await topics_file_.load(worker_);
     if (!topics) co_return failed("the topics can't be loaded", topics.error());
     Result<void> offsets = co_await offsets_file_.load(worker_);

@@ -43,6 +43,7 @@ std::string_view name_of(EventName name) {
     case EventName::fence_promoting: return "fence.promoting";
     case EventName::fence_master: return "fence.master";
     case EventName::fence_demoting: return "fence.demoting";
+    case EventName::broker_loading: return "broker.loading";
     case EventName::count_: break;
   }
   return "unnamed";

@@ -49,6 +49,7 @@ enum class EventName : std::uint16_t {
   fence_promoting,           // a: the same
   fence_master,              // a: the same
   fence_demoting,            // a: the same
+  broker_loading,            // The process has started, and now begins to read its files.
   count_,
 };
 

@@ -82,6 +82,15 @@ MetricValue longer_outage(const RunResult& run, const Expectation&) {
   return std::max(*run.rto.fault_ns, *run.rto.client_ns);
 }
 
+MetricValue time_in_stage(const RunResult& run, const Expectation& expectation) {
+  if (!run.rto.stages_ns || !run.rto.detailed_stages_ns) return std::nullopt;
+  const std::vector<std::string_view> names = stage_names();
+  const auto index =
+      static_cast<std::size_t>(std::ranges::find(names, expectation.stage) - names.begin());
+  return index < kStages ? run.rto.stages_ns->at(index)
+                         : run.rto.detailed_stages_ns->at(index - kStages);
+}
+
 std::string_view why_no_steady_rate(const RunResult& run, const Expectation&) {
   const Steady steady = run.rto.steady;
   const bool unknown = steady == Steady::no_baseline || steady == Steady::load_too_short;
@@ -368,6 +377,14 @@ constexpr MetricDef kOutages[] = {
      .needs = kOutage,
      .if_false = Verdict::slo,
      .unmeasured = why_no_steady_rate},
+    {.metric = Metric::stage,
+     .name = "stage.NAME",
+     .description = "The part of `rto.fault` that was spent in one [stage](scenarios.md#stages), "
+                    "such as `stage.process_start` or `stage.recover`.",
+     .value = time_in_stage,
+     .unit = Unit::time_or_never,
+     .needs = kOutage,
+     .if_false = Verdict::slo},
 };
 
 constexpr MetricDef kBrokerGroups[] = {
@@ -671,7 +688,18 @@ std::string_view name_of(Metric metric) {
   return metric < Metric::count_ ? definition_of(metric).name : "unnamed";
 }
 
+std::vector<std::string_view> stage_names() {
+  std::vector<std::string_view> names;
+  names.reserve(kStages + kDetailedStages);
+  for (std::size_t i = 0; i < kStages; ++i) names.push_back(name_of(static_cast<Stage>(i)));
+  for (std::size_t i = 0; i < kDetailedStages; ++i) {
+    names.push_back(name_of(static_cast<DetailedStage>(i)));
+  }
+  return names;
+}
+
 std::string quantity_of(const Expectation& expectation) {
+  if (expectation.metric == Metric::stage) return "stage." + expectation.stage;
   std::string name(name_of(expectation.metric));
   if (is_of_waits(expectation.metric)) {
     const std::string_view kPlace = "PLACE";
@@ -716,7 +744,7 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
   std::map<Metric, MetricValue> values;
   if (run.verdict == Verdict::harness) return values;
   for (const MetricDef* const row : kDefinitions) {
-    if (row->needs_owner() || row->owner == Owner::waiter) continue;
+    if (row->needs_owner() || row->owner == Owner::waiter || row->metric == Metric::stage) continue;
     // The run alone does not say whether these two needs were met.
     if (row->has(kExpectation) || row->has(kInventory)) continue;
     if (row->owner == Owner::group && run.groups.empty()) continue;

@@ -77,6 +77,8 @@ const MetricDef& definition_of(Metric metric);
 std::string_view text_of(MetricDef::Owner owner);
 
 std::string_view name_of(Metric metric);
+// Returns what can follow "stage.": the names of the ten stages, then of the detailed ones.
+std::vector<std::string_view> stage_names();
 // Returns the metric with its wait site and owner: "wait.journal.longest of broker-a".
 std::string quantity_of(const Expectation& expectation);
 // Returns a text such as "acked_loss = 0 in every run".
@@ -86,7 +88,7 @@ std::string text_of(const Expectation& expectation);
 std::optional<Probe> missing_probe(const Expectation& expectation, const RunResult& run);
 // Returns why the run cannot measure the expectation's metric, or an empty string.
 std::string_view why_unmeasured(const Expectation& expectation, const RunResult& run);
-// Returns the metrics that the run has measured and that need no owner, wait site,
+// Returns the metrics that the run has measured and that need no owner, wait site, stage,
 // inventory or expectation.
 std::map<Metric, MetricValue> cluster_metrics(const RunResult& run);
 // Returns the properties that must always hold and that were false in the run.

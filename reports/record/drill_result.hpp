@@ -79,6 +79,7 @@ enum class Metric : std::uint8_t {
   group_acked_loss,
   group_outage,
   deleted_with_topic,
+  stage,
   count_,
 };
 
@@ -122,6 +123,7 @@ struct Expectation {
   // The number of seeds that the drill declares. With fewer runs than that, a lower bound over
   // several runs that is not met is left open, because the remaining seeds could still meet it.
   std::int64_t seeds_of_drill = 1;
+  std::string stage = {};  // For Metric::stage, the name of a Stage or of a DetailedStage.
 
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };

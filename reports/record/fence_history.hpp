@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/types/fence_steps.hpp"
 #include "reports/record/run_result.hpp"
 
 namespace drydock::reports {
@@ -33,6 +34,9 @@ struct FenceEvent {
     master,
     demoting,
     yielding,  // Demoting, for a failback.
+    prober_started,
+    broker_loading,  // The JVM has started, and the broker begins to load its store.
+    step_ended,      // A step of a promotion has succeeded or failed.
   };
   std::int64_t time_ns = 0;
   Kind kind = Kind::holds;
@@ -41,6 +45,8 @@ struct FenceEvent {
   std::int64_t stuck_ns = 0;
   // Of holds: up to this physical offset the other node's broker had done what SEND_OK stands for.
   std::int64_t answerable_to = 0;
+  FenceStep step = FenceStep::probe;  // This and `outcome` apply to step_ended only.
+  StepOutcome outcome = StepOutcome::ok;
 };
 
 // Whether a prober that was Promoting or Master is so no longer.

@@ -1,4 +1,5 @@
 reports_record_lib = static_library('reports-record',
+  'detailed_stage.cpp',
   'expiry.cpp',
   'log_origins.cpp',
   'names.cpp',

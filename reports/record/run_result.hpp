@@ -13,6 +13,7 @@
 
 #include "engine/types/run_properties.hpp"
 #include "engine/types/wait_place.hpp"
+#include "reports/record/detailed_stage.hpp"
 #include "reports/record/operations.hpp"
 
 namespace drydock::reports {
@@ -289,6 +290,15 @@ struct RtoReport {
   std::optional<std::int64_t> steady_ns;
   Steady steady = Steady::no_baseline;  // Why `steady_ns` is there, or is not.
   std::int64_t longest_stall_ns = 0;    // The longest send after the fault.
+  // These two add up to exactly `fault_ns` and `client_ns`, and are set if those are.
+  std::optional<DetailedStageTimes> detailed_stages_ns = std::nullopt;
+  std::optional<DetailedStageTimes> client_stages_ns = std::nullopt;
+
+  // Returns the stages of the longer of the two outages. After a SIGTERM, for example, the broker
+  // may acknowledge one more send, and then only `client_ns` covers the restart.
+  const std::optional<DetailedStageTimes>& stages_of_longer_outage() const {
+    return fault_ns && client_ns > fault_ns ? client_stages_ns : detailed_stages_ns;
+  }
 
   friend bool operator==(const RtoReport&, const RtoReport&) = default;
 };
@@ -414,6 +424,17 @@ struct TakeoverFacts {
   friend bool operator==(const TakeoverFacts&, const TakeoverFacts&) = default;
 };
 
+// An attempt at a takeover that ended before its broker served.
+struct FailedAttempt {
+  std::string host;
+  std::string step;  // The name of a FenceStep.
+  // The name of a StepOutcome, or "interrupted" if the prober ended during the step.
+  std::string outcome;
+  std::int64_t failed_ns = 0;
+
+  friend bool operator==(const FailedAttempt&, const FailedAttempt&) = default;
+};
+
 // A node has become the Master of a fenced broker, other than at the start of the run.
 struct FencedTakeover {
   std::string broker;
@@ -421,8 +442,10 @@ struct FencedTakeover {
   bool failback = false;
   // Of the fault that stopped the lease; of a failback, or without a fault, when a node acted.
   std::int64_t began_ns = 0;
-  StageTimes stages_ns{};     // Spans, up to `recover`.
-  StageTimes predicted_ns{};  // The same, from the scenario alone: N is `detect`, M the rest.
+  StageTimes stages_ns{};       // Spans, up to `recover`.
+  StageTimes predicted_ns{};    // The same, from the scenario alone: N is `detect`, M the rest.
+  StageTimeline timeline = {};  // From `began_ns` until the broker served.
+  std::vector<FailedAttempt> failed_attempts = {};
   friend bool operator==(const FencedTakeover&, const FencedTakeover&) = default;
 };
 

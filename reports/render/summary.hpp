@@ -64,6 +64,8 @@ struct CellSummary {
   std::int64_t rto_steady_never = 0;
   std::array<std::int64_t, static_cast<std::size_t>(Steady::count_)> steady{};  // Runs of each.
   std::array<Spread, kStages> stages;  // Each by itself: their medians need not add up.
+  std::array<Spread, kDetailedStages> detailed_stages;  // The stages of rto.fault.
+  std::array<Spread, kDetailedStages> outage_stages;    // The stages of each run's longer outage.
   // Of shared disks: of the sum over the runs, and of the takeovers that were completed.
   OwnershipReport ownership;
   std::int64_t takeovers = 0;

@@ -39,6 +39,10 @@ struct BrokerLife {
   std::int64_t promoted_ns = -1;    // When the operator gave the order that led to this life.
   std::int64_t power_back_ns = -1;  // Of its host, the last time before it started.
   std::int64_t mounted_ns = -1;     // Its file system, the first time after that.
+  std::int64_t loading_ns = -1;     // When it began to load its store.
+  std::int64_t registered_ns = -1;  // When a name server first accepted its registration.
+  std::int64_t exited_ns = -1;
+  std::size_t broker = 0;  // The position in the drill's list of brokers.
 
   friend bool operator==(const BrokerLife&, const BrokerLife&) = default;
 };

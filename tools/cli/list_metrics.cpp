@@ -25,7 +25,7 @@ its section [Metrics](scenarios.md#metrics) explains how messages, outages and w
 | Needs | What the drill or the run must have. Only the simulator has every probe. If a run lacks one, the expectation is reported as not checked, and the result is inconclusive (status 4). |
 | If false | The verdict if an expectation about the metric is false. |
 
-For each run, `metrics` in `result.json` has the measured values that need no `of`, wait site, inventory or expectation.
+For each run, `metrics` in `result.json` has the measured values that need no `of`, wait site, stage, inventory or expectation.
 Times are in nanoseconds there, and `never` is null.
 )";
 

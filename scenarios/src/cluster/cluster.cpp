@@ -151,6 +151,9 @@ std::vector<reports::BrokerCounts> Cluster::broker_counts(std::int64_t load_end_
 }
 
 void Cluster::process_ended(const ProcessHandle& process) {
+  for (const Node* const broker : nodes.brokers()) {
+    if (broker->process == &process) events.exited(broker->index);
+  }
   deployment->process_ended(process);
   supervisor.process_ended(process);
 }

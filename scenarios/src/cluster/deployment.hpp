@@ -66,6 +66,13 @@ class Deployment {
   // Refines the stages of the outage from `fault_ns` to `served_ns`. Called after `record`.
   virtual void refine_stages(const reports::RunResult& /*run*/, std::int64_t /*fault_ns*/,
                              std::int64_t /*served_ns*/, reports::StageTimes& /*ends*/) const {}
+  // Returns the detailed stages from `fault_ns` until a broker served, if the mode's own failover
+  // ended that outage. Otherwise returns an empty timeline. Called after `record`.
+  virtual reports::StageTimeline failover_timeline(const reports::RunResult& /*run*/,
+                                                   std::int64_t /*fault_ns*/,
+                                                   std::int64_t /*served_ns*/) const {
+    return {};
+  }
   // Runs the mode's own checkers on a result that has its losses.
   virtual void check(reports::RunResult& /*run*/) const {}
 };

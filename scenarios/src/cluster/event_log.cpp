@@ -57,6 +57,7 @@ void EventLog::life_begins(std::size_t broker) {
   BrokerState& it = state(broker);
   reports::BrokerLife life = std::exchange(it.next, {});
   life.started_ns = timeline_.now_ns();
+  life.broker = broker;
   it.new_slaves.clear();
   it.reporting_slaves.clear();
   it.registered_ns = timeline_.now_ns();
@@ -91,6 +92,11 @@ void EventLog::mounted(std::size_t broker) {
   }
 }
 
+void EventLog::exited(std::size_t broker) {
+  reports::BrokerLife* const life = latest_life(broker);
+  if (life != nullptr && life->exited_ns < 0) life->exited_ns = timeline_.now_ns();
+}
+
 void EventLog::serves_slave(std::size_t master, std::int64_t address) {
   for (std::size_t slave = 0; slave < states_.size(); ++slave) {
     if (states_[slave].address == address) origins_.follows(slave, master);
@@ -116,6 +122,8 @@ void EventLog::registered_again(std::size_t broker) {
   const std::int64_t gap = timeline_.now_ns() - it.registered_ns;
   it.registration_gap_ns = std::max(it.registration_gap_ns, gap);
   it.registered_ns = timeline_.now_ns();
+  reports::BrokerLife* const life = latest_life(broker);
+  if (life != nullptr && life->registered_ns < 0) life->registered_ns = timeline_.now_ns();
 }
 
 std::int64_t EventLog::registration_gap_ns(std::size_t broker, std::int64_t until_ns) const {
@@ -149,6 +157,11 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
       if (it.lives > 1) it.earliest_scan = std::min(it.earliest_scan.value_or(a), a);
       break;
     }
+    case EventName::broker_loading:
+      if (reports::BrokerLife* const life = log_.latest_life(broker_)) {
+        life->loading_ns = log_.timeline_.now_ns();
+      }
+      break;
     case EventName::serving_started:
       log_.serving_.push_back(a);
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {

@@ -44,6 +44,8 @@ class EventLog {
   void promoted(std::size_t broker) { next_life(broker).promoted_ns = timeline_.now_ns(); }
   void power_back(std::size_t broker);
   void mounted(std::size_t broker);
+  // Records that the broker's current process has exited.
+  void exited(std::size_t broker);
   // Masters name their slaves by the addresses of their hosts.
   void has_address(std::size_t broker, std::int64_t address) { state(broker).address = address; }
 

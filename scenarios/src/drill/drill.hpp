@@ -199,6 +199,8 @@ struct FencingSpec {
   Duration start = Duration::ms(1'500);  // From the agent's order until the broker's program runs.
   std::optional<Duration> failback = std::nullopt;  // After its own host has been back for so long.
   std::optional<Duration> quiesce = std::nullopt;   // No command stays in the disk for longer.
+  // If true, `start` is the broker's whole start time. Otherwise the timing profile gives it.
+  bool start_is_stated = false;
 
   Duration window() const { return interval * misses; }
 };

@@ -24,6 +24,12 @@ std::vector<reports::Expectation> quantities() {
   std::vector<reports::Expectation> all;
   for (int i = 0; i < static_cast<int>(reports::Metric::count_); ++i) {
     const auto metric = static_cast<reports::Metric>(i);
+    if (metric == reports::Metric::stage) {
+      for (const std::string_view stage : reports::stage_names()) {
+        all.push_back({.metric = metric, .stage = std::string(stage)});
+      }
+      continue;
+    }
     if (!reports::is_of_waits(metric)) {
       all.push_back({.metric = metric});
       continue;
@@ -42,6 +48,7 @@ void read_quantity(const JsonAt& json, const std::string& name, reports::Expecta
     if (known.back() != name) continue;
     expectation.metric = quantity.metric;
     expectation.place = quantity.place;
+    expectation.stage = quantity.stage;
     return;
   }
   json.refuse("unknown metric '" + name + "'; see 'drydock list'" +

@@ -38,7 +38,7 @@ void read_times(const JsonAt& json, FencingSpec& fencing) {
   fencing.recovery_misses = 3 * fencing.misses;
   json.read("recovery_misses", fencing.recovery_misses, &JsonAt::count,
             misses_known ? fencing.misses : 2, 3 * kMissesMax);
-  json.read("start", fencing.start, &JsonAt::duration);
+  fencing.start_is_stated = json.read("start", fencing.start, &JsonAt::duration);
   json.read("step_timeout", fencing.step_timeout, &JsonAt::duration);
   json.read("failback", fencing.failback, read_duration_unless_never);
   json.read("quiesce", fencing.quiesce, read_duration_unless_never);
