@@ -1,6 +1,7 @@
 #include "scenarios/src/cluster/programs.hpp"
 
 #include "scenarios/src/drill/device_path.hpp"
+#include "scenarios/src/workload/client_program.hpp"
 #include "scenarios/src/workload/consumer_program.hpp"
 #include "scenarios/src/workload/node_key.hpp"
 #include "scenarios/src/workload/owner_program.hpp"
@@ -53,6 +54,12 @@ Destination destination_of(const Cluster& cluster, const std::string& broker) {
   return to;
 }
 
+template <class Spec>
+std::shared_ptr<const ClientProgram> described(Cluster& cluster, const Spec& spec) {
+  return std::make_shared<const ClientProgram>(
+      ClientProgram{spec, destination_of(cluster, spec.broker), &cluster.recorder});
+}
+
 void add_consumer(Cluster& cluster, const ConsumerSpec& spec,
                   const std::shared_ptr<OrderTable>& orders) {
   const Program program = [&cluster, &spec, from = destination_of(cluster, spec.broker),
@@ -60,7 +67,8 @@ void add_consumer(Cluster& cluster, const ConsumerSpec& spec,
     return run_consumer(context, spec, from, cluster.recorder, *orders,
                         cluster.cell.brokers.front().store.bugs);
   };
-  add_node(cluster, NodeKind::consumer, spec.name, "consumer", spec.host, {program});
+  add_node(cluster, NodeKind::consumer, spec.name, "consumer", spec.host,
+           {.program = program, .client = described(cluster, spec)});
 }
 
 void add_writer(Cluster& cluster, const WriterSpec& spec) {
@@ -135,7 +143,9 @@ ProgramSpec producer_program(Cluster& cluster, const ProducerSpec& spec,
                            to = destination_of(cluster, spec.broker)](Context& context) {
     return run_producer(context, paced, to, cluster.recorder);
   };
-  return {.program = program, .tap = tap_into(cluster.events, EventLog::kNoBroker)};
+  return {.program = program,
+          .tap = tap_into(cluster.events, EventLog::kNoBroker),
+          .client = described(cluster, paced)};
 }
 
 void add_servers(Cluster& cluster) {

@@ -33,6 +33,8 @@ struct BrokerProgram {
   std::shared_ptr<StoreStats> stats;
 };
 
+struct ClientProgram;
+
 struct ProgramSpec {
   std::variant<Program, BrokerProgram, NameServerConfiguration> program;
   std::string name = {};  // The incarnation, such as "broker-a#2".
@@ -42,6 +44,8 @@ struct ProgramSpec {
   std::function<Observer&(Observer& next)> tap = {};
   const JvmSpec* jvm = nullptr;  // Null unless the program stands for a Java program.
   bool measure_waits = false;    // Whether its waits inside the kernel are reported.
+  // Describes a producer or a consumer, for a world that runs RocketMQ's client in its place.
+  std::shared_ptr<const ClientProgram> client = {};
 };
 
 class HostHandle {
