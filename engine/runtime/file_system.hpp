@@ -108,6 +108,10 @@ class MappedFile {
   virtual Task<Result<ByteChain>> load(Worker& worker, std::int64_t offset,
                                        std::int64_t length) = 0;
 
+  // Reports that the `store` or `load` that has just failed stands for a bulk copy in a Java
+  // program. A simulated JVM then crashes in the next event. Any other process continues.
+  virtual void report_failed_copy() {}
+
   // Whether every page of the range is in the page cache now, and nothing is changed by asking: no
   // page is read, read ahead or counts as used. The page of a hole may not be. False if that can't
   // be told. `length` > 0. Source: mincore(2).

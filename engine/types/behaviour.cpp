@@ -196,7 +196,15 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "a JVM safepoint waits for a thread that is blocked reading or writing a mapped file, and "
      "every other thread stalls until that thread returns",
      "the safepoint does not wait, as if such accesses were native calls",
-     "scenarios/storage/safepoint.json", "apache/rocketmq#2387"},
+     "scenarios/storage/safepoint.json", "DefaultMappedFile, apache/rocketmq#2387"},
+    {"jvm.crashes-on-mapped-error",
+     "the JVM dies of SIGBUS when a record cannot be copied to or from a mapped CommitLog file, "
+     "for example on a full disk or a read-only file system. This is how JDK 8 and 11 behave; JDK "
+     "17 throws an InternalError some time after the copy",
+     "the send, the pull or the slave's append fails, and the broker keeps running",
+     "scenarios/storage/mapped-write-error.json",
+     "CommitLog, DefaultMappedFile, DefaultPullMessageResultHandler, apache/rocketmq#3511, "
+     "apache/rocketmq#9693"},
 }};
 
 }  // namespace

@@ -18,7 +18,7 @@ enum class BehaviourSwitch : std::uint16_t {
   flush_error_advances_position,
   queue_write_error_advances_position,
   queue_keeps_unit_of_zeros,
-  queue_dropped_on_full_disk,
+  queue_dropped_on_full_disk,  // Withdrawn; see `is_withdrawn`.
   queue_counts_filler,
   queue_gap_shifts_numbers,
   abort_not_synced,
@@ -41,6 +41,7 @@ enum class BehaviourSwitch : std::uint16_t {
   ha_ships_unflushed,
   ha_empty_slave_skips_files,
   jvm_safepoint_coupling,
+  jvm_crashes_on_mapped_error,
   count_,
 };
 
@@ -67,6 +68,12 @@ struct BehaviourText {
 const BehaviourText& describe(BehaviourSwitch which);
 std::string_view name_of(BehaviourSwitch which);
 std::optional<BehaviourSwitch> behaviour_switch_named(std::string_view name);
+
+// Returns true for a switch that described a defect which RocketMQ does not have. Such a switch is
+// still accepted, but has no effect. Its `faithful` text says what RocketMQ really does.
+constexpr bool is_withdrawn(BehaviourSwitch which) {
+  return which == BehaviourSwitch::queue_dropped_on_full_disk;
+}
 
 class Behaviour {
  public:

@@ -80,6 +80,7 @@ class RequestConnection {
   // (a late response meets nobody); connection_reset if the connection ended first: the request may
   // have been served.
   Task<Result<RemotingCommand>> ask(SharedBytes frame, Deadline deadline);
+  bool connected() const { return state_ == State::connected; }
   // Ends the present connection, if there is one.
   void disconnect() {
     if (state_ != State::connected) return;

@@ -137,6 +137,13 @@ void Jvm::touch(std::int64_t bytes) {
   touched_ = bytes;
 }
 
+void Jvm::copy_failed() {
+  if (!options_.crashes_on_failed_copy) return;
+  process_.host().log(process_.name(), LogLevel::error,
+                      "the JVM crashed with SIGBUS while it accessed a mapped file");
+  process_.kill();
+}
+
 bool Jvm::take_direct(std::int64_t bytes) {
   if (bytes > options_.direct_bytes - direct_) return false;
   direct_ += bytes;

@@ -1,7 +1,7 @@
 // The Java virtual machine of a process, as far as it stops the process and takes memory for it.
 //
 // A *safepoint* is a moment at which no thread runs Java code: the machine needs one for each
-// collection, and asks for one every so often for its own housekeeping. States:
+// collection, and for its own clean-up if it has any to do. States:
 //
 //   running   threads run.
 //   stopping  a safepoint was asked for. Threads that run stop at once. One inside a system call or
@@ -21,10 +21,11 @@
 //
 // Sources: a time to stop of 37.6 s in a stop of 37.6 s, apache/rocketmq#2387; the same in #2431,
 // with an eden that is the young generation less one region of 16 MiB; a stop about every second
-// that lasts 0.4 ms, #8752; -Xms8g -Xmx8g -Xmn4g -XX:MaxDirectMemorySize=15g -XX:+AlwaysPreTouch
-// and a log of collections on /dev/shm, RocketMQ's bin/runbroker.sh; GuaranteedSafepointInterval =
-// 1000 (ms), HotSpot's globals.hpp of JDK 8 to 11; performance data in a file that is mapped from
-// /tmp and stored into at each safepoint, the OpenJDK list hotspot-runtime-dev, March 2015.
+// that lasts 0.4 ms, #8752; -Xms8g -Xmx8g -XX:MaxDirectMemorySize=15g -XX:+AlwaysPreTouch and a log
+// of collections on /dev/shm, RocketMQ's bin/runbroker.sh, which from Java 8 on uses G1 without
+// -Xmn; a periodic safepoint only if SafepointSynchronize::is_cleanup_needed, HotSpot's
+// vmThread.cpp; performance data in a file that is mapped from /tmp and stored into at each
+// safepoint, the OpenJDK list hotspot-runtime-dev, March 2015.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +43,7 @@ class SimProcess;
 
 struct JvmOptions {
   std::int64_t heap_bytes = std::int64_t{8} << 30;     // -Xms and -Xmx
-  std::int64_t young_bytes = std::int64_t{4} << 30;    // -Xmn; at most the heap.
+  std::int64_t young_bytes = std::int64_t{4} << 30;    // Assumed; at most the heap.
   std::int64_t direct_bytes = std::int64_t{15} << 30;  // -XX:MaxDirectMemorySize
   // transientStorePoolEnable: direct memory that is taken, touched and locked at the start. One
   // that does not fit into it ends the process, as it ends RocketMQ's broker.
@@ -52,8 +53,9 @@ struct JvmOptions {
   // What all threads allocate, bytes per second in which they run. 0: no collections.
   std::int64_t allocated_per_second = std::int64_t{64} << 20;
   Duration young_pause = Duration::ms(20);  // Of a collection of the young generation.
-  // -XX:GuaranteedSafepointInterval: a safepoint so long after the last one. 0: none.
-  Duration guaranteed_interval = Duration::s(1);
+  // The time from one safepoint to the next clean-up safepoint. 0: the JVM has no clean-up to do.
+  Duration guaranteed_interval;
+  bool crashes_on_failed_copy = true;          // See `copy_failed`.
   Duration cleanup_pause = Duration::us(400);  // Of a safepoint without a collection.
   bool waits_for_mapped = true;                // See the invariants.
   std::string gc_log;     // Its file, if it is on a disk of the host; written in each collection.
@@ -82,6 +84,10 @@ class Jvm {
   Task<void> run();
   // The process has ended.
   void close_files();
+
+  // A bulk copy to or from a mapped file has raised SIGBUS. HotSpot 8 and 11 cannot resume from
+  // inside their copy routines, so the process is killed (apache/rocketmq#3511).
+  void copy_failed();
 
   // Java's direct memory, touched at once. False: an OutOfMemoryError ("Direct buffer memory"),
   // nothing was taken.

@@ -56,6 +56,7 @@ class JvmMappedFile final : public MappedFile {
   Task<Result<ByteChain>> load(Worker& worker, std::int64_t offset, std::int64_t length) override {
     return jvm_.mapped(worker, file_->load(worker, offset, length));
   }
+  void report_failed_copy() override { jvm_.copy_failed(); }
   bool resident(std::int64_t offset, std::int64_t length) const override {
     return file_->resident(offset, length);
   }

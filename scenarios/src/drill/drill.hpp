@@ -174,7 +174,8 @@ struct JvmSpec {
   bool pre_touch = true;
   std::int64_t allocated_per_second = std::int64_t{64} << 20;  // Bytes; assumed.
   Duration young_pause = Duration::ms(20);                     // Assumed.
-  Duration safepoint_interval = Duration::s(1);                // 0: none.
+  Duration safepoint_interval;                                 // 0: only for collections.
+  bool states_safepoint_interval = false;                      // The scenario sets that interval.
   std::string gc_log;                                          // Files; empty: not on the disk.
   std::string perf_data;
 };

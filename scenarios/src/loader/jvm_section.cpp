@@ -60,7 +60,8 @@ JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
     json.at("allocation").report("must be at most 100 times young", {"young", "heap"});
   }
   json.read("young_pause", jvm.young_pause, read_pause);
-  json.read("safepoint_interval", jvm.safepoint_interval, &JsonAt::duration);
+  jvm.states_safepoint_interval =
+      json.read("safepoint_interval", jvm.safepoint_interval, &JsonAt::duration);
   if (jvm.safepoint_interval > Duration() && jvm.safepoint_interval < kIntervalMin) {
     json.at("safepoint_interval").report("must be at least 10 ms, or 0 s for none");
   }

@@ -7,16 +7,21 @@
 namespace drydock::scenarios {
 namespace {
 
+// Legacy timing assumed that a JVM always has clean-up to do.
+Duration cleanup_interval(const JvmSpec& jvm, const Behaviour& behaviour) {
+  const bool always = behaviour.legacy_timing() && !jvm.states_safepoint_interval;
+  return always ? Duration::s(1) : jvm.safepoint_interval;
+}
+
 std::string line_of(const std::string& program, const JvmSpec& jvm, const Behaviour& behaviour) {
   const std::string rate = sim::text_of(sim::ProfileUnit::size, jvm.allocated_per_second);
   std::string text = program + " (JVM): allocates " + rate +
                      "/s; each time its young generation of " +
                      sim::text_of(sim::ProfileUnit::size, jvm.young_bytes) +
                      " is full, it pauses for " + text_of(jvm.young_pause);
-  if (jvm.safepoint_interval > Duration()) {
-    text += "; a safepoint comes " + text_of(jvm.safepoint_interval) +
-            " after the last one (JDK 8 to 11)";
-  }
+  const Duration interval = cleanup_interval(jvm, behaviour);
+  text += interval > Duration() ? "; a safepoint comes " + text_of(interval) + " after the last one"
+                                : "; it has no other safepoints";
   const bool coupled = behaviour.faithful(BehaviourSwitch::jvm_safepoint_coupling);
   return text + (coupled
                      ? "; a safepoint waits for threads that are blocked in mapped files"
@@ -34,7 +39,10 @@ sim::JvmOptions jvm_options(const JvmSpec& spec, const Behaviour& behaviour) {
   options.pre_touch = spec.pre_touch;
   options.allocated_per_second = spec.allocated_per_second;
   options.young_pause = spec.young_pause;
-  options.guaranteed_interval = spec.safepoint_interval;
+  options.guaranteed_interval = cleanup_interval(spec, behaviour);
+  options.crashes_on_failed_copy =
+      behaviour.faithful(BehaviourSwitch::jvm_crashes_on_mapped_error) &&
+      !behaviour.legacy_timing();
   options.waits_for_mapped = behaviour.faithful(BehaviourSwitch::jvm_safepoint_coupling);
   options.gc_log = spec.gc_log;
   options.perf_data = spec.perf_data;
