@@ -171,6 +171,12 @@ std::optional<ConfigurationNote> unreadable(std::string_view text, std::size_t e
 
 }  // namespace
 
+BrokerConfiguration defaults_of(RocketMqRelease release) {
+  BrokerConfiguration configuration;
+  configuration.store.behaviour = Behaviour(release);
+  return configuration;
+}
+
 bool ConfigurationResult::has_errors() const {
   return std::ranges::any_of(notes, &ConfigurationNote::stops_real_broker);
 }

@@ -95,6 +95,7 @@ struct BrokerConfiguration {
   StoreConfiguration store;
   HaConfiguration ha;
 
+  RocketMqRelease release() const { return store.behaviour.release(); }
   // A master is 0, whatever brokerId says.
   std::int64_t effective_broker_id() const { return ha.role == BrokerRole::slave ? broker_id : 0; }
   // Where a master listens for slaves: haListenPort, or the port behind listenPort.
@@ -103,6 +104,10 @@ struct BrokerConfiguration {
   }
 };
 
+// Returns the configuration of a broker of this release whose broker.conf is empty. The functions
+// below accept the keys of the release that the configuration names.
+BrokerConfiguration defaults_of(RocketMqRelease release);
+
 // Something about one line of a broker.conf that its author should know.
 struct ConfigurationNote {
   // From harmless to fatal. A simulation can run with every severity before `refused`.
@@ -110,6 +115,7 @@ struct ConfigurationNote {
     replaced,     // The value is a host name or a path, and a simulation uses its own instead.
     warning,      // The line has no effect, or not the expected one.
     assumed,      // A simulation makes an assumption that the report has to state.
+    absent,       // Another release has the key, but the simulated release ignores it.
     suspect,      // RocketMQ does not use the line: a placeholder, an empty value or a typo.
     unsimulated,  // RocketMQ uses the value, but it is outside the range that Drydock supports.
     ignored,      // The value is a mistake that RocketMQ does not report.

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/types/release.hpp"
+
 namespace drydock {
 
 struct Setting {
@@ -21,9 +23,14 @@ std::string describe(const Setting& setting);
 // given has RocketMQ's default.
 class Settings {
  public:
-  explicit Settings(std::vector<Setting> given) : given_(std::move(given)) {}
+  explicit Settings(std::vector<Setting> given, RocketMqRelease release = kDefaultRelease)
+      : given_(std::move(given)), release_(release) {}
 
-  // `key` must be one of RocketMQ's.
+  RocketMqRelease release() const { return release_; }
+  // Returns true if the release has the key.
+  bool has(std::string_view key) const;
+
+  // Some release must have `key`. If this one does not, the result is the default of another.
   Setting get(std::string_view key) const;
   bool is_given(std::string_view key) const { return find(key) != nullptr; }
   // For booleans and choices.
@@ -35,6 +42,7 @@ class Settings {
   const Setting* find(std::string_view key) const;
 
   std::vector<Setting> given_;
+  RocketMqRelease release_;
 };
 
 }  // namespace drydock

@@ -36,10 +36,12 @@ struct HaConfiguration {
   Duration heartbeat_interval = Duration::ms(5'000);      // haSendHeartbeatInterval
   Duration housekeeping_interval = Duration::ms(20'000);  // haHousekeepingInterval
   std::int32_t transfer_batch_size = 32 * 1024;           // haTransferBatchSize, bytes
+  std::int32_t slave_fall_behind_max = 256 << 20;  // haSlaveFallbehindMax, bytes; only in 4.9
 
   // Copies that a put waits for, the master's included. 1: for nobody.
   std::int32_t copies_awaited(Behaviour behaviour = {}) const {
     if (role != BrokerRole::sync_master) return 1;
+    if (is_4_9(behaviour.release())) return 2;
     const bool never_alone = behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody);
     return never_alone ? std::max(in_sync_replicas, 2) : in_sync_replicas;
   }

@@ -6,7 +6,7 @@
 
 namespace drydock {
 
-enum class ReplicaAnswer : std::uint8_t { replicated, timed_out };
+enum class ReplicaAnswer : std::uint8_t { replicated, timed_out, no_slave };
 
 // Lives in the frame of the put; it may go away at any time.
 class ReplicaRequest : public ListLink {

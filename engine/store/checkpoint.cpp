@@ -19,6 +19,7 @@ std::array<std::byte, kCheckpointFieldBytes> encode_checkpoint(const CheckpointF
   writer.integer(fields.index_ms);
   writer.integer(fields.master_flushed_offset);
   writer.integer(fields.confirm_offset);
+  writer.integer(fields.logics_offset);
   return bytes;
 }
 
@@ -30,6 +31,7 @@ CheckpointFields decode_checkpoint(std::span<const std::byte, kCheckpointFieldBy
   fields.index_ms = reader.integer<std::int64_t>();
   fields.master_flushed_offset = reader.integer<std::int64_t>();
   fields.confirm_offset = reader.integer<std::int64_t>();
+  fields.logics_offset = reader.integer<std::int64_t>();
   return fields;
 }
 
@@ -74,9 +76,12 @@ Task<Result<void>> Checkpoint::flush(Worker& worker) {
   if (!turn) co_return turn.error();
   co_await context_.chaos.reach(CrashPoint::store_before_checkpoint_write);
   const CheckpointFields fields = fields_;
-  const std::array<std::byte, kCheckpointFieldBytes> bytes = encode_checkpoint(fields);
+  const std::array<std::byte, kCheckpointFieldBytes> all = encode_checkpoint(fields);
+  // Releases before 5.5 do not have the last field.
+  const std::size_t unused = fields.logics_offset == 0 ? sizeof fields.logics_offset : 0;
+  const std::span<const std::byte> bytes(all.data(), all.size() - unused);
   if (!map_->try_store(worker, 0, bytes)) {
-    SharedBytes copy = SharedBytes::copy_of(std::span<const std::byte>(bytes));
+    SharedBytes copy = SharedBytes::copy_of(bytes);
     Result<void> stored = co_await map_->store(worker, 0, std::move(copy));
     if (!stored) co_return stored;
   }

@@ -6,6 +6,8 @@
 //   offset 16  indexMsgTimestamp     … whose index file is full and flushed
 //   offset 24  masterFlushedOffset   on slaves                               (0 in this version)
 //   offset 32  confirmPhyOffset      start of the last record that recovery accepted
+//   offset 40  logicsPhysicalOffset  since 5.5: start of the last record that was dispatched before
+//                                    the last thorough flush of the queues
 //   up to 4096 zeros
 //
 // All i64, times in ms. The file is written every 1000 ms, after each thorough flush of the consume
@@ -30,9 +32,10 @@ struct CheckpointFields {
   std::int64_t index_ms = 0;
   std::int64_t master_flushed_offset = 0;
   std::int64_t confirm_offset = 0;
+  std::int64_t logics_offset = 0;
   friend bool operator==(const CheckpointFields&, const CheckpointFields&) = default;
 };
-inline constexpr std::size_t kCheckpointFieldBytes = 40;
+inline constexpr std::size_t kCheckpointFieldBytes = 48;
 std::array<std::byte, kCheckpointFieldBytes> encode_checkpoint(const CheckpointFields& fields);
 CheckpointFields decode_checkpoint(std::span<const std::byte, kCheckpointFieldBytes> bytes);
 
@@ -49,9 +52,12 @@ class Checkpoint {
   void set_logics_ms(std::int64_t ms) { set(fields_.logics_ms, ms > 0 ? ms : 0); }
   void set_index_ms(std::int64_t ms) { set(fields_.index_ms, ms > 0 ? ms : 0); }
   // A message of that store time has its unit, in the page cache at least.
-  void note_dispatched(std::int64_t ms) {
+  void note_dispatched(std::int64_t ms, PhysicalOffset record = {}) {
     if (ms > 0) dispatched_ms_ = ms;
+    dispatched_offset_ = record;
   }
+  PhysicalOffset dispatched_offset() const { return dispatched_offset_; }
+  void set_logics_offset(PhysicalOffset offset) { set(fields_.logics_offset, offset.value()); }
   std::int64_t dispatched_ms() const { return dispatched_ms_; }
   void set_confirm_offset(PhysicalOffset offset) { set(fields_.confirm_offset, offset.value()); }
 
@@ -74,6 +80,7 @@ class Checkpoint {
   CheckpointFields fields_;
   CheckpointFields written_;
   std::int64_t dispatched_ms_ = 0;
+  PhysicalOffset dispatched_offset_;
   Event changed_;
   Mutex writing_;
 };

@@ -36,7 +36,7 @@ class CommitLog {
   // `stats` is told how long the put lock was held, and outlives the log.
   CommitLog(Context& context, const StoreConfiguration& configuration, StoreStats& stats);
 
-  Task<Result<void>> load(Worker& worker) { return files_.load(worker); }
+  Task<Result<void>> load(Worker& worker) { return files_.load(worker, behaviour_.release()); }
   // Recovery has found where the log ends: everything in front of it counts as flushed.
   Task<Result<void>> truncate(Worker& worker, PhysicalOffset end);
   // Removes the bytes from `end` on, which lies in the last file, and overwrites them with zeros.

@@ -31,7 +31,9 @@ class ConsumeQueue {
                std::int32_t queue_id);
 
   // Maps the files. Errors: as MappedFileQueue::load.
-  Task<Result<void>> load(Worker& worker) { return files_.load(worker); }
+  Task<Result<void>> load(Worker& worker) {
+    return files_.load(worker, options_.behaviour.release());
+  }
   // After load: finds the end from the third file from the end on, and cuts the files there.
   Task<Result<void>> recover(Worker& worker);
   // Drops the units of records that start at or behind `end`, and what follows them.

@@ -59,9 +59,10 @@ class DispatchService {
     return limit() == log_.max_offset() && (behind() <= 0 || waited_at_ == limit());
   }
 
- private:
-  // Dispatches up to the limit. Errors: cancelled; reading failed.
+  // Dispatches up to the limit. Errors: cancelled; reading failed. Not while `run` is running.
   Task<Result<void>> drain();
+
+ private:
   enum class FileDone : std::uint8_t { go_on, stop };
   Task<Result<FileDone>> drain_file(LogFilePointer file);
   void skip_to(PhysicalOffset next);

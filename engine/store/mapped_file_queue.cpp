@@ -18,7 +18,7 @@ std::optional<std::int64_t> parse_queue_file_name(std::string_view name) {
 }
 
 template <class Offset>
-Task<Result<void>> MappedFileQueue<Offset>::load(Worker& worker) {
+Task<Result<void>> MappedFileQueue<Offset>::load(Worker& worker, RocketMqRelease release) {
   Result<void> made = co_await context_.files.create_directories(worker, directory_);
   if (!made) co_return made;
   Result<std::vector<FileInfo>> entries = co_await context_.files.list(worker, directory_);
@@ -26,7 +26,7 @@ Task<Result<void>> MappedFileQueue<Offset>::load(Worker& worker) {
   std::erase_if(*entries, [](const FileInfo& info) { return info.is_directory; });
   for (std::size_t i = 0; i < entries->size(); ++i) {
     const FileInfo info = (*entries)[i];
-    if (info.size == 0 && i + 1 == entries->size()) {
+    if (info.size == 0 && i + 1 == entries->size() && !is_4_9(release)) {
       Result<void> removed = co_await context_.files.remove(worker, directory_ + "/" + info.name);
       if (!removed) co_return removed;
       continue;

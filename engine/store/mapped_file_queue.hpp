@@ -19,6 +19,7 @@
 #include "engine/runtime/context.hpp"
 #include "engine/store/transient_store_pool.hpp"
 #include "engine/types/ids.hpp"
+#include "engine/types/release.hpp"
 
 namespace drydock {
 
@@ -97,7 +98,8 @@ class MappedFileQueue {
   // flushed until recovery says otherwise. Makes the directory if it is missing. An empty last file
   // is removed; a file of any other wrong size, or a name that is no number, is an error
   // (invalid_argument, with a line in the log), and so is what the file system reports.
-  Task<Result<void>> load(Worker& worker);
+  // RocketMQ 4.9 refuses an empty last file too.
+  Task<Result<void>> load(Worker& worker, RocketMqRelease release = kDefaultRelease);
 
   // Cuts the queue at `end`: positions of the file that holds it are set there, files that start
   // behind it are removed. Bytes behind the cut stay as they are.

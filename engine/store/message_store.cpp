@@ -402,7 +402,8 @@ Task<BatchPutResult> MessageStore::append_batch(Worker& worker, IncomingMessage 
     co_return result;
   }
   const std::int64_t room = configuration_.mapped_file_size_commit_log - kBlankBytes;
-  if (configuration_.behaviour.follows(RocketMqRelease::later)) batch.properties = SharedBytes();
+  if (configuration_.behaviour.since(RocketMqRelease::v5_3_4_snapshot))
+    batch.properties = SharedBytes();
   EncodedBatch encoded =
       encode_batch(content_of(batch), batch.body.span(), std::min(room, kBatchRecordsBytesMax));
   result.put.status = encoded.status;
@@ -438,7 +439,7 @@ Task<Result<void>> MessageStore::append_raw(Worker& worker, PhysicalOffset at, S
 
 void MessageStore::note_appended(bool wait_store_ok) {
   const bool sync = group_commit_ != nullptr;
-  const bool always = configuration_.behaviour.follows(RocketMqRelease::v5_3_0);
+  const bool always = configuration_.behaviour.before(RocketMqRelease::v5_3_2);
   const bool wakes_commit = always || configuration_.wake_commit_when_put_message;
   const bool wakes_flush = always || configuration_.wake_flush_when_put_message;
   // With the pool and ASYNC_FLUSH a put is the commit's matter, and the flush is the commit's.

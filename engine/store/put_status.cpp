@@ -6,6 +6,7 @@ std::string_view name_of(PutStatus status) {
   switch (status) {
     case PutStatus::put_ok: return "PUT_OK";
     case PutStatus::flush_disk_timeout: return "FLUSH_DISK_TIMEOUT";
+    case PutStatus::slave_not_available: return "SLAVE_NOT_AVAILABLE";
     case PutStatus::flush_slave_timeout: return "FLUSH_SLAVE_TIMEOUT";
     case PutStatus::service_not_available: return "SERVICE_NOT_AVAILABLE";
     case PutStatus::create_mapped_file_failed: return "CREATE_MAPPED_FILE_FAILED";
@@ -21,6 +22,7 @@ ResponseCode response_code_of(PutStatus status) {
   switch (status) {
     case PutStatus::put_ok: return ResponseCode::success;
     case PutStatus::flush_disk_timeout: return ResponseCode::flush_disk_timeout;
+    case PutStatus::slave_not_available: return ResponseCode::slave_not_available;
     case PutStatus::flush_slave_timeout: return ResponseCode::flush_slave_timeout;
     case PutStatus::service_not_available: return ResponseCode::service_not_available;
     case PutStatus::message_illegal: return ResponseCode::message_illegal;

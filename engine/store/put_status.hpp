@@ -11,6 +11,7 @@ namespace drydock {
 enum class PutStatus : std::uint8_t {
   put_ok,
   flush_disk_timeout,   // Appended; not known to be durable.
+  slave_not_available,  // Appended; no slave is connected or near enough. Only in RocketMQ 4.9.
   flush_slave_timeout,  // Appended; not known to be replicated.
   service_not_available,
   create_mapped_file_failed,

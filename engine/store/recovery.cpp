@@ -12,7 +12,7 @@ namespace {
 
 // Whether the queues are taken for complete after an orderly stop.
 bool trusts_queues(const Behaviour& behaviour) {
-  return behaviour.follows(RocketMqRelease::v5_3_0) &&
+  return behaviour.before(RocketMqRelease::v5_3_2) &&
          behaviour.faithful(BehaviourSwitch::recovery_skips_record_at_queue_end);
 }
 
@@ -112,7 +112,7 @@ class Walk {
   // 5.3.0 does not compare the length of a record with the rest of its file. A message fails a
   // later check then, but of a blank record only the magic is looked at.
   Task<Result<bool>> passes_for_blank(LogFilePointer file, std::int64_t at) {
-    if (!options_.behaviour.follows(RocketMqRelease::v5_3_0)) co_return false;
+    if (!options_.behaviour.before(RocketMqRelease::v5_3_2)) co_return false;
     if (file->size - at < kBlankBytes) co_return false;
     Result<ByteChain> loaded = co_await file->map->load(worker_, at, kBlankBytes);
     if (!loaded) co_return loaded.error();
@@ -164,7 +164,7 @@ Task<Result<std::size_t>> orderly_start_file(Worker& worker, StoreParts& parts,
   constexpr std::size_t kLastFiles = 3;
   const auto& files = parts.log.files().files();
   if (trusts_queues(options.behaviour)) co_return files.size() - std::min(kLastFiles, files.size());
-  if (!options.behaviour.follows(RocketMqRelease::later)) co_return known;
+  if (!options.behaviour.since(RocketMqRelease::v5_3_4_snapshot)) co_return known;
   for (std::size_t i = known; i > 0; --i) {
     const LogFilePointer file = files[i];
     RecordReader reader(worker, file, options.content_check);

@@ -71,6 +71,7 @@ struct RecoveryOptions {
   // Recovery starts in front of it, too: what lies behind it may lack in the index.
   std::optional<PhysicalOffset> indexed_to;
   std::int32_t queue_threads = 0;  // That recover the queues; 0: the caller's does.
+  std::int32_t files_max = 0;      // commitLogRecoverMaxNum, in the releases that have it.
   Behaviour behaviour;
   SeededBugs bugs;
 };

@@ -8,9 +8,12 @@ namespace drydock {
 namespace {
 
 // The default comes first: of names that are equally near to a mistyped one, it is suggested.
-constexpr std::array<std::string_view, 6> kPresets = {"rocketmq-5.3.3",          "rocketmq-5.3.2",
-                                                      "rocketmq-5.3.1",          "rocketmq-5.3.0",
-                                                      "rocketmq-5.3.4-snapshot", "hardened"};
+constexpr auto kPresets = std::to_array<std::string_view>(
+    {"rocketmq-5.3.3", "rocketmq-5.5.1", "rocketmq-5.4.0", "rocketmq-5.3.4", "rocketmq-5.3.2",
+     "rocketmq-5.3.1", "rocketmq-5.3.0", "rocketmq-4.9.8", "rocketmq-4.9.4",
+     "rocketmq-5.3.4-snapshot", "hardened"});
+constexpr std::string_view kFaithfulPrefix = "rocketmq-";
+constexpr std::string_view kHardenedPrefix = "hardened-";
 
 constexpr auto kSwitches = static_cast<std::size_t>(BehaviourSwitch::count_);
 
@@ -224,14 +227,20 @@ std::optional<BehaviourSwitch> behaviour_switch_named(std::string_view name) {
 }
 
 std::optional<Behaviour> Behaviour::preset(std::string_view name) {
-  if (std::ranges::find(kPresets, name) == kPresets.end()) return std::nullopt;
-  Behaviour behaviour;
-  if (name == "rocketmq-5.3.0" || name == "rocketmq-5.3.1") {
-    behaviour.release_ = RocketMqRelease::v5_3_0;
-  }
-  if (name == "rocketmq-5.3.4-snapshot") behaviour.release_ = RocketMqRelease::later;
-  if (name == "hardened") behaviour.hardened_.set();
+  const bool hardened = name == "hardened" || name.starts_with(kHardenedPrefix);
+  if (!hardened && !name.starts_with(kFaithfulPrefix)) return std::nullopt;
+  const std::optional<RocketMqRelease> release =
+      name == "hardened" ? kDefaultRelease : release_named(name.substr(name.find('-') + 1));
+  if (!release) return std::nullopt;
+  Behaviour behaviour(*release);
+  if (hardened) behaviour.hardened_.set();
   return behaviour;
+}
+
+std::string Behaviour::preset_on(std::string_view preset, RocketMqRelease release) {
+  const bool hardened = !preset.starts_with(kFaithfulPrefix);
+  if (hardened && release == kDefaultRelease) return "hardened";
+  return std::string(hardened ? kHardenedPrefix : kFaithfulPrefix).append(version_of(release));
 }
 
 std::span<const std::string_view> Behaviour::preset_names() { return kPresets; }

@@ -9,7 +9,10 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
+
+#include "engine/types/release.hpp"
 
 namespace drydock {
 
@@ -47,14 +50,6 @@ enum class BehaviourSwitch : std::uint16_t {
 
 enum class BehaviourValue : std::uint8_t { faithful, hardened };
 
-// The releases whose stores differ (storage reference, 0); docs/compatibility.md says how. Where a
-// switch is faithful, it is so to this release.
-enum class RocketMqRelease : std::uint8_t {
-  v5_3_0,  // And 5.3.1.
-  v5_3_3,  // And 5.3.2.
-  later,   // The branch develop of 2025-09-19, which calls itself 5.3.4-SNAPSHOT.
-};
-
 // A switch in words.
 struct BehaviourText {
   std::string_view name;      // "flush.error-advances-position" and so on.
@@ -80,9 +75,14 @@ class Behaviour {
   // The preset "rocketmq-5.3.3": everything faithful.
   Behaviour() = default;
 
-  // A preset by name, or none if there is no such preset.
+  explicit Behaviour(RocketMqRelease release) : release_(release) {}
+
+  // Returns the preset "rocketmq-VERSION", "hardened-VERSION" or "hardened", which is based on the
+  // default release. Returns none for any other name.
   static std::optional<Behaviour> preset(std::string_view name);
   static std::span<const std::string_view> preset_names();
+  // Returns the name of the preset that has the switches of `preset` and is based on `release`.
+  static std::string preset_on(std::string_view preset, RocketMqRelease release);
 
   void set(BehaviourSwitch which, BehaviourValue value) {
     hardened_.set(static_cast<std::size_t>(which), value == BehaviourValue::hardened);
@@ -91,7 +91,10 @@ class Behaviour {
     return hardened_.test(static_cast<std::size_t>(which));
   }
   bool faithful(BehaviourSwitch which) const { return !hardened(which); }
-  bool follows(RocketMqRelease release) const { return release_ == release; }
+  // A faithful switch does what this release does. A hardened switch takes precedence over it.
+  RocketMqRelease release() const { return release_; }
+  bool since(RocketMqRelease release) const { return release_ >= release; }
+  bool before(RocketMqRelease release) const { return release_ < release; }
 
   // With legacy timing, the engine waits, retries and saves exactly as in Drydock 0.1, even where
   // RocketMQ differs. It exists so that a stored drydock-repro-2 file replays as it was recorded.
@@ -100,7 +103,7 @@ class Behaviour {
 
  private:
   std::bitset<static_cast<std::size_t>(BehaviourSwitch::count_)> hardened_;
-  RocketMqRelease release_ = RocketMqRelease::v5_3_3;
+  RocketMqRelease release_ = kDefaultRelease;
   bool legacy_timing_ = false;
 };
 

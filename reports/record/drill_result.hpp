@@ -164,6 +164,7 @@ struct DrillFacts {
   std::string scenario_digest;  // Of the effective scenario: equal digests, equal experiments.
   std::string configuration_file;
   std::string behaviour;  // The preset, and the switches that differ from it.
+  std::string rocketmq;   // The version of RocketMQ. If cells differ, all versions, with commas.
   std::string replay;     // The command of this invocation without its seeds.
   std::map<std::string, std::string> configuration;  // The keys of it that decide durability.
   std::vector<std::string> promises;                 // What those settings promise, in words.

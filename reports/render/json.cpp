@@ -601,6 +601,7 @@ std::string render_json(const DrillResult& result) {
                 {"configuration_file", facts.configuration_file},
                 {"configuration", facts.configuration},
                 {"behaviour", facts.behaviour},
+                {"rocketmq", facts.rocketmq},
                 {"world", facts.world},
                 {"deterministic", facts.deterministic},
                 {"replay", facts.replay},

@@ -261,10 +261,11 @@ TEST(StoreCheckpoint, IsWrittenWithinASecondAndHoldsTheLastFlushedStoreTime) {
 }
 
 TEST(StoreCheckpoint, FieldsLieAtTheirOffsets) {
-  const CheckpointFields fields{1, 2, 3, 4, 5};
+  const CheckpointFields fields{1, 2, 3, 4, 5, 6};
   const auto bytes = encode_checkpoint(fields);
   EXPECT_EQ(hex(bytes),
-            "00000000000000010000000000000002000000000000000300000000000000040000000000000005");
+            "00000000000000010000000000000002000000000000000300000000000000040000000000000005"
+            "0000000000000006");
   EXPECT_EQ(decode_checkpoint(bytes), fields);
 }
 

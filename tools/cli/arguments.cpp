@@ -94,6 +94,7 @@ void add_lint_conf(CLI::App& app, Chosen& chosen) {
           "A broker.conf, or the files or the directory of several brokers to check together")
       ->type_name("FILE")
       ->required();
+  add_rocketmq(*command, options->rocketmq);
   command->add_flag("--strict", options->strict,
                     "Exit with status 2 for warnings too, such as an unknown or repeated key");
 }
@@ -360,6 +361,15 @@ void add_version(CLI::App& app, Chosen& chosen) {
 
 }  // namespace
 
+void add_rocketmq(CLI::App& command, std::optional<std::string>& version) {
+  command
+      .add_option("--rocketmq", version,
+                  "The release of RocketMQ whose keys, defaults and behaviour apply: " +
+                      std::string(kSupportedVersions) +
+                      " (default: 5.3.3, unless a scenario names another)")
+      ->type_name("VERSION");
+}
+
 void add_experiment(CLI::App& command, ExperimentOptions& options) {
   command
       .add_option("scenario", options.scenario,
@@ -381,6 +391,7 @@ void add_experiment(CLI::App& command, ExperimentOptions& options) {
       ->type_name("KEY=VALUE")
       ->expected(1)
       ->take_all();
+  add_rocketmq(command, options.rocketmq);
 }
 
 void add_jobs(CLI::App& command, std::optional<int>& jobs) {

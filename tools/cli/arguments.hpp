@@ -27,6 +27,7 @@ std::shared_ptr<Options> options_for(CLI::App* command, Chosen& chosen,
   return options;
 }
 
+void add_rocketmq(CLI::App& command, std::optional<std::string>& version);
 void add_experiment(CLI::App& command, ExperimentOptions& options);
 void add_jobs(CLI::App& command, std::optional<int>& jobs);
 void add_limit(CLI::App& command, std::optional<std::string>& limit);

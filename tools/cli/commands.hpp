@@ -57,8 +57,9 @@ struct FidelityOptions {
 };
 
 struct LintConfOptions {
-  std::vector<std::string> files;  // Several files are also checked against each other.
-  bool strict = false;             // Warnings fail the check too.
+  std::vector<std::string> files;       // Several files are also checked against each other.
+  bool strict = false;                  // Warnings fail the check too.
+  std::optional<std::string> rocketmq;  // None: the default release.
 };
 
 struct ServeBrokerOptions {
@@ -102,7 +103,8 @@ struct ConsumeOptions {
 
 struct StoreRecoverOptions {
   StoreOptions store;
-  bool write = false;  // Without it nothing is changed.
+  bool write = false;                   // Without it nothing is changed.
+  std::optional<std::string> rocketmq;  // None: the default release.
   bool json = false;
 };
 

@@ -32,6 +32,10 @@ struct Given {
 Given given_of(const ExperimentOptions& options) {
   Given given;
   std::set<std::string> seen;
+  if (options.rocketmq) {
+    given.paths.push_back({"rocketmq", std::string(version_of(release_of(options.rocketmq)))});
+    seen.insert("/rocketmq");
+  }
   for (const std::string& text : options.set) {
     const std::size_t equals = text.find('=');
     if (equals == 0 || equals == std::string::npos) {
@@ -161,6 +165,13 @@ std::string repeated_option(const char* option, const std::vector<std::string>& 
 }
 
 }  // namespace
+
+RocketMqRelease release_of(const std::optional<std::string>& version) {
+  if (!version) return kDefaultRelease;
+  if (const auto release = release_named(*version)) return *release;
+  throw InputError(printable(
+      fmt::format("--rocketmq: unknown version '{}'; use {}", *version, kSupportedVersions)));
+}
 
 scenarios::Experiment experiment_of(const ExperimentOptions& options) {
   const Given given = given_of(options);

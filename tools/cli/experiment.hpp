@@ -1,6 +1,7 @@
 // From what the command line names to an experiment.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,10 +13,14 @@ namespace drydock::cli {
 // What `run` and `check` have in common.
 struct ExperimentOptions {
   std::string scenario;
-  std::vector<std::string> conf;         // FILE, DIR or BROKER=FILE; none: the defaults.
-  std::vector<std::string> set;          // KEY=VALUE or PATH=VALUE
-  std::vector<std::string> expect = {};  // Conditions that must hold in every run.
+  std::vector<std::string> conf;             // FILE, DIR or BROKER=FILE; none: the defaults.
+  std::vector<std::string> set;              // KEY=VALUE or PATH=VALUE
+  std::vector<std::string> expect = {};      // Conditions that must hold in every run.
+  std::optional<std::string> rocketmq = {};  // A version; none: the scenario's.
 };
+
+// Returns the release that --rocketmq names, or the default one. Throws scenarios::InputError.
+RocketMqRelease release_of(const std::optional<std::string>& version);
 
 // Throws scenarios::InputError.
 scenarios::Experiment experiment_of(const ExperimentOptions& options);

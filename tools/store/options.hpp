@@ -4,11 +4,14 @@
 #include <optional>
 #include <string>
 
+#include "engine/types/release.hpp"
+
 namespace drydock::cli {
 
 struct StoreOptions {
   std::string directory;
   std::optional<std::string> conf;
+  RocketMqRelease release = kDefaultRelease;
 };
 
 struct StoreDumpOptions {

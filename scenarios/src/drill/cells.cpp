@@ -368,6 +368,14 @@ std::string behaviour_of(const Drill& drill) {
   return text;
 }
 
+std::string versions_of(const Drill& drill) {
+  std::set<std::string_view> versions;
+  for (const auto& [cell, variant] : drill.variants)
+    versions.insert(version_of(behaviour_in(*variant).release()));
+  if (versions.empty()) versions.insert(version_of(behaviour_in(drill).release()));
+  return fmt::format("{}", fmt::join(versions, ", "));
+}
+
 std::string name_of(const UserConfiguration& user) {
   return user.target.empty() ? user.file : user.target + "=" + user.file;
 }
@@ -390,6 +398,10 @@ std::string replay_of(const Drill& drill, const UserConfigurations& users,
 std::string set_options(const Drill& drill, const Settings& settings) {
   std::string command;
   for (const PathSetting& setting : drill.source.set) {
+    if (setting.path == "rocketmq") {
+      command += " --rocketmq " + shell_word(setting.text);
+      continue;
+    }
     const char* const slash = setting.path.contains('/') ? "" : "/";  // Else it would be a key.
     command += " --set " + shell_word(slash + setting.path + "=" +
                                       redacted_setting(setting.path, setting.text));
@@ -447,6 +459,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   facts.scenario_digest = digest(experiment.effective);
   facts.configuration_file = names_of(users);
   facts.behaviour = behaviour_of(drill);
+  facts.rocketmq = versions_of(drill);
   facts.replay = replay_of(drill, users, settings);
   if (!drill.brokers.empty()) {
     std::vector<BrokerConfiguration> masters = expansion.base();

@@ -6,6 +6,7 @@
 #include <ranges>
 #include <set>
 
+#include "engine/types/behaviour.hpp"
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -48,6 +49,13 @@ void read_heading(const JsonAt& root, Drill& drill) {
   root.read("demands", drill.demands, one_of(kDemandWords));
 }
 
+// The version replaces the release of the preset, and leaves its switches.
+void read_release(const JsonAt& version, Drill& drill) {
+  const std::optional<RocketMqRelease> release = release_named(version.text());
+  if (!release) version.refuse(fmt::format("unknown version; use {}", kSupportedVersions));
+  drill.behaviour.preset = Behaviour::preset_on(drill.behaviour.preset, *release);
+}
+
 // Everything but the variants. `json` has the settings and the defaults.
 Drill read_drill(const Source& source, const Json& json) {
   Problems problems(source);
@@ -55,11 +63,12 @@ Drill read_drill(const Source& source, const Json& json) {
   Drill drill;
   root.attempt([&] {
     root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
-                     "load", "topics", "phases", "faults", "expectations", "matrix"});
+                     "load", "topics", "phases", "faults", "expectations", "matrix", "rocketmq"});
     read_heading(root, drill);
     root.with("topology", read_topology, drill);
     root.with("conf", read_conf, drill);
     root.with("behaviour", read_behaviour, drill);
+    root.with("rocketmq", read_release, drill);
     root.with("load", read_load, drill);
     root.with("topics", read_topics, drill);
     root.with("phases", read_phases, drill);
