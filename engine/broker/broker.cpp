@@ -18,6 +18,7 @@
 #include "engine/broker/send/send_processor.hpp"
 #include "engine/broker/slave_metadata.hpp"
 #include "engine/broker/tables/deleted_topics.hpp"
+#include "engine/broker/tables/periodic_saves.hpp"
 #include "engine/runtime/join.hpp"
 #include "engine/wire/frame_server.hpp"
 
@@ -25,7 +26,6 @@ namespace drydock {
 
 namespace {
 
-constexpr Duration kFirstOffsetFlush = Duration::s(10);
 constexpr Duration kWaitInTransactionQueue = Duration::s(3);  // waitTimeMillsInTransactionQueue
 
 class Broker : private FrameServer::Handler,
@@ -42,6 +42,7 @@ class Broker : private FrameServer::Handler,
         replication_(make_replication(context, ha_configuration(), store_)),
         worker_(context.workers.add("BrokerControllerScheduledThread1")),
         jobs_(configuration_.store.behaviour),
+        saves_(context, configuration_.store, worker_, jobs_),
         topics_(topic_options(), context.clock.wall_now().count_ms()),
         topics_file_(context, configuration_.store, "topics.json", topics_),
         offsets_file_(context, configuration_.store, "consumerOffset.json", offsets_),
@@ -123,8 +124,10 @@ class Broker : private FrameServer::Handler,
     services_.spawn(pulls_.held().run());
     services_.spawn(pulls_.cold().run());
     services_.spawn(clients_.run());
-    services_.spawn(keep_saving(offsets_file_, offsets_changed_,
-                                configuration_.flush_consumer_offset_interval, &jobs_));
+    const Duration offsets_period = configuration_.flush_consumer_offset_interval;
+    services_.spawn(saves_.save_consumer_offsets(offsets_file_, offsets_changed_, offsets_period));
+    if (saves_.rewrites_unused_files(offsets_period))
+      services_.spawn(saves_.rewrite_unused_files());
     start_services_of_role();
     fail_fast();
     roles_.start();
@@ -208,8 +211,8 @@ class Broker : private FrameServer::Handler,
       transaction_check_.message_arrived();  // Half messages may have been replicated meanwhile.
       return;
     }
-    services_.spawn(keep_saving(delay_file_, schedule_.changed(),
-                                configuration_.flush_delay_offset_interval, nullptr));
+    services_.spawn(saves_.save_delay_offsets(delay_file_, schedule_.changed(),
+                                              configuration_.flush_delay_offset_interval));
     services_.spawn(ops_.run());
     services_.spawn(transaction_check_.run());
   }
@@ -234,25 +237,6 @@ class Broker : private FrameServer::Handler,
     line += ": ";
     line += name_of(listening.error().code());
     context_.observer.log(LogLevel::warning, std::move(line));
-  }
-
-  // Saves a file whose content changes all the time: first after 10 s. RocketMQ writes it then
-  // whether it has changed or not. `changed` is set with every change; `jobs`: of which thread it
-  // is a job, null for one of its own.
-  Task<void> keep_saving(ConfigFile& file, Event& changed, Duration period, ScheduledJobs* jobs) {
-    PollGrid grid(context_.clock, context_.clock.now() + kFirstOffsetFlush - period, period);
-    const auto behind = [&file] { return file.behind(); };
-    for (;;) {
-      Result<void> due = co_await grid.until(changed, behind);
-      if (!due) co_return;
-      Mutex::Permit turn;
-      if (jobs != nullptr) {
-        Result<Mutex::Permit> ours = co_await jobs->turn();
-        if (!ours) co_return;
-        turn = std::move(*ours);
-      }
-      co_await file.save(worker_);
-    }
   }
 
   void fail_fast() {
@@ -392,6 +376,7 @@ class Broker : private FrameServer::Handler,
   std::unique_ptr<Replication> replication_;
   Worker& worker_;  // Reads and writes the files below config/.
   ScheduledJobs jobs_;
+  PeriodicSaves saves_;
   Topics topics_;
   Event topics_made_;
   ConfigFile topics_file_;

@@ -1,5 +1,7 @@
 #include "engine/client/name_server_client.hpp"
 
+#include <utility>
+
 namespace drydock {
 
 namespace {
@@ -21,16 +23,18 @@ Result<TopicRoute> read_route(const RemotingCommand& answer) {
   return std::move(*route);
 }
 
-// The request was on its way, or nobody waits any more: no other name server is asked for it.
-bool is_final(ErrorCode error) {
-  return error == ErrorCode::cancelled || error == ErrorCode::connection_reset;
+// Returns true if a request that failed with `error` is sent to the next name server.
+bool asks_next(NameServerFailover failover, ErrorCode error) {
+  if (error == ErrorCode::cancelled || error == ErrorCode::connection_reset) return false;
+  if (failover == NameServerFailover::legacy) return true;
+  return failover == NameServerFailover::same_request && error != ErrorCode::timed_out;
 }
 
 }  // namespace
 
 NameServerClient::NameServerClient(Context& context, const std::vector<Endpoint>& name_servers,
-                                   std::size_t first)
-    : current_(first % name_servers.size()) {
+                                   std::size_t first, NameServerFailover failover)
+    : current_(first % name_servers.size()), failover_(failover) {
   for (const Endpoint name_server : name_servers) {
     connections_.push_back(
         std::make_unique<RequestConnection>(context, name_server, kConnectionOptions));
@@ -38,15 +42,21 @@ NameServerClient::NameServerClient(Context& context, const std::vector<Endpoint>
 }
 
 Task<Result<TopicRoute>> NameServerClient::route_of(std::string topic, Deadline deadline) {
+  // A connection that has ended since the last answer also moves the client on.
+  const bool ended = std::exchange(answered_, false) && !connections_[current_]->connected();
+  if (ended && failover_ != NameServerFailover::legacy) {
+    current_ = (current_ + 1) % connections_.size();
+  }
   Error last = ErrorCode::timed_out;
   for (std::size_t i = 0; i < connections_.size(); ++i) {
     RequestConnection& connection = *connections_[current_];
     Result<RemotingCommand> answer = co_await connection.ask(route_request(topic), deadline);
+    answered_ = answer.has_value();
     if (answer) co_return read_route(*answer);
     last = answer.error();
     if (last.code() == ErrorCode::timed_out) connection.disconnect();
     if (last.code() != ErrorCode::cancelled) current_ = (current_ + 1) % connections_.size();
-    if (is_final(last.code())) break;
+    if (!asks_next(failover_, last.code())) break;
   }
   co_return last;
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/client/name_servers.hpp"
 #include "engine/wire/request_connection.hpp"
 #include "engine/wire/topic_route.hpp"
 
@@ -14,9 +15,10 @@ namespace drydock {
 class NameServerClient {
  public:
   // Begins with the one at `first` modulo their number. `name_servers` is not empty.
-  NameServerClient(Context& context, const std::vector<Endpoint>& name_servers, std::size_t first);
+  NameServerClient(Context& context, const std::vector<Endpoint>& name_servers, std::size_t first,
+                   NameServerFailover failover = NameServerFailover::same_request);
 
-  // The route of a topic. Name servers that can't be reached are skipped while there is time.
+  // The route of a topic. The failover rule says whether a second name server is asked.
   // Errors: not_found if the one that was asked doesn't know the topic; timed_out; cancelled;
   // io_error for any other answer; what connecting gave if none can be reached.
   Task<Result<TopicRoute>> route_of(std::string topic, Deadline deadline);
@@ -26,6 +28,8 @@ class NameServerClient {
  private:
   std::vector<std::unique_ptr<RequestConnection>> connections_;
   std::size_t current_;
+  NameServerFailover failover_;
+  bool answered_ = false;  // The current name server has answered the latest request.
 };
 
 }  // namespace drydock

@@ -24,6 +24,7 @@
 #include <string_view>
 #include <vector>
 
+#include "engine/client/name_servers.hpp"
 #include "engine/runtime/context.hpp"
 #include "engine/types/bytes.hpp"
 
@@ -40,8 +41,8 @@ struct ProducerOptions {
   int retries = 2;  // retryTimesWhenSendFailed: further attempts after the first.
   Duration connect_timeout = Duration::ms(3000);
   // After a failed connect the next one waits this long, twice as long after each further failure.
-  // 0 ms: at once. Whether RocketMQ's client waits was not looked up.
-  Duration reconnect_delay = Duration::ms(100);
+  // The default is no wait, because RocketMQ's client connects anew for every attempt.
+  Duration reconnect_delay;
   Duration reconnect_delay_max = Duration::s(1);
   // A time-out ends the connection, and with it every send in flight on it, as RocketMQ's client
   // does for synchronous requests (clientCloseSocketIfTimeout).
@@ -124,11 +125,6 @@ struct SendOutcome {
   // From the response, if it carried a message id (also with codes 10, 11, 12).
   std::optional<PhysicalOffset> physical_offset;
   std::optional<QueueOffset> queue_offset;
-};
-
-// Name servers that a producer asks where to send: one at a time.
-struct NameServers {
-  std::vector<Endpoint> endpoints;  // At least one.
 };
 
 // Sends to one broker, or wherever name servers say, over one connection per broker that all sends

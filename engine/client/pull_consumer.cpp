@@ -46,6 +46,7 @@ class PullConsumer::Implementation {
   void ask(NameServers name_servers) {
     ENSURE(!name_servers.endpoints.empty());
     RouteOptions options{.name_servers = std::move(name_servers.endpoints),
+                         .failover = name_servers.failover,
                          .groups = {.consumer_group = options_.consumer_group},
                          .poll_interval = options_.route_interval};
     source_ = std::make_unique<QueueSource>(context_, brokers_, std::move(options));

@@ -20,7 +20,7 @@ Routes::Routes(Context& context, RouteOptions options, BrokerConnections& broker
       options_(std::move(options)),
       brokers_(brokers),
       name_servers_(context, options_.name_servers,
-                    context.random.stream("name-server-choice").below(1 << 30)),
+                    context.random.stream("name-server-choice").below(1 << 30), options_.failover),
       tasks_(context.scope) {}
 
 Task<void> Routes::close() {
@@ -36,8 +36,10 @@ Task<std::shared_ptr<const MessageQueues>> Routes::find(std::string topic) {
   Result<Mutex::Permit> turn = co_await asking_.lock(request_deadline());
   queues = cache_.queues(topic);  // Somebody before us may have asked.
   if (!turn || !queues->empty()) co_return queues;
-  co_await fetch(topic, Source::topic);
-  if (!cache_.has_route(topic)) co_await fetch(topic, Source::model);
+  const bool answered = co_await fetch(topic, Source::topic);
+  // If the name server is silent, the send fails. The topic may well exist.
+  const bool asks_again = answered || options_.failover == NameServerFailover::legacy;
+  if (asks_again && !cache_.has_route(topic)) co_await fetch(topic, Source::model);
   co_return cache_.queues(topic);
 }
 
@@ -55,22 +57,26 @@ Task<void> Routes::refresh(std::string topic, Deadline deadline) {
   if (turn) co_await fetch(topic, Source::topic, deadline);
 }
 
-Task<void> Routes::fetch(std::string topic, Source source, Deadline deadline) {
+Task<bool> Routes::fetch(std::string topic, Source source, Deadline deadline) {
   const std::string asked = source == Source::model ? std::string(kModelTopic) : topic;
   Result<TopicRoute> route =
       co_await name_servers_.route_of(asked, std::min(deadline, request_deadline()));
-  if (!route) co_return;
+  if (!route) {
+    const ErrorCode error = route.error().code();
+    co_return error == ErrorCode::not_found || error == ErrorCode::io_error;
+  }
   if (source == Source::model) {
     *route = route_by_model(std::move(*route), options_.default_topic_queue_nums);
   }
   const bool too_many = has_too_many_queues(*route);
-  if (!cache_.update(topic, std::move(*route))) co_return;
+  if (!cache_.update(topic, std::move(*route))) co_return true;
   if (too_many) {
     context_.observer.log(LogLevel::warning, "topic " + topic + " has too many queues: only " +
                                                  std::to_string(kRouteQueuesMax) + " are used");
   }
   context_.observer.event(EventName::client_route_changed,
                           static_cast<std::int64_t>(cache_.queues(topic)->size()));
+  co_return true;
 }
 
 Task<void> Routes::maintain() {

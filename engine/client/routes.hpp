@@ -20,7 +20,8 @@ namespace drydock {
 
 struct RouteOptions {
   std::vector<Endpoint> name_servers;  // Not empty.
-  HeartbeatGroups groups;              // Its topics are those that are wanted.
+  NameServerFailover failover = NameServerFailover::same_request;
+  HeartbeatGroups groups;  // Its topics are those that are wanted.
   // How many queues of TBW102 stand for a topic that does not exist yet.
   std::int32_t default_topic_queue_nums = 4;
   Duration poll_interval = Duration::s(30);       // pollNameServerInterval
@@ -62,7 +63,8 @@ class Routes {
 
   Task<void> maintain();
   Task<void> refresh_all();
-  Task<void> fetch(std::string topic, Source source, Deadline deadline = kNever);
+  // Returns false if no name server answered.
+  Task<bool> fetch(std::string topic, Source source, Deadline deadline = kNever);
   Deadline request_deadline() const { return context_.clock.now() + options_.request_timeout; }
   SharedBytes heartbeat_frame() const;
 

@@ -41,10 +41,21 @@ Task<void> ConfigFile::save(Worker& worker) {
   if (!behind()) co_return;
   Result<Mutex::Permit> turn = co_await writing_.lock();
   if (!turn || !behind()) co_return;  // Somebody before us may have written it.
+  co_await write_content(worker);
+}
+
+Task<void> ConfigFile::save_always(Worker& worker) {
+  Result<Mutex::Permit> turn = co_await writing_.lock();
+  if (turn) co_await write_content(worker);
+}
+
+// The caller holds `writing_`.
+Task<void> ConfigFile::write_content(Worker& worker) {
   const std::uint64_t changes = content_.changes();
   SharedBytes text = SharedBytes::copy_of(content_.write());
   tried_ = changes;
   Result<void> replaced = co_await replace(worker, std::move(text));
+  damaged_ = !replaced;
   if (replaced) {
     saved_ = changes;
   } else {

@@ -31,8 +31,10 @@ class ConfigFile {
   // gave. The log says which file.
   Task<Result<void>> load(Worker& worker);
 
-  // The content has changed since it was read or written.
-  bool behind() const { return saved_ != content_.changes(); }
+  // The content has changed since it was read or written, or the latest write has failed.
+  bool behind() const { return damaged_ || saved_ != content_.changes(); }
+  // The content was read from the file or has been changed, so there is something to lose.
+  bool has_content() const { return content_.changes() > 0; }
   // The file has what was the content when it had changed so often, or what came later.
   bool has(std::uint64_t changes) const { return saved_ >= changes; }
   // It has changed since it was last tried to write it: who saves for every message does not try in
@@ -40,7 +42,9 @@ class ConfigFile {
   bool untried() const { return behind() && tried_ != content_.changes(); }
   // Writes the content if it has changed. An error, which the log tells, leaves it behind.
   Task<void> save(Worker& worker);
-  // The same, but not for a content with which it was tried before. Who is trying is waited for:
+  // Writes the content even if it has not changed, as RocketMQ's periodic jobs do.
+  Task<void> save_always(Worker& worker);
+  // Like `save`, but not for a content with which it was tried before. Who is trying is waited for:
   // afterwards the content is in the file, or can't be written.
   Task<void> save_once(Worker& worker);
 
@@ -49,6 +53,7 @@ class ConfigFile {
   Task<Result<Found>> take(Worker& worker, std::string path);
   // Empty: the file is missing, or empty.
   Task<Result<SharedBytes>> whole(Worker& worker, std::string path);
+  Task<void> write_content(Worker& worker);
   Task<Result<void>> replace(Worker& worker, SharedBytes text);
   Task<Result<void>> rewrite(Worker& worker, std::string path, SharedBytes text);
   Task<Result<void>> rename_over(Worker& worker, SharedBytes text);
@@ -61,6 +66,7 @@ class ConfigFile {
   ConfigContent& content_;
   std::uint64_t saved_ = 0;
   std::uint64_t tried_ = 0;
+  bool damaged_ = false;  // The latest write has failed, so the file may be empty.
   Mutex writing_;
 };
 

@@ -11,7 +11,10 @@ namespace {
 constexpr std::size_t kSlaveReadBytes = 4 * 1024 * 1024;
 constexpr Duration kConnectTimeout = Duration::s(5);
 constexpr Duration kRetry = Duration::s(5);
-constexpr Duration kSlaveSelect = Duration::s(1);
+// DefaultHAClient checks its timers after each select(1000), which Linux ends about 1 ms late. So
+// five idle rounds exceed the 5 s heartbeat interval, and twenty exceed the 20 s limit of silence.
+constexpr Duration kSlaveSelect = Duration::ms(1001);
+constexpr Duration kLegacySlaveSelect = Duration::s(1);
 
 }  // namespace
 
@@ -26,19 +29,22 @@ HaSlave::HaSlave(Context& context, HaConfiguration configuration, MessageStore& 
 Task<void> HaSlave::run() {
   flushed_to_ = PhysicalOffset();  // A role change may have shortened the log since the last run.
   for (;;) {
-    if (master_ && !flush_failed_) co_await follow();
+    bool silent = false;
+    if (master_ && !flush_failed_) silent = co_await follow();
     const bool was_connected = stream_ != nullptr;
     stream_.reset();
     if (was_connected && store_.configuration().bugs.has(SeededBug::slave_connects_once)) co_return;
+    // Only a failed connect, read or write is followed by a pause.
+    if (silent && !store_.configuration().behaviour.legacy_timing()) continue;
     Result<void> slept = co_await sleep_for(context_.clock, kRetry);
     if (!slept) co_return;
   }
 }
 
-Task<void> HaSlave::follow() {
+Task<bool> HaSlave::follow() {
   const ConnectOptions options{.deadline = context_.clock.now() + kConnectTimeout};
   Result<std::unique_ptr<Stream>> connected = co_await context_.network.connect(*master_, options);
-  if (!connected) co_return;
+  if (!connected) co_return false;
   stream_ = std::move(*connected);
   frames_ = HaFrameReader();
   reported_ = store_.log_end();
@@ -47,27 +53,29 @@ Task<void> HaSlave::follow() {
     const MonotonicTime now = context_.clock.now();
     if (now - last_write_ > configuration_.heartbeat_interval) {
       const bool sent = co_await report();
-      if (!sent) co_return;
+      if (!sent) co_return false;
     }
     Result<ByteChain> bytes = co_await stream_->read(kSlaveReadBytes, next_look());
     if (bytes) {
       last_read_ = context_.clock.now();
       frames_.feed(std::move(*bytes));
       const bool good = co_await take_frames();
-      if (!good) co_return;
+      if (!good) co_return false;
       continue;
     }
-    if (bytes.error().code() != ErrorCode::timed_out) co_return;
+    if (bytes.error().code() != ErrorCode::timed_out) co_return false;
     const Duration silence = context_.clock.now() - last_read_;
     if (silence > configuration_.housekeeping_interval) {
       context_.observer.log(LogLevel::warning, "the master is silent; connection closed");
-      co_return;
+      co_return true;
     }
   }
 }
 
 MonotonicTime HaSlave::next_look() const {
-  const PollGrid grid(context_.clock, context_.clock.now(), kSlaveSelect);
+  const bool legacy = store_.configuration().behaviour.legacy_timing();
+  const PollGrid grid(context_.clock, context_.clock.now(),
+                      legacy ? kLegacySlaveSelect : kSlaveSelect);
   return std::min(grid.next_after(last_write_ + configuration_.heartbeat_interval),
                   grid.next_after(last_read_ + configuration_.housekeeping_interval));
 }

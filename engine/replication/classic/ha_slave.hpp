@@ -21,8 +21,9 @@ class HaSlave {
   Task<void> run();
 
  private:
-  // One connection, from connect to its end.
-  Task<void> follow();
+  // Runs one connection, from connect to its end. Returns true if this slave closed it because
+  // the master was silent.
+  Task<bool> follow();
   Task<bool> take(HaFrame frame);
   Task<bool> take_frames();
   Task<bool> report();

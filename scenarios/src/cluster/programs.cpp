@@ -44,7 +44,9 @@ void add_broker(Cluster& cluster, const BrokerSpec& spec, BrokerConfiguration co
 
 // `broker` is a name, or empty if the client asks the name servers.
 Destination destination_of(const Cluster& cluster, const std::string& broker) {
-  Destination to{.broker = std::nullopt, .name_servers = {cluster.name_servers}};
+  const NameServerFailover failover =
+      cluster.drill.timing.legacy ? NameServerFailover::legacy : NameServerFailover::next_request;
+  Destination to{.broker = std::nullopt, .name_servers = {cluster.name_servers, failover}};
   for (const Node* const node : cluster.nodes.brokers()) {
     if (node->name != broker) continue;
     // The client keeps the first address, even if the broker moves to another host.

@@ -5,6 +5,8 @@
 namespace drydock::scenarios {
 namespace {
 
+constexpr Duration kLegacyReconnectDelay = Duration::ms(100);
+
 // What the slots of one producer share. A slot is one send at a time; there are `in_flight` of
 // them.
 struct Sender {
@@ -70,10 +72,14 @@ ProducerOptions options_of(const ProducerSpec& spec) {
 
 std::unique_ptr<Producer> make_producer(Context& context, const ProducerSpec& spec,
                                         Destination destination) {
-  if (destination.broker) {
-    return std::make_unique<Producer>(context, *destination.broker, options_of(spec), spec.name);
+  ProducerOptions options = options_of(spec);
+  if (destination.name_servers.failover == NameServerFailover::legacy) {
+    options.reconnect_delay = kLegacyReconnectDelay;
   }
-  return std::make_unique<Producer>(context, std::move(destination.name_servers), options_of(spec),
+  if (destination.broker) {
+    return std::make_unique<Producer>(context, *destination.broker, options, spec.name);
+  }
+  return std::make_unique<Producer>(context, std::move(destination.name_servers), options,
                                     spec.name);
 }
 
