@@ -18,6 +18,10 @@ class ProcessHandle {
   virtual bool alive() const = 0;
   // Returns true if the process was killed or has exited, even if it is not gone yet.
   virtual bool ending() const = 0;
+  // Returns true if the process has died of its own fatal error, such as a JVM of SIGBUS.
+  virtual bool crashed() const { return false; }
+  // Returns true if the process was ended from outside, by SIGKILL or with its host.
+  virtual bool killed() const { return false; }
   // Returns true if the process has received SIGTERM.
   virtual bool terminating() const = 0;
   // Returns true if the process is neither ending nor paused. A JVM safepoint is not a pause.

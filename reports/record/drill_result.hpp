@@ -171,6 +171,8 @@ struct DrillFacts {
   std::vector<std::string> assumed;  // Parameters of the model that drove the result.
   std::vector<std::string> not_modelled;
   std::vector<std::string> warnings;
+  // Those of `warnings` that the summary shows too: one for each withdrawn switch that is set.
+  std::vector<std::string> withdrawn_switches;
   // The summary always shows the next three lists. Each entry is one short sentence.
   // Values in broker.conf that RocketMQ silently ignores, each with the value that it really uses.
   std::vector<std::string> ignored_values;

@@ -138,7 +138,8 @@ void Jvm::touch(std::int64_t bytes) {
 }
 
 void Jvm::copy_failed() {
-  if (!options_.crashes_on_failed_copy) return;
+  if (!options_.crashes_on_failed_copy || crashed_) return;
+  crashed_ = true;
   process_.host().log(process_.name(), LogLevel::error,
                       "the JVM crashed with SIGBUS while it accessed a mapped file");
   process_.kill();

@@ -88,6 +88,7 @@ class Jvm {
   // A bulk copy to or from a mapped file has raised SIGBUS. HotSpot 8 and 11 cannot resume from
   // inside their copy routines, so the process is killed (apache/rocketmq#3511).
   void copy_failed();
+  bool crashed() const { return crashed_; }
 
   // Java's direct memory, touched at once. False: an OutOfMemoryError ("Direct buffer memory"),
   // nothing was taken.
@@ -148,6 +149,7 @@ class Jvm {
   std::int64_t direct_ = 0;
   int in_mapped_ = 0;  // Threads inside an access to a mapped file.
   Event nobody_in_mapped_;
+  bool crashed_ = false;
   JvmCounters counters_;
 };
 

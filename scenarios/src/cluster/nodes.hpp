@@ -48,6 +48,7 @@ struct Node final : Wakeup {
   std::function<void(Node&)> on_due;     // Set by the supervisor.
   bool supervised = true;                // If false, only the HA mode starts the node.
   bool start_when_ended = false;
+  bool has_crashed = false;  // An incarnation has crashed, so a start that fails is repeated.
   int incarnations = 0;
   ProcessHandle* process = nullptr;  // The current incarnation, or the last one.
 
