@@ -782,6 +782,7 @@ bool is_of_sends(Metric metric) {
 bool may_be_of_broker(Metric metric) {
   return definition_of(metric).owner == Owner::sender_or_broker;
 }
+bool is_of_stages(Metric metric) { return metric == Metric::stage; }
 bool is_of_waits(Metric metric) { return definition_of(metric).owner == Owner::waiter; }
 bool is_of_broker(Metric metric) { return definition_of(metric).owner == Owner::broker; }
 bool is_of_consumer(Metric metric) { return definition_of(metric).owner == Owner::consumer; }

@@ -101,6 +101,7 @@ bool is_of_store(Metric metric);
 bool is_of_fencing(Metric metric);
 bool is_of_sends(Metric metric);
 bool may_be_of_broker(Metric metric);
+bool is_of_stages(Metric metric);
 bool is_of_waits(Metric metric);
 bool is_of_broker(Metric metric);
 bool is_of_consumer(Metric metric);

@@ -1,4 +1,5 @@
 reports_fencing_lib = static_library('reports-fencing',
+  'attempts.cpp',
   'checkers.cpp',
   'takeovers.cpp',
   dependencies: reports_record_dep,

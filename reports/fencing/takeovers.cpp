@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "reports/fencing/attempts.hpp"
+
 namespace drydock::reports {
 namespace {
 
@@ -10,15 +12,15 @@ using enum FenceEvent::Kind;
 
 constexpr std::size_t kServiceStages = static_cast<std::size_t>(Stage::recover) + 1;
 
-std::optional<Stage> stage_ended_by(const FenceEvent& event) {
-  switch (event.kind) {
-    case promoting: return Stage::detect;
-    case marked:
-    case purged: return Stage::fence;
-    case checked: return Stage::check;
-    case mounted: return Stage::mount;
-    case broker_serves: return Stage::recover;
-    default: return std::nullopt;
+// Returns the stage of a takeover that contains a detailed stage.
+Stage coarse_stage(DetailedStage stage) {
+  switch (stage) {
+    case DetailedStage::fencing: return Stage::fence;
+    case DetailedStage::file_system_check: return Stage::check;
+    case DetailedStage::file_system_mount: return Stage::mount;
+    case DetailedStage::process_start:
+    case DetailedStage::store_recovery: return Stage::recover;
+    default: return Stage::detect;
   }
 }
 
@@ -45,11 +47,23 @@ std::int64_t cause_of(const std::vector<FaultFact>& faults, const Term& term) {
   return first_since < acted_ns || last_before < 0 ? first_since : last_before;
 }
 
-StageTimes spans_of(const StageTimes& ends, std::int64_t at_ns) {
+// Removes the marks that book no time after `at_ns`, and joins neighbours of the same stage.
+StageTimeline simplified(const StageTimeline& timeline, std::int64_t at_ns) {
+  StageTimeline marks;
+  for (const StageMark& mark : timeline) {
+    if (mark.until_ns <= at_ns) continue;
+    if (!marks.empty() && marks.back().stage == mark.stage) marks.pop_back();
+    marks.push_back(mark);
+    at_ns = mark.until_ns;
+  }
+  return marks;
+}
+
+StageTimes spans_of(const StageTimeline& simple, std::int64_t at_ns) {
   StageTimes spans{};
-  for (std::size_t stage = 0; stage < kServiceStages; ++stage) {
-    spans[stage] = std::max<std::int64_t>(ends[stage] - at_ns, 0);
-    at_ns += spans[stage];
+  for (const StageMark& mark : simple) {
+    spans[static_cast<std::size_t>(coarse_stage(mark.stage))] += mark.until_ns - at_ns;
+    at_ns = mark.until_ns;
   }
   return spans;
 }
@@ -92,7 +106,6 @@ std::int64_t longest_time(const FenceHistory& history, std::int64_t from_ns, std
 std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
                                          const std::vector<FaultFact>& faults) {
   std::vector<FencedTakeover> takeovers;
-  std::array<StageTimes, 2> ends = {};
   std::array<bool, 2> is_master = {};
   Term term;
   for (const FenceEvent& event : history.events) {
@@ -101,17 +114,16 @@ std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
       if (event.kind == lease_written && is_master[event.node]) term.renewed_ns = event.time_ns;
       if (event.kind == promoting || event.kind == yielding) term.acted = &event;
     }
-    if (const auto stage = stage_ended_by(event)) {
-      ends[event.node][static_cast<std::size_t>(*stage)] = event.time_ns;
-    }
     if (event.kind != broker_serves || term.acted == nullptr) continue;
     if (term.served_ns >= 0) {
       const bool yielded = term.acted->kind == yielding;
       // One that ends where it began has failed, and is an outage like any other.
       const bool failback = yielded && event.node != term.acted->node;
       const std::int64_t began_ns = yielded ? term.acted->time_ns : cause_of(faults, term);
+      const StageTimeline timeline =
+          simplified(takeover_timeline(history, {term.acted, &event + 1}, faults), began_ns);
       takeovers.push_back({history.broker, history.hosts[event.node], failback, began_ns,
-                           spans_of(ends[event.node], began_ns), history.predicted_ns});
+                           spans_of(timeline, began_ns), history.predicted_ns, timeline});
     }
     term = {.served_ns = event.time_ns};
   }
@@ -146,6 +158,24 @@ const FencedTakeover* longest_takeover(const FencingReport& report) {
     if (longest == nullptr || sum_of(each.stages_ns) > sum_of(longest->stages_ns)) longest = &each;
   }
   return longest;
+}
+
+StageTimeline timeline_of_takeovers(const FencingReport& report, std::int64_t fault_ns,
+                                    std::int64_t served_ns) {
+  const auto ended_ns = [](const FencedTakeover& each) {
+    return each.began_ns + sum_of(each.stages_ns);
+  };
+  const FencedTakeover* last = nullptr;
+  for (const FencedTakeover& each : report.takeovers) {
+    if (ended_ns(each) <= fault_ns || ended_ns(each) > served_ns) continue;
+    if (last == nullptr || ended_ns(each) > ended_ns(*last)) last = &each;
+  }
+  StageTimeline timeline;
+  for (const FencedTakeover& each : report.takeovers) {
+    if (last == nullptr || each.broker != last->broker || &each > last) continue;
+    timeline.insert(timeline.end(), each.timeline.begin(), each.timeline.end());
+  }
+  return timeline;
 }
 
 void put_stage_ends(const FencingReport& report, std::int64_t fault_ns, std::int64_t served_ns,

@@ -1,11 +1,12 @@
 // When a fenced broker changed hands, and where the time went.
 //
-//   detect   fault → the node that succeeds begins to promote; attempts that failed are in here
+//   detect   fault → a node begins to promote
 //   fence    → first purge, claim, confirming report, processing bit and second purge are done
 //   check, mount
 //   recover  → the broker has started and serves
 //
-// Their sum is `rto.service`. Deciding takes no time of its own: each probe has a report.
+// Their sum is `rto.service`. Deciding takes no time of its own: each probe has a report. An
+// attempt that fails is booked to the step that failed; see attempts.hpp.
 #pragma once
 
 #include <optional>
@@ -29,6 +30,11 @@ std::int64_t two_masters_ns(const FenceHistory& history, std::int64_t until_ns);
 std::int64_t sum_of(const StageTimes& spans);
 // The one that `rto.service` speaks of: the longest that is no failback. Null if there is none.
 const FencedTakeover* longest_takeover(const FencingReport& report);
+
+// Returns the timeline of the broker whose takeover was the last to end in (fault_ns, served_ns],
+// up to that end. The timeline is empty if no takeover ended in that time.
+StageTimeline timeline_of_takeovers(const FencingReport& report, std::int64_t fault_ns,
+                                    std::int64_t served_ns);
 
 // Puts the moments of the last takeover that ended in (fault_ns, served_ns] into `ends`, if any
 // did.

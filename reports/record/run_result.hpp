@@ -426,6 +426,7 @@ struct TakeoverFacts {
 
 // An attempt at a takeover that ended before its broker served.
 struct FailedAttempt {
+  std::string broker;
   std::string host;
   std::string step;  // The name of a FenceStep.
   // The name of a StepOutcome, or "interrupted" if the prober ended during the step.
@@ -445,7 +446,6 @@ struct FencedTakeover {
   StageTimes stages_ns{};       // Spans, up to `recover`.
   StageTimes predicted_ns{};    // The same, from the scenario alone: N is `detect`, M the rest.
   StageTimeline timeline = {};  // From `began_ns` until the broker served.
-  std::vector<FailedAttempt> failed_attempts = {};
   friend bool operator==(const FencedTakeover&, const FencedTakeover&) = default;
 };
 
@@ -462,6 +462,7 @@ struct FencingReport {
   std::int64_t two_masters_ns = 0;
   std::int64_t lost_with_disk = 0;        // Acknowledged by a broker whose disk is gone for good.
   std::vector<FencedTakeover> takeovers;  // By broker, then by time.
+  std::vector<FailedAttempt> failed_attempts = {};  // In the same order.
   friend bool operator==(const FencingReport&, const FencingReport&) = default;
 };
 

@@ -158,6 +158,12 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   add_groups(cells, brief);
   add_cause_of_loss(result, cells, brief);
   add_cause_of_outage(cells, brief);
+  std::vector<std::string> failed_attempts;
+  for (const CellResult* cell : cells) {
+    const std::string text = failed_attempts_in_words(*cell);
+    if (!text.empty()) failed_attempts.push_back(cell_prefix(*cell) + text + ".");
+  }
+  add_notes("Takeover", failed_attempts, brief.notes);
   if (deleted > 0) {
     brief.notes.push_back(
         {"Deleted",

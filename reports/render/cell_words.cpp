@@ -1,26 +1,13 @@
 #include "reports/render/cell_words.hpp"
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "reports/record/numbers.hpp"
 
 namespace drydock::reports {
-namespace {
-
-// The stage `detect` lasts until somebody acts. Without fencing, the scenario sets that time.
-const char* first_stage_in_words(const RunResult& run) {
-  if (run.fencing) return "failure detection";
-  if (std::ranges::any_of(run.faults, [](const FaultFact& fault) { return !fault.breaks; })) {
-    return "operator (assumed)";
-  }
-  const std::string kind = run.fault() == nullptr ? "" : run.fault()->kind;
-  if (kind == "process.kill") return "restart delay (assumed)";
-  return kind == "host.power-loss" ? "power off (assumed)" : "the fault itself";
-}
-
-}  // namespace
 
 std::int64_t runs_never_resumed(const CellSummary& summary) {
   return std::max(summary.rto_fault_never, summary.rto_client_never);
@@ -53,24 +40,35 @@ std::string outage_in_words(const CellSummary& summary) {
 std::string longest_stage_in_words(const CellResult& cell) {
   const CellSummary summary = summarise(cell);
   const auto run = std::ranges::find_if(cell.runs, &RunResult::fault_took_effect);
-  const auto* const longest = std::ranges::max_element(summary.stages, {}, &Spread::median);
-  // The stages divide rto.fault, so they say nothing about an outage that began later.
+  const auto* const longest = std::ranges::max_element(summary.outage_stages, {}, &Spread::median);
+  if (run == cell.runs.end() || longest->median == 0) return "";
+  const auto stage = static_cast<DetailedStage>(longest - summary.outage_stages.begin());
+  // If an outage began long after its fault and nothing restarted, its cause is not known.
   const bool felt_later = writes_down(summary).median > 2 * summary.rto_fault.median;
-  if (run == cell.runs.end() || longest->median == 0 || felt_later) return "";
-  switch (static_cast<Stage>(longest - summary.stages.begin())) {
-    case Stage::detect: return first_stage_in_words(*run);
-    case Stage::decide: return "the failover decision";
-    case Stage::fence: return "fencing";
-    case Stage::attach: return "attaching the disk";
-    case Stage::check: return "the file system check";
-    case Stage::mount: return run->fencing ? "mounting" : "host boot (assumed)";
-    case Stage::recover: return "store recovery";
-    case Stage::resync: return "waiting for a slave";
-    case Stage::route: return "client route refresh";
-    case Stage::client: return "client waits and retries";
-    case Stage::count_: break;
+  if (stage == DetailedStage::client_retry && felt_later) return "";
+  if (stage == DetailedStage::fault_duration && run->fault()->kind == "host.power-loss") {
+    return "power off (assumed)";
   }
-  return "";
+  return std::string(words_for(stage));
+}
+
+std::string failed_attempts_in_words(const CellResult& cell) {
+  std::map<std::string, std::int64_t> counts;
+  for (const RunResult& run : cell.runs) {
+    if (!run.fencing) continue;
+    for (const FailedAttempt& attempt : run.fencing->failed_attempts) {
+      const char* const how = attempt.outcome == "time-out"     ? "exceeded step_timeout"
+                              : attempt.outcome == "agent-lost" ? "lost its node agent"
+                              : attempt.outcome == "denied"     ? "was refused"
+                                                                : "was interrupted";
+      ++counts[fmt::format("the step '{}' {}", attempt.step, how)];
+    }
+  }
+  std::vector<std::string> parts;
+  for (const auto& [cause, count] : counts) {
+    parts.push_back(fmt::format("{} in {}", cause, counted(count, "takeover attempt")));
+  }
+  return fmt::format("{}", fmt::join(parts, ", "));
 }
 
 }  // namespace drydock::reports

@@ -24,5 +24,8 @@ std::string outage_in_words(const CellSummary& summary);
 
 // Names the longest stage of the outage, such as "host boot (assumed)". Empty if there is none.
 std::string longest_stage_in_words(const CellResult& cell);
+// Returns a text such as "the step 'check' exceeded step_timeout in 2 takeover attempts", or an
+// empty string if no attempt failed.
+std::string failed_attempts_in_words(const CellResult& cell);
 
 }  // namespace drydock::reports

@@ -260,6 +260,42 @@ StageTimes stages_from(const Json& json) {
   return stages;
 }
 
+Json json_of(const std::optional<DetailedStageTimes>& stages) {
+  Json json = nullptr;
+  for (std::size_t i = 0; stages && i < kDetailedStages; ++i) {
+    json[name_of(static_cast<DetailedStage>(i))] = (*stages)[i];
+  }
+  return json;
+}
+// Older results do not have the key.
+std::optional<DetailedStageTimes> detailed_stages_from(const Json& rto, const char* key) {
+  if (!rto.contains(key) || rto.at(key).is_null()) return std::nullopt;
+  DetailedStageTimes stages{};
+  for (std::size_t i = 0; i < kDetailedStages; ++i) {
+    stages[i] = rto.at(key).at(name_of(static_cast<DetailedStage>(i)));
+  }
+  return stages;
+}
+
+Json json_of(const StageTimeline& timeline) {
+  Json json = Json::array();
+  for (const StageMark& mark : timeline) {
+    json.push_back({{"stage", name_of(mark.stage)}, {"until_ns", mark.until_ns}});
+  }
+  return json;
+}
+StageTimeline timeline_from(const Json& json) {
+  StageTimeline timeline;
+  for (const Json& mark : json) {
+    for (std::size_t i = 0; i < kDetailedStages; ++i) {
+      const auto stage = static_cast<DetailedStage>(i);
+      if (mark.at("stage").get<std::string>() != name_of(stage)) continue;
+      timeline.push_back({stage, mark.at("until_ns")});
+    }
+  }
+  return timeline;
+}
+
 Steady steady_from(const std::string& name) {
   for (std::size_t i = 0; i < static_cast<std::size_t>(Steady::count_); ++i) {
     if (name == name_of(static_cast<Steady>(i))) return static_cast<Steady>(i);
@@ -270,7 +306,9 @@ Steady steady_from(const std::string& name) {
 Json json_of(const RtoReport& rto) {
   return {{"fault_ns", optional_json(rto.fault_ns)},
           {"stages_ns", rto.stages_ns ? json_of(*rto.stages_ns) : Json(nullptr)},
+          {"detailed_stages_ns", json_of(rto.detailed_stages_ns)},
           {"client_ns", optional_json(rto.client_ns)},
+          {"client_stages_ns", json_of(rto.client_stages_ns)},
           {"steady_ns", optional_json(rto.steady_ns)},
           {"steady", name_of(rto.steady)},
           {"longest_stall_ns", rto.longest_stall_ns}};
@@ -280,6 +318,8 @@ RtoReport rto_from(const Json& json) {
   rto.fault_ns = optional_from(json.at("fault_ns"));
   if (!json.at("stages_ns").is_null()) rto.stages_ns = stages_from(json.at("stages_ns"));
   rto.client_ns = optional_from(json.at("client_ns"));
+  rto.detailed_stages_ns = detailed_stages_from(json, "detailed_stages_ns");
+  rto.client_stages_ns = detailed_stages_from(json, "client_stages_ns");
   rto.steady_ns = optional_from(json.at("steady_ns"));
   rto.steady = steady_from(json.at("steady"));
   rto.longest_stall_ns = json.at("longest_stall_ns");
@@ -369,7 +409,16 @@ Json json_of(const FencingReport& fencing) {
                          {"failback", each.failback},
                          {"began_ns", each.began_ns},
                          {"stages_ns", json_of(each.stages_ns)},
-                         {"predicted_ns", json_of(each.predicted_ns)}});
+                         {"predicted_ns", json_of(each.predicted_ns)},
+                         {"timeline", json_of(each.timeline)}});
+  }
+  Json failed = Json::array();
+  for (const FailedAttempt& each : fencing.failed_attempts) {
+    failed.push_back({{"broker", each.broker},
+                      {"host", each.host},
+                      {"step", each.step},
+                      {"outcome", each.outcome},
+                      {"failed_ns", each.failed_ns}});
   }
   return {{"interrupted_recoveries", fencing.interrupted_recoveries},
           {"dual_writers", fencing.dual_writers},
@@ -381,7 +430,8 @@ Json json_of(const FencingReport& fencing) {
           {"unreserved_ns", fencing.unreserved_ns},
           {"two_masters_ns", fencing.two_masters_ns},
           {"lost_with_disk", fencing.lost_with_disk},
-          {"takeovers", takeovers}};
+          {"takeovers", takeovers},
+          {"failed_attempts", failed}};
 }
 
 FencingReport fencing_from(const Json& json) {
@@ -399,7 +449,12 @@ FencingReport fencing_from(const Json& json) {
   for (const Json& each : json.at("takeovers")) {
     fencing.takeovers.push_back({each.at("broker"), each.at("host"), each.at("failback"),
                                  each.at("began_ns"), stages_from(each.at("stages_ns")),
-                                 stages_from(each.at("predicted_ns"))});
+                                 stages_from(each.at("predicted_ns")),
+                                 timeline_from(each.value("timeline", Json::array()))});
+  }
+  for (const Json& each : json.value("failed_attempts", Json::array())) {
+    fencing.failed_attempts.push_back({each.at("broker"), each.at("host"), each.at("step"),
+                                       each.at("outcome"), each.at("failed_ns")});
   }
   return fencing;
 }
@@ -506,6 +561,10 @@ Json quantiles_of(const CellResult& cell) {
   for (std::size_t i = 0; i < kStages; ++i) {
     stages[name_of(static_cast<Stage>(i))] = json_of(s.stages[i]);
   }
+  Json detailed = Json::object();
+  for (std::size_t i = 0; i < kDetailedStages; ++i) {
+    detailed[name_of(static_cast<DetailedStage>(i))] = json_of(s.detailed_stages[i]);
+  }
   const bool known = s.lost_is_known();
   Json json = {{"acked", s.acked},
                {"unread_runs", s.unread_runs},
@@ -520,6 +579,7 @@ Json quantiles_of(const CellResult& cell) {
                {"rto_steady_ns", json_of(s.rto_steady)},
                {"rto_steady_never", s.rto_steady_never},
                {"stages_ns", stages},
+               {"detailed_stages_ns", detailed},
                {"latency_p50_ns", json_of(s.latency_p50)}};
   for (const GroupSummary& group : summarise_groups(cell)) {
     json["groups"].push_back({{"name", group.name},

@@ -37,13 +37,16 @@ std::string median_rto(const CellSummary& s) {
   return s.rto_fault_never == s.runs_with_fault() ? "never" : duration_text(s.rto_fault.median);
 }
 
-// "detect 2.00 s, mount 5.00 s, client 12.0 ms": medians of the stages that took time.
+// Returns the medians of the stages that took time: "host_boot 30.0 s (assumed), process_start 4.50
+// s".
 std::string median_stages(const CellSummary& s) {
   std::string text;
-  for (std::size_t i = 0; i < kStages; ++i) {
-    if (s.stages[i].max == 0) continue;
+  for (std::size_t i = 0; i < kDetailedStages; ++i) {
+    if (s.outage_stages[i].max == 0) continue;
+    const auto stage = static_cast<DetailedStage>(i);
     if (!text.empty()) text += ", ";
-    text += std::string(name_of(static_cast<Stage>(i))) + " " + duration_text(s.stages[i].median);
+    text += std::string(name_of(stage)) + " " + duration_text(s.outage_stages[i].median);
+    if (is_assumed(stage)) text += " (assumed)";
   }
   return text.empty() ? "-" : text;
 }

@@ -1,5 +1,7 @@
 #include "reports/render/summary.hpp"
 
+#include <functional>
+
 #include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
 
@@ -8,6 +10,20 @@ namespace {
 
 Spread spread_of(const std::vector<std::int64_t>& sample) {
   return {quantile(sample, 0), quantile(sample, 50), quantile(sample, 100)};
+}
+
+// Returns the spread of each detailed stage over the runs for which `stages_of` has a value.
+std::array<Spread, kDetailedStages> spreads_of_stages(const CellResult& cell, auto stages_of) {
+  std::array<Spread, kDetailedStages> spreads;
+  for (std::size_t i = 0; i < kDetailedStages; ++i) {
+    std::vector<std::int64_t> sample;
+    for (const RunResult& run : cell.runs) {
+      const std::optional<DetailedStageTimes>& times = std::invoke(stages_of, run.rto);
+      if (times && run.verdict != Verdict::harness) sample.push_back((*times)[i]);
+    }
+    spreads[i] = spread_of(sample);
+  }
+  return spreads;
 }
 
 void add_counts(const LossReport& loss, CellSummary& summary) {
@@ -99,6 +115,8 @@ CellSummary summarise(const CellResult& cell) {
   summary.rto_steady = spread_of(rto_steady);
   for (std::size_t i = 0; i < kStages; ++i) summary.stages[i] = spread_of(stages[i]);
   for (std::size_t i = 0; i < kTakeoverSteps; ++i) summary.takeover_steps[i] = spread_of(steps[i]);
+  summary.detailed_stages = spreads_of_stages(cell, &RtoReport::detailed_stages_ns);
+  summary.outage_stages = spreads_of_stages(cell, &RtoReport::stages_of_longer_outage);
   summary.latency_p50 = spread_of(latency);
   summary.sends_acked = spread_of(sends[0]);
   summary.sends_p50 = spread_of(sends[1]);

@@ -223,23 +223,37 @@ std::string outage(const DrillResult& result) {
   std::vector<CellSummary> summaries;
   std::vector<std::size_t> stages;
   for (const CellResult& cell : result.cells) summaries.push_back(summarise(cell));
-  for (std::size_t i = 0; i < kStages; ++i) {
-    const auto took_time = [i](const CellSummary& s) { return s.stages[i].max > 0; };
+  // If rto.client is the longer outage, its stages get a row of their own.
+  const auto felt_later = [](const CellSummary& s) {
+    return s.rto_client.median > s.rto_fault.median;
+  };
+  for (std::size_t i = 0; i < kDetailedStages; ++i) {
+    const auto took_time = [&](const CellSummary& s) {
+      return s.detailed_stages[i].max > 0 || (felt_later(s) && s.outage_stages[i].max > 0);
+    };
     if (std::ranges::any_of(summaries, took_time)) stages.push_back(i);
   }
   if (stages.empty()) return "";
   std::vector<std::vector<std::string>> rows{{"rto.fault by stage (median)"}};
-  for (const std::size_t i : stages) rows[0].emplace_back(name_of(static_cast<Stage>(i)));
+  for (const std::size_t i : stages) {
+    const auto stage = static_cast<DetailedStage>(i);
+    rows[0].push_back(std::string(name_of(stage)) + (is_assumed(stage) ? " (assumed)" : ""));
+  }
   rows[0].insert(rows[0].end(), {"rto.client med/max", "rto.steady med/max"});
   for (std::size_t at = 0; at < summaries.size(); ++at) {
     const CellSummary& s = summaries[at];
     const bool never = s.rto_fault_never == s.runs_with_fault();
     rows.push_back({cell_name(result.cells[at])});
     for (const std::size_t i : stages) {
-      rows.back().push_back(never ? "-" : duration_text(s.stages[i].median));
+      rows.back().push_back(never ? "-" : duration_text(s.detailed_stages[i].median));
     }
     rows.back().push_back(times(s.rto_client, s.rto_client_never, s.runs_with_fault()));
     rows.back().push_back(steady_text(s));
+    if (!felt_later(s)) continue;
+    rows.push_back({"  rto.client"});
+    for (const std::size_t i : stages)
+      rows.back().push_back(duration_text(s.outage_stages[i].median));
+    rows.back().insert(rows.back().end(), {"-", "-"});
   }
   return table(rows);
 }

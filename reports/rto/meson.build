@@ -1,5 +1,6 @@
 reports_rto_lib = static_library('reports-rto',
   'needless_scan.cpp',
+  'outage_timeline.cpp',
   'rto.cpp',
   'stages.cpp',
   'steady.cpp',

@@ -4,6 +4,7 @@
 //   rto      rto.fault and rto.client, and the baseline before the fault
 //   steady   rto.steady: until it was as good as before
 //   stages   the parts of rto.fault
+//   outage_timeline  the detailed stages of an outage
 //   needless_scan  whether a recovery has read more than it needs to
 //
 // This file: the figures of design section 0 that need nothing but the history.

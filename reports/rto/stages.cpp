@@ -19,14 +19,14 @@ const BrokerLife* life_that_served(const WayBack& way, std::int64_t after, std::
   return found;
 }
 
+}  // namespace
+
 std::int64_t first_in(const std::vector<std::int64_t>& times, std::int64_t after,
                       std::int64_t until) {
   const auto found =
       std::ranges::find_if(times, [&](std::int64_t t) { return t > after && t <= until; });
   return found == times.end() ? -1 : *found;
 }
-
-}  // namespace
 
 StageTimes split_stages(std::int64_t fault_ns, std::int64_t served_ns, const StageTimes& ends) {
   StageTimes spans{};

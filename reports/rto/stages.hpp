@@ -43,6 +43,7 @@ struct BrokerLife {
   std::int64_t registered_ns = -1;  // When a name server first accepted its registration.
   std::int64_t exited_ns = -1;
   std::size_t broker = 0;  // The position in the drill's list of brokers.
+  bool master = false;
 
   friend bool operator==(const BrokerLife&, const BrokerLife&) = default;
 };
@@ -57,6 +58,10 @@ struct WayBack {
 
 // Whether a SEND_OK says that a slave has the message.
 enum class Sends : std::uint8_t { wait_for_nobody, wait_for_slave };
+
+// Returns the first of the ascending `times` in (after, until], or -1 if there is none.
+std::int64_t first_in(const std::vector<std::int64_t>& times, std::int64_t after,
+                      std::int64_t until);
 
 // The ends of the stages between the fault and the SEND_OK that ends the outage.
 StageTimes stage_ends(const WayBack& way, Sends sends, std::int64_t fault_ns,

@@ -137,4 +137,12 @@ foreach name : ['typed_input', 'fio_output', 'input_limits']
     protocol: 'tap', suite: 'drills', timeout: 600)
 endforeach
 
+foreach name : ['stages']
+  test('drydock-' + name.replace('_', '-'), python3,
+    args: files(name + '.py'),
+    env: ['DRYDOCK=' + drydock_exe.full_path()],
+    depends: drydock_exe,
+    protocol: 'tap', suite: 'drills', timeout: 1200)
+endforeach
+
 subdir('toy_mode')

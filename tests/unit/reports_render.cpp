@@ -31,6 +31,8 @@ RunResult run_of(std::uint64_t seed, std::size_t lost, const std::string& fault)
   run.loss.at_risk = 25;
   run.rto.fault_ns = 7'000'000'000;
   run.rto.stages_ns = StageTimes{2'000'000'000, 0, 0, 0, 0, 0, 0, 0, 0, 5'000'000'000};
+  run.rto.detailed_stages_ns =
+      split_timeline({{DetailedStage::restart_delay, 2'000'000'000}}, 0, 7'000'000'000);
   run.rto.client_ns = 5'000'000'000;
   run.rto.steady = Steady::load_too_short;
   run.rto.longest_stall_ns = 3'000'000'000;
@@ -413,9 +415,10 @@ TEST(Markdown, HoldsTheAnswerAndARowPerCell) {
   EXPECT_TRUE(text.starts_with("# a \\| b\n")) << text;
   EXPECT_NE(text.find("| **Confidence** | simulated, 10 seeds per cell"), std::string::npos)
       << text;
-  EXPECT_NE(text.find("| fault=power-loss,flushDiskType=ASYNC\\_FLUSH (your file) | 10 | 10,000 | "
-                      "225 | 9 | 7.00 s | detect 2.00 s, client 5.00 s | pass |"),
-            std::string::npos)
+  EXPECT_NE(
+      text.find("| fault=power-loss,flushDiskType=ASYNC\\_FLUSH (your file) | 10 | 10,000 | "
+                "225 | 9 | 7.00 s | restart_delay 2.00 s (assumed), client_retry 5.00 s | pass |"),
+      std::string::npos)
       << text;
 }
 
@@ -473,9 +476,9 @@ TEST(Text, ShowsWhereTheOutageWentAndWhyThereIsNoSteadyState) {
   const std::size_t head = text.find("rto.fault by stage (median)");
   ASSERT_NE(head, std::string::npos) << text;
   const std::string table = text.substr(head, text.find("\n\n", head) - head);
-  EXPECT_NE(table.find("detect"), std::string::npos) << table;
+  EXPECT_NE(table.find("restart_delay (assumed)"), std::string::npos) << table;
   EXPECT_EQ(table.find("mount"), std::string::npos) << "no cell has it\n" << table;
-  EXPECT_NE(table.find("2.00 s  5.00 s"), std::string::npos) << table;
+  EXPECT_NE(table.find("2.00 s        5.00 s"), std::string::npos) << table;
   EXPECT_NE(table.find("the load ended too early"), std::string::npos) << table;
 }
 
@@ -554,6 +557,7 @@ TEST(Json, ARunSurvivesTheWayThereAndBack) {
   run.loss.damage = {"drill/3 at 8 is missing"};
   run.rto.client_ns = 0;
   run.rto.stages_ns = std::nullopt;
+  run.rto.detailed_stages_ns = std::nullopt;
   run.rto.steady = Steady::reached;
   run.rto.steady_ns = 12;
   run.order = {1, {{1, 2, 3, 4, 5}}};

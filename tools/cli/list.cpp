@@ -62,6 +62,8 @@ int list() {
   section<BuggifySite>("buggify sites", [](auto site) { return drydock::name_of(site); });
   section<reports::Metric>("quantities for expectations",
                            [](auto metric) { return reports::name_of(metric); });
+  std::printf("stages (the NAME in stage.NAME)\n");
+  for (const std::string_view name : reports::stage_names()) line(name);
   section<WaitPlace>("wait sites", [](auto place) { return drydock::name_of(place); });
   section<BehaviourSwitch>("behaviour switches (drydock list behaviours explains them)",
                            [](auto which) { return drydock::name_of(which); });

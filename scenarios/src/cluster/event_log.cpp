@@ -11,7 +11,7 @@ constexpr std::int64_t kMetadataTables = 4;
 Observer& EventLog::tap(Observer& next, std::size_t broker, bool as_master) {
   if (broker != kNoBroker && ends_.size() <= broker) ends_.resize(broker + 1);
   if (broker != kNoBroker) life_begins(broker);
-  if (broker != kNoBroker) state(broker).master = as_master;
+  if (broker != kNoBroker) state(broker).master = way_.lives.back().master = as_master;
   return taps_.emplace_back(*this, broker, next);
 }
 

@@ -24,7 +24,7 @@ std::vector<reports::Expectation> quantities() {
   std::vector<reports::Expectation> all;
   for (int i = 0; i < static_cast<int>(reports::Metric::count_); ++i) {
     const auto metric = static_cast<reports::Metric>(i);
-    if (metric == reports::Metric::stage) {
+    if (reports::is_of_stages(metric)) {
       for (const std::string_view stage : reports::stage_names()) {
         all.push_back({.metric = metric, .stage = std::string(stage)});
       }

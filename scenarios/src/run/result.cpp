@@ -12,6 +12,7 @@
 #include "reports/order/order.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/rto/needless_scan.hpp"
+#include "reports/rto/outage_timeline.hpp"
 #include "reports/rto/rto.hpp"
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
@@ -88,6 +89,36 @@ reports::RtoReport outage(const Cluster& cluster, const PhaseTimes& times,
   return reports::measure_rto(history, run.baseline, window, ends);
 }
 
+// Divides the time from `begin_ns` to `served_ns`, in which `fault` kept sends from succeeding.
+reports::DetailedStageTimes detailed_stages(const Cluster& cluster, const reports::RunResult& run,
+                                            const reports::FaultFact& fault, std::int64_t begin_ns,
+                                            std::int64_t served_ns) {
+  const reports::StageTimeline timeline = reports::outage_timeline(
+      cluster.events.way_back(), run.faults, {fault, served_ns, sends(cluster)},
+      cluster.deployment->failover_timeline(run, fault.began_ns, served_ns));
+  return reports::split_timeline(timeline, begin_ns, served_ns);
+}
+
+// Fills in the detailed stages of rto.fault and of rto.client, which began at `client_began_ns`.
+void take_detailed_stages(const Cluster& cluster, std::int64_t client_began_ns,
+                          reports::RunResult& run) {
+  reports::RtoReport& rto = run.rto;
+  const reports::FaultFact& counted = *run.fault();
+  if (rto.fault_ns) {
+    rto.detailed_stages_ns =
+        detailed_stages(cluster, run, counted, counted.began_ns, counted.began_ns + *rto.fault_ns);
+  }
+  if (!rto.client_ns) return;
+  const reports::FaultFact* cause = nullptr;
+  for (const reports::FaultFact& fault : run.faults) {
+    if (!fault.breaks || fault.began_ns < 0 || fault.began_ns > client_began_ns) continue;
+    if (cause == nullptr || fault.began_ns > cause->began_ns) cause = &fault;
+  }
+  rto.client_stages_ns = cause == nullptr ? reports::DetailedStageTimes{}
+                                          : detailed_stages(cluster, run, *cause, client_began_ns,
+                                                            client_began_ns + *rto.client_ns);
+}
+
 // Each fault's own outage, and that of the one that counts.
 void take_outages(const Cluster& cluster, const PhaseTimes& times, reports::RunResult& run) {
   const reports::History& history = cluster.recorder.history();
@@ -108,10 +139,12 @@ void take_outages(const Cluster& cluster, const PhaseTimes& times, reports::RunR
   if (counted == nullptr || counted->began_ns < 0) return;
   run.rto = outage(cluster, times, run, counted->began_ns);
   // The longest of all faults, whichever of them counts; never, if one of them ended all writes.
-  run.rto.client_ns = reports::client_outage(history, first_ns, std::nullopt).length_ns;
+  const reports::ClientOutage longest = reports::client_outage(history, first_ns, std::nullopt);
+  run.rto.client_ns = longest.length_ns;
   for (const reports::FaultFact& fault : run.faults) {
     if (!fault.rto_fault_ns && !fault.rto_client_ns) run.rto.client_ns.reset();
   }
+  take_detailed_stages(cluster, longest.began_ns, run);
 }
 
 // From when on each broker has had as much to do as before, once the last fault was over.

@@ -78,6 +78,7 @@ void FenceWitness::hear(std::size_t node, EventName name, std::int64_t a, std::i
     case EventName::store_recovery_finished:
       nodes_[node].answerable_to = a;
       return note(Kind::broker_recovered, node);
+    case EventName::broker_loading: return note(Kind::broker_loading, node);
     case EventName::serving_started:
       if (!holds(1 - node)) note(Kind::broker_serves, node);
       return;
@@ -87,6 +88,11 @@ void FenceWitness::hear(std::size_t node, EventName name, std::int64_t a, std::i
 
 void FenceWitness::step_ended(std::size_t node, FenceStep step, StepOutcome outcome) {
   nodes_[node].well = outcome == StepOutcome::ok;
+  if (state_of(step) == FenceState::promoting) {
+    note(Kind::step_ended, node);
+    history_.events.back().step = step;
+    history_.events.back().outcome = outcome;
+  }
   if (outcome != StepOutcome::ok) return;
   if (step == FenceStep::mark) note(Kind::marked, node);
   if (step == FenceStep::purge_after) note(Kind::purged, node);

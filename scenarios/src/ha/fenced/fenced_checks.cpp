@@ -1,6 +1,7 @@
 // What a run has to say of its fenced brokers.
 #include <algorithm>
 
+#include "reports/fencing/attempts.hpp"
 #include "reports/fencing/checkers.hpp"
 #include "reports/fencing/takeovers.hpp"
 #include "scenarios/src/ha/fenced/fenced_deployment.hpp"
@@ -16,6 +17,8 @@ void FencedDeployment::record(const PhaseTimes& times, reports::RunResult& run) 
     reports::FencingReport& report = run.fencing ? *run.fencing : run.fencing.emplace();
     std::ranges::move(reports::takeovers_in(history, run.faults),
                       std::back_inserter(report.takeovers));
+    std::ranges::move(reports::failed_attempts_in(history),
+                      std::back_inserter(report.failed_attempts));
     report.masterless_ns =
         std::max(report.masterless_ns, reports::masterless_ns(history, calm_ns, times.judge_ns));
     report.unreserved_ns =
@@ -65,6 +68,12 @@ std::string FencedDeployment::destroyed_note(const std::string& group) const {
 void FencedDeployment::refine_stages(const reports::RunResult& run, std::int64_t fault_ns,
                                      std::int64_t served_ns, reports::StageTimes& ends) const {
   reports::put_stage_ends(*run.fencing, fault_ns, served_ns, ends);
+}
+
+reports::StageTimeline FencedDeployment::failover_timeline(const reports::RunResult& run,
+                                                           std::int64_t fault_ns,
+                                                           std::int64_t served_ns) const {
+  return reports::timeline_of_takeovers(*run.fencing, fault_ns, served_ns);
 }
 
 }  // namespace drydock::scenarios

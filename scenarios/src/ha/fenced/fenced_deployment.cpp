@@ -146,6 +146,7 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
     return run_after(context.clock, phase, run_prober(context, its, std::move(device)));
   };
   const auto tap = [&fenced, node](Observer& next) -> Observer& {
+    fenced.witness->note(Kind::prober_started, node);
     return fenced.witness->tap(next, node);
   };
   fenced.probers[node] = &cluster_.nodes.add(NodeKind::companion, name, "prober", host);

@@ -35,6 +35,8 @@ class FencedDeployment final : public Deployment {
   void record(const PhaseTimes& times, reports::RunResult& run) const override;
   void refine_stages(const reports::RunResult& run, std::int64_t fault_ns, std::int64_t served_ns,
                      reports::StageTimes& ends) const override;
+  reports::StageTimeline failover_timeline(const reports::RunResult& run, std::int64_t fault_ns,
+                                           std::int64_t served_ns) const override;
   void check(reports::RunResult& run) const override;
 
  private:
