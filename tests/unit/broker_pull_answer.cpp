@@ -44,10 +44,10 @@ TEST(BrokerPullAnswer, AMasterSuggestsTheSlaveForOldMessagesIfItMayBeRead) {
   EXPECT_EQ(answer_of(result_of(GetStatus::found), QueueOffset(), reading).suggested_broker_id, 0);
 }
 
-TEST(BrokerPullAnswer, ASlaveSendsBackToTheMaster) {
+TEST(BrokerPullAnswer, ASlaveHoldsAPullThatFindsNothing) {
   EXPECT_EQ(code_of(GetStatus::found, 7, kReadSlave), 0);
-  EXPECT_EQ(code_of(GetStatus::offset_overflow_one, 7, kReadSlave), 20);
-  EXPECT_EQ(code_of(GetStatus::no_message_in_queue, 0, kReadSlave), 20);
+  EXPECT_EQ(code_of(GetStatus::offset_overflow_one, 7, kReadSlave), 19);
+  EXPECT_EQ(code_of(GetStatus::no_message_in_queue, 0, kReadSlave), 19);
   const GetResult old = result_of(GetStatus::found, true);
   EXPECT_EQ(answer_of(old, QueueOffset(), kReadSlave), (PullAnswer{ResponseCode::success, 1}));
 }
@@ -61,7 +61,7 @@ TEST(BrokerPullAnswer, AGroupIsSentWhereItsConfigurationSays) {
   EXPECT_EQ(answer_of(old, QueueOffset(), reading, group).suggested_broker_id, 3);
   EXPECT_EQ(answer_of(fresh, QueueOffset(), reading, group).suggested_broker_id, 2);
   EXPECT_EQ(answer_of(old, QueueOffset(), kMaster, group).suggested_broker_id, 0);
-  EXPECT_EQ(answer_of(fresh, QueueOffset(), kReadSlave, group).suggested_broker_id, 0);
+  EXPECT_EQ(answer_of(fresh, QueueOffset(), kReadSlave, group).suggested_broker_id, 2);
 }
 
 // Without offsetCheckInSlave it corrects nobody.

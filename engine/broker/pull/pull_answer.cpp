@@ -4,8 +4,6 @@ namespace drydock {
 
 namespace {
 
-constexpr std::int64_t kMasterId = 0;
-
 ResponseCode code_of(GetStatus status, QueueOffset asked) {
   switch (status) {
     case GetStatus::found: return ResponseCode::success;
@@ -34,12 +32,8 @@ PullAnswer answer_of(const GetResult& result, QueueOffset asked, const PullBroke
   if (broker.slave_read_enable) {
     answer.suggested_broker_id = result.suggest_slave ? group.when_slow_id : group.broker_id;
   }
-  if (!broker.is_slave) return answer;
-  if (!result.suggest_slave) {
-    answer.suggested_broker_id = kMasterId;
-    if (result.status != GetStatus::found) answer.code = ResponseCode::pull_retry_immediately;
-  }
-  if (answer.code == ResponseCode::pull_offset_moved && !broker.offset_check_in_slave) {
+  if (answer.code == ResponseCode::pull_offset_moved && broker.is_slave &&
+      !broker.offset_check_in_slave) {
     answer = {ResponseCode::pull_retry_immediately, group.broker_id};
   }
   return answer;

@@ -25,9 +25,9 @@ struct PullAnswer {
   friend bool operator==(const PullAnswer&, const PullAnswer&) = default;
 };
 
-// `asked`: the offset in the request. A slave sends its readers back to the master: RocketMQ's
-// takes the master to be alive, whether it is or not, unless enableSlaveActingMaster is on, which
-// is refused here. With nothing to return it makes them try again at once.
+// `asked`: the offset in the request. A slave answers like a master, so it holds a pull that finds
+// nothing. The exception is an offset outside its queue: unless offsetCheckInSlave is set, a slave
+// does not correct it, and tells the client to try again at once (DefaultPullMessageResultHandler).
 PullAnswer answer_of(const GetResult& result, QueueOffset asked, const PullBroker& broker,
                      const PullGroup& group = {});
 
