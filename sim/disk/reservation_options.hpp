@@ -67,8 +67,8 @@ struct ReservationOptions {
   NvmeStatus preempt_of_unknown_key = NvmeStatus::reservation_conflict;  // SPDK: success.
   NvmeStatus preempt_of_zero = NvmeStatus::invalid_field;  // Types 1 to 4. SPDK: conflict.
   HolderKey holder_key = HolderKey::present;
-  // The holder preempts its own key, and others have the same: they are removed. SPDK: only the
-  // type changes ("preempt itself" in nvmf_ns_reservation_acquire).
+  // The holder preempts its own key, and others have the same: they are removed. In nvmet
+  // (nvmet_pr_preempt) and SPDK (nvmf_ns_reservation_acquire), only the type changes.
   bool preempt_of_own_key_removes_others = true;
   // Key 0 under types 5 and 6 makes a reservation of the type asked for. SPDK keeps the old type.
   bool preempt_of_all_changes_type = true;
@@ -96,6 +96,7 @@ constexpr ReservationOptions nvmet_reservations() {
       .persistence = PersistenceSupport::ignored,
       .reserved_action = NvmeStatus::invalid_opcode,
       .all_registrants_holders = AllRegistrantsHolders::one,
+      .preempt_of_own_key_removes_others = false,
       .started_commands = StartedCommands::awaited,
       .release_of_wrong_type = NvmeStatus::reservation_conflict,
       .short_report = NvmeStatus::invalid_field,

@@ -93,7 +93,7 @@ constexpr Row kPreempt[] = {
     {"my own key, and I hold, same type", "A add 1, A acquire 1 WE", "A preempt 1 1 WE",
      "ok +1 | WE A1*", "", "ok +0 | WE A1*"},
     {"my own key, and I hold, others share it", "A add 5, B add 5, A acquire 5 WE",
-     "A preempt 5 5 EA", "ok +1 | EA A5*", "", "ok +0 | EA A5* B5"},
+     "A preempt 5 5 EA", "ok +1 | EA A5*", "ok +1 | EA A5* B5", "ok +0 | EA A5* B5"},
     {"another key", "A add 1, B add 2, C add 3, A acquire 1 WE", "B preempt 2 3 EA",
      "ok +1 | WE A1* B2"},
     {"another key, by the holder", "A add 1, B add 2, A acquire 1 WE", "A preempt 1 2 EA",
