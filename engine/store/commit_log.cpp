@@ -164,6 +164,7 @@ Task<AppendResult> CommitLog::append_locked(Worker& worker, SharedBytes record,
   if (!try_write(worker, file, record)) {
     Result<void> stored = co_await file.map->store(worker, file.wrote, std::move(record));
     if (!stored) {
+      file.map->report_failed_copy();
       result.status = status_of(stored.error(), AppendStatus::unknown_error);
       co_return result;
     }
@@ -223,7 +224,10 @@ Task<Result<void>> CommitLog::append_raw(Worker& worker, PhysicalOffset at, Shar
   if (length > file->size - file->wrote) co_return ErrorCode::invalid_argument;
   if (!file->map->try_store(worker, file->wrote, bytes.span())) {
     Result<void> stored = co_await file->map->store(worker, file->wrote, std::move(bytes));
-    if (!stored) co_return stored;
+    if (!stored) {
+      file->map->report_failed_copy();
+      co_return stored;
+    }
   }
   const PhysicalOffset start = file->start + file->wrote;
   file->wrote += length;
@@ -269,7 +273,10 @@ Task<Result<void>> CommitLog::close_with_blank(Worker& worker, LogFile& file) {
   std::ranges::copy(blank, bytes.writable().begin());
   if (!try_write(worker, file, bytes)) {
     Result<void> stored = co_await file.map->store(worker, file.wrote, std::move(bytes));
-    if (!stored) co_return stored;
+    if (!stored) {
+      file.map->report_failed_copy();
+      co_return stored;
+    }
   }
   file.wrote = file.size;
   co_return Result<void>();

@@ -162,6 +162,7 @@ Task<Result<ByteChain>> MessageReader::record(Worker& worker, ConsumeQueueUnit u
   ByteChain present = file->map->try_load(at, unit.bytes);
   if (!present.empty()) co_return present;
   Result<ByteChain> loaded = co_await file->map->load(worker, at, unit.bytes);
+  if (!loaded) file->map->report_failed_copy();
   co_return loaded;
 }
 

@@ -85,7 +85,7 @@ MessageStore::MessageStore(Context& context, StoreConfiguration configuration, E
       checkpoint_(context, configuration_.store_path_root + "/checkpoint"),
       abort_(context, configuration_.store_path_root, configuration_.behaviour),
       index_(context, configuration_, checkpoint_),
-      dispatcher_(context, queues_, index_, checkpoint_, flags_, configuration_,
+      dispatcher_(context, queues_, index_, checkpoint_, configuration_,
                   dispatched_kind(configuration_)),
       dispatch_(context, log_, dispatcher_, visible_to(configuration_), log_kind(configuration_),
                 configuration_.cpu.dispatch, *stats_),
@@ -274,7 +274,7 @@ Task<void> MessageStore::finish_dispatch() {
 }
 
 bool MessageStore::writable() const {
-  return phase_ == Phase::serving && !flags_.any() && !failed();
+  return phase_ == Phase::serving && !flags_.disk_full && !failed();
 }
 
 std::int64_t MessageStore::record_bytes_max() const {

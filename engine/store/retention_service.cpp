@@ -66,8 +66,11 @@ Task<DiskVerdict> RetentionService::look_at_disks() {
   const auto log = co_await used_percent_of(configuration_.commit_log_path());
   const auto queues = co_await used_percent_of(configuration_.consume_queue_path());
   const DiskVerdict verdict = judge_disks(log, queues, retention_.levels);
-  if (verdict.log_is_full) note_full(flags_.disk_full, *verdict.log_is_full, log);
-  if (verdict.queues_are_full) note_full(flags_.logic_disk_full, *verdict.queues_are_full, queues);
+  if (verdict.queues_are_full.value_or(false)) {
+    note_full(flags_.disk_full, true, queues);
+  } else if (verdict.log_is_full) {
+    note_full(flags_.disk_full, *verdict.log_is_full, log);
+  }
   co_return verdict;
 }
 

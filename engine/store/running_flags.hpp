@@ -1,13 +1,12 @@
-// Which disk of a store is too full to be written to (storage reference, 5.2 and 6.6): two of
-// RocketMQ's running flags. The retention service sets them, all others read them.
+// Whether a disk of the store is too full to be written to, as in RocketMQ's RunningFlags. The
+// retention service sets the flag, and the store reads it.
 #pragma once
 
 namespace drydock {
 
 struct RunningFlags {
-  bool disk_full = false;        // The log's: sends are refused.
-  bool logic_disk_full = false;  // The queues': sends are refused, and dispatch may not write.
-  bool any() const { return disk_full || logic_disk_full; }
+  // The disk of the CommitLog or of the ConsumeQueues is full. Sends are refused; dispatch goes on.
+  bool disk_full = false;
 };
 
 }  // namespace drydock

@@ -23,23 +23,21 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "the position stays, waiting sends get FLUSH_DISK_TIMEOUT (outcome unknown), and the store "
      "refuses further messages",
      "StoreOnDisk.AFlushThatTheDeviceRefusesLosesAnAcknowledgedMessageOfTheFaithfulStore",
-     "DefaultMappedFile"},
+     "DefaultMappedFile, CommitLog"},
     {"queue.write-error-advances-position",
      "a ConsumeQueue entry that could not be written counts as written and leaves a hole",
      "the write is retried 30 times, a second apart; then the store refuses further messages",
      "StoreConsumeQueue.AFailedWriteLeavesAHoleInTheFaithfulQueueAndIsTriedAgainByTheHardened",
-     "ConsumeQueue"},
+     "ConsumeQueue, DefaultMappedFile"},
     {"queue.keeps-unit-of-zeros",
      "truncating a ConsumeQueue always keeps the first entry of a file, so a file that was never "
      "flushed keeps an entry of zeros, and the queue's first message gets index 1",
      "a file that begins with zeros is removed",
      "StoreBehaviour.AFileOfAQueueThatWasNeverFlushedKeepsAUnitOrNot", "ConsumeQueue"},
     {"queue.dropped-on-full-disk",
-     "while the ConsumeQueue disk is fuller than diskSpaceWarningLevelRatio, the next dispatched "
-     "message gets no entry, and the store refuses messages until a restart, even if space is "
-     "freed",
-     "entries are written as long as the disk has room, and sends resume when space is freed",
-     "StoreRetention.AQueueOnAFullDiskIsGivenUpOrNot", "ConsumeQueue, alibaba/rocketmq#331"},
+     "RocketMQ refuses sends while the ConsumeQueue disk is full, but keeps writing entries", "",
+     "StoreRetention.AFullQueueDiskRefusesSendsButDispatchContinues",
+     "DefaultMessageStore, RunningFlags"},
     {"queue.counts-filler",
      "after a restart, the filler entries of a queue that starts in the middle of a file count as "
      "messages that end at offset 2^31 - 1. Consumers that start there miss the queue's messages "
@@ -75,7 +73,7 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "StoreOnDisk.AFileOfTheIndexThatWasFlushedIsLostWithItsNameOrNot, "
      "BrokerLaws.EverySwitchBreaksThem, "
      "scenarios/incidents/b014-unsynced-name.json",
-     "fsync(2), ClickHouse/ClickHouse#116316"},
+     "DefaultMappedFile, fsync(2), ClickHouse/ClickHouse#116316"},
     {"recovery.skips-record-at-queue-end",
      "after a clean shutdown, recovery dispatches only records that start after the highest end "
      "offset in any ConsumeQueue, so a record that starts exactly there gets no entry",
@@ -113,7 +111,7 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "a message counts as dispatched when its entry is flushed; no CommitLog file starts with an "
      "earlier time than the record before it; recovery reads all files of a queue",
      "StoreBehaviour.UnitsThatNoFlushCoveredAreMadeAgainOrNot, BrokerLaws.EverySwitchBreaksThem",
-     "StoreCheckpoint, apache/rocketmq#1434, apache/rocketmq#7355"},
+     "ConsumeQueue, StoreCheckpoint, apache/rocketmq#1434, apache/rocketmq#7355"},
     {"index.forgets-unfinished-file",
      "after a crash, every index file that is not full and flushed is removed, and only the "
      "redispatched records are indexed again",
@@ -133,12 +131,14 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "BrokerConfigFile.FaithfulAPowerLossMayTakeWhatWasSaved, BrokerLaws.EverySwitchBreaksThem",
      "ConfigManager, MixAll"},
     {"offsets.may-exceed-queue",
-     "a power loss can leave a consumer offset beyond the end of its queue. The offset stays, so "
-     "new messages below it are never consumed",
+     "a power loss can leave a consumer offset beyond the end of its queue. The group's first pull "
+     "moves it back to the current end, so only messages that were stored before that pull are "
+     "never consumed. If the queue has grown past the offset by then, all messages below it are "
+     "skipped",
      "the broker lowers the offset to the end of the queue when it starts, and does not start "
      "unless that is saved",
      "BrokerBehaviour.AnOffsetBehindTheEndOfItsQueueStaysOrNot, BrokerLaws.EverySwitchBreaksThem",
-     "ConsumerOffsetManager, tulios/kafkajs#818"},
+     "ConsumerOffsetManager, DefaultMessageStore, tulios/kafkajs#818"},
     {"internal.writes-not-awaited",
      "a message that a consumer sends back, or whose delay has expired, is stored without waiting "
      "for a flush or a slave, regardless of flushDiskType and brokerRole",
@@ -146,7 +146,8 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "BrokerBehaviour.ASendBackIsAnsweredBeforeItsFlushOrAfterIt, BrokerLaws.EverySwitchBreaksThem",
      "AbstractSendMessageProcessor, ScheduleMessageService"},
     {"registration.waits-for-files",
-     "one thread registers the broker, saves consumer offsets and, on a slave, copies the master's "
+     "one thread registers the broker, saves consumer offsets (every 5 s, even if there are none) "
+     "and, on a slave, copies the master's "
      "metadata. If one of these hangs, the others stall, and name servers drop the broker after "
      "120 s",
      "each job runs independently",
@@ -171,7 +172,7 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "a slave acknowledges only flushed data; with ASYNC_FLUSH it flushes before each report",
      "HaBehaviour.ASlaveAcknowledgesBeforeItsFlushOrAfterIt, "
      "scenarios/incidents/b035-failing-slave-disk.json",
-     "DefaultHAClient, alibaba/rocketmq#359"},
+     "DefaultHAClient, CommitLog, alibaba/rocketmq#359"},
     {"ha.report-beyond-end-counts",
      "a slave's report of an offset beyond the end of the master's log counts as a copy, and "
      "releases every send up to that offset",
@@ -180,11 +181,11 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "scenarios/incidents/b046-slave-ahead.json",
      "DefaultHAConnection, GroupTransferService, apache/rocketmq#3015"},
     {"ha.ships-nothing-deleted",
-     "a slave that needs data which its master has deleted receives only heartbeats forever, and "
-     "no error is logged",
+     "a slave that needs data which its master has deleted receives only heartbeats forever. The "
+     "connection stays up, and the master logs the warning 'Offset not matched' every 100 ms",
      "the master logs an error and closes the connection each time the slave connects",
      "HaBehaviour.ASlaveBehindWhatIsDeletedIsToldOfOrNot",
-     "DefaultHAConnection, apache/rocketmq#3388"},
+     "DefaultHAConnection, MappedFileQueue, apache/rocketmq#3388"},
     {"ha.ships-unflushed",
      "a master replicates data that is only in its page cache. After a power loss its slave has "
      "more data than the master, and the two logs never agree again",
@@ -194,7 +195,7 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "an empty slave receives only the last CommitLog file, but its report counts as a copy of "
      "everything before it. If its first append fails, its log starts with the next frame",
      "an empty slave receives the whole log, and reconnects after a failed append",
-     "scenarios/found/empty-slave.json", "DefaultHAConnection"},
+     "scenarios/found/empty-slave.json", "DefaultHAConnection, DefaultHAClient"},
     {"jvm.safepoint-coupling",
      "a JVM safepoint waits for a thread that is blocked reading or writing a mapped file, and "
      "every other thread stalls until that thread returns",

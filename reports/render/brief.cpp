@@ -235,6 +235,7 @@ Brief brief_of(const DrillResult& result) {
   brief.hint = "Details: --verbose, or --out DIR.";
   add_notes("WARNING", result.facts.ignored_values, brief.warnings);
   add_notes("WARNING", result.facts.unsimulated, brief.warnings);
+  add_notes("WARNING", result.facts.withdrawn_switches, brief.warnings);
   if (result.study) {
     describe_study(result, brief);
   } else {

@@ -76,6 +76,7 @@ bool drill_shows(const std::string& path, std::string_view which) {
 TEST(BehaviourGaps, EverySwitchHasATestThatShowsBothSides) {
   const std::vector<std::string> all = sources();
   for (std::size_t i = 0; i < static_cast<std::size_t>(BehaviourSwitch::count_); ++i) {
+    if (is_withdrawn(static_cast<BehaviourSwitch>(i))) continue;  // It has only one side.
     const BehaviourText& text = describe(static_cast<BehaviourSwitch>(i));
     const std::vector<std::string> names = names_in(text.shown_by);
     EXPECT_FALSE(names.empty()) << text.name;
@@ -94,9 +95,9 @@ TEST(BehaviourGaps, EverySwitchIsExplainedAndNamedOnce) {
     const BehaviourText& text = describe(which);
     EXPECT_TRUE(names.insert(text.name).second) << text.name;
     EXPECT_EQ(behaviour_switch_named(text.name), which);
-    for (const std::string_view part : {text.faithful, text.hardened, text.source}) {
-      EXPECT_FALSE(part.empty()) << text.name;
-    }
+    EXPECT_FALSE(text.faithful.empty()) << text.name;
+    EXPECT_EQ(text.hardened.empty(), is_withdrawn(which)) << text.name;
+    EXPECT_FALSE(text.source.empty()) << text.name;
   }
 }
 

@@ -142,7 +142,8 @@ TEST(ClientProducer, AKilledBrokerLosesTheConnectionAndARestartedOneTakesTheRetr
   world.files.sync_time = Duration::ms(50);
   sim::SimProcess& broker = world.start_broker();
   world.run_for(Duration::s(1));
-  Client client(world);
+  // Without a pause between connects, all attempts would be over before the restart.
+  Client client(world, {.reconnect_delay = Duration::ms(100)});
   ASSERT_EQ(client.send_now(outgoing(1)).status, SendStatus::acked);
   const PendingSend send = client.send(outgoing(2));
   world.run_for(Duration::ms(20));
@@ -229,9 +230,12 @@ TEST(ClientProducer, ABuggifySiteGivesAttemptsUpEarly) {
   EXPECT_EQ(outcome.attempts.size(), 3u);
 }
 
-// But for the broker's look at its disk every 10 s.
+// But for the broker's look at its disk every 10 s. It saves no offsets, because it has none and
+// because the save would not share a thread with registration.
 TEST(ClientProducer, AnIdlePairCostsNoEvents) {
   BrokerWorld world;
+  world.configuration.store.behaviour.set(BehaviourSwitch::registration_waits_for_files,
+                                          BehaviourValue::hardened);
   world.start_broker();
   Client client(world);
   client.send_now(outgoing(1));

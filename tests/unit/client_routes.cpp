@@ -119,8 +119,7 @@ TEST_F(ClientRoutes, ARetryGoesToTheOtherBrokerAndARefreshForgetsTheDeadOne) {
   world.run_for(Duration::ms(10));
   int retried = 0;
   for (std::uint64_t i = 10; i < 18; ++i) {
-    // The producer waits longer before each new attempt to connect, up to 1 s.
-    const SendOutcome outcome = send(client, i, "orders", Duration::ms(1'100));
+    const SendOutcome outcome = send(client, i, "orders", Duration::ms(50));  // No back-off.
     EXPECT_EQ(outcome.status, SendStatus::acked);
     if (outcome.attempts.size() < 2) continue;
     ++retried;
@@ -206,6 +205,39 @@ TEST_F(ClientRoutes, TheNextNameServerIsAskedIfOneIsGone) {
     world.run_for(Duration::s(31));
     client.process().kill();
     world.run_for(Duration::ms(10));
+  }
+}
+
+TEST_F(ClientRoutes, ASilentNameServerCostsOneRequest) {
+  world.start_broker();
+  world.run_for(Duration::s(1));
+  NameServers both = world.name_servers();
+  both.failover = NameServerFailover::next_request;
+  Client client(world, {}, both);
+  ASSERT_EQ(send(client, 1, "topic-a").status, SendStatus::acked);
+  name_servers[0]->stop();
+  name_servers[1]->stop();
+  EXPECT_EQ(send(client, 2, "topic-b").detail, SendDetail::no_route);
+  name_servers[0]->proceed();
+  // If the client has moved to the second name server, this send fails and moves it back.
+  send(client, 3, "topic-b");
+  EXPECT_EQ(send(client, 4, "topic-c").status, SendStatus::acked);
+}
+
+TEST_F(ClientRoutes, AConnectionThatEndedBetweenRequestsCostsNoRequest) {
+  world.start_broker();
+  world.run_for(Duration::s(1));
+  NameServers both = world.name_servers();
+  both.failover = NameServerFailover::next_request;
+  Client client(world, {}, both);
+  ASSERT_EQ(send(client, 1, "topic-a").status, SendStatus::acked);
+  // The client uses the second name server after the first round at the latest.
+  for (const std::size_t dead : {0u, 1u}) {
+    name_servers[dead]->kill();
+    world.run_for(Duration::ms(10));
+    EXPECT_EQ(send(client, 2, "topic-" + std::to_string(dead)).status, SendStatus::acked);
+    world.start_name_server(dead);
+    world.run_for(Duration::s(31));
   }
 }
 

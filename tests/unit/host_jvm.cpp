@@ -49,6 +49,7 @@ struct JavaWorld : FileWorld {
 JvmOptions without_collections() {
   JvmOptions options;
   options.allocated_per_second = 0;
+  options.guaranteed_interval = Duration::s(1);
   return options;
 }
 
@@ -63,9 +64,9 @@ TEST(Jvm, AsksForASafepointSoLongAfterTheLastOne) {
   EXPECT_EQ(world.stood().longest, Duration::us(400));
 }
 
-TEST(Jvm, OfALaterVersionAsksForNoneWithoutAReason) {
-  JvmOptions options = without_collections();
-  options.guaranteed_interval = Duration();
+TEST(Jvm, AsksForNoneByDefaultWithoutACollection) {
+  JvmOptions options;
+  options.allocated_per_second = 0;
   JavaWorld world(options);
   world.run_for(Duration::s(100));
   EXPECT_EQ(world.jvm().counters().safepoints, 0);
@@ -90,6 +91,7 @@ TEST(Jvm, CollectsWheneverTheYoungGenerationIsFull) {
 
 TEST(Jvm, CollectsAsOftenWithOtherSafepointsInBetween) {
   JvmOptions options;
+  options.guaranteed_interval = Duration::s(1);
   options.young_bytes = kGiB;
   options.allocated_per_second = 100 * kMiB;
   options.cleanup_pause = Duration();

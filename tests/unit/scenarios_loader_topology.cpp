@@ -93,7 +93,7 @@ TEST(Loader, TakesTheVirtualMachineOfABroker) {
   EXPECT_EQ(plain.young_bytes, std::int64_t{4} << 30);
   EXPECT_EQ(plain.direct_bytes, std::int64_t{15} << 30);
   EXPECT_TRUE(plain.pre_touch);
-  EXPECT_EQ(plain.safepoint_interval, Duration::s(1));
+  EXPECT_EQ(plain.safepoint_interval, Duration());
   json["topology"]["hosts"]["h"]["memory"] = "64 GiB";
   json["topology"]["brokers"]["b"]["jvm"] = Json::parse(
       R"({"heap": "16 GiB", "direct": "20 GiB", "transient_pool": "5 GiB", "pre_touch": false,

@@ -402,30 +402,26 @@ TEST(StoreRetention, ADiskThatDoesNotTellItsSpaceCountsAsInNeedAndNotAsFull) {
   EXPECT_TRUE(broker.store().writable());
 }
 
-TEST(StoreRetention, AQueueOnAFullDiskIsGivenUpOrNot) {
-  for (const BehaviourValue value : {BehaviourValue::faithful, BehaviourValue::hardened}) {
-    StoreWorld world(expiring(72 * kHour));
-    world.configuration.store_path_commit_log = "/log/commitlog";
-    // What is sent shortly before the broker notices is dispatched when it has.
-    world.configuration.flush_disk_type = FlushDiskType::sync_flush;
-    world.configuration.behaviour.set(BehaviourSwitch::queue_dropped_on_full_disk, value);
-    world.files.spaces["/log"] = used(10);
-    Broker broker(world);
-    broker.put(2);
-    world.files.space = used(91);
-    world.run_to(Duration::ms(59'990));
-    world.files.sync_time = Duration::ms(20);
-    const PendingPut late = broker.StoreProcess::put(message_of(10));
-    world.run_for(Duration::s(1));
-    ASSERT_EQ(late->status(), PutStatus::put_ok);
-    EXPECT_EQ(broker.put_now(message_of(10)).status, PutStatus::service_not_available);
-    world.files.space = used(10);
-    world.run_for(kMinute);
-    const bool faithful = value == BehaviourValue::faithful;
-    EXPECT_EQ(broker.range().max, QueueOffset(faithful ? 2 : 3));
-    EXPECT_EQ(broker.put_now(message_of(10)).status,
-              faithful ? PutStatus::service_not_available : PutStatus::put_ok);
-  }
+TEST(StoreRetention, AFullQueueDiskRefusesSendsButDispatchContinues) {
+  StoreWorld world(expiring(72 * kHour));
+  world.configuration.store_path_commit_log = "/log/commitlog";
+  // What is sent shortly before the broker notices is dispatched when it has.
+  world.configuration.flush_disk_type = FlushDiskType::sync_flush;
+  world.files.spaces["/log"] = used(10);
+  Broker broker(world);
+  broker.put(2);
+  world.files.space = used(91);
+  world.run_to(Duration::ms(59'990));
+  world.files.sync_time = Duration::ms(20);
+  const PendingPut late = broker.StoreProcess::put(message_of(10));
+  world.run_for(Duration::s(1));
+  ASSERT_EQ(late->status(), PutStatus::put_ok);
+  EXPECT_EQ(broker.put_now(message_of(10)).status, PutStatus::service_not_available);
+  EXPECT_EQ(broker.range().max, QueueOffset(3));
+  // The check of the CommitLog's disk clears the flag as soon as the queues' is below 90 %.
+  world.files.space = used(88);
+  world.run_for(kMinute);
+  EXPECT_EQ(broker.put_now(message_of(10)).status, PutStatus::put_ok);
 }
 
 }  // namespace

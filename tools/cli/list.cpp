@@ -24,13 +24,14 @@ void section(const char* title, NameOf name_of_value) {
   }
 }
 
-void explain(const BehaviourText& text) {
+void explain(BehaviourSwitch which) {
+  const BehaviourText& text = describe(which);
   const auto print = [](const char* what, std::string_view value) {
     std::printf("%s%.*s", what, static_cast<int>(value.size()), value.data());
   };
   print("", text.name);
-  print(": faithful: ", text.faithful);
-  print(". hardened: ", text.hardened);
+  print(is_withdrawn(which) ? ": withdrawn, has no effect: " : ": faithful: ", text.faithful);
+  if (!is_withdrawn(which)) print(". hardened: ", text.hardened);
   print(". Shown by ", text.shown_by);
   print(". Source: ", text.source);
   std::printf("\n");
@@ -40,7 +41,7 @@ void explain(const BehaviourText& text) {
 
 int list_behaviours() {
   for (std::size_t i = 0; i < static_cast<std::size_t>(BehaviourSwitch::count_); ++i) {
-    explain(describe(static_cast<BehaviourSwitch>(i)));
+    explain(static_cast<BehaviourSwitch>(i));
   }
   return 0;
 }

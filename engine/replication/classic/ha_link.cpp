@@ -102,6 +102,10 @@ bool HaMaster::Link::gives_up() {
   const PhysicalOffset begin = store_.commit_log().min_offset();
   if (!std::exchange(stranded_, true)) {
     context_.observer.event(EventName::ha_slave_stranded, next_.value(), begin.value());
+    // RocketMQ's MappedFileQueue repeats such a warning at every look, ten times a second.
+    context_.observer.log(LogLevel::warning,
+                          "a slave needs offset " + std::to_string(next_.value()) +
+                              ", but the log starts at " + std::to_string(begin.value()));
   }
   const Behaviour& behaviour = store_.configuration().behaviour;
   if (behaviour.faithful(BehaviourSwitch::ha_ships_nothing_deleted)) return false;

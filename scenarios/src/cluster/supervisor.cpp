@@ -10,6 +10,9 @@ namespace {
 // A supervisor looks again after this time if the old process has not ended yet.
 constexpr Duration kRestartRetry = Duration::ms(100);
 
+// The pause before a server that has crashed is started again, like systemd's RestartSec.
+constexpr Duration kCrashRestart = Duration::s(1);
+
 // The order in which a host starts its programs.
 constexpr std::array kBootOrder = {NodeKind::name_server, NodeKind::broker,   NodeKind::owner,
                                    NodeKind::companion,   NodeKind::producer, NodeKind::writer,
@@ -117,6 +120,9 @@ void Supervisor::process_ended(const ProcessHandle& process) {
         if (&writer->host == &node->host) start_soon(*writer);
       }
     }
+    if (node->kind == NodeKind::broker && process.crashed()) node->has_crashed = true;
+    const bool failed = !process.killed() && (process.crashed() || !process.terminating());
+    if (node->has_crashed && failed && node->supervised) start_soon(*node, kCrashRestart);
     // A host that went down starts its programs when it has booted.
     if (std::exchange(node->start_when_ended, false) && node->host.powered()) start_soon(*node);
   }

@@ -1,5 +1,6 @@
 // Starts and stops the nodes of a cluster. A supervisor is what systemd is on a real host: it
-// starts a program when its host has booted, and again when it is asked to.
+// starts a program when its host has booted, and again when it is asked to. It also starts a
+// broker again whose JVM has crashed, and repeats that until a start succeeds.
 #pragma once
 
 #include <map>

@@ -452,6 +452,10 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   experiment.cells = expansion.cells();
   report_overrides(drill, expansion.files(), experiment.cells, facts);
   report_unsimulated(drill, expansion.files(), experiment.cells, settings, facts);
+  report_withdrawn_switches(drill, facts);
+  for (const Cell& cell : experiment.cells) {
+    if (cell.variant != nullptr) report_withdrawn_switches(*cell.variant, facts);
+  }
   facts.id = drill.id;
   facts.title = drill.title;
   facts.scenario_file = drill.source.file;

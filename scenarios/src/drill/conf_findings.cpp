@@ -156,4 +156,15 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
   }
 }
 
+void report_withdrawn_switches(const Drill& drill, reports::DrillFacts& facts) {
+  for (const auto& [name, value] : drill.behaviour.set) {
+    const std::optional<BehaviourSwitch> which = behaviour_switch_named(name);
+    if (!which || !is_withdrawn(*which)) continue;
+    const std::string sentence =
+        fmt::format("The switch {} has no effect; remove it. {}.", name, describe(*which).faithful);
+    add_once(facts.warnings, sentence);
+    add_once(facts.withdrawn_switches, sentence);
+  }
+}
+
 }  // namespace drydock::scenarios

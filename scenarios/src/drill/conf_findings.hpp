@@ -30,4 +30,7 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
 // a promoted slave takes over its master's replication settings.
 bool is_decided_by_master(const BrokerSpec& broker, std::string_view key);
 
+// Adds a warning for each withdrawn behaviour switch that the drill sets.
+void report_withdrawn_switches(const Drill& drill, reports::DrillFacts& facts);
+
 }  // namespace drydock::scenarios

@@ -65,7 +65,7 @@ Remedies remedies_for(const Drill& drill, const Cell& cell) {
   }
   for (int i = 0; i < static_cast<int>(BehaviourSwitch::count_); ++i) {
     const auto which = static_cast<BehaviourSwitch>(i);
-    if (store.behaviour.hardened(which)) continue;
+    if (store.behaviour.hardened(which) || is_withdrawn(which)) continue;
     remedies.push_back({Remedy::Of::behaviour, std::string(name_of(which)), "hardened"});
   }
   return remedies;

@@ -244,7 +244,7 @@ void read_switches(const JsonAt& set, Drill& drill) {
                   did_you_mean<BehaviourSwitch>(name));
     }
     drill.behaviour.set.emplace_back(name, read_choice(json, {"faithful", "hardened"}));
-    const bool of_jvm = behaviour_switch_named(name) == BehaviourSwitch::jvm_safepoint_coupling;
+    const bool of_jvm = name.starts_with("jvm.");
     if (!of_jvm && drill.brokers.empty()) json.refuse(kOnlyWithBrokers, {kBrokerNames});
   });
 }

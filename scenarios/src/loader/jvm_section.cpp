@@ -25,7 +25,7 @@ std::int64_t read_generation(const JsonAt& json, std::int64_t low) {
 
 void read_generations(const JsonAt& json, JvmSpec& jvm) {
   json.read("heap", jvm.heap_bytes, read_generation, 2 * kYoungBytesMin);
-  jvm.young_bytes = jvm.heap_bytes / 2;  // -Xmn4g of -Xmx8g.
+  jvm.young_bytes = jvm.heap_bytes / 2;  // Assumed; G1 takes 5 to 60 % of the heap.
   json.read("young", jvm.young_bytes, read_generation, kYoungBytesMin);
   if (jvm.young_bytes > jvm.heap_bytes) json.at("young").report("must be at most heap", {"heap"});
 }

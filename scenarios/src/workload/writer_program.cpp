@@ -47,6 +47,7 @@ class Target {
     }
     if (map_->try_store(worker, offset, record.span())) co_return Result<void>();
     Result<void> stored = co_await map_->store(worker, offset, std::move(record));
+    if (!stored) map_->report_failed_copy();
     co_return stored;
   }
 
