@@ -141,6 +141,11 @@ class Broker : private FrameServer::Handler,
   Task<void> stop() {
     co_await roles_.stop();
     co_await registration_.stop();
+    if (serving_ && configuration_.replication_at_stop > Duration()) {
+      co_await server_.stop();
+      [[maybe_unused]] Result<void> slept =
+          co_await sleep_for(context_.clock, configuration_.replication_at_stop);
+    }
     co_await replication_->stop();
     co_await metrics_.stop();
     co_await server_.stop();

@@ -67,8 +67,9 @@ Task<void> Registration::stop() {
 Task<void> Registration::repeat() {
   const Duration period =
       std::clamp(configuration_.register_name_server_period, kPeriodMin, kPeriodMax);
+  const Duration first = context_.random.first_tick("registration", kFirstRepeat, period);
   // A late round does not move the later ones.
-  for (MonotonicTime due = context_.clock.now() + kFirstRepeat;; due = due + period) {
+  for (MonotonicTime due = context_.clock.now() + first;; due = due + period) {
     Result<void> slept = co_await sleep_until(due);
     if (!slept) co_return;
     Result<Mutex::Permit> turn = co_await jobs_.turn();

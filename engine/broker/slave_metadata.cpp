@@ -25,7 +25,8 @@ SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, SeededBugs bugs, T
       asked_(context.clock.now()) {}
 
 Task<void> SlaveMetadata::run() {
-  const PollGrid looks(context_.clock, context_.clock.now() + kFirstSync - kLook, kLook);
+  const PollGrid looks(context_.clock, context_.random, "metadata-look", kFirstSync, kLook);
+  asked_ = asked_ + context_.random.first_tick("metadata", kSyncPeriod, kSyncPeriod) - kSyncPeriod;
   for (;;) {
     // The first look at which more than a period is over.
     const MonotonicTime due = looks.next_after(asked_ + kSyncPeriod);

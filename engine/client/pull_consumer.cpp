@@ -154,7 +154,8 @@ class PullConsumer::Implementation {
   }
 
   Task<void> keep_locks() {
-    for (;;) {
+    Duration pause = context_.random.first_tick("locks", kLockInterval, kLockInterval);
+    for (;; pause = kLockInterval) {
       for (std::size_t i = 0; i < readers_.size(); ++i) {
         const std::shared_ptr<Reader> reader = readers_[i];
         if (reader->state != Reader::State::reading) continue;
@@ -165,7 +166,7 @@ class PullConsumer::Implementation {
         reader->locked = context_.clock.now();
         arrived_.set();  // What waits may be handed out.
       }
-      Result<void> slept = co_await sleep_for(context_.clock, kLockInterval);
+      Result<void> slept = co_await sleep_for(context_.clock, pause);
       if (!slept) co_return;
     }
   }
@@ -383,8 +384,9 @@ class PullConsumer::Implementation {
   }
 
   Task<void> look_for_queues() {
-    for (;;) {
-      Result<void> slept = co_await sleep_for(context_.clock, options_.route_interval);
+    const Duration period = options_.route_interval;
+    for (Duration pause = context_.random.first_tick("queues", period, period);; pause = period) {
+      Result<void> slept = co_await sleep_for(context_.clock, pause);
       if (!slept) co_return;
       const MessageQueues queues = source_->known_queues(topic_);
       for (const MessageQueue& queue : queues) add_reader(queue);
@@ -392,7 +394,8 @@ class PullConsumer::Implementation {
   }
 
   Task<void> store_offsets_in_time() {
-    Duration pause = kFirstOffsetStore;
+    Duration pause =
+        context_.random.first_tick("offsets", kFirstOffsetStore, options_.offset_interval);
     for (;;) {
       Result<void> slept = co_await sleep_for(context_.clock, pause);
       if (!slept) co_return;

@@ -62,6 +62,7 @@ void Rebalancer::on_request(const RemotingCommand& request) {
 
 Task<void> Rebalancer::run() {
   MonotonicTime last = context_.clock.now();
+  Duration pause = context_.random.first_tick("rebalance", kRebalanceInterval, kRebalanceInterval);
   co_await routes_.send_heartbeats();
   while (!tasks_.cancelled()) {
     const MonotonicTime earliest = last + kRebalanceIntervalMin;
@@ -71,7 +72,8 @@ Task<void> Rebalancer::run() {
     const bool complete = co_await rebalance();
     last = context_.clock.now();
     if (!complete) continue;
-    [[maybe_unused]] Result<void> woken = co_await due_.wait(last + kRebalanceInterval);
+    [[maybe_unused]] Result<void> woken = co_await due_.wait(last + pause);
+    pause = kRebalanceInterval;
   }
 }
 

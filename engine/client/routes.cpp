@@ -80,8 +80,11 @@ Task<bool> Routes::fetch(std::string topic, Source source, Deadline deadline) {
 }
 
 Task<void> Routes::maintain() {
-  MonotonicTime poll = context_.clock.now() + kFirstPoll;
-  MonotonicTime beat = context_.clock.now() + kFirstHeartbeat;
+  MonotonicTime poll = context_.clock.now() +
+                       context_.random.first_tick("route-poll", kFirstPoll, options_.poll_interval);
+  MonotonicTime beat =
+      context_.clock.now() +
+      context_.random.first_tick("heartbeat", kFirstHeartbeat, options_.heartbeat_interval);
   for (;;) {
     const bool polls = poll <= beat;
     Result<void> slept = co_await sleep_until(std::min(poll, beat));

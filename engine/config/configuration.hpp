@@ -92,6 +92,9 @@ struct BrokerConfiguration {
   Duration register_name_server_period = Duration::ms(30'000);  // registerNameServerPeriod
   Duration register_broker_timeout = Duration::ms(24'000);      // registerBrokerTimeoutMills
   bool compressed_register = false;                             // compressedRegister
+  // In a clean shutdown, how long replication continues after the client port has closed. No key of
+  // broker.conf sets this; a drill takes it from its timing profile.
+  Duration replication_at_stop;
   StoreConfiguration store;
   HaConfiguration ha;
 

@@ -157,7 +157,8 @@ class NameServer : private FrameServer::Handler {
   // Acts as RocketMQ's scan, which looks every 5 s, at the points of the same grid; but only at
   // those at which somebody may be expired.
   Task<void> scan() {
-    const PollGrid grid(context_.clock, context_.clock.now(),
+    const PollGrid grid(context_.clock, context_.random, "broker-scan",
+                        configuration_.scan_not_active_broker_interval,
                         configuration_.scan_not_active_broker_interval);
     for (;;) {
       const std::optional<MonotonicTime> expiry = table_.next_expiry();

@@ -7,6 +7,7 @@
 // change has already put the poller to sleep until that point: then the order of the two decides.
 #pragma once
 
+#include "engine/runtime/random.hpp"
 #include "engine/runtime/sync.hpp"
 
 namespace drydock {
@@ -18,6 +19,11 @@ class PollGrid {
       : clock_(clock), origin_(origin), period_(period) {
     ENSURE(period > Duration());
   }
+
+  // Makes the grid of a periodic timer that starts now. See Random::first_tick.
+  PollGrid(const Clock& clock, Random& random, std::string_view timer, Duration initial,
+           Duration period)
+      : PollGrid(clock, clock.now() + random.first_tick(timer, initial, period) - period, period) {}
 
   // The first grid point after `time`.
   MonotonicTime next_after(MonotonicTime time) const {

@@ -56,7 +56,7 @@ Task<Result<void>> Checkpoint::load() {
 }
 
 Task<void> Checkpoint::run() {
-  PollGrid grid(context_.clock, context_.clock.now(), kFlushInterval);
+  PollGrid grid(context_.clock, context_.random, "checkpoint", kFlushInterval, kFlushInterval);
   const auto dirty = [this] { return fields_ != written_; };
   bool failed = false;
   for (;;) {

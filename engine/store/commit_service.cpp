@@ -32,6 +32,7 @@ void CommitRealTimeService::stop() {
 }
 
 Task<void> CommitRealTimeService::run() {
+  schedule_.draw_phase(context_.random, "commit", context_.clock.wall_now().count_ms());
   while (!stopping_) {
     const std::int64_t start_ms = context_.clock.wall_now().count_ms();
     const std::int32_t least_pages = schedule_.least_pages_of(start_ms, 1);
@@ -52,8 +53,9 @@ Task<void> CommitRealTimeService::run() {
 }
 
 Task<bool> CommitRealTimeService::next_round() {
-  const MonotonicTime start = context_.clock.now();
-  const std::int64_t start_ms = context_.clock.wall_now().count_ms();
+  const Duration head_start = schedule_.take_head_start();
+  const MonotonicTime start = context_.clock.now() - head_start;
+  const std::int64_t start_ms = context_.clock.wall_now().count_ms() - head_start.count_ms();
   const PollGrid grid(context_.clock, start, interval_);
   bool ticked = false;
   while (!woken_ && !stopping_ && !ticked) {

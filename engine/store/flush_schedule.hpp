@@ -12,6 +12,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string>
+#include <utility>
+
+#include "engine/runtime/random.hpp"
 
 namespace drydock {
 
@@ -37,6 +41,18 @@ class FlushSchedule {
   // The next thorough round is counted from `ms`, as RocketMQ does after a commit of anything.
   void worked_at(std::int64_t ms) { last_thorough_ms_ = ms; }
 
+  // Puts a service that starts at `now_ms` at a random point of both intervals, if its process
+  // stands for one that has been up for days.
+  void draw_phase(Random& random, const std::string& timer, std::int64_t now_ms) {
+    const Duration interval = Duration::ms(interval_ms_);
+    head_start_ = interval - random.first_tick(timer, interval, interval);
+    const Duration thorough =
+        random.first_tick(timer + "-thorough", Duration(), Duration::ms(thorough_ms_));
+    if (thorough > Duration()) last_thorough_ms_ = now_ms + thorough.count_ms() - thorough_ms_;
+  }
+  // Returns how long ago the current round began. That is zero for all rounds but the first.
+  Duration take_head_start() { return std::exchange(head_start_, Duration()); }
+
  private:
   // a / interval, rounded up; a <= 0 gives at most 0.
   std::int64_t divide_up(std::int64_t a) const {
@@ -46,6 +62,7 @@ class FlushSchedule {
   std::int64_t interval_ms_;
   std::int64_t thorough_ms_;
   std::int32_t least_pages_;
+  Duration head_start_;
   std::int64_t last_thorough_ms_ = 0;  // RocketMQ starts with 0: the first round is thorough.
 };
 

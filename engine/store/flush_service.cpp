@@ -131,6 +131,7 @@ void FlushRealTimeService::stop() {
 }
 
 Task<void> FlushRealTimeService::run() {
+  schedule_.draw_phase(context_.random, "flush", context_.clock.wall_now().count_ms());
   while (!stopping_) {
     const std::int32_t least_pages = co_await next_round();
     if (least_pages < 0) co_return;
@@ -142,8 +143,9 @@ Task<void> FlushRealTimeService::run() {
 }
 
 Task<std::int32_t> FlushRealTimeService::next_round() {
-  const MonotonicTime start = context_.clock.now();
-  const std::int64_t start_ms = context_.clock.wall_now().count_ms();
+  const Duration head_start = schedule_.take_head_start();
+  const MonotonicTime start = context_.clock.now() - head_start;
+  const std::int64_t start_ms = context_.clock.wall_now().count_ms() - head_start.count_ms();
   appended_.reset();
   idle_ = !log_.has_unflushed() && !stopping_;
   if (idle_) {

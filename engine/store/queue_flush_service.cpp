@@ -30,6 +30,7 @@ void QueueFlushService::stop() {
 }
 
 Task<void> QueueFlushService::run() {
+  schedule_.draw_phase(context_.random, "queue-flush", context_.clock.wall_now().count_ms());
   while (!stop_.is_set()) {
     const std::int32_t least_pages = co_await next_round();
     if (least_pages < 0) co_return;
@@ -41,9 +42,11 @@ Task<void> QueueFlushService::run() {
 }
 
 Task<std::int32_t> QueueFlushService::next_round() {
-  const MonotonicTime start = context_.clock.now();
+  const Duration head_start = schedule_.take_head_start();
+  const MonotonicTime start = context_.clock.now() - head_start;
   // RocketMQ sleeps first and then looks at the clock.
-  const std::int64_t first_ms = context_.clock.wall_now().count_ms() + interval_.count_ms();
+  const std::int64_t first_ms =
+      context_.clock.wall_now().count_ms() + (interval_ - head_start).count_ms();
   if (!queues_.has_unflushed() && !stop_.is_set()) {
     queues_.advanced().reset();
     Result<void> woken = co_await queues_.advanced().wait();

@@ -28,7 +28,9 @@ RetentionService::RetentionService(Context& context, CommitLog& log, ConsumeQueu
       worker_(context.workers.add("StoreScheduledThread")) {}
 
 Task<void> RetentionService::run() {
-  const MonotonicTime first = context_.clock.now() + kFirstRound;
+  const MonotonicTime first =
+      context_.clock.now() +
+      context_.random.first_tick("retention", kFirstRound, retention_.clean_interval);
   const PollGrid grid(context_.clock, first, retention_.clean_interval);
   for (MonotonicTime next = first;; next = grid.next_after(context_.clock.now())) {
     Result<void> slept = co_await sleep_until(next);

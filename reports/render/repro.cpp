@@ -82,7 +82,10 @@ Repro parse_repro(const std::string& text) {
     Repro repro;
     repro.version = json.at("drydock");
     repro.perturb = json.at("perturb");
-    repro.scenario = json.at("scenario").dump(2) + "\n";
+    // A file without a timing profile was recorded before there were any.
+    Json scenario = json.at("scenario");
+    if (scenario.is_object()) scenario.emplace("timing", "legacy");
+    repro.scenario = scenario.dump(2) + "\n";
     for (const Json& run : json.at("runs")) {
       repro.runs.push_back({run.at("cell"), run.at("seed"), run.at("fingerprint"),
                             verdict_named(run.at("verdict")), run.at("note"), run.at("signature")});

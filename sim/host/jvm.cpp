@@ -47,6 +47,13 @@ Task<void> Jvm::run() {
   const bool pool_fits = take_transient_pool();
   if (!pool_fits) co_return process_.kill();
   running_since_ = process_.clock().now();
+  if (options_.allocated_per_second > 0) {
+    const Duration period = time_for(options_.young_bytes, options_.allocated_per_second);
+    const Duration age =
+        period - process_.context().random.first_tick("collection", period, period);
+    running_since_ = running_since_ - age;
+    if (age > Duration()) allocate(age);
+  }
   co_await open_files();
   for (;;) {
     const Next due = next();

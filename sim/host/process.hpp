@@ -36,6 +36,9 @@ class SimProcess : public ProcessState {
   void attach(std::unique_ptr<Network> network, std::unique_ptr<FileSystem> files);
   // The program is one of Java: a virtual machine runs it. Before `start`.
   void use_jvm(JvmOptions options);
+  // Gives the periodic timers random phases, as in a process that has been up for days. Call it
+  // before `start`.
+  void set_long_running() { random_.set_long_running(); }
   void start(Program program);
   // The process touches that many bytes of memory of its own, and keeps them until it ends. Without
   // effect on a host whose memory never runs out.

@@ -20,10 +20,16 @@ class SimRandom : public Random {
   RandomStream stream(std::string_view name) override {
     return kernel_.stream(process_ + "/" + std::string(name));
   }
+  Duration first_tick(std::string_view timer, Duration initial, Duration period) override {
+    if (!long_running_ || period <= Duration()) return initial;
+    return Duration::ns(stream("phase/" + std::string(timer)).between(1, period.count_ns()));
+  }
+  void set_long_running() { long_running_ = true; }
 
  private:
   const Kernel& kernel_;
   std::string process_;
+  bool long_running_ = false;
 };
 
 class SimWorker : public Worker {

@@ -50,7 +50,9 @@ void PageCache::mark_dirty(CachedFile& file, std::int64_t page, const Worker& wo
   if (file.dirty_pages_ == 0) {
     file.dirtied_at_ = kernel_.now();
     if (device.dirty_files_.empty()) {
-      device.next_tick_ = kernel_.now() + options_.interval.count_ns();
+      const Duration first = std::exchange(options_.first_interval, Duration());
+      device.next_tick_ =
+          kernel_.now() + (first > Duration() ? first : options_.interval).count_ns();
       kernel_.at(device.flusher_, device.next_tick_);
     }
     device.dirty_files_.push_back(file);

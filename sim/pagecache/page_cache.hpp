@@ -25,6 +25,8 @@ struct PageCacheOptions {
   std::int64_t dirty_background_bytes = std::int64_t{2} << 30;  // vm.dirty_background_bytes
   Duration expire = Duration::s(30);                            // vm.dirty_expire_centisecs
   Duration interval = Duration::s(5);                           // vm.dirty_writeback_centisecs
+  // If it is not 0, the first interval has this length instead.
+  Duration first_interval = {};
   // Where the byte form is 0, vm.dirty_ratio and vm.dirty_background_ratio count: percent of the
   // memory that may become dirty, at first `dirtyable_bytes`.
   std::int64_t dirty_percent = 20;

@@ -392,6 +392,21 @@ void add_experiment(CLI::App& command, ExperimentOptions& options) {
       ->expected(1)
       ->take_all();
   add_rocketmq(command, options.rocketmq);
+  command
+      .add_option("--timing", options.timing,
+                  "Start and stop times, as confirm --save-profile writes them (default: measured "
+                  "on two cores)")
+      ->type_name("FILE");
+  command
+      .add_option("--boot-time", options.boot_time,
+                  "How long a host takes to boot, as 45s or 2m..5m. A scenario's own boot times "
+                  "are kept (default: 30s..60s)")
+      ->type_name("TIME");
+  command
+      .add_option("--operator-delay", options.operator_delay,
+                  "How long an operator takes to promote a slave, as 30s or 5m..15m. A scenario's "
+                  "own times are kept (default: 1m..3m)")
+      ->type_name("TIME");
 }
 
 void add_jobs(CLI::App& command, std::optional<int>& jobs) {

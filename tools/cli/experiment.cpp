@@ -7,7 +7,9 @@
 
 #include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/disk_profile.hpp"
+#include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/loader/loader.hpp"
+#include "scenarios/src/loader/timing_section.hpp"
 #include "scenarios/src/main_job/drill.hpp"
 #include "scenarios/src/world_sim/modelled.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
@@ -29,8 +31,39 @@ struct Given {
   std::vector<scenarios::PathSetting> paths;
 };
 
+// Converts TIME or LOW..HIGH into samples of the timing profile.
+scenarios::PathSetting time_range(const char* option, const char* key, const std::string& text) {
+  const std::size_t dots = text.find("..");
+  const auto low = scenarios::parse_duration(text.substr(0, dots));
+  const auto high =
+      dots == std::string::npos ? low : scenarios::parse_duration(text.substr(dots + 2));
+  if (!low || !high || *high < *low || *high > Duration::s(24 * 3'600)) {
+    throw InputError(fmt::format(
+        "{}: '{}' must be a time such as 45s, or a range such as 30s..2m, of at most 24h", option,
+        printable(text)));
+  }
+  return {fmt::format("timing/{}", key),
+          fmt::format(R"(["{}","{}"])", scenarios::text_of(*low), scenarios::text_of(*high))};
+}
+
+// A flag overrides the file, so it takes the place of the file's value.
+std::vector<scenarios::PathSetting> timing_of(const ExperimentOptions& options) {
+  std::vector<scenarios::PathSetting> paths;
+  if (options.timing)
+    paths = scenarios::timing_settings(*options.timing, read_file(*options.timing));
+  const auto put = [&paths](const scenarios::PathSetting& setting) {
+    std::erase_if(paths, [&](const auto& other) { return other.path == setting.path; });
+    paths.push_back(setting);
+  };
+  if (options.boot_time) put(time_range("--boot-time", "host_boot", *options.boot_time));
+  if (options.operator_delay)
+    put(time_range("--operator-delay", "operator_delay", *options.operator_delay));
+  return paths;
+}
+
 Given given_of(const ExperimentOptions& options) {
   Given given;
+  given.paths = timing_of(options);
   std::set<std::string> seen;
   if (options.rocketmq) {
     given.paths.push_back({"rocketmq", std::string(version_of(release_of(options.rocketmq)))});
@@ -48,6 +81,7 @@ Given given_of(const ExperimentOptions& options) {
       throw InputError("--set " + name + ": is given twice");
     }
     if (path) {
+      std::erase_if(given.paths, [&name](const auto& other) { return other.path == name; });
       given.paths.push_back({name, text.substr(equals + 1)});
     } else {
       given.keys.emplace_back(name, text.substr(equals + 1));

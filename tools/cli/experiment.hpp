@@ -13,10 +13,13 @@ namespace drydock::cli {
 // What `run` and `check` have in common.
 struct ExperimentOptions {
   std::string scenario;
-  std::vector<std::string> conf;             // FILE, DIR or BROKER=FILE; none: the defaults.
-  std::vector<std::string> set;              // KEY=VALUE or PATH=VALUE
-  std::vector<std::string> expect = {};      // Conditions that must hold in every run.
-  std::optional<std::string> rocketmq = {};  // A version; none: the scenario's.
+  std::vector<std::string> conf;                   // FILE, DIR or BROKER=FILE; none: the defaults.
+  std::vector<std::string> set;                    // KEY=VALUE or PATH=VALUE
+  std::vector<std::string> expect = {};            // Conditions that must hold in every run.
+  std::optional<std::string> timing = {};          // The file of a timing profile.
+  std::optional<std::string> boot_time = {};       // TIME or LOW..HIGH
+  std::optional<std::string> operator_delay = {};  // TIME or LOW..HIGH
+  std::optional<std::string> rocketmq = {};        // A version; none: the scenario's.
 };
 
 // Returns the release that --rocketmq names, or the default one. Throws scenarios::InputError.

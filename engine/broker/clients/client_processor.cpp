@@ -194,7 +194,7 @@ std::optional<MonotonicTime> ClientProcessor::next_expiry() const {
 
 // A look at which nobody can be late is left out.
 Task<void> ClientProcessor::run() {
-  const PollGrid grid(context_.clock, context_.clock.now(), kScanInterval);
+  const PollGrid grid(context_.clock, context_.random, "client-scan", kScanInterval, kScanInterval);
   for (;;) {
     somebody_came_.reset();
     const std::optional<MonotonicTime> expiry = next_expiry();

@@ -32,7 +32,7 @@ void clean(WorkerPool& pool, const FastFailure& rules) {
 }  // namespace
 
 Task<void> fail_fast(Context& context, WorkerPool& pool, FastFailure rules) {
-  PollGrid grid(context.clock, context.clock.now() + kFirst - kPeriod, kPeriod);
+  PollGrid grid(context.clock, context.random, "fast-failure", kFirst, kPeriod);
   const auto queued = [&pool] { return pool.has_queue(); };
   for (;;) {
     Result<void> due = co_await grid.until(pool.grew(), queued);

@@ -24,7 +24,7 @@ void OpBatch::add(QueueOffset place) {
 }
 
 Task<void> OpBatch::run() {
-  const PollGrid grid(context_.clock, context_.clock.now(), kInterval);
+  const PollGrid grid(context_.clock, context_.random, "op-batch", kInterval, kInterval);
   bool refused = false;
   for (;;) {
     grew_.reset();

@@ -53,7 +53,10 @@ void ScheduleService::note(std::int32_t level, QueueOffset next) {
 }
 
 Task<void> ScheduleService::deliver(Level& level) {
-  PollGrid grid(context_.clock, started_ + kFirstLook - kLookInterval, kLookInterval);
+  PollGrid grid(context_.clock,
+                started_ + context_.random.first_tick("delay-levels", kFirstLook, kLookInterval) -
+                    kLookInterval,
+                kLookInterval);
   const auto any = [&] { return running_ && range(level.number).max > offsets_.of(level.number); };
   for (;;) {
     Result<void> due = co_await grid.until(level.arrived, any);

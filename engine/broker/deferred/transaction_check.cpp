@@ -34,7 +34,9 @@ bool TransactionCheck::behind() const {
 }
 
 Task<void> TransactionCheck::run() {
-  PollGrid grid(context_.clock, context_.clock.now(), configuration_.transaction_check_interval);
+  PollGrid grid(context_.clock, context_.random, "transaction-check",
+                configuration_.transaction_check_interval,
+                configuration_.transaction_check_interval);
   const auto any = [this] { return configuration_.ha.role != BrokerRole::slave && behind(); };
   for (;;) {
     Result<void> due = co_await grid.until(arrived_, any);

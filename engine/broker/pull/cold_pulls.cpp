@@ -41,8 +41,9 @@ void ColdPulls::connection_ended(const ServerConnection& connection) {
 
 Task<void> ColdPulls::run() {
   if (!enabled_) co_return;
-  for (;;) {
-    Result<void> slept = co_await sleep_for(context_.clock, kColdReadPeriod);
+  Duration pause = context_.random.first_tick("cold-pulls", kColdReadPeriod, kColdReadPeriod);
+  for (;; pause = kColdReadPeriod) {
+    Result<void> slept = co_await sleep_for(context_.clock, pause);
     if (!slept) co_return;
     let_go();
     reads_.end_period(context_.clock.wall_now().count_ms());

@@ -54,7 +54,7 @@ void HeldPulls::message_arrived(std::string_view topic, std::int32_t queue_id, Q
 }
 
 Task<void> HeldPulls::run() {
-  PollGrid grid(context_.clock, context_.clock.now(), interval());
+  PollGrid grid(context_.clock, context_.random, "held-pulls", interval(), interval());
   const auto any = [this] { return count_ > 0; };
   for (;;) {
     Result<void> due = co_await grid.until(held_, any);

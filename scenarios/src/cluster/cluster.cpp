@@ -31,11 +31,12 @@ void add(const StoreStats& life, reports::BrokerCounts& counts) {
 }  // namespace
 
 Cluster::Cluster(World& its_world, const Experiment& its_experiment, const Cell& its_cell,
-                 Provenance provenance, const Deploy& deploy)
+                 std::uint64_t its_seed, Provenance provenance, const Deploy& deploy)
     : world(its_world),
       experiment(its_experiment),
       cell(its_cell),
       drill(drill_of(experiment, cell)),
+      seed(its_seed),
       faults(world.attach(selectors, *this)),
       recorder([&timeline = world.timeline()] { return timeline.now_ns(); }),
       events(world.timeline(), provenance, [this] { return faults.latest_began_ns(); }) {
@@ -66,6 +67,7 @@ void Cluster::start() {
 
 bool Cluster::serving(const Node& broker) const {
   if (broker.process == nullptr || !broker.process->running()) return false;
+  if (broker.process->terminating() && !drill.timing.legacy) return false;
   return !broker.start_when_ended && events.serving(broker.process->id());
 }
 

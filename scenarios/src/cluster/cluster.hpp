@@ -28,7 +28,7 @@ class Cluster final : private WorldListener {
 
   // Builds the node table, and starts nothing. The world and the experiment outlive the cluster.
   Cluster(World& its_world, const Experiment& its_experiment, const Cell& its_cell,
-          Provenance provenance, const Deploy& deploy);
+          std::uint64_t its_seed, Provenance provenance, const Deploy& deploy);
   ~Cluster() override { shut_down(); }
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
@@ -60,10 +60,11 @@ class Cluster final : private WorldListener {
   const Experiment& experiment;
   const Cell& cell;
   const Drill& drill;
+  std::uint64_t seed;
   NodeTable nodes;
   Selectors selectors{*this};
   faults::Scheduler& faults;
-  Supervisor supervisor{world, nodes, faults};
+  Supervisor supervisor{world, nodes, faults, drill.timing, seed};
   Recorder recorder;
   EventLog events;
   Actions actions{*this};

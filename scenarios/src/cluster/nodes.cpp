@@ -19,6 +19,8 @@ Node& NodeTable::add_spare(const Node& broker, HostHandle& host) {
   spare.configuration = broker.configuration;
   spare.volume = broker.volume;
   spare.supervised = broker.supervised;
+  spare.start_time = broker.start_time;
+  spare.exit_time = broker.exit_time;
   return spare;
 }
 

@@ -49,6 +49,9 @@ struct Node final : Wakeup {
   bool supervised = true;                // If false, only the HA mode starts the node.
   bool start_when_ended = false;
   bool has_crashed = false;  // An incarnation has crashed, so a start that fails is repeated.
+  // This seed's times. The first incarnation has been up for days, and so needs no start time.
+  Duration start_time;
+  Duration exit_time;  // The part of a clean shutdown that comes after the store is closed.
   int incarnations = 0;
   ProcessHandle* process = nullptr;  // The current incarnation, or the last one.
 

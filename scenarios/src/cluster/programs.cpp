@@ -1,5 +1,7 @@
 #include "scenarios/src/cluster/programs.hpp"
 
+#include <algorithm>
+
 #include "scenarios/src/drill/device_path.hpp"
 #include "scenarios/src/workload/client_program.hpp"
 #include "scenarios/src/workload/consumer_program.hpp"
@@ -25,6 +27,24 @@ void add_node(Cluster& cluster, NodeKind kind, const std::string& name, const st
   node.program = [spec = std::move(spec)] { return spec; };
 }
 
+// RocketMQ closes its client ports, stops most services, and sleeps for 3 s before it ends
+// replication (DefaultMessageStore.shutdown). After closing the store it waits up to 3 s for the
+// event thread of its own client (NettyRemotingClient.shutdown). The profile gives the sum of all
+// this.
+void draw_times(const Cluster& cluster, const BrokerSpec& spec, Node& broker) {
+  constexpr Duration kStoreSleep = Duration::s(3);
+  constexpr Duration kClientWait = Duration::s(3);
+  const TimingProfile& timing = cluster.drill.timing;
+  broker.start_time = draw_time(timing.broker_start, cluster.seed, "start/" + spec.name) +
+                      pre_touch_time(timing, spec.jvm.pre_touch ? spec.jvm.heap_bytes : 0);
+  const Duration stop = draw_time(timing.broker_stop, cluster.seed, "stop/" + spec.name);
+  // In 4.9 the store sleeps for 1 s, and no service waits before it.
+  broker.exit_time = is_4_9(broker.configuration->store.behaviour.release())
+                         ? std::max(stop - Duration::s(1), Duration())
+                         : std::clamp(stop - kStoreSleep, Duration(), kClientWait);
+  broker.configuration->replication_at_stop = stop - broker.exit_time;
+}
+
 void add_broker(Cluster& cluster, const BrokerSpec& spec, BrokerConfiguration configuration) {
   HostHandle& host = cluster.world.host(spec.host);
   Node& broker = cluster.nodes.add(NodeKind::broker, spec.name, spec.role, host);
@@ -40,6 +60,7 @@ void add_broker(Cluster& cluster, const BrokerSpec& spec, BrokerConfiguration co
   }
   host.describe_to(configuration.store);
   broker.configuration = std::move(configuration);
+  draw_times(cluster, spec, broker);
 }
 
 // `broker` is a name, or empty if the client asks the name servers.
@@ -157,6 +178,8 @@ void add_servers(Cluster& cluster) {
         {cluster.world.host(spec.host).address(), configuration.listen_port});
     add_node(cluster, NodeKind::name_server, spec.name, "nameserver", spec.host,
              {.program = configuration, .tap = tap_into(cluster.events, EventLog::kNoBroker)});
+    cluster.nodes.of(NodeKind::name_server).back()->start_time =
+        draw_time(cluster.drill.timing.name_server_start, cluster.seed, "start/" + spec.name);
   }
   for (std::size_t i = 0; i < cluster.drill.brokers.size(); ++i) {
     add_broker(cluster, cluster.drill.brokers[i], cluster.cell.brokers[i]);

@@ -87,6 +87,10 @@ void Supervisor::launch(Node& node) {
   spec.node = node.name;
   // The name selects the random streams, so each incarnation draws its own numbers.
   spec.name = fmt::format("{}#{}", node.name, ++node.incarnations);
+  const bool first = node.incarnations == 1;
+  spec.timing = {.long_running = first && !timing_.legacy,
+                 .start = first ? Duration() : node.start_time,
+                 .exit = node.exit_time};
   node.process = &world_.spawn(node.host, std::move(spec));
   faults_.process_starting(node.name, *node.process);
 }
@@ -129,7 +133,9 @@ void Supervisor::process_ended(const ProcessHandle& process) {
 }
 
 void Supervisor::power_restored(HostHandle& host) {
-  const Duration boot = host.spec().boot;
+  const Duration boot = host.spec().boot_is_drawn
+                            ? draw_time(timing_.host_boot, seed_, "boot/" + host.name())
+                            : host.spec().boot;
   for (const NodeKind kind : kBootOrder) {
     for (Node* const node : nodes_.of(kind)) {
       // A writer on a shared disk starts when the disk's owner has mounted it.

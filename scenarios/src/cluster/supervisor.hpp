@@ -11,8 +11,9 @@ namespace drydock::scenarios {
 
 class Supervisor {
  public:
-  Supervisor(World& world, const NodeTable& nodes, faults::Scheduler& faults)
-      : world_(world), nodes_(nodes), faults_(faults) {}
+  Supervisor(World& world, const NodeTable& nodes, faults::Scheduler& faults,
+             const TimingProfile& timing, std::uint64_t seed)
+      : world_(world), nodes_(nodes), faults_(faults), timing_(timing), seed_(seed) {}
 
   // Starts name servers, brokers and the owners of shared disks.
   void start_servers();
@@ -47,6 +48,8 @@ class Supervisor {
   World& world_;
   const NodeTable& nodes_;
   faults::Scheduler& faults_;
+  const TimingProfile& timing_;
+  std::uint64_t seed_;
   bool writing_ = false;
   bool reading_ = false;
   int tools_ = 0;

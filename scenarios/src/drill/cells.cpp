@@ -418,6 +418,7 @@ Behaviour behaviour_in(const Drill& drill) {
     behaviour.set(*behaviour_switch_named(name),
                   value == "hardened" ? BehaviourValue::hardened : BehaviourValue::faithful);
   }
+  if (drill.timing.legacy) behaviour.use_legacy_timing();
   return behaviour;
 }
 

@@ -142,6 +142,8 @@ struct HostSpec {
   std::map<std::string, std::string> labels;
   std::optional<DiskSpec> disk;
   Duration boot;  // From power to the start of its programs.
+  // If set, each seed draws the boot time from the timing profile, and `boot` is its upper bound.
+  bool boot_is_drawn = false;
   std::optional<DirtyLimits> dirty;
   std::string kernel = "6.x";        // Which Linux: sim/host/kernel_profile.hpp.
   std::optional<MemorySpec> memory;  // None: it never runs out.
@@ -412,6 +414,7 @@ struct FaultSpec {
   faults::DiskTrouble trouble = {};    // Of disk.*.
   std::string file = {};               // Of faults of a file; of fs.lock: the directory.
   faults::Parameters parameters = {};
+  TimeSamples delays = {};  // If not empty, each seed draws the delay of an AfterFault from these.
 };
 
 // One dimension of the matrix: a key of broker.conf, or a place of the scenario (it has a slash),

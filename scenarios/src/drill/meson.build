@@ -15,6 +15,7 @@ scenarios_drill_lib = static_library('scenarios-drill',
   'promises.cpp',
   'references.cpp',
   'scenario_text.cpp',
+  'timing.cpp',
   'units.cpp',
   dependencies: [config_dep, faults_plan_dep, reports_expect_dep, json_dep, xxhash_dep],
   include_directories: root_include)

@@ -18,7 +18,12 @@ faults::Trigger draw_trigger(const FaultSpec& spec, std::size_t place, std::uint
   }
   if (const auto* event = std::get_if<faults::AtEvent>(&spec.when)) return *event;
   if (const auto* level = std::get_if<faults::AtLevel>(&spec.when)) return *level;
-  if (const auto* after = std::get_if<faults::AfterFault>(&spec.when)) return *after;
+  if (const auto* after = std::get_if<faults::AfterFault>(&spec.when)) {
+    faults::AfterFault drawn = *after;
+    if (!spec.delays.empty())
+      drawn.delay = draw_time(spec.delays, seed, "delay/" + std::to_string(place));
+    return drawn;
+  }
   return std::get<faults::AtCrashPoint>(spec.when);
 }
 

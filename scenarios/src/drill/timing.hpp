@@ -22,9 +22,20 @@ struct TimingProfile {
   TimeSamples broker_stop;  // From SIGTERM until the process has exited.
   // How fast a JVM with -XX:+AlwaysPreTouch touches its heap. If it is 0, that takes no time.
   std::int64_t pre_touch_bytes_per_second = 0;
+  TimeSamples host_boot;       // From power-on until the host starts its programs.
+  TimeSamples operator_delay;  // From a failure until an operator acts.
   // Selects the timing of Drydock 0.1. The other members are then empty.
   bool legacy = false;
 };
+
+// Returns the time that this seed draws. Different names draw independently.
+Duration draw_time(const TimeSamples& samples, std::uint64_t seed, const std::string& name);
+// Returns the largest sample, or zero.
+Duration longest(const TimeSamples& samples);
+// Returns how long it takes to touch a heap of that size.
+Duration pre_touch_time(const TimingProfile& profile, std::int64_t heap_bytes);
+// Returns "4 s to 6.5 s", or "4 s" for a constant.
+std::string range_text(const TimeSamples& samples);
 
 // Returns the content of a profile file. Members without a value are left out, and so keep their
 // defaults when the file is read.

@@ -25,8 +25,9 @@ constexpr Duration kSlaveAsksEvery = Duration::s(63);
 
 Duration heal_time_of(const Drill& drill) {
   const Duration boot = std::ranges::max(drill.hosts, {}, &HostSpec::boot).boot;
+  const Duration restart = longest(drill.timing.broker_stop) + longest(drill.timing.broker_start);
   return std::max(drill.phases.heal.at_most,
-                  kHealTime + boot + ha_mode_of(drill).extra_heal_time(drill));
+                  kHealTime + boot + restart + ha_mode_of(drill).extra_heal_time(drill));
 }
 
 faults::Member member_of(const Drill& drill, const std::string& name, const std::string& host,
@@ -127,6 +128,7 @@ void set_preset(Experiment& experiment, const std::string& preset) {
     Drill drill;
     drill.behaviour = drill_of(experiment, cell).behaviour;
     drill.behaviour.preset = preset;
+    drill.timing = drill_of(experiment, cell).timing;
     for (BrokerConfiguration& broker : cell.brokers) broker.store.behaviour = behaviour_in(drill);
   }
 }

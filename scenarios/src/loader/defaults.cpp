@@ -5,6 +5,7 @@
 
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/loader/timing_section.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -158,8 +159,12 @@ void fill_load(Json* load, Json* topology, const ClusterShape& shape) {
   }
 }
 
-void fill_fault(Json* fault, const ClusterShape& shape) {
+// `index` is the fault's position in its set.
+void fill_fault(Json* fault, std::size_t index, const ClusterShape& shape) {
   using faults::FaultKind;
+  if (index > 0 && member_text(fault, "do") == name_of(FaultKind::operator_promote)) {
+    set_default(fault, "when", Json::object({{"after", index - 1}, {"delay", "operator"}}));
+  }
   set_default(fault, "when", "0 s");
   expand_string(find_member(fault, "when"), "at");
   const auto kind = faults::fault_kind_named(member_text(fault, "do"));
@@ -184,9 +189,37 @@ Duration duration_or_zero(const Json* value) {
   return duration > kDurationMax ? Duration() : duration;
 }
 
+// Returns the largest of the times under this key of the timing profile.
+Duration longest_time(Json* timing, const char* key) {
+  Json* const samples = find_member(timing, key);
+  Duration most = duration_or_zero(samples);
+  for (const auto& [index, sample] : children_of(samples))
+    most = std::max(most, duration_or_zero(sample));
+  return std::min(most, kDurationMax / 16);
+}
+
+// Returns how long a phase should wait for the cluster to recover from these faults. Two minutes
+// cover a restart with the default times, and the polls of slaves and clients.
+Duration recovery_limit(Json* timing, Json* sets) {
+  Duration longest_wait;
+  for (const auto& [name, set] : children_of(sets)) {
+    for (const auto& [index, fault] : children_of(set)) {
+      const std::string kind = member_text(fault, "do");
+      if (kind == "host.power-loss" || kind == "host.panic" || kind == "fs.read-only") {
+        longest_wait = std::max(longest_wait, longest_time(timing, "host_boot"));
+      } else if (member_text(find_member(fault, "when"), "delay") == "operator") {
+        longest_wait = std::max(longest_wait, longest_time(timing, "operator_delay"));
+      }
+    }
+  }
+  const Duration restart =
+      longest_time(timing, "broker_stop") + longest_time(timing, "broker_start");
+  return longest_wait + Duration::s(120) + (restart > Duration::s(30) ? restart : Duration());
+}
+
 // Returns the time from the start of `inject` until the last fault of the set has ended. A fault
 // that waits for an event counts as if it fired at once.
-Duration schedule_length(Json* set) {
+Duration schedule_length(Json* set, Json* timing) {
   std::vector<std::pair<Duration, Duration>> spans;
   Duration length;
   for (const auto& [index, fault] : children_of(set)) {
@@ -200,8 +233,10 @@ Duration schedule_length(Json* set) {
       if (earlier == nullptr || !earlier->is_number_unsigned()) continue;
       if (earlier->get<std::size_t>() >= spans.size()) continue;
       const auto [begin, end] = spans[earlier->get<std::size_t>()];
-      start = (std::string_view(key) == "after" ? begin : end) +
-              duration_or_zero(find_member(when, "delay"));
+      start =
+          (std::string_view(key) == "after" ? begin : end) +
+          (member_text(when, "delay") == "operator" ? longest_time(timing, "operator_delay")
+                                                    : duration_or_zero(find_member(when, "delay")));
     }
     // The cap keeps the phases that are derived from this length within kDurationMax.
     const Duration cap = kDurationMax / 2;
@@ -212,15 +247,14 @@ Duration schedule_length(Json* set) {
   return length;
 }
 
-void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Duration schedule) {
-  constexpr Duration kWaitMax = Duration::s(120);
+void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Duration schedule,
+                 Duration wait_max) {
   for (const auto& [name, phase] : children_of(phases)) {
     const Duration then = std::min(duration_or_zero(find_member(phase, "then")), kDurationMax / 2);
-    set_default(phase, "at_most", text_of(kWaitMax + then));
+    set_default(phase, "at_most", text_of(wait_max + then));
   }
   // A topic that the first send creates would exist in only one of the groups.
-  if (shape.has_slaves && shape.only_master.empty())
-    set_default(phases, "prepare", text_of(kWaitMax));
+  if (shape.has_slaves && shape.only_master.empty()) set_default(phases, "prepare", "120 s");
   // A slave first reports after about 5 s, and rto.steady needs 5 s of undisturbed load.
   set_default(phases, "warm", shape.has_slaves ? "12 s" : "6 s");
   set_default(phases, "inject", text_of(std::max(schedule, Duration::s(3))));
@@ -228,7 +262,7 @@ void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Durat
   set_default(phases, "hold", text_of(Duration::s(10) + std::max(schedule - inject, Duration())));
   // A fault without "for" lasts until heal, so it is heal that waits for the recovery.
   const Duration steady = Duration::s(7);
-  const Json recovery = {{"at_most", text_of(kWaitMax + steady)},
+  const Json recovery = {{"at_most", text_of(wait_max + steady)},
                          {"until", shape.only_master.empty() ? "groups-resume" : "writes-resume"},
                          {"then", text_of(steady)}};
   set_default(phases, "heal", has_faults && shape.has_brokers ? recovery : Json("1 s"));
@@ -241,6 +275,7 @@ void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Durat
 void fill_defaults(const std::string& file, Json& scenario) {
   if (!scenario.is_object()) return;
   fill_heading(file, scenario);
+  fill_timing(scenario);
   const bool has_writers = find_member(find_member(&scenario, "load"), "writers") != nullptr;
   set_default(&scenario, "topology",
               Json::parse(has_writers ? "{}" : R"({"brokers": {"broker-a": {}}})"));
@@ -256,15 +291,16 @@ void fill_defaults(const std::string& file, Json& scenario) {
   for (const auto& [name, set] : children_of(sets)) {
     if (!sets->is_object() || !set->is_array()) continue;
     set_names.push_back(name);
-    for (const auto& [index, fault] : children_of(set)) fill_fault(fault, shape);
+    for (const auto& [index, fault] : children_of(set)) fill_fault(fault, std::stoul(index), shape);
     has_faults = has_faults || !set->empty();
-    schedule = std::max(schedule, schedule_length(set));
+    schedule = std::max(schedule, schedule_length(set, find_member(&scenario, "timing")));
   }
   if (set_names.size() > 1) {
     set_default(&scenario, "matrix", Json::object());
     set_default(find_member(&scenario, "matrix"), kFaultAxis, std::move(set_names));
   }
-  fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule);
+  fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule,
+              recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")));
   for (const auto& [index, expectation] : children_of(find_member(&scenario, "expectations"))) {
     expand_string(expectation, "every_run");
   }

@@ -108,6 +108,10 @@ faults::AtLevel read_level(const JsonAt& when, const Drill& drill) {
   return {gauge, counts_bytes(gauge) ? level.positive_size() : level.count(1, 1'000'000'000)};
 }
 
+bool waits_for_operator(const JsonAt& when) {
+  return when.has("delay") && when.at("delay").any_text() == "operator";
+}
+
 // `set_path` is the path of the set that the earlier faults are in.
 faults::AfterFault read_after(const JsonAt& when, const std::vector<FaultSpec>& earlier,
                               const std::string& set_path) {
@@ -116,7 +120,7 @@ faults::AfterFault read_after(const JsonAt& when, const std::vector<FaultSpec>& 
   after.edge = when.has("after") ? Edge::begin : Edge::end;
   const char* const key = after.edge == Edge::begin ? "after" : "after_end_of";
   when.allow_only({key, "delay"});
-  when.read("delay", after.delay, &JsonAt::duration);
+  if (!waits_for_operator(when)) when.read("delay", after.delay, &JsonAt::duration);
   const char* const what = "must be the number of an earlier fault of this set, counted from 0";
   if (when.at(key).is_text()) when.at(key).refuse(what + std::string("; for a time, use at"));
   after.index = static_cast<std::size_t>(when.at(key).count(0, 1'000'000));
@@ -165,7 +169,12 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
   } else if (when.has("gauge")) {
     fault.when = read_level(when, drill);
   } else if (when.has("after") || when.has("after_end_of")) {
-    fault.when = read_after(when, earlier, set_path);
+    faults::AfterFault after = read_after(when, earlier, set_path);
+    if (waits_for_operator(when)) {
+      fault.delays = drill.timing.operator_delay;
+      after.delay = longest(fault.delays);
+    }
+    fault.when = after;
   } else {
     when.refuse("must have one of at, between, event, crash_point, gauge, after, after_end_of");
   }

@@ -51,9 +51,7 @@ JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   JvmSpec jvm;
   read_generations(json, jvm);
   read_direct_memory(json, host, jvm);
-  if (json.read("pre_touch", jvm.pre_touch, &JsonAt::boolean)) {
-    report_without_memory(json.at("pre_touch"), host);
-  }
+  json.read("pre_touch", jvm.pre_touch, &JsonAt::boolean);
   // A hundred collections a second are no program any more.
   if (json.read("allocation", jvm.allocated_per_second, &JsonAt::bytes_per_second) &&
       jvm.allocated_per_second / 100 > jvm.young_bytes) {

@@ -14,6 +14,7 @@
 #include "scenarios/src/loader/defaults.hpp"
 #include "scenarios/src/loader/path_settings.hpp"
 #include "scenarios/src/loader/sections.hpp"
+#include "scenarios/src/loader/timing_section.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -56,6 +57,18 @@ void read_release(const JsonAt& version, Drill& drill) {
   drill.behaviour.preset = Behaviour::preset_on(drill.behaviour.preset, *release);
 }
 
+// In a drill with brokers, a host without a boot time takes it from the timing profile.
+void set_boot_times(const JsonAt& root, Drill& drill) {
+  if (drill.brokers.empty() || drill.timing.legacy) return;
+  root.with("topology", [&drill](const JsonAt& topology) {
+    for (HostSpec& host : drill.hosts) {
+      const JsonAt json = topology.at("hosts").at(host.name);
+      host.boot_is_drawn = json.is_object() && !json.has("boot");
+      if (host.boot_is_drawn) host.boot = longest(drill.timing.host_boot);
+    }
+  });
+}
+
 // Everything but the variants. `json` has the settings and the defaults.
 Drill read_drill(const Source& source, const Json& json) {
   Problems problems(source);
@@ -63,9 +76,12 @@ Drill read_drill(const Source& source, const Json& json) {
   Drill drill;
   root.attempt([&] {
     root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
-                     "load", "topics", "phases", "faults", "expectations", "matrix", "rocketmq"});
+                     "load", "topics", "phases", "faults", "expectations", "matrix", "timing",
+                     "rocketmq"});
     read_heading(root, drill);
+    root.with("timing", read_timing, drill.timing);
     root.with("topology", read_topology, drill);
+    set_boot_times(root, drill);
     root.with("conf", read_conf, drill);
     root.with("behaviour", read_behaviour, drill);
     root.with("rocketmq", read_release, drill);
@@ -189,7 +205,10 @@ Drill parse_drill(const std::string& file, const std::string& text,
   const Source source{file, utf8_text(text), set};
   Json json = parse_json(source);
   // --set phases/warm=5s must also work if the file has no phases.
-  if (json.is_object()) json.emplace("phases", Json::object());
+  if (json.is_object()) {
+    json.emplace("phases", Json::object());
+    open_timing(json);
+  }
   Drill drill = read_with(source, set, json);
   read_variants_of(json, drill);
   return drill;

@@ -12,7 +12,8 @@
 namespace drydock::scenarios {
 namespace {
 
-// The times are assumed. The summary says so, and --set changes them.
+// The summary names what is assumed here, and --set changes it. Boot time, the operator's delay
+// and the time limit of `hold` come from the timing profile.
 constexpr const char* kScenario = R"({{
   "drill": "main-job",
   "title": "The master is killed, loses power, or is destroyed with its host",
@@ -29,7 +30,7 @@ constexpr const char* kScenario = R"({{
   }}}}}},
   "phases": {{
     "prepare": "120 s", "warm": "1 s", "inject": "2 s",
-    "hold": {{"at_most": "120 s", "until": "{until}", "then": "500 ms"}},
+    "hold": {{"until": "{until}", "then": "500 ms"}},
     "heal": "100 ms", "settle": "10 s", "judge": "60 s"
   }},
   "faults": {{{faults}}},
@@ -41,10 +42,9 @@ constexpr const char* kFaults = R"(
     "power-loss{suffix}": [{{"do": "host.power-loss", "on": "{master}-host", {when}, "for": "5 s"}}],
     "destroyed{suffix}": [{{"do": "host.destroy", "on": "{master}-host", {when}}}{promotion}])";
 constexpr const char* kWhen = R"("when": {"between": ["0 s", "2 s"]})";
-constexpr const char* kPromotion =
-    R"(, {{"do": "operator.promote", "on": "{}", "when": {{"at": "30 s"}}}})";
+constexpr const char* kPromotion = R"(, {{"do": "operator.promote", "on": "{}"}})";
 constexpr const char* kHost =
-    R"("{}-host": {{"disk": {{"profile": "local-nvme", "size": "512 GiB"}}, "boot": "25 s"}}, )";
+    R"("{}-host": {{"disk": {{"profile": "local-nvme", "size": "512 GiB"}}}}, )";
 
 bool flushes_before_ack(const ConfGroup& group) {
   return group.master.store.flush_disk_type == FlushDiskType::sync_flush;
@@ -167,13 +167,16 @@ std::string assumptions_in_words(const Drill& drill) {
   std::vector<std::string> delays;
   if (master != drill.hosts.end() && master->disk) {
     const std::string& profile = master->disk->profile;
-    text = fmt::format("{} disk, boot in {}, ", profile.starts_with('{') ? "your" : profile,
-                       text_of(master->boot));
+    text = fmt::format(
+        "{} disk, boot in {}, ", profile.starts_with('{') ? "your" : profile,
+        master->boot_is_drawn ? range_text(drill.timing.host_boot) : text_of(master->boot));
   }
   for (const auto& [name, set] : drill.fault_sets) {
     for (const FaultSpec& fault : set) {
       const auto* const when = std::get_if<BetweenTimes>(&fault.when);
-      if (fault.kind == faults::FaultKind::operator_promote && when != nullptr) {
+      if (!fault.delays.empty()) {
+        add_once(delays, fmt::format("promotion after {}, ", range_text(fault.delays)));
+      } else if (fault.kind == faults::FaultKind::operator_promote && when != nullptr) {
         add_once(delays, fmt::format("promotion after {}, ", text_of(when->low)));
       } else if (fault.lasts) {
         const bool kill = fault.kind == faults::FaultKind::process_kill;
@@ -187,7 +190,11 @@ std::string assumptions_in_words(const Drill& drill) {
     const ProducerSpec& producer = drill.producers.front();
     text += fmt::format("{} sends/s. ", producer.rate_per_second);
   }
-  return text + "The JVM's start time is not included.";
+  const JvmSpec& jvm = drill.brokers.at(0).jvm;
+  const Duration touch = pre_touch_time(drill.timing, jvm.pre_touch ? jvm.heap_bytes : 0);
+  text += fmt::format("A broker starts in {}", range_text(drill.timing.broker_start));
+  if (touch > Duration()) text += fmt::format(" plus {} of heap pre-touch", range_text({touch}));
+  return text + ".";
 }
 
 }  // namespace

@@ -35,6 +35,13 @@ struct BrokerProgram {
 
 struct ClientProgram;
 
+// What a simulated world adds to a process. In real time, a process takes as long as it takes.
+struct ProcessTiming {
+  bool long_running = false;  // It stands for a process that has been up for days.
+  Duration start = {};        // From the launch until its program begins.
+  Duration exit = {};         // In a clean shutdown, from the end of its program until it exits.
+};
+
 struct ProgramSpec {
   std::variant<Program, BrokerProgram, NameServerConfiguration> program;
   std::string name = {};  // The incarnation, such as "broker-a#2".
@@ -44,6 +51,7 @@ struct ProgramSpec {
   std::function<Observer&(Observer& next)> tap = {};
   const JvmSpec* jvm = nullptr;  // Null unless the program stands for a Java program.
   bool measure_waits = false;    // Whether its waits inside the kernel are reported.
+  ProcessTiming timing = {};
   // Describes a producer or a consumer, for a world that runs RocketMQ's client in its place.
   std::shared_ptr<const ClientProgram> client = {};
 };

@@ -1,5 +1,8 @@
 #include "scenarios/src/world_sim/modelled.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <span>
 #include <string_view>
 
@@ -29,6 +32,33 @@ void add_mount(const std::string& disk, const MountSpec& mount, std::vector<std:
   lines.push_back(disk +
                   ": a new file name is durable only after its directory is synced, as fsync(2) "
                   "allows; on Linux, ext4 and xfs make it durable with any sync");
+}
+
+void add_timing(const Drill& drill, std::vector<std::string>& lines) {
+  const TimingProfile& timing = drill.timing;
+  if (timing.legacy) {
+    lines.emplace_back(
+        "timing: legacy; starts and stops take no time, and all timers start in step");
+    return;
+  }
+  if (drill.brokers.empty()) return;
+  const JvmSpec& jvm = drill.brokers.front().jvm;
+  lines.push_back(fmt::format(
+      "timing ({}): a broker starts in {}, plus {} to pre-touch its heap, and stops in {}",
+      timing.source, range_text(timing.broker_start),
+      range_text({pre_touch_time(timing, jvm.pre_touch ? jvm.heap_bytes : 0)}),
+      range_text(timing.broker_stop)));
+  if (std::ranges::any_of(drill.hosts, &HostSpec::boot_is_drawn)) {
+    lines.push_back(fmt::format("timing: a host without its own boot time boots in {} (assumed)",
+                                range_text(timing.host_boot)));
+  }
+  for (const auto& [name, set] : drill.fault_sets) {
+    for (const FaultSpec& fault : set) {
+      if (fault.delays.empty()) continue;
+      lines.push_back(fmt::format("{}: {} follows after {} (assumed)", name, name_of(fault.kind),
+                                  range_text(fault.delays)));
+    }
+  }
 }
 
 }  // namespace
@@ -67,7 +97,7 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
       lines.push_back("host " + host.name + ": the scenario lets a program have " +
                       std::to_string(host.open_files_max) + " files and sockets open");
     }
-    if (host.boot > Duration()) {
+    if (host.boot > Duration() && !host.boot_is_drawn) {
       lines.push_back("host " + host.name + " needs " + text_of(host.boot) +
                       " to boot (set by the scenario); this adds directly to an outage");
     }
@@ -82,6 +112,7 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
     lines.push_back(standby.name + ": its node agent takes " + text_of(standby.pause) +
                     " between the steps of a takeover (set by the scenario)");
   }
+  add_timing(drill, lines);
   for (std::string& line : jvm_assumptions(drill)) lines.push_back(std::move(line));
   if (!drill.links.empty()) {
     lines.push_back("network: the scenario sets latency, bandwidth or loss of some links");

@@ -13,6 +13,16 @@ constexpr std::uint32_t kFirstAddress = 0x0a000001;
 // 2023-11-14 22:13:20 UTC: any date does, but a store with timestamps of 1970 is refused by tools.
 constexpr std::int64_t kWallOffsetNs = 1'700'000'000'000'000'000;
 
+// Returns the options of a host's files, with this seed's phase of the kernel's writeback timer.
+auto phased_files(const SimMachine& machine, const DiskSpec& disk) {
+  auto files = files_of(machine.host_spec, disk);
+  const std::int64_t period_ns = files.page_cache.interval.count_ns();
+  if (machine.drill.timing.legacy || period_ns <= 0) return files;
+  RandomStream phase = machine.host->kernel().stream(machine.name() + "/phase/writeback");
+  files.page_cache.first_interval = Duration::ns(phase.between(1, period_ns));
+  return files;
+}
+
 }  // namespace
 
 SimMachine::SimMachine(sim::Kernel& kernel, const Drill& its_drill, std::size_t index)
@@ -36,14 +46,14 @@ void SimMachine::add_own_disk() {
   options.capacity_bytes = own.bytes;
   put_profile(own, options);
   disk = std::make_unique<sim::SimDisk>(host->kernel(), DiskId(number()), std::move(options));
-  files = std::make_unique<sim::HostFiles>(host->kernel(), *host, *disk, files_of(host_spec, own));
+  files = std::make_unique<sim::HostFiles>(host->kernel(), *host, *disk, phased_files(*this, own));
 }
 
 void SimMachine::attach(const SharedDiskSpec& shared_spec, sim::SimDisk& shared_disk) {
   shared = &shared_disk;
   if (files == nullptr) {
     files = std::make_unique<sim::HostFiles>(host->kernel(), *host,
-                                             files_of(host_spec, shared_spec.disk));
+                                             phased_files(*this, shared_spec.disk));
   }
   files->attach_disk(shared_disk, device_of(shared_spec.name));
   control = std::make_unique<sim::SimHostControl>(*files);

@@ -6,6 +6,21 @@
 
 namespace drydock::scenarios {
 
+namespace {
+
+// A JVM that gets SIGTERM before RocketMQ has installed its shutdown hook exits at once.
+Task<void> run_with_timing(Context& context, ProcessTiming timing, Task<void> program) {
+  if (timing.start > Duration()) {
+    Result<void> stopped = co_await context.terminate.wait(context.clock.now() + timing.start);
+    if (stopped || stopped.error().code() != ErrorCode::timed_out) co_return;
+  }
+  co_await std::move(program);
+  if (!context.terminate.is_set() || timing.exit == Duration()) co_return;
+  [[maybe_unused]] Result<void> slept = co_await sleep_for(context.clock, timing.exit);
+}
+
+}  // namespace
+
 SimWorld::SimWorld(const Drill& drill, std::uint64_t seed, bool perturb)
     : drill_(drill),
       behaviour_(behaviour_in(drill)),
@@ -58,8 +73,11 @@ ProcessHandle& SimWorld::spawn(HostHandle& host, ProgramSpec spec) {
     }
     process.use_jvm(jvm);
   }
+  if (spec.timing.long_running) process.set_long_running();
   Spawned& spawned = spawned_.try_emplace(process.id(), process, std::move(spec)).first->second;
-  process.start([&spawned](Context& context) { return run(spawned, context); });
+  process.start([&spawned](Context& context) {
+    return run_with_timing(context, spawned.spec.timing, run(spawned, context));
+  });
   return spawned.handle;
 }
 

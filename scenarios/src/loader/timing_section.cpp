@@ -1,0 +1,105 @@
+#include "scenarios/src/loader/timing_section.hpp"
+
+#include <algorithm>
+
+#include "engine/types/json_input.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// docs/timing.md says how these were measured. The last two are assumed.
+constexpr const char* kDefaultTiming = R"({
+  "source": "measured with RocketMQ 5.3.3 and OpenJDK 17 on two cores",
+  "broker_start": ["3.7 s", "4.1 s", "5.4 s", "5.9 s", "6.3 s"],
+  "broker_stop": ["6.3 s", "7.5 s", "8.7 s", "9 s"],
+  "name_server_start": ["1.5 s", "3 s"],
+  "pre_touch": "910 MiB/s",
+  "host_boot": ["30 s", "60 s"],
+  "operator_delay": ["60 s", "180 s"]
+})";
+constexpr std::size_t kTimeSamplesMax = 1'000;
+constexpr Duration kTimeSampleMax = Duration::s(24 * 3'600);
+
+TimeSamples read_samples(const JsonAt& json) {
+  TimeSamples samples;
+  const auto add = [&samples](const JsonAt& item) {
+    samples.push_back(item.duration());
+    if (samples.back() > kTimeSampleMax) item.refuse("must be at most 24 h");
+  };
+  if (!json.is_array()) {
+    add(json);
+    return samples;
+  }
+  if (const std::size_t count = json.items().size(); count == 0 || count > kTimeSamplesMax) {
+    json.refuse(R"(must be a time, or a list of 1 to 1000 times such as ["4 s", "6 s"])");
+  }
+  json.each_item(add);
+  std::ranges::sort(samples);
+  return samples;
+}
+
+std::int64_t read_pre_touch(const JsonAt& json) {
+  if (json.any_text() == "instant") return 0;
+  const std::int64_t rate = json.bytes_per_second();
+  if (rate < (1 << 20)) json.refuse("must be at least 1 MiB/s, or instant");
+  return rate;
+}
+
+}  // namespace
+
+void open_timing(Json& scenario) {
+  if (scenario.value("timing", Json("measured")) == "measured") scenario["timing"] = Json::object();
+}
+
+void fill_timing(Json& scenario) {
+  static const Json defaults = Json::parse(kDefaultTiming);
+  open_timing(scenario);
+  Json& timing = scenario["timing"];
+  if (!timing.is_object()) return;
+  if (timing.contains("broker_start") || timing.contains("broker_stop")) {
+    timing.emplace("source", "set by the scenario");
+  }
+  for (const auto& member : defaults.items()) timing.emplace(member.key(), Json(member.value()));
+}
+
+void read_timing(const JsonAt& json, TimingProfile& timing) {
+  if (!json.is_object()) {
+    if (json.any_text() != "legacy") {
+      json.refuse(R"(must be "measured", "legacy" or an object; for a file, use --timing FILE)");
+    }
+    timing.legacy = true;
+    return;
+  }
+  json.allow_only({"source", "broker_start", "broker_stop", "name_server_start", "pre_touch",
+                   "host_boot", "operator_delay"});
+  json.read("source", timing.source, &JsonAt::text);
+  json.read("broker_start", timing.broker_start, read_samples);
+  json.read("broker_stop", timing.broker_stop, read_samples);
+  json.read("name_server_start", timing.name_server_start, read_samples);
+  json.read("pre_touch", timing.pre_touch_bytes_per_second, read_pre_touch);
+  json.read("host_boot", timing.host_boot, read_samples);
+  json.read("operator_delay", timing.operator_delay, read_samples);
+}
+
+std::vector<PathSetting> timing_settings(const std::string& file, const std::string& text) {
+  const Source source{file, utf8_text(text)};
+  const Json json = parse_json(source);
+  Problems problems(source);
+  const JsonAt root(problems, json);
+  root.attempt([&root] {
+    if (!root.is_object())
+      root.refuse("must be an object, as drydock confirm --save-profile writes");
+    TimingProfile checked;
+    read_timing(root, checked);
+  });
+  problems.throw_if_any();
+  std::vector<PathSetting> settings;
+  for (const auto& member : json.items()) {
+    const Json& value = member.value();
+    settings.push_back(
+        {"timing/" + member.key(), value.is_string() ? value.get<std::string>() : value.dump()});
+  }
+  return settings;
+}
+
+}  // namespace drydock::scenarios
