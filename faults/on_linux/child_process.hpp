@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,9 @@ struct Pipe {
   on_linux::OwnedDescriptor write_end;
 };
 
+// Returns a large pipe whose read end does not block.
+Pipe polled_pipe();
+
 struct ChildSpec {
   std::string program;                 // A path. PATH is not searched.
   std::vector<std::string> arguments;  // Including the program's name.
@@ -27,6 +31,9 @@ struct ChildSpec {
   pid_t group = 0;                  // The process group to join, or 0 for a new one.
   int output = -1;                  // If set, it receives standard output and standard error.
   std::vector<int> inherited = {};  // Other descriptors that stay open in the child.
+  int input = -1;                   // If set, it is the standard input.
+  // The child's variables, as "NAME=VALUE". The default is the caller's environment.
+  std::optional<std::vector<std::string>> environment = std::nullopt;
 };
 
 // Starts the program. The kernel kills it when the calling thread ends. It is not in the caller's

@@ -10,6 +10,13 @@ bool LinuxInjector::offers(FaultKind kind) {
   return entry_of(kind).subject == Subject::process || kind == FaultKind::net_partition;
 }
 
+Undo LinuxInjector::begin_on(const Hit& hit) {
+  ENSURE(hit.fault.kind == FaultKind::host_destroy);
+  // The packets are dropped first, so that peers see silence and not the resets of dying processes.
+  if (network_ != nullptr) network_->isolate(addresses_.at(hit.target));
+  return permanent(destroy_(hit.target));
+}
+
 Undo LinuxInjector::begin_on_links(const Fault& fault, const Sides& sides) {
   ENSURE(fault.kind == FaultKind::net_partition && network_ != nullptr);
   std::vector<std::uint32_t> here;

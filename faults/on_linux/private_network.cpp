@@ -73,17 +73,31 @@ PrivateNetwork::PrivateNetwork() {
   run_tool(kIp, {"link", "set", "lo", "up"});
 }
 
-// The rule is on the input hook, because a sender would see an error from the output hook. nft
-// accepts an address as a number.
+// The chain is on the input hook, because a sender would see an error from the output hook.
+std::string PrivateNetwork::add_table(std::string& script) {
+  std::string table = fmt::format("ip partition{}", ++tables_);
+  script += fmt::format(
+      "add table {0}; add chain {0} input {{ type filter hook input priority 0; }}; ", table);
+  return table;
+}
+
+void PrivateNetwork::isolate(std::uint32_t address) {
+  std::string script;
+  const std::string table = add_table(script);
+  script += fmt::format(
+      "add rule {0} input ip saddr {1} drop; add rule {0} input ip daddr {1} drop", table, address);
+  run_tool(kNft, {script});
+}
+
+// nft accepts an address as a number.
 Undo PrivateNetwork::drop(const std::vector<std::uint32_t>& from,
                           const std::vector<std::uint32_t>& to,
                           const std::vector<std::uint16_t>& ports) {
   if (from.empty() || to.empty()) return nullptr;
-  const std::string table = fmt::format("ip partition{}", ++tables_);
+  std::string script;
+  const std::string table = add_table(script);
   const std::string rule = fmt::format("add rule {} input ip saddr {{ {} }} ip daddr {{ {} }}",
                                        table, fmt::join(from, ", "), fmt::join(to, ", "));
-  std::string script = fmt::format(
-      "add table {0}; add chain {0} input {{ type filter hook input priority 0; }}; ", table);
   if (ports.empty()) {
     script += rule + " drop";
   } else {

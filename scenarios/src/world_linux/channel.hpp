@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/types/events.hpp"
 #include "engine/types/time.hpp"
 
 namespace drydock::scenarios {
@@ -28,6 +29,11 @@ struct ChannelRecord {
   Fixed fixed;
   std::string text = {};
 };
+
+inline ChannelRecord event_record(MonotonicTime time, EventName name, std::int64_t a = 0,
+                                  std::int64_t b = 0) {
+  return {{time, a, b, ChannelRecord::Kind::event, static_cast<std::uint16_t>(name)}};
+}
 
 // Writes the record in one atomic call, so it survives a SIGKILL of the writer. Long text is
 // truncated. The call blocks while the pipe is full.

@@ -8,7 +8,7 @@
 
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
-#include "scenarios/src/world_linux/linux_support.hpp"
+#include "scenarios/src/world_linux/serve_program.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
 namespace drydock::scenarios {
@@ -30,14 +30,22 @@ bool LinuxHost::has_file(const std::string& path) const {
   return std::filesystem::is_regular_file(on_linux::path_in_root(root_, path), unknown);
 }
 
+void LinuxHost::destroy() {
+  destroyed_ = true;
+  for (ProcessHandle* const process : processes_) {
+    if (!process->ending()) process->kill();
+  }
+}
+
 LinuxDrillWorld::LinuxDrillWorld(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
-                                 const ScratchDirectory& scratch, std::string directory)
+                                 const ScratchDirectory& scratch, std::string directory,
+                                 Namespace network)
     : experiment_(experiment),
       cell_(cell),
       seed_(seed),
       scratch_(scratch),
       directory_(std::move(directory)),
-      network_(has_partition(cell) ? std::make_unique<faults::PrivateNetwork>() : nullptr),
+      network_(network == Namespace::own ? std::make_unique<faults::PrivateNetwork>() : nullptr),
       runtime_(std::make_unique<on_linux::LinuxWorld>(options_of_clients())),
       timeline_(runtime_->clock()) {
   // Directories are named by number, because the name of a host is the user's text.
@@ -65,7 +73,16 @@ faults::Scheduler& LinuxDrillWorld::attach(faults::Targets& targets, WorldListen
   servers_ = std::make_unique<ServerProcesses>(runtime_->executor(), timeline_, listener);
   std::map<std::string, std::uint32_t> addresses;
   for (const LinuxHost& each : hosts_) addresses[each.name()] = each.address();
-  return injector_.emplace(timeline_, targets, std::move(addresses), network_.get());
+  return injector_.emplace(timeline_, targets, std::move(addresses), network_.get(),
+                           [this](const std::string& name) { return destroy(name); });
+}
+
+bool LinuxDrillWorld::destroy(const std::string& name) {
+  LinuxHost& lost = host(name);
+  if (lost.destroyed()) return false;
+  lost.destroy();
+  listener_->host_destroyed(lost);
+  return true;
 }
 
 void LinuxDrillWorld::shut_down() {
@@ -100,20 +117,29 @@ void LinuxDrillWorld::run_until(std::int64_t time_ns) {
   run_slice(time_ns);  // This runs what is due if the time had already passed.
 }
 
-HostHandle& LinuxDrillWorld::host(const std::string& name) {
+LinuxHost& LinuxDrillWorld::host(const std::string& name) {
   const auto found = std::ranges::find(hosts_, name, &LinuxHost::name);
   ENSURE(found != hosts_.end());
   return *found;
 }
 
 ProcessHandle& LinuxDrillWorld::spawn(HostHandle& host, ProgramSpec spec) {
-  const LinuxHost& on = hosts_.at(host.number() - 1);
+  LinuxHost& on = hosts_.at(host.number() - 1);
+  ProcessHandle& process = spawn_on(on, std::move(spec));
+  on.add_process(process);
+  return process;
+}
+
+ProcessHandle& LinuxDrillWorld::spawn_on(const LinuxHost& host, ProgramSpec spec) {
   const ProcessId id(++processes_);
-  if (!std::holds_alternative<Program>(spec.program)) {
-    return servers_->spawn(
-        id, spec, [this, &on, spec, id](int channel) { return launch(on, spec, id, channel); });
+  std::unique_ptr<ChildProgram> child = replace_ ? replace_(host, spec) : nullptr;
+  if (child == nullptr && !std::holds_alternative<Program>(spec.program)) {
+    child = std::make_unique<ServeProgram>(spec.name, [this, &host, spec, id](int channel) {
+      return launch(host, spec, id, channel);
+    });
   }
-  on_linux::LinuxProcess& process = runtime_->spawn(spec.name, {on.address(), on.root()});
+  if (child != nullptr) return servers_->spawn(id, std::move(spec), std::move(child));
+  on_linux::LinuxProcess& process = runtime_->spawn(spec.name, {host.address(), host.root()});
   return clients_.emplace_back(process, id, std::move(spec));
 }
 

@@ -3,17 +3,20 @@
 //   linux_support      what this world refuses, and what it leaves out
 //   linux_runner       one (drill, cell, seed), from its directory to its verdict
 //   linux_drill_world  the World: hosts, processes and the event loop
-//   server_processes   brokers and name servers, each a `drydock serve` process
+//   server_processes   child processes; child_program is what differs between them
+//   serve_program      a broker or a name server as a `drydock serve` process
 //   server_launch      what such a process is told; drill_server is what it runs
 //   channel            how it reports its events
 //   client_process     clients and tools, which run inside the drill's process
 //   loopback_block     the hosts' addresses
 //   scratch_directory  the hosts' files, and their removal
+//   rocketmq/          Apache RocketMQ's servers and client in place of Drydock's
 #pragma once
 
 #include <deque>
 
 #include "engine/linux/world.hpp"
+#include "faults/on_linux/child_process.hpp"
 #include "faults/on_linux/linux_injector.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/world_linux/client_process.hpp"
@@ -31,29 +34,46 @@ class LinuxHost final : public HostHandle {
   const HostSpec& spec() const override { return spec_; }
   std::uint32_t number() const override { return number_; }
   std::uint32_t address() const override { return address_; }
-  bool powered() const override { return true; }
-  bool destroyed() const override { return false; }
+  bool powered() const override { return !destroyed_; }
+  bool destroyed() const override { return destroyed_; }
   bool has_file(const std::string& path) const override;
   bool files_damaged() const override { return false; }
   std::string file_system() const override { return ""; }
   void describe_to(StoreConfiguration& /*store*/) const override {}
 
   const std::string& root() const { return root_; }
+  void add_process(ProcessHandle& process) { processes_.push_back(&process); }
+  // Kills the host's processes. Its files stay until the run ends, but nothing reads them.
+  void destroy();
 
  private:
   const HostSpec& spec_;
   std::uint32_t number_;
   std::uint32_t address_;
   std::string root_;
+  std::vector<ProcessHandle*> processes_;
+  bool destroyed_ = false;
 };
+
+// The network namespace of a run.
+enum class Namespace : std::uint8_t { shared, own };
 
 class LinuxDrillWorld final : public World {
  public:
-  // Creates the hosts' directories in `directory`. If the cell has a partition, the calling thread
-  // moves into a new network namespace and stays there.
+  // Returns the program to run in place of Drydock's own, or null to keep that.
+  using Replace =
+      std::function<std::unique_ptr<ChildProgram>(const LinuxHost&, const ProgramSpec&)>;
+
+  // Creates the hosts' directories in `directory`. With Namespace::own, which a partition needs,
+  // the calling thread moves into a new network namespace and stays there.
   LinuxDrillWorld(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
-                  const ScratchDirectory& scratch, std::string directory);
+                  const ScratchDirectory& scratch, std::string directory, Namespace network);
   ~LinuxDrillWorld() override { shut_down(); }
+
+  // Call this before `attach`.
+  void replace_programs(Replace replace) { replace_ = std::move(replace); }
+  const std::string& directory() const { return directory_; }
+  on_linux::LinuxWorld& runtime() { return *runtime_; }
 
   faults::Scheduler& attach(faults::Targets& targets, WorldListener& listener) override;
   void shut_down() override;
@@ -62,7 +82,7 @@ class LinuxDrillWorld final : public World {
   bool step(std::int64_t limit_ns) override;
   void run_until(std::int64_t time_ns) override;
 
-  HostHandle& host(const std::string& name) override;
+  LinuxHost& host(const std::string& name) override;
   ProcessHandle& spawn(HostHandle& host, ProgramSpec spec) override;
   SharedStorage* shared_storage() override { return nullptr; }
 
@@ -74,6 +94,8 @@ class LinuxDrillWorld final : public World {
 
  private:
   on_linux::LinuxOptions options_of_clients();
+  ProcessHandle& spawn_on(const LinuxHost& host, ProgramSpec spec);
+  bool destroy(const std::string& name);
   // Writes the broker.conf of a broker, and returns the command of a server.
   faults::ChildSpec launch(const LinuxHost& host, const ProgramSpec& spec, ProcessId id,
                            int channel) const;
@@ -95,6 +117,7 @@ class LinuxDrillWorld final : public World {
   faults::LinuxTimeline timeline_;
   std::unique_ptr<ServerProcesses> servers_;
   std::optional<faults::LinuxInjector> injector_;
+  Replace replace_;
   std::uint32_t processes_ = 0;
 };
 

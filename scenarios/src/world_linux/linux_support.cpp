@@ -47,22 +47,11 @@ void check_faults(const Drill& drill, const Cell& cell, Refusals& refusals) {
 // A program that listens on every address, such as a real broker, would receive the drill's
 // messages. That cannot happen in a private namespace.
 void check_ports(const Experiment& experiment, Refusals& refusals) {
-  std::map<std::uint16_t, const char*> remedies;
+  PortRemedies ports;
   for (const Cell& cell : experiment.cells) {
-    if (has_partition(cell)) continue;
-    if (!drill_of(experiment, cell).name_servers.empty())
-      remedies[NameServerConfiguration().listen_port] = "stop that program";
-    for (const BrokerConfiguration& broker : cell.brokers) {
-      remedies[static_cast<std::uint16_t>(broker.listen_port + 1)] = "use --set listenPort=PORT";
-      remedies[broker.listen_port] = "use --set listenPort=PORT";
-      if (broker.ha.listen_port != 0) remedies[broker.ha_port()] = "use --set haListenPort=PORT";
-    }
+    if (!has_partition(cell)) ports.merge(ports_of(drill_of(experiment, cell), cell));
   }
-  const LoopbackBlock addresses;
-  for (const auto& [port, remedy] : remedies) {
-    if (const std::optional<std::string> why = addresses.why_not_free(port))
-      refusals.insert(fmt::format("--world linux: cannot use port {}: {}; {}", port, *why, remedy));
-  }
+  for (const std::string& why : why_not_free(ports)) refusals.insert("--world linux: " + why);
 }
 
 void add_unapplied(const Drill& drill, std::set<std::string>& names) {
@@ -84,6 +73,28 @@ void add_unapplied(const Drill& drill, std::set<std::string>& names) {
 
 bool has_partition(const Cell& cell) {
   return std::ranges::count(cell.faults, faults::FaultKind::net_partition, &FaultSpec::kind) > 0;
+}
+
+PortRemedies ports_of(const Drill& drill, const Cell& cell) {
+  PortRemedies ports;
+  if (!drill.name_servers.empty())
+    ports[NameServerConfiguration().listen_port] = "stop that program";
+  for (const BrokerConfiguration& broker : cell.brokers) {
+    ports[static_cast<std::uint16_t>(broker.listen_port + 1)] = "use --set listenPort=PORT";
+    ports[broker.listen_port] = "use --set listenPort=PORT";
+    if (broker.ha.listen_port != 0) ports[broker.ha_port()] = "use --set haListenPort=PORT";
+  }
+  return ports;
+}
+
+std::vector<std::string> why_not_free(const PortRemedies& ports) {
+  const LoopbackBlock addresses;
+  std::vector<std::string> lines;
+  for (const auto& [port, remedy] : ports) {
+    if (const std::optional<std::string> why = addresses.why_not_free(port))
+      lines.push_back(fmt::format("cannot use port {}: {}; {}", port, *why, remedy));
+  }
+  return lines;
 }
 
 void check_for_linux(const Experiment& experiment) {

@@ -1,12 +1,20 @@
 // What the Linux world can do for a drill, and what it leaves out.
 #pragma once
 
+#include <map>
+
 #include "scenarios/src/drill/cells.hpp"
 
 namespace drydock::scenarios {
 
 // Returns true if the cell needs a network namespace.
 bool has_partition(const Cell& cell);
+
+// The ports that servers listen on, each with what to do if it is in use.
+using PortRemedies = std::map<std::uint16_t, const char*>;
+PortRemedies ports_of(const Drill& drill, const Cell& cell);
+// Returns one line for each port that cannot be used outside a network namespace.
+std::vector<std::string> why_not_free(const PortRemedies& ports);
 
 // Throws InputError with one line for each thing that the drill needs and that the Linux world or
 // this machine lacks.

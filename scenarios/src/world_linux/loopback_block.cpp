@@ -18,7 +18,6 @@ namespace drydock::scenarios {
 namespace {
 
 constexpr std::uint32_t kFirstBlock = 0x7f80'0000;
-constexpr std::uint32_t kBlockAddresses = 2048;
 constexpr std::uint32_t kBlocks = 4096;
 
 on_linux::OwnedDescriptor stream_socket(int family) {
@@ -39,14 +38,14 @@ LoopbackBlock::LoopbackBlock() : reservation_(stream_socket(AF_UNIX)) {
     fmt::format_to(&name.sun_path[1], "drydock-loopback-{}", block);
     if (::bind(reservation_.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0)
       continue;
-    first_ = kFirstBlock + block * kBlockAddresses;
+    first_ = kFirstBlock + block * kAddresses;
     return;
   }
   throw std::system_error(errno, std::generic_category(), "cannot reserve loopback addresses");
 }
 
 std::uint32_t LoopbackBlock::address(std::uint32_t host) const {
-  ENSURE(host < kBlockAddresses);
+  ENSURE(host < kAddresses);
   return first_ + host;
 }
 

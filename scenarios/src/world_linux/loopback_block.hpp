@@ -13,6 +13,8 @@ namespace drydock::scenarios {
 // which the kernel releases when the process ends.
 class LoopbackBlock {
  public:
+  static constexpr std::uint32_t kAddresses = 2048;  // A block begins at a multiple of its size.
+
   // Throws std::system_error if no block is free.
   LoopbackBlock();
 

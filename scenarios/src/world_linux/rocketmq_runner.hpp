@@ -28,8 +28,7 @@ struct ProcessTime {
     broker_stop,        // From SIGTERM until the process has exited.
   };
   Step step = Step::broker_start;
-  // True for a start with the whole cluster, when all JVMs compete for the processors, and for the
-  // stop of such an incarnation. False for a later incarnation.
+  // True for a server's first incarnation. It starts alone, with an empty store and without load.
   bool first = false;
   Duration time;
 };
@@ -51,7 +50,8 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
 // a remedy, or nothing.
 std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell);
 
-// Returns true if each run gets its own network namespace. Only then can runs overlap in time.
+// Returns true if each run gets its own network namespace. Without one, partitions are impossible,
+// and the peers of a destroyed host see resets instead of silence.
 bool rocketmq_runs_are_isolated();
 
 // Compiles the Java client into the cache, unless it is there. Call this once before the runs.

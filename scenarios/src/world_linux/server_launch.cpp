@@ -4,11 +4,14 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 #include <nlohmann/json.hpp>
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/properties_file.hpp"
+#include "engine/config/redaction.hpp"
+#include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
 
 namespace drydock::scenarios {
@@ -45,11 +48,35 @@ ConfValues values_from_cluster(const BrokerConfiguration& broker) {
           {"haTransferBatchSize", fmt::to_string(ha.transfer_batch_size)}};
 }
 
-std::string escaped_property(const std::string& value) {
+// Returns the user's and the drill's settings of a broker.
+ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
+                                const std::string& broker) {
+  const nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
+  ConfValues values = scenario.value("conf", nlohmann::json::object()).value(broker, ConfValues());
+  for (const auto& [key, value] : cell.settings) values[key] = value;
+  return values;
+}
+
+bool has_effect_in_drydock(const std::string& key) {
+  return find_honoured(key) != nullptr && !is_location_key(key);
+}
+
+// A key that Drydock does not know is safe if its value is a number or a boolean.
+bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
+  if (has_effect_in_drydock(key)) return true;
+  if (is_location_key(key) || is_access_control_key(key) || is_secret_key(key)) return false;
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
+  if (key.ends_with("Port") || !std::ranges::all_of(key, is_plain)) return false;
+  const std::span<const ConfigurationProperty> known = find_properties(key);
+  if (!known.empty()) return known.front().type != PropertyType::text;
+  return value == "true" || value == "false" ||
+         value.find_first_not_of("0123456789") == std::string::npos;
+}
+
+std::string properties_text(const ConfValues& values) {
   std::string text;
-  for (const char c : value) {
-    const auto byte = static_cast<unsigned char>(c);
-    text += byte < ' ' || c == '\\' ? fmt::format("\\u{:04x}", byte) : std::string(1, c);
+  for (const auto& [key, value] : values) {
+    if (!value.empty()) text += fmt::format("{}={}\n", key, escaped_property(value));
   }
   return text;
 }
@@ -61,6 +88,20 @@ Behaviour behaviour_from(const BehaviourSpec& spec) {
 }
 
 }  // namespace
+
+std::string escaped_property(const std::string& value) {
+  std::string text;
+  for (const char c : value) {
+    const auto byte = static_cast<unsigned char>(c);
+    text += byte < ' ' || c == '\\' ? fmt::format("\\u{:04x}", byte) : std::string(1, c);
+  }
+  return text;
+}
+
+std::string address_text(std::uint32_t address) {
+  const std::string endpoint = to_text(Endpoint{address, 0});
+  return endpoint.substr(0, endpoint.find(':'));
+}
 
 std::string text_of(const ServerSetup& setup) {
   return nlohmann::json{{"channel", setup.channel},
@@ -96,19 +137,26 @@ ServerSetup parse_server_setup(const std::string& text) {
 
 std::string broker_conf_of(const Experiment& experiment, const Cell& cell,
                            const std::string& broker, const BrokerConfiguration& configuration) {
-  const nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
-  ConfValues values = scenario.value("conf", nlohmann::json::object()).value(broker, ConfValues());
-  for (const auto& [key, value] : cell.settings) values[key] = value;
+  ConfValues values = values_from_scenario(experiment, cell, broker);
   // This removes the user's addresses, and secrets with all other keys that have no effect.
-  std::erase_if(values, [](const auto& entry) {
-    return find_honoured(entry.first) == nullptr || is_location_key(entry.first);
-  });
+  std::erase_if(values, [](const auto& entry) { return !has_effect_in_drydock(entry.first); });
   for (const auto& [key, value] : values_from_cluster(configuration)) values[key] = value;
-  std::string text;
-  for (const auto& [key, value] : values) {
-    if (!value.empty()) text += fmt::format("{}={}\n", key, escaped_property(value));
-  }
-  return text;
+  return properties_text(values);
+}
+
+std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
+                             const std::string& broker, const BrokerConfiguration& configuration,
+                             const HostPlace& host) {
+  ConfValues values = values_from_scenario(experiment, cell, broker);
+  std::erase_if(values,
+                [](const auto& entry) { return !is_safe_for_rocketmq(entry.first, entry.second); });
+  for (const auto& [key, value] : values_from_cluster(configuration)) values[key] = value;
+  const StoreConfiguration& store = configuration.store;
+  values["storePathRootDir"] = on_linux::path_in_root(host.root, store.store_path_root);
+  values["storePathCommitLog"] = on_linux::path_in_root(host.root, store.commit_log_path());
+  values["haListenPort"] = fmt::to_string(configuration.ha_port());
+  values["brokerIP1"] = values["brokerIP2"] = address_text(host.address);
+  return properties_text(values);
 }
 
 // The values are applied as the cell applied them, without the fallbacks for a user's file.

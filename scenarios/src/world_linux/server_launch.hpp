@@ -1,4 +1,4 @@
-// What a drill tells a `drydock serve` process: its broker.conf and the value of --drill.
+// What a drill tells a server: its broker.conf and, for `drydock serve`, the value of --drill.
 #pragma once
 
 #include <cstdint>
@@ -25,5 +25,20 @@ std::string broker_conf_of(const Experiment& experiment, const Cell& cell,
                            const std::string& broker, const BrokerConfiguration& configuration);
 // Reads such a file. Throws InputError.
 BrokerConfiguration parse_broker_conf(const std::string& text, const BehaviourSpec& behaviour);
+
+struct HostPlace {
+  std::uint32_t address = 0;
+  std::string root;  // The directory that is the root of the host's paths.
+};
+// Returns the broker.conf for RocketMQ's own broker. It also has the keys that have no effect in
+// Drydock, except those that can hold an address, a port, a path or a secret.
+std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
+                             const std::string& broker, const BrokerConfiguration& configuration,
+                             const HostPlace& host);
+
+// Returns the value as a Java properties file needs it.
+std::string escaped_property(const std::string& value);
+// Returns the address in dotted form.
+std::string address_text(std::uint32_t address);
 
 }  // namespace drydock::scenarios

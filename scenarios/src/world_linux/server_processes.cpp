@@ -1,14 +1,12 @@
 #include "scenarios/src/world_linux/server_processes.hpp"
 
-#include <fcntl.h>
-#include <fmt/format.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
-#include <stdexcept>
+
+#include "faults/on_linux/child_process.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -32,8 +30,9 @@ class ServerProcesses::Server final : public ProcessHandle,
                                       private Observer,
                                       private on_linux::ReadinessListener {
  public:
-  Server(ServerProcesses& all, ProcessId id, ProgramSpec spec, Launch launch)
-      : all_(all), id_(id), spec_(std::move(spec)), launch_(std::move(launch)) {
+  Server(ServerProcesses& all, ProcessId id, ProgramSpec spec,
+         std::unique_ptr<ChildProgram> program)
+      : all_(all), id_(id), spec_(std::move(spec)), program_(std::move(program)) {
     all_.executor_.post(start_);
   }
   ~Server() override {
@@ -70,7 +69,8 @@ class ServerProcesses::Server final : public ProcessHandle,
   void arm(const faults::AtCrashPoint& /*at*/, Wakeup& /*wakeup*/) override { ENSURE(false); }
 
   std::vector<ChannelRecord> read() {
-    return channel_ ? read_records(channel_.get()) : std::vector<ChannelRecord>();
+    if (std::exchange(start_delayed_, false)) all_.executor_.post(start_);
+    return pidfd_ ? program_->read() : std::vector<ChannelRecord>();
   }
   // A process runs for a moment after SIGKILL was sent. What it does then belongs before the fault.
   void report(const ChannelRecord& record) {
@@ -79,18 +79,17 @@ class ServerProcesses::Server final : public ProcessHandle,
 
  private:
   void signal(int number) const {
-    if (pid_ > 0) ::kill(pid_, number);
+    if (pid_ <= 0) return;
+    program_->signalled(number);
+    ::kill(pid_, number);
   }
 
   void start() {
     if (ending() || terminating_) return end();
-    faults::Pipe pipe;
-    constexpr int kPipeBytes = 1 << 20;
-    ::fcntl(pipe.read_end.get(), F_SETPIPE_SZ, kPipeBytes);  // The default size works too.
-    ::fcntl(pipe.read_end.get(), F_SETFL, O_NONBLOCK);
-    channel_ = std::move(pipe.read_end);
+    start_delayed_ = !program_->may_start();
+    if (start_delayed_) return;
     if (spec_.tap) observer_ = &spec_.tap(*this);
-    pid_ = faults::start_child(launch_(pipe.write_end.get()));
+    pid_ = program_->start();
     if (paused_) signal(SIGSTOP);
     pidfd_ = on_linux::OwnedDescriptor(
         faults::checked_call(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)), "pidfd_open"));
@@ -105,16 +104,9 @@ class ServerProcesses::Server final : public ProcessHandle,
     const int status = pid_ > 0 ? faults::wait_for_child(std::exchange(pid_, 0)) : 0;
     all_.deliver();
     exit_watch_.reset();
+    const std::string error = pidfd_ ? program_->ended(status) : "";
     pidfd_.close();
-    channel_.close();
-    // SIGTERM ends a server that has not installed its handler yet.
-    const bool terminated = terminating_ && WIFSIGNALED(status) && WTERMSIG(status) == SIGTERM;
-    if (status != 0 && !ending() && !terminated) {
-      throw std::runtime_error(
-          WIFSIGNALED(status)
-              ? fmt::format("{} ended unexpectedly with signal {}", spec_.name, WTERMSIG(status))
-              : fmt::format("{} ended with exit status {}", spec_.name, WEXITSTATUS(status)));
-    }
+    if (!error.empty()) log(LogLevel::error, error);
     alive_ = false;
     all_.timeline_.count(EventName::process_exited);
     all_.listener_.process_ended(*this);
@@ -150,15 +142,15 @@ class ServerProcesses::Server final : public ProcessHandle,
   ServerProcesses& all_;
   ProcessId id_;
   ProgramSpec spec_;
-  Launch launch_;
+  std::unique_ptr<ChildProgram> program_;
   Observer* observer_ = this;
   pid_t pid_ = 0;  // It is 0 before the start and after the end.
   bool alive_ = true;
   bool terminating_ = false;
   bool paused_ = false;
+  bool start_delayed_ = false;
   MonotonicTime killed_at_ = kNever;
-  on_linux::OwnedDescriptor channel_;
-  on_linux::OwnedDescriptor pidfd_;
+  on_linux::OwnedDescriptor pidfd_;  // It is open from the start until the last read.
   std::optional<on_linux::DescriptorWatch> exit_watch_;
   Callback start_{[this] { start(); }};
   Callback end_{[this] { end(); }};
@@ -170,9 +162,10 @@ ServerProcesses::ServerProcesses(on_linux::LinuxExecutor& executor, faults::Linu
 
 ServerProcesses::~ServerProcesses() = default;
 
-ProcessHandle& ServerProcesses::spawn(ProcessId id, ProgramSpec spec, Launch launch) {
+ProcessHandle& ServerProcesses::spawn(ProcessId id, ProgramSpec spec,
+                                      std::unique_ptr<ChildProgram> program) {
   return *servers_.emplace_back(
-      std::make_unique<Server>(*this, id, std::move(spec), std::move(launch)));
+      std::make_unique<Server>(*this, id, std::move(spec), std::move(program)));
 }
 
 void ServerProcesses::deliver() {

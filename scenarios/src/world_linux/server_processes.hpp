@@ -1,21 +1,17 @@
-// The `drydock serve` processes of one run, and the delivery of what they report.
+// The child processes of one run, and the delivery of what they report.
 #pragma once
 
 #include <memory>
 
 #include "engine/linux/executor.hpp"
-#include "faults/on_linux/child_process.hpp"
 #include "faults/on_linux/linux_timeline.hpp"
 #include "scenarios/src/world/world.hpp"
-#include "scenarios/src/world_linux/channel.hpp"
+#include "scenarios/src/world_linux/child_program.hpp"
 
 namespace drydock::scenarios {
 
 class ServerProcesses {
  public:
-  // Returns how to start a server that reports to the descriptor `channel`.
-  using Launch = std::function<faults::ChildSpec(int channel)>;
-
   ServerProcesses(on_linux::LinuxExecutor& executor, faults::LinuxTimeline& timeline,
                   WorldListener& listener);
   // Kills the servers and waits for them, without reporting anything.
@@ -24,7 +20,7 @@ class ServerProcesses {
   ServerProcesses& operator=(const ServerProcesses&) = delete;
 
   // The server is started in a later event. If it crashes, the event loop throws.
-  ProcessHandle& spawn(ProcessId id, ProgramSpec spec, Launch launch);
+  ProcessHandle& spawn(ProcessId id, ProgramSpec spec, std::unique_ptr<ChildProgram> program);
   // Delivers everything that the servers have written so far, in the order of its time stamps. So
   // a master's append is always seen before the slave's copy of it.
   void deliver();

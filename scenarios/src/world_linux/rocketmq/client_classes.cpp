@@ -1,0 +1,74 @@
+#include "scenarios/src/world_linux/rocketmq/client_classes.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "faults/on_linux/child_process.hpp"
+#include "scenarios/src/drill/digest.hpp"
+#include "scenarios/src/world_linux/rocketmq/embedded.hpp"
+#include "scenarios/src/world_linux/rocketmq/jvm.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// Compiles the client into `directory`/classes. Throws InputError.
+void compile_client(const RocketMqInstall& install, const ScratchDirectory& scratch,
+                    const std::string& directory) {
+  std::vector<std::string> words = {"java", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1"};
+  words.insert(words.end(), {"-cp", install.class_path, "com.sun.tools.javac.Main"});
+  words.insert(words.end(), {"-proc:none", "-nowarn", "--release", "11", "-d", "classes"});
+  for (const EmbeddedBytes& source : java_client_sources()) {
+    write_whole_file(fmt::format("{}/{}", directory, source.name), source.content);
+    words.emplace_back(source.name);
+  }
+  faults::Pipe output;
+  const pid_t child = faults::start_child({.program = install.java,
+                                           .arguments = words,
+                                           .directory = directory,
+                                           .group = scratch.group(),
+                                           .output = output.write_end.get(),
+                                           .inherited = {scratch.lifeline()},
+                                           .environment = {{"LC_ALL=C.UTF-8"}}});
+  output.write_end.close();
+  const std::string text = faults::read_to_end(output.read_end);
+  const int status = faults::wait_for_child(child);
+  if (status == 0) return;
+  throw InputError(
+      fmt::format("{} cannot compile the client for RocketMQ {} ({}); use a JDK of version 11 or "
+                  "later, and all "
+                  "jars of the release",
+                  install.java, install.version,
+                  text.empty() ? text_of_wait_status(status) : text.substr(0, text.find('\n'))));
+}
+
+}  // namespace
+
+std::string client_classes_of(const RocketMqInstall& install) {
+  std::string inputs =
+      fmt::format("{}\n{}\n{}\n", install.java, install.class_path, install.version);
+  for (const EmbeddedBytes& source : java_client_sources()) inputs += source.content;
+  return fmt::format("{}/client-{}", install.cache, digest(inputs));
+}
+
+void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& scratch) {
+  namespace files = std::filesystem;
+  const std::string classes = client_classes_of(install);
+  std::error_code error;
+  if (files::exists(classes, error)) return;
+  const std::string directory = scratch.path() + "/client";
+  compile_client(install, scratch, directory);
+  // The rename shows other invocations all classes or none.
+  const std::string partial = fmt::format("{}.{}", classes, ::getpid());
+  files::create_directories(install.cache, error);
+  if (!error) files::copy(directory + "/classes", partial, files::copy_options::recursive, error);
+  if (!error) files::rename(partial, classes, error);
+  std::error_code ignored;
+  files::remove_all(partial, ignored);
+  if (files::exists(classes, ignored)) return;
+  throw InputError(fmt::format("cannot write to the cache {}: {}; make it writable", install.cache,
+                               error.message()));
+}
+
+}  // namespace drydock::scenarios

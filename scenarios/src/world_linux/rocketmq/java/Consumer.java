@@ -1,0 +1,82 @@
+package drydock;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.MessageExt;
+
+/** Reads a topic with RocketMQ's push consumer. One thread consumes, so each queue keeps its order. */
+final class Consumer {
+    private static final long TOPIC_SEARCH_NS = 100_000_000;
+
+    private Consumer() {}
+
+    /** Returns when the program has been asked to stop and the consumer has stored its offsets. */
+    static void run(Client client) throws Exception {
+        if (!client.sleep(client.number("after_ns"))) return;
+        Client.print("consuming");
+        String nameServers = client.nameServers();
+        if (!awaitTopic(client, nameServers)) return;
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(client.text("group"));
+        consumer.setNamesrvAddr(nameServers);
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.setPullBatchSize(client.integer("batch"));
+        consumer.setConsumeThreadMin(1);
+        consumer.setConsumeThreadMax(1);
+        consumer.subscribe(client.text("topic"), "*");
+        if (client.flag("ordered")) {
+            consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
+                report(messages);
+                return ConsumeOrderlyStatus.SUCCESS;
+            });
+        } else {
+            consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
+                report(messages);
+                return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+            });
+        }
+        consumer.start();
+        client.sleep(Long.MAX_VALUE);
+        consumer.shutdown();
+    }
+
+    /**
+     * The first send may create the topic, and a consumer that started before it would look again only
+     * after 20 s or more. Returns false if the program has been asked to stop.
+     */
+    private static boolean awaitTopic(Client client, String nameServers) throws Exception {
+        DefaultMQProducer helper = Client.startHelper(nameServers);
+        try {
+            do {
+                try {
+                    helper.getDefaultMQProducerImpl().getmQClientFactory().getMQAdminImpl()
+                        .fetchSubscribeMessageQueues(client.text("topic"));
+                    return true;
+                } catch (MQClientException unknown) {
+                    // No name server has the topic yet.
+                }
+            } while (client.sleep(TOPIC_SEARCH_NS));
+            return false;
+        } finally {
+            helper.shutdown();
+        }
+    }
+
+    private static void report(List<MessageExt> messages) {
+        for (MessageExt message : messages) {
+            InetSocketAddress broker = (InetSocketAddress) message.getStoreHost();
+            String key = message.getKeys();
+            Client.print("received " + (key != null && key.matches("[0-9]{1,18}") ? key : "0")
+                + " " + broker.getAddress().getHostAddress() + ":" + broker.getPort()
+                + " " + message.getQueueId() + " " + message.getQueueOffset()
+                + " " + message.getCommitLogOffset());
+        }
+    }
+}

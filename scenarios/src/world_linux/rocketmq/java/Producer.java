@@ -1,0 +1,165 @@
+package drydock;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.client.common.ClientErrorCode;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.hook.SendMessageContext;
+import org.apache.rocketmq.client.hook.SendMessageHook;
+import org.apache.rocketmq.client.impl.producer.TopicPublishInfo;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.remoting.exception.RemotingConnectException;
+import org.apache.rocketmq.remoting.exception.RemotingException;
+import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
+import org.apache.rocketmq.remoting.exception.RemotingTimeoutException;
+import org.apache.rocketmq.remoting.exception.RemotingTooMuchRequestException;
+
+/** Makes synchronous sends from `in_flight` threads, on the schedule of producer_program.cpp. */
+final class Producer implements SendMessageHook {
+    private static final long SECOND_NS = 1_000_000_000;
+    private static final long ROUTE_WATCH_NS = 10_000_000;
+
+    private final Client client;
+    private final String topic;
+    private final DefaultMQProducer producer;
+    private final AtomicLong sends = new AtomicLong();
+    private final AtomicLong attempts = new AtomicLong();
+    // The output about the send that this thread is making.
+    private final ThreadLocal<StringBuilder> lines = new ThreadLocal<>();
+    private TopicPublishInfo reportedRoute;
+
+    Producer(Client client) throws Exception {
+        this.client = client;
+        topic = client.text("topic");
+        producer = new DefaultMQProducer(client.text("group"));
+        producer.setNamesrvAddr(client.nameServers());
+        producer.setSendMsgTimeout(client.integer("timeout_ms"));
+        producer.setRetryTimesWhenSendFailed(client.integer("retries"));
+        producer.setDefaultTopicQueueNums(client.integer("queues"));
+        producer.setSendLatencyFaultEnable(client.flag("latency_fault_tolerance"));
+        // A drill names the size that is stored, and leaves the size limit to the broker.
+        producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
+        producer.setMaxMessageSize(Integer.MAX_VALUE);
+        producer.getDefaultMQProducerImpl().registerSendMessageHook(this);
+    }
+
+    /** Returns when the program has been asked to stop and every open send has ended. */
+    void run() throws Exception {
+        producer.start();
+        long started = System.nanoTime();
+        List<Thread> slots = new ArrayList<>();
+        for (int i = 0; i < client.integer("in_flight"); i++) slots.add(Client.thread(() -> runSlot(started)));
+        slots.forEach(Thread::start);
+        while (client.sleep(ROUTE_WATCH_NS)) reportRoute();
+        for (Thread slot : slots) slot.join();
+        Thread.sleep(client.number("linger_ms"));
+    }
+
+    private void runSlot(long started) throws InterruptedException {
+        long rate = client.number("rate");
+        long pause = 0;
+        while (true) {
+            if (rate > 0) {
+                long index = sends.getAndIncrement();
+                long due = started + index / rate * SECOND_NS + index % rate * SECOND_NS / rate;
+                pause = due - System.nanoTime();
+            }
+            if (!client.sleep(pause)) return;
+            pause = send(client.invoke()) ? 0 : client.number("pause_after_failure_ns");
+        }
+    }
+
+    /** Returns true if the send was acknowledged. */
+    private boolean send(long key) throws InterruptedException {
+        Message message = new Message(topic, bodyOf(key, client.integer("body_bytes")));
+        message.setKeys(Long.toString(key));
+        message.setWaitStoreMsgOK(client.flag("wait_store_ok"));
+        lines.set(new StringBuilder());
+        String result;
+        try {
+            result = codeOf(producer.send(message));
+        } catch (MQClientException | MQBrokerException | RemotingException error) {
+            result = codeOf(error);
+        }
+        Client.print(lines.get() + "done " + key + " " + result);
+        return result.equals("0");
+    }
+
+    /** Returns the same bytes as body_of in bodies.cpp. */
+    private static byte[] bodyOf(long key, int size) {
+        ByteBuffer words = ByteBuffer.allocate(size + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        for (long index = 1; words.position() < size; index++) {
+            words.putLong((key + 1) * 0x9e3779b97f4a7c15L ^ index * 0xd1b54a32d192ed03L);
+        }
+        return Arrays.copyOf(words.array(), size);
+    }
+
+    /** RocketMQ replaces the object whenever the route of the topic has changed. */
+    private synchronized void reportRoute() {
+        TopicPublishInfo route = producer.getDefaultMQProducerImpl().getTopicPublishInfoTable().get(topic);
+        if (route == null || route == reportedRoute || !route.isHaveTopicRouterInfo()) return;
+        reportedRoute = route;
+        Client.print("route " + route.getMessageQueueList().size());
+    }
+
+    @Override
+    public String hookName() {
+        return "drydock";
+    }
+
+    @Override
+    public void sendMessageBefore(SendMessageContext attempt) {
+        reportRoute();
+        attempt.getMessage().putUserProperty("ATTEMPT", Long.toString(attempts.incrementAndGet()));
+    }
+
+    @Override
+    public void sendMessageAfter(SendMessageContext attempt) {
+        SendResult result = attempt.getSendResult();
+        Exception error = attempt.getException();
+        String remark = error instanceof MQBrokerException ? ((MQBrokerException) error).getErrorMessage() : null;
+        lines.get().append("attempt " + attempt.getMessage().getUserProperty("ATTEMPT")
+            + " " + attempt.getBrokerAddr() + " " + attempt.getMq().getQueueId()
+            + " " + (result == null ? codeOf(error) + " -1" : codeOf(result) + " " + offsetOf(result))
+            + " " + (remark == null ? "" : remark.replace('\n', ' ')) + "\n");
+    }
+
+    /** The id that the broker gives a message ends with its physical offset. */
+    private static long offsetOf(SendResult result) {
+        String id = result.getOffsetMsgId();
+        return Long.parseUnsignedLong(id.substring(id.length() - 2 * Long.BYTES), 16);
+    }
+
+    /** Returns the broker's response code. */
+    private static String codeOf(SendResult result) {
+        switch (result.getSendStatus()) {
+            case FLUSH_DISK_TIMEOUT: return "10";
+            case SLAVE_NOT_AVAILABLE: return "11";
+            case FLUSH_SLAVE_TIMEOUT: return "12";
+            default: return "0";
+        }
+    }
+
+    /** Returns the broker's response code, or the name of a SendDetail if there was no response. */
+    private static String codeOf(Exception error) {
+        if (error instanceof MQBrokerException) {
+            return Integer.toString(((MQBrokerException) error).getResponseCode());
+        }
+        if (error instanceof MQClientException) {
+            int code = ((MQClientException) error).getResponseCode();
+            if (code == ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION) return "no-route";
+            return code == ClientErrorCode.BROKER_NOT_EXIST_EXCEPTION ? "no-broker" : "other-refusal";
+        }
+        if (error instanceof RemotingConnectException) return "not-connected";
+        if (error instanceof RemotingTooMuchRequestException) return "not-sent-in-time";
+        if (error instanceof RemotingTimeoutException) return "timed-out";
+        return error instanceof RemotingSendRequestException ? "connection-lost" : "malformed-response";
+    }
+}

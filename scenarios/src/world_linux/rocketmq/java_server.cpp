@@ -1,0 +1,200 @@
+#include "scenarios/src/world_linux/rocketmq/java_server.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <csignal>
+#include <stdexcept>
+
+#include "engine/linux/file_system.hpp"
+#include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/world_linux/server_launch.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// Topics, consumer offsets, delay offsets and consumer groups.
+constexpr int kSlaveTables = 4;
+
+// Returns the rest of the line after `mark`, or nothing if the line does not contain it.
+std::optional<std::string_view> text_after(std::string_view line, std::string_view mark) {
+  const std::size_t at = line.find(mark);
+  if (at == std::string_view::npos) return std::nullopt;
+  return line.substr(at + mark.size());
+}
+
+std::int64_t leading_number(std::string_view text) {
+  std::int64_t number = -1;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+// Java prints a socket address as "NAME/ADDRESS:PORT", where the name may be empty.
+std::int64_t leading_address(std::string_view text) {
+  text = text.substr(0, text.find(':'));
+  return parse_address(text.substr(text.find('/') + 1)).value_or(0);
+}
+
+}  // namespace
+
+JavaServer::JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec)
+    : all_(all), host_(host), spec_(std::move(spec)) {
+  if (spec_.name.ends_with("#1")) turn_ = all_.first_starts_queued++;
+}
+
+// The options are those of RocketMQ's runbroker.sh, without the garbage collector's log.
+std::vector<std::string> JavaServer::broker_arguments(const std::string& file) const {
+  write_whole_file(file, rocketmq_conf_of(all_.experiment, all_.cell, spec_.node, *broker_,
+                                          {host_.address(), host_.root()}));
+  const JvmSpec& jvm = *spec_.jvm;
+  return {fmt::format("-Xms{}", jvm.heap_bytes),
+          fmt::format("-Xmx{}", jvm.heap_bytes),
+          fmt::format("-XX:{}AlwaysPreTouch", jvm.pre_touch ? '+' : '-'),
+          fmt::format("-XX:MaxDirectMemorySize={}", jvm.direct_bytes),
+          "-XX:+UseG1GC",
+          "-XX:G1HeapRegionSize=16m",
+          "-XX:G1ReservePercent=25",
+          "-XX:InitiatingHeapOccupancyPercent=30",
+          "-XX:SoftRefLRUPolicyMSPerMB=0",
+          "-XX:-OmitStackTraceInFastThrow",
+          fmt::format("-Drmq.logback.configurationFile={}/conf/logback_broker.xml",
+                      all_.environment.directory),
+          "org.apache.rocketmq.broker.BrokerStartup"};
+}
+
+std::vector<std::string> JavaServer::name_server_arguments(const std::string& file) const {
+  write_whole_file(file, fmt::format("listenPort={}\n", port_));
+  return {"-Xmx256m", "-XX:+UseSerialGC",
+          fmt::format("-Drmq.logback.configurationFile={}/conf/logback_namesrv.xml",
+                      all_.environment.directory),
+          "org.apache.rocketmq.namesrv.NamesrvStartup"};
+}
+
+pid_t JavaServer::start() {
+  if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
+    broker_ = *broker->configuration;
+  }
+  port_ =
+      broker_ ? broker_->listen_port : std::get<NameServerConfiguration>(spec_.program).listen_port;
+  const std::string file =
+      fmt::format("{}/server-{}-{}.conf", all_.environment.directory, host_.number(), port_);
+  std::vector<std::string> words = broker_ ? broker_arguments(file) : name_server_arguments(file);
+  words.insert(words.begin(), {"-cp", all_.environment.install.class_path});
+  words.insert(words.end(), {"-c", file});
+  starting_since_ = all_.clock.now();
+  jvm_ = std::make_unique<Jvm>(all_.environment, host_, words);
+  return jvm_->release();
+}
+
+void JavaServer::add(EventName name, std::int64_t a, std::int64_t b) {
+  records_.push_back(event_record(all_.clock.now(), name, a, b));
+}
+
+void JavaServer::note_time(ProcessTime::Step step, std::optional<MonotonicTime> since) {
+  if (since) all_.times.push_back({step, turn_.has_value(), all_.clock.now() - *since});
+}
+
+std::vector<ChannelRecord> JavaServer::read() {
+  for (const std::string& line : jvm_->read_lines()) {
+    jvm_->remember(line);
+    take_line(line);
+  }
+  if (follower_) follow_log();
+  return std::exchange(records_, {});
+}
+
+void JavaServer::take_line(std::string_view line) {
+  const auto port = text_after(line, "drydock: listening on port ");
+  if (port && leading_number(*port) == port_) {
+    serving_ = true;
+    if (turn_) ++all_.first_starts_done;
+    using Step = ProcessTime::Step;
+    note_time(broker_ ? Step::broker_start : Step::name_server_start, starting_since_);
+    add(EventName::serving_started);
+  }
+  if (!broker_) return;
+  // BrokerOuterAPI logs the first text in release 5, and the second in 4.9.
+  for (const std::string_view mark : {"name server completed. TargetHost=", "]to name server "}) {
+    if (const auto rest = text_after(line, mark)) {
+      add(EventName::broker_registered, 0, leading_address(*rest));
+    }
+  }
+  take_store_line(line);
+  take_replication_line(line);
+}
+
+// DefaultMessageStore and the class of the mapped files log these lines.
+void JavaServer::take_store_line(std::string_view line) {
+  const StoreConfiguration& store = broker_->store;
+  const auto directory = [&] {
+    return on_linux::path_in_root(host_.root(), store.commit_log_path());
+  };
+  if (line.starts_with("INFO last shutdown ")) add(EventName::broker_loading);
+  if (const auto rest = text_after(line, "load over, and the max phy offset = ")) {
+    add(EventName::store_recovery_finished, leading_number(*rest));
+    last_append_at_ = all_.clock.now();
+    follower_.emplace(directory(), store.mapped_file_size_commit_log, leading_number(*rest));
+  }
+  // The files that a recovery deletes are at the end of the log, and have not expired.
+  if (!follower_ || !line.starts_with("INFO delete file[")) return;
+  if (const auto name = text_after(line, directory() + "/")) {
+    const std::int64_t offset = leading_number(*name);
+    add(EventName::store_file_deleted, offset, offset + store.mapped_file_size_commit_log);
+  }
+}
+
+// The HA service, its connections and SlaveSynchronize log these lines.
+void JavaServer::take_replication_line(std::string_view line) {
+  if (const auto rest = text_after(line, "HAService receive new connection, ")) {
+    add(EventName::ha_slave_connected, leading_address(*rest));
+  }
+  const auto slave = text_after(line, "INFO slave[");
+  if (const auto offset = slave ? text_after(*slave, "] request offset ") : std::nullopt) {
+    add(EventName::ha_slave_acknowledged, leading_number(*offset), leading_address(*slave));
+  }
+  if (line.starts_with("ERROR SyncTopicConfig ") || line.starts_with("ERROR SyncConsumerOffset ")) {
+    ++failed_tables_;
+  }
+  if (line.starts_with("ERROR SyncDelayOffset ")) failed_tables_ = 0;
+  // Every round logs this line. The consumer groups follow it, and are logged only if they changed.
+  if (line.starts_with("INFO Update slave delay offset from master")) {
+    add(EventName::slave_metadata_pulled, kSlaveTables - std::exchange(failed_tables_, 0));
+  }
+}
+
+// A master's append gets the time in its record, so it is always before the slave's copy of it.
+void JavaServer::follow_log() {
+  while (const std::optional<LogFollower::Record> record = follower_->next()) {
+    MonotonicTime time = all_.clock.now();
+    if (broker_->ha.role != BrokerRole::slave) {
+      const Duration age = Duration::ms(all_.clock.wall_now().count_ms() - record->store_ms);
+      time = std::clamp(time - age, last_append_at_, time);
+      last_append_at_ = time;
+    }
+    records_.push_back(
+        event_record(time, EventName::store_appended, record->offset, record->bytes));
+  }
+}
+
+void JavaServer::signalled(int number) {
+  starting_since_.reset();
+  stopping_since_.reset();
+  if (number == SIGTERM && serving_) stopping_since_ = all_.clock.now();
+  told_to_end_ = told_to_end_ || number == SIGTERM || number == SIGKILL;
+}
+
+std::string JavaServer::ended(int status) {
+  const std::string how =
+      fmt::format("{} with {}: {}", serving_ ? "ended" : "did not start; it ended",
+                  text_of_wait_status(status), jvm_->failure());
+  jvm_.reset();
+  follower_.reset();
+  if (broker_) note_time(ProcessTime::Step::broker_stop, stopping_since_);
+  if (told_to_end_) return "";
+  if (broker_ && (serving_ || !turn_)) return "RocketMQ " + how;
+  throw std::runtime_error(
+      fmt::format("{} (RocketMQ {}) {}", spec_.node, all_.environment.install.version, how));
+}
+
+}  // namespace drydock::scenarios

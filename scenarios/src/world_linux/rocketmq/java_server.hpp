@@ -1,0 +1,68 @@
+// RocketMQ's name server and broker as programs of a drill. Their events are derived from the lines
+// that they log and from the broker's CommitLog, so the drill sends them no requests of its own.
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "scenarios/src/world_linux/child_program.hpp"
+#include "scenarios/src/world_linux/rocketmq/jvm.hpp"
+#include "scenarios/src/world_linux/rocketmq/log_follower.hpp"
+
+namespace drydock::scenarios {
+
+// What the servers of a run share.
+struct JavaServers {
+  const Experiment& experiment;
+  const Cell& cell;
+  const JvmEnvironment& environment;
+  const Clock& clock;
+  std::vector<ProcessTime> times = {};
+  // First incarnations start one after another, so that a broker finds its name servers, a slave
+  // finds its master, and their start times are not distorted.
+  int first_starts_queued = 0;
+  int first_starts_done = 0;
+};
+
+class JavaServer final : public ChildProgram {
+ public:
+  // `spec` is a broker or a name server.
+  JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec);
+
+  bool may_start() const override { return !turn_ || *turn_ == all_.first_starts_done; }
+  pid_t start() override;
+  std::vector<ChannelRecord> read() override;
+  void signalled(int number) override;
+  // A broker that ends without a signal is a result of the drill, except at its first start. In all
+  // other cases the call throws.
+  std::string ended(int status) override;
+
+ private:
+  std::vector<std::string> broker_arguments(const std::string& file) const;
+  std::vector<std::string> name_server_arguments(const std::string& file) const;
+  void take_line(std::string_view line);
+  void take_store_line(std::string_view line);
+  void take_replication_line(std::string_view line);
+  void follow_log();
+  void add(EventName name, std::int64_t a = 0, std::int64_t b = 0);
+  void note_time(ProcessTime::Step step, std::optional<MonotonicTime> since);
+
+  JavaServers& all_;
+  const LinuxHost& host_;
+  ProgramSpec spec_;
+  std::optional<int> turn_;                    // Set for a first incarnation.
+  std::optional<BrokerConfiguration> broker_;  // As it was at the start. Not set for a name server.
+  std::uint16_t port_ = 0;
+  std::unique_ptr<Jvm> jvm_;
+  std::optional<LogFollower> follower_;  // Set when the recovery has ended.
+  MonotonicTime last_append_at_;         // Before the first append, the end of the recovery.
+  std::vector<ChannelRecord> records_;
+  // A signal clears these two, because the time would no longer be that of a normal start or stop.
+  std::optional<MonotonicTime> starting_since_;
+  std::optional<MonotonicTime> stopping_since_;
+  bool serving_ = false;
+  bool told_to_end_ = false;
+  int failed_tables_ = 0;  // In the slave's current round of copying metadata.
+};
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,174 @@
+#include "scenarios/src/world_linux/rocketmq/jvm.hpp"
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+#include <filesystem>
+#include <stdexcept>
+
+#include "faults/on_linux/child_process.hpp"
+#include "scenarios/src/world_linux/rocketmq/embedded.hpp"
+#include "scenarios/src/world_linux/server_launch.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// An exception is printed on the line of its message.
+std::string logback_configuration(std::string_view level) {
+  return fmt::format(R"(<configuration>
+  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder><pattern>%level %replace(%msg %ex{{0}}){{'\s+', ' '}}%nopex%n</pattern></encoder>
+  </appender>
+  <root level="{}"><appender-ref ref="out"/></root>
+</configuration>
+)",
+                     level);
+}
+
+std::string host_name() {
+  std::array<char, 256> name = {};
+  ::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
+
+std::vector<std::string> common_options(const JvmEnvironment& environment, const LinuxHost& host) {
+  // With a hosts file of its own, the JVM asks no DNS server.
+  const std::string hosts = fmt::format("{}/hosts-{}", environment.directory, host.number());
+  const std::string address = address_text(host.address());
+  if (!std::filesystem::exists(hosts)) {
+    write_whole_file(hosts, fmt::format("{} {} localhost\n", address, host_name()));
+  }
+  return {"java",
+          "--add-opens=java.base/java.nio=ALL-UNNAMED",
+          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+          "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+          "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
+          "-XX:-UsePerfData",  // Its file would be in /tmp.
+          "-XX:-CreateCoredumpOnCrash",
+          "-Djava.net.preferIPv4Stack=true",
+          "-Djdk.net.hosts.file=" + hosts,
+          "-Ddrydock.host=" + address,
+          "-Duser.home=" + host.root(),
+          "-Djava.io.tmpdir=" + environment.directory,
+          "-Djna.tmpdir=" + environment.directory};
+}
+
+}  // namespace
+
+void write_whole_file(const std::string& path, std::string_view content) {
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path());
+  std::ofstream out(path);
+  out << content << std::flush;
+  if (!out) throw std::runtime_error(path + ": cannot be written");
+}
+
+JvmEnvironment::JvmEnvironment(const RocketMqInstall& its_install,
+                               const ScratchDirectory& its_scratch, std::string its_directory)
+    : install(its_install),
+      scratch(its_scratch),
+      directory(std::move(its_directory)),
+      library(faults::checked_call(::memfd_create("host-sockets", MFD_CLOEXEC), "memfd_create")) {
+  const std::string_view bytes = host_sockets_library().content;
+  if (::write(library.get(), bytes.data(), bytes.size()) != std::ssize(bytes)) {
+    throw std::runtime_error("cannot write the library for the JVMs to memory");
+  }
+  // RocketMQ 4.9 requires the first two names.
+  write_whole_file(directory + "/conf/logback_broker.xml", logback_configuration("INFO"));
+  write_whole_file(directory + "/conf/logback_namesrv.xml", logback_configuration("ERROR"));
+  write_whole_file(directory + "/conf/logback_client.xml", logback_configuration("OFF"));
+}
+
+Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
+         const std::vector<std::string>& arguments) {
+  // A socket is used, because a write to a pipe without a reader raises SIGPIPE.
+  std::array<int, 2> ends = {};
+  faults::checked_call(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()),
+                       "socketpair");
+  input_ = on_linux::OwnedDescriptor(ends[0]);
+  const on_linux::OwnedDescriptor child_input(ends[1]);
+  faults::Pipe pipe = faults::polled_pipe();
+  output_ = std::move(pipe.read_end);
+  std::vector<std::string> words = common_options(environment, host);
+  words.insert(words.end(), arguments.begin(), arguments.end());
+  const int library = environment.library.get();
+  // The user's environment is left out: NAMESRV_ADDR and JAVA_TOOL_OPTIONS would change the run.
+  const std::vector<std::string> variables = {
+      fmt::format("LD_PRELOAD=/proc/self/fd/{}", library),
+      fmt::format("DRYDOCK_HOST={}", host.address()),
+      fmt::format("DRYDOCK_HOST_MASK={}", ~(LoopbackBlock::kAddresses - 1)),
+      "ROCKETMQ_HOME=" + environment.directory, "LC_ALL=C.UTF-8"};
+  pid_ = faults::start_child({.program = environment.install.java,
+                              .arguments = std::move(words),
+                              .directory = host.root(),
+                              .group = environment.scratch.group(),
+                              .output = pipe.write_end.get(),
+                              .inherited = {library, environment.scratch.lifeline()},
+                              .input = child_input.get(),
+                              .environment = variables});
+  log_.open(fmt::format("{}/jvm-{}.log", environment.directory, pid_));
+}
+
+Jvm::~Jvm() {
+  if (pid_ <= 0) return;
+  ::kill(pid_, SIGKILL);
+  faults::wait_for_child(pid_);
+}
+
+pid_t Jvm::release() { return std::exchange(pid_, 0); }
+
+std::vector<std::string> Jvm::read_lines() {
+  std::array<char, 4096> buffer = {};
+  for (ssize_t count = std::ssize(buffer); count == std::ssize(buffer);) {
+    count = ::read(output_.get(), buffer.data(), buffer.size());
+    if (count == 0) output_ended_ = true;
+    if (count <= 0) break;
+    partial_line_.append(buffer.data(), static_cast<std::size_t>(count));
+    log_.write(buffer.data(), count).flush();
+  }
+  std::vector<std::string> lines;
+  std::size_t begin = 0;
+  for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos;) {
+    lines.push_back(partial_line_.substr(begin, end - begin));
+    begin = end + 1;
+    // Without the library, the JVM would listen on every address.
+    if (lines.back().starts_with("ERROR: ld.so")) throw std::runtime_error(lines.back());
+  }
+  partial_line_.erase(0, begin);
+  return lines;
+}
+
+void Jvm::write(std::string_view text) {
+  while (!text.empty()) {
+    const ssize_t count = ::send(input_.get(), text.data(), text.size(), MSG_NOSIGNAL);
+    if (count < 0 && errno != EINTR) return;
+    if (count > 0) text.remove_prefix(static_cast<std::size_t>(count));
+  }
+}
+
+void Jvm::remember(const std::string& line) {
+  constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
+  const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
+  if (line.size() < 2 || std::ranges::any_of(kHarmless, begins_line)) return;
+  if (line.starts_with("ERROR ")) {
+    last_error_ = line.substr(line.find(' ') + 1);
+  } else if (first_message_.empty() || first_message_.ends_with("initialization of VM")) {
+    first_message_ = line;
+  }
+}
+
+std::string Jvm::failure() const {
+  if (!first_message_.empty()) return first_message_;
+  return last_error_.empty() ? "it printed no error" : last_error_;
+}
+
+std::string text_of_wait_status(int status) {
+  return WIFSIGNALED(status) ? fmt::format("signal {}", WTERMSIG(status))
+                             : fmt::format("exit status {}", WEXITSTATUS(status));
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,37 @@
+// Finds the records that a running RocketMQ broker appends, by reading its CommitLog files.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "engine/linux/descriptor.hpp"
+
+namespace drydock::scenarios {
+
+class LogFollower {
+ public:
+  struct Record {
+    std::int64_t offset = 0;
+    std::int64_t bytes = 0;
+    std::int64_t store_ms = 0;  // When the master stored it, in ms since the Unix epoch.
+  };
+
+  // `end` is the offset at which the broker's recovery has left the log.
+  LogFollower(std::string directory, std::int64_t file_bytes, std::int64_t end)
+      : directory_(std::move(directory)), file_bytes_(file_bytes), end_(end) {}
+
+  // Returns the next record, or nothing if it is not complete yet.
+  std::optional<Record> next();
+
+ private:
+  bool open_file();
+
+  std::string directory_;
+  std::int64_t file_bytes_;
+  std::int64_t end_;
+  std::int64_t last_store_ms_ = 0;
+  on_linux::OwnedDescriptor file_;  // The file that contains `end_`, once it exists.
+};
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,118 @@
+// This folder runs Apache RocketMQ in the Linux world.
+//
+//   rocketmq_runner   one run: which programs are replaced, and what is not observed
+//   rocketmq_support  what RocketMQ or this machine cannot reproduce
+//   jvm               a Java process; host_sockets confines it to its host's address
+//   java_server       the name server and the broker; log_follower finds the broker's appends
+//   java_client       producers and consumers; client_classes compiles the folder `java`
+#include "scenarios/src/world_linux/rocketmq_runner.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+
+#include "scenarios/src/run/drill_run.hpp"
+#include "scenarios/src/world_linux/linux_runner.hpp"
+#include "scenarios/src/world_linux/rocketmq/java_client.hpp"
+#include "scenarios/src/world_linux/rocketmq/java_server.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// Returns how many new incarnations of a client the fault starts.
+int clients_started_by(const Drill& drill, const FaultSpec& fault) {
+  using faults::FaultKind;
+  if (fault.kind == FaultKind::load_burst) return 1;
+  if (fault.kind == FaultKind::operator_throttle) return 2;
+  if (fault.kind != FaultKind::process_kill && fault.kind != FaultKind::operator_restart) return 0;
+  const std::string& target = fault.on.value;
+  const bool on_client = target == "producer" || target == "consumer" ||
+                         std::ranges::count(drill.producers, target, &ProducerSpec::name) > 0 ||
+                         std::ranges::count(drill.consumers, target, &ConsumerSpec::name) > 0;
+  return on_client ? 1 : 0;
+}
+
+class RocketMqPrograms {
+ public:
+  // A client of a drill starts at once, so its JVM is started before the run.
+  RocketMqPrograms(LinuxDrillWorld& world, const Experiment& experiment, const Cell& cell,
+                   const ScratchDirectory& scratch, const RocketMqInstall& install)
+      : world_(world),
+        drill_(drill_of(experiment, cell)),
+        environment_(install, scratch, world.directory() + "/rocketmq"),
+        servers_{experiment, cell, environment_, world.runtime().clock()} {
+    for (const ProducerSpec& producer : drill_.producers) add_spares(producer.host, 1);
+    for (const ConsumerSpec& consumer : drill_.consumers) add_spares(consumer.host, 1);
+    for (const FaultSpec& fault : cell.faults) {
+      add_spares(host_at_start(drill_, fault.on), clients_started_by(drill_, fault));
+    }
+    for (const auto& [host, jvm] : spares_) await_client_jvm(*jvm);
+  }
+
+  std::unique_ptr<ChildProgram> replace(const LinuxHost& host, const ProgramSpec& spec) {
+    if (!std::holds_alternative<Program>(spec.program)) {
+      return std::make_unique<JavaServer>(servers_, host, spec);
+    }
+    if (spec.client == nullptr) return nullptr;
+    auto spare = spares_.extract(host.name());
+    return std::make_unique<JavaClient>(
+        spare ? std::move(spare.mapped()) : start_client_jvm(environment_, host),
+        world_.runtime().executor(), spec.name, *spec.client, drill_, servers_.cell);
+  }
+
+  // Flushes and the transient pool are invisible from outside the broker.
+  void remove_unobserved(reports::RunResult& run) const {
+    run.missing_probes.insert(reports::Probe::engine_events);
+    run.loss.at_risk = 0;
+    for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
+    const bool pool = std::ranges::any_of(servers_.cell.brokers, [](const auto& broker) {
+      return broker.store.transient_store_pool_enable;
+    });
+    for (reports::LostMessage& message : run.loss.lost) {
+      message.behind_last_flush = false;
+      const bool about_flush = std::ranges::any_of(message.copies, [](reports::CopyFate fate) {
+        return fate != reports::CopyFate::not_received && fate != reports::CopyFate::destroyed;
+      });
+      if (pool || about_flush) message.copies.clear();
+    }
+  }
+
+  const std::vector<ProcessTime>& times() const { return servers_.times; }
+
+ private:
+  void add_spares(const std::string& host, int count) {
+    for (int i = 0; i < count && !host.empty(); ++i) {
+      spares_.emplace(host, start_client_jvm(environment_, world_.host(host)));
+    }
+  }
+
+  LinuxDrillWorld& world_;
+  const Drill& drill_;
+  JvmEnvironment environment_;
+  JavaServers servers_;
+  std::multimap<std::string, std::unique_ptr<Jvm>> spares_;  // By host.
+};
+
+}  // namespace
+
+RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
+                            const ScratchDirectory& scratch, const RocketMqInstall& install) {
+  RocketMqRun run;
+  run.result = run_in_directory(seed, scratch, [&](const std::string& directory) {
+    LinuxDrillWorld world(experiment, cell, seed, scratch, directory,
+                          rocketmq_runs_are_isolated() ? Namespace::own : Namespace::shared);
+    RocketMqPrograms programs(world, experiment, cell, scratch, install);
+    world.replace_programs(std::bind_front(&RocketMqPrograms::replace, &programs));
+    // A trace of each copy of a lost message would need the brokers' flushes.
+    DrillRun drill(world, experiment, cell, seed, Provenance::latest);
+    run_to_end(drill);
+    reports::RunResult result = drill.result();
+    programs.remove_unobserved(result);
+    drill.judge(result);
+    run.times = programs.times();
+    return result;
+  });
+  return run;
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,145 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "faults/on_linux/linux_injector.hpp"
+#include "scenarios/src/cluster/actions.hpp"
+#include "scenarios/src/drill/scenario_text.hpp"
+#include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/world_linux/linux_support.hpp"
+#include "scenarios/src/world_linux/rocketmq_runner.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+using Reason = std::optional<std::string>;
+
+// The drill sees every occurrence of these events in RocketMQ.
+constexpr std::array kObservedEvents = {
+    EventName::process_started,      EventName::process_killed,
+    EventName::process_exited,       EventName::store_recovery_finished,
+    EventName::store_appended,       EventName::store_file_deleted,
+    EventName::ha_slave_connected,   EventName::send_acknowledged,
+    EventName::serving_started,      EventName::broker_registered,
+    EventName::client_route_changed, EventName::slave_metadata_pulled};
+
+Reason why_not_observed(EventName name) {
+  if (std::ranges::count(kObservedEvents, name) > 0) return std::nullopt;
+  return fmt::format("the event {}", name_of(name));
+}
+
+Reason why_not_fault(const Drill& drill, const FaultSpec& fault) {
+  if (!faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
+      !ha_mode_of(drill).offers(fault.kind) && fault.kind != faults::FaultKind::host_destroy) {
+    return fmt::format("the fault {}", name_of(fault.kind));
+  }
+  if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
+    return fmt::format("the crash point {}", name_of(at->point));
+  }
+  const auto* const level = std::get_if<faults::AtLevel>(&fault.when);
+  if (level != nullptr && level->gauge == faults::Gauge::unflushed) {
+    return fmt::format("the gauge {}", name_of(level->gauge));
+  }
+  const auto* const event = std::get_if<faults::AtEvent>(&fault.when);
+  return event == nullptr ? std::nullopt : why_not_observed(event->name);
+}
+
+Reason why_not_behaviour(const BehaviourSpec& behaviour) {
+  if (!behaviour.preset.starts_with("rocketmq-")) return "the preset " + behaviour.preset;
+  for (const auto& [name, value] : behaviour.set) {
+    if (value != "faithful") return fmt::format("the {} switch {}", value, name);
+  }
+  if (!behaviour.bugs.empty()) return "the seeded bug " + behaviour.bugs.front();
+  if (!behaviour.buggify.empty()) return "buggify";
+  return std::nullopt;
+}
+
+Reason why_not_programs(const Drill& drill) {
+  if (!drill.shared_disks.empty()) return "shared disks";
+  if (!drill.writers.empty() || !drill.readers.empty()) return "bare writers and readers";
+  for (const ConsumerSpec& consumer : drill.consumers) {
+    if (consumer.inventory) return "a consumer with an inventory";
+    if (consumer.from != ConsumerStart()) return "a consumer that skips the backlog";
+  }
+  return std::nullopt;
+}
+
+// The real hosts have this machine's resources, so a drill about their limits would show nothing.
+Reason why_not_hardware(const Drill& drill, Duration load_time) {
+  if (!drill.links.empty()) return "the latency, bandwidth or loss of a link";
+  double written = 0;
+  for (const ProducerSpec& producer : drill.producers) {
+    written += static_cast<double>(producer.rate_per_second * producer.body_bytes) *
+               static_cast<double>(load_time.count_ms()) / 1000;
+  }
+  for (const HostSpec& host : drill.hosts) {
+    if (host.memory) return "a memory limit";
+    if (!host.disk) continue;
+    const DiskThrottle& limit = host.disk->throttle;
+    if (std::max({limit.read_bytes_per_second, limit.write_bytes_per_second, limit.reads_per_second,
+                  limit.writes_per_second}) > 0) {
+      return "a disk throttle";
+    }
+    if (written > static_cast<double>(host.disk->bytes) / 2) return "a load that fills a disk";
+  }
+  return std::nullopt;
+}
+
+void use_small_heaps(Drill& drill) {
+  const ScenarioText scenario(drill.canonical);
+  for (BrokerSpec& broker : drill.brokers) {
+    const std::string place = "/topology/brokers/" + broker.name;
+    if (!scenario.at(place + "/jvm").empty() || !scenario.at(place + "/heap").empty()) continue;
+    broker.jvm.heap_bytes = std::int64_t{512} << 20;
+    broker.jvm.young_bytes = broker.jvm.heap_bytes / 2;
+    broker.jvm.pre_touch = false;
+  }
+}
+
+}  // namespace
+
+void use_small_heaps(Experiment& experiment) {
+  use_small_heaps(experiment.drill);
+  for (Cell& cell : experiment.cells) {
+    if (cell.variant == nullptr) continue;
+    auto variant = std::make_shared<Drill>(*cell.variant);
+    use_small_heaps(*variant);
+    cell.variant = std::move(variant);
+  }
+}
+
+std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, const Cell& cell) {
+  const Drill& drill = drill_of(experiment, cell);
+  if (Reason why = why_not_programs(drill)) return why;
+  for (const FaultSpec& fault : cell.faults) {
+    if (Reason why = why_not_fault(drill, fault)) return why;
+  }
+  if (Reason why = why_not_behaviour(drill.behaviour)) return why;
+  const Phases& phases = drill.phases;
+  for (const PhaseSpec& phase : {phases.warm, phases.inject, phases.hold, phases.heal}) {
+    if (phase.until != PhaseEnd::event) continue;
+    if (Reason why = why_not_observed(phase.event)) return why;
+  }
+  return why_not_hardware(drill, run_time_of(experiment, cell).at_least);
+}
+
+std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell) {
+  if (rocketmq_runs_are_isolated()) return std::nullopt;
+  if (has_partition(cell)) {
+    return "net.partition: " + faults::PrivateNetwork::why_unavailable().value_or("");
+  }
+  PortRemedies ports = ports_of(drill_of(experiment, cell), cell);
+  for (const BrokerConfiguration& broker : cell.brokers) {
+    // RocketMQ does not start without its second client port.
+    ports[static_cast<std::uint16_t>(broker.listen_port - 2)] = ports.at(broker.listen_port);
+  }
+  const std::vector<std::string> taken = why_not_free(ports);
+  if (taken.empty()) return std::nullopt;
+  return taken.front();
+}
+
+bool rocketmq_runs_are_isolated() { return !faults::PrivateNetwork::why_unavailable(); }
+
+}  // namespace drydock::scenarios
