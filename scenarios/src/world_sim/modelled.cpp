@@ -133,9 +133,11 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
       "addresses: simulated addresses replace brokerIP1, brokerIP2, haMasterAddress and "
       "namesrvAddr of broker.conf; a broker without a brokerName takes that of its group; with "
       "several groups, each uses its name in the topology");
-  lines.push_back(
-      "client: reconnects after 100 ms, and doubles that delay after each failure up to 1 s (not "
-      "compared with RocketMQ's client)");
+  if (drill.timing.legacy) {
+    lines.push_back("client: reconnects after 100 ms, and doubles that delay up to 1 s");
+  } else {
+    lines.push_back("supervisor: a broker whose JVM has crashed is started again after 1 s");
+  }
   return lines;
 }
 
