@@ -30,7 +30,7 @@ int run_drill_server(const scenarios::ServerSetup& setup, Endpoint listen,
 int serve_in_drill(const ServeBrokerOptions& options) {
   const scenarios::ServerSetup setup = scenarios::parse_server_setup(options.drill.value_or(""));
   const BrokerConfiguration configuration =
-      scenarios::parse_broker_conf(read_file(options.conf), setup.behaviour);
+      scenarios::parse_broker_conf(read_file(options.conf), setup);
   return run_drill_server(setup, listen_endpoint(options.listen), [&](Context& context) {
     return scenarios::run_reporting_broker(context, configuration, setup.channel);
   });

@@ -16,6 +16,9 @@ namespace {
 
 // The servers' channels are read at this interval. It bounds the delay of a trigger on an event.
 constexpr Duration kSlice = Duration::ms(2);
+// RocketMQ sleeps for this time during a clean shutdown, and replication continues meanwhile. The
+// rest of the profile's stop time is spent in the JVM, which `drydock serve` does not imitate.
+constexpr Duration kStopWaitMax = Duration::s(3);
 
 }  // namespace
 
@@ -147,6 +150,7 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
                                           ProcessId id, int channel) const {
   std::vector<std::string> words = {"drydock", "serve"};
   Endpoint listen{host.address(), 0};
+  Duration replication_at_stop;
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
     const std::string file = fmt::format("{}/broker-{}.conf", directory_, id.value());
     std::ofstream out(file);
@@ -154,12 +158,13 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
     if (!out) throw std::runtime_error(file + ": cannot be written");
     words.insert(words.end(), {"broker", "--conf", file});
     listen.port = broker->configuration->listen_port;
+    replication_at_stop = std::min(broker->configuration->replication_at_stop, kStopWaitMax);
   } else {
     words.emplace_back("nameserver");
     listen.port = std::get<NameServerConfiguration>(spec.program).listen_port;
   }
   const ServerSetup setup{channel, RandomStream(seed_, spec.name).next(),
-                          drill_of(experiment_, cell_).behaviour};
+                          drill_of(experiment_, cell_).behaviour, replication_at_stop};
   words.insert(words.end(), {"--listen", to_text(listen), "--drill", text_of(setup)});
   return {.program = "/proc/self/exe",
           .arguments = std::move(words),

@@ -106,6 +106,7 @@ std::string address_text(std::uint32_t address) {
 std::string text_of(const ServerSetup& setup) {
   return nlohmann::json{{"channel", setup.channel},
                         {"seed", setup.seed},
+                        {"replication_at_stop_ns", setup.replication_at_stop.count_ns()},
                         {"preset", setup.behaviour.preset},
                         {"set", setup.behaviour.set},
                         {"bugs", setup.behaviour.bugs}}
@@ -120,6 +121,7 @@ ServerSetup parse_server_setup(const std::string& text) {
     const nlohmann::json json = nlohmann::json::parse(text);
     json.at("channel").get_to(setup.channel);
     json.at("seed").get_to(setup.seed);
+    setup.replication_at_stop = Duration::ns(json.at("replication_at_stop_ns").get<std::int64_t>());
     json.at("preset").get_to(behaviour.preset);
     json.at("set").get_to(behaviour.set);
     json.at("bugs").get_to(behaviour.bugs);
@@ -148,10 +150,15 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
                              const std::string& broker, const BrokerConfiguration& configuration,
                              const HostPlace& host) {
   ConfValues values = values_from_scenario(experiment, cell, broker);
+  const bool names_master = !values["haMasterAddress"].empty();
   std::erase_if(values,
                 [](const auto& entry) { return !is_safe_for_rocketmq(entry.first, entry.second); });
   for (const auto& [key, value] : values_from_cluster(configuration)) values[key] = value;
   const StoreConfiguration& store = configuration.store;
+  // In release 5, a slave with this key never replicates: BrokerController passes the address on
+  // before DefaultHAService has a client, and then ignores the name servers' answers. So the key is
+  // passed on only if the user has set it.
+  if (!names_master && !is_4_9(store.behaviour.release())) values.erase("haMasterAddress");
   values["storePathRootDir"] = on_linux::path_in_root(host.root, store.store_path_root);
   values["storePathCommitLog"] = on_linux::path_in_root(host.root, store.commit_log_path());
   values["haListenPort"] = fmt::to_string(configuration.ha_port());
@@ -160,7 +167,8 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
 }
 
 // The values are applied as the cell applied them, without the fallbacks for a user's file.
-BrokerConfiguration parse_broker_conf(const std::string& text, const BehaviourSpec& behaviour) {
+BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup& setup) {
+  const BehaviourSpec& behaviour = setup.behaviour;
   BrokerConfiguration configuration;
   std::vector<ConfigurationNote> notes;
   for (const PropertyLine& entry : read_properties(text)) {
@@ -169,6 +177,7 @@ BrokerConfiguration parse_broker_conf(const std::string& text, const BehaviourSp
   const auto error =
       std::ranges::find(notes, ConfigurationNote::Severity::error, &ConfigurationNote::severity);
   if (error != notes.end()) throw InputError("--conf: " + describe(*error));
+  configuration.replication_at_stop = setup.replication_at_stop;
   configuration.store.behaviour = behaviour_from(behaviour);
   for (const std::string& name : behaviour.bugs) {
     if (const auto bug = seeded_bug_named(name)) configuration.store.bugs.plant(*bug);

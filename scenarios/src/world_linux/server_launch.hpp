@@ -13,6 +13,7 @@ struct ServerSetup {
   int channel = -1;  // An inherited descriptor; see channel.hpp.
   std::uint64_t seed = 0;
   BehaviourSpec behaviour;
+  Duration replication_at_stop;  // See BrokerConfiguration.
 };
 
 std::string text_of(const ServerSetup& setup);
@@ -24,7 +25,7 @@ ServerSetup parse_server_setup(const std::string& text);
 std::string broker_conf_of(const Experiment& experiment, const Cell& cell,
                            const std::string& broker, const BrokerConfiguration& configuration);
 // Reads such a file. Throws InputError.
-BrokerConfiguration parse_broker_conf(const std::string& text, const BehaviourSpec& behaviour);
+BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup& setup);
 
 struct HostPlace {
   std::uint32_t address = 0;

@@ -74,6 +74,8 @@ std::vector<std::string> JavaServer::name_server_arguments(const std::string& fi
 pid_t JavaServer::start() {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
+    awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave &&
+                     !is_4_9(broker_->store.behaviour.release());
   }
   port_ =
       broker_ ? broker_->listen_port : std::get<NameServerConfiguration>(spec_.program).listen_port;
@@ -104,22 +106,37 @@ std::vector<ChannelRecord> JavaServer::read() {
   return std::exchange(records_, {});
 }
 
+void JavaServer::report_serving() {
+  if (turn_) ++all_.first_starts_done;
+  add(EventName::serving_started);
+}
+
+// DefaultHAClient logs each attempt. The first one after the registration may still lack the
+// master's address. If the second one fails too, the slave cannot reach a master.
+void JavaServer::await_master(std::string_view line) {
+  if (!connect_attempts_ || !line.contains("HAClient connect to master ")) return;
+  if (line.contains(" failed") && ++*connect_attempts_ < 2) return;
+  awaits_master_ = false;
+  report_serving();
+}
+
 void JavaServer::take_line(std::string_view line) {
   const auto port = text_after(line, "drydock: listening on port ");
   if (port && leading_number(*port) == port_) {
     serving_ = true;
-    if (turn_) ++all_.first_starts_done;
     using Step = ProcessTime::Step;
     note_time(broker_ ? Step::broker_start : Step::name_server_start, starting_since_);
-    add(EventName::serving_started);
+    if (!awaits_master_) report_serving();
   }
   if (!broker_) return;
   // BrokerOuterAPI logs the first text in release 5, and the second in 4.9.
   for (const std::string_view mark : {"name server completed. TargetHost=", "]to name server "}) {
     if (const auto rest = text_after(line, mark)) {
       add(EventName::broker_registered, 0, leading_address(*rest));
+      if (!connect_attempts_) connect_attempts_ = 0;
     }
   }
+  if (awaits_master_) await_master(line);
   take_store_line(line);
   take_replication_line(line);
 }
@@ -130,7 +147,6 @@ void JavaServer::take_store_line(std::string_view line) {
   const auto directory = [&] {
     return on_linux::path_in_root(host_.root(), store.commit_log_path());
   };
-  if (line.starts_with("INFO last shutdown ")) add(EventName::broker_loading);
   if (const auto rest = text_after(line, "load over, and the max phy offset = ")) {
     add(EventName::store_recovery_finished, leading_number(*rest));
     last_append_at_ = all_.clock.now();

@@ -40,6 +40,8 @@ class JavaServer final : public ChildProgram {
  private:
   std::vector<std::string> broker_arguments(const std::string& file) const;
   std::vector<std::string> name_server_arguments(const std::string& file) const;
+  void report_serving();
+  void await_master(std::string_view line);
   void take_line(std::string_view line);
   void take_store_line(std::string_view line);
   void take_replication_line(std::string_view line);
@@ -61,6 +63,10 @@ class JavaServer final : public ChildProgram {
   std::optional<MonotonicTime> starting_since_;
   std::optional<MonotonicTime> stopping_since_;
   bool serving_ = false;
+  // A slave of release 5 connects up to 5 s after it has registered. At its first start, it counts
+  // as serving only then, so that the load begins with replication.
+  bool awaits_master_ = false;
+  std::optional<int> connect_attempts_;  // Failed ones, counted from the first registration.
   bool told_to_end_ = false;
   int failed_tables_ = 0;  // In the slave's current round of copying metadata.
 };

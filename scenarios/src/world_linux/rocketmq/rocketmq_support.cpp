@@ -117,6 +117,10 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
     if (Reason why = why_not_fault(drill, fault)) return why;
   }
   if (Reason why = why_not_behaviour(drill.behaviour)) return why;
+  if (drill.name_servers.empty() && drill.brokers.size() > drill.groups.size() &&
+      !is_4_9(behaviour_in(drill).release())) {
+    return "a slave without name servers, because RocketMQ 5 does not use haMasterAddress";
+  }
   const Phases& phases = drill.phases;
   for (const PhaseSpec& phase : {phases.warm, phases.inject, phases.hold, phases.heal}) {
     if (phase.until != PhaseEnd::event) continue;
