@@ -19,6 +19,17 @@ def repro(session):
     session.expect("it can be shrunk", ["shrink", FORMATS / "repro.json", "--for", "0s"], 0)
 
 
+def legacy_timing(session):
+    """The recorded loss needs the instant shutdown of 0.1.0."""
+    stored = FORMATS / "switchover.json"
+    session.expect("a repro.json keeps the timing that it was recorded under", ["replay", stored], 1,
+                   "the same failure, bit for bit")
+    (session.folder / "drill.json").write_text(json.dumps(json.loads(stored.read_text())["scenario"]))
+    session.expect("its scenario passes with the default timing", ["run", "drill.json"], 0)
+    session.expect("shrink keeps the timing", ["shrink", stored, "--for", "0s", "--out", "small"], 0)
+    session.expect("so its result still fails", ["replay", "small/repro.json"], 1, "the same failure")
+
+
 def field_types(value, path=""):
     """Returns the path and type of every field. The items of an array share one path."""
     if isinstance(value, dict):
@@ -53,4 +64,4 @@ def database(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(repro, result, database))
+    sys.exit(main(repro, legacy_timing, result, database))
