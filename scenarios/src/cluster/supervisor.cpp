@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace drydock::scenarios {
@@ -88,11 +89,29 @@ void Supervisor::launch(Node& node) {
   // The name selects the random streams, so each incarnation draws its own numbers.
   spec.name = fmt::format("{}#{}", node.name, ++node.incarnations);
   const bool first = node.incarnations == 1;
-  spec.timing = {.long_running = first && !timing_.legacy,
+  spec.timing = {.long_running = first && !timing_.fresh_timers,
                  .start = first ? Duration() : node.start_time,
                  .exit = node.exit_time};
+  if (!first) expect_start(node, Duration());
   node.process = &world_.spawn(node.host, std::move(spec));
   faults_.process_starting(node.name, *node.process);
+}
+
+void Supervisor::expect_start(const Node& node, Duration delay) {
+  if (node.start_time == Duration()) return;
+  const std::int64_t end_ns = world_.timeline().now_ns() + (delay + node.start_time).count_ns();
+  starts_end_ns_ = std::max(starts_end_ns_.value_or(0), end_ns);
+}
+
+std::optional<std::int64_t> Supervisor::restarts_end_ns() const {
+  std::optional<std::int64_t> end_ns = starts_end_ns_;
+  for (const Node* const broker : nodes_.brokers()) {
+    if (!broker->start_when_ended || timing_.legacy) continue;
+    const Duration rest =
+        broker->configuration->replication_at_stop + broker->exit_time + broker->start_time;
+    end_ns = std::max(end_ns.value_or(0), world_.timeline().now_ns() + rest.count_ns());
+  }
+  return end_ns;
 }
 
 void Supervisor::restart(Node& node) {
@@ -142,6 +161,7 @@ void Supervisor::power_restored(HostHandle& host) {
       const bool waits_for_owner = kind == NodeKind::writer && !host.spec().disk;
       if (&node->host != &host || !wanted(kind) || waits_for_owner) continue;
       booted_ns_[host.number()] = world_.timeline().now_ns() + boot.count_ns();
+      expect_start(*node, boot);
       start_soon(*node, boot);
     }
   }

@@ -36,12 +36,18 @@ class Supervisor {
   // Runs a program once, under the name "KIND#N". The host must be powered.
   ProcessHandle& run_tool(HostHandle& host, const std::string& kind, ProgramSpec spec);
 
+  // Returns when the latest restart of a broker or name server has had, or will have had, its
+  // start time. Returns nothing if there was no restart that takes time.
+  std::optional<std::int64_t> restarts_end_ns() const;
+
   void process_ended(const ProcessHandle& process);
   void power_restored(HostHandle& host);
 
  private:
   // Returns false for a client outside the time of the load.
   bool wanted(NodeKind kind) const;
+  // Records that the node's start time begins after `delay`.
+  void expect_start(const Node& node, Duration delay);
   void start_all(std::initializer_list<NodeKind> kinds);
   void terminate_all(std::initializer_list<NodeKind> kinds);
 
@@ -53,6 +59,7 @@ class Supervisor {
   bool writing_ = false;
   bool reading_ = false;
   int tools_ = 0;
+  std::optional<std::int64_t> starts_end_ns_;
   std::map<std::uint32_t, std::int64_t> booted_ns_;  // By host number; it may be in the future.
 };
 

@@ -24,7 +24,9 @@ struct TimingProfile {
   std::int64_t pre_touch_bytes_per_second = 0;
   TimeSamples host_boot;       // From power-on until the host starts its programs.
   TimeSamples operator_delay;  // From a failure until an operator acts.
-  // Selects the timing of Drydock 0.1. The other members are then empty.
+  // If set, the cluster has just been started, so its timers have their initial delays.
+  bool fresh_timers = false;
+  // Selects the timing of Drydock 0.1. The times above are then empty.
   bool legacy = false;
 };
 

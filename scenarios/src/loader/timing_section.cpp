@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/types/json_input.hpp"
+#include "scenarios/src/drill/word.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -68,10 +69,14 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
       json.refuse(R"(must be "measured", "legacy" or an object; for a file, use --timing FILE)");
     }
     timing.legacy = true;
+    timing.fresh_timers = true;
     return;
   }
   json.allow_only({"source", "broker_start", "broker_stop", "name_server_start", "pre_touch",
-                   "host_boot", "operator_delay"});
+                   "host_boot", "operator_delay", "timers"});
+  json.with("timers", [&timing](const JsonAt& timers) {
+    timing.fresh_timers = read_choice(timers, {"random", "fresh"}, "") == "fresh";
+  });
   json.read("source", timing.source, &JsonAt::text);
   json.read("broker_start", timing.broker_start, read_samples);
   json.read("broker_stop", timing.broker_stop, read_samples);

@@ -12,6 +12,11 @@ namespace {
 // A broker that does not serve within this time after the world's start never will.
 constexpr Duration kStartLimit = Duration::s(300);
 
+// After a restart, a client may need its next route poll, and a slave its next attempt to connect.
+constexpr Duration kAfterRestart = Duration::s(35);
+// The load continues for this time when the cluster has recovered from a late restart.
+constexpr Duration kLoadAfterRestart = Duration::s(1);
+
 // In these drills, consumers and slaves must follow each queue that is written after the healing.
 // The first write to a queue can come after the cluster looked healed, and then they need time for
 // it.
@@ -75,8 +80,19 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
       return true;
     }
   }
+  if (phase_ == Phase::heal && wait_for_restarts()) return true;
   enter(next(phase_));
   return phase_ != Phase::over;
+}
+
+bool DrillRun::wait_for_restarts() {
+  const std::optional<std::int64_t> started_ns = cluster_.supervisor.restarts_end_ns();
+  if (ending_early_ || waiting_for_restarts_ || !started_ns) return false;
+  const std::int64_t end_ns = *started_ns + kAfterRestart.count_ns();
+  if (end_ns <= phase_end_ns_ || (cluster_.brokers_serving() && healing_->healed())) return false;
+  waiting_for_restarts_ = true;
+  phase_end_ns_ = end_ns;
+  return true;
 }
 
 bool DrillRun::writes_resumed(const PhaseSpec& phase) const {
@@ -110,6 +126,13 @@ bool DrillRun::ends_early() {
   if (phase_ == Phase::settle)
     return !cluster_.producers_running() && cluster_.deployment->settled();
   if (phase_ == Phase::judge) return !read_back_->running();
+  if (waiting_for_restarts_) {
+    if (!ending_early_ && healing_->healed() && cluster_.brokers_serving()) {
+      ending_early_ = true;
+      phase_end_ns_ = timeline_.now_ns() + kLoadAfterRestart.count_ns();
+    }
+    return false;
+  }
   const PhaseSpec* const spec = spec_of(phase_);
   if (spec->until == PhaseEnd::time || ending_early_ || !has_come(*spec)) return false;
   ending_early_ = true;  // Then its time is what is still left.

@@ -50,6 +50,9 @@ class DrillRun {
   // Returns true if a send that began after the latest fault was acknowledged, by every group if
   // the phase asks for that.
   bool writes_resumed(const PhaseSpec& phase) const;
+  // Extends the phase heal, once, if its time is up while a restart is in progress. Returns true if
+  // it did.
+  bool wait_for_restarts();
   void enter(Phase phase);
 
   World& world_;
@@ -66,6 +69,7 @@ class DrillRun {
   Phase phase_ = Phase::start;
   std::int64_t phase_end_ns_ = 0;
   bool ending_early_ = false;
+  bool waiting_for_restarts_ = false;
   std::uint64_t events_before_phase_ = 0;  // Counts the event that ends the phase.
 };
 

@@ -17,7 +17,7 @@ constexpr std::int64_t kWallOffsetNs = 1'700'000'000'000'000'000;
 auto phased_files(const SimMachine& machine, const DiskSpec& disk) {
   auto files = files_of(machine.host_spec, disk);
   const std::int64_t period_ns = files.page_cache.interval.count_ns();
-  if (machine.drill.timing.legacy || period_ns <= 0) return files;
+  if (machine.drill.timing.fresh_timers || period_ns <= 0) return files;
   RandomStream phase = machine.host->kernel().stream(machine.name() + "/phase/writeback");
   files.page_cache.first_interval = Duration::ns(phase.between(1, period_ns));
   return files;
