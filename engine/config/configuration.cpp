@@ -8,6 +8,8 @@
 #include "engine/config/properties_file.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
+#include "engine/config/release_keys.hpp"
+#include "engine/config/unsimulated_keys.hpp"
 
 namespace drydock {
 
@@ -35,9 +37,9 @@ class Notes {
   std::vector<ConfigurationNote>& into_;
 };
 
-std::string unknown_text(std::string_view key) {
+std::string unknown_text(std::string_view key, RocketMqRelease release) {
   if (const OldSpelling* const old = find_old_spelling(key)) {
-    return "RocketMQ 5.3.3 ignores this old spelling and uses the default " +
+    return rocketmq_name(release) + " ignores this old spelling and uses the default " +
            std::string(old->default_value) + "; write " + std::string(old->name);
   }
   const auto elsewhere = find_properties(key);
@@ -46,10 +48,21 @@ std::string unknown_text(std::string_view key) {
     return std::string("a broker ignores this key, which belongs in the file of a ") +
            (name_server ? "name server" : "controller");
   }
-  std::string text = "RocketMQ 5.3.3 does not know this key and ignores it";
+  std::string text = rocketmq_name(release) + " does not know this key and ignores it";
   const std::string_view nearest = nearest_key(key);
-  if (!nearest.empty()) text += "; did you mean " + std::string(nearest) + "?";
+  if (find_key_in(nearest, release) != nullptr)
+    text += "; did you mean " + std::string(nearest) + "?";
   return text;
+}
+
+// Reports a key that only other releases have. It is a plain warning unless the key could change
+// the answer of a drill in those releases.
+void note_other_release(std::string_view key, RocketMqRelease release, Notes& notes) {
+  const bool matters = find_honoured(key) != nullptr || find_refused(key) != nullptr ||
+                       std::ranges::count(unsimulated_keys(), key, &UnsimulatedKey::name) > 0;
+  notes.add(
+      matters ? Severity::absent : Severity::warning,
+      rocketmq_name(release) + " ignores this key, which exists in " + releases_with_key(key));
 }
 
 // Handles an address, name or path that RocketMQ accepts and that only a simulation can run with.
@@ -83,23 +96,24 @@ bool replace_location(BrokerConfiguration& configuration, const HonouredKey& key
 // Handles a line whose key RocketMQ does not read. A misspelt key is suspect if it leaves the
 // intended key with another value than its author wrote.
 void note_unknown_key(const PropertyLine& entry, const std::map<std::string_view, int>& last_lines,
-                      Notes& notes) {
+                      RocketMqRelease release, Notes& notes) {
   const std::string_view meant = misspelt_key(entry.key, entry.value);
-  const bool used = find_honoured(meant) != nullptr || find_refused(meant) != nullptr;
+  const KeyState state = state_of(meant, release);
+  const bool used = state == KeyState::honoured || state == KeyState::refused;
   if (used && !last_lines.contains(meant) &&
-      !equal_ignoring_case(trimmed(entry.value), default_of(meant))) {
+      !equal_ignoring_case(trimmed(entry.value), default_of(meant, release))) {
     notes.add(Severity::suspect,
               "RocketMQ ignores this key and uses " + std::string(meant) + "=" +
-                  std::string(default_of(meant)),
+                  std::string(default_of(meant, release)),
               "write " + std::string(meant));
   } else {
-    notes.add(Severity::warning, unknown_text(entry.key));
+    notes.add(Severity::warning, unknown_text(entry.key, release));
   }
 }
 
 // Applies a line whose key RocketMQ reads.
 void apply_line(const PropertyLine& entry, ConfigurationResult& result) {
-  LineReading reading = read_configuration_line(entry);
+  LineReading reading = read_configuration_line(entry, result.configuration.release());
   if (reading.note) result.notes.push_back(std::move(*reading.note));
   if (!reading.value) return;
   const std::size_t before = result.notes.size();
@@ -118,7 +132,7 @@ void apply_line(const PropertyLine& entry, ConfigurationResult& result) {
 
 // Adds the combinations with which a RocketMQ broker does not start.
 void check_start(ConfigurationResult& result) {
-  const Settings settings(result.settings);
+  const Settings settings(result.settings, result.configuration.release());
   const bool controller = settings.is("enableControllerMode", "true");
   if (controller && settings.is("enableDLegerCommitLog", "true")) {
     Notes(settings.get("enableControllerMode").line, "enableControllerMode", result.notes)
@@ -174,6 +188,16 @@ std::optional<ConfigurationNote> unreadable(std::string_view text, std::size_t e
 BrokerConfiguration defaults_of(RocketMqRelease release) {
   BrokerConfiguration configuration;
   configuration.store.behaviour = Behaviour(release);
+  for (const PropertyDifference& difference : property_differences()) {
+    const HonouredKey* const key = find_honoured(difference.row.name);
+    if (key != nullptr && find_key_in(key->name, release) == &difference.row)
+      key->set(configuration, difference.row.default_text);
+  }
+  if (is_4_9(release)) {
+    // 4.9 lacks these keys, and does not behave like their later defaults.
+    configuration.store.read_uncommitted = true;
+    configuration.store.auto_message_version_on_topic_len = false;
+  }
   return configuration;
 }
 
@@ -184,9 +208,12 @@ bool ConfigurationResult::has_errors() const {
 void set_broker_property(BrokerConfiguration& configuration, std::string_view key,
                          std::string_view value, int line, std::vector<ConfigurationNote>& into) {
   Notes notes(line, key, into);
-  if (state_of(key) == KeyState::unknown) return notes.add(Severity::warning, unknown_text(key));
+  const RocketMqRelease release = configuration.release();
+  const KeyState state = state_of(key, release);
+  if (state == KeyState::unknown) return notes.add(Severity::warning, unknown_text(key, release));
+  if (state == KeyState::of_other_release) return note_other_release(key, release, notes);
 
-  const ConfigurationProperty& property = find_properties(key).front();
+  const ConfigurationProperty& property = *find_key_in(key, release);
   const HonouredKey* const honoured = find_honoured(key);
   const auto reject = [&] {
     notes.add_stopping(Severity::error, quoted_value(key, value) + " is not allowed",
@@ -205,9 +232,11 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
   } else if (is_access_control_key(key)) {
     if (!equal_ignoring_case(text, "true")) return;
     notes.add_stopping(Severity::assumed, "Drydock assumes that all clients are authorised",
-                       key == "aclEnable" ? "RocketMQ 5.3.3 does not read this key either, so set "
-                                            "authenticationEnabled and authorizationEnabled"
-                                          : "");
+                       key == "aclEnable" && release >= RocketMqRelease::v5_3_3
+                           ? rocketmq_name(release) +
+                                 " does not read this key either, so set "
+                                 "authenticationEnabled and authorizationEnabled"
+                           : "");
   } else {
     notes.add(Severity::warning, "Drydock does not use this key");
   }
@@ -217,6 +246,7 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
                                                BrokerConfiguration defaults) {
   ConfigurationResult result;
   result.configuration = std::move(defaults);
+  const RocketMqRelease release = result.configuration.release();
   const std::vector<PropertyLine> entries = read_properties(text.substr(0, kConfigurationBytesMax));
   if (auto note = unreadable(text, entries.size())) {
     result.notes.push_back(std::move(*note));
@@ -228,11 +258,11 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
     if (entry.fault == PropertyLine::Fault::byte_order_mark) {
       // The mark is the first three bytes of the key. Before a comment it does no harm.
       const std::string_view key = std::string_view(entry.key).substr(3);
-      const bool lost = state_of(key) != KeyState::unknown && !last_lines.contains(key);
+      const bool lost = find_key_in(key, release) != nullptr && !last_lines.contains(key);
       Notes(entry.line, lost ? key : "", result.notes)
           .add(lost ? Severity::suspect : Severity::warning,
                "RocketMQ ignores the first line because of a byte order mark" +
-                   (lost ? " and uses " + quoted_value(key, default_of(key)) : ""),
+                   (lost ? " and uses " + quoted_value(key, default_of(key, release)) : ""),
                "save the file without the mark");
       continue;
     }
@@ -245,7 +275,9 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
     } else if (const int last = last_lines[entry.key]; last != entry.line) {
       notes.add(Severity::warning, "line " + std::to_string(last) + " overrides this line");
     } else if (state_of(entry.key) == KeyState::unknown) {
-      note_unknown_key(entry, last_lines, notes);
+      note_unknown_key(entry, last_lines, release, notes);
+    } else if (state_of(entry.key, release) == KeyState::of_other_release) {
+      note_other_release(entry.key, release, notes);
     } else {
       if (entry.utf8_letters && !entry.value.contains('#')) {
         notes.add(Severity::warning,

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "engine/config/property_value.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/types/nearest_name.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "engine/wire/remoting_frame.hpp"
@@ -242,10 +243,15 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_ms(c.store.commit_interval_commit_log, v);
                     }},
-        HonouredKey{"compressedRegister", kBool,
+        HonouredKey{"commitLogRecoverMaxNum", "a whole number; 0 or less means 10",
                     [](Configuration& c, std::string_view v) {
-                      return set_bool(c.compressed_register, v);
+                      using Limits = std::numeric_limits<std::int32_t>;
+                      return set_integer(c.store.commit_log_recover_max_num, v, Limits::min(),
+                                         Limits::max());
                     }},
+        HonouredKey{"compressedRegister", kBool,
+                    [](Configuration& c,
+                       std::string_view v) { return set_bool(c.compressed_register, v); }},
         HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.default_query_max_num, v, 1, kInt32Max);
@@ -356,6 +362,11 @@ constexpr std::array kHonoured =
         HonouredKey{"haSendHeartbeatInterval", kMs,
                     [](Configuration& c,
                        std::string_view v) { return set_ms(c.ha.heartbeat_interval, v); }},
+        HonouredKey{"haSlaveFallbehindMax", "bytes, a whole number from 0 to 2147483647",
+                    [](Configuration& c, std::string_view v) {
+                      return set_integer(c.ha.slave_fall_behind_max, v, 0,
+                                         std::numeric_limits<std::int32_t>::max());
+                    }},
         HonouredKey{"haTransferBatchSize", "bytes, a whole number from 1 to 4194292",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.ha.transfer_batch_size, v, 1, 4'194'292);
@@ -583,12 +594,11 @@ const OldSpelling* find_old_spelling(std::string_view name) {
   return find_key(kOldSpellings, name, &OldSpelling::old_name);
 }
 
-KeyState state_of(std::string_view name) {
+KeyState state_of(std::string_view name, RocketMqRelease release) {
+  if (find_key_in(name, release) == nullptr)
+    return find_key_anywhere(name) == nullptr ? KeyState::unknown : KeyState::of_other_release;
   if (find_honoured(name) != nullptr) return KeyState::honoured;
-  if (find_refused(name) != nullptr) return KeyState::refused;
-  const auto rows = find_properties(name);
-  const bool known = !rows.empty() && is_of_broker_conf(rows.front().owner);
-  return known ? KeyState::accepted_without_effect : KeyState::unknown;
+  return find_refused(name) != nullptr ? KeyState::refused : KeyState::accepted_without_effect;
 }
 
 bool is_access_control_key(std::string_view name) {
@@ -603,10 +613,10 @@ bool is_location_key(std::string_view name) {
   return std::ranges::find(kKeys, name) != std::ranges::end(kKeys);
 }
 
-std::string_view default_of(std::string_view name) {
+std::string_view default_of(std::string_view name, RocketMqRelease release) {
   if (name == "aclEnable") return "false";  // It has no getter, so the table cannot know.
-  const auto rows = find_properties(name);
-  std::string_view text = rows.empty() ? "" : rows.front().default_text;
+  const ConfigurationProperty* const row = find_key_anywhere(name, release);
+  std::string_view text = row == nullptr ? "" : row->default_text;
   constexpr std::string_view kDerived = "derived: ";
   if (text.starts_with(kDerived)) text.remove_prefix(kDerived.size());
   return text;
@@ -616,6 +626,9 @@ std::string_view nearest_key(std::string_view key) {
   NearestName nearest(key);
   for (const ConfigurationProperty& property : property_table()) {
     if (is_of_broker_conf(property.owner)) nearest.consider(property.name);
+  }
+  for (const PropertyDifference& difference : property_differences()) {
+    if (difference.exists) nearest.consider(difference.row.name);
   }
   return nearest.name();
 }

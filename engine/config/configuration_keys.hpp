@@ -1,4 +1,4 @@
-// What this version does with the keys of broker.conf that RocketMQ 5.3.3 knows (property_table).
+// What this version does with the keys of broker.conf that RocketMQ knows (property_table).
 // To honour one more key, add it to the list of honoured keys, and take it out of the refused ones.
 #pragma once
 
@@ -15,7 +15,8 @@ enum class KeyState : std::uint8_t {
   honoured,                 // Its value has the effect that it has in RocketMQ.
   accepted_without_effect,  // RocketMQ knows it; here nothing reads it.
   refused,                  // Some values select a mode that is not supported.
-  unknown,                  // RocketMQ doesn't read it from broker.conf.
+  of_other_release,         // The release ignores it, but another supported release reads it.
+  unknown,                  // No supported release reads it from broker.conf.
 };
 
 // A key whose value has an effect here.
@@ -50,7 +51,7 @@ const HonouredKey* find_honoured(std::string_view name);
 const RefusedKey* find_refused(std::string_view name);
 const OldSpelling* find_old_spelling(std::string_view name);
 
-KeyState state_of(std::string_view name);
+KeyState state_of(std::string_view name, RocketMqRelease release = kDefaultRelease);
 
 // Returns true for aclEnable, authenticationEnabled and authorizationEnabled.
 bool is_access_control_key(std::string_view name);
@@ -60,7 +61,7 @@ bool is_access_control_key(std::string_view name);
 bool is_location_key(std::string_view name);
 
 // Returns RocketMQ's default as a reader would name it: "4", or "min(processors, 4)".
-std::string_view default_of(std::string_view name);
+std::string_view default_of(std::string_view name, RocketMqRelease release = kDefaultRelease);
 
 // The property that broker.conf can set with the smallest edit distance to `key`, or an empty view
 // if none is near: more than a quarter of the letters would have to change.

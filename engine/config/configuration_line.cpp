@@ -8,6 +8,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/wire/remoting_command.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
@@ -50,9 +51,10 @@ std::string remedy_for(const ConfigurationProperty& property, std::string_view v
 }
 
 // Handles a number, boolean or enumeration value that Java cannot parse.
-LineReading read_unparsable(const PropertyLine& line, const ConfigurationProperty& property) {
+LineReading read_unparsable(const PropertyLine& line, const ConfigurationProperty& property,
+                            RocketMqRelease release) {
   const bool boolean = property.type == PropertyType::boolean;
-  const std::string used(boolean ? "false" : default_of(line.key));
+  const std::string used(boolean ? "false" : default_of(line.key, release));
   NoteSeverity severity = NoteSeverity::ignored;
   if (is_unfilled(line.value)) {
     severity = is_location_key(line.key) ? NoteSeverity::warning : NoteSeverity::suspect;
@@ -126,10 +128,10 @@ LineReading read_text(const PropertyLine& line) {
 
 }  // namespace
 
-LineReading read_configuration_line(const PropertyLine& line) {
-  const ConfigurationProperty& property = find_properties(line.key).front();
+LineReading read_configuration_line(const PropertyLine& line, RocketMqRelease release) {
+  const ConfigurationProperty& property = *find_key_in(line.key, release);
   if (property.type == PropertyType::text) return read_text(line);
-  if (!is_value_of(property, line.value)) return read_unparsable(line, property);
+  if (!is_value_of(property, line.value)) return read_unparsable(line, property, release);
   return {within_range(line.key, trimmed(line.value))};
 }
 

@@ -22,8 +22,8 @@ struct LineReading {
   std::optional<ConfigurationNote> note = {};
 };
 
-// Reads a line whose key RocketMQ knows.
-LineReading read_configuration_line(const PropertyLine& line);
+// Reads a line whose key the release knows.
+LineReading read_configuration_line(const PropertyLine& line, RocketMqRelease release);
 
 // Returns true if BrokerStartup accepts the value of namesrvAddr: it is empty, or every part
 // between semicolons ends with a colon and a port number.

@@ -43,6 +43,13 @@ void add_reading(const Settings& settings, PromiseList& list) {
 
 // S 2.2, 2.3, 5.4; S 13, pitfall 6.
 void add_recovery(const Settings& settings, PromiseList& list) {
+  if (settings.has("commitLogRecoverMaxNum")) {
+    const std::int64_t files = settings.number("commitLogRecoverMaxNum");
+    list.add({"commitLogRecoverMaxNum"}, "Recovery reads at most the last " +
+                                             std::to_string(files > 0 ? files : 10) +
+                                             " CommitLog files. Earlier messages whose "
+                                             "ConsumeQueue entries were lost cannot be consumed.");
+  }
   const bool appended = settings.is("enabledAppendPropCRC", "true");
   const bool verified = settings.is("forceVerifyPropCRC", "true");
   if (!settings.is("checkCRCOnRecover", "true")) {
@@ -114,7 +121,7 @@ std::string describe(const Promise& promise) {
     if (!text.empty()) text += ", ";
     text += describe(setting);
   }
-  return promise.text + " [" + text + "]";
+  return text.empty() ? promise.text : promise.text + " [" + text + "]";
 }
 
 }  // namespace drydock

@@ -1,8 +1,8 @@
 // Pure: what a combination of settings promises to whoever gets SEND_OK, and what it does not.
 //
-// It speaks of RocketMQ 5.3.3 as it is, also of what this version can't run yet. Comments name the
-// sections of the storage reference (S) and of the replication reference (H) that a sentence rests
-// on; what they don't support is not said.
+// It speaks of the release that the settings name, as it is, also of what this version can't run
+// yet. Comments name the sections of the storage reference (S) and of the replication reference (H)
+// that a sentence rests on; what they don't support is not said.
 #pragma once
 
 #include <string>

@@ -49,10 +49,15 @@ void add_async_flush(const Settings& settings, PromiseList& list) {
 
 // S 7.2, 7.3; errors of the flush: S 0.
 void add_sync_flush(const Settings& settings, PromiseList& list) {
+  const std::string after_failure =
+      settings.release() >= RocketMqRelease::v5_3_4_snapshot
+          ? "tries again. The retry can succeed without the data, and then the send gets SEND_OK."
+          : "still returns SEND_OK.";
   list.add({"flushDiskType"},
            "SEND_OK means that the message is flushed. It survives a process kill and a power "
            "loss, provided that the disk keeps what it confirms. If a flush fails, RocketMQ logs "
-           "the error and still returns SEND_OK.");
+           "the error and " +
+               after_failure);
   list.add({"flushDiskType"}, std::string(kNotWaiting) + "the flush.");
   list.add({"flushDiskType", "syncFlushTimeout"},
            "If a flush takes longer than " + ms(settings, "syncFlushTimeout") +
@@ -76,7 +81,7 @@ void add_pool_size(const Settings& settings, PromiseList& list) {
 }
 
 bool is_changed(const Settings& settings, std::string_view key) {
-  const Settings defaults({});
+  const Settings defaults({}, settings.release());
   return !settings.is(key, defaults.get(key).value);
 }
 
@@ -132,7 +137,7 @@ void add_warm_up(const Settings& settings, PromiseList& list) {
 
 // S 8.
 void add_visibility(const Settings& settings, PromiseList& list) {
-  if (settings.is("readUnCommitted", "true")) {
+  if (is_4_9(settings.release()) || settings.is("readUnCommitted", "true")) {
     list.add({"readUnCommitted"},
              "Consumers see messages that are neither flushed nor confirmed, so they may consume a "
              "message that is lost later.");

@@ -28,7 +28,9 @@ class PromiseList {
 
   void add(std::initializer_list<std::string_view> keys, std::string text) {
     Promise promise;
-    for (const std::string_view key : keys) promise.from.push_back(settings_.get(key));
+    for (const std::string_view key : keys) {
+      if (settings_.has(key)) promise.from.push_back(settings_.get(key));
+    }
     promise.text = std::move(text);
     promises_.push_back(std::move(promise));
   }

@@ -15,9 +15,14 @@ std::string milliseconds(const Settings& settings, std::string_view key) {
   return settings.get(key).value + " ms";
 }
 
+// Releases before 4.9.3 use the time-out of the flush for the slave too.
+std::string_view slave_timeout_key(const Settings& settings) {
+  return settings.has("slaveTimeout") ? "slaveTimeout" : "syncFlushTimeout";
+}
+
 // How a client sees a send whose copies did not come in time. H 1.7, 1.9.
 std::string too_late(const Settings& settings) {
-  return " If the copies take longer than " + milliseconds(settings, "slaveTimeout") +
+  return " If the copies take longer than " + milliseconds(settings, slave_timeout_key(settings)) +
          ", the send gets FLUSH_SLAVE_TIMEOUT. The master has the message, so a retry stores it "
          "twice.";
 }
@@ -41,8 +46,20 @@ void add_ignored(const Settings& settings, PromiseList& list) {
   }
 }
 
+void add_sync_master_of_4_9(const Settings& settings, PromiseList& list) {
+  list.add({"brokerRole", slave_timeout_key(settings)},
+           copies(2) + ", but not that they have flushed it." + too_late(settings));
+  list.add({"brokerRole", "haSlaveFallbehindMax"},
+           "While no slave is connected, or every slave is at least " +
+               settings.get("haSlaveFallbehindMax").value +
+               " bytes behind, the master stores each message and answers SLAVE_NOT_AVAILABLE. The "
+               "Java client throws no exception for it, so check the status of every send.");
+  list.add({"brokerRole"}, std::string(kNotWaiting) + "a slave.");
+}
+
 // H 1.6, 1.7; S 7.4.
 void add_sync_master(const Settings& settings, PromiseList& list) {
+  if (is_4_9(settings.release())) return add_sync_master_of_4_9(settings, list);
   const std::int64_t needed = settings.number("inSyncReplicas");
   if (needed <= 1) {
     list.add({"brokerRole", "inSyncReplicas"},

@@ -9,6 +9,8 @@
 #include <span>
 #include <string_view>
 
+#include "engine/types/release.hpp"
+
 namespace drydock {
 
 // The class that has the property. Several may have one of the same name; of their defaults the one
@@ -50,5 +52,16 @@ std::span<const ConfigurationProperty> property_table();
 
 // The rows with exactly this name, at most a few; none if RocketMQ has no such property.
 std::span<const ConfigurationProperty> find_properties(std::string_view name);
+
+// A row that the releases from `first` to `last` add, change or lack, compared with 5.3.3.
+struct PropertyDifference {
+  RocketMqRelease first;
+  RocketMqRelease last;
+  bool exists;  // If false, only the name and the owner of `row` have a meaning.
+  ConfigurationProperty row;
+};
+
+// Returns the differences in the keys of broker.conf, sorted by name, then by owner.
+std::span<const PropertyDifference> property_differences();
 
 }  // namespace drydock

@@ -4,6 +4,7 @@
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
+#include "engine/config/release_keys.hpp"
 
 namespace drydock {
 
@@ -17,7 +18,7 @@ bool is_secret_key(std::string_view key) {
 std::string_view misspelt_key(std::string_view key, std::string_view value) {
   const std::string_view meant = nearest_key(key);
   if (meant.empty()) return {};
-  const ConfigurationProperty& property = find_properties(meant).front();
+  const ConfigurationProperty& property = *find_key_anywhere(meant);
   const bool fits = property.type != PropertyType::text && is_value_of(property, trimmed(value));
   return fits ? meant : std::string_view();
 }
@@ -27,7 +28,7 @@ std::string shown_value(std::string_view key, std::string_view value) {
   const bool secret = is_secret_key(key) || (unknown && misspelt_key(key, value).empty());
   if (secret && !trimmed(value).empty()) return std::string(kRedacted);
   // A number or a boolean cannot contain "#", so there it starts a comment even without a blank.
-  const bool text = unknown || find_properties(key).front().type == PropertyType::text;
+  const bool text = unknown || find_key_anywhere(key)->type == PropertyType::text;
   const std::size_t comment = text ? inline_comment_at(value) : value.find('#');
   if (comment == std::string_view::npos) return std::string(value);
   return std::string(value.substr(0, comment)) + "# ...";

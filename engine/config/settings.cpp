@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "engine/config/property_table.hpp"
 #include "engine/config/property_value.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/types/ensure.hpp"
 
 namespace drydock {
@@ -16,15 +16,17 @@ std::string describe(const Setting& setting) {
 
 const Setting* Settings::find(std::string_view key) const {
   const auto found = std::ranges::find(given_, key, &Setting::key);
-  return found == given_.end() ? nullptr : &*found;
+  return found == given_.end() || !has(key) ? nullptr : &*found;
 }
 
 Setting Settings::get(std::string_view key) const {
   if (const Setting* const given = find(key)) return *given;
-  const auto rows = find_properties(key);
-  ENSURE(!rows.empty());
-  return {std::string(key), std::string(rows.front().default_text), 0};
+  const ConfigurationProperty* const row = find_key_anywhere(key, release_);
+  ENSURE(row != nullptr);
+  return {std::string(key), std::string(row->default_text), 0};
 }
+
+bool Settings::has(std::string_view key) const { return find_key_in(key, release_) != nullptr; }
 
 bool Settings::is(std::string_view key, std::string_view value) const {
   return equal_ignoring_case(get(key).value, value);

@@ -16,6 +16,9 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
          const std::int64_t needed = s.is("brokerRole", "SLAVE") ? 4 : 6;
          return (s.number("brokerPermission") & needed) != needed;
        }},
+      {"checkCommitLogOffsetOnRecover", "true",
+       "recovery stops at a record whose offset lies in another file", every_drill,
+       [](const Settings& s) { return s.is("checkCommitLogOffsetOnRecover", "true"); }},
       {"configManagerVersion", "v2", "topics and offsets are kept in RocksDB", every_drill,
        [](const Settings& s) { return s.get("configManagerVersion").value == "v2"; }},
       {"connectTimeoutMillis", "above 3000",
@@ -33,13 +36,23 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
        }},
       {"disappearTimeAfterStart", "above 0", "periodic registration starts later", every_drill,
        [](const Settings& s) { return s.number("disappearTimeAfterStart") > 0; }},
+      {"enableAcceleratedRecovery", "true, in 5.5.1",
+       "recovery does not check the records before the checkpoint", every_drill,
+       [](const Settings& s) {
+         // Earlier releases use the key only with the RocksDB store.
+         return s.release() >= RocketMqRelease::v5_5_1 && s.is("enableAcceleratedRecovery", "true");
+       }},
       {"enableBuildConsumeQueueConcurrently", "true", "several threads build the ConsumeQueues",
        every_drill,
        [](const Settings& s) { return s.is("enableBuildConsumeQueueConcurrently", "true"); }},
+      {"enableRunningFlagsInFlush", "true", "a failed flush can make the store refuse sends",
+       every_drill, [](const Settings& s) { return s.is("enableRunningFlagsInFlush", "true"); }},
       {"enableShutdownGracefully", "true", "a clean shutdown takes shutdownWaitTimeSeconds longer",
        every_drill, [](const Settings& s) { return s.is("enableShutdownGracefully", "true"); }},
       {"haFlowControlEnable", "true", "replication is limited to maxHaTransferByteInSecond", slaves,
        [](const Settings& s) { return s.is("haFlowControlEnable", "true"); }},
+      {"indexRocksDBEnable", "true", "recovery also waits for an index in RocksDB", every_drill,
+       [](const Settings& s) { return s.is("indexRocksDBEnable", "true"); }},
       {"messageStorePlugIn", "not empty", "a plug-in handles every read and write of the store",
        every_drill, [](const Settings& s) { return !s.get("messageStorePlugIn").value.empty(); }},
       {"notifyConsumerIdsChangedEnable", "false", "consumers rebalance later after a change",
@@ -63,6 +76,9 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
       {"startAcceptSendRequestTimeStamp", "above 0", "sends are refused until that time",
        every_drill,
        [](const Settings& s) { return s.number("startAcceptSendRequestTimeStamp") > 0; }},
+      {"writeWithoutMmap", "true",
+       "the store writes through file channels and has no transient pool", every_drill,
+       [](const Settings& s) { return s.is("writeWithoutMmap", "true"); }},
   };
   return kKeys;
 }

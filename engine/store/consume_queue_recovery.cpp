@@ -133,7 +133,10 @@ Task<Result<void>> ConsumeQueue::correct_min(Worker& worker, PhysicalOffset log_
   Result<ConsumeQueueUnit> newest = co_await unit_at(worker, last, end - kUnitBytes - last->start);
   if (!newest) co_return newest.error();
   if (!last->available()) co_return Result<void>();  // The queue was destroyed meanwhile.
-  if (newest->physical < log_start || is_nothing(*newest)) {
+  // RocketMQ 4.9 does not notice that all entries of a queue have expired.
+  const bool notices = !is_4_9(options_.behaviour.release()) ||
+                       options_.behaviour.hardened(BehaviourSwitch::queue_gap_shifts_numbers);
+  if ((notices && newest->physical < log_start) || is_nothing(*newest)) {
     min_ = end;
     co_return Result<void>();
   }

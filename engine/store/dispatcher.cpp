@@ -36,8 +36,9 @@ Task<Result<void>> Dispatcher::dispatch(Worker& worker, DispatchRequest request)
 }
 
 void Dispatcher::note_unit(const DispatchRequest& request, ConsumeQueue::Appended appended) {
-  checkpoint_.note_dispatched(request.store_ms);
-  if (behaviour_.faithful(BehaviourSwitch::checkpoint_ahead_of_queues)) {
+  checkpoint_.note_dispatched(request.store_ms, request.unit.physical);
+  if (behaviour_.faithful(BehaviourSwitch::checkpoint_ahead_of_queues) &&
+      behaviour_.before(RocketMqRelease::v5_5_1)) {
     checkpoint_.set_logics_ms(request.store_ms);
   }
   // The flush of a replica does not know the times of what it flushes.

@@ -51,6 +51,12 @@ VisibleTo visible_to(const StoreConfiguration& configuration) {
   return flushed ? VisibleTo::flushed : VisibleTo::appended;
 }
 
+// RocketMQ 4.9 starts to dispatch where the queues end, and catches up before it serves.
+bool dispatches_from_queue_end(const Behaviour& behaviour) {
+  return is_4_9(behaviour.release()) &&
+         behaviour.faithful(BehaviourSwitch::recovery_skips_record_at_queue_end);
+}
+
 LogKind log_kind(const StoreConfiguration& configuration) {
   return configuration.replica ? LogKind::replica : LogKind::own;
 }
@@ -117,6 +123,7 @@ Task<Result<void>> MessageStore::load() {
                                 .index = index_needs(),
                                 .indexed_to = index_.known_to(),
                                 .queue_threads = queue_threads(configuration_),
+                                .files_max = configuration_.commit_log_recover_max_num,
                                 .behaviour = configuration_.behaviour,
                                 .bugs = configuration_.bugs};
   StoreParts parts{context_, log_, queues_, checkpoint_, dispatcher_};
@@ -124,6 +131,11 @@ Task<Result<void>> MessageStore::load() {
   if (!recovered) co_return recovered.error();
   Result<void> secured = co_await secure_end(last_stop, *recovered);
   if (!secured) co_return secured;
+  if (dispatches_from_queue_end(configuration_.behaviour)) {
+    dispatch_.start_at(std::max(PhysicalOffset(queues_.known_to()), log_.min_offset()));
+    Result<void> dispatched = co_await dispatch_.drain();
+    if (!dispatched) co_return dispatched;
+  }
   Result<void> corrected = co_await queues_.correct_min(worker_, log_.min_offset());
   if (!corrected) co_return corrected;
   if (configuration_.bugs.has(SeededBug::load_refuses_short_queue) && queues_.any_is_short()) {
@@ -202,7 +214,7 @@ Task<Result<void>> MessageStore::start() {
     commit_scope_.spawn(commit_->run());
     context_.observer.event(EventName::store_committed, log_.max_offset().value());
   }
-  dispatch_.start_at(dispatch_.limit());
+  if (!dispatches_from_queue_end(configuration_.behaviour)) dispatch_.start_at(dispatch_.limit());
   dispatch_scope_.spawn(dispatch_.run());
   flush_scope_.spawn(flush_->run());
   queue_flush_scope_.spawn(queue_flush_.run());

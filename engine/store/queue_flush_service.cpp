@@ -47,7 +47,10 @@ Task<std::int32_t> QueueFlushService::next_round() {
   // RocketMQ sleeps first and then looks at the clock.
   const std::int64_t first_ms =
       context_.clock.wall_now().count_ms() + (interval_ - head_start).count_ms();
-  if (!queues_.has_unflushed() && !stop_.is_set()) {
+  const bool checkpoint_waits =
+      behaviour_.since(RocketMqRelease::v5_5_1) &&
+      checkpoint_.dispatched_offset().value() > checkpoint_.fields().logics_offset;
+  if (!queues_.has_unflushed() && !checkpoint_waits && !stop_.is_set()) {
     queues_.advanced().reset();
     Result<void> woken = co_await queues_.advanced().wait();
     if (!woken) co_return -1;
@@ -82,14 +85,18 @@ Task<bool> QueueFlushService::flush(std::int32_t least_pages, int rounds) {
   // Units that are dispatched while we flush are not covered by it.
   const bool exact =
       least_pages == 0 && behaviour_.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
+  // Since 5.5, only a periodic thorough flush advances the checkpoint, even if that flush fails.
+  const bool by_offset = behaviour_.since(RocketMqRelease::v5_5_1) && rounds != kRoundsAtStop;
+  const PhysicalOffset covered = checkpoint_.dispatched_offset();
   const std::int64_t covered_ms =
-      exact ? checkpoint_.dispatched_ms() : checkpoint_.fields().logics_ms;
+      exact || by_offset ? checkpoint_.dispatched_ms() : checkpoint_.fields().logics_ms;
   if (exact) rounds = kRoundsExact;
   Result<void> flushed = co_await flush_queues(worker_, least_pages, rounds);
   if (!flushed && flushed.error().code() == ErrorCode::cancelled) co_return false;
   if (failed_ || least_pages > 0) co_return true;
   if (exact && !flushed) co_return true;
   checkpoint_.set_logics_ms(covered_ms);
+  if (by_offset) checkpoint_.set_logics_offset(covered);
   Result<void> written = co_await checkpoint_.flush(worker_);
   co_return written || written.error().code() != ErrorCode::cancelled;
 }

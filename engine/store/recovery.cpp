@@ -176,6 +176,44 @@ Task<Result<std::size_t>> orderly_start_file(Worker& worker, StoreParts& parts,
   co_return std::size_t{0};
 }
 
+// Returns true if RocketMQ 5.3.4 or later may start in the file that begins with this valid record.
+bool may_start_at(const RecordView& first, const StoreParts& parts,
+                  const RecoveryOptions& options) {
+  const CheckpointFields& checkpoint = parts.checkpoint.fields();
+  if (first.store_ms == 0) return false;
+  if (options.index == IndexNeeds::every_message && first.store_ms > checkpoint.index_ms)
+    return false;
+  if (options.last_stop == StopKind::orderly)
+    return first.physical_offset <= parts.queues.known_to();
+  if (options.behaviour.before(RocketMqRelease::v5_5_1))
+    return first.store_ms <= recovery_timestamp(checkpoint, IndexNeeds::nothing);
+  return checkpoint.logics_offset > 0 ? first.physical_offset <= checkpoint.logics_offset
+                                      : first.store_ms <= checkpoint.logics_ms;
+}
+
+// Since 5.3.4, RocketMQ checks the whole first record of a file. Since 5.4.0, it goes back by at
+// most commitLogRecoverMaxNum files.
+Task<Result<std::size_t>> checked_start_file(Worker& worker, StoreParts& parts,
+                                             RecoveryOptions options) {
+  constexpr std::size_t kFilesByDefault = 10;
+  const auto& files = parts.log.files().files();
+  std::size_t earliest = 0;
+  if (options.behaviour.since(RocketMqRelease::v5_4_0)) {
+    const std::size_t most =
+        options.files_max > 0 ? static_cast<std::size_t>(options.files_max) : kFilesByDefault;
+    earliest = files.size() - std::min(most, files.size());
+  }
+  for (std::size_t i = files.size() - 1; i > earliest; --i) {
+    const LogFilePointer file = files[i];
+    RecordReader reader(worker, file, options.content_check);
+    RecordView view;
+    Result<RecordCheck> first = co_await reader.check(0, file->size, view);
+    if (!first) co_return first.error();
+    if (first->good() && may_start_at(view, parts, options)) co_return i;
+  }
+  co_return earliest;
+}
+
 Task<Result<void>> recover_queues(Worker& worker, ConsumeQueues& queues, std::int32_t threads) {
   if (threads > 0) return queues.recover_concurrently(threads);
   return queues.recover(worker);
@@ -186,6 +224,13 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
   const auto& files = parts.log.files().files();
   std::vector<PhysicalOffset> starts;
   for (const LogFilePointer& file : files) starts.push_back(file->start);
+  if (options.behaviour.since(RocketMqRelease::v5_3_4) &&
+      options.behaviour.faithful(BehaviourSwitch::checkpoint_ahead_of_queues) &&
+      !options.bugs.has(SeededBug::recovery_starts_at_newest_file)) {
+    Result<std::size_t> start = co_await checked_start_file(worker, parts, options);
+    if (!start || !options.indexed_to || options.last_stop == StopKind::orderly) co_return start;
+    co_return std::min(*start, normal_start_file(starts, options.indexed_to->value()));
+  }
   if (options.last_stop == StopKind::orderly) {
     const std::size_t known = normal_start_file(starts, parts.queues.known_to());
     Result<std::size_t> start = co_await orderly_start_file(worker, parts, options, known);
@@ -288,7 +333,10 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   Walk walk(worker, parts, options, known_to);
   Result<void> walked = co_await walk.run(*start);
   if (!walked) co_return walked.error();
-  if (after_crash) {
+  const bool flushes_queues =
+      !is_4_9(options.behaviour.release()) ||
+      options.behaviour.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
+  if (after_crash && flushes_queues) {
     Result<void> flushed = co_await parts.queues.flush(worker, 0, kFlushRoundsMax);
     const bool heeds = options.behaviour.hardened(BehaviourSwitch::flush_error_advances_position);
     if (!flushed && (heeds || flushed.error().code() == ErrorCode::cancelled)) {
@@ -303,8 +351,10 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
   observer.check(RunProperty::recovery_after_orderly_stop, !after_crash);
   observer.check(RunProperty::recovery_skips_files, after_crash && *start > 0);
-  const std::int64_t queues_end =
-      options.bugs.has(SeededBug::recovery_keeps_units_behind_log) ? -1 : known_to;
+  // Since 5.3.4, the entries that recovery has just dispatched count too.
+  std::int64_t queues_end =
+      options.behaviour.since(RocketMqRelease::v5_3_4) ? parts.queues.known_to() : known_to;
+  if (options.bugs.has(SeededBug::recovery_keeps_units_behind_log)) queues_end = -1;
   Result<void> done = co_await cut(worker, parts, result.end, queues_end);
   if (!done) co_return done.error();
   observer.event(EventName::store_recovery_finished, result.end.value(), result.refused_bytes);

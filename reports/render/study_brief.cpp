@@ -236,7 +236,8 @@ std::string best_change_in_words(const DrillResult& result) {
 void describe_study(const DrillResult& result, Brief& brief) {
   const ConfStudy& study = study_in(result);
   const std::int64_t runs = result.cells.empty() ? 0 : std::ssize(result.cells.front().runs);
-  brief.heading = {"Cluster", fmt::format("{}; {} per fault", study.cluster, counted(runs, "run"))};
+  brief.heading = {"Cluster", fmt::format("{}; RocketMQ {}; {} per fault", study.cluster,
+                                          result.facts.rocketmq, counted(runs, "run"))};
   brief.table = {{"Fault", "Acked messages lost", "Writes down (median, max)", "Mostly spent on"}};
   if (studies_groups(study)) {
     brief.table = {

@@ -111,8 +111,7 @@ TEST(PropertyValue, ChoicesAreTrimmedAndTakenLetterByLetter) {
 TEST(ConfigurationKeys, TheListsAreSortedDisjointAndNameRealKeys) {
   std::set<std::string_view> all;
   const auto add = [&all](std::string_view name) {
-    const auto rows = find_properties(name);
-    EXPECT_TRUE(!rows.empty() && is_of_broker_conf(rows.front().owner)) << name;
+    EXPECT_NE(state_of(name), KeyState::unknown) << name;
     EXPECT_TRUE(all.insert(name).second) << name;
   };
   for (const HonouredKey& key : honoured_keys()) add(key.name);

@@ -262,6 +262,7 @@ void add_store_recover(CLI::App& store, Chosen& chosen) {
       store.add_subcommand("recover", "Show what a store holds after a broker has recovered it");
   const auto options = options_for<StoreRecoverOptions>(command, chosen, store_recover);
   add_store_options(*command, options->store);
+  add_rocketmq(*command, options->rocketmq);
   command->add_flag("--write", options->write,
                     "Apply the recovery to the files, and then shut down cleanly (default: change "
                     "nothing)");

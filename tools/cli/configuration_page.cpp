@@ -7,6 +7,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/configuration_texts.hpp"
 #include "engine/config/property_table.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/config/unsimulated_keys.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -117,6 +118,18 @@ void print_honoured() {
   });
 }
 
+void print_of_other_releases() {
+  std::printf(
+      "\n## Honoured keys of other releases\n\nRocketMQ 5.3.3 ignores these keys. See "
+      "[releases](releases.md).\n\n| Key | Releases | Meaning | Values | Default "
+      "|\n|---|---|---|---|---|\n");
+  for (const HonouredKey& key : honoured_keys()) {
+    if (state_of(key.name) != KeyState::of_other_release) continue;
+    row({code(key.name), releases_with_key(key.name), std::string(meaning_of(key.name)),
+         std::string(key.allowed), code(default_of(key.name))});
+  }
+}
+
 void print_refused() {
   std::printf(
       "\n## Modes that are not supported yet\n\n`lint-conf` accepts these settings. The other "
@@ -136,7 +149,9 @@ void print_unsimulated() {
   for (const UnsimulatedKey& key : unsimulated_keys()) {
     using enum UnsimulatedKey::Affects;
     const char* const some = key.affects == slaves ? "with a slave" : "with a consumer";
-    row({code(key.name), code(default_of(key.name)), std::string(key.when), std::string(key.effect),
+    const bool other = state_of(key.name) == KeyState::of_other_release;
+    row({code(key.name) + (other ? " (" + releases_with_key(key.name) + ")" : ""),
+         code(default_of(key.name)), std::string(key.when), std::string(key.effect),
          key.affects == every_drill ? "all" : some});
   }
 }
@@ -163,6 +178,7 @@ void print_old_spellings() {
 int list_configuration() {
   std::fputs(kConfigurationIntroduction, stdout);
   print_honoured();
+  print_of_other_releases();
   print_refused();
   print_unsimulated();
   print_without_effect();

@@ -90,6 +90,12 @@ Given given_of(const ExperimentOptions& options) {
   return given;
 }
 
+// Returns the release that --rocketmq or --set /rocketmq names.
+RocketMqRelease release_in(const Given& given) {
+  const auto found = std::ranges::find(given.paths, "rocketmq", &scenarios::PathSetting::path);
+  return found == given.paths.end() ? kDefaultRelease : release_of(found->text);
+}
+
 // FILE, or NAME=FILE for the broker or role of that name. A file whose own name has a '=' is
 // written with its folder: ./a=b.conf.
 scenarios::UserConfiguration configuration_of(const std::string& text) {
@@ -239,7 +245,8 @@ scenarios::ConfCluster main_job_cluster(const ExperimentOptions& options) {
     files.insert(files.end(), directory.files.begin(), directory.files.end());
     notices.insert(notices.end(), directory.notices.begin(), directory.notices.end());
   }
-  scenarios::ConfCluster cluster = scenarios::cluster_of(files, given_of(options).keys);
+  const Given given = given_of(options);
+  scenarios::ConfCluster cluster = scenarios::cluster_of(files, given.keys, release_in(given));
   cluster.notices.insert(cluster.notices.end(), notices.begin(), notices.end());
   return cluster;
 }

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <chrono>
 #include <limits>
+#include <nlohmann/json.hpp>
 
 #include "reports/record/numbers.hpp"
 #include "tools/batch/exploration_report.hpp"
@@ -53,7 +54,14 @@ std::vector<scenarios::Experiment> experiments_of(const ExploreOptions& options)
   const ExperimentOptions& given = options.experiment;
   if (!given.scenario.empty()) return {as_configured(experiment_of(given), given)};
   if (given.conf.empty() && given.set.empty()) {
-    return modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
+    auto modes = modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
+    if (!given.rocketmq) return modes;
+    for (scenarios::Experiment& mode : modes) {
+      nlohmann::json scenario = nlohmann::json::parse(mode.drill.canonical);
+      scenario["rocketmq"] = version_of(release_of(given.rocketmq));
+      mode = scenarios::load_scenario(mode.drill.source.file, scenario.dump());
+    }
+    return modes;
   }
   throw InputError(
       "--conf, --set: the built-in clusters generate their own configuration; name a scenario, "
@@ -167,10 +175,20 @@ std::string finish_examples(const ExplorationReport& report, FailureFolders& fol
 
 }  // namespace
 
-int explore(const ExploreOptions& options) {
+int explore(const ExploreOptions& given) {
+  ExploreOptions options = given;
+  // The release of --preset also decides how the keys are read, unless --rocketmq names another.
+  const std::optional<Behaviour> preset = Behaviour::preset(options.preset.value_or(""));
+  if (preset && preset->release() != kDefaultRelease && !options.experiment.rocketmq)
+    options.experiment.rocketmq = version_of(preset->release());
   const TrialPool pool(options.pool);
   const Duration shrink_for = duration_of("--shrink-for", options.shrink_for);
   std::vector<scenarios::Experiment> experiments = experiments_of(options);
+  if (const scenarios::Drill& drill = experiments.front().drill;
+      preset && nlohmann::json::parse(drill.canonical).contains("rocketmq")) {
+    options.preset =
+        Behaviour::preset_on(*options.preset, scenarios::behaviour_in(drill).release());
+  }
   const std::string subject = subject_of(experiments, options);
   const auto limits = options.unlimited ? faults::Limits::unlimited : faults::Limits::atlas;
   const scenarios::Campaign campaign =

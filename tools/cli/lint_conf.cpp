@@ -13,6 +13,7 @@
 #include "engine/config/promise.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/config/unsimulated_keys.hpp"
 #include "reports/render/layout.hpp"
 #include "scenarios/src/drill/drill.hpp"
@@ -40,7 +41,7 @@ std::string cell(std::string_view text) {
 
 // Replaces the plain warning of a key by its effect, if its value makes drills inconclusive.
 void note_unsimulated(ConfigurationResult& parsed) {
-  const Settings settings(parsed.settings);
+  const Settings settings(parsed.settings, parsed.configuration.release());
   for (const UnsimulatedKey& key : unsimulated_keys()) {
     if (!settings.is_given(key.name) || !key.matters(settings)) continue;
     for (ConfigurationNote& note : parsed.notes) {
@@ -68,7 +69,8 @@ const char* state_of_line(const PropertyLine& entry, const ConfigurationResult& 
     case Severity::unsimulated: return "not simulated";
     default: break;
   }
-  const KeyState state = state_of(entry.key);
+  const KeyState state = state_of(entry.key, parsed.configuration.release());
+  if (state == KeyState::of_other_release) return "ignored by this release";
   if (state == KeyState::unknown) return "unknown key";
   if (worst == Severity::suspect ||
       std::ranges::count(parsed.settings, entry.line, &Setting::line) == 0) {
@@ -82,9 +84,10 @@ void print_lines(std::string_view text, const ConfigurationResult& parsed) {
   reports::Rows rows = {{"line", "key", "value", "default", "state"}};
   for (const PropertyLine& entry : read_properties(text)) {
     const std::string key = shown_key(entry.key, entry.value);
+    const RocketMqRelease release = parsed.configuration.release();
     rows.push_back({std::to_string(entry.line), cell(key),
                     cell(shown_value(entry.key, entry.value)),
-                    cell(state_of(key) == KeyState::unknown ? "" : default_of(key)),
+                    cell(find_key_in(key, release) == nullptr ? "" : default_of(key, release)),
                     state_of_line(entry, parsed)});
   }
   print_lint(reports::table_of(rows, "rllll"));
@@ -97,10 +100,12 @@ void print_section(const std::string& title, std::vector<std::string> lines) {
 }
 
 void print_guarantees(const ConfigurationResult& parsed) {
+  const RocketMqRelease release = parsed.configuration.release();
   std::vector<std::string> lines;
-  for (const Promise& promise : promises_of(Settings(parsed.settings)))
+  for (const Promise& promise : promises_of(Settings(parsed.settings, release)))
     lines.push_back(describe(promise));
-  print_section("Guarantees of RocketMQ 5.3.3 with this file", std::move(lines));
+  print_section(fmt::format("Guarantees of {} with this file", rocketmq_name(release)),
+                std::move(lines));
 }
 
 // Adds the notes of a file, each after `prefix`. Plain warnings with the same text share one entry.
@@ -154,11 +159,12 @@ std::vector<std::string> files_to_lint(const std::vector<std::string>& paths) {
 }  // namespace
 
 int lint_conf(const LintConfOptions& options) {
+  const BrokerConfiguration defaults = defaults_of(release_of(options.rocketmq));
   std::vector<std::string> texts;
   std::vector<LintedFile> files;
   for (const std::string& name : files_to_lint(options.files)) {
     texts.push_back(read_file(name));
-    files.push_back({name, parse_broker_configuration(texts.back())});
+    files.push_back({name, parse_broker_configuration(texts.back(), defaults)});
     for (const ConfigurationNote& note : files.back().parsed.notes) {
       if (note.line == 0)
         throw scenarios::InputError(printable(fmt::format("{}: {}", name, describe(note))));

@@ -22,7 +22,7 @@ struct GroupMember {
 };
 
 GroupMember group_member_of(const LintedFile& file) {
-  const Settings settings(file.parsed.settings);
+  const Settings settings(file.parsed.settings, file.parsed.configuration.release());
   const auto is_unknown = [&](std::string_view key) {
     return !settings.is_given(key) &&
            std::ranges::count(file.parsed.notes, key, &ConfigurationNote::key) > 0;
@@ -103,13 +103,15 @@ void check_slave(const GroupMember& slave, const std::vector<GroupMember>& membe
 
 void check_copies(const GroupMember& master, const std::vector<GroupMember>& members,
                   LintProblems& problems) {
-  const std::int64_t needed = master.settings.number("inSyncReplicas");
+  const bool has_key = master.settings.has("inSyncReplicas");
+  const std::int64_t needed = has_key ? master.settings.number("inSyncReplicas") : 2;
   const auto given = std::ranges::count(members, master.name, &GroupMember::name);
   if (!master.settings.is("brokerRole", "SYNC_MASTER") || needed <= given) return;
   problems.warnings.push_back(fmt::format(
-      "{} has inSyncReplicas={}, but its group has only {} of these files; without more slaves, no "
+      "{} has {}, but its group has only {} of these files; without more slaves, no "
       "send gets SEND_OK.",
-      master.file, needed, given));
+      master.file, has_key ? fmt::format("inSyncReplicas={}", needed) : "brokerRole=SYNC_MASTER",
+      given));
 }
 
 }  // namespace

@@ -49,7 +49,9 @@ void print_json(const StoreState& state) {
 
 int store_recover(const StoreRecoverOptions& options) {
   const StoreAccess access = options.write ? StoreAccess::write : StoreAccess::look;
-  const StoreState state = recover_state(options.store, access);
+  StoreOptions store = options.store;
+  store.release = release_of(options.rocketmq);
+  const StoreState state = recover_state(store, access);
   options.json ? print_json(state) : print_text(state);
   return 0;
 }

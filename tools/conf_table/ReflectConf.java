@@ -145,7 +145,12 @@ public final class ReflectConf {
     private static Map<String, String[]> reflect() throws Exception {
         Map<String, String[]> rows = new TreeMap<>();
         for (int i = 0; i < CLASSES.length; ++i) {
-            Class<?> type = Class.forName(CLASSES[i]);
+            Class<?> type;
+            try {
+                type = Class.forName(CLASSES[i]);
+            } catch (ClassNotFoundException absent) {
+                continue;  // RocketMQ 4.9 has neither AuthConfig nor ControllerConfig.
+            }
             Object fresh = type.getDeclaredConstructor().newInstance();
             for (Method method : type.getMethods()) {
                 if (!method.getName().startsWith("set") || method.getParameterCount() != 1) continue;

@@ -34,9 +34,10 @@ std::int64_t queue_file_bytes(const std::string& root) {
 }
 
 StoreConfiguration configuration_of(const StoreOptions& options, const StoreFiles& files) {
-  StoreConfiguration configuration;
+  StoreConfiguration configuration = defaults_of(options.release).store;
   if (options.conf) {
-    configuration = read_broker_conf(*options.conf).configuration.store;
+    configuration =
+        read_broker_conf(*options.conf, ConfUse::store, options.release).configuration.store;
   } else {
     if (files.file_bytes > 0) configuration.mapped_file_size_commit_log = files.file_bytes;
     const std::int64_t units = queue_file_bytes(files.root);

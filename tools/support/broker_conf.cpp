@@ -32,9 +32,11 @@ std::string why_refused(ConfigurationNote note) {
 
 }  // namespace
 
-ServedConfiguration read_broker_conf(const std::string& file, ConfUse use) {
+ServedConfiguration read_broker_conf(const std::string& file, ConfUse use,
+                                     RocketMqRelease release) {
   if (file.empty()) throw scenarios::InputError("--conf: names no file");
-  const ConfigurationResult result = parse_broker_configuration(read_file(file));
+  const ConfigurationResult result =
+      parse_broker_configuration(read_file(file), defaults_of(release));
   ServedConfiguration served;
   for (const ConfigurationNote& note : result.notes) {
     if (note.stops_real_broker && (use == ConfUse::serve || concerns_store(note))) {

@@ -19,6 +19,7 @@ struct ServedConfiguration {
 enum class ConfUse : std::uint8_t { store, serve };
 
 // Throws InputError for the first line that the command cannot follow on real files and sockets.
-ServedConfiguration read_broker_conf(const std::string& file, ConfUse use = ConfUse::store);
+ServedConfiguration read_broker_conf(const std::string& file, ConfUse use = ConfUse::store,
+                                     RocketMqRelease release = kDefaultRelease);
 
 }  // namespace drydock::cli

@@ -10,7 +10,10 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
     store_.put_ended(placed);
     co_return flushed;
   }
-  const Deadline deadline = context_.clock.now() + configuration_.ha.slave_timeout;
+  const bool has_own_timeout = configuration_.store.behaviour.since(RocketMqRelease::v4_9_3);
+  const Deadline deadline =
+      context_.clock.now() +
+      (has_own_timeout ? configuration_.ha.slave_timeout : configuration_.store.sync_flush_timeout);
   const SeededBugs& bugs = configuration_.store.bugs;
   const std::int64_t bytes = bugs.has(SeededBug::copy_wait_ends_at_record_start) ? 0 : placed.bytes;
   ReplicaRequest request(placed.offset + bytes, copies, deadline);
@@ -23,6 +26,7 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
   if (!replicated && bugs.has(SeededBug::copy_timeout_told_as_refusal)) {
     co_return PutStatus::service_not_available;
   }
+  if (request.answer() == ReplicaAnswer::no_slave) co_return PutStatus::slave_not_available;
   co_return replicated ? flushed : PutStatus::flush_slave_timeout;
 }
 

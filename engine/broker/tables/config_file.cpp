@@ -4,6 +4,16 @@
 
 namespace drydock {
 
+namespace {
+
+// Since 5.3.4, RocketMQ keeps the old file by renaming it, and syncs the new one.
+bool syncs_config_files(const Behaviour& behaviour) {
+  return behaviour.hardened(BehaviourSwitch::config_rewritten_in_place) ||
+         behaviour.since(RocketMqRelease::v5_3_4);
+}
+
+}  // namespace
+
 Task<Result<void>> ConfigFile::load(Worker& worker) {
   Result<Found> own = co_await take(worker, path_);
   if (own && *own == Found::taken) co_return Result<void>();
@@ -75,7 +85,7 @@ Task<void> ConfigFile::save_once(Worker& worker) {
 Task<Result<void>> ConfigFile::replace(Worker& worker, SharedBytes text) {
   Result<void> made = co_await context_.files.create_directories(worker, directory_);
   if (!made) co_return made;
-  if (store_.behaviour.hardened(BehaviourSwitch::config_rewritten_in_place)) {
+  if (syncs_config_files(store_.behaviour)) {
     Result<void> renamed = co_await rename_over(worker, std::move(text));
     co_return renamed;
   }
@@ -94,7 +104,7 @@ Task<Result<void>> ConfigFile::rewrite(Worker& worker, std::string path, SharedB
   Result<void> cut = co_await (*file)->truncate(worker, 0);
   if (!cut || text.empty()) co_return cut;
   Result<void> written = co_await (*file)->write_at(worker, 0, std::move(text));
-  if (!written || store_.behaviour.faithful(BehaviourSwitch::config_rewritten_in_place)) {
+  if (!written || !syncs_config_files(store_.behaviour)) {
     co_return written;
   }
   Result<void> synced = co_await (*file)->sync_data(worker);

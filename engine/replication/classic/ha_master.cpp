@@ -87,12 +87,18 @@ Task<void> HaMaster::serve(std::unique_ptr<Stream> stream) {
   co_await link.read_reports();
   shipping.cancel();
   co_await shipping.join();
+  furthest_of_closed_links_ = furthest_report();
   std::erase(links_, &link);
   if (link.strayed() && strayed_.size() < kStrayedMax) strayed_.insert(peer);
   context_.observer.event(EventName::ha_slave_disconnected, peer);
 }
 
 void HaMaster::submit(ReplicaRequest& request) {
+  if (is_4_9(store_.configuration().behaviour.release()) &&
+      (links_.empty() ||
+       request.end() - furthest_report() >= configuration_.slave_fall_behind_max)) {
+    return request.answer_with(ReplicaAnswer::no_slave);
+  }
   requests_.push_back(request);
   asked_.set();
   for (Link* const link : links_) link->wake();
@@ -117,7 +123,10 @@ Task<bool> HaMaster::settle() {
   int wakeups = 0;
   while (!requests_.empty()) {
     auto& request = static_cast<ReplicaRequest&>(*requests_.front());
-    if (copies_up_to(request.end()) >= request.copies()) {
+    // RocketMQ 4.9 keeps one offset for all slaves, which never decreases.
+    const bool by_furthest = is_4_9(store_.configuration().behaviour.release());
+    if (by_furthest ? furthest_report() >= request.end()
+                    : copies_up_to(request.end()) >= request.copies()) {
       request.answer_with(ReplicaAnswer::replicated);
       wakeups = 0;
       continue;
@@ -136,6 +145,13 @@ Task<bool> HaMaster::settle() {
     ++wakeups;
   }
   co_return true;
+}
+
+PhysicalOffset HaMaster::furthest_report() const {
+  PhysicalOffset furthest = furthest_of_closed_links_;
+  for (const Link* const link : links_)
+    furthest = std::max(furthest, link->acknowledged().value_or(furthest));
+  return furthest;
 }
 
 // Every connection counts, two of one slave twice (HA reference, 1.5).

@@ -44,12 +44,15 @@ class HaMaster {
   Task<bool> settle();
   void answer_all_now();
   std::int32_t copies_up_to(PhysicalOffset end) const;
+  // Returns the largest offset that a slave has last reported, even if it is no longer connected.
+  PhysicalOffset furthest_report() const;
 
   Context& context_;
   HaConfiguration configuration_;
   MessageStore& store_;
   std::vector<Link*> links_;  // In the order in which they connected.
   int links_made_ = 0;
+  PhysicalOffset furthest_of_closed_links_;
   std::set<std::int64_t> strayed_;  // Addresses of slaves that have reported more than there is.
   IntrusiveList requests_;
   Event asked_;         // A request has come.

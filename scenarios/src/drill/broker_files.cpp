@@ -14,13 +14,14 @@ namespace drydock::scenarios {
 namespace {
 
 // RocketMQ takes the last of several lines with the same key, and does not report the others.
-void report_conflicts(const UserConfiguration& user, reports::DrillFacts& facts) {
+void report_conflicts(const UserConfiguration& user, RocketMqRelease release,
+                      reports::DrillFacts& facts) {
   std::map<std::string, PropertyLine> last;
   const std::vector<PropertyLine> lines = read_properties(user.text);
   for (const PropertyLine& line : lines) last.insert_or_assign(line.key, line);
   for (const PropertyLine& line : lines) {
     const PropertyLine& used = last.at(line.key);
-    if (used.value == line.value || state_of(line.key) != KeyState::honoured) continue;
+    if (used.value == line.value || state_of(line.key, release) != KeyState::honoured) continue;
     add_once(
         facts.ignored_values,
         fmt::format("{}: line {}: {}: RocketMQ ignores this line and uses {} from line {}.",
@@ -29,8 +30,8 @@ void report_conflicts(const UserConfiguration& user, reports::DrillFacts& facts)
 }
 
 BrokerFile read_broker_file(const UserConfiguration& user, const Settings& settings,
-                            reports::DrillFacts& facts) {
-  ConfigurationResult parsed = parse_broker_configuration(user.text);
+                            RocketMqRelease release, reports::DrillFacts& facts) {
+  ConfigurationResult parsed = parse_broker_configuration(user.text, defaults_of(release));
   std::erase_if(parsed.notes, [&](const ConfigurationNote& note) {
     const auto is_key = [&note](const auto& setting) { return setting.first == note.key; };
     if (note.severity != ConfigurationNote::Severity::refused) return false;
@@ -39,7 +40,7 @@ BrokerFile read_broker_file(const UserConfiguration& user, const Settings& setti
     return true;
   });
   report_notes(parsed.notes, user.file, facts);
-  report_conflicts(user, facts);
+  report_conflicts(user, release, facts);
   if (!user.file.empty() && parsed.settings.empty()) {
     add_once(facts.notices,
              fmt::format("No line of {} takes effect, so RocketMQ's defaults apply.", user.file));
@@ -160,7 +161,8 @@ std::vector<BrokerFile> read_broker_files(const Drill& drill, const UserConfigur
   std::vector<BrokerFile> files;
   files.reserve(drill.brokers.size());
   for (const BrokerSpec& broker : drill.brokers) {
-    files.push_back(read_broker_file(configuration_for(users, broker), settings, facts));
+    files.push_back(read_broker_file(configuration_for(users, broker), settings,
+                                     behaviour_in(drill).release(), facts));
   }
   fit_to_topology(drill, users, files, facts);
   report_replaced_names(drill, files, facts);

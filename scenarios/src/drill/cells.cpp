@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "engine/config/property_table.hpp"
+#include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "reports/expect/expect.hpp"
@@ -50,23 +50,13 @@ class Expansion {
  public:
   Expansion(const Drill& drill, const UserConfigurations& users, const Settings& settings,
             reports::DrillFacts& facts)
-      : drill_(drill), settings_(settings), facts_(facts) {
+      : drill_(drill), users_(users), settings_(settings), facts_(facts) {
     refuse_unknown_settings();
     refuse_settings_of_axes();
     refuse_unused_faults();
     refuse_configurations_for_nobody(users);
     files_ = read_broker_files(drill_, users, settings_, facts_);
-    for (std::size_t i = 0; i < files_.size(); ++i) {
-      const BrokerSpec& broker = drill_.brokers[i];
-      BrokerConfiguration configuration;
-      std::vector<ConfigurationNote> already_reported;
-      for (const Setting& setting : files_[i].settings) {
-        set_broker_property(configuration, setting.key, setting.value, setting.line,
-                            already_reported);
-      }
-      apply(configuration, broker.set, drill_.source.at("/conf/" + broker.name), facts_);
-      base_.push_back(configuration);
-    }
+    base_ = base_of(drill_, files_);
   }
 
   std::vector<Cell> cells() {
@@ -89,6 +79,24 @@ class Expansion {
   const std::vector<BrokerFile>& files() const { return files_; }
 
  private:
+  // Returns the configuration of each broker without the matrix and without --set.
+  std::vector<BrokerConfiguration> base_of(const Drill& variant,
+                                           const std::vector<BrokerFile>& files) {
+    std::vector<BrokerConfiguration> base;
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      const BrokerSpec& broker = drill_.brokers[i];
+      BrokerConfiguration configuration = defaults_of(behaviour_in(variant).release());
+      std::vector<ConfigurationNote> already_reported;
+      for (const Setting& setting : files[i].settings) {
+        set_broker_property(configuration, setting.key, setting.value, setting.line,
+                            already_reported);
+      }
+      apply(configuration, broker.set, drill_.source.at("/conf/" + broker.name), facts_);
+      base.push_back(configuration);
+    }
+    return base;
+  }
+
   void refuse_configurations_for_nobody(const UserConfigurations& users) const {
     for (const UserConfiguration& user : users) {
       if (drill_.brokers.empty()) {
@@ -171,8 +179,8 @@ class Expansion {
     for (const auto& [name, value] : drill_.brokers[broker].set) {
       if (name == key) return value;
     }
-    return find_properties(key).empty() ? ""
-                                        : drydock::Settings(files_[broker].settings).get(key).value;
+    if (state_of(key) == KeyState::unknown) return "";
+    return drydock::Settings(files_[broker].settings, base_[broker].release()).get(key).value;
   }
 
   // Returns true if the value differs from that of the first broker or of any broker with a file.
@@ -243,15 +251,18 @@ class Expansion {
   }
 
   void finish(Cell& cell) {
-    cell.brokers = base_;
+    take_variant(cell);
+    const Drill& drill = cell.variant == nullptr ? drill_ : *cell.variant;
+    // A cell with another release reads the files with the keys and defaults of that release.
+    const bool same_release = behaviour_in(drill).release() == behaviour_in(drill_).release();
+    cell.brokers =
+        same_release ? base_ : base_of(drill, read_broker_files(drill, users_, settings_, facts_));
     for (BrokerConfiguration& configuration : cell.brokers) {
       if (!cell.settings.empty()) apply(configuration, cell.settings, matrix_place(), facts_);
       apply(configuration, settings_, "--set", facts_);
     }
     for (std::int32_t group = 0; group < std::ssize(drill_.groups); ++group)
       take_roles(cell, group);
-    take_variant(cell);
-    const Drill& drill = cell.variant == nullptr ? drill_ : *cell.variant;
     for (BrokerConfiguration& configuration : cell.brokers) {
       configuration.store.behaviour = behaviour_in(drill);
       configuration.store.bugs = bugs_in(drill);
@@ -342,6 +353,7 @@ class Expansion {
   mutable std::optional<nlohmann::json> scenario_;  // Parsed when it is first needed.
   std::string matrix_place_;
   const Drill& drill_;
+  const UserConfigurations& users_;
   const Settings& settings_;
   reports::DrillFacts& facts_;
   std::vector<BrokerFile> files_;
@@ -464,7 +476,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   facts.scenario_digest = digest(experiment.effective);
   facts.configuration_file = names_of(users);
   facts.behaviour = behaviour_of(drill);
-  facts.rocketmq = versions_of(drill);
+  if (!drill.brokers.empty()) facts.rocketmq = versions_of(drill);
   facts.replay = replay_of(drill, users, settings);
   if (!drill.brokers.empty()) {
     std::vector<BrokerConfiguration> masters = expansion.base();

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/config/unsimulated_keys.hpp"
@@ -56,7 +57,7 @@ drydock::Settings settings_in_cell(const BrokerSpec& broker, const BrokerFile& f
     for (const auto& [key, value] : *source) all.push_back({key, std::string(trimmed(value)), 0});
   }
   all.insert(all.end(), file.settings.begin(), file.settings.end());
-  return drydock::Settings(std::move(all));
+  return drydock::Settings(std::move(all), cell.brokers.front().release());
 }
 
 bool can_affect(const UnsimulatedKey& key, const Drill& drill) {
@@ -89,7 +90,8 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
     }
     note.remedy.clear();  // The summary has no room for it; lint-conf prints it.
     std::string sentence = fmt::format("{}: {}.", source, describe(note));
-    if (note.severity == suspect || note.severity == ignored || note.severity == no_start) {
+    if (note.severity == absent || note.severity == suspect || note.severity == ignored ||
+        note.severity == no_start) {
       add_once(facts.ignored_values, std::move(sentence));
     } else if (note.severity == unsimulated) {
       add_once(facts.unsimulated, std::move(sentence));
@@ -118,7 +120,8 @@ void report_overrides(const Drill& drill, const std::vector<BrokerFile>& files,
       const bool decides_loss = key == "flushDiskType" || key == "brokerRole" ||
                                 key == "inSyncReplicas" || key == "transientStorePoolEnable";
       if (!decides_loss || files[i].file.empty() || files[i].find(key) != nullptr ||
-          is_decided_by_master(broker, key))
+          is_decided_by_master(broker, key) ||
+          state_of(key, behaviour_in(drill).release()) == KeyState::of_other_release)
         continue;
       const std::string by_default = drydock::Settings({}).get(key).value;
       if (equal_ignoring_case(by_default, value)) continue;

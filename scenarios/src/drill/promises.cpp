@@ -34,15 +34,18 @@ std::map<std::string, std::string> durability_settings(const BrokerConfiguration
   const StoreConfiguration& store = configuration.store;
   const bool sync = store.flush_disk_type == FlushDiskType::sync_flush;
   const bool waits = configuration.ha.role == BrokerRole::sync_master;
-  return {{"brokerRole", waits ? "SYNC_MASTER" : "ASYNC_MASTER"},
-          {"inSyncReplicas", std::to_string(configuration.ha.in_sync_replicas)},
-          {"flushDiskType", sync ? "SYNC_FLUSH" : "ASYNC_FLUSH"},
-          {"flushIntervalCommitLog", std::to_string(store.flush_interval_commit_log.count_ms())},
-          {"flushCommitLogLeastPages", std::to_string(store.flush_commit_log_least_pages)},
-          {"flushCommitLogThoroughInterval",
-           std::to_string(store.flush_commit_log_thorough_interval.count_ms())},
-          {"mappedFileSizeCommitLog", std::to_string(store.mapped_file_size_commit_log)},
-          {"syncFlushTimeout", std::to_string(store.sync_flush_timeout.count_ms())}};
+  std::map<std::string, std::string> settings = {
+      {"brokerRole", waits ? "SYNC_MASTER" : "ASYNC_MASTER"},
+      {"inSyncReplicas", std::to_string(configuration.ha.in_sync_replicas)},
+      {"flushDiskType", sync ? "SYNC_FLUSH" : "ASYNC_FLUSH"},
+      {"flushIntervalCommitLog", std::to_string(store.flush_interval_commit_log.count_ms())},
+      {"flushCommitLogLeastPages", std::to_string(store.flush_commit_log_least_pages)},
+      {"flushCommitLogThoroughInterval",
+       std::to_string(store.flush_commit_log_thorough_interval.count_ms())},
+      {"mappedFileSizeCommitLog", std::to_string(store.mapped_file_size_commit_log)},
+      {"syncFlushTimeout", std::to_string(store.sync_flush_timeout.count_ms())}};
+  if (is_4_9(configuration.release())) settings.erase("inSyncReplicas");
+  return settings;
 }
 
 std::vector<std::string> promises_of(const Drill& drill,

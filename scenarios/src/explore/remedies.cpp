@@ -53,7 +53,8 @@ Remedies remedies_for(const Drill& drill, const Cell& cell) {
   };
   offer(async, "flushDiskType", "SYNC_FLUSH");
   offer(copies > 1 && master.ha.role != BrokerRole::sync_master, "brokerRole", "SYNC_MASTER");
-  offer(master.ha.in_sync_replicas < copies, "inSyncReplicas", std::to_string(copies));
+  offer(!is_4_9(master.release()) && master.ha.in_sync_replicas < copies, "inSyncReplicas",
+        std::to_string(copies));
   offer(store.has_transient_pool(), "transientStorePoolEnable", "false");
   offer(async && store.flush_interval_commit_log > Duration::ms(10), "flushIntervalCommitLog",
         "10");

@@ -30,7 +30,9 @@ std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
   if (has_pool) flush.emplace_back("transientStorePoolEnable", "false");
   Settings flush_and_copies = flush;
   if (replicates_later) flush_and_copies.emplace_back("brokerRole", "SYNC_MASTER");
-  if (waits_for_nobody) flush_and_copies.emplace_back("inSyncReplicas", std::to_string(copies));
+  // In 4.9, a SYNC_MASTER always waits for one slave.
+  if (waits_for_nobody && !is_4_9(cluster.release))
+    flush_and_copies.emplace_back("inSyncReplicas", std::to_string(copies));
 
   std::vector<reports::TriedChange> changes;
   const auto add = [&](const Settings& settings, int slaves_min) {
@@ -49,7 +51,7 @@ std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
   };
   add(flush, 0);
   if (fewest_slaves >= copies - 1) add(flush_and_copies, 0);
-  // Once the master is lost, the slaves alone must be enough for inSyncReplicas.
+  // Once the master is lost, the slaves alone must be enough for all copies.
   add(flush_and_copies, copies);
   return changes;
 }

@@ -64,8 +64,10 @@ void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
 
 // A SYNC_MASTER is meant to have a slave, even if it does not wait for one. But files of several
 // groups describe a whole cluster, so there a missing file means a missing slave.
+// In 4.9 it cannot acknowledge anything without one.
 int slaves_needed(const HaConfiguration& ha, const ConfCluster& cluster) {
-  const int least = ha.role == BrokerRole::sync_master && !cluster.has_several_groups() ? 2 : 1;
+  const bool implied = !cluster.has_several_groups() || is_4_9(cluster.release);
+  const int least = ha.role == BrokerRole::sync_master && implied ? 2 : 1;
   return std::max({least, ha.in_sync_replicas, ha.total_replicas}) - 1;
 }
 
@@ -105,11 +107,14 @@ void add_slaves(ConfGroup& group, ConfCluster& cluster) {
 // Two groups with equal results of this function behave alike in a drill.
 std::vector<std::map<std::string, std::string>> behaviour_of_group(const ConfGroup& group) {
   std::vector<std::map<std::string, std::string>> brokers;
-  const auto add = [&brokers](const UserConfiguration& file) {
+  const RocketMqRelease release = group.master.release();
+  const auto add = [&](const UserConfiguration& file) {
     auto& values = brokers.emplace_back();
-    for (const Setting& setting : parse_broker_configuration(file.text).settings) {
-      const bool counts = state_of(setting.key) == KeyState::honoured &&
-                          !is_location_key(setting.key) && setting.value != default_of(setting.key);
+    for (const Setting& setting :
+         parse_broker_configuration(file.text, defaults_of(release)).settings) {
+      const bool counts = state_of(setting.key, release) == KeyState::honoured &&
+                          !is_location_key(setting.key) &&
+                          setting.value != default_of(setting.key, release);
       if (counts) values[setting.key] = setting.value;
     }
   };
@@ -147,8 +152,10 @@ std::string broker_prefix(const ConfCluster& cluster, const ConfGroup& group) {
 
 }  // namespace
 
-ConfCluster cluster_of(const UserConfigurations& files, const Settings& settings) {
+ConfCluster cluster_of(const UserConfigurations& files, const Settings& settings,
+                       RocketMqRelease release) {
   ConfCluster cluster;
+  cluster.release = release;
   cluster.settings = settings;
   for (GroupFiles& group : group_files(files, settings))
     cluster.groups.push_back({std::move(group)});
@@ -173,7 +180,7 @@ ConfCluster with_change(ConfCluster cluster, const Settings& settings, int slave
     cluster.settings.push_back(setting);
   }
   for (ConfGroup& group : cluster.groups) {
-    group.master = parsed_with(group.files.master, cluster.settings);
+    group.master = parsed_with(group.files.master, cluster.settings, cluster.release);
     group.master_names = differing_names(group, cluster.settings);
     group.slaves = std::max(group.slaves, slaves_min);
   }

@@ -36,13 +36,15 @@ struct ConfCluster {
   Settings settings;                  // Keys that apply to every broker, on top of the files.
   std::vector<std::string> warnings;  // Mistakes in a group that RocketMQ does not report.
   std::vector<std::string> notices;   // What had to be assumed about the shape.
+  RocketMqRelease release = kDefaultRelease;
 
   bool has_several_groups() const { return groups.size() > 1; }
 };
 
 // Sorts the files into groups, and adds as many slaves as each master's settings need. Throws
 // InputError if they do not describe a cluster.
-ConfCluster cluster_of(const UserConfigurations& files, const Settings& settings);
+ConfCluster cluster_of(const UserConfigurations& files, const Settings& settings,
+                       RocketMqRelease release = kDefaultRelease);
 
 // Returns the cluster with more settings, and with at least `slaves_min` slaves in every group.
 ConfCluster with_change(ConfCluster cluster, const Settings& settings, int slaves_min);

@@ -11,8 +11,10 @@
 
 namespace drydock::scenarios {
 
-BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings) {
-  BrokerConfiguration configuration = parse_broker_configuration(file.text).configuration;
+BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings,
+                                RocketMqRelease release) {
+  BrokerConfiguration configuration =
+      parse_broker_configuration(file.text, defaults_of(release)).configuration;
   std::vector<ConfigurationNote> notes;
   for (const auto& [key, value] : settings)
     set_broker_property(configuration, key, value, 0, notes);

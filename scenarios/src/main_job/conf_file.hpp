@@ -10,7 +10,8 @@
 namespace drydock::scenarios {
 
 // Returns the file's configuration with `settings` applied on top.
-BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings);
+BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings,
+                                RocketMqRelease release = kDefaultRelease);
 
 // Returns the text of the key's last line, or an empty string.
 std::string value_of(const UserConfiguration& file, std::string_view key);

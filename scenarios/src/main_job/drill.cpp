@@ -64,7 +64,7 @@ std::string gap_under_power_loss(const ConfGroup& group) {
 std::string gap_under_destruction(const ConfGroup& group) {
   const HaConfiguration& ha = group.master.ha;
   if (group.slaves == 0) return "A single broker has the only copy of its messages.";
-  if (ha.copies_awaited() > 1) return "";
+  if (ha.copies_awaited(group.master.store.behaviour) > 1) return "";
   if (!group.master_names.empty()) {
     return fmt::format("A slave with another {} gets no messages.",
                        group.master_names.front().first);
@@ -76,9 +76,11 @@ std::string gap_under_destruction(const ConfGroup& group) {
 }
 
 std::string why_no_failover(const ConfGroup& group) {
-  const int copies = group.master.ha.copies_awaited();
+  const int copies = group.master.ha.copies_awaited(group.master.store.behaviour);
   if (group.slaves == 0) return "There is no slave to promote.";
   if (group.slaves >= copies) return "";
+  if (is_4_9(group.master.release()))
+    return "A promoted SYNC_MASTER has no slave left, so every send gets SLAVE_NOT_AVAILABLE.";
   return fmt::format("Without the master, too few brokers are left for inSyncReplicas={}.", copies);
 }
 
@@ -86,9 +88,9 @@ std::string group_in_words(const ConfGroup& group, const char* alone) {
   const char* const flush = flushes_before_ack(group) ? "SYNC_FLUSH" : "ASYNC_FLUSH";
   if (group.slaves == 0) return fmt::format("{}, {}", alone, flush);
   const HaConfiguration& ha = group.master.ha;
-  const std::string role = ha.role == BrokerRole::sync_master
-                               ? fmt::format("SYNC_MASTER, inSyncReplicas={}", ha.in_sync_replicas)
-                               : "ASYNC_MASTER";
+  std::string role = ha.role == BrokerRole::sync_master ? "SYNC_MASTER" : "ASYNC_MASTER";
+  if (ha.role == BrokerRole::sync_master && !is_4_9(group.master.release()))
+    role += fmt::format(", inSyncReplicas={}", ha.in_sync_replicas);
   return fmt::format("1 master, {}, {}, {}", reports::counted(group.slaves, "slave"), flush, role);
 }
 

@@ -169,7 +169,7 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
 // The values are applied as the cell applied them, without the fallbacks for a user's file.
 BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup& setup) {
   const BehaviourSpec& behaviour = setup.behaviour;
-  BrokerConfiguration configuration;
+  BrokerConfiguration configuration = defaults_of(behaviour_from(behaviour).release());
   std::vector<ConfigurationNote> notes;
   for (const PropertyLine& entry : read_properties(text)) {
     set_broker_property(configuration, entry.key, entry.value, entry.line, notes);

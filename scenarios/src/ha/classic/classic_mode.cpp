@@ -10,10 +10,15 @@
 namespace drydock::scenarios {
 namespace {
 
-std::string promise_of_replicas(const HaConfiguration& ha) {
+std::string promise_of_replicas(const HaConfiguration& ha, RocketMqRelease release) {
   if (ha.role != BrokerRole::sync_master) {
     return "brokerRole=ASYNC_MASTER: the master waits for no slave, so messages can be lost if its "
            "host is destroyed";
+  }
+  if (is_4_9(release)) {
+    return "brokerRole=SYNC_MASTER: SEND_OK means that the master and one slave have the message "
+           "in "
+           "their page caches, so it should survive the destruction of one host";
   }
   if (ha.in_sync_replicas <= 1) {
     return "brokerRole=SYNC_MASTER with inSyncReplicas=1: the master waits for no slave, so "
@@ -197,7 +202,7 @@ class ClassicMode final : public HaMode {
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
     if (drill.brokers.size() == 1) return {};
-    return {promise_of_replicas(master.ha)};
+    return {promise_of_replicas(master.ha, master.release())};
   }
   std::unique_ptr<Deployment> deploy(Cluster& cluster) const override {
     return std::make_unique<ClassicDeployment>(cluster);
