@@ -101,10 +101,11 @@ class Client {
  public:
   explicit Client(BrokerWorld& world, ProducerOptions options = {},
                   std::vector<Endpoint> name_servers = {},
-                  Endpoint broker = BrokerWorld::broker_endpoint())
+                  Endpoint broker = BrokerWorld::broker_endpoint(),
+                  NameServerFailover failover = NameServerFailover::same_request)
       : world_(world),
         options_(std::move(options)),
-        name_servers_{std::move(name_servers)},
+        name_servers_{std::move(name_servers), failover},
         broker_(broker),
         process_(world.host(0).spawn("client")) {
     process_.attach(world.network.attach(world.host(0), process_), std::make_unique<NoFiles>());

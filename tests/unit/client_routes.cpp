@@ -211,9 +211,7 @@ TEST_F(ClientRoutes, TheNextNameServerIsAskedIfOneIsGone) {
 TEST_F(ClientRoutes, ASilentNameServerCostsOneRequest) {
   world.start_broker();
   world.run_for(Duration::s(1));
-  NameServers both = world.name_servers();
-  both.failover = NameServerFailover::next_request;
-  Client client(world, {}, both);
+  Client client(world, {}, world.name_servers(), {}, NameServerFailover::next_request);
   ASSERT_EQ(send(client, 1, "topic-a").status, SendStatus::acked);
   name_servers[0]->stop();
   name_servers[1]->stop();
@@ -227,9 +225,7 @@ TEST_F(ClientRoutes, ASilentNameServerCostsOneRequest) {
 TEST_F(ClientRoutes, AConnectionThatEndedBetweenRequestsCostsNoRequest) {
   world.start_broker();
   world.run_for(Duration::s(1));
-  NameServers both = world.name_servers();
-  both.failover = NameServerFailover::next_request;
-  Client client(world, {}, both);
+  Client client(world, {}, world.name_servers(), {}, NameServerFailover::next_request);
   ASSERT_EQ(send(client, 1, "topic-a").status, SendStatus::acked);
   // The client uses the second name server after the first round at the latest.
   for (const std::size_t dead : {0u, 1u}) {
