@@ -42,6 +42,8 @@ void FencedDeployment::add_fencing(Node& home) {
   StoreConfiguration& store = spare.configuration->store;
   spare.host.describe_to(store);
   fenced.brokers = {&home, &spare};
+  const Duration start = start_is_fixed(drill) ? fenced.spec->start : home.start_time;
+  if (start_is_fixed(drill)) home.start_time = spare.start_time = Duration();
   for (const ProducerSpec& producer : drill.producers) {
     // The phase `prepare` creates the declared topics, and only on their groups.
     if (std::ranges::count(cluster_.drill.topics, producer.topic, &TopicSpec::name) > 0) continue;
@@ -54,7 +56,7 @@ void FencedDeployment::add_fencing(Node& home) {
   history.broker_index = static_cast<std::int32_t>(home.index);
   history.window_ns = fenced.spec->window().count_ns();
   history.recovery_window_ns = (fenced.spec->interval * fenced.spec->recovery_misses).count_ns();
-  history.predicted_ns = forecast_takeover(drill, spec, store, fenced.disk->costs());
+  history.predicted_ns = forecast_takeover(drill, spec, store, fenced.disk->costs(), start);
   history.sync_flush = store.flush_disk_type == FlushDiskType::sync_flush;
   fenced.witness.emplace(std::move(history), cluster_.world.timeline(), *fenced.disk,
                          std::array{&home.host, &spare.host});
@@ -110,7 +112,7 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   const Node& broker = *fenced.brokers[node];
   HostHandle& host = broker.host;
   const std::string name = prober_name(broker.name, host.name());
-  fenced.agents[node] = &agent_on(host, spec.start);
+  fenced.agents[node] = &agent_on(host, start_is_fixed(cluster_.drill) ? spec.start : Duration());
   AgentConfiguration& agent = fenced.agents[node]->configuration;
   agent.bugs = broker.configuration->store.bugs;
 

@@ -84,8 +84,10 @@ class FencedMode final : public HaMode {
   std::vector<std::string> assumptions(const Drill& drill) const override {
     std::vector<std::string> lines;
     for (const BrokerSpec& broker : drill.brokers) {
+      const std::string start =
+          start_is_fixed(drill) ? text_of(broker.fencing->start) : "the time of the timing profile";
       lines.push_back(
-          broker.name + ": its program needs " + text_of(broker.fencing->start) +
+          broker.name + ": its program needs " + start +
           " to start, which adds directly to a takeover; a reservation command takes as "
           "long as a read, and a cache purge as long as its writes; the drill assigns "
           "its ports, and its paths are under " +
@@ -120,8 +122,8 @@ class FencedMode final : public HaMode {
     if (suspended.contains(faults::Guarantee::progress)) return all;
     Duration bound;
     for (const BrokerSpec& broker : drill.brokers) {
-      bound = std::max(bound,
-                       masterless_bound(*broker.fencing) + time_in_doubt(drill, *broker.fencing));
+      bound =
+          std::max(bound, masterless_bound(drill, broker) + time_in_doubt(drill, *broker.fencing));
     }
     all.push_back("masterless <= " + text_of(bound));
     return all;

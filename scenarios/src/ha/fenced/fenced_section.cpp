@@ -47,8 +47,10 @@ void read_times(const JsonAt& json, FencingSpec& fencing) {
     json.at("quiesce").report("must be never, or more than 0 s and at most 1 h");
   }
   if (fencing.step_timeout <= fencing.start) {
-    json.report("step_timeout must be longer than start (" + text_of(fencing.start) +
-                "), or no broker could start");
+    const std::string start = text_of(fencing.start);
+    json.report("step_timeout must be longer than " +
+                (fencing.start_is_stated ? "start (" + start + ")" : start) +
+                ", or no broker could start");
   }
 }
 

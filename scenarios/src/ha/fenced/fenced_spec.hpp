@@ -25,12 +25,26 @@ inline const SharedDiskSpec& volume_of(const Drill& drill, const FencingSpec& fe
 // Whether it awaits the commands of a preempted host (reference on reservations, section 9).
 inline bool claims_wait(const SharedDiskSpec& disk) { return disk.target != "spec"; }
 
+// Returns true if `fencing.start` is the brokers' whole start time, for which their agents wait.
+// Otherwise each seed draws the start from the timing profile, and the new process waits for it.
+inline bool start_is_fixed(const Drill& drill) {
+  return drill.timing.legacy || std::ranges::any_of(drill.brokers, [](const BrokerSpec& broker) {
+           return broker.fencing->start_is_stated;
+         });
+}
+inline Duration longest_start(const Drill& drill, const BrokerSpec& broker) {
+  if (start_is_fixed(drill)) return broker.fencing->start;
+  return longest(drill.timing.broker_start) +
+         pre_touch_time(drill.timing, broker.jvm.pre_touch ? broker.jvm.heap_bytes : 0);
+}
+
 // Once faults have stopped, a node is the Master within this time. At worst a Master takes a window
 // to lapse and one to stop, a dead recoverer's bit has to expire, and probes come an interval late;
 // then a promotion takes its start, and for the rest less than one step may.
-inline Duration masterless_bound(const FencingSpec& fencing) {
-  return fencing.window() * 2 + fencing.interval * (fencing.recovery_misses + 1) + fencing.start +
-         fencing.step_timeout;
+inline Duration masterless_bound(const Drill& drill, const BrokerSpec& broker) {
+  const FencingSpec& fencing = *broker.fencing;
+  return fencing.window() * 2 + fencing.interval * (fencing.recovery_misses + 1) +
+         longest_start(drill, broker) + fencing.step_timeout;
 }
 // What comes on top if a claim was cut short.
 inline Duration time_in_doubt(const Drill& drill, const FencingSpec& fencing) {

@@ -92,7 +92,8 @@ Duration time_of_full_files(const VolumeCosts& profile, const StoreConfiguration
 }  // namespace
 
 reports::StageTimes forecast_takeover(const Drill& drill, const BrokerSpec& broker,
-                                      const StoreConfiguration& store, const VolumeCosts& profile) {
+                                      const StoreConfiguration& store, const VolumeCosts& profile,
+                                      Duration start) {
   const FencingSpec& fencing = *broker.fencing;
   const DiskSpec& spec = volume_of(drill, fencing).disk;
   const Duration read = profile.read;
@@ -119,7 +120,7 @@ reports::StageTimes forecast_takeover(const Drill& drill, const BrokerSpec& brok
   put(Stage::check,
       profile.journal_replay + read + transfer(replayed, profile.read_bytes_per_s) + write * 4);
   put(Stage::mount, profile.journal_replay + read + write);
-  put(Stage::recover, fencing.start + queues + transfer(scanned, profile.read_bytes_per_s));
+  put(Stage::recover, start + queues + transfer(scanned, profile.read_bytes_per_s));
   return spans;
 }
 
