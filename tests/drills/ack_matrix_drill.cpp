@@ -19,10 +19,10 @@ const scenarios::Experiment& experiment() {
 }
 
 reports::CellResult run(const std::string& fault, const std::string& replication,
-                        const std::string& flush) {
-  reports::CellResult result =
-      run_cell(experiment(),
-               {{"fault", fault}, {"replication", replication}, {"flushDiskType", flush}}, kSeeds);
+                        const std::string& flush,
+                        const scenarios::Experiment& drill = experiment()) {
+  reports::CellResult result = run_cell(
+      drill, {{"fault", fault}, {"replication", replication}, {"flushDiskType", flush}}, kSeeds);
   for (const reports::RunResult& each : result.runs) {
     INFO(reports::text_of(result.id) << ", seed " << each.seed << ": " << each.note);
     CHECK(each.loss.corrupt == 0);
@@ -90,15 +90,17 @@ SCENARIO("a master that is gone for good leaves what its slave had received", "[
 // come first: its file survives because the retry topic of the group was added to it (a file that
 // is rewritten in place is written out when it is closed).
 SCENARIO("a consumer has read what a power loss takes, unless it was flushed", "[ack-matrix]") {
-  const reports::CellResult killed = run("process-kill", "async", "ASYNC_FLUSH");
-  const reports::CellResult flushed = run("power-loss", "async", "SYNC_FLUSH");
+  // The broker is back before the consumer's next route poll.
+  const auto drill = load("scenarios/ack-matrix.json", read("docs/examples/broker.conf"), instant);
+  const reports::CellResult killed = run("process-kill", "async", "ASYNC_FLUSH", drill);
+  const reports::CellResult flushed = run("power-loss", "async", "SYNC_FLUSH", drill);
   for (const reports::CellResult* const result : {&killed, &flushed}) {
     for (const reports::RunResult& each : result->runs) {
       CHECK(each.deliveries == reports::DeliveryReport{.delivered = each.loss.acked});
     }
   }
   std::int64_t skipped = 0;
-  for (const reports::RunResult& each : run("power-loss", "async", "ASYNC_FLUSH").runs) {
+  for (const reports::RunResult& each : run("power-loss", "async", "ASYNC_FLUSH", drill).runs) {
     const auto lost = static_cast<std::int64_t>(each.loss.lost.size());
     CHECK(each.deliveries.gone == lost);
     CHECK(each.deliveries.skipped <= lost);
@@ -110,11 +112,12 @@ SCENARIO("a consumer has read what a power loss takes, unless it was flushed", "
 }
 
 // HA reference, 5.2 and 6.1: the promoted slave takes the master's place in the route at once, and
-// the client looks for it every 30 s. The operator acts 10 s after the fault at the latest.
+// the client looks for it every 30 s. The operator acts 10 s after the fault at the latest, and
+// the restart takes up to 35 s.
 SCENARIO("clients find the promoted slave with their next look at the route", "[ack-matrix]") {
   for (const reports::RunResult& each : run("destroyed", "async", "SYNC_FLUSH").runs) {
     REQUIRE(each.rto.fault_ns);
-    CHECK(*each.rto.fault_ns < 45'000'000'000);
+    CHECK(*each.rto.fault_ns < 80'000'000'000);
     CHECK(each.verdict == reports::Verdict::pass);
   }
   // HA reference, 1.6: two copies can't be had from one broker, so nothing is acknowledged.

@@ -33,6 +33,7 @@ Json timed(FaultKind kind, std::int64_t at_ms, std::int64_t span_ms) {
 
 scenarios::Experiment cluster_with(const Faults& set, const Change& change = {}) {
   return load("docs/examples/faults.json", "", [&](Json& json) {
+    instant(json);
     json["phases"]["hold"] = "5 s";
     json["faults"]["example"] = set;
     if (change) change(json);

@@ -28,6 +28,9 @@ inline std::string read(const std::string& path) {
   return text.str();
 }
 
+// For a test whose faults are timed to the second: restarts take no time, and timers start in step.
+inline void instant(Json& drill) { drill["timing"] = "instant"; }
+
 inline scenarios::Experiment load(const std::string& drill, const std::string& conf,
                                   const std::function<void(Json&)>& change = {}) {
   Json json = Json::parse(read(drill), nullptr, true, true);

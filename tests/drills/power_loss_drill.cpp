@@ -172,7 +172,7 @@ SCENARIO("a client's host that loses power comes back with its client", "[power-
 }
 
 SCENARIO("a broker that is started while its host boots waits for the boot", "[power-loss]") {
-  const scenarios::Experiment experiment = load(kDrill, "");
+  const scenarios::Experiment experiment = load(kDrill, "", instant);
   scenarios::SimRun run(experiment, experiment.cells[0], 1);
   scenarios::SimWorld& world = run.world();
   scenarios::Cluster& cluster = run.cluster();
@@ -242,6 +242,7 @@ SCENARIO("an outage beyond its bound is an slo, and a broker that stays down is 
          "[power-loss]") {
   GIVEN("a bound that a reboot can not keep") {
     const scenarios::Experiment experiment = load(kDrill, "", [](Json& json) {
+      instant(json);
       json["expectations"] =
           Json::array({{{"every_run", "rto.fault <= 5 s"}}, {{"total", "acked_loss >= 0"}}});
     });

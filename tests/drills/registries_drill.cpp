@@ -148,6 +148,7 @@ SCENARIO("every event is told in a drill", "[registries]") {
   scenarios::FaultSpec away = killed("broker-a-s", 0);
   away.lasts = Duration::s(12);
   const auto filled_late = [](Json& json) {
+    instant(json);
     json["phases"]["warm"] = "56 s";
     json["phases"]["hold"] = "25 s";
     json["load"]["producers"]["producer"]["rate"] = "40/s";

@@ -16,6 +16,7 @@ const reports::CellId kDestroyed = {
 
 SCENARIO("each fault of a set has its own outage, and the longest one counts", "[several]") {
   const scenarios::Experiment experiment = load(kMatrix, "", [](Json& json) {
+    instant(json);
     json["faults"]["destroyed"] = Json::parse(
         R"([{"do": "process.kill", "on": "broker-a", "when": {"at": "100 ms"}, "for": "500 ms"},
             {"do": "host.destroy", "on": "master-host", "when": {"at": "3 s"}},
@@ -144,6 +145,7 @@ SCENARIO("sends that are open when the judge would begin leave the run inconclus
 // deletes the oldest ones.
 reports::RunResult run_cut_log(bool deletes) {
   Json json = Json::parse(read(kMatrix), nullptr, true, true);
+  instant(json);
   json["behaviour"]["preset"] = "hardened";  // RocketMQ's has more ways to lose a queue's units.
   json["conf"]["broker-a"]["mappedFileSizeCommitLog"] = 65536;
   json["conf"]["broker-a"]["fileReservedTime"] = 0;
@@ -263,6 +265,7 @@ SCENARIO("a short outage does not hide the long one that an earlier fault brings
 // while its host is dark: after some seconds, or in the phase `heal`.
 reports::RunResult run_full_in_the_dark(bool until_heal) {
   Json json = Json::parse(read(kMatrix), nullptr, true, true);
+  instant(json);
   json["behaviour"]["preset"] = "hardened";  // RocketMQ's has more ways to lose a queue's units.
   json["conf"]["broker-a"]["mappedFileSizeCommitLog"] = 65536;
   json["matrix"].erase("replication");
@@ -320,8 +323,10 @@ Json two_masters() {
 
 reports::CellResult run_two_masters(const std::string& fault, const char* flush,
                                     std::uint64_t seeds) {
+  Json json = two_masters();
+  instant(json);
   const scenarios::Experiment experiment = scenarios::make_experiment(
-      scenarios::parse_drill(kMatrix, two_masters().dump()), {{"broker.conf", "", ""}}, {});
+      scenarios::parse_drill(kMatrix, json.dump()), {{"broker.conf", "", ""}}, {});
   return run_cell(experiment, {{"fault", fault}, {"flushDiskType", flush}}, seeds);
 }
 

@@ -161,7 +161,7 @@ void Supervisor::power_restored(HostHandle& host) {
       const bool waits_for_owner = kind == NodeKind::writer && !host.spec().disk;
       if (&node->host != &host || !wanted(kind) || waits_for_owner) continue;
       booted_ns_[host.number()] = world_.timeline().now_ns() + boot.count_ns();
-      expect_start(*node, boot);
+      if (host.spec().boot_is_drawn) expect_start(*node, boot);
       start_soon(*node, boot);
     }
   }

@@ -37,7 +37,8 @@ class Supervisor {
   ProcessHandle& run_tool(HostHandle& host, const std::string& kind, ProgramSpec spec);
 
   // Returns when the latest restart of a broker or name server has had, or will have had, its
-  // start time. Returns nothing if there was no restart that takes time.
+  // start time. Returns nothing if there was no restart that takes time. A boot counts only if it
+  // is drawn.
   std::optional<std::int64_t> restarts_end_ns() const;
 
   void process_ended(const ProcessHandle& process);

@@ -18,6 +18,10 @@ constexpr const char* kDefaultTiming = R"({
   "host_boot": ["30 s", "60 s"],
   "operator_delay": ["60 s", "180 s"]
 })";
+constexpr const char* kInstantTiming = R"({
+  "source": "instant", "broker_start": "0 s", "broker_stop": "0 s", "name_server_start": "0 s",
+  "pre_touch": "instant", "host_boot": "0 s", "operator_delay": "0 s", "timers": "fresh"
+})";
 constexpr std::size_t kTimeSamplesMax = 1'000;
 constexpr Duration kTimeSampleMax = Duration::s(24 * 3'600);
 
@@ -49,7 +53,9 @@ std::int64_t read_pre_touch(const JsonAt& json) {
 }  // namespace
 
 void open_timing(Json& scenario) {
-  if (scenario.value("timing", Json("measured")) == "measured") scenario["timing"] = Json::object();
+  const auto timing = scenario.emplace("timing", "measured").first;
+  if (*timing == "measured") *timing = Json::object();
+  if (*timing == "instant") *timing = Json::parse(kInstantTiming);
 }
 
 void fill_timing(Json& scenario) {
@@ -66,7 +72,8 @@ void fill_timing(Json& scenario) {
 void read_timing(const JsonAt& json, TimingProfile& timing) {
   if (!json.is_object()) {
     if (json.any_text() != "legacy") {
-      json.refuse(R"(must be "measured", "legacy" or an object; for a file, use --timing FILE)");
+      json.refuse(
+          R"(must be "measured", "instant", "legacy" or an object; for a file, use --timing FILE)");
     }
     timing.legacy = true;
     timing.fresh_timers = true;

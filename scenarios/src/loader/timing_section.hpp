@@ -5,7 +5,7 @@
 
 namespace drydock::scenarios {
 
-// Turns a missing key and "measured" into an empty object, so that --set can add members.
+// Turns a missing key, "measured" and "instant" into an object, so that --set can add members.
 void open_timing(Json& scenario);
 // Adds the members that the scenario leaves out. A stored run then keeps its times, even if a later
 // release has other defaults.
