@@ -53,7 +53,7 @@ def totals(report, folder):
     report.check("docs/fidelity.md gives the score", score in doc)
     report.check("docs/fidelity.md explains each that is outside",
                 all(re.search(rf"^\| {name} \| .* \| no \|", doc, re.MULTILINE)
-                    and re.search(rf"^### {name}\b", doc, re.MULTILINE) for name in OUTSIDE))
+                    and re.search(rf"^#### {name}\b", doc, re.MULTILINE) for name in OUTSIDE))
     report.check("docs/fidelity.md calls the others inside",
                 all(re.search(rf"^\| {name} \| .* \| yes \|", doc, re.MULTILINE)
                     for name in experiments if name not in OUTSIDE))

@@ -100,6 +100,12 @@ foreach script : ['broker_groups', 'getting_started', 'main_job', 'safe_outputs'
     protocol: 'tap', suite: 'drills', timeout: 600)
 endforeach
 
+test('drydock-confirm', python3,
+  args: files('confirm.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: 'drills', timeout: 600)
+
 test('drydock-linux-world', python3,
   args: files('linux_world.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

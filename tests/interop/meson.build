@@ -37,3 +37,11 @@ foreach name : ['properties', 'stores', 'recovery', 'property_crc', 'pool', 'fra
     priority: name == 'brokers' ? 1 : 0, # It takes the longest, mostly waiting.
     protocol: 'tap', suite: 'interop', timeout: 900)
 endforeach
+
+# It runs alone, because an overloaded broker answers with other statuses.
+test('interop-confirmation', python3,
+  args: files('confirmation.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  is_parallel: false,
+  protocol: 'tap', suite: 'interop', timeout: 900)

@@ -168,6 +168,10 @@ unit_tests = {
       'replication_ha_frames.cpp',
     ],
   },
+  'confirm': {
+    'dependencies': [tools_confirm_dep, unoptimised_dep],
+    'sources': ['reports_agreement.cpp'],
+  },
   'drills': {
     'dependencies': [scenarios_world_sim_dep, reports_render_dep, json_dep, unoptimised_dep],
     'sources': [

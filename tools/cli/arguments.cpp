@@ -441,6 +441,7 @@ void add_commands(CLI::App& app, Chosen& chosen) {
   app.group("Find and explain failures");
   add_search_commands(app, chosen);
   app.group("Work with real processes and files");
+  add_confirm(app, chosen);
   add_serve(app, chosen);
   add_send(app, chosen);
   add_consume(app, chosen);

@@ -213,10 +213,12 @@ RocketMqRelease release_of(const std::optional<std::string>& version) {
       fmt::format("--rocketmq: unknown version '{}'; use {}", *version, kSupportedVersions)));
 }
 
-scenarios::Experiment experiment_of(const ExperimentOptions& options) {
+scenarios::Experiment experiment_of(const ExperimentOptions& options,
+                                    const std::optional<std::string>& text) {
   const Given given = given_of(options);
   const ScenarioFile scenario(options.scenario);
-  scenarios::Drill drill = scenarios::parse_drill(options.scenario, scenario.text(), given.paths);
+  scenarios::Drill drill =
+      scenarios::parse_drill(options.scenario, text.value_or(scenario.text()), given.paths);
   scenarios::read_disk_profiles(drill, [&](const std::string& place, const std::string& file) {
     return profile_beside(scenario, place, file);
   });

@@ -25,8 +25,9 @@ struct ExperimentOptions {
 // Returns the release that --rocketmq names, or the default one. Throws scenarios::InputError.
 RocketMqRelease release_of(const std::optional<std::string>& version);
 
-// Throws scenarios::InputError.
-scenarios::Experiment experiment_of(const ExperimentOptions& options);
+// `text` replaces the content of the scenario's file. Throws scenarios::InputError.
+scenarios::Experiment experiment_of(const ExperimentOptions& options,
+                                    const std::optional<std::string>& text = std::nullopt);
 
 // The main job has no scenario file. These return the cluster that the --conf files describe, and
 // the experiment for that cluster or a changed one. Both throw scenarios::InputError.

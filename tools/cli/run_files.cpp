@@ -1,9 +1,6 @@
 #include "tools/cli/run_files.hpp"
 
-#include <fmt/core.h>
-
 #include <filesystem>
-#include <fstream>
 
 #include "reports/render/json.hpp"
 #include "reports/render/junit.hpp"
@@ -20,32 +17,16 @@ constexpr const char* kJunitFile = "junit.xml";
 constexpr const char* kSummaryFile = "summary.md";
 constexpr const char* kReproFile = "repro.json";
 
-void check_run_file(const char* option, const std::filesystem::path& file) {
-  std::error_code unknown;
-  if (std::filesystem::is_directory(file, unknown)) {
-    throw scenarios::InputError(fmt::format("{}: {}: is a directory", option, file.string()));
-  }
-  // Opening and closing a pipe would end its reader.
-  if (std::filesystem::is_other(file, unknown)) return;
-  const bool was_there = std::filesystem::exists(std::filesystem::symlink_status(file, unknown));
-  if (!std::ofstream(file, std::ios::binary | std::ios::app)) {
-    throw scenarios::InputError(fmt::format("{}: {}: cannot be written", option, file.string()));
-  }
-  if (!was_there) std::filesystem::remove(file, unknown);
-}
-
 }  // namespace
 
 void check_run_files(const RunOptions& options) {
   if (options.out) {
     make_directory(*options.out);
     for (const char* name : {kResultFile, kJunitFile, kSummaryFile, kReproFile}) {
-      check_run_file("--out", std::filesystem::path(*options.out) / name);
+      check_output_file("--out", std::filesystem::path(*options.out) / name);
     }
   }
-  if (!options.junit) return;
-  if (options.junit->empty()) throw scenarios::InputError("--junit: names no file");
-  check_run_file("--junit", *options.junit);
+  if (options.junit) check_output_file("--junit", *options.junit);
 }
 
 void invalidate_run_files(const RunOptions& options, const scenarios::Experiment& experiment) {

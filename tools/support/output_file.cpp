@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 
 #include "engine/linux/descriptor.hpp"
 #include "scenarios/src/drill/drill.hpp"
@@ -143,6 +144,21 @@ void write_new_file(const std::string& path, const std::string& text) {
     ::unlink(path.c_str());
     throw;
   }
+}
+
+void check_output_file(const char* option, const std::string& file) {
+  if (file.empty()) throw InputError(fmt::format("{}: names no file", option));
+  std::error_code unknown;
+  if (fs::is_directory(file, unknown)) {
+    throw InputError(fmt::format("{}: {}: is a directory", option, file));
+  }
+  // Opening and closing a pipe would end its reader.
+  if (fs::is_other(file, unknown)) return;
+  const bool was_there = fs::exists(fs::symlink_status(file, unknown));
+  if (!std::ofstream(file, std::ios::binary | std::ios::app)) {
+    throw InputError(fmt::format("{}: {}: cannot be written", option, file));
+  }
+  if (!was_there) fs::remove(file, unknown);
 }
 
 void make_directory(const std::string& path) {

@@ -15,6 +15,8 @@ void print(const std::string& text);
 void write_file(const std::string& path, const std::string& text);
 // Like write_file, but fails if anything exists at `path`.
 void write_new_file(const std::string& path, const std::string& text);
+// Checks that the file which `option` names can be written, without changing it.
+void check_output_file(const char* option, const std::string& file);
 
 // Creates the directory that --out names, with its parents.
 void make_directory(const std::string& path);

@@ -1,0 +1,41 @@
+// The result of `drydock confirm`, its verdict, and its two output formats.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/agreement/agreement.hpp"
+#include "reports/record/drill_result.hpp"
+
+namespace drydock::reports {
+
+struct ConfirmedCell {
+  CellId id;
+  // What keeps RocketMQ from reproducing the cell. If this is set, the cell has no runs.
+  std::optional<std::string> obstacle = std::nullopt;
+  std::vector<RunResult> real = {};
+  std::vector<RunResult> simulated = {};
+};
+
+struct Confirmation {
+  DrillFacts facts;
+  std::string rocketmq;  // The version, such as "5.3.3".
+  std::vector<ConfirmedCell> cells = {};
+  bool finished = false;  // False until all runs are done.
+};
+
+struct ConfirmationVerdict {
+  int status = 0;    // The exit status.
+  std::string word;  // "agree", "disagree", "inconclusive", "error" or "interrupted".
+  std::string reason;
+};
+ConfirmationVerdict verdict_of(const Confirmation& confirmation);
+
+// Returns the report for a terminal with `width` columns.
+std::string confirmation_text(const Confirmation& confirmation, std::size_t width);
+// Returns the content of confirm.json, which is described in docs/confirm.md.
+std::string confirmation_json(const Confirmation& confirmation);
+
+}  // namespace drydock::reports

@@ -1,0 +1,59 @@
+"""drydock confirm on Apache RocketMQ. It checks outcomes, because times depend on the machine's load."""
+
+import json
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "drills"))
+from command_test import DRYDOCK, main  # noqa: E402
+
+# On a busy machine, a broker that has just started would refuse sends that waited for 200 ms.
+KILL = ["confirm/outages", "--cell", "situation=kill", "--spread", "0s", "--sim-seed", "1..20",
+        "--set", "waitTimeMillsInSendQueue=60000", "--set", "osPageCacheBusyTimeOutMills=60000"]
+
+
+def processes_below(directory):
+    """Returns the ids of the processes that have their working directory there."""
+    found = []
+    for process in Path("/proc").glob("[0-9]*"):
+        try:
+            if os.readlink(process / "cwd").startswith(str(directory)):
+                found.append(process.name)
+        except OSError:
+            continue
+    return found
+
+
+def kill_and_restart(session):
+    scratch = session.folder / "tmp"
+    scratch.mkdir()
+    done = subprocess.run([DRYDOCK, "confirm", *KILL, "--out", "out", "--save-profile", "timing.json"],
+                          cwd=session.folder, env={**os.environ, "TMPDIR": str(scratch)}, text=True,
+                          capture_output=True, check=False)
+    said = f"status {done.returncode}\n{done.stdout}{done.stderr}"
+    cell, = json.loads((session.folder / "out/confirm.json").read_text())["cells"]
+    session.check("the outcomes of a kill agree", cell["outcomes"] == "agree", said)
+    session.check("the exit status follows the times",
+                  done.returncode == {"agree": 0, "disagree": 1}.get(cell["times"]), said)
+    session.check("the duration is announced", "1 run on RocketMQ 5.3.3" in done.stderr, said)
+    run, = cell["real"]
+    session.check("the real broker lost nothing, and writes resumed",
+                  run["outcomes"]["acked_loss"] == 0 and run["outcomes"]["writes_resume"] == 1, str(run))
+    session.check("the real stages include the JVM's start, and add up to the outage",
+                  run["stages_ns"]["process_start"] > 0
+                  and sum(run["stages_ns"].values()) == run["outage_ns"], str(run))
+    session.check("no process and no file is left", not processes_below(scratch) and not os.listdir(scratch))
+
+    profile = json.loads((session.folder / "timing.json").read_text())
+    session.check("the profile has all three times, although the drill stops no broker",
+                  all(profile.get(key) for key in ("broker_start", "broker_stop", "name_server_start")),
+                  str(profile))
+    session.expect("run accepts the profile", ["run", "confirm/timing", "--timing", "timing.json"], 0)
+    session.expect("confirm accepts the profile",
+                   ["confirm", *KILL, "--only", "simulator", "--timing", "timing.json"], 4, "JVM start")
+
+
+if __name__ == "__main__":
+    sys.exit(main(kill_and_restart))

@@ -1,0 +1,175 @@
+// drydock confirm: a drill on Apache RocketMQ and in the simulator, side by side.
+#include <fmt/format.h>
+
+#include <chrono>
+#include <cmath>
+#include <filesystem>
+
+#include "reports/agreement/confirmation.hpp"
+#include "reports/record/numbers.hpp"
+#include "tools/batch/runs.hpp"
+#include "tools/cli/confirm_subject.hpp"
+#include "tools/confirm/installation.hpp"
+#include "tools/confirm/real_runs.hpp"
+#include "tools/support/exit_status.hpp"
+#include "tools/support/interrupts.hpp"
+#include "tools/support/output_file.hpp"
+#include "tools/support/progress.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+constexpr const char* kTimingDrill = "confirm/timing";
+// The estimate adds this to a simulated run, for the JVMs of the client and the first start.
+constexpr Duration kRealRunOverhead = Duration::s(15);
+
+void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
+                                    const scenarios::Cell& cell) {
+  if (const auto why = scenarios::why_not_on_this_machine(experiment, cell))
+    throw scenarios::InputError(*why);
+}
+
+class ConfirmCommand {
+ public:
+  explicit ConfirmCommand(const ConfirmOptions& options)
+      : options_(options),
+        jobs_(jobs_of(options.jobs)),
+        spread_(duration_of("--spread", options.spread)),
+        subject_(subject_to_confirm(options)),
+        result_{subject_.experiment.facts, std::string(version_of(subject_.release))} {
+    for (const CellToConfirm& chosen : subject_.cells) {
+      result_.cells.push_back({chosen.cell.id, chosen.obstacle});
+      real_count_ += std::ssize(chosen.real_seeds);
+      simulated_count_ += std::ssize(chosen.simulated_seeds);
+    }
+  }
+
+  int execute() {
+    if (options_.out) make_directory(*options_.out);
+    write_result();  // An older result must not be taken for that of this command.
+    prepare_real_runs();
+    const InterruptScope interrupts;
+    try {
+      announce();
+      simulate();
+      run_on_rocketmq();
+      if (options_.save_profile) complete_profile();
+      result_.finished = true;
+    } catch (const Interrupted&) {
+      result_.finished = false;
+    }
+    write_result();
+    print_plain(reports::confirmation_text(result_, terminal_width()));
+    if (options_.save_profile && result_.finished) save_profile();
+    return reports::verdict_of(result_).status;
+  }
+
+ private:
+  void write_result() const {
+    if (!options_.out) return;
+    write_file(std::filesystem::path(*options_.out) / "confirm.json",
+               reports::confirmation_json(result_));
+  }
+
+  // Everything that can be wrong with the environment is found here, before the long part.
+  void prepare_real_runs() {
+    if (options_.save_profile) {
+      check_output_file("--save-profile", *options_.save_profile);
+      timing_drill_ = experiment_of({.scenario = kTimingDrill, .rocketmq = result_.rocketmq});
+      scenarios::use_small_heaps(*timing_drill_);
+      refuse_what_this_machine_lacks(*timing_drill_, timing_drill_->cells.front());
+    }
+    for (const CellToConfirm& chosen : subject_.cells) {
+      if (!chosen.real_seeds.empty())
+        refuse_what_this_machine_lacks(subject_.experiment, chosen.cell);
+    }
+    if (real_count_ > 0 || timing_drill_)
+      real_.emplace(find_rocketmq(result_.rocketmq, options_.rocketmq_home));
+  }
+
+  // One simulated run of each cell shows how long the runs of both sides will take.
+  void announce() const {
+    if (!real_) return;
+    double seconds = 0;
+    for (const CellToConfirm& chosen : subject_.cells) {
+      if (chosen.real_seeds.empty()) continue;
+      const auto began = std::chrono::steady_clock::now();
+      const reports::RunResult sample =
+          run_each(subject_.experiment, {{&chosen.cell, chosen.real_seeds.front()}}, 1, {}).front();
+      const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+      seconds += took.count() * static_cast<double>(chosen.simulated_seeds.size()) / jobs_;
+      for (const std::uint64_t seed : chosen.real_seeds) {
+        const Duration run =
+            Duration::ns(sample.virtual_ns) + fault_delay_of(seed, spread_) + kRealRunOverhead;
+        seconds += static_cast<double>(run.count_ms()) / 1000;
+      }
+    }
+    fmt::print(stderr,
+               "drydock: {} on RocketMQ {} and {} in the simulator take about {:.0f} min{}\n",
+               reports::counted(real_count_, "run"), result_.rocketmq,
+               reports::count_text(simulated_count_), std::ceil(seconds / 60),
+               timing_drill_ ? ", and the profile takes up to 1 min more" : "");
+  }
+
+  void simulate() {
+    for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
+      const CellToConfirm& chosen = subject_.cells[i];
+      std::vector<WantedRun> wanted;
+      for (const std::uint64_t seed : chosen.simulated_seeds)
+        wanted.push_back({&chosen.cell, seed});
+      if (!wanted.empty())
+        result_.cells[i].simulated = run_each(subject_.experiment, wanted, jobs_, {});
+    }
+  }
+
+  void run_on_rocketmq() {
+    Progress progress(real_count_);
+    progress.remark("on RocketMQ");
+    for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
+      const CellToConfirm& chosen = subject_.cells[i];
+      for (const std::uint64_t seed : chosen.real_seeds) {
+        result_.cells[i].real.push_back(
+            real_->run(subject_.experiment, chosen.cell, seed, fault_delay_of(seed, spread_)));
+        write_result();
+        progress.step();
+      }
+    }
+  }
+
+  void complete_profile() {
+    if (real_->profile()) return;
+    timing_note_ = real_->run(*timing_drill_, timing_drill_->cells.front(), 1, Duration()).note;
+  }
+
+  void save_profile() const {
+    const std::optional<scenarios::TimingProfile> profile = real_->profile();
+    if (!profile) {
+      throw std::runtime_error(
+          fmt::format("--save-profile: the drill {} did not measure every time: {}", kTimingDrill,
+                      timing_note_));
+    }
+    write_file(*options_.save_profile, scenarios::text_of(*profile));
+  }
+
+  const ConfirmOptions& options_;
+  int jobs_;
+  Duration spread_;
+  ConfirmSubject subject_;
+  reports::Confirmation result_;
+  std::int64_t real_count_ = 0;
+  std::int64_t simulated_count_ = 0;
+  std::optional<RealRuns> real_;
+  std::optional<scenarios::Experiment> timing_drill_;  // Set with --save-profile.
+  std::string timing_note_;
+};
+
+}  // namespace
+
+int confirm(const ConfirmOptions& options) {
+  if (options.save_profile && options.only == "simulator")
+    throw scenarios::InputError("--save-profile needs real runs; remove --only simulator");
+  return ConfirmCommand(options).execute();
+}
+
+}  // namespace drydock::cli

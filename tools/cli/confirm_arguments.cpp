@@ -1,0 +1,64 @@
+// The options of `drydock confirm`, with their help.
+#include "tools/cli/arguments.hpp"
+#include "tools/cli/confirm_options.hpp"
+
+namespace drydock::cli {
+
+void add_confirm(CLI::App& app, Chosen& chosen) {
+  CLI::App* const command =
+      app.add_subcommand("confirm", "Compare a drill on real RocketMQ with the simulator");
+  const auto options = options_for<ConfirmOptions>(command, chosen, confirm);
+  add_experiment(*command, options->experiment);
+  command->get_option("scenario")
+      ->required(false)
+      ->description("A scenario file, the name of a shipped drill, or a repro.json");
+  command
+      ->add_option("--cell", options->cells,
+                   "Run only the cells with this value. Repeat the option for more values or axes "
+                   "(default: all cells)")
+      ->type_name("AXIS=VALUE")
+      ->expected(1)
+      ->take_all();
+  command
+      ->add_option("--seed", options->seeds,
+                   "Seeds of the real runs, N or N..M (default: the drill's first seed, or the "
+                   "seed in the repro.json)")
+      ->type_name("SEEDS");
+  command->add_option("--sim-seed", options->simulated_seeds, "Seeds of the simulated runs")
+      ->type_name("SEEDS")
+      ->capture_default_str();
+  command
+      ->add_option("--spread", options->spread,
+                   "Delay the faults of each real run by a part of this time, so that they meet "
+                   "RocketMQ's timers in different phases")
+      ->type_name("DURATION")
+      ->capture_default_str();
+  command
+      ->add_option("--only", options->only,
+                   "Run on rocketmq or in the simulator only, and compare nothing (default: both)")
+      ->type_name("SIDE")
+      ->check(CLI::IsMember({"rocketmq", "simulator"}).description(""));
+  add_jobs(*command, options->jobs);
+  command
+      ->add_option("--rocketmq-home", options->rocketmq_home,
+                   "An unpacked binary distribution of RocketMQ (default: download the jars with "
+                   "Maven)")
+      ->type_name("DIR");
+  command
+      ->add_option("--save-profile", options->save_profile,
+                   "Write the measured start and stop times to this file, for --timing")
+      ->type_name("FILE");
+  command->add_option("--out", options->out, "Write confirm.json, with every run, there")
+      ->type_name("DIR");
+  command->footer(
+      "Real runs need a JDK, and are made one at a time. Outcomes agree if the simulator shows "
+      "them in some seed. Times agree if they lie within the simulated range, widened by 10 %. "
+      "Cells that only the simulator can run, such as a power loss, are named and left out. "
+      "Without a scenario, the drill is that of `drydock run --conf FILE`.\n"
+      "Exit status: 0 agree; 1 disagree; 2 bad input, no JDK or no jars; 3 a run could not be "
+      "completed; 4 nothing to compare; 130 interrupted.\n"
+      "Examples: drydock confirm confirm/outages --cell situation=kill\n"
+      "          drydock confirm --conf broker.conf --save-profile my-timing.json");
+}
+
+}  // namespace drydock::cli

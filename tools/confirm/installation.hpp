@@ -1,0 +1,20 @@
+// Finds a JDK and the jars of a RocketMQ release. Every function throws scenarios::InputError with
+// one line that includes the remedy.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "scenarios/src/world_linux/rocketmq_runner.hpp"
+
+namespace drydock::cli {
+
+// Returns the version of the binary distribution in the directory `home`.
+std::string version_in_home(const std::string& home);
+
+// The jars are those of the distribution in `home`. Without one, Maven downloads `version`, unless
+// it has done so before.
+scenarios::RocketMqInstall find_rocketmq(const std::string& version,
+                                         const std::optional<std::string>& home);
+
+}  // namespace drydock::cli

@@ -1,0 +1,35 @@
+// Makes runs on Apache RocketMQ, one at a time, and collects the start and stop times.
+#pragma once
+
+#include <optional>
+
+#include "scenarios/src/drill/timing.hpp"
+#include "scenarios/src/world_linux/rocketmq_runner.hpp"
+
+namespace drydock::cli {
+
+// Returns the time, below `spread`, by which the real run of a seed delays its faults.
+Duration fault_delay_of(std::uint64_t seed, Duration spread);
+
+// When an object is destroyed, all processes and files of its runs are gone.
+class RealRuns {
+ public:
+  // Compiles the Java client. Throws scenarios::InputError.
+  explicit RealRuns(scenarios::RocketMqInstall install);
+
+  // Lengthens the phase `warm` by `delay`. Throws Interrupted.
+  reports::RunResult run(const scenarios::Experiment& experiment, const scenarios::Cell& cell,
+                         std::uint64_t seed, Duration delay);
+
+  // Returns the times of the runs so far, or nothing while one kind of time has no sample.
+  std::optional<scenarios::TimingProfile> profile() const;
+
+ private:
+  void keep(const scenarios::ProcessTime& time, bool pre_touch);
+
+  scenarios::RocketMqInstall install_;
+  scenarios::ScratchDirectory scratch_;
+  scenarios::TimingProfile measured_;
+};
+
+}  // namespace drydock::cli
