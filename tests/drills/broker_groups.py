@@ -46,7 +46,8 @@ def directory(session, files):
 
 
 def scenario(session, brokers=BROKERS, **parts):
-    text = json.dumps({"topology": {"name_servers": {"ns": {}}, "brokers": brokers}, **parts})
+    topology = {"name_servers": {"ns": {}}, "brokers": brokers}
+    text = json.dumps({"timing": "instant", "topology": topology, **parts})
     (session.folder / "drill.json").write_text(text)
     return "drill.json"
 
@@ -328,7 +329,8 @@ def different_groups(session):
 def many_kinds(session):
     files = {"a.conf": master("a", "flushDiskType=SYNC_FLUSH\n"), "b.conf": master("b")}
     folder = directory(session, {**files, "c.conf": master("c", "transientStorePoolEnable=true\n")})
-    short = ("--set", "load/producers/producer/rate=10", "--set", "phases/hold/at_most=35s")
+    short = ("--set", "load/producers/producer/rate=10", "--set", "phases/hold/at_most=35s",
+             "--operator-delay", "30s")
     run = Run(session, "--conf", folder, "--seed", "1", *short, "--set", "phases/warm=9s")
     lines = run.text.splitlines()
     rows = [line for line in lines if line[:2] in ("a ", "b ", "c ")]

@@ -76,7 +76,7 @@ def prepared_clusters(report):
                      and result.run["note"] == "", result.why)
     for limit, why in (("3 s", "slave-1 was not replicating from master-a"),
                        ({"at_most": "30 s"}, "slave-1 had not copied the topics")):
-        result = Result(cluster(1, prepare=limit))
+        result = Result({**cluster(1, prepare=limit), "timing": {"timers": "fresh"}})
         report.check(f"a preparation that runs out of time says: {why}",
                      why in result.run["note"] and result.loss["acked"] > 100, result.why)
 
@@ -157,7 +157,7 @@ def too_few_seeds(report):
         result = Result({**drill, "expectations": [{over: condition}]}, "--seed", seeds)
         report.check(f"{over} {condition} with seeds {seeds} of 1..2 exits with {status}",
                      result.status == status, result.why)
-    result = Result(ROOT / "scenarios" / "ack-matrix.json", "--seed", "1")
+    result = Result(ROOT / "scenarios" / "ack-matrix.json", "--seed", "1", "--set", "/timing=instant")
     report.check("ack-matrix with one seed is inconclusive", result.status == 4,
                  str([(cell["id"], cell["verdict"]) for cell in result.cells]))
 

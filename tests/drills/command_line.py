@@ -201,7 +201,8 @@ def answers(report):
                  explained.returncode == 0 and
                  [line.split(":")[0] for line in explained.stdout.splitlines()] ==
                  [name.strip() for name in switches] and
-                 all(" faithful: " in line and " hardened: " in line and " Shown by " in line
+                 all((" faithful: " in line and " hardened: " in line or " withdrawn, " in line)
+                     and " Shown by " in line
                      for line in explained.stdout.splitlines()),
                  explained.stdout + explained.stderr)
     version = drydock("version")

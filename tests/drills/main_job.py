@@ -83,7 +83,7 @@ def example(report, folder):
     fixed = write(folder, "fixed.conf",
                   EXAMPLE.read_text() + "brokerRole=SYNC_MASTER\ninSyncReplicas=2\ntotalReplicas=3\n")
     run = Run(folder, "--conf", fixed, "--seed", "21..25", "--expect", "acked_loss = 0", "--expect",
-              "rto < 120s")
+              "rto < 120s", "--operator-delay", "30s")
     report.check("with that change, other seeds lose nothing and writes resume",
                  run.status == 0 and run.brokers() == 3 and run.result["changes_tried"] == [], run.shown)
 

@@ -46,7 +46,7 @@ def result(session):
     session.check("an old result.json matches the schema", not problems, "\n".join(problems))
     scenario = json.loads((FORMATS / "repro.json").read_text())["scenario"]
     (session.folder / "drill.json").write_text(json.dumps(scenario))
-    session.expect("its scenario runs", ["run", "drill.json", "--seed", 1, "--out", "."], 1)
+    session.expect("its scenario runs", ["run", "drill.json", "--seed", "1..5", "--out", "."], 1)
     lost = field_types(old) - field_types(json.loads((session.folder / "result.json").read_text()))
     session.check("a new result.json has all its fields, with the same types", not lost, str(sorted(lost)))
 

@@ -11,6 +11,7 @@ def cluster(auto_create=False, **more):
     conf = {"autoCreateTopicEnable": auto_create, "mappedFileSizeCommitLog": 1 << 20,
             "mappedFileSizeConsumeQueue": 20_000, "maxHashSlotNum": 500, "maxIndexNum": 2000}
     return {
+        "timing": "instant",
         "topology": {"name_servers": {"ns": {}},
                      "brokers": {"a": {"role": "master"}, "b": {"role": "master"}}},
         "conf": {"a": dict(conf), "b": dict(conf)},
