@@ -106,6 +106,12 @@ test('drydock-confirm', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: 'drills', timeout: 600)
 
+test('drydock-host-sockets', python3,
+  args: files('host_sockets.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path(), 'HOST_SOCKETS=' + host_sockets.full_path()],
+  depends: host_sockets,
+  protocol: 'tap', suite: 'drills', timeout: 120)
+
 test('drydock-linux-world', python3,
   args: files('linux_world.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

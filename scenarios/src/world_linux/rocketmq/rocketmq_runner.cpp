@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 
+#include "faults/plan/catalogue.hpp"
 #include "scenarios/src/run/drill_run.hpp"
 #include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/rocketmq/java_client.hpp"
@@ -19,12 +20,11 @@
 namespace drydock::scenarios {
 namespace {
 
-// Returns how many new incarnations of a client the fault starts.
+// Returns how many new incarnations of a client the fault may start.
 int clients_started_by(const Drill& drill, const FaultSpec& fault) {
-  using faults::FaultKind;
-  if (fault.kind == FaultKind::load_burst) return 1;
-  if (fault.kind == FaultKind::operator_throttle) return 2;
-  if (fault.kind != FaultKind::process_kill && fault.kind != FaultKind::operator_restart) return 0;
+  const faults::Subject subject = faults::entry_of(fault.kind).subject;
+  if (subject == faults::Subject::producer) return 2;  // One at its beginning and one at its end.
+  if (subject != faults::Subject::process) return 0;
   const std::string& target = fault.on.value;
   const bool on_client = target == "producer" || target == "consumer" ||
                          std::ranges::count(drill.producers, target, &ProducerSpec::name) > 0 ||
