@@ -12,7 +12,6 @@ from sizes import LONG, size  # explore has put its folder on the path.
 
 FENCED = ROOT / "scenarios" / "fenced"
 PAGE = ROOT / "docs" / "fencing.md"
-START_NS = 1_500_000_000
 
 
 def scenario(name):
@@ -32,6 +31,11 @@ def holds(drydock, what, path, out):
 
 def stages(run):
     return run["fencing"]["takeovers"][0]["stages_ns"]
+
+
+def start_ns(run):
+    """Returns the time for which the broker's process was starting."""
+    return run["rto"]["detailed_stages_ns"]["process_start"]
 
 
 def drills(drydock):
@@ -55,10 +59,30 @@ def drills(drydock):
         drydock.check("M rises: " + ", ".join(rising), all(recover[a] < recover[b] for a, b in zip(rising, rising[1:])), str(recover))
     for cell, run in runs_in(drydock, "recovery-time").items():
         takeover = run["fencing"]["takeovers"][0]
-        seen, predicted = (sum(spans.values()) - spans["detect"] - START_NS
+        seen, predicted = (sum(spans.values()) - spans["detect"] - start_ns(run)
                            for spans in (takeover["stages_ns"], takeover["predicted_ns"]))
-        drydock.check(f"{cell}: M without the configured start is predicted within a factor of 2",
+        drydock.check(f"{cell}: M without the start is predicted within a factor of 2",
                       predicted / 2 < seen < predicted * 2, f"{seen} {predicted}")
+
+
+def start_times(drydock):
+    def runs_with(*settings):
+        drydock.run("run", FENCED / "b118-hung-log.json", "--seed", "1..3", "--out", "out",
+                    *(word for setting in settings for word in ("--set", setting)))
+        return json.loads((drydock.folder / "out" / "result.json").read_text())["cells"][0]["runs"]
+
+    def errors_ms(runs):
+        return [abs(stages(run)["recover"] - run["fencing"]["takeovers"][0]["predicted_ns"]["recover"]) // 10**6
+                for run in runs]
+
+    stated = runs_with()
+    drydock.check("a stated start is kept", all(round(start_ns(run) / 1e8) == 50 for run in stated),
+                  str([start_ns(run) for run in stated]))
+    drawn = runs_with('topology/brokers/broker-a/fencing={"disk": "d1"}', '/timing={"broker_start": ["2 s", "20 s"]}')
+    drydock.check("otherwise each seed draws it", len({start_ns(run) // 10**8 for run in drawn}) == 3,
+                  str([start_ns(run) for run in drawn]))
+    drydock.check("the prediction uses the seed's start", max(errors_ms(stated + drawn)) < 100,
+                  str(errors_ms(stated + drawn)))
 
 
 def silence(drydock):
@@ -90,6 +114,8 @@ def registries(drydock):
     points = re.findall(r"  (fence\.\S+)", listed[listed.index("\ncrash points"):listed.index("\nbuggify")])
     drill = scenario("pairing.json")
     drill["phases"]["hold"] = "25 s"
+    for broker in drill["topology"]["brokers"].values():
+        broker["fencing"]["start"] = "1500 ms"
     drill["load"]["producers"]["producer"]["rate"] = "5/s"
     drill["topology"]["brokers"]["broker-a"]["fencing"]["probe_area"] = "file"
     # With the failback the prober on a takes every step.
@@ -159,4 +185,4 @@ def refusals(drydock):
 
 
 if __name__ == "__main__":
-    sys.exit(main(drills, silence, controls, registries, page, refusals))
+    sys.exit(main(drills, start_times, silence, controls, registries, page, refusals))

@@ -88,7 +88,8 @@ def summaries(session):
 def expectations(session):
     drill = written(session, ["kill"])
     listed = re.search(r"^stages.*\n((?:  .*\n)+)", session.run("list").stdout, re.M)[1].split()
-    rto = run(session, drill)[1]["fault=kill"]["rto"]
+    (only,) = run(session, drill)[1].values()
+    rto = only["rto"]
     times = {**rto["stages_ns"], **rto["detailed_stages_ns"]}
     session.check("`drydock list` has the 25 stages", len(listed) == 25 and set(listed) == set(times), str(listed))
     exact = [word for name, ns in times.items() for word in ("--expect", f"stage.{name} = {ns} ns")]
