@@ -60,7 +60,7 @@ public final class Client {
         DefaultMQProducer producer = startHelper(FixedRoute.serve("", "", 0));
         try {
             producer.send(new Message("none", new byte[1]));
-        } catch (MQClientException noRoute) {
+        } catch (MQClientException | IllegalStateException noRoute) {
             // This is the expected result.
         }
         producer.shutdown();

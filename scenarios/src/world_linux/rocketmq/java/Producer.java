@@ -87,6 +87,10 @@ final class Producer implements SendMessageHook {
             result = codeOf(producer.send(message));
         } catch (MQClientException | MQBrokerException | RemotingException error) {
             result = codeOf(error);
+        } catch (IllegalStateException error) {
+            // RocketMQ throws this if it needs a route and no name server answers.
+            if (!(error.getCause() instanceof RemotingException)) throw error;
+            result = "no-route";
         }
         Client.print(lines.get() + "done " + key + " " + result);
         return result.equals("0");
