@@ -146,6 +146,14 @@ void check_start(ConfigurationResult& result) {
         .add(Severity::no_start, "RocketMQ cannot listen for clients and slaves on the same port",
              "remove the line");
   }
+  // BrokerController passes the address on before the store has made its replication client.
+  if (!is_4_9(configuration.release()) && !controller && settings.is("brokerRole", "SLAVE") &&
+      !settings.get("haMasterAddress").value.empty()) {
+    Notes(settings.get("haMasterAddress").line, "haMasterAddress", result.notes)
+        .add(Severity::assumed,
+             "a slave of RocketMQ 5 never replicates with this key, but Drydock's does",
+             "remove the line, so that the name servers provide the address");
+  }
   if (settings.is_given("storePathRootDir") &&
       settings.get("storePathRootDir").value.starts_with('/') &&
       configuration.store.store_path_commit_log == configuration.store.store_path_root) {

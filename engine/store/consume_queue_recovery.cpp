@@ -41,6 +41,25 @@ Task<Result<void>> erase_unused(Worker& worker, UnitFilePointer file) {
   co_return synced;
 }
 
+// RocketMQ 4.9 takes the first entry of a queue's first file that is not before `log_start` as the
+// minimum. It scans from the start of the file, and keeps the old minimum if it finds none.
+Task<Result<std::optional<UnitPosition>>> first_live_unit(Worker& worker, UnitFilePointer file,
+                                                          PhysicalOffset log_start) {
+  constexpr std::int64_t kScanBytes = 200 * kUnitBytes;
+  for (std::int64_t at = 0; at < file->wrote; at += kScanBytes) {
+    const std::int64_t length = std::min(kScanBytes, file->wrote - at);
+    Result<ByteChain> bytes = co_await file->map->load(worker, at, length);
+    if (!bytes) co_return bytes.error();
+    if (!file->available()) break;
+    const SharedBytes units = bytes->flatten();
+    for (std::int64_t i = 0; i < length; i += kUnitBytes) {
+      const auto unit = units.span().subspan(static_cast<std::size_t>(i), kUnitBytes);
+      if (decode_unit(unit).physical >= log_start) co_return std::optional(file->start + at + i);
+    }
+  }
+  co_return std::optional<UnitPosition>();
+}
+
 }  // namespace
 
 bool ConsumeQueue::is_nothing(const ConsumeQueueUnit& unit) const {
@@ -126,6 +145,15 @@ Task<Result<void>> ConsumeQueue::destroy(Worker& worker) {
 }
 
 Task<Result<void>> ConsumeQueue::correct_min(Worker& worker, PhysicalOffset log_start) {
+  const Behaviour& behaviour = options_.behaviour;
+  if (is_4_9(behaviour.release()) && behaviour.faithful(BehaviourSwitch::queue_counts_filler) &&
+      behaviour.faithful(BehaviourSwitch::queue_gap_shifts_numbers) && has_files()) {
+    Result<std::optional<UnitPosition>> live =
+        co_await first_live_unit(worker, files_.files().front(), log_start);
+    if (!live) co_return live.error();
+    min_ = live->value_or(min_);
+    co_return Result<void>();
+  }
   const UnitPosition end = files_.max_offset();
   if (min_ >= end) co_return Result<void>();
   const UnitFilePointer last = files_.find(end - kUnitBytes);
@@ -133,10 +161,7 @@ Task<Result<void>> ConsumeQueue::correct_min(Worker& worker, PhysicalOffset log_
   Result<ConsumeQueueUnit> newest = co_await unit_at(worker, last, end - kUnitBytes - last->start);
   if (!newest) co_return newest.error();
   if (!last->available()) co_return Result<void>();  // The queue was destroyed meanwhile.
-  // RocketMQ 4.9 does not notice that all entries of a queue have expired.
-  const bool notices = !is_4_9(options_.behaviour.release()) ||
-                       options_.behaviour.hardened(BehaviourSwitch::queue_gap_shifts_numbers);
-  if ((notices && newest->physical < log_start) || is_nothing(*newest)) {
+  if (newest->physical < log_start || is_nothing(*newest)) {
     min_ = end;
     co_return Result<void>();
   }

@@ -71,8 +71,8 @@ def versions(session):
                        f"Guarantees of RocketMQ {version}")
     session.expect("4.9.x is the last 4.9 release", ["check", "power-loss", "--rocketmq", "4.9.x"], 0,
                    '"rocketmq": "4.9.8"')
-    session.expect("a scenario's unknown version is refused", ["check", drill(session, {}, [], rocketmq="6.0")],
-                   2, "/rocketmq: unknown version")
+    session.expect("a scenario's unknown version is refused",
+                   ["check", drill(session, {}, [], rocketmq="6.0")], 2, "/rocketmq: unknown version")
 
 
 def keys(session):
@@ -87,6 +87,7 @@ def keys(session):
             ("4.9.4", "transactionCheckInterval=1000", "1000 60000 honoured"),
             ("4.9.4", SYNC, "answers SLAVE_NOT_AVAILABLE"),
             ("4.9.4", SYNC, "Consumers see messages that are neither flushed nor confirmed"),
+            ("5.3.3", "brokerRole=SLAVE\nbrokerId=1\nhaMasterAddress=127.0.0.1:1", "never replicates"),
             ("4.9.2", "slaveTimeout=1", "exists in 4.9.3 to 5.5.1"),
             ("5.3.3", "haSlaveFallbehindMax=1", "exists in 4.9.0 to 4.9.8"),
             ("5.3.3", "writeWithoutMmap=true", "ignored by this release"),
@@ -128,7 +129,8 @@ def sync_master(session):
             ("4.9.4 waits 3 s for a paused slave", "4.9.4", {}, "process.pause", {"flush-slave-timeout"}),
             ("4.9.2 waits 5 s, as for a flush", "4.9.2", {}, "process.pause", set()),
             ("4.9 does not wait for a slave that is too far behind", "4.9.4",
-             {"haSlaveFallbehindMax": 50_000, "slaveTimeout": 8000}, "process.pause", {"slave-not-available"})]:
+             {"haSlaveFallbehindMax": 50_000, "slaveTimeout": 8000}, "process.pause",
+             {"slave-not-available"})]:
         found = statuses(version, conf, fault)
         if fault == "process.kill":  # A send may be in flight when the slave dies.
             found -= {"flush-slave-timeout"}
@@ -141,10 +143,11 @@ def checkpoint(session):
             "flushConsumeQueueLeastPages": 100}
     fault = [{"do": "host.power-loss", "on": "a", "when": {"at": "900 ms"}, "for": "1 s"}]
     presets = [f"rocketmq-{version}" for version in ("4.9.4", "5.3.3", "5.4.0", "5.5.1")]
-    scenario = drill(session, conf, fault, behaviour={"preset": presets[1]}, matrix={"behaviour/preset": presets})
+    scenario = drill(session, conf, fault, behaviour={"preset": presets[1]},
+                     matrix={"behaviour/preset": presets})
     summary, result = run(session, scenario, "--set", "phases/warm=9s")
     session.check("only 5.5.1 rebuilds every entry that a power loss takes from the queues",
-                  [preset for preset, count in lost(result).items() if count == 0] == presets[3:], lost(result))
+                  [name for name, count in lost(result).items() if count == 0] == presets[3:], lost(result))
     session.check("a drill names the releases of its cells", "RocketMQ 4.9.4, 5.3.3, 5.4.0, 5.5.1" in summary,
                   summary)
 

@@ -16,7 +16,8 @@ sys.path.insert(0, str(ROOT / "tests" / "guards"))
 import tap  # noqa: E402,F401
 
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
-CLASSPATH = Path(os.environ["INTEROP_CLASSPATH"]).read_text()
+# releases.py builds a driver of its own.
+CLASSPATH = Path(os.environ.get("INTEROP_CLASSPATH", os.devnull)).read_text()
 LIMIT_S = 120
 ANSWER_LIMIT_S = 200  # Longer than any command waits by itself.
 # Small files, so that a store of a few hundred messages has many of each kind.
@@ -43,12 +44,12 @@ class DriverError(Exception):
 class Driver:
     """A JVM that runs commands; see java/src/main/java/interop/Driver.java."""
 
-    def __init__(self, folder, *options):
+    def __init__(self, folder, *options, classpath=CLASSPATH):
         self.errors = open(Path(folder) / "driver.log", "ab")
         environment = {**os.environ, "ROCKETMQ_HOME": str(folder)}
         self.process = child(
             ["java", "-Xmx640m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-             f"-Duser.home={folder}", *options, "-cp", CLASSPATH, "interop.Driver"],
+             f"-Duser.home={folder}", *options, "-cp", classpath, "interop.Driver"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self.errors, text=True,
             env=environment, cwd=folder)
 

@@ -45,3 +45,11 @@ test('interop-confirmation', python3,
   depends: drydock_exe,
   is_parallel: false,
   protocol: 'tap', suite: 'interop', timeout: 900)
+
+foreach version : ['4.9.4', '5.5.1']
+  test('interop-recovery-' + version, python3,
+    args: [files('releases.py'), version],
+    env: ['DRYDOCK=' + drydock_exe.full_path()],
+    depends: drydock_exe,
+    protocol: 'tap', suite: ['interop', 'long'], timeout: 1800)
+endforeach

@@ -86,8 +86,9 @@ struct Story {
   std::uint64_t saved = 0;
   Loaded loaded;
 };
-Story story(Duration cut, BehaviourValue value) {
+Story story(Duration cut, BehaviourValue value, RocketMqRelease release = kDefaultRelease) {
   DiskWorld world;
+  world.configuration.behaviour = Behaviour(release);
   world.configuration.behaviour.set(BehaviourSwitch::config_rewritten_in_place, value);
   Story told;
   world.start([&](Context& context) { return write_on(context, world.configuration, told.saved); });
@@ -123,6 +124,13 @@ TEST(BrokerConfigFile, FaithfulAPowerLossMayTakeWhatWasSaved) {
     if (told.loaded.value < told.saved) ++lost;
   }
   EXPECT_GT(lost, 0);
+}
+
+TEST(BrokerConfigFile, LaterReleasesLoseNothingThatWasSaved) {
+  for (const Duration cut : cuts()) {
+    const Story told = story(cut, BehaviourValue::faithful, RocketMqRelease::v5_3_4);
+    EXPECT_GE(told.loaded.value, told.saved) << cut.count_ns();
+  }
 }
 
 TEST(BrokerConfigFile, AKilledProcessLosesNothingThatWasSaved) {

@@ -193,7 +193,8 @@ TEST(StoreBatch, LaterReleasesLeaveTheCommonPropertiesOut) {
     std::vector<SharedBytes> keep;
     const std::vector<RecordView> views = views_of(broker.get(0), keep);
     ASSERT_EQ(views.size(), 1u);
-    const std::string common(preset == "rocketmq-5.3.4-snapshot" ? "" : kCommon);
+    const bool later = world.configuration.behaviour.since(RocketMqRelease::v5_3_4_snapshot);
+    const std::string common(later ? "" : kCommon);
     EXPECT_EQ(as_text(views[0].properties), "KEYS\x01k1\x02" + common) << preset;
   }
 }

@@ -14,8 +14,9 @@ constexpr std::int64_t kInBody = 90;
 class StoreReleases : public ::testing::TestWithParam<std::string> {
  protected:
   StoreReleases() { world.configuration.behaviour = *Behaviour::preset(GetParam()); }
-  static bool early() { return GetParam() == "rocketmq-5.3.0" || GetParam() == "rocketmq-5.3.1"; }
-  static bool later() { return GetParam() == "rocketmq-5.3.4-snapshot"; }
+  static bool early() { return GetParam() < "rocketmq-5.3.2"; }
+  static bool later() { return GetParam() >= "rocketmq-5.3.4"; }
+  static bool four() { return GetParam() < "rocketmq-5"; }
 
   // Files of one record each, all dispatched.
   void build_files(int count) {
@@ -30,8 +31,10 @@ class StoreReleases : public ::testing::TestWithParam<std::string> {
 };
 
 INSTANTIATE_TEST_SUITE_P(Presets, StoreReleases,
-                         ::testing::Values("rocketmq-5.3.0", "rocketmq-5.3.1", "rocketmq-5.3.2",
-                                           "rocketmq-5.3.3", "rocketmq-5.3.4-snapshot"));
+                         ::testing::Values("rocketmq-4.9.4", "rocketmq-5.3.0", "rocketmq-5.3.1",
+                                           "rocketmq-5.3.2", "rocketmq-5.3.3",
+                                           "rocketmq-5.3.4-snapshot", "rocketmq-5.3.4",
+                                           "rocketmq-5.4.0", "rocketmq-5.5.1"));
 
 TEST_P(StoreReleases, EarlyOnesReadTheLastThreeFilesAfterAnOrderlyStop) {
   build_files(5);
@@ -45,7 +48,7 @@ TEST_P(StoreReleases, EarlyOnesDispatchNothingAfterAnOrderlyStop) {
   log.add(kBodyBytes);
   StoreProcess broker(world);
   EXPECT_EQ(broker.end(), kRecord);
-  EXPECT_EQ(broker.units().size(), early() ? 0u : 1u);
+  EXPECT_EQ(broker.units().size(), early() && !four() ? 0u : 1u);
 }
 
 TEST_P(StoreReleases, AllDispatchAfterAnOrderlyStopIfThatIsHardened) {
@@ -54,6 +57,21 @@ TEST_P(StoreReleases, AllDispatchAfterAnOrderlyStopIfThatIsHardened) {
   log.add(kBodyBytes);
   StoreProcess broker(world);
   EXPECT_EQ(broker.units().size(), 1u);
+}
+
+TEST_P(StoreReleases, RecoveryGoesBackTenFilesAtMostSince540) {
+  build_files(13);
+  log.damage(kFileBytes + kInBody);
+  log.crashed(0);
+  StoreProcess broker(world);
+  EXPECT_EQ(broker.end(), GetParam() >= "rocketmq-5.4.0" ? log.end() : kFileBytes);
+}
+
+TEST_P(StoreReleases, OnlyFourDispatchesTheRecordAtTheEndOfTheQueues) {
+  build_files(1);
+  log.add(kBodyBytes, 1);
+  StoreProcess broker(world);
+  EXPECT_EQ(broker.units().size(), four() ? 2u : 1u);
 }
 
 TEST_P(StoreReleases, AllDispatchAfterACrash) {

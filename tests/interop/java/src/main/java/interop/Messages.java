@@ -5,13 +5,9 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.common.message.MessageExtBatch;
-import org.apache.rocketmq.common.message.MessageExtBrokerInner;
-import org.apache.rocketmq.store.DefaultMessageStore;
-import org.apache.rocketmq.store.PutMessageResult;
+// MessageExtBrokerInner is in the first of these packages, or in RocketMQ 4.9 in the second.
+import org.apache.rocketmq.common.message.*;
+import org.apache.rocketmq.store.*;
 
 /**
  * Messages that a seed makes. `kind`: single, batch (of up to 5), long-topic (records of version 2),
@@ -100,7 +96,7 @@ final class Messages {
         if (random.nextInt(4) == 0) message.putUserProperty("drydock", "größe " + number);
     }
 
-    private void place(MessageExtBrokerInner message) {
+    private void place(MessageExt message) {
         boolean six = kind.equals("ipv6") && random.nextBoolean();
         String host = six ? "::1" : "127.0.0.1";
         message.setBornTimestamp(System.currentTimeMillis());
