@@ -98,8 +98,9 @@ def failovers(report):
     result = Result(cluster(2, FAILOVER), *conf)
     report.check("the second slave follows the promoted one, so writes resume",
                  result.status == 0 and result.resumed and result.lost == 0, result.why)
-    result = Result(cluster(2, FAILOVER), *conf, "--set", "haMasterAddress=127.0.0.1:10912")
-    report.check("so does a slave with haMasterAddress",
+    result = Result(cluster(2, FAILOVER), *conf, "--set", "haMasterAddress=127.0.0.1:10912",
+                    "--rocketmq", "4.9.8")
+    report.check("so does a slave with haMasterAddress in RocketMQ 4.9",
                  result.status == 0 and result.resumed and result.lost == 0, result.why)
     lagging = {"do": "net.partition", "on": "s1", "from": "m", "when": {"at": "0 s"}}
     result = Result(cluster(2, [*FAILOVER, lagging]), *conf)
@@ -118,8 +119,8 @@ def broker_names(report):
     report.check("a slave with another brokerName copies nothing",
                  result.status == 0 and result.lost >= 390, result.why)
     for title, arguments in (
-            ("another brokerName and haMasterAddress",
-             (*master, *slave, "--set", "haMasterAddress=127.0.0.1:10912")),
+            ("another brokerName and haMasterAddress in RocketMQ 4.9",
+             (*master, *slave, "--set", "haMasterAddress=127.0.0.1:10912", "--rocketmq", "4.9.8")),
             ("no file", master),
             ("a file without brokerName", (*master, "--conf", f"slave={CONF / 'pair-slave.conf'}")),
             ("a master without a file", slave)):

@@ -180,6 +180,7 @@ def isolation(session):
         faults = [{"do": "fs.remove", "on": "a", "file": f"{path}/keep"} for path in (outside, escape)]
         connected = {"at_most": "60 s", "until": "slaves-caught-up"}
         drill = write_drill(session, "paths", faults, slave=True, demands="safety", conf={},
+                            behaviour={"preset": "hardened"},  # RocketMQ 5 does not use haMasterAddress.
                             phases={"inject": "10 ms", "hold": connected})
         [found] = results_of(session, [drill, *LINUX, "--conf", "user.conf"])
         check_outcome(session, "a drill runs with the user's addresses and paths", found,

@@ -93,6 +93,7 @@ SCENARIO("a slave follows the drill's master, whatever address its file has", "[
   json["matrix"].erase("replication");
   json["matrix"].erase("flushDiskType");
   json["expectations"] = Json::array();
+  json["behaviour"]["preset"] = "hardened";  // RocketMQ 5 itself does not use the address.
   const scenarios::Experiment experiment =
       scenarios::make_experiment(scenarios::parse_drill(kMatrix, json.dump()),
                                  {{"m.conf", master, "master"}, {"s.conf", slave, "slave"}}, {});

@@ -58,6 +58,21 @@ def producer_reconnect(session):
     run(session, "sends to a closed port fail without a back-off", drill)
 
 
+def master_address(session):
+    drill = case("slave-reconnect")
+    drill["conf"]["broker-a-s"] = {"haMasterAddress": "127.0.0.1:10912"}
+    drill["expectations"] = [{"every_run": "send.acked >= 100"}]
+    run(session, "in RocketMQ 4.9, a slave uses haMasterAddress", drill, "--rocketmq", "4.9.8")
+    drill["expectations"] = [{"every_run": "send.acked = 0"}]
+    (session.folder / "drill.json").write_text(json.dumps(drill))
+    done = session.run("run", "drill.json", "--out", "out")
+    result = json.loads((session.folder / "out" / "result.json").read_text())
+    session.check("in RocketMQ 5, it never replicates", runs_of(result)[0]["loss"]["acked"] == 0, done.stdout)
+    session.check("the summary warns", "broker-a-s sets haMasterAddress" in done.stdout, done.stdout)
+    (session.folder / "s.conf").write_text("brokerRole=SLAVE\nbrokerId=1\nhaMasterAddress=127.0.0.1:10912\n")
+    session.expect("lint-conf warns", ["lint-conf", "s.conf"], 0, "with haMasterAddress, a slave")
+
+
 def jvm_crash(session):
     drill = ROOT / "scenarios" / "storage" / "mapped-write-error.json"
     session.expect("the JVM crashes on a full disk, and is started again",
@@ -82,5 +97,5 @@ def withdrawn_switch(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(silent_name_server, registration_stall, slave_reconnect, producer_reconnect, jvm_crash,
-                  withdrawn_switch))
+    sys.exit(main(silent_name_server, registration_stall, slave_reconnect, producer_reconnect, master_address,
+                  jvm_crash, withdrawn_switch))

@@ -115,6 +115,14 @@ void collect_problems(const LintedFile& file, const std::string& prefix, LintPro
     problems.warnings.push_back(
         fmt::format("{}no line takes effect, so RocketMQ's defaults apply.", prefix));
   }
+  const BrokerConfiguration& broker = file.parsed.configuration;
+  if (broker.ha.role == BrokerRole::slave && broker.ha.master_address &&
+      !is_4_9(broker.release())) {
+    problems.warnings.push_back(
+        fmt::format("{}with haMasterAddress, a slave never replicates in RocketMQ 5. Remove the "
+                    "key; the name servers provide the address.",
+                    prefix));
+  }
   for (auto note = notes.begin(); note != notes.end(); ++note) {
     if (note->severity == Severity::replaced) continue;
     std::vector<std::string> places;

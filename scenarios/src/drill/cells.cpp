@@ -468,6 +468,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   report_withdrawn_switches(drill, facts);
   for (const Cell& cell : experiment.cells) {
     if (cell.variant != nullptr) report_withdrawn_switches(*cell.variant, facts);
+    report_ignored_master_addresses(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
   }
   facts.id = drill.id;
   facts.title = drill.title;

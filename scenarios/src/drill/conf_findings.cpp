@@ -159,6 +159,23 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
   }
 }
 
+bool ignores_master_address(const Drill& drill, const BrokerConfiguration& slave) {
+  const bool hardened = drill.behaviour.preset.starts_with("hardened");
+  return slave.ha.master_address && !is_4_9(slave.release()) && !hardened && !drill.timing.legacy;
+}
+
+void report_ignored_master_addresses(const Drill& drill, const Cell& cell,
+                                     reports::DrillFacts& facts) {
+  for (std::size_t i = 0; i < drill.brokers.size(); ++i) {
+    const BrokerSpec& broker = drill.brokers[i];
+    if (broker.role != "slave" || !ignores_master_address(drill, cell.brokers[i])) continue;
+    add_once(facts.ignored_values,
+             fmt::format("{} sets haMasterAddress, so in RocketMQ 5 it never replicates. Remove "
+                         "the key; the name servers provide the address.",
+                         broker.name));
+  }
+}
+
 void report_withdrawn_switches(const Drill& drill, reports::DrillFacts& facts) {
   for (const auto& [name, value] : drill.behaviour.set) {
     const std::optional<BehaviourSwitch> which = behaviour_switch_named(name);

@@ -30,6 +30,15 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
 // a promoted slave takes over its master's replication settings.
 bool is_decided_by_master(const BrokerSpec& broker, std::string_view key);
 
+// Returns true if a slave with this configuration never replicates because it sets haMasterAddress.
+// RocketMQ 5's BrokerController hands the address to DefaultHAService before that has a client to
+// give it to, and then stops asking the name servers. A hardened preset uses the address.
+bool ignores_master_address(const Drill& drill, const BrokerConfiguration& slave);
+
+// Adds a warning for each slave of the cell for which `ignores_master_address` is true.
+void report_ignored_master_addresses(const Drill& drill, const Cell& cell,
+                                     reports::DrillFacts& facts);
+
 // Adds a warning for each withdrawn behaviour switch that the drill sets.
 void report_withdrawn_switches(const Drill& drill, reports::DrillFacts& facts);
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "scenarios/src/cluster/cluster.hpp"
+#include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/ha_mode.hpp"
 
@@ -56,7 +57,8 @@ class ClassicDeployment final : public Deployment {
     const Node& master = *groups_[static_cast<std::size_t>(broker.group)].members.front();
     // A slave asks for topics only where a name server tells it the address of its master.
     const bool listed = !cluster_.name_servers.empty() && same_names(broker, master);
-    const bool finds_master = listed || broker.configuration->ha.master_address;
+    const bool finds_master =
+        !is_cut_off(broker) && (listed || broker.configuration->ha.master_address);
     if (finds_master && !cluster_.events.replicates(broker.index)) {
       return broker.name + " was not replicating from " + master.name;
     }
@@ -134,6 +136,12 @@ class ClassicDeployment final : public Deployment {
     }
   }
 
+  // A slave that can never find a master is given its own address, on which a slave does not
+  // listen. It then neither replicates nor takes an address from the name servers.
+  static bool is_cut_off(const Node& slave) {
+    return slave.configuration->ha.master_address == slave.ha_endpoint();
+  }
+
   // In RocketMQ a slave finds its master through haMasterAddress, or else through the name servers,
   // by brokerClusterName and brokerName. An address in a slave's file is one of the user's hosts,
   // so it is replaced.
@@ -145,7 +153,9 @@ class ClassicDeployment final : public Deployment {
     for (Node* const slave : group.members) {
       if (!slave->is_slave()) continue;
       std::optional<Endpoint>& address = slave->configuration->ha.master_address;
-      if (address || (same_names(*slave, master) && !asks_name_servers)) {
+      if (ignores_master_address(cluster_.drill, *slave->configuration)) {
+        address = slave->ha_endpoint();  // See is_cut_off.
+      } else if (address || (same_names(*slave, master) && !asks_name_servers)) {
         address = master.ha_endpoint();
       }
     }
@@ -165,7 +175,7 @@ class ClassicDeployment final : public Deployment {
     // The name servers redirect the other slaves. One with a fixed address needs the operator.
     for (Node* const slave : group.members) {
       std::optional<Endpoint>& address = slave->configuration->ha.master_address;
-      if (!slave->is_slave() || !address) continue;
+      if (!slave->is_slave() || !address || is_cut_off(*slave)) continue;
       address = broker.ha_endpoint();
       cluster_.supervisor.restart_cleanly(*slave);
     }
