@@ -93,6 +93,12 @@ StageTimeline outage_timeline(const WayBack& way, const std::vector<FaultFact>& 
     timeline.push_back(
         {Detail::slave_resync, first_in(way.slave_acks_ns, ready_ns, outage.served_ns)});
   }
+  // After a pause or a partition has ended, the old route still works, so a change is a
+  // coincidence.
+  const bool old_route_works = life == nullptr && outage.fault.ended_ns >= 0 &&
+                               outage.fault.ended_ns <= outage.served_ns &&
+                               !outage.fault.kind.starts_with("operator.");
+  if (old_route_works) return timeline;
   const std::int64_t route_ns = first_in(way.routes_ns, ready_ns, outage.served_ns);
   if (life != nullptr) {
     timeline.push_back({Detail::registration, std::min(life->registered_ns, route_ns)});

@@ -113,7 +113,7 @@ def registries(drydock):
     events = re.findall(r"  (fence\.\S+)", listed[listed.index("\nevents"):listed.index("\ncrash points")])
     points = re.findall(r"  (fence\.\S+)", listed[listed.index("\ncrash points"):listed.index("\nbuggify")])
     drill = scenario("pairing.json")
-    drill["phases"]["hold"] = "25 s"
+    drill["phases"] |= {"hold": "25 s", "settle": "60 s"}
     for broker in drill["topology"]["brokers"].values():
         broker["fencing"]["start"] = "1500 ms"
     drill["load"]["producers"]["producer"]["rate"] = "5/s"

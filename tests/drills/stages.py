@@ -67,6 +67,7 @@ def classic(session):
         longer = "client_stages_ns" if rto[name]["client_ns"] > rto[name]["fault_ns"] else "detailed_stages_ns"
         stages = whole_seconds({**rto[name][longer], "route_refresh": 0, "client_retry": 0})
         session.check(f"{name}: {expected}", stages == expected, str(rto[name]))
+    session.check("a pause is never booked to the route", rto["pause"]["detailed_stages_ns"]["route_refresh"] == 0)
     fine, coarse = (rto["promotion"][key] for key in ("detailed_stages_ns", "stages_ns"))
     session.check("after a promotion the client needs a route, and `recover` still covers stop and start",
                   fine["registration"] + fine["route_refresh"] == coarse["route"] > 0
