@@ -61,7 +61,8 @@ def start(session):
 
 def stop(session):
     restart = {"do": "operator.restart", "on": "a", "for": "1 ms"}
-    near(session, "a clean shutdown takes the profile's time", stage(session, "process_stop", drill(restart)), 7)
+    near(session, "a clean shutdown takes the profile's time",
+         stage(session, "process_stop", drill(restart)), 7)
     session.expect("a planned switchover loses nothing, because replication outlasts the client port",
                    ["run", CASES / "drills/planned-switchover.json"], 0)
     session.expect("without that wait it loses messages",
@@ -102,13 +103,15 @@ def profile_file(session):
                                         "--out", "out"], 1)
     (session.folder / "t.json").unlink()
     session.expect("replays without the file", ["replay", "out/repro.json"], 1, "bit for bit")
-    for text, message in (('{"broker_strat": "1 s"}', "t.json:1:"), ('{"broker_stop": []}', "1 to 1000 times"),
+    for text, message in (('{"broker_strat": "1 s"}', "t.json:1:"),
+                          ('{"broker_stop": []}', "1 to 1000 times"),
                           ('{"host_boot": ["1 s", "soon"]}', "/host_boot/1"), ("[]", "must be an object"),
                           ('{"host_boot": "2 d"}', "at most 24 h")):
         (session.folder / "t.json").write_text(text)
         session.expect(f"refused: {text}", ["run", "d.json", "--timing", "t.json"], 2, message)
     for text in ("45", "5m..1m", "..", "1s..2s..3s"):
-        session.expect(f"refused: --boot-time {text}", ["run", "d.json", "--boot-time", text], 2, "such as 45s")
+        session.expect(f"refused: --boot-time {text}",
+                       ["run", "d.json", "--boot-time", text], 2, "such as 45s")
 
 
 def main_job(session):
