@@ -11,9 +11,12 @@ namespace {
 // docs/timing.md says how these were measured. The last two are assumed.
 constexpr const char* kDefaultTiming = R"({
   "source": "measured with RocketMQ 5.3.3 and OpenJDK 17 on two cores",
-  "broker_start": ["3.7 s", "4.1 s", "5.4 s", "5.9 s", "6.3 s"],
-  "broker_stop": ["6.3 s", "7.5 s", "8.7 s", "9 s"],
-  "name_server_start": ["1.5 s", "3 s"],
+  "broker_start": ["5.07 s", "5.25 s", "5.57 s", "5.65 s", "5.92 s", "6.07 s", "6.23 s", "6.36 s",
+    "6.71 s", "8.05 s"],
+  "broker_stop": ["5.91 s", "6.78 s", "6.81 s", "8.45 s", "9.56 s", "10.18 s", "11.13 s",
+    "12.09 s", "14.09 s", "16.72 s"],
+  "name_server_start": ["2.1 s", "2.19 s", "2.48 s", "2.51 s", "2.64 s", "2.74 s", "2.98 s",
+    "3 s", "3.01 s", "3.3 s"],
   "pre_touch": "910 MiB/s",
   "host_boot": ["30 s", "60 s"],
   "operator_delay": ["60 s", "180 s"]
