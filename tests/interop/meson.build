@@ -53,3 +53,9 @@ foreach version : ['4.9.4', '5.5.1']
     depends: drydock_exe,
     protocol: 'tap', suite: ['interop', 'long'], timeout: 1800)
 endforeach
+
+test('interop-real-world', python3,
+  args: files('real_world.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: 'interop', timeout: 900)
