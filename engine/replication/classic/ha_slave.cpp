@@ -30,7 +30,10 @@ Task<void> HaSlave::run() {
   flushed_to_ = PhysicalOffset();  // A role change may have shortened the log since the last run.
   for (;;) {
     bool silent = false;
-    if (master_ && !flush_failed_) silent = co_await follow();
+    if (master_ && !flush_failed_) {
+      const bool timed_out = co_await follow();
+      silent = timed_out;
+    }
     const bool was_connected = stream_ != nullptr;
     stream_.reset();
     if (was_connected && store_.configuration().bugs.has(SeededBug::slave_connects_once)) co_return;

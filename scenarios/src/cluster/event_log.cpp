@@ -77,13 +77,13 @@ reports::BrokerLife* EventLog::latest_life(std::size_t broker) {
 }
 
 void EventLog::power_back(std::size_t broker) {
-  next_life(broker).power_back_ns = timeline_.now_ns();
-  next_life(broker).mounted_ns = -1;
+  state(broker).next.power_back_ns = timeline_.now_ns();
+  state(broker).next.mounted_ns = -1;
 }
 
 // A process that starts before waits for it in its first call.
 void EventLog::mounted(std::size_t broker) {
-  reports::BrokerLife& next = next_life(broker);
+  reports::BrokerLife& next = state(broker).next;
   reports::BrokerLife* const life = latest_life(broker);
   if (next.power_back_ns >= 0) {
     next.mounted_ns = timeline_.now_ns();

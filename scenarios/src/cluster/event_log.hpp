@@ -41,7 +41,7 @@ class EventLog {
 
   // Told by the world. To the broker: it was told to start again as the master; its host has power
   // again; the file system of its host is mounted.
-  void promoted(std::size_t broker) { next_life(broker).promoted_ns = timeline_.now_ns(); }
+  void promoted(std::size_t broker) { state(broker).next.promoted_ns = timeline_.now_ns(); }
   void power_back(std::size_t broker);
   void mounted(std::size_t broker);
   // Records that the broker's current process has exited.
@@ -137,7 +137,6 @@ class EventLog {
   void serves_slave(std::size_t master, std::int64_t address);
   void life_begins(std::size_t broker);
   BrokerState& state(std::size_t broker);
-  reports::BrokerLife& next_life(std::size_t broker) { return state(broker).next; }
   // Null if it has none.
   reports::BrokerLife* latest_life(std::size_t broker);
   void slave_acknowledged(std::size_t broker, std::int64_t address);
