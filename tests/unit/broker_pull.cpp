@@ -386,7 +386,7 @@ TEST_F(BrokerPull, ADamagedFileIsReplacedByItsBackup) {
   send(1, 3);
   for (const std::int64_t offset : {2, 3}) {
     ASSERT_EQ(code_of(RequestCode::update_consumer_offset, place(offset)), 0);
-    world.run_for(Duration::s(10));
+    world.run_for(Duration::s(offset == 2 ? 10 : 5));  // One save follows the second update.
   }
   EXPECT_NE(text_of_file(kOffsetsFile).find("0:3"), std::string::npos);
   EXPECT_NE(text_of_file(std::string(kOffsetsFile) + ".bak").find("0:2"), std::string::npos);

@@ -76,9 +76,9 @@ TEST(ClientProducer, WithoutABrokerEveryAttemptIsRefusedAndNothingIsUnknown) {
   const SendOutcome outcome = client.send_now(outgoing(1));
   EXPECT_EQ(outcome.status, SendStatus::failed);
   EXPECT_EQ(details(outcome), std::vector<SendDetail>(3, SendDetail::not_connected));
-  // 100 ms and 200 ms pass before the second and the third connect.
+  // Each attempt connects at once, and is refused after a round trip of 2 ms.
   const Duration took = outcome.attempts[2].completed - outcome.attempts[0].invoked;
-  EXPECT_EQ(took, Duration::ms(306));
+  EXPECT_EQ(took, Duration::ms(6));
 }
 
 TEST(ClientProducer, SilenceUsesUpTheWholeSendInOneAttempt) {

@@ -288,6 +288,7 @@ TEST(BrokerRegistration, AFileCallThatHangsStopsRegistrationsOrNot) {
     const std::uint64_t before = world.count(EventName::broker_registered);
     world.run_to(Duration::s(101));
     EXPECT_EQ(world.count(EventName::broker_registered) - before, waits ? 0u : 3u) << "40, 70, 100";
+    world.files.write_time = Duration();  // Otherwise every later save would hang as well.
     world.run_to(Duration::s(1001));
     EXPECT_EQ(world.count(EventName::broker_registered) - before, 33u) << "what was missed follows";
   }
@@ -307,7 +308,10 @@ TEST(BrokerRegistration, ASilentNameServerDelaysTheSavingOfOffsetsOrNot) {
     world.cut(1, 2);
     world.run_to(Duration::s(41));
     commit_offset(world);
-    const auto saved = [&world] { return world.files.exists("/store/config/consumerOffset.json"); };
+    const auto saved = [&world] {
+      const auto& content = world.files.at("/store/config/consumerOffset.json").cached;
+      return as_text(content).contains("0:7");
+    };
     world.run_to(Duration::ms(46'000));
     EXPECT_EQ(saved(), !waits);
     world.run_to(Duration::ms(63'900));

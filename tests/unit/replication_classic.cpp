@@ -401,11 +401,11 @@ TEST_F(SlaveReads, ASlaveRefusesPullsUnlessItMayBeRead) {
   EXPECT_EQ(pull(0), "2");
 }
 
-// It sends its readers back to the master, and holds no pull.
+// It sends its readers back to the master, and holds a pull that finds nothing.
 TEST_F(SlaveReads, ASlaveThatMayBeReadHasWhatItsMasterHas) {
   start(true);
   EXPECT_EQ(pull(0), "0 next 3 broker 0: 1 2 3");
-  EXPECT_EQ(pull(3), "20 next 3 broker 0:");
+  EXPECT_EQ(pull(3), "no answer");
 }
 
 // It may lag: an offset that it does not have yet is no reason to move a reader.
@@ -414,7 +414,7 @@ TEST_F(SlaveReads, ASlaveMovesNoReaderUnlessItChecksOffsets) {
   EXPECT_EQ(pull(100), "20 next 100 broker 0:");
   EXPECT_EQ(pull(-1), "20 next -1 broker 0:");
   start(true, true);
-  EXPECT_EQ(pull(100), "20 next 3 broker 0:");
+  EXPECT_EQ(pull(100), "21 next 3 broker 0:");
 }
 
 }  // namespace

@@ -30,7 +30,7 @@ TEST(Loader, RefusesFaultsThatCanNeverWork) {
     EXPECT_EQ(refused(promote.c_str()),
               at + "on: must be a slave, because only a slave can be promoted");
   }
-  EXPECT_EQ(refused(R"({"do": "operator.promote", "on": "role:nameserver"})"),
+  EXPECT_EQ(refused(R"({"do": "operator.promote", "on": "role:nameserver", "when": "0 s"})"),
             at + "on: must be a broker");
   const std::string no_broker =
       at + "on: must be a broker or its host, because only brokers reach this crash point";

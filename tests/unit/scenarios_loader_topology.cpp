@@ -130,10 +130,7 @@ TEST(Loader, RefusesAVirtualMachineThatCannotBe) {
   EXPECT_EQ(with("transient_pool", "1 GiB", false),
             at + "/transient_pool: has no effect while the host's memory is unlimited; set memory "
                  "on host 'h'");
-  EXPECT_EQ(
-      with("pre_touch", false, false),
-      at +
-          "/pre_touch: has no effect while the host's memory is unlimited; set memory on host 'h'");
+  EXPECT_EQ(with("pre_touch", false, false), "accepted");  // It shortens the start.
   EXPECT_EQ(with("allocation", "500 GiB/s"), at + "/allocation: must be at most 100 times young");
   EXPECT_EQ(with("young_pause", "61 s"), at + "/young_pause: must be at most 60 s");
   EXPECT_EQ(with("safepoint_interval", "1 ms"),
