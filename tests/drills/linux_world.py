@@ -115,7 +115,7 @@ def losing_drill(session):
 def actions(session):
     """These runs have the same ports, so they also show that each run has its own addresses."""
     damage = {"do": "fs.corrupt", "on": "a", "file": LOG, "damage": "flip", "offset": "500 B"}
-    promotion = [{"do": "process.kill", "on": "a"}, {"do": "operator.promote", "on": "b"},
+    promotion = [{"do": "process.kill", "on": "a"}, {"do": "operator.promote", "on": "b", "when": "0 s"},
                  {"do": "operator.demote", "on": "a"}]
     restart = [{"do": "operator.restart", "on": "a", "for": "0 s"},
                {"do": "process.pause", "on": "p", "for": "200 ms"},

@@ -93,7 +93,7 @@ def defaults(report, folder):
     status, cells = run_once(folder, short)
     outages = [cell["runs"][0]["rto"]["fault_ns"] for cell in cells]
     report.check("writes resume after a timed fault and after one that lasts until heal",
-                 status == 0 and 20e9 < outages[0] < 40e9 and 32e9 < outages[1] < 100e9, str(outages))
+                 status == 0 and 20e9 < outages[0] < 40e9 and 62e9 < outages[1] < 115e9, str(outages))
     done = drydock("check", save(folder, {}), "--set", "phases/warm=1.5s")
     report.check("--set works on a phase that the file leaves out",
                  json.loads(done.stdout)["phases"]["warm"] == "1.5s", done.stderr)

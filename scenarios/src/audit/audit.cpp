@@ -58,7 +58,10 @@ class Audit {
   // False: cancelled. Whoever ends the judge before that finds out why it has read nothing.
   Task<bool> wait_for_dispatch() {
     if (!request_.dispatching) co_return true;
-    while (request_.dispatching()) {
+    // A commit that has just ended is dispatched only at the next poll, so wait once more after it.
+    for (bool was_busy = false;;) {
+      const bool busy = request_.dispatching();
+      if (!std::exchange(was_busy, busy) && !busy) break;
       store_.note = "the broker was still dispatching its log; lengthen phases.judge";
       Result<void> slept = co_await sleep_for(context_.clock, kLookInterval);
       if (!slept) co_return false;
