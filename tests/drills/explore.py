@@ -21,6 +21,7 @@ from sizes import size  # noqa: E402
 
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 FOUND = ROOT / "scenarios" / "found"
+WINDOWS = ROOT / "scenarios" / "windows"
 
 
 class Commands:
@@ -96,20 +97,57 @@ def kept(drydock):
         drydock.expect("and its drill passes without the bug", [*run, "--set", "behaviour/bugs=[]"], 0)
 
 
-def windows(drydock):
-    """RocketMQ loses messages where docs/loss-windows.md says so, and nowhere else."""
+def listed_windows():
+    """Returns the switches and the evidence that docs/loss-windows.md gives for each drill."""
     page = (ROOT / "docs/loss-windows.md").read_text()
-    drydock.check("every window has its drill",
-                  all((ROOT / path).is_file() for path in re.findall(r"`(scenarios/\S+)`", page)))
+    rows = re.findall(r"^\|[^|]+\|[^|]+\|([^|]+)\| `([\w-]+)` \| (reproduced|source only) \|$", page, re.M)
+    return {name: (re.findall(r"switch `([a-z.-]+)`", closer), evidence) for closer, name, evidence in rows}
+
+
+def windows(drydock):
+    """Each listed window loses messages, and one change closes it. Exploration finds no other."""
+    listed = listed_windows()
+    drydock.check("the page lists exactly the drills in scenarios/windows",
+                  set(listed) == {path.stem for path in WINDOWS.glob("*.json")}, str(listed))
+    for name, (switches, evidence) in listed.items():
+        one_window(drydock, WINDOWS / f"{name}.json", switches, evidence)
     drydock.expect("those of one broker are as wide as they are said to be",
                    ["run", ROOT / "scenarios/flush-windows.json"], 0)
-    closed = dict.fromkeys(re.findall(r"\| `([a-z.-]+)` \| `scenarios", page), "hardened")
+    other_windows(drydock, {switch: "hardened" for switches, _ in listed.values() for switch in switches})
+
+
+def one_window(drydock, path, switches, evidence):
+    drill = json.loads(path.read_text())
+    cells = drill["matrix"]["window"]
+    hardened = [list(changes.items()) for changes in cells.values() if "behaviour" in str(changes)]
+    drydock.check(f"{path.stem} has RocketMQ's behaviour and CRC settings, and hardens one switch at a time",
+                  drill["behaviour"] == {"preset": "rocketmq-5.3.3", "set": {}} and cells["open"] == {}
+                  and "CRC" not in path.read_text()
+                  and hardened == [[(f"behaviour/set/{switch}", "hardened")] for switch in switches], str(cells))
+    reachable = all(fault["do"].startswith(("process.", "net.", "operator.", "host.destroy"))
+                    for fault in drill["faults"]["plan"])
+    drydock.check("it was reproduced if process faults, network faults and operators reach it",
+                  reachable == (evidence == "reproduced"), evidence)
+    done = drydock.run("run", path, "--seed", size("1..2", "1..20"), "--out", "out")
+    result = json.loads((drydock.folder / "out" / "result.json").read_text())
+    metric = drill["expectations"][0]["every_run"].split()[0]
+    lost = {cell["id"]: [run["metrics"][metric] for run in cell["runs"]] for cell in result["cells"]}
+    fired = all(fault["began_ns"] >= 0 for cell in result["cells"] for run in cell["runs"] for fault in run["faults"])
+    drydock.check("every run loses messages while it is open, and none does after the change",
+                  done.returncode == 0 and fired and all(lost.pop("window=open")) and bool(lost)
+                  and not any(map(any, lost.values())), f"{lost}\n{done.stdout}{done.stderr}")
+
+
+def other_windows(drydock, closed):
+    # The modes enable the CRC of properties, which RocketMQ does not do by default.
+    default_crc = ["--set", "enabledAppendPropCRC=false", "--set", "forceVerifyPropCRC=false"]
 
     def losses(mode, switches, runs):
         """Seeds that lose what was promised or flushed, whichever damage their signature names."""
         store = f"{mode}-{len(switches)}.db"
         drydock.run("explore", ROOT / f"scenarios/modes/{mode}.json", "--preset", "rocketmq-5.3.3", "--runs", runs,
-                    "--set", f"behaviour/set={json.dumps(switches)}", "--store", store, "--shrink-for", "0s")
+                    "--set", f"behaviour/set={json.dumps(switches)}", *default_crc, "--store", store,
+                    "--shrink-for", "0s")
         (answered,), = drydock.sql(store, "SELECT count(lost) FROM runs")
         drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", answered >= 0.98 * runs)
         return [seed for seed, unchecked, repro
@@ -124,7 +162,7 @@ def windows(drydock):
 
     for mode in ("single", "classic"):
         drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(mode, {}, 60)))
-        seeds = losses(mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(60, 300))))
+        seeds = losses(mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(60, 1000))))
         drydock.check(f"with those windows closed, {mode} does not", not seeds, f"seeds {seeds}")
 
 

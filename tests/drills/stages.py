@@ -64,16 +64,19 @@ def classic(session):
         "restart": {"process_stop": 7, "process_start": 4},
         "promotion": {"operator_delay": 20, "process_stop": 7, "process_start": 4},
     }.items():
-        longer = "client_stages_ns" if rto[name]["client_ns"] > rto[name]["fault_ns"] else "detailed_stages_ns"
+        felt_later = rto[name]["client_ns"] > rto[name]["fault_ns"]
+        longer = "client_stages_ns" if felt_later else "detailed_stages_ns"
         stages = whole_seconds({**rto[name][longer], "route_refresh": 0, "client_retry": 0})
         session.check(f"{name}: {expected}", stages == expected, str(rto[name]))
-    session.check("a pause is never booked to the route", rto["pause"]["detailed_stages_ns"]["route_refresh"] == 0)
+    session.check("a pause is never booked to the route",
+                  rto["pause"]["detailed_stages_ns"]["route_refresh"] == 0)
     fine, coarse = (rto["promotion"][key] for key in ("detailed_stages_ns", "stages_ns"))
     session.check("after a promotion the client needs a route, and `recover` still covers stop and start",
                   fine["registration"] + fine["route_refresh"] == coarse["route"] > 0
                   and coarse["detect"] == fine["operator_delay"] and fine["store_recovery"] > 0
                   and coarse["recover"] == sum(fine[name] for name in (
-                      "process_stop", "restart_delay", "process_start", "store_recovery")), f"{fine} {coarse}")
+                      "process_stop", "restart_delay", "process_start", "store_recovery")),
+                  f"{fine} {coarse}")
     heading = re.search(r"^rto\.fault by stage.*", done.stdout, re.M)[0]
     session.check("--verbose marks three stages as assumed", re.findall(r"(\w+) \(assumed\)", heading)
                   == ["operator_delay", "restart_delay", "host_boot"], heading)
@@ -92,11 +95,12 @@ def expectations(session):
     (only,) = run(session, drill)[1].values()
     rto = only["rto"]
     times = {**rto["stages_ns"], **rto["detailed_stages_ns"]}
-    session.check("`drydock list` has the 25 stages", len(listed) == 25 and set(listed) == set(times), str(listed))
+    session.check("`drydock list` has the 25 stages", len(listed) == 25 and set(listed) == set(times),
+                  str(listed))
     exact = [word for name, ns in times.items() for word in ("--expect", f"stage.{name} = {ns} ns")]
     session.expect("an expectation can name each of them", ["run", drill, *exact], 0)
-    session.expect("a bound that is exceeded fails", ["run", drill, "--expect", "stage.process_start < 3 s"], 1,
-                   "stage.process_start")
+    session.expect("a bound that is exceeded fails", ["run", drill, "--expect", "stage.process_start < 3 s"],
+                   1, "stage.process_start")
     session.expect("a mistyped stage is refused", ["run", drill, "--expect", "stage.host_bot < 3 s"], 2,
                    "did you mean 'stage.host_boot'")
 

@@ -29,7 +29,7 @@ interop_env = [
 ]
 
 foreach name : ['properties', 'stores', 'recovery', 'property_crc', 'pool', 'frames', 'brokers', 'indexes',
-               'formats']
+               'delayed_loss', 'formats']
   test('interop-' + name, python3,
     args: files(name + '.py'),
     env: interop_env,
