@@ -134,6 +134,7 @@ Task<Result<void>> MessageStore::load() {
   if (dispatches_from_queue_end(configuration_.behaviour)) {
     dispatch_.start_at(std::max(PhysicalOffset(queues_.known_to()), log_.min_offset()));
     Result<void> dispatched = co_await dispatch_.drain();
+    stats_->dispatch_ended();
     if (!dispatched) co_return dispatched;
   }
   Result<void> corrected = co_await queues_.correct_min(worker_, log_.min_offset());

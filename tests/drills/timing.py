@@ -114,6 +114,24 @@ def profile_file(session):
                        ["run", "d.json", "--boot-time", text], 2, "such as 45s")
 
 
+def options(session):
+    (session.folder / "d.json").write_text(json.dumps(drill(KILL)))
+    session.expect("--timing takes a name",
+                   ["check", "d.json", "--timing", "legacy"], 0, '"timing": "legacy"')
+    session.expect("but not together with a single time",
+                   ["check", "d.json", "--timing", "instant", "--boot-time", "1m"], 2, "give only one")
+    session.expect("an option without an effect gets a note", ["run", "d.json", "--operator-delay", "1m"], 0,
+                   "--operator-delay has no effect")
+    session.expect("explore does not ignore an option", ["explore", "--runs", 1, "--boot-time", "1m"], 2,
+                   "have their own times")
+    session.expect("nor does why", ["why", CASES / "formats/repro.json", "--rocketmq", "4.9.4"], 2,
+                   "includes its release")
+    short = {**drill(KILL), "phases": {"warm": "1 s", "inject": "1 s", "hold": "1 s", "heal": "1 s"}}
+    near(session, "heal waits for a restart that outlasts it", stage(session, "process_start", short), 4)
+    session.expect("a restarted 4.9 broker without new messages is read back",
+                   ["run", "2m-2s-sync", "--rocketmq", "4.9.4", "--seed", 1, "--quiet"], 0)
+
+
 def main_job(session):
     done = session.expect("the main job names its assumptions",
                           ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", 1, "--boot-time",
@@ -122,4 +140,4 @@ def main_job(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(start, stop, boot, operator, profile_file, main_job))
+    sys.exit(main(start, stop, boot, operator, profile_file, options, main_job))

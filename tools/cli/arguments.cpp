@@ -395,8 +395,8 @@ void add_experiment(CLI::App& command, ExperimentOptions& options) {
   add_rocketmq(command, options.rocketmq);
   command
       .add_option("--timing", options.timing,
-                  "Start and stop times, as confirm --save-profile writes them (default: measured "
-                  "on two cores)")
+                  "Start and stop times, as confirm --save-profile writes them; or measured, "
+                  "instant or legacy (default: measured, unless a scenario has its own)")
       ->type_name("FILE");
   command
       .add_option("--boot-time", options.boot_time,

@@ -125,11 +125,21 @@ void select_release(ConfirmSubject& subject) {
 ConfirmSubject subject_to_confirm(const ConfirmOptions& options) {
   std::vector<reports::ReproRun> recorded;
   ConfirmSubject subject{experiment_to_confirm(with_release_of_home(options), recorded)};
+  const auto pre_touches = [&subject] {
+    return std::ranges::count_if(subject.experiment.drill.brokers,
+                                 [](const auto& broker) { return broker.jvm.pre_touch; });
+  };
+  const auto before = pre_touches();
   scenarios::use_small_heaps(subject.experiment);
+  if (pre_touches() < before) {
+    subject.experiment.facts.notices.emplace_back(
+        "On both sides, brokers have a 512 MiB heap without pre-touch. They start sooner than in "
+        "drydock run, which assumes 8 GiB.");
+  }
   if (subject.experiment.drill.timing.legacy) {
     subject.experiment.facts.notices.emplace_back(
-        "This drill has legacy timing, in which starts and stops take no time. Use --set "
-        "/timing=measured to compare times.");
+        "This drill has legacy timing, in which starts and stops take no time. Use --timing "
+        "measured to compare times.");
   }
   select_cells(options, recorded, subject);
   select_release(subject);

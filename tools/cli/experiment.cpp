@@ -49,8 +49,11 @@ scenarios::PathSetting time_range(const char* option, const char* key, const std
 // A flag overrides the file, so it takes the place of the file's value.
 std::vector<scenarios::PathSetting> timing_of(const ExperimentOptions& options) {
   std::vector<scenarios::PathSetting> paths;
-  if (options.timing)
+  if (options.timing == "measured" || options.timing == "instant" || options.timing == "legacy") {
+    paths.push_back({"timing", *options.timing});
+  } else if (options.timing) {
     paths = scenarios::timing_settings(*options.timing, read_file(*options.timing));
+  }
   const auto put = [&paths](const scenarios::PathSetting& setting) {
     std::erase_if(paths, [&](const auto& other) { return other.path == setting.path; });
     paths.push_back(setting);
@@ -59,6 +62,31 @@ std::vector<scenarios::PathSetting> timing_of(const ExperimentOptions& options) 
   if (options.operator_delay)
     put(time_range("--operator-delay", "operator_delay", *options.operator_delay));
   return paths;
+}
+
+// Returns a note for each option that changes nothing, because the scenario states its own times.
+std::vector<std::string> unused_times(const ExperimentOptions& options,
+                                      const scenarios::Drill& drill) {
+  bool boots = false;
+  bool waits_for_operator = false;
+  for (const scenarios::HostSpec& host : drill.hosts) {
+    const bool has_disk = scenarios::disk_of(drill, host.name) != nullptr;
+    boots = boots || (host.boot_is_drawn && has_disk);
+  }
+  for (const auto& [name, set] : drill.fault_sets) {
+    for (const scenarios::FaultSpec& fault : set) {
+      waits_for_operator = waits_for_operator || !fault.delays.empty();
+    }
+  }
+  std::vector<std::string> notes;
+  if (options.boot_time && !boots) {
+    notes.emplace_back(
+        "--boot-time does not apply to the brokers' hosts, whose boot times the scenario states.");
+  }
+  if (options.operator_delay && !waits_for_operator) {
+    notes.emplace_back("--operator-delay has no effect, because no fault waits for an operator.");
+  }
+  return notes;
 }
 
 Given given_of(const ExperimentOptions& options) {
@@ -86,6 +114,14 @@ Given given_of(const ExperimentOptions& options) {
     } else {
       given.keys.emplace_back(name, text.substr(equals + 1));
     }
+  }
+  const auto sets_whole = [](const auto& setting) { return setting.path == "timing"; };
+  if (options.sets_times() && std::ranges::any_of(given.paths, sets_whole) &&
+      std::ranges::any_of(given.paths,
+                          [](const auto& each) { return each.path.starts_with("timing/"); })) {
+    throw InputError(
+        "--timing, --boot-time, --operator-delay: a single time cannot be combined with a whole "
+        "named profile; give only one of them");
   }
   return given;
 }
@@ -225,6 +261,7 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options,
   std::vector<std::string> notices;
   const scenarios::UserConfigurations users =
       configurations_of(options, drill, given.keys, notices);
+  std::ranges::move(unused_times(options, drill), std::back_inserter(notices));
   scenarios::Experiment experiment = assembled(std::move(drill), users, given.keys, options.expect);
   experiment.facts.notices.insert(experiment.facts.notices.end(), notices.begin(), notices.end());
   experiment.facts.replay += repeated_option("--expect", options.expect);

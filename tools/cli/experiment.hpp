@@ -16,10 +16,12 @@ struct ExperimentOptions {
   std::vector<std::string> conf;                   // FILE, DIR or BROKER=FILE; none: the defaults.
   std::vector<std::string> set;                    // KEY=VALUE or PATH=VALUE
   std::vector<std::string> expect = {};            // Conditions that must hold in every run.
-  std::optional<std::string> timing = {};          // The file of a timing profile.
+  std::optional<std::string> timing = {};          // The file or name of a timing profile.
   std::optional<std::string> boot_time = {};       // TIME or LOW..HIGH
   std::optional<std::string> operator_delay = {};  // TIME or LOW..HIGH
   std::optional<std::string> rocketmq = {};        // A version; none: the scenario's.
+
+  bool sets_times() const { return timing || boot_time || operator_delay; }
 };
 
 // Returns the release that --rocketmq names, or the default one. Throws scenarios::InputError.

@@ -53,6 +53,11 @@ scenarios::Experiment as_configured(scenarios::Experiment experiment,
 std::vector<scenarios::Experiment> experiments_of(const ExploreOptions& options) {
   const ExperimentOptions& given = options.experiment;
   if (!given.scenario.empty()) return {as_configured(experiment_of(given), given)};
+  if (given.sets_times()) {
+    throw InputError(
+        "--timing, --boot-time, --operator-delay: the built-in clusters have their own times; name "
+        "a scenario, such as power-loss");
+  }
   if (given.conf.empty() && given.set.empty()) {
     auto modes = modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
     if (!given.rocketmq) return modes;

@@ -42,6 +42,12 @@ scenarios::Experiment subject_of(const ExperimentOptions& options,
     throw InputError(
         "--conf, --set: a repro.json includes its configuration; name a scenario instead");
   }
+  if (options.rocketmq || options.sets_times()) {
+    throw InputError(
+        "--rocketmq, --timing, --boot-time, --operator-delay: a repro.json includes its release "
+        "and "
+        "its times; name a scenario instead");
+  }
   const ReproFile repro(options.scenario);
   return scenarios::load_trial(repro.trial_of(repro.run(run.value_or(1))));
 }
