@@ -135,8 +135,12 @@ SCENARIO("of two masters the judge reads the one that was promoted", "[several]"
 }
 
 SCENARIO("sends that are open when the judge would begin leave the run inconclusive", "[several]") {
-  const scenarios::Experiment experiment =
-      load(kMatrix, "", [](Json& json) { json["phases"]["settle"] = "0 s"; });
+  const scenarios::Experiment experiment = load(kMatrix, "", [](Json& json) {
+    // An answer takes longer than the interval between sends, so some are always in flight.
+    json["topology"]["links"] = {
+        {{"from", "client-host"}, {"to", "slave-host"}, {"latency", "30 ms"}}};
+    json["phases"]["settle"] = "0 s";
+  });
   const reports::RunResult run = run_cell(experiment, kDestroyed, 1).runs.at(0);
   CHECK(run.verdict == reports::Verdict::inconclusive);
   CHECK(run.note.find("sends were still in flight") != std::string::npos);
