@@ -60,7 +60,7 @@ void add_unapplied(const Drill& drill, std::set<std::string>& names) {
     if (host.memory) names.insert("memory");
     if (host.cpu) names.insert("cpu");
     if (host.dirty) names.insert("dirty limits");
-    if (host.boot > Duration()) names.insert("boot times");
+    if (host.boot > Duration() && !host.boot_is_drawn) names.insert("boot times");
     if (host.kernel != HostSpec().kernel) names.insert("kernel");
     if (host.open_files_max != HostSpec().open_files_max) names.insert("open file limits");
   }
