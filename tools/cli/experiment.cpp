@@ -242,13 +242,6 @@ std::string repeated_option(const char* option, const std::vector<std::string>& 
 
 }  // namespace
 
-RocketMqRelease release_of(const std::optional<std::string>& version) {
-  if (!version) return kDefaultRelease;
-  if (const auto release = release_named(*version)) return *release;
-  throw InputError(printable(
-      fmt::format("--rocketmq: unknown version '{}'; use {}", *version, kSupportedVersions)));
-}
-
 scenarios::Experiment experiment_of(const ExperimentOptions& options,
                                     const std::optional<std::string>& text) {
   const Given given = given_of(options);

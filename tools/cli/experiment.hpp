@@ -7,6 +7,7 @@
 
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/main_job/cluster.hpp"
+#include "tools/support/broker_conf.hpp"
 
 namespace drydock::cli {
 
@@ -23,9 +24,6 @@ struct ExperimentOptions {
 
   bool sets_times() const { return timing || boot_time || operator_delay; }
 };
-
-// Returns the release that --rocketmq names, or the default one. Throws scenarios::InputError.
-RocketMqRelease release_of(const std::optional<std::string>& version);
 
 // `text` replaces the content of the scenario's file. Throws scenarios::InputError.
 scenarios::Experiment experiment_of(const ExperimentOptions& options,

@@ -4,6 +4,7 @@
 
 #include "tools/cli/commands.hpp"
 #include "tools/store/state.hpp"
+#include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {

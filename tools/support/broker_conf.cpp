@@ -49,4 +49,11 @@ ServedConfiguration read_broker_conf(const std::string& file, ConfUse use,
   return served;
 }
 
+RocketMqRelease release_of(const std::optional<std::string>& version) {
+  if (!version) return kDefaultRelease;
+  if (const auto release = release_named(*version)) return *release;
+  throw scenarios::InputError(printable(
+      fmt::format("--rocketmq: unknown version '{}'; use {}", *version, kSupportedVersions)));
+}
+
 }  // namespace drydock::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "engine/config/configuration.hpp"
@@ -21,5 +22,8 @@ enum class ConfUse : std::uint8_t { store, serve };
 // Throws InputError for the first line that the command cannot follow on real files and sockets.
 ServedConfiguration read_broker_conf(const std::string& file, ConfUse use = ConfUse::store,
                                      RocketMqRelease release = kDefaultRelease);
+
+// Returns the release that --rocketmq names, or the default one. Throws scenarios::InputError.
+RocketMqRelease release_of(const std::optional<std::string>& version);
 
 }  // namespace drydock::cli
