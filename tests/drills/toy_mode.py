@@ -9,6 +9,7 @@ import command_test
 
 def write_drill(session, broker):
     drill = {
+        "timing": "instant",
         "topology": {"brokers": {"a": broker}},
         "phases": {"warm": "1 s", "inject": "1 s", "hold": "9 s", "heal": "2 s"},
         "faults": {"kill": [{"do": "process.kill", "on": "a"}]},
