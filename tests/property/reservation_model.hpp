@@ -202,7 +202,7 @@ struct ReservationModel {
   int preempt_holder(int host, std::uint64_t victim, int wanted) {
     const int before = type;
     std::uint32_t gone = 0;
-    if (host == holder && spdk()) {
+    if (host == holder && target != Target::spec) {
       type = wanted;
     } else {
       hold(host, wanted);  // First, so that removing the old holder leaves the reservation.
