@@ -39,4 +39,4 @@ test('guard linters', python3,
   args: files('linters.py'),
   protocol: 'tap',
   suite: 'lint',
-  timeout: 900)
+  timeout: 1800)

@@ -43,7 +43,7 @@ def start_broker(folder, port, **keys):
 
 
 def await_delay_offset(store, offset):
-    """Returns true as soon as the store's file says that so many messages of level 1 were delivered."""
+    """Returns true as soon as the store's file says that this many messages of level 1 were delivered."""
     path = store / "config" / "delayOffset.json"
     end = time.monotonic() + 2 * driver.LIMIT_S
     while time.monotonic() < end:
