@@ -42,7 +42,7 @@ void Registration::start() {
   started_ = true;
   if (name_servers_.empty()) return;
   (void)topics_.table.take_new();  // All of them follow.
-  (void)tell_everyone(topics_.table.all());
+  if (!configuration_.loses_first_registration) (void)tell_everyone(topics_.table.all());
   tasks_.spawn(repeat());
   tasks_.spawn(follow_new_topics());
 }

@@ -95,6 +95,10 @@ struct BrokerConfiguration {
   // In a clean shutdown, how long replication continues after the client port has closed. No key of
   // broker.conf sets this; a drill takes it from its timing profile.
   Duration replication_at_stop;
+  // RocketMQ 5 registers only with name servers that a background scan has connected to
+  // (NettyRemotingClient.scanAvailableNameSrv). If the broker's start overtakes the first scan, its
+  // first registration goes nowhere. A drill draws this from its timing profile.
+  bool loses_first_registration = false;
   StoreConfiguration store;
   HaConfiguration ha;
 

@@ -11,7 +11,7 @@ SMALL = {"mappedFileSizeCommitLog": 1 << 20, "mappedFileSizeConsumeQueue": 20_00
 KILL = {"do": "process.kill", "on": "a", "for": "1 s"}
 POWER_LOSS = {"do": "host.power-loss", "on": "a-host", "for": "1 s"}
 FAILOVER = ({"do": "host.destroy", "on": "a-host"}, {"do": "operator.promote", "on": "s"})
-FIXED = {"broker_start": "4 s", "broker_stop": "7 s", "pre_touch": "1 GiB/s"}
+FIXED = {"broker_start": "4 s", "broker_stop": "7 s", "pre_touch": "1 GiB/s", "first_registration_lost": "0%"}
 
 
 def drill(*faults, timing=None, jvm=None, slave=False):
@@ -68,6 +68,17 @@ def stop(session):
     session.expect("without that wait it loses messages",
                    ["run", CASES / "drills/planned-switchover.json", "--seed", 1, "--set",
                     "timing/broker_stop=0s"], 1, "lost")
+
+
+def registration(session):
+    def waits(lost, *options):
+        scenario = drill(*FAILOVER, slave=True, timing={**FIXED, "first_registration_lost": lost})
+        scenario["phases"]["hold"]["at_most"] = "400 s"
+        return stage(session, "registration", scenario, *options)
+
+    near(session, "a broker registers as soon as it serves", waits("0%"), 0)
+    near(session, "if that registration is lost, the next one follows after 10 s", waits("100%"), 10)
+    near(session, "RocketMQ 4.9 does not lose it", waits("100%", "--rocketmq", "4.9.4"), 0)
 
 
 def boot(session):
@@ -140,4 +151,4 @@ def main_job(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(start, stop, boot, operator, profile_file, options, main_job))
+    sys.exit(main(start, stop, registration, boot, operator, profile_file, options, main_job))

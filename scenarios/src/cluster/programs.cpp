@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/types/random_stream.hpp"
 #include "scenarios/src/drill/device_path.hpp"
 #include "scenarios/src/workload/client_program.hpp"
 #include "scenarios/src/workload/consumer_program.hpp"
@@ -43,6 +44,14 @@ void draw_times(const Cluster& cluster, const BrokerSpec& spec, Node& broker) {
                          ? std::max(stop - Duration::s(1), Duration())
                          : std::clamp(stop - kStoreSleep, Duration(), kClientWait);
   broker.configuration->replication_at_stop = stop - broker.exit_time;
+}
+
+bool loses_first_registration(const Cluster& cluster, const Node& broker) {
+  if (broker.incarnations == 0 || is_4_9(broker.configuration->store.behaviour.release())) {
+    return false;
+  }
+  RandomStream random(cluster.seed, "timing/registration/" + broker.name);
+  return random.between(1, 100) <= cluster.drill.timing.first_registration_lost_percent;
 }
 
 void add_broker(Cluster& cluster, const BrokerSpec& spec, BrokerConfiguration configuration) {
@@ -148,6 +157,7 @@ void add_standby(Cluster& cluster, const StandbySpec& spec, reports::TakeoverFac
 }  // namespace
 
 ProgramSpec broker_program(Cluster& cluster, Node& broker) {
+  broker.configuration->loses_first_registration = loses_first_registration(cluster, broker);
   const auto stats = std::make_shared<StoreStats>();
   return {.program = BrokerProgram{&*broker.configuration, stats},
           .tap = [&cluster, &broker, stats](Observer& next) -> Observer& {

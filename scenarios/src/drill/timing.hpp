@@ -24,6 +24,8 @@ struct TimingProfile {
   std::int64_t pre_touch_bytes_per_second = 0;
   TimeSamples host_boot;       // From power-on until the host starts its programs.
   TimeSamples operator_delay;  // From a failure until an operator acts.
+  // The percentage of seeds in which the first registration of a restarted broker is lost.
+  std::int64_t first_registration_lost_percent = 0;
   // If set, the cluster has just been started, so its timers have their initial delays.
   bool fresh_timers = false;
   // Selects the timing of Drydock 0.1. The times above are then empty.

@@ -8,7 +8,7 @@
 namespace drydock::scenarios {
 namespace {
 
-// docs/timing.md says how these were measured. The last two are assumed.
+// docs/timing.md says how these were measured. The last three are assumed.
 constexpr const char* kDefaultTiming = R"({
   "source": "measured with RocketMQ 5.3.3 and OpenJDK 17 on two cores",
   "broker_start": ["5.07 s", "5.25 s", "5.57 s", "5.65 s", "5.92 s", "6.07 s", "6.23 s", "6.36 s",
@@ -19,11 +19,13 @@ constexpr const char* kDefaultTiming = R"({
     "3 s", "3.01 s", "3.3 s"],
   "pre_touch": "910 MiB/s",
   "host_boot": ["30 s", "60 s"],
-  "operator_delay": ["60 s", "180 s"]
+  "operator_delay": ["60 s", "180 s"],
+  "first_registration_lost": "3%"
 })";
 constexpr const char* kInstantTiming = R"({
   "source": "instant", "broker_start": "0 s", "broker_stop": "0 s", "name_server_start": "0 s",
-  "pre_touch": "instant", "host_boot": "0 s", "operator_delay": "0 s", "timers": "fresh"
+  "pre_touch": "instant", "host_boot": "0 s", "operator_delay": "0 s", "timers": "fresh",
+  "first_registration_lost": "0%"
 })";
 constexpr std::size_t kTimeSamplesMax = 1'000;
 constexpr Duration kTimeSampleMax = Duration::s(24 * 3'600);
@@ -83,7 +85,7 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
     return;
   }
   json.allow_only({"source", "broker_start", "broker_stop", "name_server_start", "pre_touch",
-                   "host_boot", "operator_delay", "timers"});
+                   "host_boot", "operator_delay", "first_registration_lost", "timers"});
   json.with("timers", [&timing](const JsonAt& timers) {
     timing.fresh_timers = read_choice(timers, {"random", "fresh"}, "") == "fresh";
   });
@@ -94,6 +96,7 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
   json.read("pre_touch", timing.pre_touch_bytes_per_second, read_pre_touch);
   json.read("host_boot", timing.host_boot, read_samples);
   json.read("operator_delay", timing.operator_delay, read_samples);
+  json.read("first_registration_lost", timing.first_registration_lost_percent, &JsonAt::percent);
 }
 
 std::vector<PathSetting> timing_settings(const std::string& file, const std::string& text) {
