@@ -86,6 +86,11 @@ std::string_view name_of(CrashPoint point) {
     case CrashPoint::fence_stop_process: return "fence.stop-process";
     case CrashPoint::fence_unmount: return "fence.unmount";
     case CrashPoint::fence_release: return "fence.release";
+    case CrashPoint::config_before_save: return "config.before-save";
+    case CrashPoint::config_during_backup: return "config.during-backup";
+    case CrashPoint::config_after_backup: return "config.after-backup";
+    case CrashPoint::config_during_write: return "config.during-write";
+    case CrashPoint::config_after_write: return "config.after-write";
     case CrashPoint::count_: break;
   }
   return "unnamed";

@@ -90,12 +90,20 @@ enum class CrashPoint : std::uint16_t {
   fence_stop_process,
   fence_unmount,
   fence_release,
+  // The steps of saving a state file in config/. docs/faults.md shows the files at each of them.
+  config_before_save,
+  config_during_backup,
+  config_after_backup,
+  config_during_write,
+  config_after_write,
   count_,
 };
 
-// So many of them, the first ones, are places in a broker.
+// The number of crash points in a broker's store, which come first.
 inline constexpr int kBrokerCrashPoints = static_cast<int>(CrashPoint::fence_probe);
-constexpr bool is_of_fencing(CrashPoint point) { return point >= CrashPoint::fence_probe; }
+constexpr bool is_of_fencing(CrashPoint point) {
+  return point >= CrashPoint::fence_probe && point <= CrashPoint::fence_release;
+}
 
 // Places where the engine may be asked to take its rarer path: `chaos.fire(site)`.
 enum class BuggifySite : std::uint16_t {

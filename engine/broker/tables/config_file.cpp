@@ -1,5 +1,6 @@
 #include "engine/broker/tables/config_file.hpp"
 
+#include "engine/broker/tables/state_checksum.hpp"
 #include "engine/wire/big_endian.hpp"
 
 namespace drydock {
@@ -12,23 +13,43 @@ bool syncs_config_files(const Behaviour& behaviour) {
          behaviour.since(RocketMqRelease::v5_3_4);
 }
 
+// Legacy timing keeps the disk commands with which stored runs were recorded.
+bool keeps_two_copies(const Behaviour& behaviour) {
+  return behaviour.hardened(BehaviourSwitch::config_rewritten_in_place) &&
+         !behaviour.legacy_timing();
+}
+
 }  // namespace
 
 Task<Result<void>> ConfigFile::load(Worker& worker) {
   Result<Found> own = co_await take(worker, path_);
-  if (own && *own == Found::taken) co_return Result<void>();
+  if (own && *own == Found::taken) {
+    co_await repair(worker);
+    co_return Result<void>();
+  }
   Result<Found> backup = co_await take(worker, backup_path());
+  if (backup && *backup == Found::taken) co_await repair(worker);
   if (backup && *backup != Found::refused) co_return Result<void>();
   const Error error = backup ? Error(ErrorCode::invalid_argument) : backup.error();
   context_.observer.log(LogLevel::error, "neither " + path_ + " nor its .bak can be read");
   co_return error;
 }
 
+Task<void> ConfigFile::repair(Worker& worker) {
+  if (!keeps_two_copies(store_.behaviour)) co_return;
+  Result<SharedBytes> own = co_await whole(worker, path_);
+  Result<SharedBytes> backup = co_await whole(worker, backup_path());
+  if (own && backup && as_text(own->span()) == as_text(backup->span())) co_return;
+  co_await save_always(worker);
+}
+
 Task<Result<ConfigFile::Found>> ConfigFile::take(Worker& worker, std::string path) {
   Result<SharedBytes> text = co_await whole(worker, path);
   if (!text) co_return text.error();
   if (text->empty()) co_return Found::nothing;
-  const bool taken = content_.read(as_text(text->span()));
+  std::optional<std::string> plain(as_text(text->span()));
+  if (keeps_two_copies(store_.behaviour)) plain = without_checksum(*plain);
+  const bool taken = plain && content_.read(*plain);
   if (!taken) context_.observer.log(LogLevel::warning, path + " is damaged");
   if (taken) saved_ = content_.changes();
   co_return taken ? Found::taken : Found::refused;
@@ -62,7 +83,9 @@ Task<void> ConfigFile::save_always(Worker& worker) {
 // The caller holds `writing_`.
 Task<void> ConfigFile::write_content(Worker& worker) {
   const std::uint64_t changes = content_.changes();
-  SharedBytes text = SharedBytes::copy_of(content_.write());
+  const std::string plain = content_.write();
+  SharedBytes text =
+      SharedBytes::copy_of(keeps_two_copies(store_.behaviour) ? with_checksum(plain) : plain);
   tried_ = changes;
   Result<void> replaced = co_await replace(worker, std::move(text));
   damaged_ = !replaced;
@@ -85,23 +108,31 @@ Task<void> ConfigFile::save_once(Worker& worker) {
 Task<Result<void>> ConfigFile::replace(Worker& worker, SharedBytes text) {
   Result<void> made = co_await context_.files.create_directories(worker, directory_);
   if (!made) co_return made;
+  co_await context_.chaos.reach(CrashPoint::config_before_save);
+  if (keeps_two_copies(store_.behaviour)) co_return co_await replace_both(worker, std::move(text));
   if (syncs_config_files(store_.behaviour)) {
     Result<void> renamed = co_await rename_over(worker, std::move(text));
     co_return renamed;
   }
   Result<SharedBytes> former = co_await whole(worker, path_);
   if (!former) co_return former.error();
-  Result<void> kept = co_await rewrite(worker, backup_path(), std::move(*former));
+  Result<void> kept =
+      co_await rewrite(worker, backup_path(), std::move(*former), CrashPoint::config_during_backup);
   if (!kept) co_return kept;
-  Result<void> written = co_await rewrite(worker, path_, std::move(text));
+  co_await context_.chaos.reach(CrashPoint::config_after_backup);
+  Result<void> written =
+      co_await rewrite(worker, path_, std::move(text), CrashPoint::config_during_write);
+  if (written) co_await context_.chaos.reach(CrashPoint::config_after_write);
   co_return written;
 }
 
-Task<Result<void>> ConfigFile::rewrite(Worker& worker, std::string path, SharedBytes text) {
+Task<Result<void>> ConfigFile::rewrite(Worker& worker, std::string path, SharedBytes text,
+                                       CrashPoint emptied) {
   const OpenOptions options{.create = Create::if_missing};
   Result<std::unique_ptr<File>> file = co_await context_.files.open(worker, path, options);
   if (!file) co_return file.error();
   Result<void> cut = co_await (*file)->truncate(worker, 0);
+  if (cut) co_await context_.chaos.reach(emptied);
   if (!cut || text.empty()) co_return cut;
   Result<void> written = co_await (*file)->write_at(worker, 0, std::move(text));
   if (!written || !syncs_config_files(store_.behaviour)) {
@@ -114,14 +145,38 @@ Task<Result<void>> ConfigFile::rewrite(Worker& worker, std::string path, SharedB
 // Renames keep their order, so at every moment X or X.bak holds a whole content.
 Task<Result<void>> ConfigFile::rename_over(Worker& worker, SharedBytes text) {
   const std::string fresh = path_ + ".tmp";
-  Result<void> written = co_await rewrite(worker, fresh, std::move(text));
+  Result<void> written =
+      co_await rewrite(worker, fresh, std::move(text), CrashPoint::config_during_write);
   if (!written) co_return written;
+  co_await context_.chaos.reach(CrashPoint::config_during_backup);
   Result<void> kept = co_await context_.files.rename(worker, path_, backup_path());
   if (!kept && kept.error().code() != ErrorCode::not_found) co_return kept;
+  co_await context_.chaos.reach(CrashPoint::config_after_backup);
   Result<void> renamed = co_await context_.files.rename(worker, fresh, path_);
   if (!renamed) co_return renamed;
+  co_await context_.chaos.reach(CrashPoint::config_after_write);
   Result<void> synced = co_await context_.files.sync_directory(worker, directory_);
   co_return synced;
+}
+
+// X comes first, because loading prefers it.
+Task<Result<void>> ConfigFile::replace_both(Worker& worker, SharedBytes text) {
+  Result<void> written = co_await install(worker, path_, text, CrashPoint::config_during_write);
+  if (!written) co_return written;
+  co_await context_.chaos.reach(CrashPoint::config_after_write);
+  Result<void> copied =
+      co_await install(worker, backup_path(), text, CrashPoint::config_during_backup);
+  if (!copied) co_return copied;
+  co_await context_.chaos.reach(CrashPoint::config_after_backup);
+  co_return co_await context_.files.sync_directory(worker, directory_);
+}
+
+Task<Result<void>> ConfigFile::install(Worker& worker, std::string path, SharedBytes text,
+                                       CrashPoint emptied) {
+  const std::string fresh = path_ + ".tmp";
+  Result<void> written = co_await rewrite(worker, fresh, std::move(text), emptied);
+  if (!written) co_return written;
+  co_return co_await context_.files.rename(worker, fresh, path);
 }
 
 }  // namespace drydock

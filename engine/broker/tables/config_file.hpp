@@ -5,6 +5,10 @@
 // takes X; if that is missing, empty or no JSON of its kind, X.bak. If there is nothing in X.bak,
 // either, the broker starts with nothing. How X is replaced is a behaviour switch,
 // config.rewritten-in-place.
+//
+// With that switch hardened, X.bak is a second copy of the current content. Both copies have a
+// checksum and are written from memory, so damage to one never reaches the other. Loading repairs a
+// copy that is damaged, missing or out of date.
 #pragma once
 
 #include <string>
@@ -55,7 +59,15 @@ class ConfigFile {
   Task<Result<SharedBytes>> whole(Worker& worker, std::string path);
   Task<void> write_content(Worker& worker);
   Task<Result<void>> replace(Worker& worker, SharedBytes text);
-  Task<Result<void>> rewrite(Worker& worker, std::string path, SharedBytes text);
+  // The file is empty when the process reaches the crash point `emptied`.
+  Task<Result<void>> rewrite(Worker& worker, std::string path, SharedBytes text,
+                             CrashPoint emptied);
+  Task<Result<void>> replace_both(Worker& worker, SharedBytes text);
+  // Replaces one copy atomically.
+  Task<Result<void>> install(Worker& worker, std::string path, SharedBytes text,
+                             CrashPoint emptied);
+  // Saves the loaded content again if the two copies differ.
+  Task<void> repair(Worker& worker);
   Task<Result<void>> rename_over(Worker& worker, SharedBytes text);
   std::string backup_path() const { return path_ + ".bak"; }
 
