@@ -333,7 +333,8 @@ void add_store_verify(CLI::App& store, Chosen& chosen) {
   add_store_options(*command, *options_for<StoreOptions>(command, chosen, store_verify));
   command->footer(
       "The check covers the names, sizes and order of the files, every record and its checksums, "
-      "the index, the checkpoint and the abort file. A partly written last record counts as "
+      "the index, the checkpoint, the abort file, the state files in config and their backups, and "
+      "whether a broker would start. A partly written last record counts as "
       "damage. The store is not changed.\n"
       "Exit status: 0 if the store is clean; 1 if it is damaged; 2 if the directory is not a "
       "readable store.");

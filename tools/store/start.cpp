@@ -41,7 +41,7 @@ std::int64_t known_to(const std::string& root) {
 std::int64_t checkpoint_ms(const std::string& root) {
   const std::string path = root + "/checkpoint";
   std::error_code missing;
-  if (!std::filesystem::exists(path, missing)) return 0;
+  if (!std::filesystem::is_regular_file(path, missing)) return 0;
   const MappedInput input(path);
   if (input.bytes().size() < 16) return 0;
   const std::int64_t newest = std::min(integer_at(input.bytes(), 0), integer_at(input.bytes(), 8));

@@ -33,6 +33,12 @@ std::int64_t queue_file_bytes(const std::string& root) {
   return 0;
 }
 
+std::string absolute_root(const std::string& root) {
+  std::string path = std::filesystem::absolute(root).lexically_normal().string();
+  if (path.ends_with('/')) path.pop_back();
+  return path;
+}
+
 StoreConfiguration configuration_of(const StoreOptions& options, const StoreFiles& files) {
   StoreConfiguration configuration = defaults_of(options.release).store;
   if (options.conf) {
@@ -43,8 +49,7 @@ StoreConfiguration configuration_of(const StoreOptions& options, const StoreFile
     const std::int64_t units = queue_file_bytes(files.root);
     if (units > 0) configuration.mapped_file_size_consume_queue = units;
   }
-  configuration.store_path_root = std::filesystem::absolute(files.root).lexically_normal().string();
-  if (configuration.store_path_root.ends_with('/')) configuration.store_path_root.pop_back();
+  configuration.store_path_root = absolute_root(files.root);
   return configuration;
 }
 
@@ -111,6 +116,27 @@ Task<void> run_recovery(Context& context, StoreConfiguration configuration, Stor
   outcome = recovered;
 }
 
+// Returns why the recovery failed, or nothing.
+std::optional<std::string> try_recovery(const StoreConfiguration& configuration, StoreAccess access,
+                                        StoreState& state) {
+  std::string refused;
+  on_linux::LinuxOptions world_options;
+  world_options.log_sink = [&](std::string_view, LogLevel level, const std::string& line) {
+    if (level == LogLevel::error && refused.empty()) refused = line;
+    if (line.starts_with("recovered: ")) state.told = line;
+  };
+  LinuxWorld world(world_options);
+  on_linux::LinuxProcess& process = world.spawn("recover");
+  Result<void> outcome = ErrorCode::cancelled;
+  process.start([&](Context& context) {
+    return run_recovery(context, configuration, access, outcome, state);
+  });
+  run_to_end(world, process);
+  if (!outcome) return refused.empty() ? std::string(name_of(outcome.error().code())) : refused;
+  if (!refused.empty()) state.told += (state.told.empty() ? "" : "; ") + refused;
+  return std::nullopt;
+}
+
 }  // namespace
 
 StoreState recover_state(const StoreOptions& options, StoreAccess access) {
@@ -130,26 +156,17 @@ StoreState recover_state(const StoreOptions& options, StoreAccess access) {
   std::error_code unknown;
   state.crashed = std::filesystem::exists(files.root + "/abort", unknown);
 
-  std::string refused;
-  on_linux::LinuxOptions world_options;
-  world_options.log_sink = [&](std::string_view, LogLevel level, const std::string& line) {
-    if (level == LogLevel::error && refused.empty()) refused = line;
-    if (line.starts_with("recovered: ")) state.told = line;
-  };
-  LinuxWorld world(world_options);
-  on_linux::LinuxProcess& process = world.spawn("recover");
-  Result<void> outcome = ErrorCode::cancelled;
-  process.start([&](Context& context) {
-    return run_recovery(context, configuration, access, outcome, state);
-  });
-  run_to_end(world, process);
-  if (!outcome) {
-    const std::string why =
-        refused.empty() ? std::string(name_of(outcome.error().code())) : refused;
-    throw InputError(printable(files.root + ": a broker would not start on it: " + why));
+  if (const std::optional<std::string> why = try_recovery(configuration, access, state)) {
+    throw InputError(printable(files.root + ": a broker would not start on it: " + *why));
   }
-  if (!refused.empty()) state.told += (state.told.empty() ? "" : "; ") + refused;
   return state;
+}
+
+std::optional<std::string> why_load_fails(const std::string& root,
+                                          StoreConfiguration configuration) {
+  configuration.store_path_root = absolute_root(root);
+  StoreState unused;
+  return try_recovery(configuration, StoreAccess::look, unused);
 }
 
 }  // namespace drydock::cli

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/store/store_configuration.hpp"
 #include "tools/store/options.hpp"
 
 namespace drydock::cli {
@@ -37,5 +38,9 @@ enum class StoreAccess : std::uint8_t {
 // Recovers a store as a broker with this configuration does at its start. Throws InputError: no
 // store there, a broker has its lock, a broker would refuse to start on it.
 StoreState recover_state(const StoreOptions& options, StoreAccess access);
+
+// Loads the store in `root` without writing to it. Returns why that fails, or nothing.
+std::optional<std::string> why_load_fails(const std::string& root,
+                                          StoreConfiguration configuration);
 
 }  // namespace drydock::cli

@@ -1,9 +1,8 @@
 // drydock store verify: whether a store is in order, and what recovery would make of it.
 //
 // What it looks at: names, sizes and order of the log's files; every byte of them; the checkpoint
-// and the abort file; whether the index agrees with the log. What it does not: consume queues
-// beyond how far they know the log, which decides where recovery begins; a broker makes them again
-// from the log.
+// and the abort file; whether the index agrees with the log; whether a broker would start
+// (start_check). It does not compare the entries of the ConsumeQueues with the log.
 #include "tools/store/verify.hpp"
 
 #include <algorithm>
@@ -17,6 +16,7 @@
 #include "tools/store/files.hpp"
 #include "tools/store/index_check.hpp"
 #include "tools/store/start.hpp"
+#include "tools/store/start_check.hpp"
 #include "tools/store/walk.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/terminal.hpp"
@@ -27,24 +27,8 @@ namespace {
 using Kind = LogPiece::Kind;
 using PropertyChecksum = scenarios::DecodedRecord::PropertyChecksum;
 
-constexpr std::size_t kFindingsShown = 20;
 constexpr std::int64_t kCheckpointFileBytes = 4096;  // Storage reference, 5.1.
 constexpr std::size_t kCheckpointFieldBytes = 40;
-
-// How many findings there are; the first ones are printed as they come.
-class Findings {
- public:
-  void add(const std::string& line) {
-    if (++count_ <= kFindingsShown) std::printf("damage: %s\n", printable(line).c_str());
-  }
-  std::size_t count() const { return count_; }
-  void finish() const {
-    if (count_ > kFindingsShown) std::printf("damage: and %zu more\n", count_ - kFindingsShown);
-  }
-
- private:
-  std::size_t count_ = 0;
-};
 
 // What is known of the log after the walk.
 struct LogState {
@@ -68,7 +52,7 @@ class LogCheck {
 
   LogState run() {
     for (const std::string& path : store_.blocked) {
-      findings_.add(path + " is a directory, so a broker cannot create this CommitLog file");
+      findings_.refuse(path + " is a directory, so this CommitLog file cannot be created");
     }
     for (std::size_t i = 0; i < store_.files.size(); ++i) {
       const LogFile& file = store_.files[i];
@@ -110,7 +94,7 @@ class LogCheck {
   }
   bool check_name(const LogFile& file) {
     if (!file.begin) {
-      findings_.add(file.path + " is not named by an offset: a broker refuses to start");
+      findings_.refuse(file.path + " is not named by an offset");
       return false;
     }
     // Numbers of another length sort to another place.
@@ -119,8 +103,8 @@ class LogCheck {
   }
   void check_size(const LogFile& file) {
     if (file.bytes == store_.file_bytes) return;
-    findings_.add(file.path + " has " + std::to_string(file.bytes) + " bytes, not " +
-                  std::to_string(store_.file_bytes) + ": a broker refuses to start");
+    findings_.refuse(file.path + " has " + std::to_string(file.bytes) + " bytes, not " +
+                     std::to_string(store_.file_bytes));
   }
   void check_order(const LogFile& file) {
     if (next_ < 0) {
@@ -214,16 +198,17 @@ class LogCheck {
 void check_checkpoint(const StoreFiles& store, const LogState& log, Findings& findings) {
   const std::string path = store.root + "/checkpoint";
   std::error_code missing;
-  if (!std::filesystem::exists(path, missing)) {
+  if (!std::filesystem::is_regular_file(path, missing)) {
     std::printf("checkpoint: none\n");
     return;
   }
   const MappedInput input(path);
   const auto bytes = static_cast<std::int64_t>(input.bytes().size());
-  if (bytes != kCheckpointFileBytes) {
-    findings.add(path + " has " + std::to_string(bytes) + " bytes, not " +
-                 std::to_string(kCheckpointFileBytes));
-  }
+  const std::string size = path + " has " + std::to_string(bytes) + " bytes, not " +
+                           std::to_string(kCheckpointFileBytes);
+  if (bytes < kCheckpointFileBytes) findings.add(size);
+  // RocketMQ's StoreCheckpoint maps the first page of a longer file, but Drydock does not.
+  if (bytes > kCheckpointFileBytes) findings.refuse(size + " (RocketMQ accepts this)");
   if (input.bytes().size() < kCheckpointFieldBytes) return;
   const std::int64_t flushed_ms = integer_at(input.bytes(), 0);
   const std::int64_t confirmed = integer_at(input.bytes(), 32);
@@ -249,7 +234,7 @@ IndexCheck::Options index_options(const StoreFiles& store, const std::optional<s
   std::error_code missing;
   if (!crashed) return options;
   options.kept_up_to_ms = 0;
-  if (!std::filesystem::exists(path, missing)) return options;
+  if (!std::filesystem::is_regular_file(path, missing)) return options;
   const MappedInput input(path);
   if (input.bytes().size() >= kCheckpointFieldBytes) {
     options.kept_up_to_ms = integer_at(input.bytes(), 16);
@@ -308,9 +293,11 @@ int store_verify(const StoreOptions& options) {
   }
   check_checkpoint(store, log, findings);
   index.finish();
+  if (!store_is_locked(store.root)) check_start(options, store, findings);
   if (log.damage_in_front) print_front(log);
   if (log.last_used > log.end) print_cut(log, crashed);
   findings.finish();
+  if (findings.stops_broker()) std::printf("a broker would not start on this store\n");
   if (findings.count() > 0) {
     std::printf("%s: damaged\n", printable(store.root).c_str());
     return kDamageFound;
