@@ -35,6 +35,10 @@ struct VolumeGrant {
   std::string program;  // The broker.
   // A preempt finds the holder by the key with which it has acquired, as on SPDK.
   bool keeps_first_key = false;
+  // A second disk of the broker, without leases. It goes to the node that holds `device`. Both are
+  // empty if there is none.
+  std::string second_device = {};
+  std::string second_mount_point = {};
 };
 
 struct AgentConfiguration {

@@ -1,4 +1,4 @@
-// What a node agent does to one disk and its broker.
+// What a node agent does to one broker and its disks.
 #pragma once
 
 #include "engine/fencing/agent.hpp"
@@ -19,9 +19,21 @@ class AgentVolume {
   Task<Result<FenceView>> carry_out(AgentRequest request, std::uint64_t connection);
 
  private:
-  // Whether it is mounted.
-  Result<bool> open();
-  Task<Result<void>> change(AgentRequest request, bool mounted);
+  struct Disk {
+    std::string device;
+    std::string mount_point;
+    std::optional<AgentReservation> reservation = std::nullopt;
+    bool mounted = false;  // At the start of the current step.
+  };
+
+  // Opens the disks if necessary, and finds out which are mounted.
+  Result<void> open();
+  Task<Result<void>> change(AgentRequest request);
+  // Carries out a purge, check, mount or unmount on each disk in turn, up to the first error.
+  Task<Result<void>> change_each_disk(FenceStep step);
+  Task<Result<void>> change_disk(FenceStep step, const Disk& disk);
+  // Confirms the claim of the first disk, and then takes the second one.
+  Task<Result<void>> confirm_both(AgentRequest request);
   Task<Result<void>> start_broker();
   Task<Result<void>> stop_broker(FenceStep step, std::uint64_t connection);
 
@@ -30,7 +42,7 @@ class AgentVolume {
   AgentPowers& powers_;
   SeededBugs bugs_;
   Worker& worker_;
-  std::optional<AgentReservation> reservation_;
+  std::vector<Disk> disks_;  // The first one has the leases.
   std::uint64_t newest_connection_ = 0;
   Mutex turn_;
 };

@@ -23,8 +23,14 @@ Task<Result<void>> ProbeArea::write(Lease lease, Deadline deadline) {
 }
 
 Task<Result<void>> ProbeArea::prove_data_path(Deadline deadline) {
-  return on_thread(write_file(place_.canary_file, 0, SharedBytes::zeros(kLeaseBlockBytes)),
-                   deadline);
+  return on_thread(write_canaries(), deadline);
+}
+
+Task<Result<void>> ProbeArea::write_canaries() {
+  const SharedBytes block = SharedBytes::zeros(kLeaseBlockBytes);
+  Result<void> written = co_await write_file(place_.canary_file, 0, block);
+  if (!written || place_.second_canary_file.empty()) co_return written;
+  co_return co_await write_file(place_.second_canary_file, 0, block);
 }
 
 Task<void> ProbeArea::close() { co_await thread_.join(); }

@@ -16,7 +16,8 @@ struct ProbePlace {
   std::int64_t offset_bytes = 0;  // On the device, of kProbeAreaBytes.
   // If those are the blocks of a file: its path while it is mounted. It was made with two leases.
   std::string pinned_file = {};
-  std::string canary_file;  // On the file system of the store.
+  std::string canary_file;              // On the file system of the store.
+  std::string second_canary_file = {};  // On the broker's second disk, if it has one.
 };
 
 // Errors of every call: those of device and files; timed_out, and then it may still take effect,
@@ -44,6 +45,7 @@ class ProbeArea {
   Task<Result<void>> on_thread(Task<Result<void>> work, Deadline deadline);
   static Task<void> finish(Task<Result<void>> work, std::shared_ptr<Job> job, Mutex::Permit turn);
   Task<Result<void>> read_blocks();
+  Task<Result<void>> write_canaries();
   Task<Result<void>> write_block(Lease lease);
   Task<Result<void>> write_file(std::string path, std::int64_t offset, SharedBytes block);
 

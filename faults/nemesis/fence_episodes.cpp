@@ -28,8 +28,7 @@ Fault& add_long(Drawing& drawing, FaultKind kind, const std::string& on) {
   Fault& fault = drawing.add(kind, on);
   if (fault.lasts) fault.lasts = windows(drawing, 2, 5);
   if (kind == disk_hang)
-    fault.trouble.part =
-        static_cast<DiskPart>(drawing.random().below(static_cast<int>(DiskPart::count_)));
+    fault.trouble.part = static_cast<DiskPart>(drawing.random().below(kPartsOfEveryDisk));
   return fault;
 }
 
@@ -124,6 +123,17 @@ void lose_registration(Drawing& drawing) {
                             volume.shadow.prober);
   if (in_takeover)
     loss.when = at(drawing.random().chance(1, 2) ? FenceStep::claim : any_step(drawing));
+}
+
+void fail_reservations(Drawing& drawing) {
+  const bool in_takeover = drawing.random().chance(3, 4);
+  const FenceStep step = any_step(drawing);
+  const Volume::Node& node = in_takeover ? lead_to(drawing, step) : any_node(drawing);
+  Fault& fault =
+      add_long(drawing, drawing.one_of({disk_error, disk_error, disk_hang}), node.prober);
+  fault.trouble.part = DiskPart::reservations;
+  if (fault.kind == disk_error) fault.trouble.times = drawing.one_of({0, 1, 3});
+  if (in_takeover) fault.when = at(step);
 }
 
 void change_identity(Drawing& drawing) {

@@ -27,4 +27,7 @@ void lose_registration(Drawing& drawing);
 void change_identity(Drawing& drawing);
 void destroy_node(Drawing& drawing);
 
+// Only the reservation commands of one node fail or hang, mostly in the middle of a takeover.
+void fail_reservations(Drawing& drawing);
+
 }  // namespace drydock::faults::fence_episodes

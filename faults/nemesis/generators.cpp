@@ -18,7 +18,7 @@ FaultKind any_reboot(Drawing& drawing) {
 }
 
 DiskPart any_part(Drawing& drawing) {
-  return static_cast<DiskPart>(drawing.random().below(static_cast<int>(DiskPart::count_)));
+  return static_cast<DiskPart>(drawing.random().below(kPartsOfEveryDisk));
 }
 
 void kill(Drawing& drawing) { on_broker(drawing, process_kill); }
@@ -246,6 +246,23 @@ void crash_masters(Drawing& drawing) {
   }
 }
 
+void crash_in_save(Drawing& drawing) {
+  const CrashPoint point =
+      drawing.one_of({CrashPoint::config_before_save, CrashPoint::config_during_backup,
+                      CrashPoint::config_after_backup, CrashPoint::config_during_write,
+                      CrashPoint::config_after_write});
+  const AtCrashPoint when{point, 1 + drawing.random().below(3)};
+  on_broker(drawing, drawing.one_of({process_kill, host_power_loss})).when = when;
+}
+
+// A broker removes files when it frees disk space, shuts down cleanly or recovers.
+void slow_unlink(Drawing& drawing) {
+  Fault& fault = on_broker(drawing, fs_slow_unlink);
+  fault.parameters.delay = Duration::ms(drawing.one_of({10, 100, 1'000}));
+  fault.lasts = drawing.arena().hold;
+  on_broker(drawing, drawing.one_of({operator_free_disk, operator_restart, host_power_loss}));
+}
+
 template <auto First, auto Second>
 void overlapping(Drawing& drawing) {
   First(drawing);
@@ -346,6 +363,11 @@ constexpr auto kGenerators = std::to_array<Generator>({
      Brokers::with_consumer_group},
     {"rebalance", "kill9", 20, overlapping<kill, kill_member>, Brokers::with_consumer_group},
     {"restartorder", "", 15, crash_masters, Brokers::several_groups},
+    // State files, removals and reservation commands. These weights are chosen.
+    {"crashpoint", "", 8, crash_in_save},
+    {"retention", "", 4, slow_unlink},
+    {"crashpoint", "", 3, crash_in_save, Brokers::fenced},
+    {"fencefault", "", 8, fence_episodes::fail_reservations, Brokers::fenced},
 });
 
 }  // namespace

@@ -18,6 +18,7 @@ sim::CommandSet commands_of(DiskPart part) {
     case DiskPart::data_writes: return {.kind = Kind::write, .purpose = Purpose::data};
     case DiskPart::journal: return {.kind = Kind::write, .purpose = Purpose::journal};
     case DiskPart::flushes: return {.kind = Kind::flush};
+    case DiskPart::reservations: return {.kind = Kind::reservation};
     case DiskPart::all:
     case DiskPart::count_: break;
   }
@@ -54,6 +55,12 @@ sim::DiskFault disk_fault_of(FaultKind kind, const DiskTrouble& trouble) {
     fault.effect = sim::Failure{.error = error_of(trouble.status), .times = trouble.times};
   }
   return fault;
+}
+
+Undo slow_down(const Fault& fault, sim::FileSystemDelays& delays) {
+  Duration& total = fault.kind == FaultKind::fs_slow_check ? delays.check : delays.unlink;
+  total = total + fault.parameters.delay;
+  return [&total, delay = fault.parameters.delay] { total = total - delay; };
 }
 
 }  // namespace
@@ -159,7 +166,9 @@ Undo SimInjector::begin_on_disks(std::size_t index, const std::string& host) {
   const std::vector<std::string> volumes = targets().volumes(host, plan().faults[index].on);
   if (volumes.empty()) return begin_on_disk(index, host, hardware_.disk(host), Reach::all_hosts);
   std::vector<Undo> all;
+  const std::string& only = plan().faults[index].parameters.disk;
   for (const std::string& volume : volumes) {
+    if (!only.empty() && volume != only) continue;
     all.push_back(begin_on_disk(index, host, hardware_.shared_disk(volume), Reach::this_host));
   }
   return combined(std::move(all));
@@ -169,6 +178,7 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host, sim:
                                 Reach reach) {
   const Fault& fault = plan().faults[index];
   if (disk == nullptr) return nullptr;
+  if (takes(fault.kind, "delay")) return slow_down(fault, hardware_.delays(host, *disk));
   const bool powered = hardware_.host(host).powered();
   Undo undo;
   if (fault.kind == FaultKind::disk_fill) {

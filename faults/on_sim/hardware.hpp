@@ -3,6 +3,7 @@
 
 #include "faults/schedule/targets.hpp"
 #include "sim/disk/sim_disk.hpp"
+#include "sim/fs/delays.hpp"
 #include "sim/host/host.hpp"
 
 namespace drydock::faults {
@@ -33,6 +34,8 @@ class Hardware {
   virtual bool lock_directory(const std::string& host, std::size_t fault,
                               const std::string& path) = 0;
   virtual void unlock_directory(const std::string& host, std::size_t fault) = 0;
+  // Returns the delays of the file system on one of the host's disks.
+  virtual sim::FileSystemDelays& delays(const std::string& host, const sim::SimDisk& disk) = 0;
   // Returns false if the file system is not mounted, or has stopped already.
   virtual bool abort_journal(const std::string& host) = 0;
   // Makes a new file system on the disk of a host that is powered off.

@@ -60,6 +60,18 @@ std::string rate_detail(const Fault& fault) {
 
 std::string topic_detail(const Fault& fault) { return fault.parameters.topic; }
 
+std::string delay_detail(const Fault& fault) {
+  return fmt::format("{} ms longer", fault.parameters.delay.count_ms());
+}
+
+std::string settings_detail(const Fault& fault) {
+  std::string detail;
+  for (const auto& [key, value] : fault.parameters.settings) {
+    detail += fmt::format("{}{}={}", detail.empty() ? "" : ", ", key, value);
+  }
+  return detail;
+}
+
 constexpr KindEntry kCatalogue[] = {
     {FaultKind::process_kill, "process.kill", Subject::process, Harm::breaks, "",
      "kills a process with SIGKILL; its memory is lost, but the page cache stays",
@@ -87,18 +99,19 @@ constexpr KindEntry kCatalogue[] = {
      R"({"do": "net.partition", "on": "role:master", "traffic": "clients", )"
      R"("direction": "outgoing", "when": {"at": "1 s"}, "for": "2 s"})",
      "openmessaging/dledger#199, apache/rocketmq#3210", traffic_detail},
-    {FaultKind::disk_hang, "disk.hang", Subject::disk, Harm::breaks, "part range abort reset",
+    {FaultKind::disk_hang, "disk.hang", Subject::disk, Harm::breaks, "part range abort reset disk",
      "makes disk commands hang", "the disk resumes",
      R"({"do": "disk.hang", "on": "role:master", "part": "writes", )"
      R"("when": {"at": "1 s"}, "for": "2 s"})",
      "apache/rocketmq#9622, cloudamqp/lavinmq#2151", part_detail},
-    {FaultKind::disk_slow, "disk.slow", Subject::disk, Harm::breaks, "part range factor",
+    {FaultKind::disk_slow, "disk.slow", Subject::disk, Harm::breaks, "part range factor disk",
      "makes disk commands slower", "the disk returns to normal speed",
      R"({"do": "disk.slow", "on": "role:master", "factor": 100, )"
      R"("when": {"at": "1 s"}, "for": "2 s"})",
      "apache/rocketmq#2471, apache/rocketmq#7799", slowness_detail},
-    {FaultKind::disk_error, "disk.error", Subject::disk, Harm::breaks, "part range times status",
-     "makes disk commands fail without effect", "the disk errors stop",
+    {FaultKind::disk_error, "disk.error", Subject::disk, Harm::breaks,
+     "part range times status disk", "makes disk commands fail without effect",
+     "the disk errors stop",
      R"({"do": "disk.error", "on": "role:master", "part": "data-writes", )"
      R"("when": {"at": "1 s"}, "for": "2 s"})",
      "apache/rocketmq#2706, alibaba/rocketmq#359", error_detail},
@@ -106,12 +119,12 @@ constexpr KindEntry kCatalogue[] = {
      "makes a disk with a volatile cache confirm flushes without doing them",
      "the disk honours flushes again",
      R"({"do": "disk.flush-lie", "on": "role:master", "when": {"at": "1 s"}, "for": "2 s"})", ""},
-    {FaultKind::disk_cut, "disk.cut", Subject::disk, Harm::breaks, "late_by zero_copy",
+    {FaultKind::disk_cut, "disk.cut", Subject::disk, Harm::breaks, "late_by zero_copy disk",
      "breaks the link between a host and its disk; commands in flight get no answer",
      "the link to the disk is restored",
      R"({"do": "disk.cut", "on": "role:master", "when": {"at": "1 s"}, "for": "2 s"})",
      "ClusterLabs/fence-agents#631"},
-    {FaultKind::disk_fill, "disk.fill", Subject::disk, Harm::breaks, "used",
+    {FaultKind::disk_fill, "disk.fill", Subject::disk, Harm::breaks, "used disk",
      "fills the file system with another tenant's file", "the other tenant's file is removed",
      R"({"do": "disk.fill", "on": "role:master", "used": 100, )"
      R"("when": {"at": "1 s"}, "for": "2 s"})",
@@ -260,6 +273,24 @@ constexpr KindEntry kCatalogue[] = {
      R"({"do": "operator.delete-topic", "on": "role:master", "topic": "drill", )"
      R"("when": {"at": "1 s"}})",
      "", topic_detail},
+    {FaultKind::fs_slow_check, "fs.slow-check", Subject::disk, Harm::breaks, "delay disk",
+     "makes the file system check at a boot or in a takeover take longer",
+     "checks take their normal time again",
+     R"({"do": "fs.slow-check", "on": "role:master", "delay": "1500 ms", )"
+     R"("when": {"at": "1 s"}, "for": "4 s"})",
+     "", delay_detail},
+    {FaultKind::fs_slow_unlink, "fs.slow-unlink", Subject::disk, Harm::breaks, "delay disk",
+     "makes the removal of each file take longer; its space is free only afterwards",
+     "removals take their normal time again",
+     R"({"do": "fs.slow-unlink", "on": "role:master", "delay": "1500 ms", )"
+     R"("when": {"at": "1 s"}, "for": "4 s"})",
+     "apache/rocketmq#7799", delay_detail},
+    {FaultKind::operator_reconfigure, "operator.reconfigure", Subject::broker, Harm::breaks, "set",
+     "changes keys of a broker's broker.conf, and shuts it down cleanly if it is running",
+     "the broker starts with the new values",
+     R"({"do": "operator.reconfigure", "on": "role:master", )"
+     R"("set": {"flushDiskType": "ASYNC_FLUSH"}, "when": {"at": "1 s"}, "for": "2 s"})",
+     "", settings_detail, Requirements{.fixed_host = true}},
 };
 
 constexpr bool follows_the_enumeration() {
@@ -295,7 +326,9 @@ bool takes(FaultKind kind, std::string_view member) {
 
 std::string detail_of(const Fault& fault) {
   const auto detail = entry_of(fault.kind).detail;
-  return detail == nullptr ? "" : detail(fault);
+  std::string text = detail == nullptr ? "" : detail(fault);
+  if (fault.parameters.disk.empty()) return text;
+  return text.empty() ? fault.parameters.disk : fault.parameters.disk + ", " + text;
 }
 
 std::string_view name_of(FaultKind kind) {

@@ -10,6 +10,7 @@ std::string_view name_of(DiskPart part) {
     case DiskPart::data_writes: return "data-writes";
     case DiskPart::journal: return "journal";
     case DiskPart::flushes: return "flushes";
+    case DiskPart::reservations: return "reservations";
     case DiskPart::count_: break;
   }
   return "unnamed";

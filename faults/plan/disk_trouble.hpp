@@ -18,8 +18,11 @@ enum class DiskPart : std::uint8_t {
   data_writes,  // All but those of the journal.
   journal,      // Writes of the journal alone.
   flushes,
+  reservations,  // Register, acquire, release and report. Only shared disks receive them.
   count_,
 };
+// The number of parts that every disk has. They come first.
+inline constexpr int kPartsOfEveryDisk = static_cast<int>(DiskPart::reservations);
 
 // Which bytes it is limited to. Only reads and writes have a place: flushes are not concerned.
 struct DiskRange {

@@ -73,6 +73,12 @@ std::optional<CrashPoint> crash_point_named(std::string_view name) {
   return find_by_name<CrashPoint>(name, [](CrashPoint point) { return drydock::name_of(point); });
 }
 
+std::uint64_t draw_occurrence(RandomStream& random, std::uint64_t one_in) {
+  std::uint64_t occurrence = 1;
+  while (!random.chance(1, one_in)) ++occurrence;
+  return occurrence;
+}
+
 std::string text_of(const Selector& selector) {
   if (selector.by == Selector::By::label) return "label:" + selector.value;
   return selector.by == Selector::By::role ? "role:" + selector.value : selector.value;

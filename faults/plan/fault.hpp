@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,7 @@
 #include <vector>
 
 #include "engine/types/events.hpp"
+#include "engine/types/random_stream.hpp"
 #include "engine/types/time.hpp"
 #include "faults/plan/disk_trouble.hpp"
 #include "faults/plan/parameters.hpp"
@@ -71,6 +73,9 @@ enum class FaultKind : std::uint8_t {
   fence_new_identity,
   operator_create_topic,
   operator_delete_topic,
+  fs_slow_check,
+  fs_slow_unlink,
+  operator_reconfigure,
   count_,
 };
 
@@ -104,14 +109,23 @@ struct AtTime {
 struct AtEvent {
   EventName name = EventName::count_;
   std::uint64_t occurrence = 1;
+  // In a scenario, the odds with which each occurrence fires, or 0. A plan has the drawn
+  // occurrence.
+  std::uint64_t one_in = 0;
   friend bool operator==(const AtEvent&, const AtEvent&) = default;
 };
 // At the n-th time (from 1) that one life of the selected process reaches a crash point.
 struct AtCrashPoint {
   CrashPoint point = CrashPoint::count_;
   std::uint64_t occurrence = 1;
+  // If not 0, each occurrence fires with these odds. Each incarnation then gets its `occurrence`
+  // from a stream of `seed`.
+  std::uint64_t one_in = 0;
+  std::uint64_t seed = 0;
   friend bool operator==(const AtCrashPoint&, const AtCrashPoint&) = default;
 };
+// Returns the first occurrence, counted from 1, that fires if each has a chance of 1 in `one_in`.
+std::uint64_t draw_occurrence(RandomStream& random, std::uint64_t one_in);
 // What a trigger can watch; of several brokers the largest value counts.
 enum class Gauge : std::uint8_t {
   replication_lag,   // Bytes of the master's log that a slave lacks.
@@ -175,6 +189,9 @@ struct Parameters {
   std::int64_t rate_per_second = 0;  // Of load_burst and operator_throttle.
   std::string topic = {};
   int queues = kDefaultTopicQueues;
+  Duration delay = Duration();  // What a slow file system adds to each check or unlink.
+  std::string disk = {};        // The shared disk that is meant. If empty, all of the target's.
+  std::map<std::string, std::string> settings = {};  // New values for keys of broker.conf.
   friend bool operator==(const Parameters&, const Parameters&) = default;
 };
 

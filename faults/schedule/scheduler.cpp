@@ -135,7 +135,12 @@ void Scheduler::process_starting(const std::string& name, ProcessHandle& process
 
 void Scheduler::arm_crash_point(std::size_t index, ProcessHandle& process) {
   if (statuses_[index].state != FaultStatus::State::armed) return;
-  process.arm(std::get<AtCrashPoint>(plan_.faults[index].when), armed_[index]->begin);
+  AtCrashPoint at = std::get<AtCrashPoint>(plan_.faults[index].when);
+  if (at.one_in > 0) {
+    RandomStream random(at.seed, "incarnation/" + std::to_string(armed_[index]->incarnations++));
+    at.occurrence = draw_occurrence(random, at.one_in);
+  }
+  process.arm(at, armed_[index]->begin);
 }
 
 Undo Scheduler::begin_between(std::size_t index) {

@@ -77,6 +77,7 @@ class Scheduler : public Injector {
     Moment look;                   // Reads a gauge.
     std::vector<std::string> hit;  // Hosts or processes.
     std::vector<Undo> undo;
+    int incarnations = 0;  // How many have drawn the occurrence of a one-in-N crash point.
   };
 
   std::vector<std::string> hosts_meant(const Selector& selector);

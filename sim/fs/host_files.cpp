@@ -43,8 +43,17 @@ void HostFiles::make_file_system(SimDisk& disk, const FileSystemOptions& options
   disk.set_format(std::make_unique<VolumeImage>(disk.store().capacity_bytes(), options));
 }
 
+const std::shared_ptr<FileSystemDelays>& HostFiles::delays(const SimDisk& disk) {
+  std::shared_ptr<FileSystemDelays>& delays = delays_[disk.id()];
+  if (delays == nullptr) delays = std::make_shared<FileSystemDelays>();
+  return delays;
+}
+
 std::shared_ptr<Mount> HostFiles::make_root() {
-  auto mount = std::make_shared<Mount>(kernel_, *path_, cache_, image(), options_);
+  FileSystemOptions options = options_;
+  options.replay_time = options.replay_time + delays(disk())->check;
+  auto mount = std::make_shared<Mount>(kernel_, *path_, cache_, image(), options);
+  mount->set_delays(delays(disk()));
   watch(*mount);
   return mount;
 }
@@ -107,6 +116,7 @@ Result<std::shared_ptr<Mount>> HostFiles::make_mount(Attachment& attached, Mount
   buried_.clear();
   auto path = std::make_unique<DiskPath>(attached.path.disk(), host_);
   auto mount = std::make_shared<Mount>(kernel_, *path, cache_, *image, options_, how);
+  mount->set_delays(delays(attached.path.disk()));
   watch(*mount);
   mount->keep(std::move(path), attached.raw);
   image->keep_log();

@@ -48,6 +48,9 @@ class HostFiles : public HostListener {
   // Called whenever one of its file systems, root or not, stops itself.
   void set_stopped(std::function<void(FileSystemStop)> told) { stopped_ = std::move(told); }
 
+  // Returns the delays of the file system on this disk. They outlast mounts and reboots.
+  const std::shared_ptr<FileSystemDelays>& delays(const SimDisk& disk);
+
   PageCache& cache() { return *cache_; }
   // Of the root.
   SimDisk& disk() { return path_->disk(); }
@@ -77,6 +80,7 @@ class HostFiles : public HostListener {
   Kernel& kernel_;
   Host& host_;
   FileSystemOptions options_;
+  std::map<DiskId, std::shared_ptr<FileSystemDelays>> delays_;
   std::unique_ptr<DiskPath> path_;  // Of the root.
   std::shared_ptr<PageCache> cache_;
   std::shared_ptr<MountTable> table_;

@@ -4,6 +4,7 @@
 #include "sim/disk/command_wait.hpp"
 #include "sim/fs/mount.hpp"
 #include "sim/pagecache/stuck_wait.hpp"
+#include "sim/pagecache/tick_sleep.hpp"
 
 namespace drydock::sim {
 namespace {
@@ -281,7 +282,16 @@ Task<Result<void>> Mount::remove(Worker& worker, std::string path) {
       *location->directory,
       {.kind = Kind::unlink, .inode = location->directory->number, .name = location->name});
   touch(removed);
-  free_if_unused(removed);
+  if (delays_ == nullptr || delays_->unlink == Duration() || removed.record.is_directory) {
+    free_if_unused(removed);
+    co_return Result<void>();
+  }
+  // Linux frees the blocks after it has unlocked the directory, so only the caller waits.
+  const InodeHandle until_freed(shared_from_this(), removed);
+  const std::int64_t freed_ns = kernel_.now() + delays_->unlink.count_ns();
+  worker.set_wait(WaitPlace::device, clock_.now());
+  co_await TickSleep(kernel_, freed_ns, Waiter::Kind::uninterruptible);
+  worker.set_wait(WaitPlace::none, clock_.now());
   co_return Result<void>();
 }
 

@@ -2,6 +2,7 @@
 
 #include "sim/disk/sim_block_device.hpp"
 #include "sim/disk/sim_reservations.hpp"
+#include "sim/pagecache/tick_sleep.hpp"
 
 namespace drydock::sim {
 namespace {
@@ -68,6 +69,9 @@ Task<Result<void>> SimHostControl::purge_cache(Worker& worker, std::string devic
 Task<Result<void>> SimHostControl::check(Worker& worker, std::string device) {
   const std::shared_ptr<Attachment> attached = files_.find(device);
   if (attached == nullptr) co_return ErrorCode::not_found;
+  const Duration delay = files_.delays(attached->path.disk())->check;
+  Kernel& kernel = attached->path.host().kernel();
+  if (delay > Duration()) co_await TickSleep(kernel, kernel.now() + delay.count_ns());
   if (attached->mount != nullptr) co_return ErrorCode::busy;
   auto* const image = static_cast<VolumeImage*>(attached->path.disk().format());
   if (image != nullptr) image->mend_log(*attached->raw);

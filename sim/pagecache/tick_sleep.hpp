@@ -7,11 +7,12 @@
 namespace drydock::sim {
 
 // `co_await TickSleep(kernel, wake_ns);`
-// Sleeps until virtual time `wake_ns`. Killable: a kill ends it, a cancellation does not.
+// Sleeps until virtual time `wake_ns`. Killable by default: a kill ends it, a cancellation does
+// not.
 class [[nodiscard]] TickSleep : public Waiter {
  public:
-  TickSleep(Kernel& kernel, std::int64_t wake_ns)
-      : Waiter(Kind::killable), kernel_(kernel), wake_ns_(wake_ns) {}
+  TickSleep(Kernel& kernel, std::int64_t wake_ns, Kind kind = Kind::killable)
+      : Waiter(kind), kernel_(kernel), wake_ns_(wake_ns) {}
   bool await_ready() const { return false; }
   template <class Promise>
   bool await_suspend(std::coroutine_handle<Promise> handle) {

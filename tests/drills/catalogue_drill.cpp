@@ -60,6 +60,13 @@ class Trial {
   std::int64_t began_ms(std::size_t fault) const {
     return (result.faults.at(fault).began_ns - result.faults.at(0).began_ns) / kMs;
   }
+  std::int64_t longest_device_wait_ms() const {
+    std::int64_t longest_ns = 0;
+    for (const reports::WaitFact& wait : result.waits) {
+      if (wait.place == WaitPlace::device) longest_ns = std::max(longest_ns, wait.longest_ns);
+    }
+    return longest_ns / kMs;
+  }
   // The last send was acknowledged, and soon.
   bool healed() {
     const reports::SendRecord& last = cluster().recorder.history().sends.back();
@@ -91,6 +98,8 @@ Json harmless() { return example(FaultKind::clock_step, R"({"on": "client-host",
 Json companion_of(FaultKind kind) {
   if (kind == FaultKind::disk_flush_lie) return timed(FaultKind::host_power_loss, 2'500, 100);
   if (kind == FaultKind::fs_sync) return timed(FaultKind::host_power_loss, 1'100, 100);
+  if (kind == FaultKind::fs_slow_check) return timed(FaultKind::host_panic, 1'100, 100);
+  if (kind == FaultKind::fs_slow_unlink) return timed(FaultKind::operator_restart, 1'100, 0);
   return harmless();
 }
 
@@ -159,6 +168,12 @@ bool shows(FaultKind kind, Trial& trial) {
     case FaultKind::operator_create_topic: return trial.sent_to_queue(3);
     case FaultKind::operator_delete_topic:
       return run.loss.deleted_with_topic > 100 && run.loss.lost.empty();
+    case FaultKind::fs_slow_check:
+    case FaultKind::fs_slow_unlink: return trial.longest_device_wait_ms() >= 400;
+    case FaultKind::operator_reconfigure:
+      return started_again &&
+             trial.cluster().nodes.broker(0).configuration->store.flush_disk_type ==
+                 FlushDiskType::async_flush;
     case FaultKind::fence_unregister:
     case FaultKind::fence_forget:
     case FaultKind::fence_deny:

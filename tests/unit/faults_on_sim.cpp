@@ -36,6 +36,8 @@ class Cluster : public Targets, public Hardware {
   Undo degrade(const Sides&, const LinkTrouble&) override { return {}; }
   void reset_connections(const Sides&) override {}
   bool abort_journal(const std::string&) override { return {}; }
+  sim::FileSystemDelays& delays(const std::string&, const sim::SimDisk&) override { return slow; }
+  sim::FileSystemDelays slow;
   void wipe(const std::string&) override {}
   std::vector<std::uint16_t> ports_of(Traffic) override { return {}; }
   sim::SimDisk* shared_disk(const std::string&) override { return nullptr; }

@@ -178,9 +178,23 @@ Undo corrupt_file(ActionState& state, const Hit& hit) {
   });
 }
 
+Undo reconfigure_broker(ActionState& state, const Hit& hit) {
+  Node& broker = *state.cluster.nodes.named(hit.target);
+  if (broker.kind != NodeKind::broker || broker.host.destroyed()) return nullptr;
+  const auto& settings = hit.fault.parameters.settings;
+  if (broker.is_slave() && settings.contains("brokerRole")) return nullptr;  // It was demoted.
+  std::vector<ConfigurationNote> already_reported;
+  for (const auto& [key, value] : settings) {
+    set_broker_property(*broker.configuration, key, value, 0, already_reported);
+  }
+  if (broker.alive()) broker.process->terminate();
+  return [&state, &broker] { state.cluster.supervisor.restart(broker); };
+}
+
 struct Action {
   FaultKind kind;
   Undo (*apply)(ActionState& state, const Hit& hit);
+  bool on_linux = true;
 };
 
 constexpr auto kActions = std::to_array<Action>({
@@ -194,6 +208,8 @@ constexpr auto kActions = std::to_array<Action>({
     {FaultKind::fs_remove, remove_file},
     {FaultKind::fs_sync, sync_file},
     {FaultKind::fs_corrupt, corrupt_file},
+    // On Linux, a broker's file is written from the scenario and would not have the new values.
+    {.kind = FaultKind::operator_reconfigure, .apply = reconfigure_broker, .on_linux = false},
 });
 
 }  // namespace
@@ -203,7 +219,8 @@ Actions::Actions(Cluster& cluster) : state_(std::make_unique<ActionState>(Action
 Actions::~Actions() = default;
 
 bool Actions::offers(FaultKind kind) {
-  return std::ranges::count(kActions, kind, &Action::kind) > 0;
+  const auto* const action = std::ranges::find(kActions, kind, &Action::kind);
+  return action != kActions.end() && action->on_linux;
 }
 
 std::optional<Undo> Actions::apply(const Hit& hit) {

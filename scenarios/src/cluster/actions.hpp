@@ -16,7 +16,7 @@ class Actions {
   explicit Actions(Cluster& cluster);
   ~Actions();
 
-  // Returns true if `apply` knows this kind.
+  // Returns true if `apply` can apply this kind in every world.
   static bool offers(faults::FaultKind kind);
   // Applies a fault. Returns nothing for a fault of another kind.
   std::optional<faults::Undo> apply(const faults::Hit& hit);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "faults/plan/catalogue.hpp"
+#include "scenarios/src/drill/new_settings.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
 
@@ -29,6 +30,9 @@ std::string read_path_of_host(const JsonAt& json) {
 faults::DiskRange read_fault_range(const JsonAt& json, DiskPart part) {
   json.allow_only({"file", "from", "size"});
   if (part == DiskPart::flushes) json.refuse("a flush has no position on the disk; remove range");
+  if (part == DiskPart::reservations) {
+    json.refuse("a reservation command has no position on the disk; remove range");
+  }
   faults::DiskRange range;
   if (json.read("file", range.file, &JsonAt::text)) {
     if (range.file.front() != '/') json.at("file").report("must be an absolute path");
@@ -274,6 +278,25 @@ constexpr FaultMember kFaultMembers[] = {
        json.read("queues", fault.parameters.queues, &JsonAt::count, 1, faults::kTopicQueuesMax);
      },
      [](const Fault& fault, nlohmann::json& json) { json["queues"] = fault.parameters.queues; }},
+    {"delay",
+     [](const JsonAt& json, const Drill&, FaultSpec& fault) {
+       json.require("delay", fault.parameters.delay, &JsonAt::duration_from, Duration::ms(1));
+     },
+     [](const Fault& fault, nlohmann::json& json) {
+       json["delay"] = text_of(fault.parameters.delay);
+     }},
+    {"disk",
+     [](const JsonAt& json, const Drill&, FaultSpec& fault) {
+       json.read("disk", fault.parameters.disk, &JsonAt::name);
+     },
+     [](const Fault& fault, nlohmann::json& json) {
+       if (!fault.parameters.disk.empty()) json["disk"] = fault.parameters.disk;
+     }},
+    {"set",
+     [](const JsonAt& json, const Drill& drill, FaultSpec& fault) {
+       json.require("set", fault.parameters.settings, read_new_settings, drill);
+     },
+     [](const Fault& fault, nlohmann::json& json) { json["set"] = fault.parameters.settings; }},
 };
 
 }  // namespace

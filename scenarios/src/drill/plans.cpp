@@ -10,13 +10,21 @@
 namespace drydock::scenarios {
 namespace {
 
+RandomStream odds_stream(std::size_t place, std::uint64_t seed) {
+  return {seed, "plan/" + std::to_string(place) + "/one-in"};
+}
+
 faults::Trigger draw_trigger(const FaultSpec& spec, std::size_t place, std::uint64_t seed) {
   if (const auto* between = std::get_if<BetweenTimes>(&spec.when)) {
     RandomStream stream(seed, "plan/" + std::to_string(place) + "/at");
     return faults::AtTime{
         Duration::ns(stream.between(between->low.count_ns(), between->high.count_ns()))};
   }
-  if (const auto* event = std::get_if<faults::AtEvent>(&spec.when)) return *event;
+  if (const auto* event = std::get_if<faults::AtEvent>(&spec.when)) {
+    if (event->one_in == 0) return *event;
+    RandomStream stream = odds_stream(place, seed);
+    return faults::AtEvent{event->name, faults::draw_occurrence(stream, event->one_in)};
+  }
   if (const auto* level = std::get_if<faults::AtLevel>(&spec.when)) return *level;
   if (const auto* after = std::get_if<faults::AfterFault>(&spec.when)) {
     faults::AfterFault drawn = *after;
@@ -24,7 +32,9 @@ faults::Trigger draw_trigger(const FaultSpec& spec, std::size_t place, std::uint
       drawn.delay = draw_time(spec.delays, seed, "delay/" + std::to_string(place));
     return drawn;
   }
-  return std::get<faults::AtCrashPoint>(spec.when);
+  faults::AtCrashPoint point = std::get<faults::AtCrashPoint>(spec.when);
+  if (point.one_in > 0) point.seed = odds_stream(place, seed).next();
+  return point;
 }
 
 std::string size_text(std::int64_t bytes) { return std::to_string(bytes) + " B"; }
@@ -46,6 +56,9 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
     return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
+  if (point.one_in > 0) {
+    return {{"crash_point", drydock::name_of(point.point)}, {"one_in", point.one_in}};
+  }
   return {{"crash_point", drydock::name_of(point.point)}, {"occurrence", point.occurrence}};
 }
 

@@ -8,15 +8,38 @@ namespace {
 
 using faults::FaultKind;
 
-void check_trouble_on(const std::string& host, const JsonAt& json, FaultKind kind,
-                      const faults::DiskTrouble& trouble, const Drill& drill) {
+// Returns null unless the host attaches a shared disk with this name.
+const SharedDiskSpec* attached_disk(const Drill& drill, const std::string& host,
+                                    const std::string& name) {
+  const auto disk = std::ranges::find(drill.shared_disks, name, &SharedDiskSpec::name);
+  if (disk == drill.shared_disks.end()) return nullptr;
+  return std::ranges::count(disk->attached_to, host) > 0 ? &*disk : nullptr;
+}
+
+void check_trouble_on(const std::string& host, const JsonAt& json, const FaultSpec& fault,
+                      const Drill& drill) {
+  const faults::DiskTrouble& trouble = fault.trouble;
   refuse_diskless(json.at("on"), host, drill);
-  if (kind == FaultKind::disk_fill && shared_disk_of(drill, host) != nullptr) {
+  const bool shared = shared_disk_of(drill, host) != nullptr;
+  if (fault.kind == FaultKind::disk_fill && shared && drill.brokers.empty()) {
     json.at("on").refuse(
-        "disk.fill is not supported on a shared disk; choose a host with its own disk");
+        "disk.fill supports a shared disk only if a fenced broker uses it; choose a host with its "
+        "own disk");
+  }
+  if (trouble.part == faults::DiskPart::reservations && !shared) {
+    json.at("part").report("only a shared disk receives reservation commands, and host '" + host +
+                               "' attaches none; choose another part",
+                           {kSharedDisks});
+  }
+  const SharedDiskSpec* const named = attached_disk(drill, host, fault.parameters.disk);
+  if (named == nullptr && !fault.parameters.disk.empty()) {
+    json.at("disk").refuse(
+        "host '" + host + "' attaches no shared disk with this name; choose one that it attaches",
+        {kSharedDisks});
   }
   if (!trouble.range || !trouble.range->size_bytes) return;
-  if (trouble.range->from_bytes + *trouble.range->size_bytes > disk_of(drill, host)->bytes) {
+  const std::int64_t bytes = named == nullptr ? disk_of(drill, host)->bytes : named->disk.bytes;
+  if (trouble.range->from_bytes + *trouble.range->size_bytes > bytes) {
     json.at("range").report("ends after the end of the disk; reduce from or size",
                             {host_member(host, "disk/size"), kSharedDisks});
   }
@@ -33,7 +56,7 @@ void refuse_diskless(const JsonAt& json, const std::string& host, const Drill& d
 void check_disks_of_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
   json.with("on", [&](const JsonAt&) {
     for (const std::string& host : hosts_at_start(drill, fault.on)) {
-      check_trouble_on(host, json, fault.kind, fault.trouble, drill);
+      check_trouble_on(host, json, fault, drill);
     }
   });
 }

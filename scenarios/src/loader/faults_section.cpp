@@ -148,6 +148,16 @@ CrashPoint read_crash_point(const JsonAt& json) {
   json.refuse("unknown crash point; see 'drydock list'" + did_you_mean<CrashPoint>(json.text()));
 }
 
+// Returns 0 if the trigger counts occurrences instead.
+std::uint64_t read_one_in(const JsonAt& when) {
+  constexpr std::int64_t kOneInMax = 1'000'000;
+  std::uint64_t one_in = 0;
+  if (when.read("one_in", one_in, &JsonAt::count, 1, kOneInMax) && when.has("occurrence")) {
+    when.at("one_in").report("cannot be combined with occurrence; remove one of them");
+  }
+  return one_in;
+}
+
 void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<FaultSpec>& earlier,
                   const std::string& set_path, FaultSpec& fault) {
   if (!when.is_object()) when.refuse(R"(must be a time such as "5s", or an object)");
@@ -159,13 +169,14 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
     when.allow_only({"between"});
     fault.when = read_between(when.at("between"));
   } else if (when.has("event")) {
-    when.allow_only({"event", "occurrence"});
+    when.allow_only({"event", "occurrence", "one_in"});
     const std::uint64_t occurrence = read_occurrence(when);
-    fault.when = faults::AtEvent{read_event(when.at("event")), occurrence};
+    fault.when = faults::AtEvent{read_event(when.at("event")), occurrence, read_one_in(when)};
   } else if (when.has("crash_point")) {
-    when.allow_only({"crash_point", "occurrence"});
+    when.allow_only({"crash_point", "occurrence", "one_in"});
     const std::uint64_t occurrence = read_occurrence(when);
-    fault.when = faults::AtCrashPoint{read_crash_point(when.at("crash_point")), occurrence};
+    fault.when = faults::AtCrashPoint{read_crash_point(when.at("crash_point")), occurrence,
+                                      read_one_in(when)};
   } else if (when.has("gauge")) {
     fault.when = read_level(when, drill);
   } else if (when.has("after") || when.has("after_end_of")) {
@@ -211,6 +222,9 @@ void refuse_unmet_requirements(const JsonAt& json, const FaultSpec& fault, const
   const bool by_role = fault.on.by == faults::Selector::By::role;
   const std::string& role = by_role ? fault.on.value : find_broker(drill, fault.on.value)->role;
   if (!is_of_brokers(role)) json.at("on").refuse("must be a broker", {kBrokerRoles});
+  if (role == "slave" && fault.parameters.settings.contains("brokerRole")) {
+    json.at("set").refuse("cannot change the brokerRole of a slave; use operator.promote");
+  }
   const bool gets_role = needs.role == "master" ? operators.promote : operators.demote;
   if (!needs.role.empty() && role != needs.role && !gets_role) {
     json.at("on").refuse(fmt::format("must be a {}, because {}", needs.role, needs.because),

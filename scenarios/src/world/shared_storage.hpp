@@ -66,6 +66,8 @@ class Volume {
   // Returns where the first `bytes` of a file are on the disk. They must be contiguous, and `host`
   // must have the volume mounted.
   virtual std::int64_t offset_of(HostHandle& host, const std::string& file, std::int64_t bytes) = 0;
+  // Returns true if the host has the volume mounted, and less than `used_percent` of it are in use.
+  virtual bool has_room(HostHandle& host, std::int32_t used_percent) const = 0;
   // Return the end of the file system's journal and the start of its data, in bytes.
   virtual std::int64_t journal_end() const = 0;
   virtual std::int64_t data_begin() const = 0;

@@ -34,6 +34,9 @@ class SimHardware final : public faults::Hardware {
   void empty(const std::string& host, std::size_t fault) override;
   bool lock_directory(const std::string& host, std::size_t fault, const std::string& path) override;
   void unlock_directory(const std::string& host, std::size_t fault) override;
+  sim::FileSystemDelays& delays(const std::string& host, const sim::SimDisk& disk) override {
+    return *machine(host).files->delays(disk);
+  }
   bool abort_journal(const std::string& host) override;
   void wipe(const std::string& host) override;
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/src/drill/device_path.hpp"
+#include "scenarios/src/workload/disk_tenant.hpp"
 #include "scenarios/src/world_sim/host_disk.hpp"
 #include "sim/disk/disk_path.hpp"
 #include "sim/disk/sim_block_device.hpp"
@@ -88,6 +89,11 @@ class SimVolume final : public Volume, private sim::DiskWitness {
     const auto runs = mount.blocks_of(file, {0, bytes / sim::kPageBytes});
     ENSURE(runs.size() == 1);
     return runs.front().block * sim::kPageBytes;
+  }
+  bool has_room(HostHandle& host, std::int32_t used_percent) const override {
+    const auto& mount = machine_of(host).files->find(device_of(disk.options().name))->mount;
+    const std::optional<SpaceInfo> space = mount == nullptr ? std::nullopt : mount->space_now();
+    return space && bytes_to_take(*space, used_percent) > 0;
   }
   std::int64_t journal_end() const override { return image().log_end() * sim::kPageBytes; }
   std::int64_t data_begin() const override { return image().data_begin() * sim::kPageBytes; }

@@ -35,6 +35,7 @@ void FencedDeployment::add_fencing(Node& home) {
   const BrokerSpec& spec = drill.brokers[home.index];
   Fenced& fenced = fenced_.emplace_back();
   fenced.spec = &*spec.fencing;
+  fenced.disks = disks_of(spec);
   fenced.disk = &storage_.volume(spec.fencing->disk);
   home.supervised = false;
   home.volume = spec.fencing->disk;
@@ -139,6 +140,11 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   fenced.grants[node] = its.volume;
   agent.volumes.push_back({its.secret, its.rules.self, device_of(spec.disk), mount_point_of(spec),
                            broker.name, fenced.disk->reports_acquiring_key()});
+  if (const StoreDisk* const second = store_disk_of(cluster_.drill.brokers[broker.index])) {
+    agent.volumes.back().second_device = device_of(second->name);
+    agent.volumes.back().second_mount_point = second->mount_point();
+    its.place.second_canary_file = second->mount_point() + "/canary";
+  }
   const Program program = [&fenced, &host, its](Context& context) mutable {
     its.place.offset_bytes = fenced.lease_offset;
     std::unique_ptr<BlockDevice> device = fenced.lease_disk->open(host);
@@ -211,6 +217,7 @@ ProcessId FencedDeployment::launch(std::size_t index, std::size_t node) {
     };
     return spec;
   };
+  if (counts) remove_tenant_files(fenced, node);
   fenced.witness->note(Kind::broker_started, node);
   cluster_.supervisor.launch(broker);
   return broker.process->id();

@@ -48,6 +48,7 @@ class FencedDeployment final : public Deployment {
   // started as the holder is listed in the node table, and is what the broker's name means.
   struct Fenced {
     const FencingSpec* spec = nullptr;
+    std::vector<std::string> disks;  // The names of `disk` and of its second disk, if any.
     Volume* disk = nullptr;
     Volume* lease_disk = nullptr;
     std::int64_t lease_offset = 0;
@@ -59,6 +60,7 @@ class FencedDeployment final : public Deployment {
     std::array<Agent*, 2> agents = {};
     std::array<std::size_t, 2> grants = {};  // Its places in the agents' whitelists.
     std::optional<FenceWitness> witness;
+    std::vector<std::string> ended_fills;  // The files of the disk.fill faults that have ended.
 
     VolumeGrant& grant(std::size_t node) const {
       return agents[node]->configuration.volumes[grants[node]];
@@ -77,6 +79,12 @@ class FencedDeployment final : public Deployment {
   void pin_leases(Fenced& fenced);
   void make_topics_of(Fenced& fenced);
   ProcessId launch(std::size_t index, std::size_t node);
+  // Returns the indexes of the brokers whose disks a selector means on this host.
+  std::vector<std::size_t> brokers_meant(const std::string& host,
+                                         const faults::Selector& selector) const;
+  faults::Undo fill(const faults::Hit& hit, Fenced& fenced);
+  // Removes the files of `ended_fills`. A host that has not mounted the disks removes nothing.
+  void remove_tenant_files(const Fenced& fenced, std::size_t node);
   faults::Undo begin_on_volume(faults::FaultKind kind, HostHandle& host, Fenced& fenced);
   // What a fault starts there; empty if it misses.
   static Program stray_on_volume(faults::FaultKind kind, Fenced& fenced, std::size_t node);

@@ -1,5 +1,7 @@
 // Fenced brokers: each store is on a shared disk, which a shadow on a second host takes over with
 // NVMe reservations. docs/fencing.md describes the protocol.
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "faults/plan/catalogue.hpp"
@@ -36,7 +38,9 @@ void make_room(const Drill& drill, std::vector<BrokerConfiguration>& brokers) {
     brokers[i].ha.listen_port = 0;
     StoreConfiguration& store = brokers[i].store;
     const std::string mount_point = mount_point_of(*drill.brokers[i].fencing);
-    store.store_path_root.insert(0, mount_point);
+    const StoreDisk* const second = store_disk_of(drill.brokers[i]);
+    if (second != nullptr) store.store_path_commit_log = store.commit_log_path();
+    store.store_path_root.insert(0, second == nullptr ? mount_point : second->mount_point());
     if (!store.store_path_commit_log.empty()) store.store_path_commit_log.insert(0, mount_point);
   }
 }
@@ -47,6 +51,7 @@ class FencedMode final : public HaMode {
   std::string_view section() const override { return "fencing"; }
   void read_section(const JsonAt& json, const Drill& drill, BrokerSpec& broker) const override {
     broker.fencing = read_fencing(json, broker.host, drill);
+    read_store_disk(json, drill, broker);
   }
   void complete(const JsonAt& topology, Drill& drill) const override {
     complete_fencing(topology, drill);
@@ -91,7 +96,7 @@ class FencedMode final : public HaMode {
           " to start, which adds directly to a takeover; a reservation command takes as "
           "long as a read, and a cache purge as long as its writes; the drill assigns "
           "its ports, and its paths are under " +
-          mount_point_of(*broker.fencing));
+          fmt::format("/{}", fmt::join(disks_of(broker), " and /")));
     }
     return lines;
   }

@@ -88,7 +88,7 @@ void add_program(const JsonAt& topology, FenceProgramSpec program, Drill& drill)
 
 void check_volume(const JsonAt& json, const SharedDiskSpec& disk, const Drill& drill) {
   const auto uses = [&disk](const BrokerSpec& broker) {
-    return broker.fencing && broker.fencing->disk == disk.name;
+    return std::ranges::count(disks_of(broker), disk.name) > 0;
   };
   if (std::ranges::count_if(drill.brokers, uses) != 1)
     json.report("must be the fencing disk of exactly one broker", {kFencingSections});
@@ -116,17 +116,53 @@ void refuse_unreached_point(const JsonAt& json, const FaultSpec& fault, const Dr
       {"/topology"});
 }
 
+// A fault on a broker or a prober reaches only the disks of that broker.
+void refuse_foreign_disk(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
+  if (fault.parameters.disk.empty()) return;
+  for (const BrokerSpec& broker : drill.brokers) {
+    const std::string& on = fault.on.value;
+    if (on != broker.name && !on.starts_with(prober_name(broker.name, ""))) continue;
+    if (std::ranges::count(disks_of(broker), fault.parameters.disk) > 0) continue;
+    json.at("disk").refuse(
+        "is not a disk of " + broker.name + "; choose one of its disks, or put the fault on a host",
+        {kFencingSections});
+  }
+}
+
 }  // namespace
 
 FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill) {
   json.allow_only({"disk", "probe_area", "interval", "misses", "recovery_misses", "step_timeout",
-                   "start", "failback", "quiesce"});
+                   "start", "failback", "quiesce", "store_disk"});
   FencingSpec fencing;
   const bool has_disk = read_fenced_disk(json, host, drill, fencing);
   json.read("probe_area", fencing.probe_area, one_of(kLayouts));
   read_times(json, fencing);
   if (!has_disk) throw Abandoned();
   return fencing;
+}
+
+void read_store_disk(const JsonAt& json, const Drill& drill, BrokerSpec& broker) {
+  json.with("store_disk", [&](const JsonAt& named) {
+    const auto second = std::ranges::find(drill.shared_disks, named.name(), &SharedDiskSpec::name);
+    if (second == drill.shared_disks.end()) {
+      named.refuse(no_such("shared disk", named.name(), names_of(drill.shared_disks)),
+                   {"/topology/disks/#"});
+    }
+    const SharedDiskSpec& first = volume_of(drill, *broker.fencing);
+    if (&first == &*second) named.refuse("is the same as disk; name another disk, or remove it");
+    broker.ha_settings = StoreDisk{second->name};
+    if (second->mounted_by != first.mounted_by ||
+        !std::ranges::is_permutation(second->attached_to, first.attached_to)) {
+      named.refuse("must have the same attached_to and mounted_by as '" + first.name + "'",
+                   {kSharedDisks});
+    }
+    if (claims_wait(first) || claims_wait(*second)) {
+      named.refuse(
+          "is not supported on the targets nvmet and spdk; give both disks the target spec",
+          {kSharedDisks});
+    }
+  });
 }
 
 void complete_fencing(const JsonAt& topology, Drill& drill) {
@@ -168,6 +204,7 @@ void refuse_misplaced_fence_fault(const JsonAt& json, const FaultSpec& fault, co
   if (is_fenced(drill) && entry_of(fault.kind).needs.fixed_host) {
     json.at("do").refuse("is not supported for fenced brokers; choose another fault");
   }
+  refuse_foreign_disk(json, fault, drill);
   if (entry_of(fault.kind).subject != faults::Subject::volume) return;
   for (const std::string& host : hosts_at_start(drill, fault.on)) {
     if (is_fenced(drill) && shared_disk_of(drill, host) != nullptr) continue;

@@ -19,6 +19,24 @@ inline std::string prober_name(const std::string& broker, const std::string& hos
 // On both hosts. The paths of broker.conf lie below it.
 inline std::string mount_point_of(const FencingSpec& fencing) { return "/" + fencing.disk; }
 
+// The shared disk that has a broker's store except for the CommitLog, as BrokerSpec::ha_settings.
+struct StoreDisk {
+  std::string name;
+
+  std::string mount_point() const { return "/" + name; }
+};
+// Returns null if the broker's whole store is on `fencing.disk`.
+inline const StoreDisk* store_disk_of(const BrokerSpec& broker) {
+  return std::any_cast<StoreDisk>(&broker.ha_settings);
+}
+// Returns the names of a fenced broker's disks. The first one has the CommitLog.
+inline std::vector<std::string> disks_of(const BrokerSpec& broker) {
+  if (!broker.fencing) return {};
+  std::vector<std::string> disks = {broker.fencing->disk};
+  if (const StoreDisk* const second = store_disk_of(broker)) disks.push_back(second->name);
+  return disks;
+}
+
 inline const SharedDiskSpec& volume_of(const Drill& drill, const FencingSpec& fencing) {
   return *std::ranges::find(drill.shared_disks, fencing.disk, &SharedDiskSpec::name);
 }

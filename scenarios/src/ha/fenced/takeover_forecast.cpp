@@ -116,10 +116,11 @@ reports::StageTimes forecast_takeover(const Drill& drill, const BrokerSpec& brok
     spans[static_cast<std::size_t>(stage)] = time.count_ns();
   };
   put(Stage::detect, fencing.window());
-  put(Stage::fence, read * kReservationCommands + write);
-  put(Stage::check,
-      profile.journal_replay + read + transfer(replayed, profile.read_bytes_per_s) + write * 4);
-  put(Stage::mount, profile.journal_replay + read + write);
+  const std::int64_t disks = std::ssize(disks_of(broker));
+  put(Stage::fence, read * kReservationCommands * disks + write);
+  put(Stage::check, (profile.journal_replay + read + write * 4) * disks +
+                        transfer(replayed, profile.read_bytes_per_s));
+  put(Stage::mount, (profile.journal_replay + read + write) * disks);
   put(Stage::recover, start + queues + transfer(scanned, profile.read_bytes_per_s));
   return spans;
 }

@@ -1,11 +1,13 @@
 #include "scenarios/src/ha/fenced/volume_programs.hpp"
 
 #include "engine/fencing/lease_block.hpp"
+#include "scenarios/src/workload/disk_tenant.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
 constexpr std::int64_t kScanBytes = 128 << 10;
+constexpr std::int64_t kFileBlockBytes = 4'096;
 constexpr std::size_t kDirtyBytes = 256 << 10;
 constexpr OpenOptions kDirect{.create = Create::if_missing, .caching = Caching::direct};
 constexpr OpenOptions kBuffered;
@@ -65,6 +67,27 @@ Task<void> dirty_device(Context& context, std::string device, std::int64_t offse
   if (!file) co_return;
   const SharedBytes zeros = SharedBytes::zeros(kDirtyBytes);
   [[maybe_unused]] Result<void> written = co_await (*file)->write_at(worker, offset_bytes, zeros);
+}
+
+Task<void> fill_volume(Context& context, std::string path, std::int32_t used_percent) {
+  Worker& worker = context.workers.add("tenant");
+  Result<std::unique_ptr<File>> file = co_await context.files.open(worker, path, kDirect);
+  if (!file) co_return;
+  // The file's own metadata needs blocks too, so the last ones are taken in smaller steps.
+  std::int64_t size = 0;
+  for (std::int64_t step = INT64_MAX; step > 0;) {
+    Result<SpaceInfo> space = co_await context.files.space(worker, path);
+    if (!space) co_return;
+    step = std::min(step, bytes_to_take(*space, used_percent));
+    if (step == 0) break;
+    Result<void> taken = co_await (*file)->allocate(worker, size, step);
+    if (taken) {
+      size += step;
+    } else {
+      step = step / 2 / kFileBlockBytes * kFileBlockBytes;
+    }
+  }
+  [[maybe_unused]] Result<void> synced = co_await (*file)->sync_all(worker);
 }
 
 }  // namespace drydock::scenarios

@@ -22,5 +22,8 @@ Task<void> scan_device(Context& context, std::string device, std::int64_t bytes,
                        std::function<bool()> goes_on);
 // Writes 256 KiB of zeros into the page cache of a device, and syncs nothing.
 Task<void> dirty_device(Context& context, std::string device, std::int64_t offset_bytes);
+// Allocates a file until `used_percent` of its file system are in use, and syncs it, so that the
+// disk stays full after a takeover.
+Task<void> fill_volume(Context& context, std::string path, std::int32_t used_percent);
 
 }  // namespace drydock::scenarios
