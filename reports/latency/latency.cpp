@@ -32,7 +32,7 @@ std::vector<SendsReport> measure_sends(const History& history, std::int64_t begi
   }
   for (const SendRecord& send : history.sends) {
     if (send.invoked_ns < begin_ns || send.invoked_ns >= end_ns) continue;
-    const std::int64_t ended_ns = send.completed_ns < 0 ? end_ns : send.completed_ns;
+    const std::int64_t ended_ns = send.ended_ns(end_ns);
     add(send, ended_ns - send.invoked_ns, samples.front());
     add(send, ended_ns - send.invoked_ns, samples.at(1 + send.producer));
   }

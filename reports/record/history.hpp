@@ -67,6 +67,13 @@ struct SendRecord {
   std::uint64_t invoked_by_completion = 0;
   SendOutcome outcome = SendOutcome::unknown;
   std::int64_t physical_offset = -1;  // Where the broker said it is; -1 if it did not say.
+  std::int64_t abandoned_ns = -1;     // When its client died while it was in flight, or -1.
+
+  // Returns when the client stopped waiting, or `otherwise_ns` if it was still waiting at the end.
+  std::int64_t ended_ns(std::int64_t otherwise_ns) const {
+    if (completed_ns >= 0) return completed_ns;
+    return abandoned_ns >= 0 ? abandoned_ns : otherwise_ns;
+  }
 
   friend bool operator==(const SendRecord&, const SendRecord&) = default;
 };

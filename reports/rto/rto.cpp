@@ -22,6 +22,12 @@ std::string_view topic_sent_to(const History& history, const SendRecord& send) {
   return history.producers[send.producer].topic;
 }
 
+// Returns true if the client died before the send's time-out. Such a send shows no outage.
+bool cut_short(const History& history, const SendRecord& send) {
+  return send.completed_ns < 0 && send.abandoned_ns >= 0 &&
+         send.abandoned_ns - send.invoked_ns <= history.timeout_ns(send);
+}
+
 // In the order of invocation.
 std::vector<Served> served_from(const History& history, std::string_view topic) {
   std::vector<Served> served;
@@ -61,7 +67,7 @@ ClientOutage client_outage(const History& history, std::int64_t after_ns,
     if (send.invoked_ns <= after_ns) continue;
     // What was still under way then may have failed because of that one.
     if (next_fault_ns && (send.completed_ns < 0 || send.completed_ns > *next_fault_ns)) continue;
-    if (!acked_in_time(history, send)) failed.push_back(&send);
+    if (!acked_in_time(history, send) && !cut_short(history, send)) failed.push_back(&send);
   }
   ClientOutage longest;
   if (failed.empty()) return longest;
@@ -92,7 +98,7 @@ RtoReport measure_rto(const History& history, const BaselineReport& baseline,
     report.stages_ns = split_stages(fault_ns, *ack, ends);
   }
   for (const SendRecord& send : history.sends) {
-    const std::int64_t completed = send.completed_ns < 0 ? window.load_end_ns : send.completed_ns;
+    const std::int64_t completed = send.ended_ns(window.load_end_ns);
     if (completed <= fault_ns) continue;
     report.longest_stall_ns = std::max(report.longest_stall_ns, completed - send.invoked_ns);
   }

@@ -156,6 +156,11 @@ void Cluster::process_ended(const ProcessHandle& process) {
   for (const Node* const broker : nodes.brokers()) {
     if (broker->process == &process) events.exited(broker->index);
   }
+  for (const NodeKind kind : {NodeKind::producer, NodeKind::writer}) {
+    for (const Node* const sender : nodes.of(kind)) {
+      if (sender->process == &process) recorder.sender_ended(sender->name);
+    }
+  }
   deployment->process_ended(process);
   supervisor.process_ended(process);
 }

@@ -108,6 +108,15 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
   in_group_ns = std::max(in_group_ns, send.invoked_ns);
 }
 
+void Recorder::sender_ended(const std::string& name) {
+  std::vector<reports::SendRecord>& sends = history_.sends;
+  while (first_open_ < sends.size() && sends[first_open_].ended_ns(-1) >= 0) ++first_open_;
+  for (std::size_t i = first_open_; i < sends.size(); ++i) {
+    if (sends[i].ended_ns(-1) < 0 && history_.producers.at(sends[i].producer).name == name)
+      sends[i].abandoned_ns = now_();
+  }
+}
+
 std::map<std::string, std::int64_t> Recorder::statuses() const {
   std::map<std::string, std::int64_t> counts;
   for (const auto& [detail, count] : sends_by_detail_) {

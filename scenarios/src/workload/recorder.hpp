@@ -34,6 +34,8 @@ class Recorder {
   // A new logical send; returns its key. Keys count from 1 over all clients of the run.
   std::uint64_t invoked(std::uint32_t producer, std::int64_t body_bytes);
   void completed(std::uint64_t key, const SendOutcome& outcome);
+  // Records that the process of a producer or writer has ended, and its open sends with it.
+  void sender_ended(const std::string& name);
 
   // The same for consumers.
   // `group` is empty unless the consumer shares queues. `broker` is set if it reads only that one.
@@ -78,6 +80,7 @@ class Recorder {
   std::int64_t latest_acked_invocation_ns_ = -1;
   std::map<std::int32_t, std::int64_t> latest_acked_by_group_ns_;
   std::int64_t completed_ = 0;
+  std::size_t first_open_ = 0;  // All sends before this index have ended.
   std::optional<std::int64_t> load_began_ns_;
 };
 
