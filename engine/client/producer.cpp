@@ -6,6 +6,7 @@
 #include "engine/client/routes.hpp"
 #include "engine/client/send_outcome.hpp"
 #include "engine/client/slow_brokers.hpp"
+#include "engine/client/transaction_client.hpp"
 #include "engine/wire/compression.hpp"
 #include "engine/wire/message_properties.hpp"
 #include "engine/wire/message_record.hpp"
@@ -55,7 +56,10 @@ class Producer::Implementation {
         brokers_(context, {options_.connect_timeout, options_.reconnect_delay,
                            options_.reconnect_delay_max}) {}
 
-  void send_to(Endpoint broker) { broker_ = broker; }
+  void send_to(Endpoint broker) {
+    ENSURE(!options_.check_transaction);
+    broker_ = broker;
+  }
   void ask(NameServers name_servers) {
     ENSURE(!name_servers.endpoints.empty());
     const RouteOptions options{.name_servers = std::move(name_servers.endpoints),
@@ -64,6 +68,9 @@ class Producer::Implementation {
                                .default_topic_queue_nums = options_.default_topic_queue_nums};
     routes_ = std::make_unique<Routes>(context_, options, brokers_);
     routes_->start();
+    if (!options_.check_transaction) return;
+    transactions_ = std::make_unique<TransactionClient>(context_, options_, brokers_, *routes_);
+    brokers_.set_listener(*transactions_);
   }
 
   Task<SendOutcome> send(OutgoingMessage message) {
@@ -104,7 +111,17 @@ class Producer::Implementation {
     co_return outcome;
   }
 
+  Task<void> end_transaction(const SendOutcome& sent, TransactionEnd end) {
+    ENSURE(transactions_ != nullptr);
+    if (!sent.returned || !sent.physical_offset || !sent.queue_offset) co_return;
+    const Endpoint broker = sent.attempts.back().broker;
+    const MessageIdText id = encode_offset_message_id({broker, *sent.physical_offset});
+    HalfMessage half{broker, *sent.queue_offset, *sent.physical_offset, std::string(view_of(id))};
+    co_await transactions_->end(std::move(half), end);
+  }
+
   Task<void> close() {
+    if (transactions_ != nullptr) co_await transactions_->close();
     if (routes_ != nullptr) co_await routes_->close();
     co_await brokers_.close();
   }
@@ -206,12 +223,17 @@ class Producer::Implementation {
                      const SendAttempt& attempt, std::int32_t opaque) {
     const DecimalText key(message.key);
     const DecimalText attempt_text(attempt.id);
-    const std::array<Property, 5> parts = {
+    const DecimalText level(message.delay_level);
+    const bool half = transactions_ != nullptr;
+    const std::array parts = {
         Property{property::kKeys, key.view()},
         Property{property::kTags, as_text(message.tags.span())},
         Property{property::kWait, message.wait_store_ok ? "true" : "false"},
         Property{property::kUniqueKey, view_of(unique_key)},
-        Property{property::kAttempt, attempt_text.view()}};
+        Property{property::kAttempt, attempt_text.view()},
+        Property{property::kDelay, message.delay_level > 0 ? level.view() : ""},
+        Property{property::kTransactionPrepared, half ? "true" : ""},
+        Property{property::kProducerGroup, half ? std::string_view(options_.producer_group) : ""}};
     const SharedBytes properties = encode_properties(parts);
     SendMessageHeader header;
     header.producer_group = options_.producer_group;
@@ -220,11 +242,12 @@ class Producer::Implementation {
     header.queue_id = attempt.queue_id;
     header.born_timestamp_ms = context_.clock.wall_now().count_ms();
     header.properties = as_text(properties.span());
+    if (half) header.sys_flag = sys_flag::kTransactionPrepared;
     const CommandHead head = request_head(RequestCode::send_message_v2, opaque);
     if (!options_.compress_from_bytes || message.body.size() < *options_.compress_from_bytes) {
       return encode_command(head, header, {}, message.body.span());
     }
-    header.sys_flag = sys_flag::kCompressed | sys_flag::kCompressionZlib;
+    header.sys_flag |= sys_flag::kCompressed | sys_flag::kCompressionZlib;
     const SharedBytes compressed = deflate_bytes(message.body.span(), kCompressionLevel);
     return encode_command(head, header, {}, compressed.span());
   }
@@ -248,8 +271,9 @@ class Producer::Implementation {
   RandomStream after_failure_;  // Where further attempts go on, with latency fault tolerance.
   SlowBrokers slow_brokers_;
   BrokerConnections brokers_;
-  Endpoint broker_;                 // Without name servers.
-  std::unique_ptr<Routes> routes_;  // With them.
+  Endpoint broker_;                                  // Without name servers.
+  std::unique_ptr<Routes> routes_;                   // With them.
+  std::unique_ptr<TransactionClient> transactions_;  // Null unless it sends transactions.
 };
 
 Producer::Producer(Context& context, Endpoint broker, ProducerOptions options,
@@ -268,6 +292,10 @@ Producer::~Producer() = default;
 
 Task<SendOutcome> Producer::send(OutgoingMessage message) {
   return implementation_->send(std::move(message));
+}
+
+Task<void> Producer::end_transaction(const SendOutcome& sent, TransactionEnd end) {
+  return implementation_->end_transaction(sent, end);
 }
 
 Task<void> Producer::close() { return implementation_->close(); }

@@ -8,6 +8,8 @@
 //   send_outcome         what a response, or its absence, says (pure)
 //   slow_brokers         which brokers were slow or failed of late (pure)
 //   route_cache          which queues a topic has, which one is next, where brokers are (pure)
+//   transaction_client   ends transactions, and answers the brokers' checks
+//   send_back            returns a failed message to the brokers
 //   routes               keeps the routes fresh, sends heartbeats; name_server_client
 //   broker_connections   one connection per broker, shared by all sends
 //
@@ -18,6 +20,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -27,8 +30,13 @@
 #include "engine/client/name_servers.hpp"
 #include "engine/runtime/context.hpp"
 #include "engine/types/bytes.hpp"
+#include "engine/wire/end_transaction.hpp"
 
 namespace drydock {
+
+// Returns the state of the local transaction of the message with this key. `check` counts the
+// broker's checks of the message, from 1.
+using TransactionChecker = std::function<TransactionEnd(std::uint64_t key, std::int64_t check)>;
 
 struct ProducerOptions {
   std::string producer_group = "drydock";
@@ -54,6 +62,9 @@ struct ProducerOptions {
   // If set, bodies of at least so many bytes are compressed with zlib (compressMsgBodyOverHowmuch,
   // in RocketMQ 4096). Drills leave it unset: the sizes that they name are those that are stored.
   std::optional<std::size_t> compress_from_bytes;
+  // If set, every message is the half message of a transaction. This needs name servers, because a
+  // broker finds the producer by its heartbeats.
+  TransactionChecker check_transaction = nullptr;
 };
 
 struct OutgoingMessage {
@@ -62,8 +73,9 @@ struct OutgoingMessage {
   // The key of the logical send: stored as property KEYS, in decimal.
   std::uint64_t key = 0;
   SharedBytes body;
-  SharedBytes tags;           // Property TAGS; empty: none.
-  bool wait_store_ok = true;  // Property WAIT: false answers before flush and replication.
+  SharedBytes tags;              // Property TAGS; empty: none.
+  bool wait_store_ok = true;     // Property WAIT: false answers before flush and replication.
+  std::int32_t delay_level = 0;  // Property DELAY: a level of messageDelayLevel, or 0 for no delay.
 };
 
 // What is known of a send or of one attempt of it (design, section 0).
@@ -150,6 +162,10 @@ class Producer {
   // send does; codes 10, 11, 12 are results and are not retried. Emits send_acknowledged.
   // A cancelled scope ends it: what was handed over by then is `unknown`.
   Task<SendOutcome> send(OutgoingMessage message);
+
+  // Commits or rolls back the half message that `sent` has stored. As in RocketMQ, the request is
+  // one-way. It does nothing if the send returned no result.
+  Task<void> end_transaction(const SendOutcome& sent, TransactionEnd end);
 
   // Ends all connections in an orderly way; sends in flight become `unknown`.
   Task<void> close();

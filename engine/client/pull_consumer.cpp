@@ -25,6 +25,8 @@ constexpr Duration kFirstPullDelay = Duration::ms(500);  // After a rebalance ha
 // unlocks the queue regardless once its lock is older than kForcedUnlockAge.
 constexpr Duration kReleaseWait = Duration::ms(500);
 constexpr Duration kForcedUnlockAge = Duration::s(20);
+// A broker creates the retry topic on demand, so its route can be missing at first.
+constexpr Duration kRetryRouteSearchPause = Duration::s(1);
 
 }  // namespace
 
@@ -37,7 +39,9 @@ class PullConsumer::Implementation {
         tags_(options_.subscription),
         brokers_(context, {.connect_timeout = options_.connect_timeout}),
         client_(brokers_, options_.consumer_group),
-        tasks_(context.scope) {}
+        tasks_(context.scope) {
+    ENSURE(!options_.ordered || options_.retry_topic.empty());
+  }
 
   void read_from(Endpoint broker) {
     ENSURE(!options_.rebalance);
@@ -51,9 +55,11 @@ class PullConsumer::Implementation {
                          .poll_interval = options_.route_interval};
     source_ = std::make_unique<QueueSource>(context_, brokers_, std::move(options));
     if (!options_.rebalance) return;
-    rebalancer_ = std::make_unique<Rebalancer>(
-        context_, *source_->routes(), client_, topic_, options_.bugs,
-        [this](MessageQueues share) { return read_only(std::move(share)); });
+    rebalancer_ =
+        std::make_unique<Rebalancer>(context_, *source_->routes(), client_, topics(), options_.bugs,
+                                     [this](std::string topic, MessageQueues share) {
+                                       return read_only(std::move(topic), std::move(share));
+                                     });
     brokers_.set_listener(*rebalancer_);
   }
 
@@ -61,13 +67,14 @@ class PullConsumer::Implementation {
     Result<MessageQueues> queues = co_await source_->queues_of(topic_, deadline);
     if (!queues) co_return queues.error();
     if (rebalancer_ == nullptr) {
-      for (const MessageQueue& queue : *queues) add_reader(queue);
+      for (const MessageQueue& queue : *queues) add_reader(topic_, queue);
     } else {
       rebalancer_->start();
     }
     if (options_.ordered) tasks_.spawn(keep_locks());
     if (rebalancer_ == nullptr) tasks_.spawn(look_for_queues());
     if (options_.store_offsets) tasks_.spawn(store_offsets_in_time());
+    if (!options_.retry_topic.empty()) tasks_.spawn(find_retry_queues());
     co_return Result<void>();
   }
 
@@ -84,6 +91,14 @@ class PullConsumer::Implementation {
   void note_consumed() {
     for (const auto& reader : readers_) reader->consumed = reader->given;
     all_consumed_.set();
+  }
+
+  Task<bool> send_back(const ReceivedMessage& message, Reconsumption count) {
+    ENSURE(!options_.retry_topic.empty());
+    const SendBackClient client{context_.clock,          brokers_, *source_,
+                                options_.consumer_group, topic_,   options_.retry_topic};
+    const bool taken = co_await client.send_back(message, count);
+    co_return taken;
   }
 
   std::uint64_t damaged() const { return damaged_; }
@@ -107,8 +122,10 @@ class PullConsumer::Implementation {
       released,  // Nothing is left to do.
     };
 
-    explicit Reader(MessageQueue which) : queue(std::move(which)) {}
+    Reader(std::string its_topic, MessageQueue which)
+        : topic(std::move(its_topic)), queue(std::move(which)) {}
 
+    std::string topic;
     MessageQueue queue;
     State state = State::reading;
     bool taken_over = false;          // It was assigned after the consumer's first share.
@@ -122,6 +139,30 @@ class PullConsumer::Implementation {
     std::optional<QueueOffset> stored;    // As the broker has it from us.
     std::optional<MonotonicTime> locked;  // When it was last found to be ours alone.
   };
+
+  std::vector<std::string> topics() const {
+    if (options_.retry_topic.empty()) return {topic_};
+    return {topic_, options_.retry_topic};
+  }
+
+  bool reads_retries(const Reader& reader) const { return reader.topic != topic_; }
+
+  Task<void> find_retry_queues() {
+    while (!tasks_.cancelled()) {
+      const Deadline soon = context_.clock.now() + kSmallRequestTimeout;
+      Result<MessageQueues> queues = co_await source_->queues_of(options_.retry_topic, soon);
+      if (!queues) {
+        co_await rest(kRetryRouteSearchPause);
+        continue;
+      }
+      if (rebalancer_ != nullptr) {
+        rebalancer_->wake();
+      } else {
+        for (const MessageQueue& queue : *queues) add_reader(options_.retry_topic, queue);
+      }
+      co_return;
+    }
+  }
 
   bool may_read(const Reader& reader) const {
     if (!options_.ordered) return true;
@@ -180,9 +221,9 @@ class PullConsumer::Implementation {
   }
 
   // Applies the result of a rebalance. All lost queues are dropped before the first request.
-  Task<Rebalancer::Applied> read_only(MessageQueues share) {
+  Task<Rebalancer::Applied> read_only(std::string topic, MessageQueues share) {
     for (const auto& reader : readers_) {
-      if (reader->state != Reader::State::reading) continue;
+      if (reader->state != Reader::State::reading || reader->topic != topic) continue;
       if (std::ranges::binary_search(share, reader->queue)) continue;
       reader->state = Reader::State::dropped;
       reader->waiting.clear();
@@ -197,7 +238,7 @@ class PullConsumer::Implementation {
     }
     const bool had_share = !readers_.empty();
     for (const MessageQueue& queue : share) {
-      if (has_reader(queue)) continue;
+      if (has_reader(topic, queue)) continue;
       std::optional<MonotonicTime> locked;
       if (options_.ordered) {
         Result<bool> ours = co_await lock(queue);
@@ -207,7 +248,7 @@ class PullConsumer::Implementation {
         }
         locked = context_.clock.now();
       }
-      Reader* const reader = add_reader(queue);
+      Reader* const reader = add_reader(topic, queue);
       if (reader == nullptr) continue;
       reader->locked = locked;
       reader->taken_over = had_share;
@@ -232,21 +273,22 @@ class PullConsumer::Implementation {
     co_return true;
   }
 
-  bool has_reader(const MessageQueue& queue) const {
-    const auto slot = slots_.find(queue);
+  bool has_reader(const std::string& topic, const MessageQueue& queue) const {
+    const auto slot = slots_.find({topic, queue});
     return slot != slots_.end() && readers_[slot->second]->state != Reader::State::released;
   }
 
   // Starts to read a queue. Returns null if it is already being read, or if there are too many.
-  Reader* add_reader(const MessageQueue& queue) {
-    if (has_reader(queue)) return nullptr;
-    if (!slots_.contains(queue)) {
+  Reader* add_reader(const std::string& topic, const MessageQueue& queue) {
+    if (has_reader(topic, queue)) return nullptr;
+    const std::pair name(topic, queue);
+    if (!slots_.contains(name)) {
       if (readers_.size() >= kRouteQueuesMax) return nullptr;
-      slots_.emplace(queue, readers_.size());
+      slots_.emplace(name, readers_.size());
       readers_.emplace_back();
     }
-    std::shared_ptr<Reader>& reader = readers_[slots_.at(queue)];
-    reader = std::make_shared<Reader>(queue);
+    std::shared_ptr<Reader>& reader = readers_[slots_.at(name)];
+    reader = std::make_shared<Reader>(topic, queue);
     tasks_.spawn(read(reader));
     return reader.get();
   }
@@ -266,7 +308,7 @@ class PullConsumer::Implementation {
       }
       const std::optional<Endpoint> broker = source_->broker_of(reader.queue, reader.suggested_id);
       if (!broker) {
-        co_await source_->refresh(topic_);
+        co_await source_->refresh(reader.topic);
         co_await rest(options_.retry_pause);
         continue;
       }
@@ -277,12 +319,13 @@ class PullConsumer::Implementation {
 
   // One request. Gives how long the queue should rest.
   Task<Duration> step(Reader& reader, Endpoint broker) {
-    const QueueAt at{broker, topic_, reader.queue.queue_id};
+    const QueueAt at{broker, reader.topic, reader.queue.queue_id};
     if (!reader.next) {
       Result<QueueOffset> first = co_await first_offset(reader, at);
       if (!first) co_return options_.retry_pause;
       reader.next = *first;
-      if (options_.on_queue_started) options_.on_queue_started(at, *first);
+      if (options_.on_queue_started && !reads_retries(reader))
+        options_.on_queue_started(at, *first);
       co_return options_.rebalance ? kFirstPullDelay : Duration();
     }
     const Deadline deadline = context_.clock.now() + options_.request_timeout;
@@ -306,7 +349,8 @@ class PullConsumer::Implementation {
     if (reader.taken_over && options_.bugs.has(SeededBug::rebalance_ignores_offset)) {
       co_return co_await client_.max_offset(at, soon);
     }
-    if (!options_.skip_backlog) co_return co_await client_.first_offset(at, options_.from, soon);
+    if (!options_.skip_backlog || reads_retries(reader))
+      co_return co_await client_.first_offset(at, options_.from, soon);
     Result<std::optional<QueueOffset>> stored = co_await client_.stored_offset(at, soon, true);
     if (!stored) co_return stored.error();
     if (*stored) co_return **stored;
@@ -341,6 +385,7 @@ class PullConsumer::Implementation {
     note_damage(read.damaged);
     for (ReceivedMessage& message : read.messages) {
       message.broker = broker;
+      message.retried = reads_retries(reader);
       reader.waiting_bytes += message.record.size();
       reader.waiting.push_back(std::move(message));
     }
@@ -388,8 +433,9 @@ class PullConsumer::Implementation {
     for (Duration pause = context_.random.first_tick("queues", period, period);; pause = period) {
       Result<void> slept = co_await sleep_for(context_.clock, pause);
       if (!slept) co_return;
-      const MessageQueues queues = source_->known_queues(topic_);
-      for (const MessageQueue& queue : queues) add_reader(queue);
+      for (const std::string& topic : topics()) {
+        for (const MessageQueue& queue : source_->known_queues(topic)) add_reader(topic, queue);
+      }
     }
   }
 
@@ -419,7 +465,7 @@ class PullConsumer::Implementation {
     if (reader->stored == consumed && !options_.rebalance) co_return;
     const std::optional<Endpoint> broker = source_->broker_of(reader->queue, kMasterId);
     if (!broker) co_return;
-    const QueueAt at{*broker, topic_, reader->queue.queue_id};
+    const QueueAt at{*broker, reader->topic, reader->queue.queue_id};
     const Deadline soon = context_.clock.now() + kSmallRequestTimeout;
     Result<void> stored = co_await client_.store_offset(at, *consumed, soon);
     if (stored) reader->stored = consumed;
@@ -437,7 +483,8 @@ class PullConsumer::Implementation {
   QueueClient client_;
   std::unique_ptr<QueueSource> source_;
   std::vector<std::shared_ptr<Reader>> readers_;
-  std::map<MessageQueue, std::size_t> slots_;  // The index in readers_ of each queue.
+  // The index in readers_ of each queue, by topic and queue.
+  std::map<std::pair<std::string, MessageQueue>, std::size_t> slots_;
   std::size_t turn_ = 0;
   std::uint64_t damaged_ = 0;
   Event arrived_;
@@ -472,6 +519,10 @@ Task<Result<std::vector<ReceivedMessage>>> PullConsumer::poll(Deadline deadline,
 }
 
 void PullConsumer::note_consumed() { implementation_->note_consumed(); }
+
+Task<bool> PullConsumer::send_back(const ReceivedMessage& message, Reconsumption count) {
+  return implementation_->send_back(message, count);
+}
 
 std::uint64_t PullConsumer::damaged() const { return implementation_->damaged(); }
 

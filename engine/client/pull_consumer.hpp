@@ -14,6 +14,7 @@
 #include "engine/client/producer.hpp"
 #include "engine/client/queue_client.hpp"
 #include "engine/client/received_message.hpp"
+#include "engine/client/send_back.hpp"
 #include "engine/types/seeded_bugs.hpp"
 
 namespace drydock {
@@ -56,6 +57,9 @@ struct PullConsumerOptions {
   // Optional. It is called whenever the consumer has found the offset at which it starts a queue.
   std::function<void(const QueueAt&, QueueOffset)> on_queue_started = nullptr;
   SeededBugs bugs = {};
+  // If not empty, the consumer also reads this topic, which is its group's retry topic. An ordered
+  // consumer cannot have one.
+  std::string retry_topic = {};
 };
 
 // It outlives its polls: keep it in a frame that is older than the tasks that poll.
@@ -76,6 +80,9 @@ class PullConsumer {
   Task<Result<std::vector<ReceivedMessage>>> poll(Deadline deadline, std::size_t count_max = 32);
   // Everything that polls have given counts as consumed, without another poll.
   void note_consumed();
+  // Asks the brokers to deliver a message again later. Returns false if none of them has taken it.
+  // It needs `retry_topic`. Several calls may be in progress at once.
+  Task<bool> send_back(const ReceivedMessage& message, Reconsumption count);
   // How many damaged records came and were passed over, each with a line in the log. They count as
   // consumed with what comes behind them.
   std::uint64_t damaged() const;

@@ -30,12 +30,12 @@ MessageQueues share_of_queues(MessageQueues queues, std::vector<std::string> mem
   return {first_of(rank), first_of(rank + 1)};
 }
 
-Rebalancer::Rebalancer(Context& context, Routes& routes, QueueClient& client, std::string topic,
-                       SeededBugs bugs, Apply apply)
+Rebalancer::Rebalancer(Context& context, Routes& routes, QueueClient& client,
+                       std::vector<std::string> topics, SeededBugs bugs, Apply apply)
     : context_(context),
       routes_(routes),
       client_(client),
-      topic_(std::move(topic)),
+      topics_(std::move(topics)),
       bugs_(bugs),
       apply_(std::move(apply)),
       random_(context.random.stream("rebalance-broker-choice")),
@@ -56,7 +56,7 @@ Task<void> Rebalancer::rejoin(Endpoint broker) {
   due_.set();
 }
 
-void Rebalancer::on_request(const RemotingCommand& request) {
+void Rebalancer::on_request(Endpoint /*broker*/, const RemotingCommand& request) {
   if (request.is(RequestCode::notify_consumer_ids_changed)) due_.set();
 }
 
@@ -79,17 +79,21 @@ Task<void> Rebalancer::run() {
 
 // A member that gets no list keeps its queues until the next round.
 Task<bool> Rebalancer::rebalance() {
-  const std::shared_ptr<const MessageQueues> queues = routes_.readable(topic_);
+  const std::shared_ptr<const MessageQueues> queues = routes_.readable(topics_.front());
   const std::optional<Endpoint> broker = any_broker(*queues);
   if (!broker) co_return true;
   const Deadline deadline = context_.clock.now() + kMemberListTimeout;
   Result<std::vector<std::string>> members = co_await client_.members(*broker, deadline);
   if (!members) co_return true;
-  MessageQueues share =
-      share_of_queues(*queues, std::move(*members), client_id_of(context_), bugs_);
-  const Applied applied = co_await apply_(std::move(share));
-  if (applied.changed) co_await routes_.send_heartbeats();
-  co_return applied.complete;
+  bool complete = true;
+  for (const std::string& topic : topics_) {
+    const MessageQueues all = topic == topics_.front() ? *queues : *routes_.readable(topic);
+    MessageQueues share = share_of_queues(all, *members, client_id_of(context_), bugs_);
+    const Applied applied = co_await apply_(topic, std::move(share));
+    if (applied.changed) co_await routes_.send_heartbeats();
+    complete = complete && applied.complete;
+  }
+  co_return complete;
 }
 
 // Returns the master of a random broker group, or its first slave if the route has no master.

@@ -31,19 +31,22 @@ class Rebalancer final : public ConnectionListener {
     bool changed = false;  // The consumer has taken or released a queue.
     bool complete = true;  // False if a queue could not be locked or released yet.
   };
-  // Makes the consumer read exactly the given queues.
-  using Apply = std::function<Task<Applied>(MessageQueues share)>;
+  // Makes the consumer read exactly the given queues of the topic.
+  using Apply = std::function<Task<Applied>(std::string topic, MessageQueues share)>;
 
-  // `routes` and `client` must outlive the rebalancer.
-  Rebalancer(Context& context, Routes& routes, QueueClient& client, std::string topic,
+  // `routes` and `client` must outlive the rebalancer. `topics` has the subscribed topic first, and
+  // then the group's retry topic if the consumer reads it.
+  Rebalancer(Context& context, Routes& routes, QueueClient& client, std::vector<std::string> topics,
              SeededBugs bugs, Apply apply);
 
   // Joins the group and starts the rounds. The topic's route must be known.
   void start() { tasks_.spawn(run()); }
+  // Asks for a round before its time.
+  void wake() { due_.set(); }
   Task<void> close();
 
   void on_connected(Endpoint broker) override;
-  void on_request(const RemotingCommand& request) override;
+  void on_request(Endpoint broker, const RemotingCommand& request) override;
 
  private:
   Task<void> run();
@@ -55,7 +58,7 @@ class Rebalancer final : public ConnectionListener {
   Context& context_;
   Routes& routes_;
   QueueClient& client_;
-  std::string topic_;
+  std::vector<std::string> topics_;
   SeededBugs bugs_;
   Apply apply_;
   RandomStream random_;

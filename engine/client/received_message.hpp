@@ -23,6 +23,7 @@ struct ReceivedMessage {
   SharedBytes body;                // As it was before a producer compressed it.
   SharedBytes properties;
   Endpoint broker = {};  // The broker from which a PullConsumer pulled it.
+  bool retried = false;  // A PullConsumer pulled it from the group's retry topic.
 
   std::string_view property(std::string_view name) const {
     return find_property({reinterpret_cast<const char*>(properties.data()), properties.size()},

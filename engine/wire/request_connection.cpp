@@ -72,6 +72,14 @@ Task<Result<RemotingCommand>> RequestConnection::ask(SharedBytes frame, Deadline
   co_return std::move(call.response());
 }
 
+Task<Result<void>> RequestConnection::send_one_way(SharedBytes frame, Deadline deadline) {
+  Result<void> connected = co_await ready(deadline);
+  if (!connected) co_return connected;
+  outgoing_.push(std::move(frame));
+  has_outgoing_.set();
+  co_return connected;
+}
+
 Task<void> RequestConnection::close() {
   if (state_ == State::connected) state_ = State::ending;
   scope_.cancel();
@@ -126,7 +134,7 @@ Task<void> RequestConnection::read_responses(Stream& stream) {
     RemotingCommand command;
     while ((step = decoder.next(command)) == FrameDecoder::Step::command) {
       if (options_.listener != nullptr && !command.is_response()) {
-        options_.listener->on_request(command);
+        options_.listener->on_request(peer_, command);
       }
       take_response(std::move(command));
       command = RemotingCommand();

@@ -23,8 +23,8 @@ class ConnectionListener {
   virtual ~ConnectionListener() = default;
   // A connection to `peer` has been established.
   virtual void on_connected(Endpoint peer) = 0;
-  // The server has sent a request of its own. No response is sent.
-  virtual void on_request(const RemotingCommand& request) = 0;
+  // The server `peer` has sent a request of its own. No response is sent.
+  virtual void on_request(Endpoint peer, const RemotingCommand& request) = 0;
 };
 
 struct RequestConnectionOptions {
@@ -80,6 +80,8 @@ class RequestConnection {
   // (a late response meets nobody); connection_reset if the connection ended first: the request may
   // have been served.
   Task<Result<RemotingCommand>> ask(SharedBytes frame, Deadline deadline);
+  // Waits for a connection and queues a one-way request on it. Errors: as ready().
+  Task<Result<void>> send_one_way(SharedBytes frame, Deadline deadline);
   bool connected() const { return state_ == State::connected; }
   // Ends the present connection, if there is one.
   void disconnect() {
