@@ -1,5 +1,7 @@
 reports_delivery_lib = static_library('reports-delivery',
+  'deferred.cpp',
   'delivery.cpp',
+  'held_copies.cpp',
   'ledger.cpp',
   dependencies: reports_record_dep,
   include_directories: root_include)

@@ -177,6 +177,18 @@ void find_damage_of_fencing(const RunResult& run, const std::vector<Expectation>
   find(Metric::blind_renewals, "blind-renewal", "the lease was renewed while the data path hung");
 }
 
+void find_damage_of_deferred(const RunResult& run, const std::vector<Expectation>& expectations,
+                             Findings& findings) {
+  const auto find = [&](Metric metric, std::string_view checker, const std::string& what) {
+    const std::int64_t count = value_of({.metric = metric}, run).value_or(0);
+    if (count == 0 || allow(expectations, metric)) return;
+    findings.add(Verdict::safety, checker, counted(count, "message") + " " + what);
+  };
+  find(Metric::retry_lost, "retry-lost", "sent back by a consumer and never delivered again");
+  find(Metric::delayed_early, "delayed-early", "delivered before the delay had passed");
+  find(Metric::transaction_leaked, "transaction-leaked", "released without a commit");
+}
+
 void find_broken_properties(const RunResult& run, Findings& findings) {
   for (const RunProperty property : broken_properties(run)) {
     const std::string name(drydock::name_of(property));
@@ -334,6 +346,7 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Dema
   }
   find_damage_of_ownership(run, of_its_cell, findings);
   find_damage_of_fencing(run, of_its_cell, findings);
+  find_damage_of_deferred(run, of_its_cell, findings);
   if (!allow(of_its_cell, Metric::properties_broken)) find_broken_properties(run, findings);
   for (const TakeoverFacts& takeover : run.takeovers) {
     if (takeover.completed) continue;
@@ -346,8 +359,8 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Dema
     findings.add(Verdict::inconclusive, "fault-missed",
                  idle->kind + " on " + idle->target + " had no effect");
   } else {
-    const bool ends =
-        demands != Demands::safety && !std::ranges::any_of(of_its_cell, expects_no_end);
+    const bool ends = demands != Demands::safety && !run.all_sent &&
+                      !std::ranges::any_of(of_its_cell, expects_no_end);
     if (stall && ends) {
       findings.add(
           Verdict::liveness, stall->manner + "-without-" + stall->missing,
@@ -382,6 +395,7 @@ void give_up(RunResult& run, std::string why, std::string_view cause) {
   run.loss = std::move(loss);
   run.order = OrderReport();
   run.deliveries = DeliveryReport();
+  run.deferred = DeferredReport();
 }
 
 void judge_cell(CellResult& cell, const std::vector<Expectation>& of_the_cell) {

@@ -306,6 +306,151 @@ constexpr MetricDef kConsumers[] = {
      .needs = kStore | kInventory},
 };
 
+template <auto Part, auto Member>
+MetricValue deferred_field(const RunResult& run, const Expectation&) {
+  const auto& part = run.deferred.*Part;
+  if (!part) return 0;
+  return (*part).*Member;
+}
+
+std::string_view workload_for(std::optional<RetryReport> DeferredReport::* /*part*/) {
+  return "needs a consumer with the key 'fails'";
+}
+std::string_view workload_for(std::optional<DelayReport> DeferredReport::* /*part*/) {
+  return "needs a producer with the key 'delay_level'";
+}
+std::string_view workload_for(std::optional<TransactionReport> DeferredReport::* /*part*/) {
+  return "needs a producer with the key 'transaction'";
+}
+
+template <auto Part>
+std::string_view why_not_deferred(const RunResult& run, const Expectation&) {
+  return run.deferred.*Part ? "" : workload_for(Part);
+}
+
+template <auto Part>
+std::string_view why_no_lateness(const RunResult& run, const Expectation&) {
+  const auto& part = run.deferred.*Part;
+  if (!part) return workload_for(Part);
+  return part->lateness_ns ? "" : "no such message reached a consumer";
+}
+
+constexpr MetricDef kDeferred[] = {
+    {.metric = Metric::retry_failures,
+     .name = "retry.failures",
+     .description = "Times that a consumer failed on a message.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::failures>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::retry_sent_back,
+     .name = "retry.sent_back",
+     .description =
+         "Failures after which a broker accepted the message for a retry or as a dead letter.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::sent_back>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::retry_redelivered,
+     .name = "retry.redelivered",
+     .description = "Deliveries from retry topics. They are not part of `delivered_again`.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::redelivered>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::retry_succeeded,
+     .name = "retry.succeeded",
+     .description = "Failed messages that the consumer group processed later.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::succeeded>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::retry_waiting,
+     .name = "retry.waiting",
+     .description = "Failed messages that are still waiting for their next delivery.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::waiting>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::retry_dead_letters,
+     .name = "retry.dead_letters",
+     .description = "Failed messages that are in the consumer group's dead-letter topic.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::dead_letters>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::retry_lost,
+     .name = "retry.lost",
+     .description = "Failed messages that a broker accepted for a retry, and that are not "
+                    "processed, waiting, expired or dead letters.",
+     .value = deferred_field<&DeferredReport::retries, &RetryReport::lost>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+    {.metric = Metric::delayed_waiting,
+     .name = "delayed.waiting",
+     .description = "Acknowledged delayed messages that are still waiting in their delay level.",
+     .value = deferred_field<&DeferredReport::delays, &DelayReport::waiting>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::delays>},
+    {.metric = Metric::delayed_stranded,
+     .name = "delayed.stranded",
+     .description = "The part of `acked_loss` that is stored in a delay level, where the broker "
+                    "has skipped it or has stalled.",
+     .value = deferred_field<&DeferredReport::delays, &DelayReport::stranded>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::delays>},
+    {.metric = Metric::delayed_early,
+     .name = "delayed.early",
+     .description = "Delayed messages that a consumer got before their delay had passed.",
+     .value = deferred_field<&DeferredReport::delays, &DelayReport::early>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::delays>},
+    {.metric = Metric::delayed_lateness,
+     .name = "delayed.lateness",
+     .description =
+         "The longest time from the start of a send plus its delay to the first delivery.",
+     .value = deferred_field<&DeferredReport::delays, &DelayReport::lateness_ns>,
+     .unit = Unit::time,
+     .needs = kStore,
+     .if_false = Verdict::slo,
+     .unmeasured = why_no_lateness<&DeferredReport::delays>},
+    {.metric = Metric::transaction_checks,
+     .name = "transaction.checks",
+     .description = "Times that a broker asked a producer about a transaction and reached it.",
+     .value = deferred_field<&DeferredReport::transactions, &TransactionReport::checks>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+    {.metric = Metric::transaction_rolled_back,
+     .name = "transaction.rolled_back",
+     .description = "Acknowledged half messages whose local transaction failed.",
+     .value = deferred_field<&DeferredReport::transactions, &TransactionReport::rolled_back>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+    {.metric = Metric::transaction_leaked,
+     .name = "transaction.leaked",
+     .description = "Messages that reached their queue or a consumer although their transaction "
+                    "did not commit.",
+     .value = deferred_field<&DeferredReport::transactions, &TransactionReport::leaked>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+    {.metric = Metric::transaction_waiting,
+     .name = "transaction.waiting",
+     .description = "Committed transactions whose half message is still waiting for a check.",
+     .value = deferred_field<&DeferredReport::transactions, &TransactionReport::waiting>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+    {.metric = Metric::transaction_stranded,
+     .name = "transaction.stranded",
+     .description = "The part of `acked_loss` whose half message is stored, but which the broker "
+                    "no longer checks.",
+     .value = deferred_field<&DeferredReport::transactions, &TransactionReport::stranded>,
+     .needs = kStore,
+     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+    {.metric = Metric::transaction_lateness,
+     .name = "transaction.lateness",
+     .description =
+         "The longest time from the commit of a local transaction to the first delivery.",
+     .value = deferred_field<&DeferredReport::transactions, &TransactionReport::lateness_ns>,
+     .unit = Unit::time,
+     .needs = kStore,
+     .if_false = Verdict::slo,
+     .unmeasured = why_no_lateness<&DeferredReport::transactions>},
+};
+
 constexpr MetricDef kSends[] = {
     {.metric = Metric::send_acked,
      .name = "send.acked",
@@ -627,6 +772,7 @@ constexpr MetricDef kFencedBrokers[] = {
 constexpr MetricFamily kFamilies[] = {
     {"Messages", kMessages},
     {"Consumers", kConsumers},
+    {"Retries, delayed messages and transactions", kDeferred},
     {"Sends", kSends},
     {"Outage", kOutages},
     {"Brokers", kBrokers},

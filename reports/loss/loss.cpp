@@ -164,8 +164,10 @@ void count_send(const SendRecord& send, const Found& found, const History& histo
                 const FinalStore& store, const std::vector<ReplicaFacts>& replicas,
                 std::int32_t group, LossReport& report) {
   const StoreFacts facts = facts_of_master(replicas, group);
-  const bool stored = found.copies > 0;
-  if (!send.attempts.empty()) {
+  const bool stored = found.copies > 0 || found.intact;
+  // After a crash, a broker moves a delayed or committed message to its queue again.
+  const bool deferred = !history.producers.empty() && history.producers[send.producer].defers();
+  if (!send.attempts.empty() && !deferred) {
     report.stored_twice += std::max<std::int64_t>(found.copies - std::ssize(send.attempts), 0);
   }
   switch (send.outcome) {
@@ -218,6 +220,7 @@ LossReport check_loss(const History& history, const FinalStore& store,
   report.index_endless = store.index_endless;
   Findings findings(history.sends.size());
   count_copies(history, store, findings, report);
+  for (const std::uint64_t key : store.withheld) findings.at(key - 1).intact = true;
   for (const SendRecord& send : history.sends) {
     ENSURE(history.find(send.key) == &send);
     count_send(send, findings[send.key - 1], history, store, replicas, history.group_of(send),

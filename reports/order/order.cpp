@@ -20,6 +20,8 @@ Lines lines_of(const History& history, const FinalStore& store) {
   for (const StoredCopy& copy : store.copies) {
     const SendRecord* const send = history.find(copy.key);
     if (!copy.key_known || send == nullptr || !copy.in_queue) continue;
+    // Transactions reach the queue in the order of their commits.
+    if (!history.producers.empty() && history.producers[send->producer].transactional) continue;
     lines[{send->producer, copy.group, copy.queue_id}].push_back(&copy);
   }
   const auto place = [](const StoredCopy* copy) {

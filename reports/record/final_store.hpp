@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "reports/record/deferred.hpp"
+
 namespace drydock::reports {
 
 // One message in the log.
@@ -124,6 +126,12 @@ struct FinalStore {
   std::vector<std::string> logs;
 
   std::vector<TopicDeletion> topic_deletions;  // For each group, in the order of time.
+
+  std::vector<DeferredRecord> deferred;
+  std::int64_t read_at_ms = 0;  // The wall time of the broker's host when the reading began.
+  // The keys of delayed and transactional messages that are rightly in no client's queue: they are
+  // still waiting, or were rolled back. DeferredChecker fills this in.
+  std::vector<std::uint64_t> withheld;
 
   // "the log", or "the log of BROKER".
   std::string log_named(std::int32_t group) const {

@@ -68,6 +68,7 @@ struct SendRecord {
   SendOutcome outcome = SendOutcome::unknown;
   std::int64_t physical_offset = -1;  // Where the broker said it is; -1 if it did not say.
   std::int64_t abandoned_ns = -1;     // When its client died while it was in flight, or -1.
+  bool rolled_back = false;  // It is an acknowledged half message whose transaction failed.
 
   // Returns when the client stopped waiting, or `otherwise_ns` if it was still waiting at the end.
   std::int64_t ended_ns(std::int64_t otherwise_ns) const {
@@ -88,6 +89,12 @@ struct ProducerRecord {
   std::string name;
   std::int64_t timeout_ns = 0;  // A logical send that takes longer counts as stalled.
   std::string topic = {};
+  std::int32_t delay_level = 0;
+  bool transactional = false;
+  std::int64_t sends = 0;  // Counted over all its incarnations.
+
+  // Returns true if a broker copies its messages to their queues some time after the send.
+  bool defers() const { return delay_level > 0 || transactional; }
 };
 
 // Identifies one queue of a topic. Every broker group numbers its queues from 0.

@@ -13,6 +13,7 @@
 
 #include "engine/types/run_properties.hpp"
 #include "engine/types/wait_place.hpp"
+#include "reports/record/deferred.hpp"
 #include "reports/record/detailed_stage.hpp"
 #include "reports/record/operations.hpp"
 
@@ -532,6 +533,8 @@ struct RunResult {
   std::set<Probe> missing_probes = {};                  // Empty in simulation.
   // How many sends ended with each result: "acked", or a name of SendDetail such as "timed-out".
   std::map<std::string, std::int64_t> statuses = {};
+  DeferredReport deferred = {};
+  bool all_sent = false;  // Every producer has a fixed number of messages, and has sent them.
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

@@ -180,6 +180,7 @@ unit_tests = {
       'explore_search.cpp',
       'faults_on_sim.cpp',
       'reports_brief.cpp',
+      'reports_deferred.cpp',
       'reports_delivery.cpp',
       'reports_evidence.cpp',
       'reports_expect.cpp',

@@ -35,6 +35,7 @@ class Audit {
     if (!slept) co_return;
     const bool dispatched = co_await wait_for_dispatch();
     if (!dispatched) co_return;
+    store_.read_at_ms = context_.clock.wall_now().count_ms();
     const bool log = co_await read_log();
     if (!log) co_return;
     std::vector<QueueEntries> queues;

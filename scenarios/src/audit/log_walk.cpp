@@ -3,6 +3,7 @@
 #include <charconv>
 #include <string>
 
+#include "scenarios/src/audit/deferred_record.hpp"
 #include "scenarios/src/audit/record_decoder.hpp"
 #include "scenarios/src/workload/bodies.hpp"
 
@@ -32,6 +33,13 @@ reports::StoredCopy copy_of(const DecodedRecord& record, std::int64_t at, QueueN
   return copy;
 }
 
+void add_message(const DecodedRecord& record, std::int64_t at, QueueNames& names,
+                 reports::FinalStore& store) {
+  store.copies.push_back(copy_of(record, at, names));
+  if (auto deferred = deferred_record_of(record, store.read_at_ms))
+    store.deferred.push_back(std::move(*deferred));
+}
+
 // What is wrong with the record that was found at `offset`, or empty.
 std::string fault_of(const DecodedRecord& record, std::int64_t offset) {
   if (record.kind == DecodedRecord::Kind::message && record.physical_offset != offset) {
@@ -54,8 +62,7 @@ void walk_log_file(std::int64_t begin, std::span<const std::byte> bytes, QueueNa
       store.damaged.push_back({offset, rest, why});
       return;
     }
-    if (record.kind == DecodedRecord::Kind::message)
-      store.copies.push_back(copy_of(record, offset, names));
+    if (record.kind == DecodedRecord::Kind::message) add_message(record, offset, names, store);
     at += static_cast<std::size_t>(record.total_bytes);
   }
 }
@@ -64,7 +71,7 @@ void add_message_at(std::int64_t offset, std::span<const std::byte> bytes, Queue
                     reports::FinalStore& store) {
   const DecodedRecord record = decode_record(bytes);
   if (record.kind != DecodedRecord::Kind::message || !fault_of(record, offset).empty()) return;
-  store.copies.push_back(copy_of(record, offset, names));
+  add_message(record, offset, names, store);
 }
 
 }  // namespace drydock::scenarios

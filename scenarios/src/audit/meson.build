@@ -1,6 +1,7 @@
 deflate_dep = dependency('libdeflate')
 scenarios_audit_lib = static_library('scenarios-audit',
   'audit.cpp',
+  'deferred_record.cpp',
   'index_check.cpp',
   'log_walk.cpp',
   'queue_check.cpp',

@@ -105,7 +105,8 @@ DecodedRecord decode_message(std::span<const std::byte> bytes, std::uint32_t mag
   cursor.take((flags & kBornHostV6) != 0 ? 20 : 8);
   record.store_ms = static_cast<std::int64_t>(cursor.integer(8));
   cursor.take((flags & kStoreHostV6) != 0 ? 20 : 8);
-  cursor.take(4 + 8);  // reconsumeTimes, preparedTransactionOffset
+  record.reconsume_times = static_cast<std::int32_t>(cursor.integer(4));
+  cursor.take(8);  // preparedTransactionOffset
   record.body = cursor.take(cursor.integer(4));
   record.topic = cursor.text(cursor.integer(magic == kMagicV2 ? 2 : 1));
   record.properties = cursor.text(cursor.integer(2));

@@ -3,6 +3,7 @@
 //
 //   record_decoder   one CommitLog record, from bytes (pure)
 //   log_walk         all records of a log, file by file, as a FinalStore (pure)
+//   deferred_record  what a record of a retry, delay or transaction says (pure)
 //   queue_entry      one entry of a consume queue, from bytes (pure)
 //   queue_names      topics and queue ids by number
 //   queue_check      whether a queue leads to what the log has for it (pure)
@@ -35,6 +36,7 @@ struct DecodedRecord {
   std::int32_t queue_id = 0;
   std::int64_t queue_offset = 0;
   std::int64_t store_ms = 0;  // storeTimestamp: ms since the Unix epoch.
+  std::int32_t reconsume_times = 0;
   // False for the half and the rolled back messages of a transaction.
   bool has_queue_entry = false;
   std::span<const std::byte> body;

@@ -29,6 +29,7 @@
 #include "engine/types/time.hpp"
 #include "faults/plan/fault.hpp"
 #include "reports/record/drill_result.hpp"
+#include "scenarios/src/drill/load_options.hpp"
 #include "scenarios/src/drill/timing.hpp"
 
 namespace drydock::scenarios {
@@ -250,6 +251,13 @@ struct ProducerSpec {
   int retries = 0;
   bool wait_store_ok = true;             // Property WAIT: false asks for an answer before flush.
   bool latency_fault_tolerance = false;  // sendLatencyFaultEnable
+  std::vector<BodySize> bodies = {};     // If not empty, `body_bytes` is their weighted mean.
+  std::optional<std::int64_t> messages = std::nullopt;  // The total over all incarnations.
+  int burst = 1;                                        // This many sends are due at the same time.
+  std::optional<Duration> attempt_timeout = std::nullopt;  // sendMsgMaxTimeoutPerRequest
+  ResendSpec resend = {};
+  std::int32_t delay_level = 0;
+  std::optional<TransactionSpec> transaction = std::nullopt;
 };
 
 // How a consumer of orders deals with those that come again: scenarios/src/workload/inventory.hpp.
@@ -284,6 +292,8 @@ struct ConsumerSpec {
   Duration pause =
       Duration::ms(100);  // Before it asks again where an answer brought it no further.
   std::optional<InventorySpec> inventory = std::nullopt;  // None: it only reads.
+  std::optional<FailureSpec> fails = std::nullopt;
+  bool reads_retries = false;  // True if any member of its group has `fails`.
 };
 
 // The key and some body: see scenarios/src/workload/records.hpp.

@@ -8,6 +8,7 @@
 #include "scenarios/src/drill/did_you_mean.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/loader/load_options.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
 namespace drydock::scenarios {
@@ -95,7 +96,7 @@ ConsumerStart read_consumer_start(const JsonAt& json) {
 
 void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consumer) {
   json.allow_only({"host", "broker", "topic", "batch", "after", "pause", "ordered", "inventory",
-                   "group", "from"});
+                   "group", "from", "fails"});
   consumer.group = consumer.name;
   consumer.rebalances = json.read("group", consumer.group, read_consumer_group);
   json.read("from", consumer.from, read_consumer_start);
@@ -106,6 +107,7 @@ void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consume
   json.read("ordered", consumer.ordered, &JsonAt::boolean);
   json.read("pause", consumer.pause, &JsonAt::duration);
   json.read("inventory", consumer.inventory, read_inventory);
+  read_consumer_failures(json, consumer);
   consumer.broker =
       read_broker_of(json, drill, "reading directly from a slave is not supported yet");
   if (json.has("topic")) return;
@@ -115,14 +117,12 @@ void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consume
 
 void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& producer) {
   json.allow_only({"host", "broker", "topic", "queues", "body", "rate", "in_flight", "timeout",
-                   "retries", "wait_store_ok", "latency_fault_tolerance"});
+                   "retries", "wait_store_ok", "latency_fault_tolerance", "messages", "burst",
+                   "attempt_timeout", "resend", "delay_level", "transaction"});
   json.require("host", producer.host, read_host_name, drill);
   json.require("topic", producer.topic, read_topic);
   json.require("queues", producer.queues, &JsonAt::count, 1, 1'024);
-  if (json.require("body", producer.body_bytes, &JsonAt::size) &&
-      (producer.body_bytes < 1 || producer.body_bytes > 4'194'304)) {
-    json.at("body").report("must be 1 B to 4 MiB");
-  }
+  read_bodies(json, producer);
   json.read("rate", producer.rate_per_second, &JsonAt::rate_per_second);
   json.require("in_flight", producer.in_flight, &JsonAt::count, 1, 65'535);
   json.require("timeout", producer.timeout, &JsonAt::duration_from, Duration::ms(1));
@@ -130,6 +130,7 @@ void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& produce
   json.read("wait_store_ok", producer.wait_store_ok, &JsonAt::boolean);
   json.read("latency_fault_tolerance", producer.latency_fault_tolerance, &JsonAt::boolean);
   producer.broker = read_broker_of(json, drill, "a slave accepts no sends");
+  read_producer_options(json, producer);
   if (producer.latency_fault_tolerance && !producer.broker.empty()) {
     json.at("latency_fault_tolerance")
         .report("needs a route from name servers; add them, and do not set broker",
@@ -186,6 +187,9 @@ void read_consumers(const JsonAt& consumers, Drill& drill) {
     if (std::ranges::count(drill.consumers, consumer.group, &ConsumerSpec::group) > 1) {
       consumer.rebalances = true;
     }
+    consumer.reads_retries = std::ranges::any_of(drill.consumers, [&](const ConsumerSpec& member) {
+      return member.group == consumer.group && member.fails && !consumer.ordered;
+    });
     if (!consumer.rebalances) continue;
     check_group_member(consumers.at(consumer.name), consumer,
                        *std::ranges::find(drill.consumers, consumer.group, &ConsumerSpec::group));

@@ -133,7 +133,9 @@ void fill_producer(Json* producer) {
   set_default(producer, "rate", "100/s");
   // This is enough to keep the rate while a send takes up to 100 ms.
   const std::int64_t rate = parse_rate_per_second(member_text(producer, "rate")).value_or(0);
-  set_default(producer, "in_flight", std::clamp<std::int64_t>(rate / 10, 32, 65'535));
+  const std::int64_t burst = parse_rate_per_second(member_text(producer, "burst")).value_or(0);
+  set_default(producer, "in_flight",
+              std::clamp<std::int64_t>(std::max(rate / 10, burst), 32, 65'535));
 }
 
 void fill_load(Json* load, Json* topology, const ClusterShape& shape) {

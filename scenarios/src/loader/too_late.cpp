@@ -83,6 +83,9 @@ void refuse_too_late(const JsonAt& root, const Drill& drill) {
   }
   for (const ConsumerSpec& consumer : drill.consumers) {
     refuse_beyond_load(program("consumers", consumer.name), "after", consumer.after, load);
+    if (!consumer.fails) continue;
+    refuse_beyond_load(program("consumers", consumer.name).at("fails"), "after",
+                       consumer.fails->after, load);
   }
   for (const WriterSpec& writer : drill.writers) {
     check_writer(program("writers", writer.name), writer, load);

@@ -4,6 +4,7 @@
 
 #include "reports/expect/expect.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/result.hpp"
 
 namespace drydock::scenarios {
@@ -99,13 +100,16 @@ bool DrillRun::writes_resumed(const PhaseSpec& phase) const {
   const Recorder& recorder = cluster_.recorder;
   const std::int64_t acked_ns = phase.every_group ? recorder.latest_acked_in_every_group_ns()
                                                   : recorder.latest_acked_invocation_ns();
+  // Without further sends, serving brokers are the only sign of recovery.
+  const bool idle = all_messages_sent(cluster_) && cluster_.brokers_serving();
+  if (phase_ == Phase::heal && idle) return true;
   if (phase_ == Phase::heal) return acked_ns > times_.heal_ns && healing_->healed();
   std::int64_t latest_fault = -1;
   for (const faults::FaultStatus& status : cluster_.faults.statuses()) {
     if (status.state == faults::FaultStatus::State::armed) return false;
     latest_fault = std::max(latest_fault, status.began_ns);
   }
-  return acked_ns > latest_fault;
+  return idle || acked_ns > latest_fault;
 }
 
 bool DrillRun::has_come(const PhaseSpec& phase) const {

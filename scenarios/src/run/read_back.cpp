@@ -20,6 +20,7 @@ void add(reports::FinalStore store, reports::FinalStore& all) {
   std::ranges::move(store.damaged, std::back_inserter(all.damaged));
   std::ranges::move(store.queues, std::back_inserter(all.queues));
   std::ranges::move(store.damaged_entries, std::back_inserter(all.damaged_entries));
+  std::ranges::move(store.deferred, std::back_inserter(all.deferred));
   all.index_missed += store.index_missed;
   all.index_endless += store.index_endless;
   if (all.note.empty()) all.note = store.note;
@@ -28,6 +29,7 @@ void add(reports::FinalStore store, reports::FinalStore& all) {
 // Says of everything in a store whose it is.
 void label(reports::FinalStore& store, std::int32_t group, const std::string& broker) {
   for (reports::StoredCopy& copy : store.copies) copy.group = group;
+  for (reports::DeferredRecord& record : store.deferred) record.group = group;
   for (reports::DamagedRange& range : store.damaged) range.group = group;
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
 }

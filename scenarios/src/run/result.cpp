@@ -16,6 +16,7 @@
 #include "reports/rto/rto.hpp"
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
+#include "scenarios/src/run/deferred_result.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -300,6 +301,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
 
   run.properties = cluster.events.properties();
   run.takeovers = cluster.takeovers;
+  take_deferred(cluster, times, store, run);
   run.loss = reports::check_loss(history, store, run.replicas);
   run.groups = reports::measure_groups(cluster.drill.groups, history, run, times.settle_ns);
   if (!read && !run.groups.empty()) count_loss_of_read_groups(history, store, groups_read, run);

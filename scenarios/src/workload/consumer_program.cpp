@@ -1,9 +1,10 @@
 #include "scenarios/src/workload/consumer_program.hpp"
 
-#include <charconv>
 #include <memory>
 
+#include "engine/broker/tables/topics.hpp"
 #include "engine/client/pull_consumer.hpp"
+#include "scenarios/src/workload/message_listener.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -13,14 +14,6 @@ namespace {
 constexpr Duration kLook = Duration::ms(500);
 // Between two looks for queues that nobody knows yet.
 constexpr Duration kQueueSearchPause = Duration::ms(100);
-
-// The key of the logical send; 0 if the message carries none of ours.
-std::uint64_t key_of(const ReceivedMessage& message) {
-  const std::string_view text = message.property(property::kKeys);
-  std::uint64_t key = 0;
-  std::from_chars(text.data(), text.data() + text.size(), key);
-  return key;
-}
 
 // Sets the start position, and reports to the recorder where it has led in each queue.
 void set_start(PullConsumerOptions& options, ConsumerStart from, WallTime load_began,
@@ -45,6 +38,7 @@ std::unique_ptr<PullConsumer> make_consumer(Context& context, const ConsumerSpec
   options.batch = spec.batch;
   options.ordered = spec.ordered;
   options.idle_pause = spec.pause;
+  if (spec.reads_retries) options.retry_topic = retry_topic_of(spec.group);
   if (destination.broker) {
     return std::make_unique<PullConsumer>(context, *destination.broker, spec.topic, options);
   }
@@ -69,6 +63,7 @@ Task<bool> find_queues(Context& context, PullConsumer& consumer) {
 Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination destination,
                         Recorder& recorder, OrderTable& orders, SeededBugs bugs) {
   const WallTime load_began = context.clock.wall_now() - recorder.load_age();
+  if (spec.reads_retries) recorder.deferred().expect_retries();
   if (spec.after > Duration()) {
     const MonotonicTime begin = context.clock.now() + spec.after;
     Result<void> told_to_stop = co_await context.terminate.wait(begin);
@@ -81,24 +76,15 @@ Task<void> run_consumer(Context& context, const ConsumerSpec& spec, Destination 
   set_start(options, spec.from, load_began, recorder, number);
   const std::unique_ptr<PullConsumer> consumer =
       make_consumer(context, spec, std::move(destination), std::move(options));
+  const MessageListener listener{context, spec, *consumer, recorder, orders, number};
   const bool found = co_await find_queues(context, *consumer);
   while (found && !context.terminate.is_set()) {
     Result<std::vector<ReceivedMessage>> messages =
         co_await consumer->poll(context.clock.now() + kLook);
     if (!messages && messages.error().code() == ErrorCode::cancelled) co_return;
     if (!messages) continue;
-    for (const ReceivedMessage& message : *messages) {
-      recorder.delivered({.consumer = number,
-                          .key = key_of(message),
-                          .queue_id = message.queue.queue_id,
-                          .queue_offset = message.queue_offset.value(),
-                          .physical_offset = message.physical_offset.value(),
-                          .broker_group = recorder.broker_group_at(message.broker)});
-      if (!spec.inventory) continue;
-      InventoryListener listener{context.clock, *spec.inventory, orders, recorder, number};
-      Result<void> consumed = co_await listener.consume(key_of(message));
-      if (!consumed) co_return;
-    }
+    const bool consumed = co_await listener.consume(*messages);
+    if (!consumed) co_return;
   }
   consumer->note_consumed();
   co_await consumer->close();

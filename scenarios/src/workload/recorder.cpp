@@ -25,6 +25,11 @@ std::uint32_t Recorder::producer(const std::string& name, Duration timeout,
   return index;
 }
 
+void Recorder::defers(std::uint32_t producer, std::int32_t delay_level, bool transactional) {
+  history_.producers.at(producer).delay_level = delay_level;
+  history_.producers.at(producer).transactional = transactional;
+}
+
 std::uint32_t Recorder::consumer(const std::string& name, const std::string& topic,
                                  const std::string& group, std::optional<Endpoint> broker) {
   std::vector<reports::ConsumerRecord>& known = history_.consumers;
@@ -43,7 +48,12 @@ std::uint32_t Recorder::consumer(const std::string& name, const std::string& top
 void Recorder::delivered(reports::DeliveryRecord delivery) {
   reports::ConsumerRecord& consumer = history_.consumers.at(delivery.consumer);
   if (consumer.first_ns < 0) consumer.first_ns = now_();
-  if (history_.find(delivery.key) == nullptr) delivery.key = reports::kNoKey;
+  const reports::SendRecord* const send = history_.find(delivery.key);
+  if (send == nullptr) {
+    delivery.key = reports::kNoKey;
+  } else if (history_.producers.at(send->producer).defers()) {
+    deferred_.delivered(delivery.key, now_());
+  }
   consumer.newest_key = std::max(consumer.newest_key, delivery.key);
   if (!consumer.group.empty() || history_.has_several_broker_groups()) {
     std::uint64_t& newest = consumer.newest_by_queue[{delivery.broker_group, delivery.queue_id}];
@@ -83,6 +93,7 @@ std::uint64_t Recorder::invoked(std::uint32_t producer, std::int64_t body_bytes)
   send.body_bytes = body_bytes;
   send.invoked_ns = now_();
   history_.sends.push_back(send);
+  ++history_.producers.at(producer).sends;
   return send.key;
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "engine/client/producer.hpp"
+#include "reports/delivery/deferred.hpp"
 #include "reports/delivery/delivery.hpp"
 #include "reports/delivery/ledger.hpp"
 #include "scenarios/src/workload/send_failures.hpp"
@@ -31,9 +32,12 @@ class Recorder {
 
   // The number of a producer in the history: the same for all lives of one name.
   std::uint32_t producer(const std::string& name, Duration timeout, const std::string& topic = "");
+  // Records that the brokers hold this producer's messages back.
+  void defers(std::uint32_t producer, std::int32_t delay_level, bool transactional);
   // A new logical send; returns its key. Keys count from 1 over all clients of the run.
   std::uint64_t invoked(std::uint32_t producer, std::int64_t body_bytes);
   void completed(std::uint64_t key, const SendOutcome& outcome);
+  void rolled_back(std::uint64_t key) { history_.sends.at(key - 1).rolled_back = true; }
   // Records that the process of a producer or writer has ended, and its open sends with it.
   void sender_ended(const std::string& name);
 
@@ -68,6 +72,9 @@ class Recorder {
   const reports::History& history() const { return history_; }
   const reports::DeliveryChecker& deliveries() const { return deliveries_; }
   const reports::LedgerChecker& ledger() const { return ledger_; }
+  const reports::DeferredChecker& deferred() const { return deferred_; }
+  reports::DeferredChecker& deferred() { return deferred_; }
+  std::int64_t now_ns() const { return now_(); }
 
  private:
   std::function<std::int64_t()> now_;
@@ -75,6 +82,7 @@ class Recorder {
   reports::History history_;
   reports::DeliveryChecker deliveries_;
   reports::LedgerChecker ledger_;
+  reports::DeferredChecker deferred_;
   SendFailures early_failures_;
   std::map<SendDetail, std::int64_t> sends_by_detail_;
   std::int64_t latest_acked_invocation_ns_ = -1;

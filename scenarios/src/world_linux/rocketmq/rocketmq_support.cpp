@@ -56,12 +56,27 @@ Reason why_not_behaviour(const BehaviourSpec& behaviour) {
   return std::nullopt;
 }
 
+Reason why_not_producer(const ProducerSpec& producer) {
+  if (producer.delay_level > 0) return "delayed messages";
+  if (producer.transaction) return "transactional messages";
+  if (!producer.bodies.empty()) return "a producer with several body sizes";
+  if (producer.messages) return "a producer with a fixed number of messages";
+  if (producer.burst > 1) return "a producer that sends in bursts";
+  if (producer.attempt_timeout) return "a producer with attempt_timeout";
+  if (producer.resend.times > 0) return "a producer that resends";
+  return std::nullopt;
+}
+
 Reason why_not_programs(const Drill& drill) {
   if (!drill.shared_disks.empty()) return "shared disks";
   if (!drill.writers.empty() || !drill.readers.empty()) return "bare writers and readers";
   for (const ConsumerSpec& consumer : drill.consumers) {
     if (consumer.inventory) return "a consumer with an inventory";
     if (consumer.from != ConsumerStart()) return "a consumer that skips the backlog";
+    if (consumer.fails) return "a consumer that fails";
+  }
+  for (const ProducerSpec& producer : drill.producers) {
+    if (Reason why = why_not_producer(producer)) return why;
   }
   return std::nullopt;
 }

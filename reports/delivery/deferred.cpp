@@ -1,0 +1,163 @@
+#include "reports/delivery/deferred.hpp"
+
+#include <algorithm>
+
+#include "reports/record/expiry.hpp"
+
+namespace drydock::reports {
+namespace {
+
+constexpr std::int64_t kNsPerBrokerTick = 1'000'000;  // A broker keeps times in milliseconds.
+
+// What became of one delayed or transactional send.
+struct DeferredSend {
+  const SendRecord& send;
+  std::optional<std::int64_t> delivered_ns;
+  bool released = false;  // Its own queue has it.
+  bool stored = false;    // One of the broker's queues has it.
+  bool pending = false;   // The broker will still move it on.
+
+  bool acked() const { return send.outcome == SendOutcome::acked; }
+  bool waiting() const { return pending && !released; }
+  bool stranded() const { return stored && !pending && !released; }
+};
+
+DeferredSend follow_send(const SendRecord& send, std::optional<std::int64_t> delivered_ns,
+                         const HeldCopies& held) {
+  DeferredSend fate{send, delivered_ns};
+  for (const HeldCopy& each : held.of(send.key)) {
+    if (!each.record.consumer_group.empty()) continue;
+    fate.stored = true;
+    fate.released = fate.released || each.record.kind == DeferredRecord::Kind::released;
+    fate.pending = fate.pending || each.pending;
+  }
+  return fate;
+}
+
+void note_lateness(std::optional<std::int64_t>& longest_ns, std::int64_t lateness_ns) {
+  longest_ns = std::max(longest_ns.value_or(0), lateness_ns);
+}
+
+// Returns true if the message is rightly absent from its queue.
+bool count_delayed(const DeferredSend& fate, std::int64_t delay_ms, DelayReport& report) {
+  if (fate.delivered_ns) {
+    const std::int64_t late_ns =
+        *fate.delivered_ns - fate.send.invoked_ns - delay_ms * kNsPerBrokerTick;
+    if (late_ns < -kNsPerBrokerTick) ++report.early;
+    note_lateness(report.lateness_ns, late_ns);
+  }
+  if (fate.acked() && fate.waiting()) ++report.waiting;
+  if (fate.acked() && fate.stranded()) ++report.stranded;
+  return fate.waiting();
+}
+
+// Returns true if the message is rightly absent from its queue. The local transaction runs only
+// after SEND_OK, so a send with any other outcome has not committed.
+bool count_transaction(const DeferredSend& fate, TransactionReport& report) {
+  if (!fate.acked() || fate.send.rolled_back) {
+    if (fate.released || fate.delivered_ns) ++report.leaked;
+    if (fate.send.rolled_back) ++report.rolled_back;
+    return fate.send.rolled_back;
+  }
+  if (fate.delivered_ns)
+    note_lateness(report.lateness_ns, *fate.delivered_ns - fate.send.completed_ns);
+  if (fate.waiting()) ++report.waiting;
+  if (fate.stranded()) ++report.stranded;
+  return fate.waiting();
+}
+
+}  // namespace
+
+void DeferredChecker::failed(const Consumption& what) {
+  expect_retries();
+  ++retry_counts_->failures;
+  failures_.try_emplace({what.consumer, what.key}, Failure{.seen_times = what.reconsume_times});
+}
+
+void DeferredChecker::sent_back(const Consumption& what, std::int64_t at_ns) {
+  expect_retries();
+  ++retry_counts_->sent_back;
+  Failure& failure = failures_[{what.consumer, what.key}];
+  failure.owed_times = std::max(failure.owed_times, what.reconsume_times + 1);
+  failure.sent_back_ns = at_ns;
+}
+
+void DeferredChecker::redelivered(const Consumption& what, QueueKey queue,
+                                  std::int64_t queue_offset) {
+  expect_retries();
+  ++retry_counts_->redelivered;
+  retry_offsets_[{what.consumer, queue}] = queue_offset;
+  Failure& failure = failures_[{what.consumer, what.key}];
+  failure.seen_times = std::max(failure.seen_times, what.reconsume_times);
+}
+
+void DeferredChecker::succeeded(const Consumption& what) {
+  const auto found = failures_.find({what.consumer, what.key});
+  if (found != failures_.end()) found->second.succeeded = true;
+}
+
+std::optional<std::int64_t> DeferredChecker::delivered_ns(std::uint64_t key) const {
+  const auto found = delivered_ns_.find(key);
+  return found == delivered_ns_.end() ? std::nullopt : std::optional(found->second);
+}
+
+bool DeferredChecker::is_on_its_way(const HeldCopy& held, std::uint32_t consumer) const {
+  if (held.record.kind != DeferredRecord::Kind::retry) return held.pending;
+  const auto last = retry_offsets_.find({consumer, {held.copy.group, held.copy.queue_id}});
+  return last == retry_offsets_.end() || held.copy.queue_offset > last->second;
+}
+
+RetryReport DeferredChecker::check_retries(const History& history, const FinalStore& store,
+                                           const HeldCopies& held, std::int64_t judged_ns) const {
+  RetryReport report = retry_counts_.value_or(RetryReport());
+  for (const auto& [name, failure] : failures_) {
+    const auto [number, key] = name;
+    const ConsumerRecord& consumer = history.consumers.at(number);
+    const std::string& group = consumer.group.empty() ? consumer.name : consumer.group;
+    // Without an accepted send-back, the consumer's offset has not passed the message.
+    bool waiting = failure.seen_times >= failure.owed_times || failure.sent_back_ns >= judged_ns;
+    bool dead = false;
+    for (const HeldCopy& each : held.of(key)) {
+      if (each.record.consumer_group != group) continue;
+      dead = dead || each.record.kind == DeferredRecord::Kind::dead_letter;
+      waiting = waiting || is_on_its_way(each, number);
+    }
+    const SendRecord* const send = history.find(key);
+    if (dead) {
+      ++report.dead_letters;
+    } else if (failure.succeeded) {
+      ++report.succeeded;
+    } else if (waiting) {
+      ++report.waiting;
+    } else if (send != nullptr && !has_expired(*send, store)) {
+      ++report.lost;
+    }
+  }
+  return report;
+}
+
+DeferredReport DeferredChecker::check(const History& history, FinalStore& store,
+                                      const DeferredRules& rules) const {
+  const HeldCopies held(history, store, rules);
+  DelayReport delays;
+  TransactionReport transactions{.checks = checks_};
+  for (const SendRecord& send : history.sends) {
+    const ProducerRecord& producer = history.producers.at(send.producer);
+    if (!producer.defers()) continue;
+    const DeferredSend fate = follow_send(send, delivered_ns(send.key), held);
+    const bool withheld =
+        producer.transactional
+            ? count_transaction(fate, transactions)
+            : count_delayed(fate, rules.level(producer.delay_level).shortest_ms, delays);
+    if (withheld) store.withheld.push_back(send.key);
+  }
+  DeferredReport report;
+  if (retry_counts_) report.retries = check_retries(history, store, held, rules.judged_ns);
+  for (const ProducerRecord& producer : history.producers) {
+    if (producer.delay_level > 0) report.delays = delays;
+    if (producer.transactional) report.transactions = transactions;
+  }
+  return report;
+}
+
+}  // namespace drydock::reports

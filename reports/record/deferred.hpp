@@ -1,0 +1,76 @@
+// What is recorded about messages that reach a consumer later: retries of failed messages, delayed
+// messages and transactions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace drydock::reports {
+
+// A record that a broker keeps in one of its own topics, or has moved from there to a client's
+// topic. FinalStore::copies has the same record under the same group and offset.
+struct DeferredRecord {
+  enum class Kind : std::uint8_t {
+    scheduled,    // It waits in the queue of its delay level.
+    half,         // It waits for the end of its transaction.
+    op,           // It names half messages whose transactions have ended.
+    discarded,    // It is a half message that the broker has stopped checking.
+    retry,        // It is in a consumer group's retry topic.
+    dead_letter,  // It is in a consumer group's dead-letter topic.
+    released,     // It is a delayed or committed message in the topic to which it was sent.
+  };
+  Kind kind = Kind::scheduled;
+  std::int32_t group = 0;  // The broker group.
+  std::int64_t physical_offset = 0;
+  std::string consumer_group = {};  // Empty unless a consumer group has failed on the message.
+  std::int32_t reconsume_times = 0;
+  std::int64_t age_ms = 0;                      // By the broker's clock, when the log was read.
+  std::vector<std::int64_t> ended_halves = {};  // The queue offsets that an op names.
+};
+
+// Except for the first three, the figures count each message once per consumer group.
+struct RetryReport {
+  std::int64_t failures = 0;
+  std::int64_t sent_back = 0;
+  std::int64_t redelivered = 0;
+  std::int64_t succeeded = 0;
+  std::int64_t waiting = 0;
+  std::int64_t dead_letters = 0;
+  std::int64_t lost = 0;
+
+  friend bool operator==(const RetryReport&, const RetryReport&) = default;
+};
+
+struct DelayReport {
+  std::int64_t waiting = 0;
+  std::int64_t early = 0;
+  std::int64_t stranded = 0;                // Stored, but the broker will never move them on.
+  std::optional<std::int64_t> lateness_ns;  // The maximum. It is unset if none was delivered.
+
+  friend bool operator==(const DelayReport&, const DelayReport&) = default;
+};
+
+struct TransactionReport {
+  std::int64_t checks = 0;
+  std::int64_t rolled_back = 0;
+  std::int64_t leaked = 0;
+  std::int64_t waiting = 0;
+  std::int64_t stranded = 0;
+  std::optional<std::int64_t> lateness_ns;
+
+  friend bool operator==(const TransactionReport&, const TransactionReport&) = default;
+};
+
+// A part is unset if the drill has no such workload. reports/expect/metrics.cpp defines the
+// figures.
+struct DeferredReport {
+  std::optional<RetryReport> retries;
+  std::optional<DelayReport> delays;
+  std::optional<TransactionReport> transactions;
+
+  friend bool operator==(const DeferredReport&, const DeferredReport&) = default;
+};
+
+}  // namespace drydock::reports

@@ -1,0 +1,63 @@
+#include "scenarios/src/audit/deferred_record.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace drydock::scenarios {
+namespace {
+
+using DeferredKind = reports::DeferredRecord::Kind;
+
+constexpr std::string_view kRetryPrefix = "%RETRY%";
+constexpr std::string_view kDeadLetterPrefix = "%DLQ%";
+
+std::optional<DeferredKind> deferred_kind_of(std::string_view topic, std::string_view real_topic) {
+  if (topic == "SCHEDULE_TOPIC_XXXX") return DeferredKind::scheduled;
+  if (topic == "RMQ_SYS_TRANS_HALF_TOPIC") return DeferredKind::half;
+  if (topic == "RMQ_SYS_TRANS_OP_HALF_TOPIC") return DeferredKind::op;
+  if (topic == "TRANS_CHECK_MAX_TIME_TOPIC") return DeferredKind::discarded;
+  if (topic.starts_with(kRetryPrefix)) return DeferredKind::retry;
+  if (topic.starts_with(kDeadLetterPrefix)) return DeferredKind::dead_letter;
+  if (!real_topic.empty()) return DeferredKind::released;
+  return std::nullopt;
+}
+
+std::string_view consumer_group_in(std::string_view topic) {
+  for (const std::string_view prefix : {kRetryPrefix, kDeadLetterPrefix}) {
+    if (topic.starts_with(prefix)) return topic.substr(prefix.size());
+  }
+  return {};
+}
+
+// The body of an op message is a list of decimal offsets with commas between them.
+std::vector<std::int64_t> offsets_in_op(std::span<const std::byte> body) {
+  std::string_view text(reinterpret_cast<const char*>(body.data()), body.size());
+  std::vector<std::int64_t> offsets;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find(','), text.size());
+    std::int64_t offset = 0;
+    if (std::from_chars(text.data(), text.data() + end, offset).ec == std::errc())
+      offsets.push_back(offset);
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return offsets;
+}
+
+}  // namespace
+
+std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& record,
+                                                          std::int64_t now_ms) {
+  const std::string_view real_topic = property(record.properties, "REAL_TOPIC");
+  const std::optional<DeferredKind> kind = deferred_kind_of(record.topic, real_topic);
+  if (!kind) return std::nullopt;
+  const std::string_view destination = kind == DeferredKind::scheduled ? real_topic : record.topic;
+  reports::DeferredRecord deferred{.kind = *kind,
+                                   .physical_offset = record.physical_offset,
+                                   .consumer_group = std::string(consumer_group_in(destination)),
+                                   .reconsume_times = record.reconsume_times,
+                                   .age_ms = now_ms - std::max<std::int64_t>(record.store_ms, 0)};
+  if (kind == DeferredKind::op) deferred.ended_halves = offsets_in_op(record.body);
+  return deferred;
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,40 @@
+// The optional parts of producers and consumers. docs/scenarios.md describes their keys.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "engine/types/time.hpp"
+
+namespace drydock::scenarios {
+
+// One of the body sizes of a producer that mixes several.
+struct BodySize {
+  std::int64_t bytes = 0;
+  std::int64_t weight = 1;
+};
+
+// The application calls `send` again after any result but SEND_OK.
+struct ResendSpec {
+  int times = 0;
+  Duration pause;
+};
+
+struct TransactionSpec {
+  std::int64_t rollback_percent = 0;
+  std::int64_t unknown_percent = 0;  // The producer reports no outcome for these at first.
+  std::int64_t checks = 1;           // The first check at which it reports their outcome.
+};
+
+// When a consumer's listener answers RECONSUME_LATER.
+struct FailureSpec {
+  static constexpr int kDefaultReconsumeTimes = 16;  // DefaultMQPushConsumerImpl
+
+  std::int64_t percent = 100;
+  std::optional<int> times;  // A message fails at most this often. The default is no limit.
+  Duration after;            // Counted from the start of the load.
+  std::optional<Duration> lasts;
+  int max_reconsume_times = kDefaultReconsumeTimes;
+};
+
+}  // namespace drydock::scenarios

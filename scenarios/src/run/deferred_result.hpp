@@ -1,0 +1,16 @@
+// The part of a run's result about retries, delayed messages, transactions and fixed loads.
+#pragma once
+
+#include "scenarios/src/cluster/cluster.hpp"
+
+namespace drydock::scenarios {
+
+// Returns true if every producer has a fixed number of messages and has sent them all.
+bool all_messages_sent(const Cluster& cluster);
+
+// Fills in `run.deferred` and `run.all_sent`, and prepares `store` for the other checkers.
+// `run.faults` and `run.replicas` must be complete.
+void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,
+                   reports::RunResult& run);
+
+}  // namespace drydock::scenarios
