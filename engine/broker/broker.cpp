@@ -17,6 +17,7 @@
 #include "engine/broker/send/send_back_processor.hpp"
 #include "engine/broker/send/send_processor.hpp"
 #include "engine/broker/slave_metadata.hpp"
+#include "engine/broker/slave_offsets.hpp"
 #include "engine/broker/tables/deleted_topics.hpp"
 #include "engine/broker/tables/periodic_saves.hpp"
 #include "engine/runtime/join.hpp"
@@ -109,6 +110,7 @@ class Broker : private FrameServer::Handler,
     if (!deleted) co_return failed("the deleted topics can't be loaded", deleted.error());
     Result<void> started = co_await store_.start();
     if (!started) co_return failed("the store can't be started", started.error());
+    if (!is_slave()) co_await prepare_as_master();
     Result<void> lowered = co_await lower_offsets();
     if (!lowered) co_return failed("the lowered consumer offsets can't be saved", lowered.error());
     Result<void> replicating = replication_->start();
@@ -136,12 +138,28 @@ class Broker : private FrameServer::Handler,
     co_return Result<void>();
   }
 
+  // Waits for SIGTERM, or until the store has to be truncated. Error: cancelled.
+  Task<Result<void>> serve() {
+    if (store_.keeps_lineage()) services_.spawn(forward_terminate());
+    Event& end = store_.keeps_lineage() ? store_.truncation_requested() : context_.terminate;
+    Result<void> ended = co_await end.wait();
+    co_return ended;
+  }
+
+  // Returns the configuration with which the broker starts again in this process, if it has to.
+  std::optional<BrokerConfiguration> successor() const {
+    if (!store_.truncation() || context_.terminate.is_set()) return std::nullopt;
+    BrokerConfiguration next = configuration_;
+    next.store.truncate_at = store_.truncation();
+    return next;
+  }
+
   // Orderly, also if the start failed half-way. Clients are no longer sent here before they are no
   // longer served.
   Task<void> stop() {
     co_await roles_.stop();
     co_await registration_.stop();
-    if (serving_ && configuration_.replication_at_stop > Duration()) {
+    if (serving_ && !store_.truncation() && configuration_.replication_at_stop > Duration()) {
       co_await server_.stop();
       [[maybe_unused]] Result<void> slept =
           co_await sleep_for(context_.clock, configuration_.replication_at_stop);
@@ -163,6 +181,22 @@ class Broker : private FrameServer::Handler,
   }
 
  private:
+  Task<void> forward_terminate() {
+    Result<void> asked = co_await context_.terminate.wait();
+    if (asked) store_.truncation_requested().set();
+  }
+
+  Task<void> prepare_as_master() {
+    const Behaviour& behaviour = configuration_.store.behaviour;
+    if (behaviour.hardened(BehaviourSwitch::route_last_master_wins) &&
+        configuration_.master_epoch > topics_.epoch()) {
+      topics_.set_epoch(configuration_.master_epoch, context_.clock.wall_now().count_ms());
+    }
+    if (behaviour.hardened(BehaviourSwitch::offsets_master_ignores_slaves)) {
+      co_await take_offsets_of_slaves(context_, configuration_, store_host(), offsets_);
+    }
+  }
+
   Endpoint store_host() const {
     const std::uint32_t configured = configuration_.broker_ip1;
     const std::uint32_t address = configured != 0 ? configured : context_.network.address();
@@ -270,7 +304,10 @@ class Broker : private FrameServer::Handler,
   // Saved at once: the queues grow, and what is lowered must not come back. Error: it might.
   Task<Result<void>> lower_offsets() {
     const Behaviour& behaviour = configuration_.store.behaviour;
-    const bool follows = is_slave();  // Its queues may be behind those of its master.
+    // A slave's queues may be behind those of its master. After a truncation, however, the master
+    // gives the removed offsets to other messages.
+    const bool follows =
+        is_slave() && configuration_.store.truncate_at.value_or(PhysicalOffset()).value() == 0;
     if (follows || behaviour.faithful(BehaviourSwitch::offsets_may_exceed_queue)) {
       co_return Result<void>();
     }
@@ -426,13 +463,17 @@ Task<void> run_broker(Context& context, BrokerConfiguration configuration) {
 }
 
 Task<void> run_broker(Context& context, BrokerConfiguration configuration, BrokerWatch watch) {
-  Broker broker(context, std::move(configuration), std::move(watch));
-  Result<void> started = co_await broker.start();
-  if (started) {
-    Result<void> asked = co_await context.terminate.wait();
-    if (!asked) co_return;  // Cancelled: whoever did that wants no orderly stop.
+  std::optional<BrokerConfiguration> next = std::move(configuration);
+  while (next) {
+    Broker broker(context, std::move(*next), watch);
+    Result<void> started = co_await broker.start();
+    if (started) {
+      Result<void> asked = co_await broker.serve();
+      if (!asked) co_return;  // Cancelled: whoever did that wants no orderly stop.
+    }
+    co_await broker.stop();
+    next = broker.successor();
   }
-  co_await broker.stop();
 }
 
 }  // namespace drydock

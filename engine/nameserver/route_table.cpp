@@ -31,6 +31,17 @@ bool RouteTable::held_by_newer(const BrokerData& group, const BrokerIdentity& br
   return live != nullptr && live->version.state_version > version.state_version;
 }
 
+bool RouteTable::deposed(const BrokerRegistration& registration) {
+  const BrokerIdentity& broker = registration.header.broker;
+  if (!options_.remembers_epochs || broker.broker_id != 0) return false;
+  const std::string name(broker.broker_name);
+  if (master_epochs_.size() >= kAddressesMax && !master_epochs_.contains(name)) return false;
+  const std::int64_t epoch = registration.body.data_version.state_version;
+  std::int64_t& highest = master_epochs_[name];
+  highest = std::max(highest, epoch);
+  return epoch < highest;
+}
+
 bool RouteTable::too_much(const BrokerRegistration& registration) const {
   const BrokerIdentity& broker = registration.header.broker;
   const bool another = find_live(broker.cluster_name, broker.broker_addr) == nullptr;
@@ -46,6 +57,7 @@ bool RouteTable::too_much(const BrokerRegistration& registration) const {
 RegisterOutcome RouteTable::register_broker(const BrokerRegistration& registration,
                                             MonotonicTime now) {
   if (too_much(registration)) return {.kind = RegisterOutcome::Kind::full};
+  if (deposed(registration)) return {.kind = RegisterOutcome::Kind::stale};
   const RegisterBrokerHeader& header = registration.header;
   const BrokerIdentity& broker = header.broker;
   const Key key(broker.cluster_name, broker.broker_addr);

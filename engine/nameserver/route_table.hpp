@@ -64,6 +64,8 @@ class RouteTable {
     // Clients get the lowest id of a group without master as id 0, for reading
     // (supportActingMaster).
     bool support_acting_master = false;
+    // If set, a master is refused for good once one with a larger state version has registered.
+    bool remembers_epochs = false;
   };
   explicit RouteTable(Options options) : options_(options) {}
 
@@ -104,6 +106,8 @@ class RouteTable {
   // True if somebody with a larger state version has the id.
   bool held_by_newer(const BrokerData& group, const BrokerIdentity& broker,
                      const DataVersion& version) const;
+  // Records a master's state version. Returns true if its group has had a larger one.
+  bool deposed(const BrokerRegistration& registration);
   // Whether a bound leaves no room for it.
   bool too_much(const BrokerRegistration& registration) const;
   void take_topics(const BrokerRegistration& registration, const BrokerData& group, bool first);
@@ -121,6 +125,7 @@ class RouteTable {
   std::map<std::string, BrokerData, std::less<>> groups_;
   std::map<std::string, std::set<std::string>, std::less<>> clusters_;
   std::map<Key, Live> live_;
+  std::map<std::string, std::int64_t> master_epochs_;  // The highest, by broker name.
 };
 
 }  // namespace drydock

@@ -7,8 +7,8 @@
 //                      slave and counts acknowledgements; ha_slave appends what arrives and reports
 //                      its offset; ha_frames has the bytes on the HA port (pure)
 //
-// The classic mode has no handshake, no truncation and no failover. A slave acknowledges what is in
-// its page cache; a master ships what is in its own.
+// RocketMQ's classic mode has no handshake, no truncation and no failover. A slave acknowledges
+// what is in its page cache; a master ships what is in its own.
 //
 // This file: the part of the configuration that is about copies.
 #pragma once

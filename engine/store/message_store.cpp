@@ -112,7 +112,8 @@ Task<Result<void>> MessageStore::load() {
   Result<bool> aborted = co_await abort_.exists(worker_);
   if (!aborted) co_return aborted.error();
   const bool crashed =
-      *aborted && !configuration_.bugs.has(SeededBug::crash_taken_for_orderly_stop);
+      configuration_.truncate_at ||
+      (*aborted && !configuration_.bugs.has(SeededBug::crash_taken_for_orderly_stop));
   const StopKind last_stop = crashed ? StopKind::crash : StopKind::orderly;
   pulls_closed_ = crashed && configuration_.bugs.has(SeededBug::pulls_stay_closed_after_crash);
   Result<void> loaded = co_await load_files(last_stop);
@@ -164,6 +165,13 @@ Task<Result<void>> MessageStore::secure_end(StopKind last_stop, RecoveryResult r
     Result<void> synced = co_await log_.sync_from(worker_, recovered.start);
     if (!synced) co_return synced;
   }
+  if (!configuration_.replica) {
+    Result<void> begun = co_await begin_epoch(recovered.end);
+    if (!begun) co_return begun;
+  } else if (crashed && keeps_lineage()) {
+    Result<void> cleared = co_await clear_after(recovered.end);
+    if (!cleared) co_return cleared;
+  }
   // A log that ends in front of a blank record was closed by an earlier start. That of a replica
   // has the bytes of its master's and no others.
   const bool old_records = crashed || recovered.fault == RecordFault::none;
@@ -190,6 +198,14 @@ Task<Result<void>> MessageStore::secure_names() {
 Task<Result<void>> MessageStore::load_files(StopKind last_stop) {
   Result<void> log = co_await log_.load(worker_);
   if (!log) co_return log;
+  if (keeps_lineage()) {
+    Result<void> lineage = co_await load_lineage();
+    if (!lineage) co_return lineage;
+  }
+  if (configuration_.truncate_at) {
+    Result<void> truncated = co_await truncate_files(*configuration_.truncate_at);
+    if (!truncated) co_return truncated;
+  }
   Result<void> queues = co_await queues_.load(worker_);
   if (!queues) co_return queues;
   Result<void> checkpoint = co_await checkpoint_.load();
@@ -259,7 +275,7 @@ Task<void> MessageStore::shutdown() {
   Result<void> flushed = co_await checkpoint_.flush(worker_);
   if (!flushed) context_.observer.log(LogLevel::error, "can't write the checkpoint file");
   const bool durable = co_await secure_tail();
-  const bool whole = durable && index_durable && !failed();
+  const bool whole = durable && index_durable && !failed() && !truncation_;
   if (was_writable && whole && dispatch_.behind() == 0) {
     Result<void> removed = co_await abort_.remove(worker_);
     if (!removed) context_.observer.log(LogLevel::error, "can't remove the abort file");

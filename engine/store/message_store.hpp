@@ -20,6 +20,7 @@
 #include "engine/store/commit_service.hpp"
 #include "engine/store/dispatch_service.hpp"
 #include "engine/store/flush_service.hpp"
+#include "engine/store/lineage.hpp"
 #include "engine/store/message_reader.hpp"
 #include "engine/store/put_status.hpp"
 #include "engine/store/queue_flush_service.hpp"
@@ -185,6 +186,24 @@ class MessageStore {
   // Makes a replica accept puts. Call it right after drop_partial_record.
   void become_master();
 
+  // The store has a lineage only if ha.compares-lengths is hardened.
+  bool keeps_lineage() const {
+    return configuration_.behaviour.hardened(BehaviourSwitch::ha_compares_lengths);
+  }
+  const Lineage& lineage() const { return lineage_; }
+  // Durably replaces the lineage. A replica calls this when its log is a prefix of its master's.
+  Task<Result<void>> adopt_lineage(Worker& worker, Lineage lineage);
+  // Durably begins a new epoch at `end`, before a master writes there.
+  Task<Result<void>> begin_epoch(PhysicalOffset end);
+  // Asks the store's owner to shut it down and to load it again with `truncate_at` set to `end`.
+  // The shutdown then leaves the abort file, so that the queues and the index are recovered.
+  void request_truncation(PhysicalOffset end) {
+    truncation_ = end;
+    truncation_requested_.set();
+  }
+  Event& truncation_requested() { return truncation_requested_; }
+  std::optional<PhysicalOffset> truncation() const { return truncation_; }
+
   // The holder of the put lock has had it for longer than osPageCacheBusyTimeOutMills.
   bool os_page_cache_busy() const;
   // The transient pool is on and no buffer of it is free.
@@ -241,6 +260,10 @@ class MessageStore {
   enum class Phase : std::uint8_t { closed, loaded, serving, stopped };
 
   Task<Result<void>> load_files(StopKind last_stop);
+  Task<Result<void>> load_lineage();
+  Task<Result<void>> truncate_files(PhysicalOffset end);
+  // Overwrites old records after `end` with zeros, so that no later recovery accepts them.
+  Task<Result<void>> clear_after(PhysicalOffset end);
   IndexNeeds index_needs() const;
   // What the behaviour makes of the end of the log that recovery has found.
   Task<Result<void>> secure_end(StopKind last_stop, RecoveryResult recovered);
@@ -287,6 +310,9 @@ class MessageStore {
   std::unique_ptr<FlushService> flush_;
   std::unique_ptr<CommitRealTimeService> commit_;  // Null without the transient pool.
   std::unique_ptr<FileLock> lock_;
+  Lineage lineage_;
+  std::optional<PhysicalOffset> truncation_;
+  Event truncation_requested_;
   Phase phase_ = Phase::closed;
   bool puts_closed_ = false;  // True from become_replica to become_master.
   bool backs_off_ = false;    // Only a seeded bug sets this one, or the next.

@@ -101,7 +101,7 @@ bool RetentionService::is_hour_to_delete() const {
 Task<Result<int>> RetentionService::delete_log_files(bool whatever_age) {
   int deleted = 0;
   while (log_.files().files().size() > 1) {
-    if (!whatever_age) {
+    if (!whatever_age && !configuration_.bugs.has(SeededBug::retention_ignores_age)) {
       const bool expired = co_await first_has_expired();
       if (!expired) break;
     }

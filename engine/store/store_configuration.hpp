@@ -40,6 +40,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,7 @@
 #include "engine/store/disk_space.hpp"
 #include "engine/store/index_file.hpp"
 #include "engine/types/behaviour.hpp"
+#include "engine/types/ids.hpp"
 #include "engine/types/seeded_bugs.hpp"
 #include "engine/types/time.hpp"
 #include "engine/wire/message_record.hpp"
@@ -100,6 +102,8 @@ struct StoreConfiguration {
   Duration flush_consume_queue_thorough_interval = Duration::s(60);
   // The log is a copy of another broker's, which comes in pieces that end anywhere.
   bool replica = false;
+  // If set, loading removes the log from this offset on. No key of broker.conf sets it.
+  std::optional<PhysicalOffset> truncate_at;
   // A replica moves readers whose offset is out of range; without it they are told to try again.
   bool offset_check_in_slave = false;                    // offsetCheckInSlave
   bool read_uncommitted = false;                         // readUnCommitted

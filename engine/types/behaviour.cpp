@@ -209,6 +209,23 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "scenarios/storage/mapped-write-error.json",
      "CommitLog, DefaultMappedFile, DefaultPullMessageResultHandler, apache/rocketmq#3511, "
      "apache/rocketmq#9693"},
+    {"ha.compares-lengths",
+     "a slave continues at the end of its own log, whatever the master has before that offset. If "
+     "the master has lost its tail and written other messages there, the two logs differ for good",
+     "the brokers keep a list of epochs. A slave removes the records that its master lacks, starts "
+     "again if the master has deleted what it needs, and refuses a master with a different log",
+     "scenarios/found/diverged-slave.json", "DefaultHAClient, DefaultHAConnection"},
+    {"route.last-master-wins",
+     "a promotion does not change a broker's stateVersion, so an old master that returns takes the "
+     "route back with every registration",
+     "a promotion or a takeover raises the stateVersion, and a name server refuses masters with a "
+     "lower one until it restarts",
+     "scenarios/found/deposed-master.json", "RouteInfoManager"},
+    {"offsets.master-ignores-slaves",
+     "a master that returns serves its own consumer offsets, although consumers have committed "
+     "higher ones to its slaves meanwhile",
+     "a starting master first takes the higher offsets of the slaves that it can reach",
+     "scenarios/found/returning-master-offsets.json", "SlaveSynchronize, BrokerPreOnlineService"},
 }};
 
 }  // namespace

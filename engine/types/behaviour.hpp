@@ -45,6 +45,9 @@ enum class BehaviourSwitch : std::uint16_t {
   ha_empty_slave_skips_files,
   jvm_safepoint_coupling,
   jvm_crashes_on_mapped_error,
+  ha_compares_lengths,
+  route_last_master_wins,
+  offsets_master_ignores_slaves,
   count_,
 };
 
@@ -98,7 +101,14 @@ class Behaviour {
 
   // With legacy timing, the engine waits, retries and saves exactly as in Drydock 0.1, even where
   // RocketMQ differs. It exists so that a stored drydock-repro-2 file replays as it was recorded.
-  void use_legacy_timing() { legacy_timing_ = true; }
+  // For the same reason, this resets the switches from ha.compares-lengths on to faithful.
+  void use_legacy_timing() {
+    legacy_timing_ = true;
+    for (auto i = static_cast<std::size_t>(BehaviourSwitch::ha_compares_lengths);
+         i < hardened_.size(); ++i) {
+      hardened_.reset(i);
+    }
+  }
   bool legacy_timing() const { return legacy_timing_; }
 
  private:

@@ -48,6 +48,8 @@ enum class SeededBug : std::uint16_t {
   lazy_flush_syncs_nothing,
   rebalance_drops_remainder,
   rebalance_ignores_offset,
+  slave_trusts_lengths,
+  retention_ignores_age,
   // The negative controls of fencing.
   no_fence,
   lease_alone,

@@ -1,6 +1,7 @@
 // Bytes of the HA port, as they arrive in pieces: frames at a slave, reports at a master. What the
 // readers give, encoded again, is what had arrived.
 #include "engine/replication/classic/ha_frames.hpp"
+#include "engine/store/lineage.hpp"
 #include "engine/types/ensure.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
@@ -48,7 +49,9 @@ std::vector<std::string> seeds() {
   const std::string beat = text_of(encode_ha_header(PhysicalOffset(4096), 0).span());
   const std::string frame = text_of(encode_ha_header(PhysicalOffset(4096), 5).span()) + "bytes";
   const std::string report = text_of(encode_ha_report(PhysicalOffset(4101)).span());
-  return {"\x05" + beat + frame + beat, "\x10" + frame + frame, "\x03" + report + report};
+  return {
+      "\x05" + beat + frame + beat, "\x10" + frame + frame, "\x03" + report + report,
+      "\x01" + text_of(encode_lineage({{7, PhysicalOffset()}, {9, PhysicalOffset(50)}}).span())};
 }
 
 }  // namespace drydock::fuzz
@@ -60,5 +63,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::size_t cut = data[0] % size;  // At most all of the rest.
   fuzz::read_frames(bytes, cut);
   fuzz::read_reports(bytes, cut);
+  if (const std::optional<Lineage> lineage = decode_lineage(bytes)) {
+    ENSURE(fuzz::text_of(encode_lineage(*lineage).span()) == fuzz::text_of(bytes));
+  }
   return 0;
 }

@@ -156,6 +156,19 @@ bool ConsumerOffsets::follow(std::string_view text) {
   return true;
 }
 
+void ConsumerOffsets::raise_to(std::string_view text) {
+  const std::optional<Told> told = parse(text);
+  if (!told) return;
+  for (const auto& [key, queues] : told->table.offsets) {
+    for (const auto& [id, offset] : queues) {
+      const auto own = table_.offsets.find(key);
+      const bool known = own != table_.offsets.end() && own->second.contains(id);
+      if (known && own->second.at(id) >= offset) continue;
+      if (insert(table_, key, id, offset)) ++changes_;
+    }
+  }
+}
+
 std::string ConsumerOffsets::write() const {
   std::map<std::string_view, std::set<std::string_view>> topics_of_groups;
   JsonWriter writer;

@@ -54,6 +54,9 @@ class ConsumerOffsets : public ConfigContent {
   // changed, if they are no table of offsets or too many.
   bool follow(std::string_view text);
 
+  // Takes every offset of another broker's table that is higher. Other text changes nothing.
+  void raise_to(std::string_view text);
+
   bool read(std::string_view text) override;
   std::string write() const override;
   std::uint64_t changes() const override { return changes_; }

@@ -65,6 +65,8 @@ Task<Result<void>> ClassicReplication::change_role(BrokerRole role, Epoch /*epoc
 Task<Result<void>> ClassicReplication::promote() {
   Result<void> whole = co_await store_.drop_partial_record();
   if (!whole) co_return whole;
+  Result<void> begun = co_await store_.begin_epoch(store_.log_end());
+  if (!begun) co_return begun;
   Result<void> listening = start_master();
   if (listening) store_.become_master();
   co_return listening;

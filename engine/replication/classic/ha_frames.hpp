@@ -2,6 +2,9 @@
 //
 //   slave → master   report := offset:i64            how far the slave's log goes
 //   master → slave   frame  := offset:i64 size:i32 body     size 0: a heartbeat
+//
+// If ha.compares-lengths is hardened, a slave first sends the report kHaLineageRequest. The master
+// answers with a frame whose offset is the start of its log and whose body is its lineage.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +17,7 @@ namespace drydock {
 
 inline constexpr std::size_t kHaReportBytes = 8;
 inline constexpr std::size_t kHaHeaderBytes = 12;
+inline constexpr PhysicalOffset kHaLineageRequest{-2};
 // RocketMQ's slave reads into a buffer of 4 MiB: a larger frame never becomes complete there.
 inline constexpr std::int32_t kHaBodyBytesMax = 4 * 1024 * 1024 - 12;
 

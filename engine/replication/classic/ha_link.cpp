@@ -35,6 +35,13 @@ Task<void> HaMaster::Link::read_reports() {
     if (!bytes) co_return;
     const std::optional<PhysicalOffset> report = reader.feed(*bytes);
     if (!report) continue;
+    if (*report == kHaLineageRequest && store_.keeps_lineage() && !acknowledged_) {
+      next_ = store_.commit_log().has_files() ? store_.commit_log().min_offset() : PhysicalOffset();
+      ByteChain lineage(encode_lineage(store_.lineage()));
+      const bool sent = co_await send(std::move(lineage));
+      if (!sent) co_return;
+      continue;
+    }
     strayed_ = refuses(*report);
     if (strayed_) co_return;
     // From 4.9.3 to 4.9.8, a report beyond the end closes the connection, unless it is the first.

@@ -1,5 +1,7 @@
 #include "engine/replication/classic/ha_slave.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "engine/runtime/poll_grid.hpp"
@@ -52,6 +54,12 @@ Task<bool> HaSlave::follow() {
   frames_ = HaFrameReader();
   reported_ = store_.log_end();
   last_read_ = context_.clock.now();
+  awaits_lineage_ = store_.keeps_lineage();
+  if (awaits_lineage_) {
+    last_write_ = context_.clock.now();
+    Result<void> asked = co_await stream_->write(encode_ha_report(kHaLineageRequest));
+    if (!asked) co_return false;
+  }
   for (;;) {
     const MonotonicTime now = context_.clock.now();
     if (now - last_write_ > configuration_.heartbeat_interval) {
@@ -97,7 +105,41 @@ Task<bool> HaSlave::take_frames() {
   }
 }
 
+Task<bool> HaSlave::check_lineage(HaFrame frame) {
+  std::optional<Lineage> lineage = decode_lineage(frame.body.span());
+  const PhysicalOffset end = store_.log_end();
+  std::optional<PhysicalOffset> common;
+  if (lineage) common = common_end(*lineage, store_.lineage(), end);
+  if (!lineage || !common) {
+    context_.observer.log(LogLevel::error,
+                          "the master has a different log, so this slave does not follow it; "
+                          "promote this slave, or clear its store");
+    co_return false;
+  }
+  if (store_.configuration().bugs.has(SeededBug::slave_trusts_lengths)) common = end;
+  // The master has deleted what would follow, so this log has to start again where the master's
+  // does.
+  if (*common < frame.offset) common = PhysicalOffset();
+  if (*common < end) {
+    context_.observer.log(
+        LogLevel::warning,
+        fmt::format("the master's log does not continue this one; truncating it from {} to {}",
+                    end.value(), common->value()));
+    store_.request_truncation(*common);
+    co_return false;
+  }
+  Result<void> adopted = co_await store_.adopt_lineage(worker_, std::move(*lineage));
+  if (!adopted) co_return false;
+  awaits_lineage_ = false;
+  const bool sent = co_await report();
+  co_return sent;
+}
+
 Task<bool> HaSlave::take(HaFrame frame) {
+  if (awaits_lineage_) {
+    const bool follows = co_await check_lineage(std::move(frame));
+    co_return follows;
+  }
   const PhysicalOffset end = store_.log_end();
   if (end.value() != 0 && end != frame.offset) {
     context_.observer.log(LogLevel::error, "the master's offset " +
@@ -146,6 +188,10 @@ Task<PhysicalOffset> HaSlave::safe_end() {
 }
 
 Task<bool> HaSlave::report() {
+  if (awaits_lineage_) {
+    last_write_ = context_.clock.now();
+    co_return true;
+  }
   const PhysicalOffset safe = co_await safe_end();
   reported_ = safe;
   last_write_ = context_.clock.now();

@@ -24,6 +24,9 @@ class HaSlave {
   // Runs one connection, from connect to its end. Returns true if this slave closed it because
   // the master was silent.
   Task<bool> follow();
+  // Compares this log with the master's lineage, which is the body of its first frame. Returns true
+  // if the slave can follow, and has reported its offset.
+  Task<bool> check_lineage(HaFrame frame);
   Task<bool> take(HaFrame frame);
   Task<bool> take_frames();
   Task<bool> report();
@@ -40,9 +43,10 @@ class HaSlave {
   std::unique_ptr<Stream> stream_;
   HaFrameReader frames_;
   PhysicalOffset reported_;
-  PhysicalOffset flushed_to_;  // Hardened: by flushes none of which has failed.
-  bool flush_failed_ = false;  // A flush that succeeds after that proves nothing.
-  MonotonicTime last_write_;   // Not touched by a connect: RocketMQ's quirk.
+  PhysicalOffset flushed_to_;    // Hardened: by flushes none of which has failed.
+  bool awaits_lineage_ = false;  // The slave reports nothing until it has checked the lineage.
+  bool flush_failed_ = false;    // A flush that succeeds after that proves nothing.
+  MonotonicTime last_write_;     // Not touched by a connect: RocketMQ's quirk.
   MonotonicTime last_read_;
 };
 

@@ -327,8 +327,8 @@ class Expansion {
         return reports::applies_to(expectation, cell.id);
       });
       if (!used) {
-        throw InputError(drill_.source.at("/expectations/" + std::to_string(i)) + ": no cell has " +
-                         reports::text_of(expectation.cells));
+        throw InputError(drill_.source.at("/expectations/" + std::to_string(expectation.item)) +
+                         ": no cell has " + reports::text_of(expectation.cells));
       }
       refuse_outage_without_fault(i, cells);
     }
@@ -341,8 +341,8 @@ class Expansion {
     for (const Cell& cell : cells) {
       if (!cell.faults.empty() || !reports::applies_to(expectation, cell.id)) continue;
       const bool alone = cell.id.empty();
-      throw InputError(drill_.source.at("/expectations/" + std::to_string(i)) + ": there is no " +
-                       std::string(reports::name_of(expectation.metric)) +
+      throw InputError(drill_.source.at("/expectations/" + std::to_string(expectation.item)) +
+                       ": there is no " + std::string(reports::name_of(expectation.metric)) +
                        " without a fault, and " +
                        (alone ? "the drill has none: give it some in /faults"
                               : "the cell " + reports::text_of(cell.id) +
@@ -426,11 +426,11 @@ std::string set_options(const Drill& drill, const Settings& settings) {
 
 Behaviour behaviour_in(const Drill& drill) {
   Behaviour behaviour = *Behaviour::preset(drill.behaviour.preset);
+  if (drill.timing.legacy) behaviour.use_legacy_timing();
   for (const auto& [name, value] : drill.behaviour.set) {
     behaviour.set(*behaviour_switch_named(name),
                   value == "hardened" ? BehaviourValue::hardened : BehaviourValue::faithful);
   }
-  if (drill.timing.legacy) behaviour.use_legacy_timing();
   return behaviour;
 }
 
