@@ -21,6 +21,11 @@ bool promotes(const Fault& fault) { return fault.kind == FaultKind::operator_pro
 
 bool destroys(const Fault& fault) { return fault.kind == FaultKind::host_destroy; }
 
+bool stops_waiting(const Fault& fault) {
+  const auto role = fault.parameters.settings.find("brokerRole");
+  return role != fault.parameters.settings.end() && role->second == "ASYNC_MASTER";
+}
+
 class Survey {
  public:
   Survey(const Plan& plan, const Arena& arena) : plan_(plan), arena_(arena) {}
@@ -32,9 +37,13 @@ class Survey {
       }
     }
     const auto is_left = [this](const Member& broker) { return !suffers(broker, destroys); };
+    const auto is_alone = [this](const Member& broker) {
+      return suffers(broker, promotes) && suffers(broker, stops_waiting);
+    };
     for (const Member& master : arena_.members) {
       if (master.role != "master") continue;
       if (count_in_group(master, is_left) >= arena_.copies_in(master.group)) continue;
+      if (count_in_group(master, is_alone) > 0) continue;
       suspend({progress}, "sends wait for more copies than brokers are left");
     }
     return std::move(suspended_);
@@ -73,25 +82,13 @@ class Survey {
     });
   }
 
-  std::int64_t group_size(const Member& broker) const {
-    return count_in_group(broker, [](const Member&) { return true; });
-  }
-
   void weigh(const Fault& fault, const Member& member) {
     if (destroys(fault)) return weigh_loss_of(member);
     if (!member.is_broker()) return;
     switch (fault.kind) {
-      case FaultKind::process_kill:
-        if (arena_.transient_pool) weigh_lost_memory(member, "its transient pool");
-        return;
-      case FaultKind::host_power_loss:
-      case FaultKind::fs_read_only:  // It ends with a reset.
-      case FaultKind::host_panic: return weigh_lost_memory(member, "its page cache");
       case FaultKind::disk_error: return weigh_errors(fault, member);
       case FaultKind::disk_slow: return weigh_slowness(member);
       case FaultKind::disk_wipe: return weigh_wipe(member);
-      case FaultKind::operator_free_disk:
-      case FaultKind::disk_fill: return weigh_deletion(member);
       case FaultKind::clock_step:
         return suspend({resumption}, "a checkpoint holds timestamps from a clock that jumps");
       case FaultKind::disk_flush_lie:
@@ -103,14 +100,6 @@ class Survey {
       case FaultKind::operator_demote: return weigh_new_role(fault, member);
       default: return;  // A kind that is not listed suspends no guarantee.
     }
-  }
-
-  // A classic master takes nothing back from its slave, and cannot cut that one's log.
-  void weigh_lost_memory(const Member& broker, const std::string& what) {
-    if (broker.role != "master" || arena_.sync_flush) return;
-    suspend({durability, delivery}, "sends do not wait for a flush, and the master loses " + what);
-    strand_slaves(broker, "a slave may have more than its master has kept");
-    if (suffers(broker, destroys)) suspend_all("the slave's log may mix two histories");
   }
 
   void weigh_errors(const Fault& errors, const Member& broker) {
@@ -134,16 +123,6 @@ class Survey {
     suspend_all("a disk may be so slow that its commands time out");
   }
 
-  void weigh_deletion(const Member& broker) {
-    if (broker.role == "master")
-      strand_slaves(broker, "the master deletes what its slave may not have yet");
-  }
-
-  void strand_slaves(const Member& master, const std::string& reason) {
-    if (group_size(master) > 1) suspend({replication}, reason);
-    if (arena_.copies_in(master.group) > 1) suspend({progress}, reason);
-  }
-
   void weigh_wipe(const Member& broker) {
     if (broker.role == "slave" && !suffers(broker, promotes)) {
       return suspend({resumption}, "a wiped slave has no consumer offsets");
@@ -161,13 +140,6 @@ class Survey {
     // scenarios/found/promoted-without-topic.json
     if (!arena_.slaves_know_topics)
       suspend({progress}, "a slave is promoted before it knows the topics");
-    suspend({delivery}, "a master gives consumers what no slave has yet");
-    const std::int64_t brokers = group_size(member);
-    const int copies = arena_.copies_in(member.group);
-    if (brokers > 2)
-      strand_slaves(member, "another slave may have more than the one that is promoted");
-    if (copies > 1 && copies >= brokers) return;
-    suspend({durability}, "the master is permanently lost, and sends did not wait for every slave");
   }
 
   void weigh_new_role(const Fault& change, const Member& broker) {

@@ -1,8 +1,9 @@
-// What a mode tolerates. A plan that goes beyond it does not find a bug when messages are lost; it
-// suspends a guarantee, and the run is checked for the others.
+// The faults that are beyond what a mode tolerates. A plan with one of them suspends a guarantee,
+// and the run is checked for the others. docs/exploration.md gives the reason for each.
 //
-// The atlas speaks of what the configuration promises, whatever the preset: where RocketMQ 5.3.3
-// breaks such a promise, an exploration reports it. It errs on the side of suspending.
+// Asynchronous flushes and copies suspend nothing: reports/loss/windows.hpp excuses single messages
+// instead. The atlas speaks of what the configuration promises, whatever the preset: where RocketMQ
+// breaks such a promise, an exploration reports it.
 #pragma once
 
 #include <map>

@@ -105,9 +105,6 @@ Suspensions suspended_with_fencing(const Plan& plan, const Arena& arena) {
     if (fault.kind == clock_step)
       suspend({resumption}, "a checkpoint holds timestamps from a clock that jumps");
     if (entry_of(fault.kind).subject == Subject::links) continue;
-    if (!arena.sync_flush)
-      suspend({durability, delivery},
-              "sends do not wait for a flush, and a takeover loses the page cache");
     if (!arena.clients_ask_for_routes)
       suspend({progress}, "a client knows only one host of its broker");
   }

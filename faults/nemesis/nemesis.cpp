@@ -54,12 +54,9 @@ bool extend(Plan& plan, const std::vector<Fault>& episode, const Arena& arena, L
   return !episode.empty();
 }
 
-Suspensions allowed_in(const Arena& arena, std::uint64_t seed) {
+Suspensions allowed_in(const Arena& arena) {
   Suspensions allowed = suspended_by({}, arena);
-  allowed.insert({{Guarantee::replication, ""}, {Guarantee::resumption, ""}});
-  if (!arena.sync_flush && (!arena.volumes.empty() || is_on("flush-window", seed))) {
-    allowed.insert({{Guarantee::durability, ""}, {Guarantee::delivery, ""}});
-  }
+  allowed.emplace(Guarantee::resumption, "");
   return allowed;
 }
 
@@ -78,10 +75,20 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
       drawing.meanwhile();
     }
     drawing.add(FaultKind::host_destroy, drawing.master_of(*slave).name);
-    drawing.add(FaultKind::operator_promote, slave->name).when = last;
-    allowed.insert(
-        {{Guarantee::delivery, ""}, {Guarantee::progress, ""}, {Guarantee::replication, ""}});
-    if (arena.copies_in(slave->group) == 1) allowed.emplace(Guarantee::durability, "");
+    drawing.add(FaultKind::operator_promote, slave->name).when =
+        AtTime{last.since_armed - Duration::ms(1)};
+    const auto is_left = [slave](const Member& member) {
+      return member.role == "slave" && member.group == slave->group;
+    };
+    // If too few brokers are left for all copies, the operator lets the new master write alone.
+    if (std::ranges::count_if(arena.members, is_left) < arena.copies_in(slave->group)) {
+      Fault& change = drawing.add(FaultKind::operator_reconfigure, slave->name);
+      change.when = last;
+      change.parameters.settings = {{"brokerRole", "ASYNC_MASTER"}, {"inSyncReplicas", "1"}};
+    }
+    if (!arena.clients_ask_for_routes || !arena.slaves_know_topics) {
+      allowed.emplace(Guarantee::progress, "");
+    }
   }
   extend(plan, drawing.take(), arena, limits, allowed);
 }
@@ -91,7 +98,7 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
 DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
                       std::span<const std::int64_t> weights) {
   const std::vector<std::int64_t> sums = swarm(arena, seed, weights);
-  const Suspensions allowed = allowed_in(arena, seed);
+  const Suspensions allowed = allowed_in(arena);
   RandomStream random(seed, "nemesis/episodes");
   const std::int64_t episodes = sums.back() == 0 ? 0 : random.between(1, kEpisodesMax);
   DrawnPlan drawn;

@@ -40,9 +40,8 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
   std::int64_t& furthest = furthest_[{delivery.consumer, queue}];
   furthest = std::max(furthest, delivery.queue_offset);
   if (key == kNoKey) return;  // Phantoms are counted where the log is judged.
-  if (delivery.queue_offset < furthest && !got_from(delivery.consumer, queue, key)) {
-    ++counts_.out_of_order;
-  }
+  const bool out_of_order =
+      delivery.queue_offset < furthest && !got_from(delivery.consumer, queue, key);
   const auto its_own = [&](const Sighting& seen) { return seen.consumer == delivery.consumer; };
   ++(find(key, its_own) == kNone ? counts_.delivered : counts_.again);
 
@@ -56,6 +55,8 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
   if (key >= latest_.size()) latest_.resize(key + 1, kNone);
   sightings_.push_back({.consumer = delivery.consumer,
                         .queue = queue,
+                        .out_of_order = out_of_order,
+                        .queue_offset = delivery.queue_offset,
                         .physical_offset = delivery.physical_offset,
                         .at_ns = delivery.at_ns,
                         .earlier = latest_[key]});
@@ -66,9 +67,55 @@ void DeliveryChecker::take(const Start& start) {
   starts_.try_emplace({start.consumer, start.queue}, start);
 }
 
+DeliveryChecker::Excuses DeliveryChecker::excuses_of(const History& history,
+                                                     const MayBeLost& may_be_lost) const {
+  Excuses excuses{.sightings = std::vector<bool>(sightings_.size())};
+  for (std::uint64_t key = 1; may_be_lost && key < latest_.size(); ++key) {
+    for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
+      const Sighting& seen = sightings_[i];
+      const DeliveryRecord delivery{.physical_offset = seen.physical_offset,
+                                    .at_ns = seen.at_ns,
+                                    .broker_group = seen.queue.broker_group};
+      if (!may_be_lost(*history.find(key), delivery)) continue;
+      excuses.sightings[i] = true;
+      std::int64_t& highest = excuses.reused_to[{seen.consumer, seen.queue}];
+      highest = std::max(highest, seen.queue_offset);
+    }
+  }
+  return excuses;
+}
+
+std::int64_t DeliveryChecker::count_expired_unread(const History& history,
+                                                   const FinalStore& store) const {
+  const auto has_deleted = [](const MasterLife& life) { return !life.expired.empty(); };
+  if (std::ranges::none_of(store.master_lives, has_deleted)) return 0;
+  const auto missed = [&](const SendRecord& send, std::uint32_t consumer) {
+    const AttemptRecord& acked = *History::acked_attempt(send);
+    const QueueKey queue{history.group_of(acked), acked.queue_id};
+    const auto start = starts_.find({consumer, queue});
+    const auto its_own = [consumer](const Sighting& seen) { return seen.consumer == consumer; };
+    return history.first_member(consumer) == consumer &&
+           history.consumers[consumer].reads(history.producers.at(send.producer).topic, queue) &&
+           (start == starts_.end() || send.invoked_ns > start->second.backlog_until_ns) &&
+           find(send.key, its_own) == kNone;
+  };
+  return std::ranges::count_if(history.sends, [&](const SendRecord& send) {
+    if (History::acked_attempt(send) == nullptr || !has_expired(send, store)) return false;
+    for (std::uint32_t consumer = 0; consumer < history.consumers.size(); ++consumer) {
+      if (missed(send, consumer)) return true;
+    }
+    return false;
+  });
+}
+
 DeliveryReport DeliveryChecker::report(const History& history, const FinalStore& store,
-                                       Moments moments) const {
+                                       Moments moments, const MayBeLost& may_be_lost) const {
   DeliveryReport report = counts_;
+  const Excuses excuses = excuses_of(history, may_be_lost);
+  report.out_of_order = std::ranges::count_if(sightings_, [&excuses](const Sighting& seen) {
+    return seen.out_of_order && !excuses.cover({seen.consumer, seen.queue}, seen.queue_offset);
+  });
+  report.expired_unread = count_expired_unread(history, store);
   report.rewind_ns = rewind_ns(history, moments.calm_until_ns);
   std::vector<bool> kept(latest_.size());
   LogEnds ends;
@@ -77,10 +124,11 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
     if (!store.logs.empty()) ends[copy.group] = copy.physical_offset + copy.record_bytes;
     if (!copy.in_queue || !copy.key_known) continue;
     if (copy.key < kept.size()) kept[copy.key] = true;
-    count_undelivered(copy, history, store, report);
+    count_undelivered(copy, history, store, excuses, report);
   }
   for (std::uint64_t key = 1; key < kept.size(); ++key) {
-    if (!kept[key]) report.gone += count_gone(key, history, store, moments.judged_ns, ends);
+    if (!kept[key])
+      report.gone += count_gone(key, history, store, moments.judged_ns, ends, excuses);
   }
   return report;
 }
@@ -99,7 +147,7 @@ std::int64_t DeliveryChecker::rewind_ns(const History& history, std::int64_t cal
 
 std::int64_t DeliveryChecker::count_gone(std::uint64_t key, const History& history,
                                          const FinalStore& store, std::int64_t judged_ns,
-                                         const LogEnds& ends) const {
+                                         const LogEnds& ends, const Excuses& excuses) const {
   const SendRecord* const send = history.find(key);
   if (send != nullptr && has_expired(*send, store)) return 0;
   std::set<std::uint32_t> consumers;
@@ -117,7 +165,7 @@ std::int64_t DeliveryChecker::count_gone(std::uint64_t key, const History& histo
     const auto end = ends.find(seen.queue.broker_group);
     const bool late =
         seen.at_ns >= judged_ns && (end == ends.end() || seen.physical_offset >= end->second);
-    if (!late) consumers.insert(seen.consumer);
+    if (!late && !excuses.sightings[i]) consumers.insert(seen.consumer);
   }
   return std::ssize(consumers);
 }
@@ -133,7 +181,8 @@ bool DeliveryChecker::is_backlog(const StoredCopy& copy, ConsumerQueue where,
 
 // What lies before the furthest offset to which a consumer has come is skipped: it was put past it.
 void DeliveryChecker::count_undelivered(const StoredCopy& copy, const History& history,
-                                        const FinalStore& store, DeliveryReport& report) const {
+                                        const FinalStore& store, const Excuses& excuses,
+                                        DeliveryReport& report) const {
   const StoredQueue& stored = store.queues.at(static_cast<std::size_t>(copy.queue));
   const QueueKey queue{copy.group, stored.queue_id};
   for (std::uint32_t consumer = 0; consumer < history.consumers.size(); ++consumer) {
@@ -142,6 +191,7 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy, const History& h
     if (got_from(consumer, queue, copy.key) || is_backlog(copy, {consumer, queue}, history))
       continue;
     ++report.undelivered;
+    if (excuses.cover({consumer, queue}, copy.queue_offset)) continue;
     const auto furthest = furthest_.find({consumer, queue});
     if (furthest != furthest_.end() && copy.queue_offset <= furthest->second) ++report.skipped;
   }

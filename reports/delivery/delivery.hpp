@@ -13,6 +13,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <limits>
 #include <map>
 
@@ -22,7 +23,7 @@
 
 namespace drydock::reports {
 
-// Deliveries stream by. It keeps 56 bytes for each record that a consumer has seen, however often.
+// Deliveries stream by. It keeps 64 bytes for each record that a consumer has seen, however often.
 class DeliveryChecker {
  public:
   struct Moments {
@@ -45,14 +46,21 @@ class DeliveryChecker {
   // Excuses the backlog before the start. Only the group's first start in a queue counts: a later
   // one must resume where the group was.
   void take(const Start& start);
-  // Without `effects`. `store.read` must hold.
-  DeliveryReport report(const History& history, const FinalStore& store, Moments moments) const;
+  // Returns true if the configuration permits the loss of a record that was delivered.
+  using MayBeLost = std::function<bool(const SendRecord&, const DeliveryRecord&)>;
+  // Without `effects`. `store.read` must hold. A record that may be lost is not counted as gone.
+  // Its queue offset and the lower ones are given to other messages, which the consumer has already
+  // passed, so those are not counted as skipped or out of order.
+  DeliveryReport report(const History& history, const FinalStore& store, Moments moments,
+                        const MayBeLost& may_be_lost = {}) const;
 
  private:
   // The first time that a consumer was given a record.
   struct Sighting {
     std::uint32_t consumer = 0;
     QueueKey queue;
+    bool out_of_order = false;
+    std::int64_t queue_offset = 0;
     std::int64_t physical_offset = 0;
     std::int64_t at_ns = 0;
     std::int64_t again_ns = -1;   // The last time that the record was delivered again, or -1.
@@ -63,6 +71,18 @@ class DeliveryChecker {
   using LogEnds = std::map<std::int32_t, std::int64_t>;  // By broker group.
   using ConsumerQueue = std::pair<std::uint32_t, QueueKey>;
 
+  struct Excuses {
+    std::vector<bool> sightings;                      // Those of records that may be lost.
+    std::map<ConsumerQueue, std::int64_t> reused_to;  // The highest queue offset among them.
+
+    bool cover(ConsumerQueue where, std::int64_t queue_offset) const {
+      const auto found = reused_to.find(where);
+      return found != reused_to.end() && queue_offset <= found->second;
+    }
+  };
+
+  Excuses excuses_of(const History& history, const MayBeLost& may_be_lost) const;
+  std::int64_t count_expired_unread(const History& history, const FinalStore& store) const;
   // The index of the latest sighting of a key for which `wanted` holds, or kNone.
   template <class Wanted>
   std::size_t find(std::uint64_t key, Wanted wanted) const;
@@ -71,9 +91,10 @@ class DeliveryChecker {
   std::int64_t rewind_ns(const History& history, std::int64_t calm_until_ns) const;
   // To how many consumers a message is gone that the final queues lack.
   std::int64_t count_gone(std::uint64_t key, const History& history, const FinalStore& store,
-                          std::int64_t judged_ns, const LogEnds& ends) const;
+                          std::int64_t judged_ns, const LogEnds& ends,
+                          const Excuses& excuses) const;
   void count_undelivered(const StoredCopy& copy, const History& history, const FinalStore& store,
-                         DeliveryReport& report) const;
+                         const Excuses& excuses, DeliveryReport& report) const;
 
   DeliveryReport counts_;
   std::deque<Sighting> sightings_;

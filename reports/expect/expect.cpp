@@ -25,6 +25,7 @@ int severity(Verdict verdict) {
 class Findings {
  public:
   void add(Verdict verdict, std::string_view checker, std::string note) {
+    if (severity(verdict) >= severity(Verdict::slo)) failures_.push_back(note);
     if (severity(verdict) <= severity(verdict_)) return;
     verdict_ = verdict;
     signature_ = std::string(name_of(verdict)) + "/" + std::string(checker);
@@ -33,11 +34,13 @@ class Findings {
   Verdict verdict() const { return verdict_; }
   const std::string& note() const { return note_; }
   const std::string& signature() const { return signature_; }
+  const std::vector<std::string>& failures() const { return failures_; }
 
  private:
   Verdict verdict_ = Verdict::pass;
   std::string note_;
   std::string signature_;
+  std::vector<std::string> failures_;
 };
 
 // Whether the expectation can hold although the count is not 0.
@@ -80,6 +83,10 @@ bool expects_no_end(const Expectation& expectation) {
 // Whether the expectation is about acknowledged sends, and zero satisfies it.
 bool expects_no_ack(const Expectation& expectation) {
   return expectation.metric == Metric::send_acked && holds_for(expectation, 0);
+}
+
+bool expects_failed_start(const Expectation& expectation) {
+  return expectation.metric == Metric::failed_starts && !holds_for(expectation, 0);
 }
 
 bool every_send_failed(const LossReport& loss) {
@@ -199,7 +206,7 @@ void find_broken_properties(const RunResult& run, Findings& findings) {
 void find_broken_expectations(const RunResult& run, const std::vector<Expectation>& expectations,
                               Findings& findings) {
   for (const Expectation& expectation : expectations) {
-    if (is_of_store(expectation.metric) && !run.loss.read) continue;
+    if (expectation.allowance || (is_of_store(expectation.metric) && !run.loss.read)) continue;
     if (missing_probe(expectation, run)) continue;
     if (const std::string_view why = why_unmeasured(expectation, run); !why.empty()) {
       const std::string name(name_of(expectation.metric));
@@ -234,6 +241,7 @@ const FaultFact* fault_without_effect(const RunResult& run) {
 void find_unchecked_expectations(const RunResult& run, const std::vector<Expectation>& expectations,
                                  Findings& findings) {
   for (const Expectation& expectation : expectations) {
+    if (expectation.allowance) continue;
     if (const std::optional<Probe> probe = missing_probe(expectation, run)) {
       findings.add(Verdict::inconclusive, "not-checked",
                    quantity_of(expectation) + ": " + why_not_checked(*probe));
@@ -354,12 +362,13 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Dema
                  takeover.standby + " did not take over " + takeover.disk +
                      (takeover.failure.empty() ? "" : ": ") + takeover.failure);
   }
+  const bool stays_down = std::ranges::any_of(of_its_cell, expects_failed_start);
   const FaultFact* const idle = fault_without_effect(run);
   if (idle != nullptr && demands == Demands::all) {
     findings.add(Verdict::inconclusive, "fault-missed",
                  idle->kind + " on " + idle->target + " had no effect");
   } else {
-    const bool ends = demands != Demands::safety && !run.all_sent &&
+    const bool ends = demands != Demands::safety && !run.all_sent && !stays_down &&
                       !std::ranges::any_of(of_its_cell, expects_no_end);
     if (stall && ends) {
       findings.add(
@@ -371,14 +380,16 @@ void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Dema
     }
     find_broken_expectations(run, of_its_cell, findings);
   }
-  if (every_send_failed(run.loss) && !std::ranges::any_of(of_its_cell, expects_no_ack)) {
+  if (every_send_failed(run.loss) && !stays_down &&
+      !std::ranges::any_of(of_its_cell, expects_no_ack)) {
     findings.add(Verdict::liveness, "no-ack", "no send succeeded");
   }
-  if (!run.loss.read)
+  if (!run.loss.read && !stays_down)
     findings.add(Verdict::inconclusive, "store-unread", "the store could not be read back");
   find_unchecked_expectations(run, of_its_cell, findings);
   run.verdict = findings.verdict();
   run.signature = findings.signature();
+  run.findings = findings.failures();
   if (!findings.note().empty()) {
     run.note = run.note.empty() ? findings.note() : findings.note() + " (" + run.note + ")";
   }
@@ -406,6 +417,7 @@ void judge_cell(CellResult& cell, const std::vector<Expectation>& of_the_cell) {
   for (const RunResult& run : cell.runs) consider(run.verdict);
   cell.expectations.clear();
   for (const Expectation& expectation : of_the_cell) {
+    if (expectation.allowance) continue;
     cell.expectations.push_back(answer(expectation, cell.runs));
     const ExpectationResult& result = cell.expectations.back();
     if (result.holds) continue;

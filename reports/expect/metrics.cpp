@@ -152,12 +152,84 @@ MetricValue outage_of_group(const RunResult& run, const Expectation& expectation
   return longest_ns;
 }
 
+MetricValue sends_with_status(const RunResult& run, const Expectation& expectation) {
+  const auto found = run.statuses.find(expectation.stage);
+  return found == run.statuses.end() ? 0 : found->second;
+}
+
+MetricValue count_failed_sends(const RunResult& run, const Expectation&) {
+  return run.health.sends_failed();
+}
+
+MetricValue peak_disk_use(const RunResult& run, const Expectation& expectation) {
+  const auto found = run.health.disk_used_percent.find(expectation.process);
+  return found == run.health.disk_used_percent.end() ? 0 : found->second;
+}
+
+MetricValue count_deaths(const RunResult& run, const Expectation&) {
+  return run.health.count(TroubleKind::process_death) + std::ssize(run.oom_kills);
+}
+
+MetricValue count_failed_starts(const RunResult& run, const Expectation&) {
+  return run.health.count(TroubleKind::failed_start);
+}
+
+constexpr MetricDef kCluster[] = {
+    {.metric = Metric::disk_used,
+     .name = "disk.used",
+     .description = "The highest use of the broker's file system, as `df` shows it.",
+     .value = peak_disk_use,
+     .unit = Unit::percent,
+     .owner = Owner::broker,
+     .probe = Probe::disk_counters,
+     .if_false = Verdict::slo},
+    {.metric = Metric::process_deaths,
+     .name = "process_deaths",
+     .description = "Crashes of a broker's JVM, and processes that the OOM killer ended. A fault "
+                    "that kills a process does not count.",
+     .value = count_deaths,
+     .probe = Probe::engine_events},
+    {.metric = Metric::failed_starts,
+     .name = "failed_starts",
+     .description = "Times that a broker exited with an error before it served. If a drill expects "
+                    "some, writes need not resume and the store need not be readable.",
+     .value = count_failed_starts},
+    {.metric = Metric::route_changes,
+     .name = "route.changes",
+     .description = "Times that a producer's route changed after the first fault.",
+     .value = field<&RunResult::health, &Health::route_changes>,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+    {.metric = Metric::route_removals,
+     .name = "route.removals",
+     .description = "Broker addresses that name servers dropped, summed over the name servers.",
+     .value = field<&RunResult::health, &Health::route_removals>,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+    {.metric = Metric::route_unwritable,
+     .name = "route.unwritable",
+     .description = "The longest time from a producer getting a route without a writable queue "
+                    "until any producer got one with such a queue, or until the load ended.",
+     .value = field<&RunResult::health, &Health::route_unwritable_ns>,
+     .unit = Unit::time,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+};
+
 constexpr MetricDef kMessages[] = {
     {.metric = Metric::acked_loss,
      .name = "acked_loss",
      .description = "Messages that got SEND_OK and are not stored.",
      .value = lost_messages,
      .needs = kStore},
+    {.metric = Metric::excused_loss,
+     .name = "excused_loss",
+     .description = "Lost messages inside a [window](exploration.md#excused-losses) that the "
+                    "configuration leaves open. If a drill allows or names this metric, they are "
+                    "not part of `acked_loss`.",
+     .value = field<&RunResult::loss, &LossReport::excused>,
+     .needs = kStore | kExpectation,
+     .probe = Probe::engine_events},
     {.metric = Metric::flushed_loss,
      .name = "flushed_loss",
      .description = "The part of `acked_loss` that the verified broker had flushed, so no "
@@ -182,7 +254,9 @@ constexpr MetricDef kMessages[] = {
      .needs = kStore},
     {.metric = Metric::expired,
      .name = "expired",
-     .description = "Acknowledged messages whose file was deleted for its age or to free space.",
+     .description =
+         "Acknowledged messages whose file was deleted for its age or to free space. If the "
+         "settings did not permit that deletion, they count as `acked_loss`.",
      .value = field<&RunResult::loss, &LossReport::expired>,
      .needs = kStore,
      .probe = Probe::engine_events},
@@ -264,6 +338,12 @@ constexpr MetricDef kConsumers[] = {
      .description = "The part of `undelivered` that a consumer skipped.",
      .value = field<&RunResult::deliveries, &DeliveryReport::skipped>,
      .needs = kStore},
+    {.metric = Metric::expired_unread,
+     .name = "expired_unread",
+     .description = "The part of `expired` that a consumer group of the topic had not read.",
+     .value = field<&RunResult::deliveries, &DeliveryReport::expired_unread>,
+     .needs = kStore,
+     .probe = Probe::engine_events},
     {.metric = Metric::delivered_gone,
      .name = "delivered_gone",
      .description = "Delivered messages that can no longer be read and have not expired.",
@@ -457,6 +537,17 @@ constexpr MetricDef kSends[] = {
      .description = "Acknowledged sends.",
      .value = sends_or_attempts<&SendsReport::acked, &BrokerCounts::sends_acked>,
      .owner = Owner::sender_or_broker,
+     .if_false = Verdict::slo},
+    {.metric = Metric::send_failed,
+     .name = "send.failed",
+     .description = "Sends of the whole run that ended without SEND_OK.",
+     .value = count_failed_sends,
+     .if_false = Verdict::slo},
+    {.metric = Metric::status,
+     .name = "status.NAME",
+     .description = "Sends of the whole run that ended with one [status](scenarios.md#statuses), "
+                    "such as `status.service-not-available`.",
+     .value = sends_with_status,
      .if_false = Verdict::slo},
     {.metric = Metric::send_busy,
      .name = "send.busy",
@@ -776,6 +867,7 @@ constexpr MetricFamily kFamilies[] = {
     {"Sends", kSends},
     {"Outage", kOutages},
     {"Brokers", kBrokers},
+    {"Processes, disk space and routes", kCluster},
     {"Waits in the kernel", kWaits},
     {"Disks", kDisks},
     {"Broker groups", kBrokerGroups},
@@ -846,6 +938,7 @@ std::vector<std::string_view> stage_names() {
 
 std::string quantity_of(const Expectation& expectation) {
   if (expectation.metric == Metric::stage) return "stage." + expectation.stage;
+  if (expectation.metric == Metric::status) return "status." + expectation.stage;
   std::string name(name_of(expectation.metric));
   if (is_of_waits(expectation.metric)) {
     const std::string_view kPlace = "PLACE";
@@ -891,6 +984,7 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
   if (run.verdict == Verdict::harness) return values;
   for (const MetricDef* const row : kDefinitions) {
     if (row->needs_owner() || row->owner == Owner::waiter || row->metric == Metric::stage) continue;
+    if (row->metric == Metric::status) continue;
     // The run alone does not say whether these two needs were met.
     if (row->has(kExpectation) || row->has(kInventory)) continue;
     if (row->owner == Owner::group && run.groups.empty()) continue;
@@ -913,6 +1007,16 @@ std::vector<RunProperty> broken_properties(const RunResult& run) {
     if (!held && kind_of(property) == PropertyKind::always) broken.push_back(property);
   }
   return broken;
+}
+
+std::span<const Metric> damage_metrics() {
+  static constexpr auto kDamage = std::to_array(
+      {Metric::acked_loss, Metric::group_acked_loss, Metric::excused_loss, Metric::corruption,
+       Metric::order_violations, Metric::delivery_skipped, Metric::effects_missing,
+       Metric::effects_twice, Metric::retry_lost, Metric::delayed_early, Metric::transaction_leaked,
+       Metric::properties_broken, Metric::stale_reads, Metric::foreign_writes, Metric::dual_writers,
+       Metric::unfenced_takeovers, Metric::interrupted_recoveries, Metric::blind_renewals});
+  return kDamage;
 }
 
 bool is_time(Metric metric) {

@@ -94,6 +94,9 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run);
 // Returns the properties that must always hold and that were false in the run.
 std::vector<RunProperty> broken_properties(const RunResult& run);
 
+// Returns the metrics that fail a run if they are not 0, unless the drill allows them.
+std::span<const Metric> damage_metrics();
+
 // Shorthands for columns of the table.
 bool is_time(Metric metric);
 bool is_outage(Metric metric);

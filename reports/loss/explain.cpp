@@ -191,9 +191,7 @@ std::string end_of_last(const RunResult& run, const LostMessage& message) {
     const FaultFact& fault = run.faults.at(static_cast<std::size_t>(message.last_copy_fault));
     return "lost to " + fault.kind + " on " + fault.target + how_taken(message);
   }
-  if (message.histories.empty()) {
-    return "not traced (only the first " + std::to_string(kHistoriesMax) + " of a run are traced)";
-  }
+  if (message.histories.empty()) return "not traced";
   const bool none = std::ranges::all_of(
       message.histories, [](const CopyHistory& copy) { return copy.end == CopyEnd::not_received; });
   return none ? "never in a broker's log" : "truncated by a recovery that did not follow a fault";

@@ -3,6 +3,7 @@ reports_loss_lib = static_library('reports-loss',
   'loss.cpp',
   'provenance.cpp',
   'stopped_files.cpp',
+  'windows.cpp',
   dependencies: reports_record_dep,
   include_directories: root_include)
 reports_loss_dep = declare_dependency(link_with: reports_loss_lib, dependencies: reports_record_dep)

@@ -30,46 +30,74 @@ const char* text_of(CopyEnd end) {
 constexpr std::int64_t kForEver = std::numeric_limits<std::int64_t>::max();
 using Kind = StoreEvent::Kind;
 
-std::int64_t first_append(const StoreTrace& trace, std::int64_t offset, std::int64_t from_ns,
+// A trace whose events can be found by offset and time in logarithmic time.
+class IndexedTrace : public StoreTrace {
+ public:
+  // Keeps the events of one group, without the appends that a master other than `author` wrote.
+  IndexedTrace(const StoreTrace& trace, std::int32_t of_group, std::int32_t author)
+      : StoreTrace{trace.broker, trace.host, {}, trace.damaged, trace.group} {
+    if (group != of_group) return;
+    for (const StoreEvent& event : trace.events) {
+      if (author >= 0 && event.author >= 0 && event.author != author) continue;
+      std::vector<Ascent>& ascents = ascents_[event.kind];
+      if (ascents.empty() || event.to < ascents.back().back().to) ascents.emplace_back();
+      ascents.back().push_back(event);
+    }
+  }
+
+  // Returns the first event of that kind since `from_ns` that covers `offset`, or null.
+  const StoreEvent* first(Kind kind, std::int64_t offset, std::int64_t from_ns) const {
+    const auto of_kind = ascents_.find(kind);
+    if (of_kind == ascents_.end()) return nullptr;
+    for (const Ascent& ascent : of_kind->second) {
+      const auto found = std::ranges::partition_point(ascent, [&](const StoreEvent& event) {
+        return event.time_ns < from_ns || event.to <= offset;
+      });
+      if (found != ascent.end() && (kind != Kind::appended || found->from <= offset))
+        return &*found;
+    }
+    return nullptr;
+  }
+  // Returns the first event of that kind since `from_ns`, or null.
+  const StoreEvent* first(Kind kind, std::int64_t from_ns) const {
+    return first(kind, -1, from_ns);
+  }
+
+ private:
+  using Ascent = std::vector<StoreEvent>;  // Neither the time nor `to` decreases.
+  std::map<Kind, std::vector<Ascent>> ascents_;
+};
+
+std::int64_t first_append(const IndexedTrace& trace, std::int64_t offset, std::int64_t from_ns,
                           std::int64_t before_ns) {
-  for (const StoreEvent& event : trace.events) {
-    if (event.kind != Kind::appended || event.time_ns < from_ns) continue;
-    if (event.time_ns >= before_ns) break;
-    if (event.from <= offset && offset < event.to) return event.time_ns;
-  }
-  return -1;
+  const StoreEvent* const append = trace.first(Kind::appended, offset, from_ns);
+  return append != nullptr && append->time_ns < before_ns ? append->time_ns : -1;
 }
 
-std::int64_t first_flush(const StoreTrace& trace, std::int64_t offset, const CopyHistory& copy) {
+std::int64_t first_flush(const IndexedTrace& trace, std::int64_t offset, const CopyHistory& copy) {
   const std::int64_t before_ns = copy.ended_ns < 0 ? kForEver : copy.ended_ns;
-  for (const StoreEvent& event : trace.events) {
-    if (event.kind != Kind::flushed || event.time_ns < copy.appended_ns) continue;
-    if (event.time_ns > before_ns) break;
-    if (event.to > offset) return event.time_ns;
-  }
-  return -1;
-}
-
-// Whether a copy was in the transient pool alone at that time.
-bool in_pool(const StoreTrace& trace, std::int64_t offset, std::int64_t appended_ns,
-             std::int64_t time_ns) {
-  bool pooled = false;  // Of the life in which it was appended.
-  for (const StoreEvent& event : trace.events) {
-    if (event.time_ns > time_ns) break;
-    if (event.kind == Kind::recovered && event.time_ns <= appended_ns) pooled = false;
-    if (event.kind != Kind::committed) continue;
-    pooled = true;
-    if (event.time_ns >= appended_ns && event.to > offset) return false;
-  }
-  return pooled;
+  const StoreEvent* const flush = trace.first(Kind::flushed, offset, copy.appended_ns);
+  return flush != nullptr && flush->time_ns <= before_ns ? flush->time_ns : -1;
 }
 
 // The first recovery since `from_ns`; null if there was none.
-const StoreEvent* recovery_since(const StoreTrace& trace, std::int64_t from_ns) {
-  const auto found = std::ranges::find_if(trace.events, [&](const StoreEvent& event) {
-    return event.kind == Kind::recovered && event.time_ns >= from_ns;
-  });
-  return found == trace.events.end() ? nullptr : &*found;
+const StoreEvent* recovery_since(const IndexedTrace& trace, std::int64_t from_ns) {
+  return trace.first(Kind::recovered, from_ns);
+}
+
+// Whether a copy was in the transient pool alone at that time.
+bool in_pool(const IndexedTrace& trace, std::int64_t offset, std::int64_t appended_ns,
+             std::int64_t time_ns) {
+  std::int64_t started_ns = 0;  // A broker with a pool reports a commit when it starts.
+  for (const StoreEvent* recovery = recovery_since(trace, 0);
+       recovery != nullptr && recovery->time_ns <= appended_ns;
+       recovery = recovery_since(trace, recovery->time_ns + 1)) {
+    started_ns = recovery->time_ns;
+  }
+  const StoreEvent* const any = trace.first(Kind::committed, started_ns);
+  const StoreEvent* const commit = trace.first(Kind::committed, offset, appended_ns);
+  return any != nullptr && any->time_ns <= time_ns &&
+         (commit == nullptr || commit->time_ns > time_ns);
 }
 
 // Whether a flush had covered it by then.
@@ -80,7 +108,7 @@ bool covered_by(const CopyHistory& copy, std::int64_t time_ns) {
 // The copies of one message.
 class Copies {
  public:
-  Copies(const std::vector<StoreTrace>& traces, const std::vector<FaultFact>& faults,
+  Copies(const std::vector<IndexedTrace>& traces, const std::vector<FaultFact>& faults,
          std::int64_t offset, std::int64_t sent_ns)
       : traces_(traces), faults_(faults), offset_(offset) {
     std::vector<CopyHistory> first(traces.size());
@@ -109,7 +137,7 @@ class Copies {
   std::int64_t others_append_from(std::int64_t gone_ns) const {
     if (gone_ns < 0) return kForEver;
     std::int64_t first = kForEver;
-    for (const StoreTrace& trace : traces_) {
+    for (const IndexedTrace& trace : traces_) {
       const StoreEvent* const recovery = recovery_since(trace, gone_ns);
       if (recovery != nullptr) first = std::min(first, recovery->time_ns);
     }
@@ -117,7 +145,7 @@ class Copies {
   }
 
   // The faults in [from, to] that hit the broker or its host, as indices, by time.
-  std::vector<std::int32_t> faults_in(const StoreTrace& trace, std::int64_t from_ns,
+  std::vector<std::int32_t> faults_in(const IndexedTrace& trace, std::int64_t from_ns,
                                       std::int64_t to_ns) const {
     std::vector<std::int32_t> found;
     for (std::size_t i = 0; i < faults_.size(); ++i) {
@@ -131,17 +159,18 @@ class Copies {
   }
 
   // Whether every flush that had covered it by then was a lie.
-  bool lied_about(const StoreTrace& trace, const CopyHistory& copy, std::int64_t time_ns) const {
-    for (const StoreEvent& event : trace.events) {
-      if (event.kind != Kind::flushed || event.time_ns < copy.flushed_ns) continue;
-      if (event.time_ns > time_ns) break;
-      if (lie_about(faults_, trace.host, event.time_ns) == nullptr) return false;
+  bool lied_about(const IndexedTrace& trace, const CopyHistory& copy, std::int64_t time_ns) const {
+    const StoreEvent* flush = trace.first(Kind::flushed, copy.flushed_ns);
+    while (flush != nullptr && flush->time_ns <= time_ns) {
+      const FaultFact* const lie = lie_about(faults_, trace.host, flush->time_ns);
+      if (lie == nullptr) return false;
+      flush = lie->ended_ns < 0 ? nullptr : trace.first(Kind::flushed, lie->ended_ns);
     }
     return true;
   }
 
   // What this fault does to the copy; kept: nothing. `gone`: no later recovery found it.
-  CopyEnd effect_of(const StoreTrace& trace, const FaultFact& fault, const CopyHistory& copy,
+  CopyEnd effect_of(const IndexedTrace& trace, const FaultFact& fault, const CopyHistory& copy,
                     bool gone) const {
     if (fault.kind == "host.destroy" || fault.kind == "disk.wipe") return CopyEnd::destroyed;
     const bool dark = fault.kind == "host.power-loss";
@@ -155,7 +184,7 @@ class Copies {
   }
 
   // The copy with what became of it.
-  CopyHistory ended(const StoreTrace& trace, CopyHistory copy) const {
+  CopyHistory ended(const IndexedTrace& trace, CopyHistory copy) const {
     copy.end = CopyEnd::kept;
     // Recoveries that find it leave it; the first one that does not ends it.
     std::int64_t from_ns = copy.appended_ns;
@@ -182,7 +211,7 @@ class Copies {
     return copy;
   }
 
-  CopyHistory end_with(const StoreTrace& trace, CopyHistory copy, CopyEnd end,
+  CopyHistory end_with(const IndexedTrace& trace, CopyHistory copy, CopyEnd end,
                        std::int64_t at_ns) const {
     copy.end = end;
     copy.ended_ns = at_ns;
@@ -194,7 +223,7 @@ class Copies {
     return faults_[static_cast<std::size_t>(index)];
   }
 
-  const std::vector<StoreTrace>& traces_;
+  const std::vector<IndexedTrace>& traces_;
   const std::vector<FaultFact>& faults_;
   std::int64_t offset_;
   std::vector<CopyHistory> histories_;
@@ -237,20 +266,6 @@ void follow_histories(LostMessage& message, std::size_t master, std::int64_t fau
   message.behind_last_flush = behind;
 }
 
-// Those of one group: the others have logs of their own, and have not got its messages. Without
-// the appends of what other masters than `author` wrote, if that is known.
-std::vector<StoreTrace> traces_of(const std::vector<StoreTrace>& traces, std::int32_t group,
-                                  std::int32_t author) {
-  std::vector<StoreTrace> own = traces;
-  for (StoreTrace& trace : own) {
-    if (trace.group != group) trace.events.clear();
-    std::erase_if(trace.events, [author](const StoreEvent& event) {
-      return author >= 0 && event.author >= 0 && event.author != author;
-    });
-  }
-  return own;
-}
-
 // "3.10 ms before the fault".
 std::string when(std::int64_t time_ns, std::int64_t fault_ns) {
   if (time_ns == fault_ns) return "the fault";
@@ -287,18 +302,18 @@ const FaultFact* lie_about(const std::vector<FaultFact>& faults, const std::stri
 
 void trace_copies(const History& history, const std::vector<StoreTrace>& traces,
                   const std::vector<FaultFact>& faults, std::int64_t fault_ns, LossReport& loss) {
-  const std::size_t traced = std::min(loss.lost.size(), kHistoriesMax);
-  std::map<std::int32_t, std::vector<StoreTrace>> by_author;
-  for (std::size_t i = 0; i < traced; ++i) {
-    LostMessage& message = loss.lost[i];
-    const auto send = std::ranges::find(history.sends, message.key, &SendRecord::key);
-    if (send == history.sends.end() || message.physical_offset < 0) continue;
+  std::map<std::int32_t, std::vector<IndexedTrace>> by_author;
+  for (LostMessage& message : loss.lost) {
+    const auto send = std::ranges::lower_bound(history.sends, message.key, {}, &SendRecord::key);
+    if (send == history.sends.end() || send->key != message.key || message.physical_offset < 0) {
+      continue;
+    }
     const std::int32_t group = history.group_of(*send);
     const AttemptRecord* const acked = History::acked_attempt(*send);
     const std::int32_t author = acked == nullptr ? -1 : acked->broker;
-    const auto own = by_author.try_emplace(author).first;
-    if (own->second.empty()) own->second = traces_of(traces, group, author);
-    const std::vector<StoreTrace>& its = own->second;
+    std::vector<IndexedTrace>& its = by_author[author];
+    for (std::size_t i = its.size(); i < traces.size(); ++i)
+      its.emplace_back(traces[i], group, author);
     if (its.empty()) continue;
     message.histories = Copies(its, faults, message.physical_offset, send->invoked_ns).histories();
     message.last_copy_fault = fault_of_last(message.histories);

@@ -57,9 +57,6 @@ struct StoreTrace {
   std::int32_t group = 0;  // Of brokers, that have this log.
 };
 
-// Beyond these a run's lost messages have no histories.
-inline constexpr std::size_t kHistoriesMax = 100;
-
 // The lie by which that flush was confirmed and not done; null if it was done. `host`: of the log.
 const FaultFact* lie_about(const std::vector<FaultFact>& faults, const std::string& host,
                            std::int64_t flushed_ns);

@@ -15,6 +15,10 @@ using Line = std::vector<const StoredCopy*>;
 // By producer, group of brokers and queue id.
 using Lines = std::map<std::tuple<std::uint32_t, std::int32_t, std::int32_t>, Line>;
 
+std::int64_t index_in_queue(const StoredCopy& copy) {
+  return copy.shifted_to < 0 ? copy.queue_offset : copy.shifted_to;
+}
+
 Lines lines_of(const History& history, const FinalStore& store) {
   Lines lines;
   for (const StoredCopy& copy : store.copies) {
@@ -25,7 +29,7 @@ Lines lines_of(const History& history, const FinalStore& store) {
     lines[{send->producer, copy.group, copy.queue_id}].push_back(&copy);
   }
   const auto place = [](const StoredCopy* copy) {
-    return std::pair(copy->queue_offset, copy->physical_offset);
+    return std::pair(index_in_queue(*copy), copy->physical_offset);
   };
   for (auto& [name, line] : lines) {
     if (!std::ranges::is_sorted(line, {}, place)) std::ranges::sort(line, {}, place);
@@ -58,7 +62,7 @@ void check_line(const History& history, const Line& line, std::vector<bool>& see
       continue;
     if (++report.violations > static_cast<std::int64_t>(kOrderExamplesMax)) continue;
     report.examples.push_back(
-        {copy->key, latest->key, copy->queue_id, copy->queue_offset, latest->queue_offset});
+        {copy->key, latest->key, copy->queue_id, index_in_queue(*copy), index_in_queue(*latest)});
   }
   for (const StoredCopy* const copy : line) seen[copy->key] = false;
 }

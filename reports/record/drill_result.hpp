@@ -97,6 +97,16 @@ enum class Metric : std::uint8_t {
   transaction_waiting,
   transaction_stranded,
   transaction_lateness,
+  excused_loss,
+  expired_unread,
+  send_failed,
+  status,
+  disk_used,
+  process_deaths,
+  failed_starts,
+  route_changes,
+  route_removals,
+  route_unwritable,
   count_,
 };
 
@@ -140,7 +150,11 @@ struct Expectation {
   // The number of seeds that the drill declares. With fewer runs than that, a lower bound over
   // several runs that is not met is left open, because the remaining seeds could still meet it.
   std::int64_t seeds_of_drill = 1;
-  std::string stage = {};  // For Metric::stage, the name of a Stage or of a DetailedStage.
+  // For Metric::stage, the name of a Stage or of a DetailedStage. For Metric::status, the status.
+  std::string stage = {};
+  // If set, it comes from "allow": it has the form `metric >= 0`, and is not reported as a check.
+  bool allowance = false;
+  std::int32_t item = -1;  // Its index in the scenario's "expectations"; -1 if it is not there.
 
   friend bool operator==(const Expectation&, const Expectation&) = default;
 };
@@ -207,6 +221,8 @@ struct DrillResult {
   DrillFacts facts;
   std::vector<CellResult> cells;
   std::shared_ptr<const ConfStudy> study = {};  // Null unless this is the result of the main job.
+  // For each symptom's name, the change that was tried against it and what it did.
+  std::map<std::string, std::string> remedies = {};
 };
 
 }  // namespace drydock::reports

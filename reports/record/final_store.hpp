@@ -33,6 +33,8 @@ struct StoredCopy {
   std::int32_t queue = -1;
   bool in_queue = false;   // An entry of that queue leads to it.
   std::int32_t group = 0;  // Of brokers, in whose log it is.
+  // The index of that entry, if it is not `queue_offset`. It is -1 otherwise.
+  std::int64_t shifted_to = -1;
 
   friend bool operator==(const StoredCopy&, const StoredCopy&) = default;
 };
@@ -82,6 +84,16 @@ inline bool any_holds(const std::vector<LogRange>& ranges, std::int64_t offset) 
   return std::ranges::any_of(ranges, [offset](LogRange range) { return range.holds(offset); });
 }
 
+// Records that a recovery removed from the end of one broker's log.
+struct LogCut {
+  std::int32_t broker = 0;    // An index of History::brokers.
+  std::int64_t since_ns = 0;  // The time of the previous recovery.
+  std::int64_t at_ns = 0;
+  LogRange range;
+  std::int64_t flushed_to = 0;    // How far a flush had covered the log.
+  std::int64_t committed_to = 0;  // How far the transient pool had been committed.
+};
+
 // What a broker appended in one life as a master, and what became of it (log_origins.hpp).
 struct MasterLife {
   std::int32_t broker = 0;  // An index of History::brokers.
@@ -93,6 +105,7 @@ struct MasterLife {
   std::vector<LogRange> flushed = {};                // By a broker that the judge has read.
   // Of its host, if the broker is fenced: two such lives may give the same offsets out at one time.
   std::uint32_t address = 0;
+  std::vector<LogCut> cuts = {};  // Of these records, in any broker's log.
 
   bool reached(std::size_t other, std::int64_t offset) const {
     return other < received.size() && any_holds(received[other], offset);

@@ -30,6 +30,8 @@ void LogOrigins::recovered(std::size_t broker, Role role, std::int64_t end, std:
     extend(broker, {told_to, end});
     if (log.role == Role::master) lives_[log.life].last_append_ns = now_ns;  // At the latest.
   }
+  if (log.role == Role::master) last_parts_[log.life] = log.parts;
+  record_cuts(broker, end, now_ns);
   log.end = log.flushed_to = end;
   const std::optional<Role> before = std::exchange(log.role, role);
   if (role == Role::slave) return;
@@ -44,9 +46,24 @@ void LogOrigins::recovered(std::size_t broker, Role role, std::int64_t end, std:
                     .wrote = {end, end}});
 }
 
+void LogOrigins::record_cuts(std::size_t broker, std::int64_t end, std::int64_t now_ns) {
+  Log& log = logs_[broker];
+  for (const Part& part : log.parts) {
+    const LogRange gone{std::max(part.range.from, end), std::min(part.range.to, log.end)};
+    if (gone.from >= gone.to) continue;
+    lives_[part.life].cuts.push_back({static_cast<std::int32_t>(broker), log.recovered_ns, now_ns,
+                                      gone, log.synced_to, log.committed_to});
+  }
+  log.synced_to = std::min(log.synced_to, end);
+  log.committed_to = end;
+  log.recovered_ns = now_ns;
+}
+
 void LogOrigins::follows(std::size_t slave, std::size_t master) {
-  log_of(master);
-  if (slave != master) log_of(slave).master = master;
+  const std::size_t life = log_of(master).life;
+  if (slave == master) return;
+  log_of(slave).master = master;
+  log_of(slave).master_life = life;
 }
 
 void LogOrigins::appended(std::size_t broker, LogRange range, std::int64_t now_ns) {
@@ -70,7 +87,8 @@ void LogOrigins::extend(std::size_t broker, LogRange range) {
     return add(broker, {log.life, range});
   }
   if (!log.master) return;
-  for (const Part& part : logs_[*log.master].parts) {
+  const auto ended = last_parts_.find(log.master_life);
+  for (const Part& part : ended == last_parts_.end() ? logs_[*log.master].parts : ended->second) {
     const LogRange both{std::max(part.range.from, range.from), std::min(part.range.to, range.to)};
     if (both.from < both.to) add(broker, {part.life, both});
   }
@@ -99,11 +117,13 @@ void LogOrigins::flushed(std::size_t broker, std::int64_t end) {
     if (part.range.from < part.range.to) put_behind(log.flushed, part);
   }
   log.flushed_to = std::max(log.flushed_to, end);
+  log.synced_to = std::max(log.synced_to, end);
 }
 
-void LogOrigins::deleted(std::size_t broker, std::int64_t begin) {
+void LogOrigins::deleted(std::size_t broker, std::int64_t begin, std::int64_t from) {
   Log& log = log_of(broker);
   for (Part part : log.parts) {
+    part.range.from = std::max(part.range.from, from);
     part.range.to = std::min({part.range.to, begin, log.end});
     if (part.range.from < part.range.to) log.deleted.push_back(part);
   }

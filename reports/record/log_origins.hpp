@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -24,8 +25,10 @@ class LogOrigins {
   void appended(std::size_t broker, LogRange range, std::int64_t now_ns);
   // A flush has covered the log up to `end`.
   void flushed(std::size_t broker, std::int64_t end);
-  // The rules for old files and full disks have deleted everything in front of `begin`.
-  void deleted(std::size_t broker, std::int64_t begin);
+  // The transient pool is committed to the page cache up to `end`.
+  void committed(std::size_t broker, std::int64_t end) { log_of(broker).committed_to = end; }
+  // The rules for old files and full disks have deleted everything from `from` up to `begin`.
+  void deleted(std::size_t broker, std::int64_t begin, std::int64_t from = 0);
 
   // The master that wrote this part of the broker's log; -1: several did, or it is not known.
   std::int32_t author_of(std::size_t broker, LogRange range) const;
@@ -45,8 +48,12 @@ class LogOrigins {
     bool replaced = false;              // Another broker has been promoted since.
     std::size_t life = 0;               // Of a master: its present one.
     std::optional<std::size_t> master;  // Of a slave.
+    std::size_t master_life = 0;        // The incarnation of that master to which it is connected.
     std::int64_t end = 0;
     std::int64_t flushed_to = 0;
+    std::int64_t synced_to = 0;  // Unlike `flushed_to`, a recovery does not advance it.
+    std::int64_t committed_to = 0;
+    std::int64_t recovered_ns = 0;
     std::vector<Part> flushed;  // At any time, whatever has become of them.
     // In order. Those behind `end` stay until the next append: another recovery may find them.
     std::vector<Part> parts;
@@ -54,6 +61,7 @@ class LogOrigins {
   };
 
   Log& log_of(std::size_t broker);
+  void record_cuts(std::size_t broker, std::int64_t end, std::int64_t now_ns);
   void add(std::size_t broker, Part part);
   void extend(std::size_t broker, LogRange range);
   static void put_behind(std::vector<Part>& parts, Part part);
@@ -61,6 +69,9 @@ class LogOrigins {
 
   std::vector<Log> logs_;
   std::vector<MasterLife> lives_;
+  // The log of each master that has ended, by its index in `lives_`. A slave may still be reading
+  // what that master sent.
+  std::map<std::size_t, std::vector<Part>> last_parts_;
 };
 
 }  // namespace drydock::reports

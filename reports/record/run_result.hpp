@@ -15,6 +15,7 @@
 #include "engine/types/wait_place.hpp"
 #include "reports/record/deferred.hpp"
 #include "reports/record/detailed_stage.hpp"
+#include "reports/record/health.hpp"
 #include "reports/record/operations.hpp"
 
 namespace drydock::reports {
@@ -148,7 +149,7 @@ struct LostMessage {
   std::int64_t acked_ns = 0;
   bool behind_last_flush = false;  // Acknowledged, but no flush of the master had covered it.
   std::vector<CopyFate> copies;    // In the order of the run's replicas.
-  // The same copies, traced. Of the first messages of a run only (reports/loss/provenance.hpp).
+  // The same copies, traced (reports/loss/provenance.hpp).
   std::vector<CopyHistory> histories = {};
   std::int32_t last_copy_fault = -1;  // Of RunResult::faults the one that took the last copy.
   // It is whole in the log of the final broker, at this physical offset, but the queue of which it
@@ -199,6 +200,9 @@ struct LossReport {
   std::int64_t replicas_unequal = 0;
   // Acknowledged messages that an operator deleted with their topic. They are not in `lost`.
   std::int64_t deleted_with_topic = 0;
+  // Lost messages that the configuration permits to be lost (reports/loss/windows.hpp). They are
+  // counted here instead of in `lost` only if the drill allows `excused_loss`.
+  std::int64_t excused = 0;
 
   // Lost, although the log has it: its queue does not lead to it.
   std::int64_t lost_in_log() const {
@@ -249,6 +253,8 @@ struct DeliveryReport {
   // How long before the first fault the oldest record had been delivered that came again: by so
   // much the stored offsets were behind.
   std::int64_t rewind_ns = 0;
+  // Acknowledged messages that were deleted with their file before a consumer group had read them.
+  std::int64_t expired_unread = 0;
 
   friend bool operator==(const DeliveryReport&, const DeliveryReport&) = default;
 };
@@ -535,6 +541,10 @@ struct RunResult {
   std::map<std::string, std::int64_t> statuses = {};
   DeferredReport deferred = {};
   bool all_sent = false;  // Every producer has a fixed number of messages, and has sent them.
+
+  Health health = {};
+  // One sentence for each check that failed, including the one in `note`.
+  std::vector<std::string> findings = {};
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "engine/types/events.hpp"
@@ -18,5 +19,8 @@ struct TraceEvent {
   std::int64_t a = 0;  // See EventName.
   std::int64_t b = 0;
 };
+
+// Returns a text such as "store.appended offset=4096 bytes=1131".
+std::string text_of(const TraceEvent& event);
 
 }  // namespace drydock::reports

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/study_brief.hpp"
@@ -375,7 +376,8 @@ bool same_faults(const Configuration& tried, const Configuration& own) {
 }
 
 // Of the settings that were tried the one that loses nothing of what it acknowledges and changes
-// the fewest keys; among equals the first. Null if there is none.
+// the fewest keys; among equals the first. One under which writes resume comes before all others.
+// Null if there is none.
 const Configuration* cheapest(const std::vector<Configuration>& configurations) {
   const Configuration* best = nullptr;
   for (std::size_t i = 1; i < configurations.size(); ++i) {
@@ -384,7 +386,10 @@ const Configuration* cheapest(const std::vector<Configuration>& configurations) 
     const CellSummary total = tried.total();
     if (total.acked == 0 || total.lost > 0 || other_damage(total) > 0) continue;
     if (without_answer(total) > 0) continue;
-    if (best == nullptr || tried.changes.size() < best->changes.size()) best = &tried;
+    const auto cost = [](const Configuration& each) {
+      return std::pair(!no_write_after(each).empty(), each.changes.size());
+    };
+    if (best == nullptr || cost(tried) < cost(*best)) best = &tried;
   }
   return best;
 }
@@ -470,6 +475,19 @@ Answer answer_of(const DrillResult& result) {
                     : losses(own);
   answer.why = own.cells.empty() ? "-" : reasons(own);
   answer.change = own.cells.empty() ? "-" : change(configurations);
+  std::vector<std::string> remedies;
+  for (const CellDiagnosis& found : diagnose(result)) {
+    if (!found.diagnosis.notable &&
+        !result.remedies.contains(std::string(name_of(found.diagnosis.symptom))))
+      continue;
+    answer.why += "; " + found.diagnosis.text;
+    const std::string remedy = remedy_of(result, found.diagnosis);
+    if (!remedy.empty() && std::ranges::count(remedies, remedy) == 0) remedies.push_back(remedy);
+  }
+  if (!remedies.empty()) {
+    if (own.total().lost > 0) remedies.insert(remedies.begin(), answer.change + ".");
+    answer.change = joined(remedies, " ");
+  }
   if (result.study) answer.change = best_change_in_words(result);
   answer.sure = (result.facts.world == "linux" ? "on Linux, " : "simulated, ") +
                 certainty(own.cells.empty() ? configurations.back() : own, configurations);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
@@ -54,16 +55,16 @@ std::string verdict_in_words(Verdict verdict) {
   return plain ? std::string(name_of(verdict)) : fmt::format("FAIL ({})", name_of(verdict));
 }
 
-// Failures first, then the cells that have the user's own settings, then those that lose messages.
+// Failures first, then the cells that have the user's own settings, then those that lose most.
 std::vector<const CellResult*> by_interest(const DrillResult& result) {
   std::vector<const CellResult*> cells;
   cells.reserve(result.cells.size());
   for (const CellResult& cell : result.cells) cells.push_back(&cell);
   std::ranges::stable_sort(cells, {}, [](const CellResult* cell) {
     const bool failed = cell->verdict != Verdict::pass && cell->verdict != Verdict::inconclusive;
-    const bool lost = std::ranges::any_of(
-        cell->runs, [](const RunResult& run) { return !run.loss.lost.empty(); });
-    return std::tuple(!failed, !cell->changes.empty(), cell->verdict == Verdict::pass, !lost);
+    std::int64_t lost = 0;
+    for (const RunResult& run : cell->runs) lost += std::ssize(run.loss.lost);
+    return std::tuple(!failed, !cell->changes.empty(), cell->verdict == Verdict::pass, -lost);
   });
   return cells;
 }
@@ -81,6 +82,18 @@ void add_cause_of_loss(const DrillResult& result, const std::vector<const CellRe
       {"Why", fmt::format("{}{}.", cell_prefix(**losing), first_clauses(explain(mechanism)))});
   const std::string change = cheapest_change(result);
   if (!change.empty()) brief.notes.push_back({"Fix", first_clauses(change) + "."});
+}
+
+void add_diagnoses(const DrillResult& result, Brief& brief) {
+  std::size_t shown = 0;
+  for (const auto& [cell, run, diagnosis] : diagnose(result)) {
+    if (!diagnosis.notable || ++shown > kDiagnosesInSummary) continue;
+    const std::string seed = cell->runs.size() > 1 ? fmt::format(" (seed {})", run->seed) : "";
+    brief.notes.push_back(
+        {"Why", fmt::format("{}{}{}.", cell_prefix(*cell), diagnosis.text, seed)});
+    const std::string remedy = remedy_of(result, diagnosis);
+    if (!remedy.empty()) brief.notes.push_back({"Fix", remedy});
+  }
 }
 
 void add_cause_of_outage(const std::vector<const CellResult*>& cells, Brief& brief) {
@@ -149,10 +162,12 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   brief.table = {{axes.empty() ? "Drill" : axes, "Acked lost", "Down (median, max)", "Verdict"}};
   std::int64_t lost = 0;
   std::int64_t deleted = 0;
+  std::int64_t excused = 0;
   for (const CellResult* cell : cells) {
     const CellSummary summary = summarise(*cell);
     lost += summary.lost;
     deleted += summary.deleted_with_topic;
+    for (const RunResult& run : cell->runs) excused += run.loss.excused;
     const std::string name = cell->id.empty() ? facts.id : id_parts<1>(cell->id);
     brief.table.push_back({(mark_own && cell->changes.empty() ? "* " : "") + name,
                            loss_in_words(summary), outage_in_words(summary),
@@ -160,6 +175,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   }
   add_groups(cells, brief);
   add_cause_of_loss(result, cells, brief);
+  add_diagnoses(result, brief);
   add_cause_of_outage(cells, brief);
   std::vector<std::string> failed_attempts;
   for (const CellResult* cell : cells) {
@@ -173,10 +189,31 @@ void describe_drill(const DrillResult& result, Brief& brief) {
          fmt::format("an operator's deletion of a topic removed {}. This does not count as loss.",
                      counted(deleted, "acked message"))});
   }
+  if (excused > 0) {
+    brief.notes.push_back(
+        {"Excused", fmt::format("The table leaves out {} that an asynchronous flush or copy had "
+                                "not covered yet.",
+                                counted(excused, "lost message"))});
+  }
+  lost += excused;
   brief.verdict = lost == 0
                       ? "every expectation holds, and no acked message was lost."
                       : fmt::format("every expectation holds. The drill allows the loss of {}.",
                                     counted(lost, "acked message"));
+}
+
+// Returns what a cell has broken besides the check in the note of `run`.
+std::string other_failures(const CellResult& cell, const RunResult& run) {
+  std::string text;
+  for (const std::string& finding : run.findings) {
+    if (!run.note.starts_with(finding)) text += "; " + finding;
+  }
+  for (const ExpectationResult& each : cell.expectations) {
+    if (each.holds || !each.evaluated()) continue;
+    const std::string expected = "expected " + text_of(each.expectation);
+    if (!text.contains(expected) && !run.note.starts_with(expected)) text += "; " + expected;
+  }
+  return text;
 }
 
 // Adds what is wrong in each cell that did not pass, and the command that repeats one failed run.
@@ -188,7 +225,8 @@ void add_problems(const DrillResult& result, Brief& brief) {
     std::vector<std::string>& texts = cell->verdict == Verdict::inconclusive ? open : failed;
     const auto run = std::ranges::find(cell->runs, cell->verdict, &RunResult::verdict);
     if (run != cell->runs.end()) {
-      texts.push_back(fmt::format("{}{} (seed {}).", cell_prefix(*cell), run->note, run->seed));
+      texts.push_back(fmt::format("{}{} (seed {}){}.", cell_prefix(*cell), run->note, run->seed,
+                                  other_failures(*cell, *run)));
       if (brief.replay.empty() && result.facts.deterministic)
         brief.replay = fmt::format("{} --seed {}", result.facts.replay, run->seed);
       continue;
@@ -197,7 +235,6 @@ void add_problems(const DrillResult& result, Brief& brief) {
       if (each.holds || each.evaluated() == (cell->verdict == Verdict::inconclusive)) continue;
       texts.push_back(fmt::format("{}{}: {}.", cell_prefix(*cell), text_of(each.expectation),
                                   each.evaluated() ? "false" : why_open(each)));
-      break;
     }
   }
   add_notes(failed.empty() ? "Open" : "Failed", failed.empty() ? open : failed, brief.notes);

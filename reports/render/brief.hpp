@@ -13,6 +13,7 @@ namespace drydock::reports {
 
 inline constexpr std::size_t kBriefLinesMax = 30;
 inline constexpr std::size_t kBriefColumnsMax = 100;
+inline constexpr std::size_t kDiagnosesInSummary = 2;
 
 struct BriefNote {
   std::string label;  // One short word; empty if the note continues the previous one.

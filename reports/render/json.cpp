@@ -3,8 +3,10 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/render/groups.hpp"
+#include "reports/render/health_json.hpp"
 #include "reports/render/operations_json.hpp"
 #include "reports/render/study_brief.hpp"
 #include "reports/render/summary.hpp"
@@ -163,6 +165,7 @@ Json json_of(const LossReport& loss) {
           {"failed_stored", of_store(loss.failed_stored)},
           {"expired", of_store(loss.expired)},
           {"deleted_with_topic", of_store(loss.deleted_with_topic)},
+          {"excused", of_store(loss.excused)},
           {"duplicates", of_store(loss.duplicates)},
           {"corrupt", of_store(loss.corrupt)},
           {"damage", loss.damage},
@@ -186,6 +189,7 @@ LossReport loss_from(const Json& json) {
   loss.failed_stored = json.at("failed_stored");
   loss.expired = json.at("expired");
   loss.deleted_with_topic = json.value("deleted_with_topic", std::int64_t{0});
+  loss.excused = json.value("excused", std::int64_t{0});
   loss.duplicates = json.at("duplicates");
   loss.corrupt = json.at("corrupt");
   loss.damage = json.at("damage").get<std::vector<std::string>>();
@@ -221,6 +225,7 @@ Json json_of(const DeliveryReport& deliveries, bool store_read) {
           {"undelivered", of_store(deliveries.undelivered)},
           {"out_of_order", of_store(deliveries.out_of_order)},
           {"rewind_ns", of_store(deliveries.rewind_ns)},
+          {"expired_unread", of_store(deliveries.expired_unread)},
           {"effects_done", of_store(deliveries.effects.done)},
           {"effects_missing", of_store(deliveries.effects.missing)},
           {"effects_twice", of_store(deliveries.effects.twice)}};
@@ -235,7 +240,8 @@ DeliveryReport deliveries_from(const Json& json) {
           json.at("undelivered"),
           json.at("out_of_order"),
           effects,
-          json.at("rewind_ns")};
+          json.at("rewind_ns"),
+          json.value("expired_unread", std::int64_t{0})};
 }
 
 OrderReport order_from(const Json& json) {
@@ -544,6 +550,8 @@ Json json_of(const RunResult& run) {
                {"needless_scan_bytes", run.needless_scan_bytes},
                {"takeovers", takeovers}};
   json["statuses"] = run.statuses;
+  json["health"] = health_json(run.health);
+  json["findings"] = run.findings;
   for (const Probe probe : run.missing_probes) json["missing_probes"].push_back(name_of(probe));
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));
   if (run.fencing) json["fencing"] = json_of(*run.fencing);
@@ -674,6 +682,15 @@ std::string render_json(const DrillResult& result) {
                 {"notices", facts.notices},
                 {"cells", cells}};
   if (result.study) whole["changes_tried"] = changes_tried(result);
+  whole["diagnoses"] = Json::array();
+  for (const CellDiagnosis& found : diagnose(result)) {
+    whole["diagnoses"].push_back({{"symptom", name_of(found.diagnosis.symptom)},
+                                  {"cause", name_of(found.diagnosis.cause)},
+                                  {"cell", text_of(found.cell->id)},
+                                  {"seed", found.run->seed},
+                                  {"text", found.diagnosis.text},
+                                  {"remedy", remedy_of(result, found.diagnosis)}});
+  }
   // Names that users chose may hold any bytes.
   return whole.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
@@ -728,6 +745,8 @@ RunResult run_from_json(const std::string& text) {
   run.ownership = {json.at("ownership").at("stale_reads"),
                    json.at("ownership").at("foreign_writes")};
   run.needless_scan_bytes = json.at("needless_scan_bytes");
+  if (json.contains("health")) run.health = health_from(json.at("health"));
+  run.findings = json.value("findings", decltype(run.findings)());
   run.statuses = json.value("statuses", decltype(run.statuses)());
   for (const Json& each : json.at("takeovers")) run.takeovers.push_back(takeover_from(each));
   return run;

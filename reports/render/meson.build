@@ -7,6 +7,7 @@ reports_render_lib = static_library('reports-render',
   'evidence.cpp',
   'fencing.cpp',
   'groups.cpp',
+  'health_json.cpp',
   'json.cpp',
   'junit.cpp',
   'layout.cpp',
@@ -17,6 +18,6 @@ reports_render_lib = static_library('reports-render',
   'study_brief.cpp',
   'summary.cpp',
   'text.cpp',
-  dependencies: [reports_evidence_dep, reports_expect_dep, reports_fencing_dep, reports_latency_dep, reports_loss_dep, reports_waits_dep, json_dep, fmt_dep, pugixml_dep],
+  dependencies: [reports_diagnosis_dep, reports_evidence_dep, reports_expect_dep, reports_fencing_dep, reports_latency_dep, reports_loss_dep, reports_waits_dep, json_dep, fmt_dep, pugixml_dep],
   include_directories: root_include)
-reports_render_dep = declare_dependency(link_with: reports_render_lib, dependencies: [reports_evidence_dep, reports_expect_dep, reports_fencing_dep, reports_latency_dep, reports_loss_dep, reports_waits_dep, fmt_dep, pugixml_dep])
+reports_render_dep = declare_dependency(link_with: reports_render_lib, dependencies: [reports_diagnosis_dep, reports_evidence_dep, reports_expect_dep, reports_fencing_dep, reports_latency_dep, reports_loss_dep, reports_waits_dep, fmt_dep, pugixml_dep])

@@ -118,7 +118,7 @@ std::string expectations(const DrillResult& result, std::size_t width) {
   if (holding.empty() && broken.empty() && open.empty()) return "";
   std::string out = "expectations\n" + broken + open;
   for (const auto& [text, cells] : holding) {
-    out += paragraph("  holds",
+    out += paragraph(text.contains(" >= 0 in ") ? "  allows" : "  holds",
                      text + " (" + std::to_string(cells) + (cells == 1 ? " cell)" : " cells)"), 10,
                      width);
   }

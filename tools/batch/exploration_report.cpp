@@ -100,6 +100,7 @@ void ExplorationReport::take(const ExploredRun& run) {
   faults_ +=
       std::ranges::count_if(outcome.faults_began_ns, [](std::int64_t at) { return at >= 0; });
   acked_ += outcome.acked;
+  excused_ += outcome.excused;
   virtual_ms_ += outcome.virtual_ns / 1'000'000;
   cpu_us_ += outcome.cpu_ns / 1'000;
   for (const auto& [guarantee, reason] : run.drawn.suspended) {
@@ -141,6 +142,12 @@ std::string ExplorationReport::summary() const {
     text += line("no answer", counted(group.runs, "run") + ", such as seed " +
                                   std::to_string(group.example.drawn.trial.seed) + ": " +
                                   group.example.outcome.note);
+  }
+  if (excused_ > 0) {
+    const std::int64_t tenths = excused_ * 1'000 / acked_;
+    text += line("excused", counted(excused_, "lost message") + " (" + std::to_string(tenths / 10) +
+                                "." + std::to_string(tenths % 10) +
+                                " %) that an asynchronous flush or copy had not covered yet");
   }
   for (const auto& [guarantee, reasons] : suspended_) {
     text += line("not checked", std::string(name_of(guarantee)) + " " + how_often(reasons));

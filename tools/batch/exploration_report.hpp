@@ -35,6 +35,7 @@ class ExplorationReport {
   std::int64_t repeated_ = 0;
   std::int64_t faults_ = 0;  // That took effect.
   std::int64_t acked_ = 0;
+  std::int64_t excused_ = 0;
   std::int64_t virtual_ms_ = 0;
   std::int64_t cpu_us_ = 0;
   std::map<faults::Guarantee, std::map<std::string, std::int64_t>> suspended_;  // Runs by reason.

@@ -1,6 +1,7 @@
 sqlite_deps = [compiler.find_library('SQLiteCpp'), dependency('sqlite3')]
 tools_batch_deps = [tools_support_dep, scenarios_world_sim_dep, json_dep, sqlite_deps]
 tools_batch_lib = static_library('tools-batch',
+  'advice.cpp',
   'exploration_report.cpp',
   'explorer.cpp',
   'failure_folders.cpp',

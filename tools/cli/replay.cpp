@@ -127,8 +127,7 @@ bool watch(const scenarios::Trial& trial, const ReplayOptions& options) {
   watcher.event = [&](const reports::TraceEvent& event) {
     if (options.trace) {
       print_at(event.time_ns, event.process.empty() ? event.host : event.process,
-               std::string(name_of(event.name)) + " " + std::to_string(event.a) + " " +
-                   std::to_string(event.b));
+               reports::text_of(event));
     }
     return event.name != until.event || --until.occurrence > 0;
   };

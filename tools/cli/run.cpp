@@ -14,12 +14,14 @@
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/main_job/changes.hpp"
 #include "scenarios/src/main_job/drill.hpp"
+#include "tools/batch/advice.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/run_batch.hpp"
 #include "tools/cli/run_files.hpp"
 #include "tools/cli/run_linux.hpp"
 #include "tools/cli/run_options.hpp"
+#include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -133,6 +135,12 @@ int run(const RunOptions& options) {
         result.facts.notices.emplace_back("The search for a change was interrupted.");
     }
     result.study = study;
+  } else if (!interrupted && !on_linux && !options.json && !options.quiet) {
+    try {
+      try_remedies(experiment, Symptoms::in_summary, options.limit, result);
+    } catch (const Interrupted&) {
+      interrupted = true;
+    }
   }
   write_run_files(options, experiment, result);
 

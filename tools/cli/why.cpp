@@ -1,12 +1,14 @@
 #include <algorithm>
 #include <map>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
 #include "reports/render/text.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/explore/remedies.hpp"
+#include "tools/batch/advice.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
@@ -139,6 +141,11 @@ std::string advice_of(const std::optional<Remedies>& fewest, Study& study) {
     return "none: messages are still lost with each change that was tried, and with all of them";
   const Effect before = study({});
   const Effect after = study(*fewest);
+  if (std::ranges::count(*fewest, scenarios::Remedy::Of::behaviour, &scenarios::Remedy::of) > 0) {
+    return "no setting prevents this loss, which needs a change in RocketMQ's code. In Drydock's "
+           "model, no messages are lost with " +
+           text_of(*fewest);
+  }
   std::string advice = text_of(*fewest) + ": no messages are lost in the same runs; send p99 " +
                        reports::duration_text(before.p99_ns) + " → " +
                        reports::duration_text(after.p99_ns) + ", writes down " + rto_text(before) +
@@ -146,6 +153,17 @@ std::string advice_of(const std::optional<Remedies>& fewest, Study& study) {
   if (!after.damage.empty()) advice += "; other damage remains: " + after.damage;
   if (after.unresumed <= before.unresumed) return advice;
   return advice + "; but in " + reports::counted(after.unresumed, "run") + " writes never resumed";
+}
+
+int explain_symptoms(const scenarios::Experiment& experiment, const WhyOptions& options,
+                     reports::DrillResult& result) {
+  try_remedies(experiment, Symptoms::all, options.pool.limit, result);
+  reports::Answer answer = reports::answer_of(result);
+  const bool passed = reports::exit_status(result.cells) == 0;
+  if (!passed && reports::diagnose(result).empty())
+    answer.change = "none was tried: some runs did not pass, but no run shows a lost message";
+  print_plain(reports::first_screen(answer, terminal_width()));
+  return passed || !result.remedies.empty() ? 0 : kInconclusive;
 }
 
 }  // namespace
@@ -164,16 +182,10 @@ int why(const WhyOptions& options) {
     for (std::uint64_t i = 0; i < seeds.count(); ++i) runs.push_back({&cell, seeds.first + i});
   }
 
-  const reports::DrillResult result = judged(experiment, runs, options.pool);
-  reports::Answer answer = reports::answer_of(result);
+  reports::DrillResult result = judged(experiment, runs, options.pool);
   Study study(experiment, runs, options.pool);
-  if (study({}).lost == 0) {
-    const bool passed = reports::exit_status(result.cells) == 0;
-    if (!passed)
-      answer.change = "none was tried: some runs did not pass, but no run shows a lost message";
-    print_plain(reports::first_screen(answer, terminal_width()));
-    return passed ? 0 : kInconclusive;
-  }
+  if (study({}).lost == 0) return explain_symptoms(experiment, options, result);
+  reports::Answer answer = reports::answer_of(result);
   const Remedies all = remedies_of_all_cells(experiment);
   const std::optional<Remedies> fewest = fewest_remedies(all, std::ref(study));
   std::vector<Remedies> tried(1);

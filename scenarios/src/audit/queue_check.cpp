@@ -41,6 +41,7 @@ class QueueCheck {
       missing = 0;
       seen.max_offset = offset_of(i) + 1;
       // A reader of this queue gets it, if need be at the wrong place.
+      if (fault == EntryFault::other_offset && !copy->in_queue) copy->shifted_to = offset_of(i);
       if (fault == EntryFault::none || fault == EntryFault::other_offset) copy->in_queue = true;
       if (fault != EntryFault::none) add(fault, offset_of(i), why(fault, entry, copy));
     }

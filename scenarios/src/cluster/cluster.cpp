@@ -39,7 +39,7 @@ Cluster::Cluster(World& its_world, const Experiment& its_experiment, const Cell&
       seed(its_seed),
       faults(world.attach(selectors, *this)),
       recorder([&timeline = world.timeline()] { return timeline.now_ns(); }),
-      events(world.timeline(), provenance, [this] { return faults.latest_began_ns(); }) {
+      events(world.timeline(), provenance, [this] { return faults.latest_began_ns(); }, vitals) {
   add_servers(*this);
   deployment = deploy(*this);
   std::vector<reports::BrokerRecord> known;
@@ -154,7 +154,9 @@ std::vector<reports::BrokerCounts> Cluster::broker_counts(std::int64_t load_end_
 
 void Cluster::process_ended(const ProcessHandle& process) {
   for (const Node* const broker : nodes.brokers()) {
-    if (broker->process == &process) events.exited(broker->index);
+    if (broker->process != &process) continue;
+    events.exited(broker->index);
+    vitals.broker_ended(*broker);
   }
   for (const NodeKind kind : {NodeKind::producer, NodeKind::writer}) {
     for (const Node* const sender : nodes.of(kind)) {
@@ -166,7 +168,10 @@ void Cluster::process_ended(const ProcessHandle& process) {
 }
 
 void Cluster::logged(const std::string& incarnation, LogLevel level, const std::string& line) {
-  if (level == LogLevel::error) last_error = incarnation + ": " + line;
+  if (level == LogLevel::error) {
+    last_error = incarnation + ": " + line;
+    vitals.error_logged(incarnation, line);
+  }
   if (!line.starts_with(kTroubleMark) || broker_lines.size() >= kBrokerLinesMax) return;
   broker_lines.push_back(
       {incarnation.substr(0, incarnation.find('#')), world.timeline().now_ns(), line});

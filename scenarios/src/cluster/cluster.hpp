@@ -4,6 +4,7 @@
 //   supervisor       when nodes start and stop
 //   deployment       what the HA mode adds
 //   event_log        what the brokers reported about their stores
+//   vitals           disk use, deaths, second masters and routes
 //   selectors        which nodes and hosts a fault means
 //   actions          faults that work in every world: operators, load and file damage
 //   preparation      topics and consumer groups before the load
@@ -66,6 +67,7 @@ class Cluster final : private WorldListener {
   faults::Scheduler& faults;
   Supervisor supervisor{world, nodes, faults, drill.timing, seed};
   Recorder recorder;
+  Vitals vitals{*this};
   EventLog events;
   Actions actions{*this};
   std::unique_ptr<Deployment> deployment;

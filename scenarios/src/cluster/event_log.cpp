@@ -21,7 +21,12 @@ void EventLog::keep(Entry entry) {
     it.flushed_to = entry.a;
     origins_.flushed(entry.broker, entry.a);
   }
+  if (entry.name == EventName::store_committed) origins_.committed(entry.broker, entry.a);
   if (entry.name == EventName::store_recovery_finished) {
+    // An empty log has nothing to scan.
+    if (it.lives > 1 && entry.a > 0) {
+      it.earliest_scan = std::min(it.earliest_scan.value_or(it.scan_start), it.scan_start);
+    }
     it.flushed_to = entry.a;
     if (entry.a < it.begin) it.begin = 0;  // It is another log.
     it.last_append.reset();
@@ -141,6 +146,11 @@ void EventLog::Tap::check(RunProperty property, bool holds) {
 void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
   // A life that was fenced may go on beside the next one. What it does is not in the broker's log.
   if (broker_ != kNoBroker && life_ != log_.state(broker_).lives) return behind_.event(name, a, b);
+  if (broker_ == kNoBroker) {
+    log_.vitals_.route_event(name, a);
+  } else {
+    log_.vitals_.broker_event(broker_, name, a, b);
+  }
   switch (name) {
     case EventName::store_recovery_finished:
     case EventName::store_appended:
@@ -149,14 +159,10 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
     case EventName::store_committed:
     case EventName::store_flushed: log_.keep({name, broker_, log_.timeline_.now_ns(), a, b}); break;
     case EventName::store_file_deleted:
-      log_.origins_.deleted(broker_, b);
+      if (log_.vitals_.may_delete(broker_, a)) log_.origins_.deleted(broker_, b, a);
       log_.state(broker_).begin = std::max(log_.state(broker_).begin, b);
       break;
-    case EventName::store_recovery_started: {
-      BrokerState& it = log_.state(broker_);
-      if (it.lives > 1) it.earliest_scan = std::min(it.earliest_scan.value_or(a), a);
-      break;
-    }
+    case EventName::store_recovery_started: log_.state(broker_).scan_start = a; break;
     case EventName::broker_loading:
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {
         life->loading_ns = log_.timeline_.now_ns();

@@ -15,6 +15,7 @@
 #include "reports/record/log_origins.hpp"
 #include "reports/record/run_result.hpp"
 #include "reports/rto/stages.hpp"
+#include "scenarios/src/cluster/vitals.hpp"
 
 namespace drydock::scenarios {
 
@@ -28,8 +29,9 @@ class EventLog {
  public:
   // `latest_fault_ns`: when the latest fault so far took effect, -1 if none has.
   EventLog(const faults::Timeline& timeline, Provenance provenance,
-           std::function<std::int64_t()> latest_fault_ns)
+           std::function<std::int64_t()> latest_fault_ns, Vitals& vitals)
       : timeline_(timeline),
+        vitals_(vitals),
         provenance_(provenance),
         latest_fault_ns_(std::move(latest_fault_ns)) {}
 
@@ -107,7 +109,8 @@ class EventLog {
     std::int64_t flushed_to = 0;
     std::int64_t address = -1;
     std::optional<std::int64_t> earliest_scan;
-    bool master = false;  // In its latest life.
+    std::int64_t scan_start = 0;  // Of the latest recovery.
+    bool master = false;          // In its latest life.
     std::vector<reports::MasterBegin> master_begins;
     std::int64_t registered_ns = 0;  // The latest time in this life, or that of its start.
     std::int64_t registration_gap_ns = 0;
@@ -143,6 +146,7 @@ class EventLog {
   void registered_again(std::size_t broker);
 
   const faults::Timeline& timeline_;
+  Vitals& vitals_;
   Provenance provenance_;
   std::function<std::int64_t()> latest_fault_ns_;
   std::vector<Entry> entries_;

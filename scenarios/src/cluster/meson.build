@@ -9,6 +9,7 @@ scenarios_cluster_lib = static_library('scenarios-cluster',
   'programs.cpp',
   'selectors.cpp',
   'supervisor.cpp',
+  'vitals.cpp',
   dependencies: scenarios_cluster_deps,
   include_directories: root_include)
 scenarios_cluster_dep = declare_dependency(link_with: scenarios_cluster_lib,

@@ -158,6 +158,9 @@ void add_standby(Cluster& cluster, const StandbySpec& spec, reports::TakeoverFac
 
 ProgramSpec broker_program(Cluster& cluster, Node& broker) {
   broker.configuration->loses_first_registration = loses_first_registration(cluster, broker);
+  // On a shared disk, every start is a promotion.
+  broker.configuration->master_epoch = Epoch(static_cast<std::uint32_t>(
+      broker.volume.empty() ? broker.master_since : broker.incarnations));
   const auto stats = std::make_shared<StoreStats>();
   return {.program = BrokerProgram{&*broker.configuration, stats},
           .tap = [&cluster, &broker, stats](Observer& next) -> Observer& {
@@ -183,7 +186,9 @@ ProgramSpec producer_program(Cluster& cluster, const ProducerSpec& spec,
 
 void add_servers(Cluster& cluster) {
   for (const NameServerSpec& spec : cluster.drill.name_servers) {
-    const NameServerConfiguration configuration;
+    NameServerConfiguration configuration;
+    configuration.routes.remembers_epochs =
+        behaviour_in(cluster.drill).hardened(BehaviourSwitch::route_last_master_wins);
     cluster.name_servers.push_back(
         {cluster.world.host(spec.host).address(), configuration.listen_port});
     add_node(cluster, NodeKind::name_server, spec.name, "nameserver", spec.host,

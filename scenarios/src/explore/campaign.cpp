@@ -50,28 +50,32 @@ Duration age_of_offsets(const Drill& drill, const Cell& cell) {
   return drill.brokers.size() > 1 ? std::max(saved, kSlaveAsksEvery + Duration::s(6)) : saved;
 }
 
-// Loss, corruption, disorder and skipped messages are damage unless an expectation allows them; the
-// others only if one forbids them.
+// Loss, corruption, disorder and skipped messages are damage unless they are allowed.
+std::vector<std::string> allowances_of(const faults::Suspensions& suspended, const Drill& drill) {
+  std::vector<std::string> allowed = {"excused_loss"};
+  if (suspended.contains(Guarantee::durability)) allowed.emplace_back("acked_loss");
+  if (suspended.contains(Guarantee::delivery)) allowed.emplace_back("delivery_skipped");
+  if (suspended.contains(Guarantee::integrity)) {
+    allowed.insert(allowed.end(), {"corruption", "order_violations"});
+    std::ranges::move(ha_mode_of(drill).damage_without_integrity(), std::back_inserter(allowed));
+  }
+  // Such a plan may stop all writes before the first one has succeeded.
+  if (suspended.contains(Guarantee::progress)) allowed.emplace_back("no_ack");
+  return allowed;
+}
+
+// These figures count as damage only if an expectation forbids them.
 std::vector<std::string> conditions_of(const faults::Suspensions& suspended, const Drill& drill,
                                        const Cell& cell) {
   const StoreConfiguration& store = master_of(drill, cell).store;
   std::vector<std::string> conditions = {"failed_stored = 0", "stored_twice = 0"};
-  if (suspended.contains(Guarantee::durability)) {
-    conditions.emplace_back("acked_loss >= 0");
-    if (!suspended.contains(Guarantee::integrity)) conditions.emplace_back("flushed_loss = 0");
-  }
-  if (suspended.contains(Guarantee::delivery)) {
-    conditions.emplace_back("delivery_skipped >= 0");
-  } else {
+  if (!suspended.contains(Guarantee::delivery)) {
     conditions.insert(conditions.end(), {"delivered_gone = 0", "delivered_out_of_order = 0"});
   }
-  if (suspended.contains(Guarantee::integrity)) {
-    conditions.insert(conditions.end(), {"corruption >= 0", "order_violations >= 0"});
-  } else if (store.message_index_enable && store.index.entries <= kIndexEntriesJudged) {
+  if (!suspended.contains(Guarantee::integrity) && store.message_index_enable &&
+      store.index.entries <= kIndexEntriesJudged) {
     conditions.insert(conditions.end(), {"index.endless = 0", "index.missed = 0"});
   }
-  // Such a plan may stop all writes before the first one has succeeded.
-  if (suspended.contains(Guarantee::progress)) conditions.emplace_back("send.acked >= 0");
   std::ranges::move(ha_mode_of(drill).conditions(drill, suspended), std::back_inserter(conditions));
   if (!suspended.contains(Guarantee::resumption)) {
     conditions.emplace_back("recovery.needless_bytes = 0");
@@ -90,6 +94,8 @@ void set_demands(ScenarioText& scenario, const faults::Suspensions& suspended, c
   for (const std::string& condition : conditions_of(suspended, drill, cell)) {
     scenario.set("/expectations/-/every_run", condition);
   }
+  scenario.set_json("/allow", "[]");
+  for (const std::string& name : allowances_of(suspended, drill)) scenario.set("/allow/-", name);
   scenario.erase("/why");
   for (const auto& [guarantee, reason] : suspended) {
     scenario.set("/why/-", std::string(name_of(guarantee)) + " is not checked: " + reason);
@@ -220,7 +226,10 @@ DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
   const Experiment& experiment = experiments_[random.below(experiments_.size())];
   const Cell& cell = experiment.cells[random.below(experiment.cells.size())];
   const Drill& drill = drill_of(experiment, cell);
-  const faults::Arena arena = arena_of(drill, cell, has_cache_);
+  faults::Arena arena = arena_of(drill, cell, has_cache_);
+  // A slave that is to be promoted is first given the time to copy the topics.
+  const bool prepares = !arena.slaves_know_topics && !drill.name_servers.empty();
+  arena.slaves_know_topics = arena.slaves_know_topics || prepares;
   faults::DrawnPlan drawn = planner(arena);
   faults::Suspensions suspended = faults::suspended_by(drawn.plan, arena);
   if (options_.limits == faults::Limits::unlimited) {
@@ -229,6 +238,10 @@ DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
 
   Trial trial = trial_of(experiment, cell, seed);
   trial.plan = std::move(drawn.plan);
+  if (prepares && std::ranges::count(trial.plan.faults, faults::FaultKind::operator_promote,
+                                     &faults::Fault::kind) > 0) {
+    trial.scenario.set("/phases/prepare", text_of(kSlaveAsksEvery * 2));
+  }
   trial.scenario.set("/phases/inject", text_of(arena.inject));
   trial.scenario.set("/phases/hold", text_of(arena.hold));
   set_demands(trial.scenario, suspended, drill, cell);

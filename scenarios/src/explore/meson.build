@@ -4,6 +4,7 @@ scenarios_explore_lib = static_library('scenarios-explore',
   'moves.cpp',
   'remedies.cpp',
   'shrink.cpp',
+  'symptom_remedies.cpp',
   'trial.cpp',
   dependencies: [scenarios_ha_dep, faults_nemesis_dep, json_dep],
   include_directories: root_include)

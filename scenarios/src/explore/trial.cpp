@@ -24,7 +24,10 @@ Trial trial_of(const Experiment& experiment, const Cell& cell, std::uint64_t see
     }
   }
   for (std::size_t i = drill.expectations.size(); i-- > 0;) {
-    const std::string place = "/expectations/" + std::to_string(i);
+    const std::int32_t item = drill.expectations[i].item;
+    // An item with "allow" stands for several of them.
+    if (item < 0 || (i > 0 && drill.expectations[i - 1].item == item)) continue;
+    const std::string place = "/expectations/" + std::to_string(item);
     scenario.erase(place + "/cells");
     scenario.erase(place + "/seeds_at_least");
     if (!reports::applies_to(drill.expectations[i], cell.id)) scenario.erase(place);

@@ -37,7 +37,8 @@ struct Outcome {
   std::vector<std::int64_t> faults_began_ns;  // As in the plan; -1: it had no effect.
   // Those of reports/coverage, and "property NAME" for each that held at least once.
   std::vector<std::string> features;
-  std::int64_t cpu_ns = 0;  // Of whoever can measure it.
+  std::int64_t cpu_ns = 0;   // Of whoever can measure it.
+  std::int64_t excused = 0;  // Lost messages that the configuration permits; not part of `lost`.
 
   // An inconclusive run has neither failed nor passed.
   bool failed() const {

@@ -34,6 +34,8 @@ class HaMode : public HaRules {
 
   // Adds the mode's own targets for generated faults.
   virtual void extend(const Drill& /*drill*/, faults::Arena& /*arena*/) const {}
+  // Returns the mode's own kinds of damage that a generated run allows if integrity is suspended.
+  virtual std::vector<std::string> damage_without_integrity() const { return {}; }
   // Returns the mode's expectations for a generated run, given the suspended guarantees.
   virtual std::vector<std::string> conditions(const Drill& /*drill*/,
                                               const faults::Suspensions& /*suspended*/) const {

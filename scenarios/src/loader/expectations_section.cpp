@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "engine/client/producer.hpp"
 #include "engine/types/json_input.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/drill/did_you_mean.hpp"
@@ -27,6 +28,13 @@ std::vector<reports::Expectation> quantities() {
     if (reports::is_of_stages(metric)) {
       for (const std::string_view stage : reports::stage_names()) {
         all.push_back({.metric = metric, .stage = std::string(stage)});
+      }
+      continue;
+    }
+    if (metric == reports::Metric::status) {
+      for (int detail = 1; detail < static_cast<int>(SendDetail::count_); ++detail) {
+        all.push_back(
+            {.metric = metric, .stage = std::string(name_of(static_cast<SendDetail>(detail)))});
       }
       continue;
     }
@@ -246,6 +254,41 @@ reports::Expectation read_expectation(const JsonAt& json, const Drill& drill) {
   return expectation;
 }
 
+reports::Metric read_damage(const JsonAt& json) {
+  const std::string name = json.text();
+  if (name == "no_ack") return reports::Metric::send_acked;
+  Names known = {"no_ack"};
+  for (const reports::Metric metric : reports::damage_metrics()) {
+    if (name == name_of(metric)) return metric;
+    known.emplace_back(name_of(metric));
+  }
+  json.refuse(fmt::format("'{}' is not a kind of damage that can be allowed; use one of {}", name,
+                          fmt::join(known, ", ")));
+}
+
+// `common` has the cells and the owner of all allowances in the list.
+void read_allowances(const JsonAt& list, Drill& drill, const reports::Expectation& common) {
+  list.each_item([&](const JsonAt& json) {
+    reports::Expectation allowance = common;
+    allowance.metric = read_damage(json);
+    allowance.comparison = reports::Comparison::greater_equal;
+    allowance.allowance = true;
+    if (!common.process.empty() && allowance.metric != reports::Metric::group_acked_loss) {
+      json.refuse("applies to the whole cluster; remove \"of\", or allow group.acked_loss");
+    }
+    drill.expectations.push_back(std::move(allowance));
+  });
+}
+
+void read_allowing_item(const JsonAt& json, Drill& drill, std::int32_t item) {
+  json.allow_only({"cells", "allow", "of"});
+  reports::Expectation common{.item = item};
+  json.with("cells", read_cells, drill, common);
+  json.read("of", common.process, read_owner, definition_of(reports::Metric::group_acked_loss),
+            drill);
+  json.with("allow", read_allowances, drill, common);
+}
+
 }  // namespace
 
 reports::Expectation parse_expectation(const std::string& option, const std::string& text,
@@ -274,9 +317,15 @@ reports::Expectation parse_expectation(const std::string& option, const std::str
 }
 
 void read_expectations(const JsonAt& expectations, Drill& drill) {
-  expectations.each_item([&drill](const JsonAt& json) {
+  std::int32_t next = 0;
+  expectations.each_item([&](const JsonAt& json) {
+    const std::int32_t item = next++;
+    if (json.is_object() && json.has("allow")) return read_allowing_item(json, drill, item);
     drill.expectations.push_back(read_expectation(json, drill));
+    drill.expectations.back().item = item;
   });
 }
+
+void read_allow(const JsonAt& list, Drill& drill) { read_allowances(list, drill, {}); }
 
 }  // namespace drydock::scenarios

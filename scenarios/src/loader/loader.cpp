@@ -77,7 +77,7 @@ Drill read_drill(const Source& source, const Json& json) {
   root.attempt([&] {
     root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
                      "load", "topics", "phases", "faults", "expectations", "matrix", "timing",
-                     "rocketmq"});
+                     "rocketmq", "allow"});
     read_heading(root, drill);
     root.with("timing", read_timing, drill.timing);
     root.with("topology", read_topology, drill);
@@ -91,6 +91,7 @@ Drill read_drill(const Source& source, const Json& json) {
     root.with("faults", read_faults, drill);
     root.with("matrix", read_matrix, drill);
     root.with("expectations", read_expectations, drill);
+    root.with("allow", read_allow, drill);
     refuse_too_late(root, drill);
   });
   problems.throw_if_any();

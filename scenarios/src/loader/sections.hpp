@@ -56,5 +56,6 @@ void refuse_hidden_lies(const std::vector<JsonAt>& items, const std::vector<Faul
 void refuse_too_late(const JsonAt& root, const Drill& drill);
 void read_matrix(const JsonAt& matrix, Drill& drill);
 void read_expectations(const JsonAt& expectations, Drill& drill);
+void read_allow(const JsonAt& list, Drill& drill);
 
 }  // namespace drydock::scenarios

@@ -155,11 +155,12 @@ std::string fault_sets_of(const ConfCluster& cluster, const ConfGroup& group) {
 
 // A gap in the settings of the group that the fault hits excuses no loss in another group.
 std::string expectation_under(const reports::StudiedFault& fault) {
-  std::string condition = fault.gap.empty() ? R"("acked_loss = 0")" : R"("acked_loss >= 0")";
+  std::string demand =
+      fault.gap.empty() ? R"("every_run": "acked_loss = 0")" : R"("allow": ["acked_loss"])";
   if (!fault.gap.empty() && !fault.group.empty()) {
-    condition = fmt::format(R"("group.acked_loss >= 0", "of": "{}")", fault.group);
+    demand = fmt::format(R"("allow": ["group.acked_loss"], "of": "{}")", fault.group);
   }
-  return fmt::format(R"({{"cells": {{"fault": "{}"}}, "every_run": {}}})", fault.name, condition);
+  return fmt::format(R"({{"cells": {{"fault": "{}"}}, {}}})", fault.name, demand);
 }
 
 // Reads the figures from the drill, because --set may have changed them.

@@ -67,6 +67,7 @@ DrillRun::Phase DrillRun::next(Phase phase) const {
 bool DrillRun::advance_within(std::int64_t limit_ns) {
   if (phase_ == Phase::over) return false;
   disks_.tick(timeline_.now_ns());
+  cluster_.vitals.tick(timeline_.now_ns());
   if (phase_ == Phase::heal) healing_->follow(phase_end_ns_);
   if (!ends_early() && world_.step(std::min(phase_end_ns_, limit_ns))) return true;
   if (!ends_early() && limit_ns < phase_end_ns_) return false;

@@ -38,7 +38,11 @@ bool HealWatch::healed() const {
   if (!healing_.first_offset() || !healing_.as_before()) return false;
   if (healing_.starving_consumer() != nullptr || !cluster_.brokers_serving()) return false;
   return std::ranges::all_of(cluster_.serving_slaves(), [this](const Node* slave) {
-    return cluster_.events.end_of_log(slave->index) > offset_to_copy(slave->group).value_or(-1);
+    const std::int64_t offset = offset_to_copy(slave->group).value_or(-1);
+    // A log that has diverged can be long enough without having the message.
+    const bool reported =
+        offset < 0 || cluster_.drill.timing.legacy || cluster_.vitals.reported_by(*slave) > offset;
+    return reported && cluster_.events.end_of_log(slave->index) > offset;
   });
 }
 

@@ -9,6 +9,7 @@
 #include "reports/latency/latency.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/loss/provenance.hpp"
+#include "reports/loss/windows.hpp"
 #include "reports/order/order.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/rto/needless_scan.hpp"
@@ -224,10 +225,10 @@ void count_loss_of_read_groups(const reports::History& history, reports::FinalSt
 std::string why_no_ack(const Cluster& cluster) {
   const Recorder& recorder = cluster.recorder;
   if (recorder.latest_acked_invocation_ns() >= 0 || cluster.cell.brokers.empty()) return "";
-  std::string why = recorder.early_failures().most_frequent();
+  std::string why = recorder.failures().most_frequent();
   const std::int64_t limit = master_of(cluster.drill, cluster.cell).store.max_message_size;
   const auto too_large = [&](const ProducerSpec& producer) { return producer.body_bytes > limit; };
-  if (recorder.early_failures().include(SendDetail::message_illegal) &&
+  if (recorder.failures().include(SendDetail::message_illegal) &&
       std::ranges::any_of(cluster.drill.producers, too_large)) {
     return fmt::format("{}: the message body is larger than maxMessageSize={}", why, limit);
   }
@@ -240,6 +241,31 @@ std::string why_no_ack(const Cluster& cluster) {
         reports::counted(slaves, "slave"));
   }
   return why;
+}
+
+// Returns none unless the drill distinguishes the losses that its configuration permits.
+std::optional<reports::LossWindows> loss_windows(const Cluster& cluster,
+                                                 const reports::FinalStore& store,
+                                                 const reports::RunResult& run) {
+  const Drill& drill = cluster.drill;
+  if (drill.brokers.empty() || !asks_for(cluster.cell, reports::Metric::excused_loss)) return {};
+  std::vector<reports::BrokerPromise> promises;
+  for (const Node* const broker : cluster.nodes.brokers()) {
+    const StoreConfiguration& own = cluster.cell.brokers[broker->index].store;
+    const int copies = copies_awaited(drill, cluster.cell, broker->group);
+    promises.push_back(
+        {.sync_flush = own.flush_disk_type == FlushDiskType::sync_flush,
+         .transient_pool = own.transient_store_pool_enable,
+         .waits_for_every_slave = copies > 1 && copies > slaves_of(drill, broker->group),
+         .on_shared_disk = !broker->volume.empty()});
+  }
+  const reports::History& history = cluster.recorder.history();
+  std::vector<bool> waiting;
+  for (const reports::ProducerRecord& producer : history.producers) {
+    const auto spec = std::ranges::find(drill.producers, producer.name, &ProducerSpec::name);
+    waiting.push_back(spec == drill.producers.end() || spec->wait_store_ok);
+  }
+  return reports::LossWindows(history, store, run, std::move(promises), std::move(waiting));
 }
 
 std::vector<reports::StoreTrace> store_traces(const Cluster& cluster) {
@@ -280,6 +306,8 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   }
   run.plan = text_of(plan);
   run.statuses = cluster.recorder.statuses();
+  run.health = cluster.vitals.health(times.settle_ns);
+  run.health.failed_sends = cluster.recorder.failures().all();
   run.faults = fault_facts(cluster, plan);
   const std::int64_t calm_until_ns = calm_until(run.faults, times.settle_ns);
   run.needless_scan_bytes = needless_scan_bytes(cluster, calm_until_ns);
@@ -303,14 +331,22 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.takeovers = cluster.takeovers;
   take_deferred(cluster, times, store, run);
   run.loss = reports::check_loss(history, store, run.replicas);
+  reports::DeliveryChecker::MayBeLost may_be_lost;
+  const std::optional<reports::LossWindows> windows = loss_windows(cluster, store, run);
+  if (windows) {
+    windows->excuse(run.loss);
+    may_be_lost = [&windows](const auto& send, const auto& delivery) {
+      return windows->cover(send, delivery);
+    };
+  }
   run.groups = reports::measure_groups(cluster.drill.groups, history, run, times.settle_ns);
   if (!read && !run.groups.empty()) count_loss_of_read_groups(history, store, groups_read, run);
   cluster.deployment->check(run);
   if (store.read) {
     run.order = reports::check_order(history, store);
     run.loss.replicas_unequal = differences.records;
-    run.deliveries =
-        cluster.recorder.deliveries().report(history, store, {calm_until_ns, times.judge_ns});
+    run.deliveries = cluster.recorder.deliveries().report(
+        history, store, {calm_until_ns, times.judge_ns}, may_be_lost);
     run.deliveries.effects = cluster.recorder.ledger().report();
     if (cluster.events.provenance() == Provenance::full) {
       reports::trace_copies(history, store_traces(cluster), run.faults, fault_ns, run.loss);

@@ -111,7 +111,7 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
   send.outcome = outcome_of(outcome.status);
   if (outcome.physical_offset) send.physical_offset = outcome.physical_offset->value();
   if (send.outcome != reports::SendOutcome::acked) {
-    if (latest_acked_invocation_ns_ < 0) early_failures_.add(outcome);
+    failures_.add(outcome, now_());
     return;
   }
   latest_acked_invocation_ns_ = std::max(latest_acked_invocation_ns_, send.invoked_ns);

@@ -65,8 +65,8 @@ class Recorder {
   // Those that died with their clients stay among them.
   std::int64_t unanswered_sends() const { return std::ssize(history_.sends) - completed_; }
 
-  // Why the sends failed that ended before the first acknowledgement.
-  const SendFailures& early_failures() const { return early_failures_; }
+  // Why sends ended without SEND_OK.
+  const SendFailures& failures() const { return failures_; }
   // Returns RunResult::statuses.
   std::map<std::string, std::int64_t> statuses() const;
   const reports::History& history() const { return history_; }
@@ -83,7 +83,7 @@ class Recorder {
   reports::DeliveryChecker deliveries_;
   reports::LedgerChecker ledger_;
   reports::DeferredChecker deferred_;
-  SendFailures early_failures_;
+  SendFailures failures_;
   std::map<SendDetail, std::int64_t> sends_by_detail_;
   std::int64_t latest_acked_invocation_ns_ = -1;
   std::map<std::int32_t, std::int64_t> latest_acked_by_group_ns_;

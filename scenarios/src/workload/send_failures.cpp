@@ -39,6 +39,27 @@ std::string_view what_happened(SendDetail detail) {
 
 }  // namespace
 
+void SendFailures::add(const SendOutcome& outcome, std::int64_t now_ns) {
+  const std::string_view what = what_happened(outcome.detail);
+  // A send without an answer may still carry the remark of an earlier attempt.
+  const bool answered = what.starts_with("got ") || outcome.detail == SendDetail::other_refusal;
+  const std::string remark = !answered || what.ends_with(outcome.remark) ? "" : outcome.remark;
+  reports::FailedSends& sends =
+      counts_[{outcome.detail, remark.substr(0, remark.find_first_of("0123456789"))}];
+  if (sends.count == 0) {
+    sends = {std::string(name_of(outcome.detail)), std::string(what), remark, 0, now_ns};
+  }
+  ++sends.count;
+  sends.last_ns = now_ns;
+}
+
+std::vector<reports::FailedSends> SendFailures::all() const {
+  std::vector<reports::FailedSends> sends;
+  sends.reserve(counts_.size());
+  for (const auto& each : counts_) sends.push_back(each.second);
+  return sends;
+}
+
 bool SendFailures::include(SendDetail detail) const {
   return std::ranges::any_of(counts_, [&](const auto& each) { return each.first.first == detail; });
 }
@@ -46,16 +67,11 @@ bool SendFailures::include(SendDetail detail) const {
 std::string SendFailures::most_frequent() const {
   if (counts_.empty()) return "";
   std::int64_t total = 0;
-  for (const auto& each : counts_) total += each.second;
-  const auto most =
-      std::ranges::max_element(counts_, {}, [](const auto& each) { return each.second; });
-  const auto& [detail, remark] = most->first;
-  const std::string_view what = what_happened(detail);
-  // A send without an answer may still carry the remark of an earlier attempt.
-  const bool answered = what.starts_with("got ") || detail == SendDetail::other_refusal;
-  return fmt::format("{} of {} {}{}", reports::count_text(most->second),
-                     reports::counted(total, "send"), what,
-                     !answered || what.ends_with(remark) ? "" : ": " + remark);
+  for (const auto& each : counts_) total += each.second.count;
+  const reports::FailedSends most = std::ranges::max(all(), {}, &reports::FailedSends::count);
+  return fmt::format("{} of {} {}{}", reports::count_text(most.count),
+                     reports::counted(total, "send"), most.what,
+                     most.remark.empty() ? "" : ": " + most.remark);
 }
 
 }  // namespace drydock::scenarios

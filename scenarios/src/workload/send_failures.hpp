@@ -1,4 +1,4 @@
-// Counts why sends did not succeed, so that a run without any SEND_OK can say why.
+// Counts why sends did not succeed.
 #pragma once
 
 #include <cstdint>
@@ -7,13 +7,15 @@
 #include <utility>
 
 #include "engine/client/producer.hpp"
+#include "reports/record/health.hpp"
 
 namespace drydock::scenarios {
 
 class SendFailures {
  public:
   // Counts a send that was not acknowledged.
-  void add(const SendOutcome& outcome) { ++counts_[{outcome.detail, outcome.remark}]; }
+  void add(const SendOutcome& outcome, std::int64_t now_ns);
+  std::vector<reports::FailedSends> all() const;
   // Returns whether any send ended with this detail.
   bool include(SendDetail detail) const;
   // Describes the most frequent failure, such as "401 of 401 sends got MESSAGE_ILLEGAL". Returns an
@@ -21,7 +23,8 @@ class SendFailures {
   std::string most_frequent() const;
 
  private:
-  std::map<std::pair<SendDetail, std::string>, std::int64_t> counts_;
+  // By status, and by the part of the remark before its first figure.
+  std::map<std::pair<SendDetail, std::string>, reports::FailedSends> counts_;
 };
 
 }  // namespace drydock::scenarios

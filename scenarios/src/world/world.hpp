@@ -72,6 +72,11 @@ class HostHandle {
   virtual bool files_damaged() const = 0;
   // Returns the name of the host's file system for reports, such as "ext4", or an empty string.
   virtual std::string file_system() const = 0;
+  // Returns the space on a shared disk that the host has mounted, or on its own disk if `volume` is
+  // empty. Returns none if the world cannot measure it now.
+  virtual std::optional<SpaceInfo> space(const std::string& /*volume*/) const {
+    return std::nullopt;
+  }
   // Sets what a broker would learn from this host, such as the size of its memory.
   virtual void describe_to(StoreConfiguration& store) const = 0;
 

@@ -67,6 +67,13 @@ bool SimMachine::files_damaged() const { return disk != nullptr && files->mount(
 
 std::string SimMachine::file_system() const { return file_system_of(drill, host_spec.name); }
 
+std::optional<SpaceInfo> SimMachine::space(const std::string& volume) const {
+  if (volume.empty()) return has_files() ? files->mount().space_now() : std::nullopt;
+  const std::shared_ptr<sim::Attachment> attached = files->find(device_of(volume));
+  if (!host->powered() || attached == nullptr || attached->mount == nullptr) return std::nullopt;
+  return attached->mount->space_now();
+}
+
 void SimMachine::describe_to(StoreConfiguration& store) const {
   store.cpu = prices;
   const std::int64_t memory = host_spec.memory ? host_spec.memory->bytes : 0;

@@ -20,6 +20,7 @@ struct SimMachine final : HostHandle {
   bool has_file(const std::string& path) const override;
   bool files_damaged() const override;
   std::string file_system() const override;
+  std::optional<SpaceInfo> space(const std::string& volume) const override;
   void describe_to(StoreConfiguration& store) const override;
 
   // Returns true if the host is powered and has a disk of its own.

@@ -74,7 +74,8 @@ Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> fe
                   .lost = result.loss.read ? std::ssize(result.loss.lost) : -1,
                   .rto_ns = result.rto.fault_ns.value_or(-1),
                   .p99_ns = result.baseline.latency_p99_ns,
-                  .features = std::move(features)};
+                  .features = std::move(features),
+                  .excused = result.loss.excused};
   for (const reports::FaultFact& fault : result.faults) {
     outcome.faults_began_ns.push_back(fault.began_ns);
   }

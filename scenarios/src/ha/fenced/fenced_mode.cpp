@@ -117,13 +117,13 @@ class FencedMode final : public HaMode {
       arena.volumes.push_back(volume_for(drill, broker));
   }
 
+  std::vector<std::string> damage_without_integrity() const override {
+    return {"foreign_writes", "stale_reads", "dual_writers", "interrupted_recoveries"};
+  }
+
   std::vector<std::string> conditions(const Drill& drill,
                                       const faults::Suspensions& suspended) const override {
     std::vector<std::string> all;
-    if (suspended.contains(faults::Guarantee::integrity)) {
-      all = {"foreign_writes >= 0", "stale_reads >= 0", "dual_writers >= 0",
-             "interrupted_recoveries >= 0"};
-    }
     if (suspended.contains(faults::Guarantee::progress)) return all;
     Duration bound;
     for (const BrokerSpec& broker : drill.brokers) {

@@ -1,0 +1,100 @@
+#include "reports/diagnosis/causes.hpp"
+
+#include <fmt/core.h>
+
+#include <array>
+
+#include "reports/record/numbers.hpp"
+
+namespace drydock::reports {
+namespace {
+
+struct CauseText {
+  std::string_view name;
+  std::string_view advice;
+};
+
+constexpr auto kCauseTexts = std::to_array<CauseText>({
+    {"fault", ""},
+    {"disk-full", "Free or add disk space. Sends are refused while over 90% of it is in use."},
+    {"forced-deletion", "Keep the disk under 85% full, or set cleanFileForciblyEnable=false."},
+    {"expiry", "Set fileReservedTime to more than the longest time that a consumer is behind."},
+    {"message-too-large", "Raise maxMessageSize, or send smaller messages."},
+    {"missing-copy", "Run one slave more than sends wait for."},
+    {"stranded-slave", "Clear the slave's store and restart it."},
+    {"slow-disk", "Use a faster disk, or add a broker group to which producers can move."},
+    {"broker-busy", "Spread the load over more broker groups, or use a faster disk."},
+    {"missing-topic", "Create the topic on the master with mqadmin updateTopic."},
+    {"no-permission", "Restore the write permission of the broker and the topic."},
+    {"failed-write", "Repair or replace the disk, and then reboot the host."},
+    {"process-death", "Remove the cause of the crash, which is usually a full or failing disk."},
+    {"out-of-memory", "Use a smaller heap or transient pool, or give the host more memory."},
+    {"out-of-files", "Raise the broker's limit of open files (ulimit -n)."},
+    {"failed-start",
+     "Correct what the error names. 'drydock store verify' lists a store's faults."},
+    {"second-master", "Stop or demote the old master before you promote a slave."},
+    {"retries", "Make consumers idempotent, because a retry can always store a message again."},
+    {"stale-offsets", "Make consumers idempotent, because offsets are saved only periodically."},
+    {"reused-offsets", "Use SYNC_FLUSH and SYNC_MASTER, so that fewer queue offsets are reused."},
+    {"slow-start", "Shorten the start with a smaller heap, or add a second broker group."},
+    {"slow-slave", "Move the slave closer, or add a second one."},
+});
+static_assert(kCauseTexts.size() == static_cast<std::size_t>(Cause::count_));
+
+}  // namespace
+
+std::string_view name_of(Cause cause) {
+  return kCauseTexts.at(static_cast<std::size_t>(cause)).name;
+}
+
+std::string_view general_advice(Cause cause) {
+  return kCauseTexts.at(static_cast<std::size_t>(cause)).advice;
+}
+
+std::string fault_in_effect(const RunResult& run, std::int64_t time_ns) {
+  const auto rank = [time_ns](const FaultFact& fault) {
+    const bool active = fault.ended_ns < 0 || fault.ended_ns >= time_ns;
+    return std::pair(active, active ? -fault.began_ns : fault.ended_ns);
+  };
+  const FaultFact* best = nullptr;
+  for (const FaultFact& fault : run.faults) {
+    if (!fault.breaks || fault.began_ns < 0 || fault.began_ns > time_ns) continue;
+    if (best == nullptr || rank(fault) > rank(*best)) best = &fault;
+  }
+  return best == nullptr ? "" : best->what() + " on " + best->target;
+}
+
+RootCause cause_of(const Trouble& trouble, const RunResult& run) {
+  const std::string& broker = trouble.broker;
+  const std::string& detail = trouble.detail;
+  const std::string fault = fault_in_effect(run, trouble.first_ns);
+  const std::string after = fault.empty() ? "" : " after " + fault;
+  const std::string error = detail.empty() ? "" : ": " + detail;
+  switch (trouble.kind) {
+    case TroubleKind::disk_full:
+      return {Cause::disk_full, fmt::format("the disk of {} was {}", broker, detail)};
+    case TroubleKind::forced_deletion:
+      return {Cause::forced_deletion,
+              fmt::format("the disk of {} was {}, so it deleted {} that had not expired", broker,
+                          detail, counted(trouble.count, "file"))};
+    case TroubleKind::expiry:
+      return {Cause::expiry, fmt::format("{} deleted {} older than fileReservedTime", broker,
+                                         counted(trouble.count, "file"))};
+    case TroubleKind::failed_write:
+      return {Cause::failed_write,
+              fmt::format("a write to the {} of {} failed{}", detail, broker, after)};
+    case TroubleKind::process_death:
+      return {Cause::process_death, fmt::format("{} crashed{}{}", broker, after, error)};
+    case TroubleKind::failed_start:
+      return {Cause::failed_start, fmt::format("{} could not start{}", broker, error)};
+    case TroubleKind::second_master:
+      return {
+          Cause::second_master,
+          fmt::format("{} was still running as a master after {} was promoted", broker, detail)};
+    case TroubleKind::stranded_slave: break;
+  }
+  return {Cause::stranded_slave,
+          fmt::format("{} had deleted files that its slave had not copied yet", broker)};
+}
+
+}  // namespace drydock::reports

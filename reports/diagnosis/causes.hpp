@@ -1,0 +1,52 @@
+// The root causes that a diagnosis can name, and what an operator generally does about each.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "reports/record/run_result.hpp"
+
+namespace drydock::reports {
+
+enum class Cause : std::uint8_t {
+  fault,  // Nothing more specific than a fault of the drill is known.
+  disk_full,
+  forced_deletion,
+  expiry,
+  message_too_large,
+  missing_copy,
+  stranded_slave,
+  slow_disk,
+  broker_busy,
+  missing_topic,
+  no_permission,
+  failed_write,
+  process_death,
+  out_of_memory,
+  out_of_files,
+  failed_start,
+  second_master,
+  retries,
+  stale_offsets,
+  reused_offsets,
+  slow_start,
+  slow_slave,
+  count_,
+};
+std::string_view name_of(Cause cause);
+// Returns advice that has not been simulated, or an empty string.
+std::string_view general_advice(Cause cause);
+
+struct RootCause {
+  Cause cause = Cause::fault;
+  std::string text;  // Completes "because ...". It is empty if nothing is known.
+};
+
+// Describes a trouble as a root cause.
+RootCause cause_of(const Trouble& trouble, const RunResult& run);
+// Returns "host.power-loss on h" for the earliest fault that was in effect at that time, or else
+// for the last one that had begun. Returns an empty string if none had.
+std::string fault_in_effect(const RunResult& run, std::int64_t time_ns);
+
+}  // namespace drydock::reports

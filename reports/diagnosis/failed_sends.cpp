@@ -1,0 +1,128 @@
+#include "reports/diagnosis/failed_sends.hpp"
+
+#include <fmt/core.h>
+
+#include <algorithm>
+#include <initializer_list>
+#include <optional>
+
+#include "reports/record/numbers.hpp"
+#include "reports/waits/waits.hpp"
+
+namespace drydock::reports {
+namespace {
+
+// A shorter wait does not make a send fail; RocketMQ's shortest limit is waitTimeMillsInSendQueue.
+constexpr std::int64_t kFailingWaitNs = 200'000'000;
+
+std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult& run,
+                                       std::initializer_list<TroubleKind> kinds) {
+  for (const Trouble& trouble : run.health.troubles) {
+    if (trouble.first_ns <= sends.last_ns && std::ranges::count(kinds, trouble.kind) > 0) {
+      return cause_of(trouble, run);
+    }
+  }
+  return std::nullopt;
+}
+
+// Appends the fault that was in effect when the first of these sends failed.
+RootCause with_fault(Cause cause, const std::string& text, const FailedSends& sends,
+                     const RunResult& run) {
+  const std::string fault = fault_in_effect(run, sends.first_ns);
+  if (text.empty()) return {cause, fault.empty() ? "" : "of " + fault};
+  return {cause, fault.empty() ? text : fmt::format("{}, after {}", text, fault)};
+}
+
+RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) {
+  using enum TroubleKind;
+  const auto root =
+      first_trouble(sends, run, {stranded_slave, failed_write, failed_start, second_master});
+  return root.value_or(
+      with_fault(Cause::missing_copy, "too few slaves confirmed a copy in time", sends, run));
+}
+
+RootCause cause_of_waiting(Cause cause, const FailedSends& sends, const RunResult& run) {
+  const std::string wait = longest_broker_wait(run, kFailingWaitNs);
+  return first_trouble(sends, run, {TroubleKind::failed_write})
+      .value_or(
+          with_fault(cause, wait.empty() ? "the broker could not keep up" : wait, sends, run));
+}
+
+// These sends got no response at all.
+RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
+  using enum TroubleKind;
+  if (!run.oom_kills.empty() && run.oom_kills.front().time_ns <= sends.last_ns) {
+    return {Cause::out_of_memory, "the OOM killer ended " + run.oom_kills.front().process};
+  }
+  if (!run.refused_opens.empty()) {
+    return {Cause::out_of_files,
+            run.refused_opens.front().process + " had reached its limit of open files"};
+  }
+  if (auto root = first_trouble(sends, run, {process_death, failed_start, second_master})) {
+    return *root;
+  }
+  const std::string fault = fault_in_effect(run, sends.first_ns);
+  if (sends.status == "no-route" && fault.empty()) {
+    return {Cause::missing_topic, "no broker had registered the topic"};
+  }
+  if (sends.status != "timed-out") return with_fault(Cause::fault, "", sends, run);
+  const auto is_hit_slave = [&](const ReplicaFacts& replica) {
+    return replica.role == "slave" && !replica.read &&
+           (fault.contains(" " + replica.broker) || fault.contains(" " + replica.host));
+  };
+  // The client's time-out ends a send just before the master would report FLUSH_SLAVE_TIMEOUT.
+  if (run.health.first(stranded_slave) != nullptr ||
+      std::ranges::any_of(run.replicas, is_hit_slave)) {
+    return cause_of_missing_copy(sends, run);
+  }
+  const bool waited = !longest_broker_wait(run, kFailingWaitNs).empty();
+  if (waited && (fault.empty() || fault.starts_with("disk.") || fault.starts_with("fs."))) {
+    return cause_of_waiting(Cause::slow_disk, sends, run);
+  }
+  return with_fault(Cause::fault, "", sends, run);
+}
+
+}  // namespace
+
+std::string longest_broker_wait(const RunResult& run, std::int64_t at_least_ns) {
+  const WaitFact* longest = nullptr;
+  for (const WaitFact& wait : run.waits) {
+    const auto replica = std::ranges::find(run.replicas, wait.process, &ReplicaFacts::broker);
+    if (replica == run.replicas.end() || wait.longest_ns < at_least_ns) continue;
+    if (longest == nullptr || wait.longest_ns > longest->longest_ns) longest = &wait;
+  }
+  if (longest == nullptr) return "";
+  return fmt::format("{} waited up to {} for {}", longest->process,
+                     duration_text(longest->longest_ns), describe(longest->place));
+}
+
+RootCause cause_of(const FailedSends& sends, const RunResult& run) {
+  using enum TroubleKind;
+  const std::string& status = sends.status;
+  if (status == "message-illegal") {
+    return {Cause::message_too_large,
+            "the messages are larger than maxMessageSize or than a CommitLog file"};
+  }
+  if (status == "topic-not-exist") {
+    return with_fault(Cause::missing_topic, "the master does not have the topic", sends, run);
+  }
+  if (status == "no-permission") {
+    return with_fault(Cause::no_permission, "the broker or topic was read-only", sends, run);
+  }
+  if (status == "flush-slave-timeout" || status == "slave-not-available") {
+    return cause_of_missing_copy(sends, run);
+  }
+  if (status == "flush-disk-timeout") return cause_of_waiting(Cause::slow_disk, sends, run);
+  if (status == "system-busy" || sends.remark.contains("BUSY")) {
+    return cause_of_waiting(Cause::broker_busy, sends, run);
+  }
+  if (!sends.what.starts_with("got ")) return cause_of_silence(sends, run);
+  if (auto root = first_trouble(sends, run, {disk_full, failed_write})) return *root;
+  for (const auto& [broker, percent] : run.health.disk_used_percent) {
+    if (percent == 100) return {Cause::disk_full, fmt::format("the disk of {} was full", broker)};
+  }
+  return with_fault(Cause::fault, sends.remark.empty() ? "" : "the broker said: " + sends.remark,
+                    sends, run);
+}
+
+}  // namespace drydock::reports

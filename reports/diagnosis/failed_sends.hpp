@@ -1,0 +1,15 @@
+// Finds out why sends ended without SEND_OK.
+#pragma once
+
+#include "reports/diagnosis/causes.hpp"
+
+namespace drydock::reports {
+
+// The status says where to look: a trouble counts only if it can lead to that status, and if it
+// came before the last of these sends. Of several such troubles, the first one is the root cause.
+RootCause cause_of(const FailedSends& sends, const RunResult& run);
+
+// Describes the longest wait of a broker inside the kernel, if it took at least `at_least_ns`.
+std::string longest_broker_wait(const RunResult& run, std::int64_t at_least_ns);
+
+}  // namespace drydock::reports

@@ -1,0 +1,114 @@
+#include "reports/loss/windows.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "reports/record/expiry.hpp"
+
+namespace drydock::reports {
+namespace {
+
+// The header, topic and properties of a drill's record are shorter than this.
+constexpr std::int64_t kRecordExtraBytesMax = 1'024;
+
+// A failed write drops its dirty pages, and a read-only file system ends with a reset.
+bool drops_dirty_pages(const FaultFact& fault) {
+  return fault.kind == "host.power-loss" || fault.kind == "host.panic" ||
+         fault.kind == "fs.read-only" || fault.kind == "disk.error";
+}
+
+}  // namespace
+
+std::int64_t LossWindows::volatile_from(const LogCut& cut) const {
+  const BrokerPromise& promise = promise_of(cut.broker);
+  if (promise.on_shared_disk) return cut.flushed_to;
+  const ReplicaFacts& replica = run_.replicas.at(static_cast<std::size_t>(cut.broker));
+  std::int64_t from = std::numeric_limits<std::int64_t>::max();
+  for (const FaultFact& fault : run_.faults) {
+    const bool over_before = fault.ended_ns >= 0 && fault.ended_ns < cut.since_ns;
+    if (fault.began_ns < 0 || fault.began_ns > cut.at_ns || over_before) continue;
+    if (!fault.hits(replica.host) && !fault.hits(replica.broker)) continue;
+    if (drops_dirty_pages(fault)) from = std::min(from, cut.flushed_to);
+    if (promise.transient_pool && fault.kind == "process.kill") {
+      from = std::min(from, cut.committed_to);
+    }
+  }
+  return from;
+}
+
+bool LossWindows::unflushed(const Record& record) const {
+  return std::ranges::any_of(record.origin.cuts, [&](const LogCut& cut) {
+    return cut.broker == record.origin.broker && cut.range.holds(record.offset) &&
+           record.offset >= volatile_from(cut);
+  });
+}
+
+bool LossWindows::unshipped(const Record& record) const {
+  const ReplicaFacts& origin = run_.replicas.at(static_cast<std::size_t>(record.origin.broker));
+  if (origin.read) return false;
+  const auto successor = std::ranges::find_if(run_.replicas, [&](const ReplicaFacts& replica) {
+    return replica.read && replica.group == origin.group;
+  });
+  if (successor == run_.replicas.end()) return origin.destroyed;
+  const auto index = static_cast<std::int32_t>(successor - run_.replicas.begin());
+  if (!record.origin.reached(static_cast<std::size_t>(index), record.offset)) return true;
+  // A slave receives and flushes bytes, so a record can be there in part.
+  const std::int64_t end = record.offset + record.bytes_max;
+  return std::ranges::any_of(record.origin.cuts, [&](const LogCut& cut) {
+    if (cut.broker != index || !cut.range.holds(record.offset)) return false;
+    const bool partial = cut.range.from == record.offset && cut.range.to < end;
+    return partial || end > volatile_from(cut);
+  });
+}
+
+// A fenced master may go on acknowledging from its page cache, beside the incarnation that replaced
+// it. No flush of it succeeds any more.
+bool LossWindows::acked_after_takeover(const SendRecord& send) const {
+  const AttemptRecord& acked = *History::acked_attempt(send);
+  if (!promise_of(acked.broker).on_shared_disk) return false;
+  const auto latest = std::ranges::find_if(
+      store_.master_lives.rbegin(), store_.master_lives.rend(), [&](const MasterLife& life) {
+        return life.broker == acked.broker && life.address == acked.address &&
+               life.began_ns <= send.completed_ns;
+      });
+  return latest != store_.master_lives.rend() && send.physical_offset >= latest->wrote.to;
+}
+
+bool LossWindows::cover(const SendRecord& send) const {
+  const AttemptRecord* const acked = History::acked_attempt(send);
+  if (acked == nullptr || acked->broker < 0) return false;
+  const BrokerPromise promise =
+      waiting_producers_.at(send.producer) ? promise_of(acked->broker) : BrokerPromise();
+  const MasterLife* const origin = origin_of(send, store_);
+  if (origin == nullptr) return !promise.sync_flush && acked_after_takeover(send);
+  const Record record{*origin, send.physical_offset, send.body_bytes + kRecordExtraBytesMax};
+  return (!promise.sync_flush && unflushed(record)) ||
+         (!promise.waits_for_every_slave && unshipped(record));
+}
+
+bool LossWindows::cover(const SendRecord& send, const DeliveryRecord& delivery) const {
+  const std::vector<const MasterLife*> origins = origins_of(send, delivery, store_);
+  if (origins.empty()) {  // A fenced master's appends are not recorded.
+    return std::ranges::any_of(send.attempts, [this](const AttemptRecord& attempt) {
+      return attempt.broker >= 0 && promise_of(attempt.broker).on_shared_disk &&
+             !promise_of(attempt.broker).sync_flush;
+    });
+  }
+  return std::ranges::any_of(origins, [&](const MasterLife* origin) {
+    if (history_.brokers.at(static_cast<std::size_t>(origin->broker)).group !=
+        delivery.broker_group) {
+      return false;
+    }
+    const Record record{*origin, delivery.physical_offset, send.body_bytes + kRecordExtraBytesMax};
+    return (!promise_of(origin->broker).sync_flush && unflushed(record)) || unshipped(record);
+  });
+}
+
+void LossWindows::excuse(LossReport& loss) const {
+  loss.excused =
+      static_cast<std::int64_t>(std::erase_if(loss.lost, [this](const LostMessage& lost) {
+        return lost.in_log_at < 0 && cover(*history_.find(lost.key));
+      }));
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,78 @@
+// What went wrong inside the cluster during a run. The diagnosis finds root causes in it.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace drydock::reports {
+
+// The sends that ended in the same way without SEND_OK.
+struct FailedSends {
+  std::string status;  // As in RunResult::statuses, such as "system-busy".
+  std::string what;    // Completes "N sends ...", such as "got SYSTEM_BUSY".
+  std::string remark;  // The broker's remark on the first of them.
+  std::int64_t count = 0;
+  std::int64_t first_ns = 0;  // When the first and the last of them ended.
+  std::int64_t last_ns = 0;
+
+  friend bool operator==(const FailedSends&, const FailedSends&) = default;
+};
+
+enum class TroubleKind : std::uint8_t {
+  disk_full,        // The broker began to refuse sends. The detail is the disk's use.
+  forced_deletion,  // A file was deleted before it had expired. The detail is the disk's use.
+  expiry,           // A file was deleted for its age.
+  failed_write,     // The detail names the file.
+  process_death,    // The detail is the first error that the process logged.
+  failed_start,     // The detail is the first error that the process logged.
+  second_master,    // The detail names the other master.
+  stranded_slave,   // The master had deleted what a slave needed.
+};
+inline constexpr auto kTroubleNames = std::to_array<std::string_view>(
+    {"disk-full", "forced-deletion", "expiry", "failed-write", "process-death", "failed-start",
+     "second-master", "stranded-slave"});
+
+// All occurrences of one kind of trouble at one broker. The time and detail are those of the first.
+struct Trouble {
+  TroubleKind kind = TroubleKind::disk_full;
+  std::string broker;
+  std::string detail;
+  std::int64_t first_ns = 0;
+  std::int64_t count = 0;
+
+  friend bool operator==(const Trouble&, const Trouble&) = default;
+};
+
+struct Health {
+  std::vector<FailedSends> failed_sends;
+  std::vector<Trouble> troubles;                          // In the order of time.
+  std::map<std::string, std::int64_t> disk_used_percent;  // The peak, by broker.
+  std::int64_t route_changes = 0;                         // Seen by clients after the first fault.
+  std::int64_t route_removals = 0;       // Broker addresses that name servers dropped.
+  std::int64_t route_unwritable_ns = 0;  // The longest time with a route without writable queues.
+
+  // Returns the first trouble of that kind, or null.
+  const Trouble* first(TroubleKind kind) const {
+    const auto found = std::ranges::find(troubles, kind, &Trouble::kind);
+    return found == troubles.end() ? nullptr : &*found;
+  }
+  std::int64_t count(TroubleKind kind) const {
+    std::int64_t sum = 0;
+    for (const Trouble& trouble : troubles) sum += trouble.kind == kind ? trouble.count : 0;
+    return sum;
+  }
+  std::int64_t sends_failed() const {
+    std::int64_t sum = 0;
+    for (const FailedSends& sends : failed_sends) sum += sends.count;
+    return sum;
+  }
+
+  friend bool operator==(const Health&, const Health&) = default;
+};
+
+}  // namespace drydock::reports

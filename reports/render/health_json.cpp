@@ -1,0 +1,52 @@
+#include "reports/render/health_json.hpp"
+
+#include <algorithm>
+
+namespace drydock::reports {
+
+nlohmann::json health_json(const Health& health) {
+  nlohmann::json failed = nlohmann::json::array();
+  for (const FailedSends& sends : health.failed_sends) {
+    failed.push_back({{"status", sends.status},
+                      {"what", sends.what},
+                      {"remark", sends.remark},
+                      {"count", sends.count},
+                      {"first_ns", sends.first_ns},
+                      {"last_ns", sends.last_ns}});
+  }
+  nlohmann::json troubles = nlohmann::json::array();
+  for (const Trouble& trouble : health.troubles) {
+    troubles.push_back({{"kind", kTroubleNames.at(static_cast<std::size_t>(trouble.kind))},
+                        {"broker", trouble.broker},
+                        {"detail", trouble.detail},
+                        {"first_ns", trouble.first_ns},
+                        {"count", trouble.count}});
+  }
+  return {{"failed_sends", failed},
+          {"troubles", troubles},
+          {"disk_used_percent", health.disk_used_percent},
+          {"route_changes", health.route_changes},
+          {"route_removals", health.route_removals},
+          {"route_unwritable_ns", health.route_unwritable_ns}};
+}
+
+Health health_from(const nlohmann::json& json) {
+  Health health;
+  for (const nlohmann::json& sends : json.at("failed_sends")) {
+    health.failed_sends.push_back({sends.at("status"), sends.at("what"), sends.at("remark"),
+                                   sends.at("count"), sends.at("first_ns"), sends.at("last_ns")});
+  }
+  for (const nlohmann::json& trouble : json.at("troubles")) {
+    const auto kind = std::ranges::find(kTroubleNames, trouble.at("kind").get<std::string>());
+    health.troubles.push_back({static_cast<TroubleKind>(kind - kTroubleNames.begin()),
+                               trouble.at("broker"), trouble.at("detail"), trouble.at("first_ns"),
+                               trouble.at("count")});
+  }
+  json.at("disk_used_percent").get_to(health.disk_used_percent);
+  health.route_changes = json.at("route_changes");
+  health.route_removals = json.at("route_removals");
+  health.route_unwritable_ns = json.at("route_unwritable_ns");
+  return health;
+}
+
+}  // namespace drydock::reports
