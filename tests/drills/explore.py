@@ -57,6 +57,10 @@ def silence(drydock):
     text = drydock.expect(f"{runs} hardened runs find nothing",
                           ["explore", "--mode", "single", "--mode", "classic", "--runs", runs], 0,
                           rf"{runs // 10} were run twice.*failed +0 of {runs}")
+    excused = re.search(r"^excused .*\(([\d.]+) %\)", text, re.M)
+    drydock.check("they check durability and progress in every run, and excuse under 5 % of the messages",
+                  not re.search(r"not checked +(durability|delivery|progress|replication)", text)
+                  and excused and float(excused[1]) < 5, text)
     drydock.check("they reach every property", "NEVER" not in text, text)
     drydock.check("kills and power losses meet a broker in every phase in which it runs",
                   all(re.search(rf"^{kind} +\S+( +[\d,]+){{4}}$", text, re.M)
@@ -68,6 +72,7 @@ def silence(drydock):
 def sensitivity(drydock):
     caught_as = {"ack-before-copy": "safety/acked-loss", "recovery-appends-behind-hole": "safety/corruption",
                  "index-chain-loops": "safety/index.endless", "copy-timeout-told-as-refusal": "safety/failed_stored",
+                 "slave-trusts-lengths": "safety/replicas.unequal",
                  "load-refuses-unfinished-file": "liveness/stuck-without-master"}
     for bug, signature in caught_as.items():
         drydock.expect(f"{bug} is found within 200 runs, and shrunk to at most 4 faults",
@@ -143,22 +148,14 @@ def other_windows(drydock, closed):
     default_crc = ["--set", "enabledAppendPropCRC=false", "--set", "forceVerifyPropCRC=false"]
 
     def losses(mode, switches, runs):
-        """Seeds that lose what was promised or flushed, whichever damage their signature names."""
+        """Seeds that lose messages which no window excuses, whichever damage their signature names."""
         store = f"{mode}-{len(switches)}.db"
         drydock.run("explore", ROOT / f"scenarios/modes/{mode}.json", "--preset", "rocketmq-5.3.3", "--runs", runs,
                     "--set", f"behaviour/set={json.dumps(switches)}", *default_crc, "--store", store,
                     "--shrink-for", "0s")
         (answered,), = drydock.sql(store, "SELECT count(lost) FROM runs")
         drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", answered >= 0.98 * runs)
-        return [seed for seed, unchecked, repro
-                in drydock.sql(store, "SELECT seed, unchecked, repro FROM runs WHERE lost > 0 AND verdict != 'pass'")
-                if "durability" not in unchecked or flushed_loss(json.loads(repro)) > 0]
-
-    def flushed_loss(repro):
-        drydock.run("run", drydock.write("drill.json", repro["scenario"]), "--out", "out",
-                    *(["--perturb"] if repro["perturb"] else []))
-        cells = json.loads((drydock.folder / "out" / "result.json").read_text())["cells"]
-        return cells[0]["runs"][0]["loss"]["lost_flushed"]
+        return [seed for seed, in drydock.sql(store, "SELECT seed FROM runs WHERE lost > 0")]
 
     for mode in ("single", "classic"):
         drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(mode, {}, 60)))

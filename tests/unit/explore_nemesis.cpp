@@ -35,35 +35,34 @@ std::string suspended(const Arena& arena, std::vector<Fault> faults) {
 }
 constexpr const char* kAll = "durability delivery integrity progress replication resumption";
 
-// Design, section 3.
-TEST(Atlas, FollowsWhatSurvivesWhat) {
+TEST(Atlas, AsynchronousFlushesAndDeletionsSuspendNothing) {
   Arena arena = pair_of_brokers();
-  arena.copies = 1;
-  EXPECT_EQ(suspended(arena, {fault(host_power_loss, "a", 1)}), "");
   arena.sync_flush = false;
-  EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1), fault(host_panic, "b", 1)}), "");
-  for (const char* const master : {"a", "host-a", "master", "rack=1"}) {
-    EXPECT_EQ(suspended(arena, {fault(host_power_loss, master, 1)}),
-              "durability delivery replication");
-  }
   arena.transient_pool = true;
-  EXPECT_EQ(suspended(arena, {fault(process_kill, "a", 1)}), "durability delivery replication");
+  for (const FaultKind kind : {host_power_loss, process_kill, disk_fill, operator_free_disk}) {
+    EXPECT_EQ(suspended(arena, {fault(kind, "a", 1)}), "");
+  }
+  for (const char* const master : {"a", "host-a", "master", "rack=1"}) {
+    EXPECT_EQ(suspended(arena, {fault(disk_wipe, master, 1)}), kAll);
+  }
 }
 
 TEST(Atlas, AFailoverKeepsDurabilityIfSendsWaitedAndTheMasterIsGone) {
   Arena arena = pair_of_brokers();
   const Fault promote = fault(operator_promote, "b", 5);
-  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "delivery progress");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "progress");
+  Fault alone = fault(operator_reconfigure, "b", 6);
+  alone.parameters.settings = {{"brokerRole", "ASYNC_MASTER"}};
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote, alone}), "");
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 9), promote}), kAll);
   EXPECT_EQ(suspended(arena, {fault(disk_wipe, "b", 0), fault(host_destroy, "a", 1), promote}),
             kAll);
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "progress");
   arena.copies = 1;
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "");
-  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "durability delivery");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "");
   arena.slaves_know_topics = false;
-  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}),
-            "durability delivery progress");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), promote}), "progress");
 }
 
 TEST(Atlas, ErrorsOfADiskTakeARebootAfterThem) {
@@ -119,9 +118,8 @@ TEST(Atlas, JudgesEachBrokerGroupByItsOwnBrokers) {
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "b", 1)}), "progress");
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "y", 1)}), "");
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "a", 1), fault(operator_promote, "b", 5)}),
-            "delivery progress");
-  EXPECT_EQ(suspended(arena, {fault(host_destroy, "x", 1), fault(operator_promote, "y", 5)}),
-            "durability delivery");
+            "progress");
+  EXPECT_EQ(suspended(arena, {fault(host_destroy, "x", 1), fault(operator_promote, "y", 5)}), "");
   EXPECT_EQ(suspended(arena, {fault(host_destroy, "x", 1), fault(operator_promote, "b", 5)}), kAll);
 }
 

@@ -94,6 +94,7 @@ unit_tests = {
       'store_flush_schedule.cpp',
       'store_get_message.cpp',
       'store_index_file.cpp',
+      'store_lineage.cpp',
       'store_message_index.cpp',
       'store_message_store.cpp',
       'store_on_disk.cpp',

@@ -144,7 +144,7 @@ void add_replay(CLI::App& app, Chosen& chosen) {
 
 void add_why(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
-      app.add_subcommand("why", "Find the change that prevents a loss, and show its cost");
+      app.add_subcommand("why", "Find the cause of a loss or another symptom, and a remedy");
   const auto options = options_for<WhyOptions>(command, chosen, why);
   command->add_option("--run", options->run, "Number of the run in a repro.json (default: 1)");
   add_experiment(*command, options->experiment);
@@ -158,9 +158,10 @@ void add_why(CLI::App& app, Chosen& chosen) {
   add_pool(*command, options->pool);
   command->footer(
       "Drydock repeats the runs with one safer broker.conf setting or one hardened behaviour at a "
-      "time. It then reports a minimal set of changes with which nothing is lost.\n"
-      "Exit status: 0 if nothing is lost or a change prevents the loss; 1 if no change does; 4 if "
-      "the losses could not be determined.\n"
+      "time. It then reports a minimal set of changes with which nothing is lost. If nothing is "
+      "lost, it tries remedies for the other symptoms, such as failed sends.\n"
+      "Exit status: 0 if every run passes or a change helps; 1 if no change prevents a loss; 4 if "
+      "runs fail in another way and no remedy is known.\n"
       "Example: drydock why power-loss --conf broker.conf");
 }
 
