@@ -7,8 +7,12 @@ import sys
 from command_test import main
 from serve import ADDRESSES, Broker, write_conf
 
-SIZES = {"mappedFileSizeCommitLog": 65536, "mappedFileSizeConsumeQueue": 200, "maxHashSlotNum": 50,
-         "maxIndexNum": 500}
+SIZES = {
+    "mappedFileSizeCommitLog": 65536,
+    "mappedFileSizeConsumeQueue": 200,
+    "maxHashSlotNum": 50,
+    "maxIndexNum": 500,
+}
 QUEUE = "consumequeue/orders/0"
 BROKEN = '{"a":'
 REFUSAL = "a broker would not start on this store"
@@ -28,6 +32,7 @@ def remove(name):
 
 def swap_type(name):
     """Puts a directory in the place of a file, and a file in the place of a directory."""
+
     def change(store):
         path = store / name
         if path.is_dir():
@@ -36,6 +41,7 @@ def swap_type(name):
         else:
             path.unlink(missing_ok=True)
             path.mkdir()
+
     return change
 
 
@@ -53,28 +59,39 @@ STOPS_BROKER = {
     "a short index file": ([resize("index/*", 100)], "has 100 bytes"),
     "a long checkpoint": ([resize("checkpoint", 8192)], "has 8192 bytes"),
     "an empty state file with a damaged backup": (
-        [write("config/topics.json", text=""), write("config/topics.json.bak")], "topics.json is empty"),
-    **{f"both copies of {name}": ([both_copies(name)], f"{name}.bak is damaged")
-       for name in ("topics.json", "consumerOffset.json", "subscriptionGroup.json", "delayOffset.json")},
-    **{f"{name} of the wrong type": ([swap_type(name)], f"{name} is not a")
-       for name in ("abort", "checkpoint", "lock", "config", "consumequeue", "index")},
+        [write("config/topics.json", text=""), write("config/topics.json.bak")],
+        "topics.json is empty",
+    ),
+    **{
+        f"both copies of {name}": ([both_copies(name)], f"{name}.bak is damaged")
+        for name in ("topics.json", "consumerOffset.json", "subscriptionGroup.json", "delayOffset.json")
+    },
+    **{
+        f"{name} of the wrong type": ([swap_type(name)], f"{name} is not a")
+        for name in ("abort", "checkpoint", "lock", "config", "consumequeue", "index")
+    },
 }
 DAMAGE = {
     "a gap in the CommitLog": ([remove(f"commitlog/{65536:020}")], "is missing before"),
     "a gap in a ConsumeQueue": ([remove(f"{QUEUE}/{200:020}")], "the file at 200 is missing"),
     "a short checkpoint": ([resize("checkpoint", 10)], "has 10 bytes"),
     "a damaged backup": ([write("config/topics.json.bak")], "topics.json.bak is damaged"),
-    "a damaged state file": ([write("config/delayOffset.json"), write("config/delayOffset.json.bak", text="{}")],
-                             "starts from the backup"),
+    "a damaged state file": (
+        [write("config/delayOffset.json"), write("config/delayOffset.json.bak", text="{}")],
+        "starts from the backup",
+    ),
     "a damaged state file without a backup": ([write("config/delayOffset.json")], "without this state"),
-    "a wrong checksum": ([write("config/delayOffset.json", text='{"checksum":"00000000","offsetTable":{}}')],
-                         "wrong checksum"),
+    "a wrong checksum": (
+        [write("config/delayOffset.json", text='{"checksum":"00000000","offsetTable":{}}')],
+        "wrong checksum",
+    ),
 }
 HARMLESS = {
     "no change": ([], "clean"),
     "what a kill during a save leaves": (
         [write("config/delayOffset.json", text=""), write("config/delayOffset.json.bak", text="{}")],
-        "starts from the backup"),
+        "starts from the backup",
+    ),
     "an empty last ConsumeQueue file": ([write(f"{QUEUE}/{10**6:020}", text="")], "clean"),
 }
 
@@ -94,6 +111,7 @@ def make_store(session):
         for change in changes:
             change(store)
         return store
+
     return conf, changed
 
 
@@ -109,26 +127,49 @@ def agreement(session):
     conf, changed = make_store(session)
     for cases, status, refused in ((STOPS_BROKER, 1, True), (DAMAGE, 1, False), (HARMLESS, 0, False)):
         for name, (changes, text) in cases.items():
-            done = session.expect(f"verify: {name}", ["store", "verify", changed(changes), "--conf", conf],
-                                  status, text)
+            done = session.expect(
+                f"verify: {name}", ["store", "verify", changed(changes), "--conf", conf], status, text
+            )
             seen = (REFUSAL in done.stdout, not starts(session, conf))
-            session.check(f"verify and a broker agree: {name}", seen == (refused, refused),
-                          f"{seen}\n{done.stdout}")
+            session.check(
+                f"verify and a broker agree: {name}", seen == (refused, refused), f"{seen}\n{done.stdout}"
+            )
 
 
 def reports(session):
     conf, changed = make_store(session)
     store = changed([resize("commitlog/*", 1000), resize(f"{QUEUE}/*", 100), both_copies("topics.json")])
     text = session.run("store", "verify", store).stdout
-    session.check("every reason is reported, also without a broker.conf",
-                  text.count("a broker refuses to start") == 3, text)
-    session.expect("without a broker.conf, the sizes that a broker needs are named",
-                   ["store", "verify", changed([])], 0, "only with mappedFileSizeConsumeQueue=200")
-    session.expect("a file that only RocketMQ loads", ["store", "verify", changed([both_copies("consumerFilter.json")])],
-                   1, "(only RocketMQ loads it): a broker refuses to start")
+    session.check(
+        "every reason is reported, also without a broker.conf",
+        text.count("a broker refuses to start") == 3,
+        text,
+    )
+    session.expect(
+        "without a broker.conf, the sizes that a broker needs are named",
+        ["store", "verify", changed([])],
+        0,
+        "only with mappedFileSizeConsumeQueue=200",
+    )
+    session.expect(
+        "a file that only RocketMQ loads",
+        ["store", "verify", changed([both_copies("consumerFilter.json")])],
+        1,
+        "(only RocketMQ loads it): a broker refuses to start",
+    )
+    session.expect(
+        "a file that only a hardened broker loads",
+        ["store", "verify", changed([write("lineage")])],
+        1,
+        "lineage is damaged",
+    )
     conf.write_text(conf.read_text() + "mappedFileSizeConsumeQueue=400\n")
-    session.expect("a broker.conf that does not fit", ["store", "verify", changed([]), "--conf", conf], 1,
-                   "has 200 bytes, not 400")
+    session.expect(
+        "a broker.conf that does not fit",
+        ["store", "verify", changed([]), "--conf", conf],
+        1,
+        "has 200 bytes, not 400",
+    )
     session.check("a broker refuses that too", not starts(session, conf))
 
 

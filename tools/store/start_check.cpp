@@ -7,6 +7,7 @@
 #include <map>
 
 #include "engine/store/consume_queue_unit.hpp"
+#include "engine/store/lineage.hpp"
 #include "engine/wire/remoting_command.hpp"
 #include "tools/store/state.hpp"
 #include "tools/store/state_file_check.hpp"
@@ -25,6 +26,13 @@ bool check_entry(const std::string& path, file_type wanted, Findings& findings) 
   findings.refuse(path +
                   (wanted == file_type::directory ? " is not a directory" : " is not a file"));
   return false;
+}
+
+void check_lineage(const std::string& path, Findings& findings) {
+  std::error_code unknown;
+  if (!std::filesystem::is_regular_file(path, unknown)) return;
+  if (decode_lineage(MappedInput(path).bytes())) return;
+  findings.refuse(path + " is damaged (only the preset hardened loads it)");
 }
 
 std::vector<std::filesystem::path> directories_in(const std::filesystem::path& parent) {
@@ -98,6 +106,7 @@ void check_start(const StoreOptions& options, const StoreFiles& store, Findings&
   for (const char* const name : {"/abort", "/checkpoint", "/lock"}) {
     check_entry(store.root + name, file_type::regular, findings);
   }
+  check_lineage(store.root + "/lineage", findings);
   check_entry(store.root + "/consumequeue", file_type::directory, findings);
   if (check_entry(store.root + "/config", file_type::directory, findings))
     check_state_files(store.root, findings);
