@@ -26,11 +26,9 @@ Task<void> TransactionClient::close() {
   co_await tasks_.join();
 }
 
-// A producer that has been up for a while is known to its brokers. After a reconnect, the broker
-// cannot check back until the next periodic heartbeat, as in RocketMQ.
+// A broker can check back only on a connection that has sent a heartbeat (MQClientInstance).
 void TransactionClient::on_connected(Endpoint broker) {
-  if (!tasks_.cancelled() && greeted_.insert(broker).second)
-    tasks_.spawn(routes_.send_heartbeat(broker));
+  if (!tasks_.cancelled()) tasks_.spawn(routes_.send_heartbeat(broker));
 }
 
 // The body is the half message, with the offsets that the answer must name.

@@ -2,8 +2,6 @@
 // (DefaultMQProducerImpl.endTransaction and checkTransactionState).
 #pragma once
 
-#include <set>
-
 #include "engine/client/producer.hpp"
 #include "engine/client/routes.hpp"
 
@@ -41,7 +39,6 @@ class TransactionClient final : public ConnectionListener {
   const ProducerOptions& options_;
   BrokerConnections& brokers_;
   Routes& routes_;
-  std::set<Endpoint> greeted_;
   TaskScope tasks_;  // It is last because its tasks use the other members.
 };
 

@@ -15,14 +15,18 @@ bool is_queued_by_broker(const HeldCopy& held) {
   return held.record.kind == HeldKind::scheduled || held.record.kind == HeldKind::half;
 }
 
-// Returns true if the broker can have made `later` from `held`, which is a copy of the same key.
-bool comes_from(const HeldCopy& later, const HeldCopy& held) {
+// Returns true if two copies of one key stand for the same attempt and the same retry.
+bool is_same_message(const HeldCopy& one, const HeldCopy& other) {
   const auto identity = [](const HeldCopy& each) {
     return std::tie(each.copy.group, each.copy.attempt, each.record.consumer_group,
                     each.record.reconsume_times);
   };
-  if (later.copy.physical_offset <= held.copy.physical_offset || identity(later) != identity(held))
-    return false;
+  return identity(one) == identity(other);
+}
+
+// Returns true if the broker can have made `later` from `held`, which comes before it in the log.
+bool comes_from(const HeldCopy& later, const HeldCopy& held) {
+  if (!is_same_message(later, held)) return false;
   const HeldKind kind = later.record.kind;
   if (held.record.kind == HeldKind::half)
     return kind == HeldKind::half || kind == HeldKind::discarded;
@@ -37,17 +41,22 @@ struct QueueProgress {
 using ProgressByQueue = std::map<std::int32_t, QueueProgress>;
 
 // Pairs the copies of one key with their successors, oldest first. Marks the others as pending.
+// After a crash the broker moves a copy on twice, so a successor proves only that it has passed the
+// oldest copy of that message.
 void match_successors(std::span<HeldCopy> copies, ProgressByQueue& progress) {
   std::vector<bool> used(copies.size());
   for (std::size_t i = 0; i < copies.size(); ++i) {
     HeldCopy& held = copies[i];
     held.pending = is_queued_by_broker(held);
+    const bool oldest = std::ranges::none_of(copies.first(i), [&held](const HeldCopy& earlier) {
+      return is_same_message(earlier, held);
+    });
     for (std::size_t next = i + 1; held.pending && next < copies.size(); ++next) {
       if (used[next] || !comes_from(copies[next], held)) continue;
       used[next] = true;
       held.pending = false;
       QueueProgress& queue = progress[held.copy.queue];
-      queue.passed_offset = std::max(queue.passed_offset, held.copy.queue_offset);
+      if (oldest) queue.passed_offset = std::max(queue.passed_offset, held.copy.queue_offset);
       queue.idle_ms = std::min(queue.idle_ms, copies[next].record.age_ms);
     }
   }

@@ -159,7 +159,7 @@ std::int64_t amount_of(Symptom symptom, const RunResult& run) {
     case Symptom::outage:
     case Symptom::count_: break;
   }
-  if (!run.fault_took_effect()) return 0;
+  if (!run.fault_took_effect() || (run.all_sent && !run.rto.fault_ns)) return 0;
   return std::max(run.rto.fault_ns.value_or(kEndless), run.rto.client_ns.value_or(kEndless));
 }
 

@@ -139,6 +139,7 @@ struct Outage {
 std::string outage_of(const CellSummary& s) {
   if (s.runs == 0) return "no run gave an answer";
   if (s.runs_with_fault() == 0) return "no fault took effect";
+  if (s.rto_unseen == s.runs_with_fault()) return "no sends were left to measure the outage";
   const Outage outage(s);
   std::string text = "writes never resumed";
   if (outage.runs_without_end < s.runs_with_fault()) {

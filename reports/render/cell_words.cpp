@@ -30,6 +30,7 @@ std::string loss_in_words(const CellSummary& summary) {
 
 std::string outage_in_words(const CellSummary& summary) {
   if (summary.runs_with_fault() == 0) return "-";
+  if (summary.rto_unseen == summary.runs_with_fault()) return "no sends left";
   const std::int64_t never = runs_never_resumed(summary);
   if (never == summary.runs_with_fault()) return "never resumed";
   if (never > 0) return fmt::format("never resumed in {}", counted(never, "run"));

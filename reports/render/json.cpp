@@ -5,6 +5,7 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
+#include "reports/render/deferred.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/health_json.hpp"
 #include "reports/render/operations_json.hpp"
@@ -556,6 +557,7 @@ Json json_of(const RunResult& run) {
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));
   if (run.fencing) json["fencing"] = json_of(*run.fencing);
   add_operations(json, run);
+  add_deferred(json, run);
   return json;
 }
 
@@ -726,6 +728,7 @@ RunResult run_from_json(const std::string& text) {
     run.groups.push_back(group_from(group));
   if (json.contains("fencing")) run.fencing = fencing_from(json.at("fencing"));
   take_operations(json, run);
+  read_deferred(json, run);
   const Json missing = json.value("missing_probes", Json::array());
   for (std::size_t i = 0; i < static_cast<std::size_t>(Probe::count_); ++i) {
     const auto probe = static_cast<Probe>(i);

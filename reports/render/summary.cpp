@@ -92,6 +92,7 @@ CellSummary summarise(const CellResult& cell) {
     const bool broken = run.fault_took_effect();
     summary.runs_without_fault += !broken;
     summary.rto_fault_never += broken && !run.rto.fault_ns;
+    summary.rto_unseen += broken && !run.rto.fault_ns && run.all_sent;
     summary.rto_client_never += broken && !run.rto.client_ns;
     if (run.rto.steady_ns) rto_steady.push_back(*run.rto.steady_ns);
     summary.rto_steady_never += broken && !run.rto.steady_ns;

@@ -60,6 +60,7 @@ struct CellSummary {
   Spread rto_client;
   Spread rto_steady;
   std::int64_t rto_fault_never = 0;
+  std::int64_t rto_unseen = 0;  // The part of them in which the producers had run out of messages.
   std::int64_t rto_client_never = 0;
   std::int64_t rto_steady_never = 0;
   std::array<std::int64_t, static_cast<std::size_t>(Steady::count_)> steady{};  // Runs of each.

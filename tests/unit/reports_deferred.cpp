@@ -94,6 +94,14 @@ TEST_F(DeferredMessages, ACommittedTransactionThatEndedWithoutACopyIsLost) {
   EXPECT_EQ(loss().phantoms, 0);
 }
 
+TEST_F(DeferredMessages, ACheckThatIsRepeatedAfterACrashStrandsNoOtherTransaction) {
+  history.producers[0].transactional = true;
+  add_all(Kind::half);
+  add(Kind::half, 1);
+  add(Kind::half, 1);
+  EXPECT_EQ(check().transactions, (TransactionReport{.waiting = 3}));
+}
+
 TEST_F(DeferredMessages, AFailedMessageIsWaitingDeadOrLost) {
   send_all_back();
   add(Kind::scheduled, 1, "c");

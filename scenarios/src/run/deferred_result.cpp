@@ -73,7 +73,7 @@ void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::Fin
   if (report.transactions && report.transactions->stranded > 0) {
     add_to_note(run, "the broker has stopped checking " +
                          reports::counted(report.transactions->stranded, "committed transaction") +
-                         "; see transactionCheckMax");
+                         "; see transactionCheckMax and fileReservedTime");
   }
 }
 
