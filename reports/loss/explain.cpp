@@ -220,9 +220,18 @@ std::int64_t& place_at_fault(const RunResult& run, const LostMessage& message, L
 }
 
 void count_lost(const RunResult& run, LossMechanism& m) {
+  std::int64_t stranded = run.deferred.delays.value_or(DelayReport()).stranded +
+                          run.deferred.transactions.value_or(TransactionReport()).stranded;
+  const bool all_stranded = stranded == std::ssize(run.loss.lost);
   for (const LostMessage& message : run.loss.lost) {
     if (message.in_log_at >= 0) continue;
-    if (const ReplicaFacts* const keeper = keeper_of(run, message)) {
+    const ReplicaFacts* const keeper = keeper_of(run, message);
+    if (stranded > 0 && (all_stranded || (keeper != nullptr && keeper->read))) {
+      --stranded;
+      ++m.stranded;
+      continue;
+    }
+    if (keeper != nullptr) {
       ++(keeper->read ? m.kept_broken : m.kept_on)[keeper->broker];
       continue;
     }
@@ -281,6 +290,10 @@ std::string unreachable(const LossMechanism& m) {
   for (const auto& [broker, count] : m.kept_broken) {
     text += "; " + lost_messages(count) + are(count) + " still in the log of " + broker +
             ", but damaged";
+  }
+  if (m.stranded > 0) {
+    text += "; " + lost_messages(m.stranded) + are(m.stranded) +
+            " stored in a delay level or in the half topic, where no consumer reads";
   }
   if (m.lost_in_log == 0) return text;
   return text + "; " + lost_messages(m.lost_in_log) + are(m.lost_in_log) +

@@ -27,6 +27,7 @@ struct LossMechanism {
   // very one, but not whole. Of the traced ones.
   std::map<std::string, std::int64_t> kept_on;
   std::map<std::string, std::int64_t> kept_broken;
+  std::int64_t stranded = 0;  // They are delayed or half messages that the broker never moved on.
   std::int64_t lost_behind_last_flush = 0;  // In the master's log, and no flush had covered them.
   std::int64_t lost_in_pool = 0;            // In the transient pool of the master, in no file.
   std::int64_t lost_covered = 0;            // There, and a flush had covered them.
