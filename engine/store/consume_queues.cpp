@@ -132,7 +132,8 @@ Task<Result<void>> ConsumeQueues::sync_names(Worker& worker) {
   if (!directories.empty()) directories.insert(options_.directory);
   for (const std::string& directory : directories) {
     Result<void> synced = co_await context_.files.sync_directory(worker, directory);
-    if (!synced) co_return synced;
+    // The recovery of an empty log has removed the directories of its queues.
+    if (!synced && synced.error().code() != ErrorCode::not_found) co_return synced;
   }
   co_return Result<void>();
 }

@@ -22,6 +22,7 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"message-too-large", "Raise maxMessageSize, or send smaller messages."},
     {"missing-copy", "Run one slave more than sends wait for."},
     {"stranded-slave", "Clear the slave's store and restart it."},
+    {"diverged-slave", "Clear a slave's store whenever its master has lost messages."},
     {"slow-disk", "Use a faster disk, or add a broker group to which producers can move."},
     {"broker-busy", "Spread the load over more broker groups, or use a faster disk."},
     {"missing-topic", "Create the topic on the master with mqadmin updateTopic."},
@@ -91,6 +92,10 @@ RootCause cause_of(const Trouble& trouble, const RunResult& run) {
       return {
           Cause::second_master,
           fmt::format("{} was still running as a master after {} was promoted", broker, detail)};
+    case TroubleKind::diverged_slave:
+      return {
+          Cause::diverged_slave,
+          fmt::format("{} kept records that its master had lost, so their logs diverged", broker)};
     case TroubleKind::stranded_slave: break;
   }
   return {Cause::stranded_slave,

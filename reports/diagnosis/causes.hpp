@@ -17,6 +17,7 @@ enum class Cause : std::uint8_t {
   message_too_large,
   missing_copy,
   stranded_slave,
+  diverged_slave,
   slow_disk,
   broker_busy,
   missing_topic,

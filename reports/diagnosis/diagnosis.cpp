@@ -96,15 +96,32 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   return diagnosis;
 }
 
+Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
+  const std::string fault = fault_in_effect(run, run.health.duplicates_ns);
+  const std::string after = fault.empty() ? "" : " after " + fault;
+  const bool by_broker = run.loss.stored_twice > 0 || run.deferred != DeferredReport();
+  Diagnosis diagnosis = explained(
+      Symptom::duplicates, messages_were(count) + " stored again" + (by_broker ? after : ""),
+      by_broker
+          ? RootCause()
+          : RootCause{Cause::retries, "the client retried sends that got no response" + after});
+  // If many sends fail, their cause is the one to report.
+  diagnosis.notable = count * 100 >= run.loss.acked && run.health.sends_failed() * 4 < count;
+  return diagnosis;
+}
+
+Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
+  const RootCause stale{Cause::stale_offsets,
+                        "a consumer resumed from an older saved offset" + after_the_fault(run)};
+  Diagnosis diagnosis = explained(Symptom::redeliveries, messages_were(count) + " delivered again",
+                                  trouble_or(run, TroubleKind::second_master, stale));
+  diagnosis.notable = count * 100 >= run.loss.acked;
+  return diagnosis;
+}
+
 std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
   const std::int64_t amount = amount_of(symptom, run);
   if (amount == 0) return std::nullopt;
-  const auto repeated = [&](const std::string& what, const RootCause& root) {
-    Diagnosis diagnosis =
-        explained(symptom, what, trouble_or(run, TroubleKind::second_master, root));
-    diagnosis.notable = amount * 100 >= run.loss.acked;
-    return diagnosis;
-  };
   switch (symptom) {
     case Symptom::unread:
       return explained(
@@ -120,17 +137,8 @@ std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
                                                           "messages that were lost" +
                                                               after_the_fault(run)}));
     case Symptom::failed_sends: return of_failed_sends(run);
-    case Symptom::duplicates:
-      if (run.loss.stored_twice > 0 || run.deferred != DeferredReport()) {
-        return repeated(messages_were(amount) + " stored again" + after_the_fault(run), {});
-      }
-      return repeated(messages_were(amount) + " stored again",
-                      {Cause::retries,
-                       "the client retried sends whose response was lost" + after_the_fault(run)});
-    case Symptom::redeliveries:
-      return repeated(messages_were(amount) + " delivered again",
-                      {Cause::stale_offsets,
-                       "a consumer resumed from an older saved offset" + after_the_fault(run)});
+    case Symptom::duplicates: return of_duplicates(run, amount);
+    case Symptom::redeliveries: return of_redeliveries(run, amount);
     case Symptom::latency:
       if (amount < std::max(kSlowSendNs, run.baseline.latency_p99_ns * 10)) return std::nullopt;
       return of_latency(run, amount);

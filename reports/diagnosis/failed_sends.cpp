@@ -25,18 +25,24 @@ std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult
   return std::nullopt;
 }
 
-// Appends the fault that was in effect when the first of these sends failed.
+// Returns the fault that was in effect when these sends began to fail. If there was none, it
+// returns the one in the middle of their time.
+std::string fault_of(const FailedSends& sends, const RunResult& run) {
+  const std::string first = fault_in_effect(run, sends.first_ns);
+  return first.empty() ? fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2) : first;
+}
+
 RootCause with_fault(Cause cause, const std::string& text, const FailedSends& sends,
                      const RunResult& run) {
-  const std::string fault = fault_in_effect(run, sends.first_ns);
+  const std::string fault = fault_of(sends, run);
   if (text.empty()) return {cause, fault.empty() ? "" : "of " + fault};
   return {cause, fault.empty() ? text : fmt::format("{}, after {}", text, fault)};
 }
 
 RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) {
   using enum TroubleKind;
-  const auto root =
-      first_trouble(sends, run, {stranded_slave, failed_write, failed_start, second_master});
+  const auto root = first_trouble(
+      sends, run, {stranded_slave, diverged_slave, failed_write, failed_start, second_master});
   return root.value_or(
       with_fault(Cause::missing_copy, "too few slaves confirmed a copy in time", sends, run));
 }
@@ -61,18 +67,17 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
   if (auto root = first_trouble(sends, run, {process_death, failed_start, second_master})) {
     return *root;
   }
-  const std::string fault = fault_in_effect(run, sends.first_ns);
+  const std::string fault = fault_of(sends, run);
   if (sends.status == "no-route" && fault.empty()) {
     return {Cause::missing_topic, "no broker had registered the topic"};
   }
-  if (sends.status != "timed-out") return with_fault(Cause::fault, "", sends, run);
-  const auto is_hit_slave = [&](const ReplicaFacts& replica) {
-    return replica.role == "slave" && !replica.read &&
-           (fault.contains(" " + replica.broker) || fault.contains(" " + replica.host));
-  };
-  // The client's time-out ends a send just before the master would report FLUSH_SLAVE_TIMEOUT.
-  if (run.health.first(stranded_slave) != nullptr ||
-      std::ranges::any_of(run.replicas, is_hit_slave)) {
+  // A client's time-out ends a send just before the master would report FLUSH_SLAVE_TIMEOUT. It
+  // also closes the connection, which ends the other sends on it.
+  if (sends.status != "timed-out" && sends.status != "connection-lost") {
+    return with_fault(Cause::fault, "", sends, run);
+  }
+  const auto copy_waits = static_cast<std::size_t>(RunProperty::copy_wait_lasts_to_deadline);
+  if (run.properties.at(copy_waits).checked * 2 >= sends.count) {
     return cause_of_missing_copy(sends, run);
   }
   const bool waited = !longest_broker_wait(run, kFailingWaitNs).empty();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "reports/diagnosis/causes.hpp"
 #include "reports/loss/provenance.hpp"
 #include "reports/loss/stopped_files.hpp"
 #include "reports/record/numbers.hpp"
@@ -142,6 +143,15 @@ void count_copies(const RunResult& run, LossMechanism& m) {
       if (run.replicas[i].group != message.group) continue;
       ++m.copies[i].of_fate[static_cast<std::size_t>(message.copies[i])];
     }
+  }
+}
+
+void take_root(const RunResult& run, LossMechanism& m) {
+  for (const Trouble& trouble : run.health.troubles) {
+    const bool loses = trouble.kind == TroubleKind::second_master ||
+                       trouble.kind == TroubleKind::diverged_slave ||
+                       trouble.kind == TroubleKind::failed_write;
+    if (loses && m.root.empty()) m.root = cause_of(trouble, run).text;
   }
 }
 
@@ -459,6 +469,7 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
     count_copies(run, m);
     count_lost(run, m);
     count_unread(run, m);
+    take_root(run, m);
     take_example(run, m);
     const std::int64_t last_flush_ns =
         run.replicas.empty() ? -1 : master_hit(run).store.last_flush_ns;
@@ -489,6 +500,7 @@ std::string explain(const LossMechanism& m) {
   const bool broken = m.ownership != OwnershipReport();
   if (broken && m.fault.empty()) return explain_caches(m) + unread_besides(m);
   std::string text = explain_without_example(m) + unread_besides(m);
+  if (!m.root.empty()) text = m.root + "; " + text;
   if (broken) text += "; " + text_of(m.ownership);
   if (m.ghost_acks_lost > 0) text += "; " + ghosts;
   return m.example.empty() ? text : text + " (" + m.example + ")";

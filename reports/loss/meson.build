@@ -4,6 +4,6 @@ reports_loss_lib = static_library('reports-loss',
   'provenance.cpp',
   'stopped_files.cpp',
   'windows.cpp',
-  dependencies: reports_record_dep,
+  dependencies: reports_diagnosis_dep,
   include_directories: root_include)
-reports_loss_dep = declare_dependency(link_with: reports_loss_lib, dependencies: reports_record_dep)
+reports_loss_dep = declare_dependency(link_with: reports_loss_lib, dependencies: reports_diagnosis_dep)

@@ -32,10 +32,11 @@ enum class TroubleKind : std::uint8_t {
   failed_start,     // The detail is the first error that the process logged.
   second_master,    // The detail names the other master.
   stranded_slave,   // The master had deleted what a slave needed.
+  diverged_slave,   // A slave appended to records that its master had lost.
 };
 inline constexpr auto kTroubleNames = std::to_array<std::string_view>(
     {"disk-full", "forced-deletion", "expiry", "failed-write", "process-death", "failed-start",
-     "second-master", "stranded-slave"});
+     "second-master", "stranded-slave", "diverged-slave"});
 
 // All occurrences of one kind of trouble at one broker. The time and detail are those of the first.
 struct Trouble {
@@ -52,8 +53,9 @@ struct Health {
   std::vector<FailedSends> failed_sends;
   std::vector<Trouble> troubles;                          // In the order of time.
   std::map<std::string, std::int64_t> disk_used_percent;  // The peak, by broker.
-  std::int64_t route_changes = 0;                         // Seen by clients after the first fault.
-  std::int64_t route_removals = 0;       // Broker addresses that name servers dropped.
+  std::int64_t duplicates_ns = -1;  // When the middle one of the duplicated sends ended, or -1.
+  std::int64_t route_changes = 0;   // Seen by clients after the first fault.
+  std::int64_t route_removals = 0;  // Broker addresses that name servers dropped.
   std::int64_t route_unwritable_ns = 0;  // The longest time with a route without writable queues.
 
   // Returns the first trouble of that kind, or null.

@@ -77,6 +77,18 @@ void LogOrigins::appended(std::size_t broker, LogRange range, std::int64_t now_n
   }
   extend(broker, range);
   log.end = range.to;
+  if (log.role == Role::slave && ends_diverged(broker)) diverged_ns_.try_emplace(broker, now_ns);
+}
+
+bool LogOrigins::ends_diverged(std::size_t slave) const {
+  const std::vector<Part>& parts = logs_[slave].parts;
+  if (parts.size() < 2) return false;
+  const Part& earlier = parts[parts.size() - 2];
+  const MasterLife& author = lives_[earlier.life];
+  return earlier.life != parts.back().life && author.broker == lives_[parts.back().life].broker &&
+         std::ranges::any_of(author.cuts, [&](const LogCut& cut) {
+           return cut.broker == author.broker && cut.range.from < earlier.range.to;
+         });
 }
 
 void LogOrigins::extend(std::size_t broker, LogRange range) {

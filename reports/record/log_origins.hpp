@@ -30,6 +30,9 @@ class LogOrigins {
   // The rules for old files and full disks have deleted everything from `from` up to `begin`.
   void deleted(std::size_t broker, std::int64_t begin, std::int64_t from = 0);
 
+  // Returns, by slave, when it first appended after records that its master had lost.
+  const std::map<std::size_t, std::int64_t>& diverged_ns() const { return diverged_ns_; }
+
   // The master that wrote this part of the broker's log; -1: several did, or it is not known.
   std::int32_t author_of(std::size_t broker, LogRange range) const;
 
@@ -62,6 +65,7 @@ class LogOrigins {
 
   Log& log_of(std::size_t broker);
   void record_cuts(std::size_t broker, std::int64_t end, std::int64_t now_ns);
+  bool ends_diverged(std::size_t slave) const;
   void add(std::size_t broker, Part part);
   void extend(std::size_t broker, LogRange range);
   static void put_behind(std::vector<Part>& parts, Part part);
@@ -72,6 +76,7 @@ class LogOrigins {
   // The log of each master that has ended, by its index in `lives_`. A slave may still be reading
   // what that master sent.
   std::map<std::size_t, std::vector<Part>> last_parts_;
+  std::map<std::size_t, std::int64_t> diverged_ns_;
 };
 
 }  // namespace drydock::reports

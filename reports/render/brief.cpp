@@ -231,11 +231,13 @@ void add_problems(const DrillResult& result, Brief& brief) {
         brief.replay = fmt::format("{} --seed {}", result.facts.replay, run->seed);
       continue;
     }
+    std::string text;
     for (const ExpectationResult& each : cell->expectations) {
       if (each.holds || each.evaluated() == (cell->verdict == Verdict::inconclusive)) continue;
-      texts.push_back(fmt::format("{}{}: {}.", cell_prefix(*cell), text_of(each.expectation),
-                                  each.evaluated() ? "false" : why_open(each)));
+      text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", text_of(each.expectation),
+                          each.evaluated() ? "false" : why_open(each));
     }
+    if (!text.empty()) texts.push_back(cell_prefix(*cell) + text + ".");
   }
   add_notes(failed.empty() ? "Open" : "Failed", failed.empty() ? open : failed, brief.notes);
 }

@@ -25,6 +25,7 @@ nlohmann::json health_json(const Health& health) {
   return {{"failed_sends", failed},
           {"troubles", troubles},
           {"disk_used_percent", health.disk_used_percent},
+          {"duplicates_ns", health.duplicates_ns},
           {"route_changes", health.route_changes},
           {"route_removals", health.route_removals},
           {"route_unwritable_ns", health.route_unwritable_ns}};
@@ -43,6 +44,7 @@ Health health_from(const nlohmann::json& json) {
                                trouble.at("count")});
   }
   json.at("disk_used_percent").get_to(health.disk_used_percent);
+  health.duplicates_ns = json.at("duplicates_ns");
   health.route_changes = json.at("route_changes");
   health.route_removals = json.at("route_removals");
   health.route_unwritable_ns = json.at("route_unwritable_ns");

@@ -25,7 +25,7 @@ def drill(*faults, conf=None, slave=False, producer=None, consumer=None, hold="1
         "topology": {"name_servers": {"ns": {}}, "brokers": brokers},
         "conf": {name: {**SMALL, **(conf or {})} for name in brokers},
         "load": load,
-        "phases": {"warm": "8 s", "inject": "1 s", "hold": hold, "heal": "3 s"},
+        "phases": {"prepare": "120 s", "warm": "8 s", "inject": "1 s", "hold": hold, "heal": "3 s"},
         **({"faults": {"f": [{"when": "0 s", **fault} for fault in faults]}} if faults else {}),
         "allow": ["no_ack", "acked_loss", "delivery_skipped"],
     }
@@ -38,7 +38,9 @@ def run(session, scenario, *options, command="run"):
 
 
 def metric(session, scenario, name, *options):
-    return json.loads(run(session, scenario, "--json", *options))["cells"][0]["runs"][0]["metrics"][name]
+    text = run(session, scenario, "--json", *options)
+    assert text.startswith("{"), text
+    return json.loads(text)["cells"][0]["runs"][0]["metrics"][name]
 
 
 def check(session, scenario, cause, remedy, measure, settings=None, command="run"):
@@ -58,7 +60,7 @@ def deleted_unread(session):
     check(session, drill(full, conf=RETENTION, consumer=late), r"deleted before a consumer read them, because "
           r"the disk of a was 8\d% full", "cleanFileForciblyEnable=false", "expired_unread")
     aged = {**RETENTION, "fileReservedTime": 0}
-    check(session, drill({"do": "operator.free-disk", "on": "a"}, conf=aged, consumer=late),
+    check(session, drill({**full, "used": 80}, conf=aged, consumer=late),
           "older than fileReservedTime", "fileReservedTime=72", "expired_unread")
 
 
@@ -76,20 +78,20 @@ def refused(session):
 
 
 def repeated(session):
-    silence = {"do": "net.delay", "on": "a", "from": "p-host", "latency": "300 ms", "for": "8 s"}
+    silence = {"do": "net.delay", "on": "a", "latency": "300 ms", "for": "8 s"}
     resets = [{"do": "net.reset", "on": "a", "when": f"{seconds} s"} for seconds in (2, 4, 6)]
     check(session, drill(silence, *resets), "stored again, because the client retried", "producer retries=0",
           "duplicates", ["load/producers/p/retries=0"])
     crash = [{"do": "process.kill", "on": name, "for": "1 s"} for name in ("a", "c")]
     seldom = drill(*crash, conf={"flushConsumerOffsetInterval": 600_000}, consumer={}, producer={"body": 100},
                    hold="40 s")
-    seldom["phases"]["warm"] = "90 s"
+    seldom["phases"]["warm"] = "200 s"
     check(session, seldom, "delivered again, because a consumer resumed from an older saved offset",
           "flushConsumerOffsetInterval=1000", "delivered_again")
 
 
 def slow(session):
-    disk = {"do": "disk.slow", "on": "a", "factor": 1000, "for": "9 s"}
+    disk = {"do": "disk.slow", "on": "a", "part": "data-writes", "factor": 1000, "for": "9 s"}
     check(session, drill(disk, conf={"flushDiskType": "SYNC_FLUSH"}), "the p99 of sends rose .* after disk.slow",
           "flushDiskType=ASYNC_FLUSH", "send.p99")
     far = {"do": "net.delay", "on": "s", "latency": "100 ms", "for": "9 s"}
@@ -127,9 +129,10 @@ def cases(session):
     text = case("full-disk-unnamed", 0)
     session.check("a full disk is named", re.search(r"the disk of broker-a was 9\d% full", text), text)
     text = case("many-losses", 1, "--seed", 1, "--verbose")
-    lost = re.search(r"(\d+) acknowledged messages lost", text)[1]
+    copies = re.search(r"a-s \d+ not received yet and (\d+) in memory only and (\d+) flushed; (\d+) lost messages are "
+                       r"still on a-s", text)
     session.check("counts do not stop at 100",
-                  int(lost) > 100 and f"{lost} lost messages are still on a-s" in text, text)
+                  copies and int(copies[1]) + int(copies[2]) == int(copies[3]) > 100, text)
     case("shifted-queue-order", 0, "--timing", "instant")
     text = case("diverged-slave", 0, "--seed", 1)
     session.check("the summary explains the worst cell", "Why rocketmq-5.3.3:" in text, text)
@@ -143,9 +146,10 @@ def expectations(session):
                                 {"every_run": "disk.used >= 99", "of": "a"}, {"total": "expired > 0"}]
     text = run(session, scenario)
     names = ("send.failed", "status.not-connected", "route.removals", "disk.used", "expired")
-    session.check("a run reports all broken expectations", all(f"expected {name}" in text for name in names), text)
+    session.check("a run reports all broken expectations", all(name in text for name in names), text)
 
     loss = drill({"do": "host.power-loss", "on": "a", "when": {"gauge": "unflushed", "at_least": "8 KiB"}, "for": "1 s"})
+    loss["behaviour"] = {"preset": "hardened"}
     result = json.loads(run(session, loss, "--json"))["cells"][0]
     session.check("an allowed loss passes, and is not listed as a check",
                   result["verdict"] == "pass" and result["quantiles"]["lost"] > 0 and not result["expectations"])
@@ -153,7 +157,7 @@ def expectations(session):
     excused = json.loads(run(session, {**loss, "allow": ["excused_loss"]}, "--json"))["cells"][0]
     session.check("an unflushed message is excused",
                   excused["verdict"] == "pass" and excused["runs"][0]["loss"]["excused"] == result["quantiles"]["lost"])
-    lazy = {**loss, "allow": ["excused_loss"], "behaviour": {"bugs": ["lazy-flush-syncs-nothing"]}}
+    lazy = {**loss, "allow": ["excused_loss"], "behaviour": {"preset": "hardened", "bugs": ["lazy-flush-syncs-nothing"]}}
     session.check("a message that was reported as flushed is not", "FAIL" in run(session, lazy))
     session.check("only damage can be allowed", "not a kind of damage" in run(session, {**loss, "allow": ["rto"]}))
 

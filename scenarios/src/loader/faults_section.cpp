@@ -222,7 +222,7 @@ void refuse_unmet_requirements(const JsonAt& json, const FaultSpec& fault, const
   const bool by_role = fault.on.by == faults::Selector::By::role;
   const std::string& role = by_role ? fault.on.value : find_broker(drill, fault.on.value)->role;
   if (!is_of_brokers(role)) json.at("on").refuse("must be a broker", {kBrokerRoles});
-  if (role == "slave" && fault.parameters.settings.contains("brokerRole")) {
+  if (role == "slave" && !operators.promote && fault.parameters.settings.contains("brokerRole")) {
     json.at("set").refuse("cannot change the brokerRole of a slave; use operator.promote");
   }
   const bool gets_role = needs.role == "master" ? operators.promote : operators.demote;

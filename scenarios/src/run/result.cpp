@@ -243,6 +243,28 @@ std::string why_no_ack(const Cluster& cluster) {
   return why;
 }
 
+reports::Health health_of(const Cluster& cluster, const reports::FinalStore& store,
+                          std::int64_t load_end_ns) {
+  reports::Health health = cluster.vitals.health(load_end_ns);
+  health.failed_sends = cluster.recorder.failures().all();
+  for (const auto& [slave, time_ns] : cluster.events.origins().diverged_ns()) {
+    health.troubles.push_back(
+        {reports::TroubleKind::diverged_slave, cluster.drill.brokers[slave].name, "", time_ns, 1});
+  }
+  std::ranges::stable_sort(health.troubles, {}, &reports::Trouble::first_ns);
+  const reports::History& history = cluster.recorder.history();
+  std::vector<bool> seen(history.sends.size() + 1);
+  std::vector<std::int64_t> repeated_ns;
+  for (const reports::StoredCopy& copy : store.copies) {
+    const reports::SendRecord* const send = history.find(copy.key);
+    if (send == nullptr || !copy.in_queue) continue;
+    if (seen[copy.key]) repeated_ns.push_back(std::max(send->completed_ns, send->invoked_ns));
+    seen[copy.key] = true;
+  }
+  if (!repeated_ns.empty()) health.duplicates_ns = reports::quantile(std::move(repeated_ns), 50);
+  return health;
+}
+
 // Returns none unless the drill distinguishes the losses that its configuration permits.
 std::optional<reports::LossWindows> loss_windows(const Cluster& cluster,
                                                  const reports::FinalStore& store,
@@ -306,8 +328,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   }
   run.plan = text_of(plan);
   run.statuses = cluster.recorder.statuses();
-  run.health = cluster.vitals.health(times.settle_ns);
-  run.health.failed_sends = cluster.recorder.failures().all();
+  run.health = health_of(cluster, store, times.settle_ns);
   run.faults = fault_facts(cluster, plan);
   const std::int64_t calm_until_ns = calm_until(run.faults, times.settle_ns);
   run.needless_scan_bytes = needless_scan_bytes(cluster, calm_until_ns);
