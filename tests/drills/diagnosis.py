@@ -100,7 +100,7 @@ def slow(session):
     kill = drill({"do": "process.kill", "on": "a", "for": "1 s"}, hold="20 s")
     kill["topology"]["brokers"]["a"] = {}
     check(session, kill, "the JVM took .* to start", "JVM pre_touch=false", "rto",
-          ["topology/brokers/a/jvm/pre_touch=false"], command="why")
+          ['topology/brokers/a/jvm={"pre_touch": false}'], command="why")
 
 
 def root_causes(session):
