@@ -59,7 +59,8 @@ def retries(session):
     always = {"fails": {"max_reconsume_times": 2}}
     dead = {"retry.failures": 3 * COUNT, "retry.redelivered": 2 * COUNT, "retry.dead_letters": COUNT,
             "delivered": COUNT, "delivered_again": 0, "duplicates": 0}
-    shows(session, "a message is a dead letter after maxReconsumeTimes retries", drill({}, {"c": always}), dead)
+    shows(session, "a message is a dead letter after maxReconsumeTimes retries",
+          drill({}, {"c": always}), dead)
     shows(session, "so it is without a route",
           drill({"broker": "a", "queues": 2}, {"c": {**always, "broker": "a"}}), dead)
     member = {**always, "group": "g"}
@@ -76,10 +77,10 @@ def retries(session):
     kill = {"do": "process.kill", "on": "a", "when": "500 ms", "for": "1 s"}
     shows(session, "a killed broker loses no retry", drill({}, {"c": always}, [kill]),
           {"retry.dead_letters": positive, "retry.waiting": 0})
-    late = {"messageDelayLevel": "10s", "flushDiskType": "SYNC_FLUSH"}
-    power_loss = {"do": "host.power-loss", "on": "a-host", "when": "3 s", "for": "1 s"}
-    slow = {**always, "after": "3 s"}
-    shows(session, "a power loss takes retries that were not flushed", drill({}, {"c": slow}, [power_loss], late),
+    power_loss = {"do": "host.power-loss", "on": "a-host", "when": "11050 ms", "for": "1 s"}
+    lazy = {"flushDiskType": "ASYNC_FLUSH", "flushCommitLogLeastPages": 100}
+    shows(session, "a power loss takes retries that were not flushed",
+          drill({}, {"c": {**always, "after": "12 s"}}, [power_loss], lazy),
           {"acked_loss": 0, "retry.lost": positive, "verdict": "safety"})
 
 
@@ -87,7 +88,8 @@ def delays(session):
     delayed = {"delay_level": 2}
     shows(session, "a delayed message is at most one poll late", drill(delayed, READER),
           {"delivered": COUNT, "duplicates": 0, "delayed.lateness": lambda ns: ns < SECOND // 5})
-    shows(session, "a message that is not due is not lost", drill(delayed, READER, conf={"messageDelayLevel": "1h"}),
+    shows(session, "a message that is not due is not lost",
+          drill(delayed, READER, conf={"messageDelayLevel": "1h"}),
           {"delayed.waiting": COUNT, "delivered": 0})
     step = {"do": "clock.step", "on": "a-host", "when": "2 s", "by": "10 s"}
     shows(session, "a clock that jumps ahead delivers early", drill(delayed, READER, [step]),
@@ -108,7 +110,8 @@ def transactions(session):
            "transaction.lateness": lambda ns: 5 * SECOND < ns < 8 * SECOND})
     shows(session, "it is waiting until then", drill(unknown, READER, conf={"transactionTimeOut": 60_000}),
           {"transaction.waiting": COUNT})
-    shows(session, "it is lost after transactionCheckMax checks", drill(unknown, READER, conf={"transactionCheckMax": 2}),
+    shows(session, "it is lost after transactionCheckMax checks",
+          drill(unknown, READER, conf={"transactionCheckMax": 2}),
           {"acked_loss": COUNT, "transaction.stranded": COUNT, "verdict": "safety"})
     kill = {"do": "process.kill", "on": "p", "when": "0 s", "for": "1 s"}
     shows(session, "a restarted producer answers for its predecessor, and sends only the rest",
