@@ -123,8 +123,9 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
     {"config.rewritten-in-place",
      "config/*.json is truncated and rewritten without a sync, just after its old content was "
      "written to X.bak in the same way. A failed write is only logged, so creating a topic still "
-     "reports success",
-     "a new file is synced and renamed over the old one, so one complete version always exists; "
+     "reports success. A damaged file is copied over its backup too",
+     "the file and its backup are written from memory with a checksum, synced and renamed into "
+     "place, and a damaged copy is repaired at the start; "
      "creating a topic that cannot be saved returns SYSTEM_ERROR",
      "BrokerConfigFile.HardenedNothingThatWasSavedIsLost, "
      "BrokerTopicAdmin.WhoAsksForATopicThatCannotBeSavedIsToldOrNot, "

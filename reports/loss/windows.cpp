@@ -61,17 +61,17 @@ bool LossWindows::unshipped(const Record& record) const {
   });
 }
 
-// A fenced master may go on acknowledging from its page cache, beside the incarnation that replaced
-// it. No flush of it succeeds any more.
-bool LossWindows::acked_after_takeover(const SendRecord& send) const {
-  const AttemptRecord& acked = *History::acked_attempt(send);
-  if (!promise_of(acked.broker).on_shared_disk) return false;
+// A fenced master may go on serving from its page cache, beside the incarnation that replaced it.
+// Its appends are not recorded, and none of its flushes succeeds.
+bool LossWindows::written_after_takeover(const AttemptRecord& attempt, std::int64_t offset,
+                                         std::int64_t seen_ns) const {
+  if (attempt.broker < 0 || !promise_of(attempt.broker).on_shared_disk) return false;
   const auto latest = std::ranges::find_if(
       store_.master_lives.rbegin(), store_.master_lives.rend(), [&](const MasterLife& life) {
-        return life.broker == acked.broker && life.address == acked.address &&
-               life.began_ns <= send.completed_ns;
+        return life.broker == attempt.broker && life.address == attempt.address &&
+               life.began_ns <= seen_ns;
       });
-  return latest != store_.master_lives.rend() && send.physical_offset >= latest->wrote.to;
+  return latest != store_.master_lives.rend() && offset >= latest->wrote.to;
 }
 
 bool LossWindows::cover(const SendRecord& send) const {
@@ -80,28 +80,31 @@ bool LossWindows::cover(const SendRecord& send) const {
   const BrokerPromise promise =
       waiting_producers_.at(send.producer) ? promise_of(acked->broker) : BrokerPromise();
   const MasterLife* const origin = origin_of(send, store_);
-  if (origin == nullptr) return !promise.sync_flush && acked_after_takeover(send);
+  if (origin == nullptr)
+    return !promise.sync_flush &&
+           written_after_takeover(*acked, send.physical_offset, send.completed_ns);
   const Record record{*origin, send.physical_offset, send.body_bytes + kRecordExtraBytesMax};
   return (!promise.sync_flush && unflushed(record)) ||
          (!promise.waits_for_every_slave && unshipped(record));
 }
 
 bool LossWindows::cover(const SendRecord& send, const DeliveryRecord& delivery) const {
-  const std::vector<const MasterLife*> origins = origins_of(send, delivery, store_);
-  if (origins.empty()) {  // A fenced master's appends are not recorded.
-    return std::ranges::any_of(send.attempts, [this](const AttemptRecord& attempt) {
-      return attempt.broker >= 0 && promise_of(attempt.broker).on_shared_disk &&
-             !promise_of(attempt.broker).sync_flush;
-    });
-  }
-  return std::ranges::any_of(origins, [&](const MasterLife* origin) {
-    if (history_.brokers.at(static_cast<std::size_t>(origin->broker)).group !=
-        delivery.broker_group) {
+  const std::int64_t offset = delivery.physical_offset;
+  const auto covers = [&](const AttemptRecord& attempt) {
+    const MasterLife* const origin = origin_of(send, attempt, delivery, store_);
+    const std::int32_t broker = origin == nullptr ? attempt.broker : origin->broker;
+    if (broker < 0) return false;
+    if (history_.brokers.at(static_cast<std::size_t>(broker)).group != delivery.broker_group) {
       return false;
     }
-    const Record record{*origin, delivery.physical_offset, send.body_bytes + kRecordExtraBytesMax};
-    return (!promise_of(origin->broker).sync_flush && unflushed(record)) || unshipped(record);
-  });
+    const bool waited = promise_of(broker).sync_flush;
+    if (origin == nullptr)
+      return !waited && written_after_takeover(attempt, offset, delivery.at_ns);
+    const Record record{*origin, offset, send.body_bytes + kRecordExtraBytesMax};
+    return (!waited && unflushed(record)) || unshipped(record);
+  };
+  // The attempts of a send that never ended are not known.
+  return send.attempts.empty() ? covers({}) : std::ranges::any_of(send.attempts, covers);
 }
 
 void LossWindows::excuse(LossReport& loss) const {

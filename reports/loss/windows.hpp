@@ -51,7 +51,8 @@ class LossWindows {
 
   bool unflushed(const Record& record) const;
   bool unshipped(const Record& record) const;
-  bool acked_after_takeover(const SendRecord& send) const;
+  bool written_after_takeover(const AttemptRecord& attempt, std::int64_t offset,
+                              std::int64_t seen_ns) const;
   // Returns the offset from which the faults before a cut may have destroyed the log.
   std::int64_t volatile_from(const LogCut& cut) const;
   const BrokerPromise& promise_of(std::int32_t broker) const {

@@ -43,22 +43,19 @@ bool has_expired(const SendRecord& send, const FinalStore& store) {
   return expired_in(origin_of(send, store), send.physical_offset);
 }
 
-std::vector<const MasterLife*> origins_of(const SendRecord& send, const DeliveryRecord& delivery,
-                                          const FinalStore& store) {
-  std::vector<const MasterLife*> lives;
-  const auto add = [&](std::int32_t broker) {
-    const Sighting seen{broker, delivery.physical_offset, delivery.at_ns};
-    if (const MasterLife* const life = life_of(send, seen, store)) lives.push_back(life);
-  };
-  if (send.attempts.empty()) add(-1);
-  for (const AttemptRecord& attempt : send.attempts) add(attempt.broker);
-  return lives;
+const MasterLife* origin_of(const SendRecord& send, const AttemptRecord& attempt,
+                            const DeliveryRecord& delivery, const FinalStore& store) {
+  return life_of(send, {attempt.broker, delivery.physical_offset, delivery.at_ns, attempt.address},
+                 store);
 }
 
 bool has_expired(const SendRecord& send, const DeliveryRecord& delivery, const FinalStore& store) {
-  return std::ranges::any_of(origins_of(send, delivery, store), [&](const MasterLife* life) {
-    return expired_in(life, delivery.physical_offset);
-  });
+  const auto expired_at = [&](std::int32_t broker) {
+    const Sighting seen{broker, delivery.physical_offset, delivery.at_ns};
+    return expired_in(life_of(send, seen, store), seen.offset);
+  };
+  if (send.attempts.empty()) return expired_at(-1);
+  return std::ranges::any_of(send.attempts, expired_at, &AttemptRecord::broker);
 }
 
 const TopicDeletion* deletion_of_topic(const SendRecord& send, std::int32_t group,

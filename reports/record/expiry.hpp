@@ -10,9 +10,10 @@ namespace drydock::reports {
 // The life that wrote the record which the answer to a send names; null if it names none.
 const MasterLife* origin_of(const SendRecord& send, const FinalStore& store);
 
-// Returns the lives that may have written the record of this send that a consumer was given.
-std::vector<const MasterLife*> origins_of(const SendRecord& send, const DeliveryRecord& delivery,
-                                          const FinalStore& store);
+// Returns the life that wrote a delivered record, if that record is of this attempt; otherwise
+// null.
+const MasterLife* origin_of(const SendRecord& send, const AttemptRecord& attempt,
+                            const DeliveryRecord& delivery, const FinalStore& store);
 
 // Whether that record has expired.
 bool has_expired(const SendRecord& send, const FinalStore& store);
