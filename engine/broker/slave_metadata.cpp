@@ -14,11 +14,12 @@ constexpr RequestConnectionOptions kMasterConnectionOptions{.connect_timeout = D
 
 }  // namespace
 
-SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, SeededBugs bugs, Tables tables,
-                             Worker& worker, ScheduledJobs& jobs)
+SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, const StoreConfiguration& store,
+                             Tables tables, Worker& worker, ScheduledJobs& jobs)
     : context_(context),
       self_(self),
-      bugs_(bugs),
+      bugs_(store.bugs),
+      behaviour_(store.behaviour),
       tables_(tables),
       worker_(worker),
       jobs_(jobs),
@@ -27,13 +28,17 @@ SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, SeededBugs bugs, T
 Task<void> SlaveMetadata::run() {
   const PollGrid looks(context_.clock, context_.random, "metadata-look", kFirstSync, kLook);
   asked_ = asked_ + context_.random.first_tick("metadata", kSyncPeriod, kSyncPeriod) - kSyncPeriod;
-  for (;;) {
+  for (bool retries = false;;) {
     // The first look at which more than a period is over.
-    const MonotonicTime due = looks.next_after(asked_ + kSyncPeriod);
+    const MonotonicTime due =
+        looks.next_after(retries ? context_.clock.now() : asked_ + kSyncPeriod);
     Result<void> slept = co_await sleep_until(due);
     if (!slept) co_return;
     Result<Mutex::Permit> turn = co_await jobs_.turn();
     if (!turn) co_return;
+    // RocketMQ waits for a whole period even if it did not know where its master is.
+    retries = following_ && !master_ &&
+              behaviour_.hardened(BehaviourSwitch::offsets_master_ignores_slaves);
     co_await pull_all();
     asked_ = context_.clock.now();
   }

@@ -46,8 +46,8 @@ class SlaveMetadata {
 
   // `self`: where clients find this broker; it never asks itself. `worker` saves the files. To ask
   // for all of them is one of the `jobs`.
-  SlaveMetadata(Context& context, Endpoint self, SeededBugs bugs, Tables tables, Worker& worker,
-                ScheduledJobs& jobs);
+  SlaveMetadata(Context& context, Endpoint self, const StoreConfiguration& store, Tables tables,
+                Worker& worker, ScheduledJobs& jobs);
 
   // Where the master serves clients, as the name servers say; none: they know of none.
   void set_master(std::optional<Endpoint> master) { master_ = master; }
@@ -79,6 +79,7 @@ class SlaveMetadata {
   Context& context_;
   Endpoint self_;
   SeededBugs bugs_;
+  Behaviour behaviour_;
   Tables tables_;
   Worker& worker_;
   ScheduledJobs& jobs_;

@@ -225,7 +225,8 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
     {"offsets.master-ignores-slaves",
      "a master that returns serves its own consumer offsets, although consumers have committed "
      "higher ones to its slaves meanwhile",
-     "a starting master first takes the higher offsets of the slaves that it can reach",
+     "a starting master first takes the higher offsets of the slaves that it can reach; a slave "
+     "that cannot copy them for lack of an address tries again every 3 s",
      "scenarios/found/returning-master-offsets.json", "SlaveSynchronize, BrokerPreOnlineService"},
 }};
 
