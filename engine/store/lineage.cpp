@@ -8,29 +8,45 @@
 namespace drydock {
 namespace {
 
-constexpr std::size_t kLogEpochBytes = 16;
+constexpr std::size_t kLogEpochBytes = 24;
 constexpr std::size_t kLineageCrcBytes = 4;
+
+// Returns the last epoch of the master that the replica has too, or `master.end()`, and how far the
+// replica's log goes within that epoch.
+std::pair<Lineage::const_iterator, PhysicalOffset> last_common_epoch(const Lineage& master,
+                                                                     const Lineage& replica,
+                                                                     PhysicalOffset end) {
+  for (auto epoch = replica.rbegin(); epoch != replica.rend(); ++epoch) {
+    const auto same = std::ranges::find(master, *epoch);
+    if (same != master.end()) return {same, end};
+    end = std::min(end, epoch->start);
+  }
+  return {master.end(), end};
+}
 
 }  // namespace
 
-Lineage with_new_epoch(Lineage lineage, std::uint64_t id, PhysicalOffset end_of_log) {
-  if (lineage.empty()) return {LogEpoch{id, PhysicalOffset()}};
-  while (lineage.back().start > end_of_log) lineage.pop_back();
+Lineage with_new_epoch(Lineage lineage, LogEpoch epoch) {
+  if (lineage.empty()) epoch.start = PhysicalOffset();
+  while (!lineage.empty() && lineage.back().start > epoch.start) lineage.pop_back();
   if (lineage.size() >= kLogEpochsMax) lineage.erase(lineage.begin() + 1);
-  lineage.push_back({id, end_of_log});
+  lineage.push_back(epoch);
   return lineage;
 }
 
 std::optional<PhysicalOffset> common_end(const Lineage& master, const Lineage& replica,
                                          PhysicalOffset replica_end) {
   if (replica.empty() || replica_end == PhysicalOffset()) return replica_end;
-  PhysicalOffset end = replica_end;
-  for (auto epoch = replica.rbegin(); epoch != replica.rend(); ++epoch) {
-    const auto same = std::ranges::find(master, *epoch);
-    if (same != master.end()) return same + 1 == master.end() ? end : std::min(end, same[1].start);
-    end = std::min(end, epoch->start);
-  }
-  return std::nullopt;
+  const auto [same, end] = last_common_epoch(master, replica, replica_end);
+  if (same == master.end()) return std::nullopt;
+  return same + 1 == master.end() ? end : std::min(end, same[1].start);
+}
+
+bool lost_flushed_data(const Lineage& master, const Lineage& replica, PhysicalOffset records_end) {
+  const auto [same, end] = last_common_epoch(master, replica, records_end);
+  if (same == master.end() || same + 1 == master.end()) return false;
+  const std::uint64_t writer = same->flushing_master;
+  return writer != 0 && same[1].flushing_master == writer && same[1].start < end;
 }
 
 SharedBytes encode_lineage(const Lineage& lineage) {
@@ -39,6 +55,7 @@ SharedBytes encode_lineage(const Lineage& lineage) {
   for (const LogEpoch& epoch : lineage) {
     writer.integer(epoch.id);
     writer.integer(epoch.start.value());
+    writer.integer(epoch.flushing_master);
   }
   writer.integer(body_crc(bytes.span().first(writer.position())));
   return bytes;
@@ -54,6 +71,7 @@ std::optional<Lineage> decode_lineage(std::span<const std::byte> bytes) {
   for (LogEpoch& epoch : lineage) {
     epoch.id = reader.integer<std::uint64_t>();
     epoch.start = PhysicalOffset(reader.integer<std::int64_t>());
+    epoch.flushing_master = reader.integer<std::uint64_t>();
   }
   const std::uint32_t crc = body_crc(bytes.first(reader.position()));
   const bool ordered = lineage.front().start == PhysicalOffset() &&

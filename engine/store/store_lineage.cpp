@@ -23,8 +23,10 @@ Task<Result<void>> MessageStore::load_lineage() {
   const SharedBytes flat = bytes->flatten();
   std::optional<Lineage> read = decode_lineage(flat.span());
   if (!read) {
-    context_.observer.log(LogLevel::error,
-                          path + " is damaged; copy it from another broker of the group");
+    context_.observer.log(
+        LogLevel::error,
+        path +
+            " is damaged; copy it from another broker of the group, or remove it if there is none");
     co_return ErrorCode::invalid_argument;
   }
   lineage_ = std::move(*read);
@@ -58,7 +60,12 @@ Task<Result<void>> MessageStore::begin_epoch(PhysicalOffset end) {
   const std::uint64_t drawn = context_.random.stream("lineage").next();
   const std::uint64_t previous = lineage_.empty() ? 0 : lineage_.back().id;
   const auto now = static_cast<std::uint64_t>(context_.clock.wall_now().count_ms());
-  Lineage longer = with_new_epoch(lineage_, drawn + previous + now, end);
+  LogEpoch epoch{drawn + previous + now, end};
+  if (configuration_.flush_disk_type == FlushDiskType::sync_flush &&
+      configuration_.behaviour.hardened(BehaviourSwitch::ha_ships_unflushed)) {
+    epoch.flushing_master = (std::uint64_t{store_host_.address} << 16) | store_host_.port;
+  }
+  Lineage longer = with_new_epoch(lineage_, epoch);
   Result<void> saved = co_await adopt_lineage(worker_, std::move(longer));
   co_return saved;
 }

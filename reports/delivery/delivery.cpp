@@ -78,8 +78,7 @@ DeliveryChecker::Excuses DeliveryChecker::excuses_of(const History& history,
                                     .broker_group = seen.queue.broker_group};
       if (!may_be_lost(*history.find(key), delivery)) continue;
       excuses.sightings[i] = true;
-      std::int64_t& highest = excuses.reused_to[{seen.consumer, seen.queue}];
-      highest = std::max(highest, seen.queue_offset);
+      excuses.reused.insert({{seen.consumer, seen.queue}, seen.queue_offset});
     }
   }
   return excuses;

@@ -16,6 +16,7 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <set>
 
 #include "reports/record/final_store.hpp"
 #include "reports/record/history.hpp"
@@ -49,8 +50,8 @@ class DeliveryChecker {
   // Returns true if the configuration permits the loss of a record that was delivered.
   using MayBeLost = std::function<bool(const SendRecord&, const DeliveryRecord&)>;
   // Without `effects`. `store.read` must hold. A record that may be lost is not counted as gone.
-  // Its queue offset and the lower ones are given to other messages, which the consumer has already
-  // passed, so those are not counted as skipped or out of order.
+  // Its queue offset is given to another message, which the consumer has already passed, so that
+  // one is not counted as skipped or out of order.
   DeliveryReport report(const History& history, const FinalStore& store, Moments moments,
                         const MayBeLost& may_be_lost = {}) const;
 
@@ -72,12 +73,11 @@ class DeliveryChecker {
   using ConsumerQueue = std::pair<std::uint32_t, QueueKey>;
 
   struct Excuses {
-    std::vector<bool> sightings;                      // Those of records that may be lost.
-    std::map<ConsumerQueue, std::int64_t> reused_to;  // The highest queue offset among them.
+    std::vector<bool> sightings;                              // Those of records that may be lost.
+    std::set<std::pair<ConsumerQueue, std::int64_t>> reused;  // Their queue offsets.
 
     bool cover(ConsumerQueue where, std::int64_t queue_offset) const {
-      const auto found = reused_to.find(where);
-      return found != reused_to.end() && queue_offset <= found->second;
+      return reused.contains({where, queue_offset});
     }
   };
 

@@ -21,6 +21,7 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"expiry", "Set fileReservedTime to more than the longest time that a consumer is behind."},
     {"message-too-large", "Raise maxMessageSize, or send smaller messages."},
     {"missing-copy", "Run one slave more than sends wait for."},
+    {"cold-start", "This is an effect of the drill. Add --set phases/prepare=120s to avoid it."},
     {"stranded-slave", "Clear the slave's store and restart it."},
     {"diverged-slave", "Clear a slave's store whenever its master has lost messages."},
     {"slow-disk", "Use a faster disk, or add a broker group to which producers can move."},

@@ -16,6 +16,7 @@ enum class Cause : std::uint8_t {
   expiry,
   message_too_large,
   missing_copy,
+  cold_start,
   stranded_slave,
   diverged_slave,
   slow_disk,

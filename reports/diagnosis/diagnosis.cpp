@@ -42,7 +42,9 @@ RootCause trouble_or(const RunResult& run, TroubleKind kind, RootCause otherwise
 }
 
 const FailedSends& most_failed(const RunResult& run) {
-  return *std::ranges::max_element(run.health.failed_sends, {}, &FailedSends::count);
+  return *std::ranges::max_element(run.health.failed_sends, {}, [&run](const FailedSends& sends) {
+    return std::pair(cause_of(sends, run).cause != Cause::cold_start, sends.count);
+  });
 }
 
 Diagnosis of_failed_sends(const RunResult& run) {
@@ -73,7 +75,8 @@ Diagnosis of_latency(const RunResult& run, std::int64_t p99_ns) {
   }
   Diagnosis diagnosis = explained(Symptom::latency, what, root);
   // Sends that fail are slow too, and have their own diagnosis.
-  diagnosis.notable = run.health.sends_failed() * 100 < run.loss.acked;
+  const SendsReport& sends = run.sends.front();
+  diagnosis.notable = (sends.sends - sends.acked) * 100 < sends.acked;
   return diagnosis;
 }
 
@@ -106,7 +109,8 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
           ? RootCause()
           : RootCause{Cause::retries, "the client retried sends that got no response" + after});
   // If many sends fail, their cause is the one to report.
-  diagnosis.notable = count * 100 >= run.loss.acked && run.health.sends_failed() * 4 < count;
+  diagnosis.notable =
+      count * 100 >= run.loss.acked && run.health.sends_failed() * 4 < count && !fault.empty();
   return diagnosis;
 }
 

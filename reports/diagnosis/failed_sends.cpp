@@ -43,6 +43,9 @@ RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) 
   using enum TroubleKind;
   const auto root = first_trouble(
       sends, run, {stranded_slave, diverged_slave, failed_write, failed_start, second_master});
+  if (!root && run.loss.acked > 0 && fault_in_effect(run, sends.last_ns).empty()) {
+    return {Cause::cold_start, "the load began before a slave had connected"};
+  }
   return root.value_or(
       with_fault(Cause::missing_copy, "too few slaves confirmed a copy in time", sends, run));
 }
@@ -68,6 +71,9 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
     return *root;
   }
   const std::string fault = fault_of(sends, run);
+  if (fault.starts_with("operator.wipe-write-permission")) {
+    return {Cause::no_permission, "the topic was read-only, after " + fault};
+  }
   if (sends.status == "no-route" && fault.empty()) {
     return {Cause::missing_topic, "no broker had registered the topic"};
   }

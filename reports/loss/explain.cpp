@@ -148,7 +148,7 @@ void count_copies(const RunResult& run, LossMechanism& m) {
 
 void take_root(const RunResult& run, LossMechanism& m) {
   for (const Trouble& trouble : run.health.troubles) {
-    const bool loses = trouble.kind == TroubleKind::second_master ||
+    const bool loses = (trouble.kind == TroubleKind::second_master && !m.kept_on.empty()) ||
                        trouble.kind == TroubleKind::diverged_slave ||
                        trouble.kind == TroubleKind::failed_write;
     if (loses && m.root.empty()) m.root = cause_of(trouble, run).text;
@@ -204,7 +204,7 @@ std::string end_of_last(const RunResult& run, const LostMessage& message) {
   if (message.histories.empty()) return "not traced";
   const bool none = std::ranges::all_of(
       message.histories, [](const CopyHistory& copy) { return copy.end == CopyEnd::not_received; });
-  return none ? "never in a broker's log" : "truncated by a recovery that did not follow a fault";
+  return none ? "never in a broker's log" : "truncated by a recovery";
 }
 
 // Where the master's log stood with it when the fault came.

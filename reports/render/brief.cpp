@@ -82,6 +82,11 @@ void add_cause_of_loss(const DrillResult& result, const std::vector<const CellRe
       {"Why", fmt::format("{}{}.", cell_prefix(**losing), first_clauses(explain(mechanism)))});
   const std::string change = cheapest_change(result);
   if (!change.empty()) brief.notes.push_back({"Fix", first_clauses(change) + "."});
+  if (change.empty() && !mechanism.kept_on.empty()) {
+    brief.notes.push_back(
+        {"Fix", fmt::format("Save the store of {}, which still has lost messages.",
+                            mechanism.kept_on.begin()->first)});
+  }
 }
 
 void add_diagnoses(const DrillResult& result, Brief& brief) {
@@ -163,15 +168,21 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   std::int64_t lost = 0;
   std::int64_t deleted = 0;
   std::int64_t excused = 0;
+  std::int64_t unread = 0;
   for (const CellResult* cell : cells) {
     const CellSummary summary = summarise(*cell);
     lost += summary.lost;
     deleted += summary.deleted_with_topic;
-    for (const RunResult& run : cell->runs) excused += run.loss.excused;
+    std::int64_t in_cell = 0;
+    for (const RunResult& run : cell->runs) in_cell += run.loss.excused;
+    excused += in_cell;
+    unread += summary.unread_runs;
     const std::string name = cell->id.empty() ? facts.id : id_parts<1>(cell->id);
-    brief.table.push_back({(mark_own && cell->changes.empty() ? "* " : "") + name,
-                           loss_in_words(summary), outage_in_words(summary),
-                           verdict_in_words(cell->verdict)});
+    brief.table.push_back(
+        {(mark_own && cell->changes.empty() ? "* " : "") + name,
+         loss_in_words(summary) +
+             (in_cell == 0 ? "" : fmt::format(", but {} excused", count_text(in_cell))),
+         outage_in_words(summary), verdict_in_words(cell->verdict)});
   }
   add_groups(cells, brief);
   add_cause_of_loss(result, cells, brief);
@@ -189,13 +200,11 @@ void describe_drill(const DrillResult& result, Brief& brief) {
          fmt::format("an operator's deletion of a topic removed {}. This does not count as loss.",
                      counted(deleted, "acked message"))});
   }
-  if (excused > 0) {
-    brief.notes.push_back(
-        {"Excused", fmt::format("The table leaves out {} that an asynchronous flush or copy had "
-                                "not covered yet.",
-                                counted(excused, "lost message"))});
-  }
   lost += excused;
+  if (lost == 0 && unread > 0) {
+    brief.verdict = "every expectation holds. A store could not be read, so its loss is not known.";
+    return;
+  }
   brief.verdict = lost == 0
                       ? "every expectation holds, and no acked message was lost."
                       : fmt::format("every expectation holds. The drill allows the loss of {}.",

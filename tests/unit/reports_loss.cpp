@@ -632,10 +632,10 @@ TEST(LossExplanation, ACopyThatABrokerKeepsIsNotGone) {
       "is still in the log of a, but damaged";
   RunResult run = run_with_kept_copies();
   const std::string text = explain(mechanism_of({run}));
-  EXPECT_TRUE(text.starts_with(
-      "3 messages were lost: 1 lost to host.power-loss on h1, 1 never "
-      "in a broker's log, 1 not traced (only the first 100 of a run are traced); " +
-      kept))
+  EXPECT_TRUE(
+      text.starts_with("3 messages were lost: 1 lost to host.power-loss on h1, 1 never "
+                       "in a broker's log, 1 not traced; " +
+                       kept))
       << text;
   run.faults.pop_back();
   const std::string of_one = explain(mechanism_of({run}));

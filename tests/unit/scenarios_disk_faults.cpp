@@ -25,7 +25,8 @@ TEST(DiskFaults, SayWhichPartOfTheDisksWorkTheyConcern) {
   });
   EXPECT_EQ(slow.fault_sets.at("f").at(0).trouble.factor, 100);
   EXPECT_EQ(refusal([](Json& j) { fault(j)["part"] = "write"; }),
-            "/faults/f/0/part: must be one of all, reads, writes, data-writes, journal, flushes; "
+            "/faults/f/0/part: must be one of all, reads, writes, data-writes, journal, flushes, "
+            "reservations; "
             "did you mean 'writes'?");
   EXPECT_EQ(refusal([](Json& j) { fault(j)["on"] = "bare"; }),
             "/faults/f/0/on: host 'bare' has no disk; add one, or choose another host");

@@ -19,7 +19,7 @@ struct ModelLog {
 TEST(Lineage, TheCommonEndIsWhereTwoLogsFirstDiffer) {
   RandomStream random(1, "lineage");
   std::uint64_t id = 1;
-  ModelLog master{with_new_epoch({}, id, PhysicalOffset()), {id}};
+  ModelLog master{with_new_epoch({}, {id, PhysicalOffset()}), {id}};
   ModelLog slave = master;
   int truncations = 0;
   for (int step = 0; step < 3'000; ++step) {
@@ -28,7 +28,7 @@ TEST(Lineage, TheCommonEndIsWhereTwoLogsFirstDiffer) {
       log->bytes.resize(log->bytes.size() -
                         random.below(std::min<std::size_t>(log->bytes.size(), 4)));
     }
-    master.lineage = with_new_epoch(master.lineage, ++id, master.end());
+    master.lineage = with_new_epoch(master.lineage, {++id, master.end()});
     master.bytes.insert(master.bytes.end(), random.below(6), id);
     if (random.chance(1, 2)) continue;
 
@@ -42,10 +42,21 @@ TEST(Lineage, TheCommonEndIsWhereTwoLogsFirstDiffer) {
 }
 
 TEST(Lineage, AWipedMasterHasADifferentLog) {
-  const Lineage old = with_new_epoch({}, 1, PhysicalOffset());
-  const Lineage wiped = with_new_epoch({}, 2, PhysicalOffset());
+  const Lineage old = with_new_epoch({}, {1, PhysicalOffset()});
+  const Lineage wiped = with_new_epoch({}, {2, PhysicalOffset()});
   EXPECT_EQ(common_end(wiped, old, PhysicalOffset(10)), std::nullopt);
   EXPECT_EQ(common_end(wiped, old, PhysicalOffset()), PhysicalOffset());
+}
+
+TEST(Lineage, OnlyDamageExplainsThatAMasterLacksWhatItHadFlushed) {
+  const Lineage slave = {{1, PhysicalOffset(), 7}};
+  const PhysicalOffset end(100);
+  EXPECT_TRUE(lost_flushed_data(with_new_epoch(slave, {2, PhysicalOffset(60), 7}), slave, end));
+  EXPECT_FALSE(lost_flushed_data(with_new_epoch(slave, {2, end, 7}), slave, end));
+  // A slave that lagged was promoted.
+  EXPECT_FALSE(lost_flushed_data(with_new_epoch(slave, {2, PhysicalOffset(60), 8}), slave, end));
+  const Lineage async = {{1, PhysicalOffset()}};
+  EXPECT_FALSE(lost_flushed_data(with_new_epoch(async, {2, PhysicalOffset(60)}), async, end));
 }
 
 TEST(Lineage, AChangedByteIsNoticed) {

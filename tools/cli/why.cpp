@@ -109,7 +109,7 @@ reports::DrillResult judged(const scenarios::Experiment& experiment,
 }
 
 std::string rto_text(const Effect& effect) {
-  return effect.rto_ns < 0 ? "never" : reports::duration_text(effect.rto_ns);
+  return effect.rto_ns < 0 ? "endless" : reports::duration_text(effect.rto_ns);
 }
 
 std::string table_of(const std::vector<Remedies>& tried, Study& study) {

@@ -116,6 +116,13 @@ Task<bool> HaSlave::check_lineage(HaFrame frame) {
                           "promote this slave, or clear its store");
     co_return false;
   }
+  const PhysicalOffset records_end(store_.consume_queues().known_to());
+  if (lost_flushed_data(*lineage, store_.lineage(), records_end)) {
+    context_.observer.log(LogLevel::error,
+                          "the master has lost messages that it had flushed, so this slave keeps "
+                          "them and does not follow it; promote this slave, or clear its store");
+    co_return false;
+  }
   if (store_.configuration().bugs.has(SeededBug::slave_trusts_lengths)) common = end;
   // The master has deleted what would follow, so this log has to start again where the master's
   // does.

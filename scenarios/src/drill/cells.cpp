@@ -319,6 +319,13 @@ class Expansion {
                      ": with several sets, /matrix/fault must choose");
   }
 
+  // Returns an expectation's index in the scenario. A drill that was not loaded has no such
+  // indices.
+  std::int64_t item_of(std::size_t i) const {
+    const std::int32_t item = drill_.expectations[i].item;
+    return item < 0 ? static_cast<std::int64_t>(i) : item;
+  }
+
   // An expectation that speaks of no cell is a typing error that would pass for ever.
   void refuse_idle_expectations(const std::vector<Cell>& cells) const {
     for (std::size_t i = 0; i < drill_.expectations.size(); ++i) {
@@ -327,7 +334,7 @@ class Expansion {
         return reports::applies_to(expectation, cell.id);
       });
       if (!used) {
-        throw InputError(drill_.source.at("/expectations/" + std::to_string(expectation.item)) +
+        throw InputError(drill_.source.at("/expectations/" + std::to_string(item_of(i))) +
                          ": no cell has " + reports::text_of(expectation.cells));
       }
       refuse_outage_without_fault(i, cells);
@@ -341,7 +348,7 @@ class Expansion {
     for (const Cell& cell : cells) {
       if (!cell.faults.empty() || !reports::applies_to(expectation, cell.id)) continue;
       const bool alone = cell.id.empty();
-      throw InputError(drill_.source.at("/expectations/" + std::to_string(expectation.item)) +
+      throw InputError(drill_.source.at("/expectations/" + std::to_string(item_of(i))) +
                        ": there is no " + std::string(reports::name_of(expectation.metric)) +
                        " without a fault, and " +
                        (alone ? "the drill has none: give it some in /faults"

@@ -17,6 +17,10 @@ using Measure = std::function<Effect(const Remedies&)>;
 std::optional<Remedies> fewest_among(Remedies remedies, const Measure& measure,
                                      std::int64_t unresumed_max) {
   const auto works = [&](const Remedies& tried) {
+    // Another slave keeps a cluster writable. It prevents a loss only by chance.
+    Remedies settings = tried;
+    std::erase_if(settings, [](const Remedy& remedy) { return remedy.of == Remedy::Of::slaves; });
+    if (!measure(settings).loses_nothing()) return false;
     const Effect effect = measure(tried);
     return effect.loses_nothing() && effect.unresumed <= unresumed_max;
   };

@@ -11,16 +11,16 @@ namespace {
 // docs/timing.md says how these were measured. The last three are assumed.
 constexpr const char* kDefaultTiming = R"({
   "source": "measured with RocketMQ 5.3.3 and OpenJDK 17 on two cores",
-  "broker_start": ["5.07 s", "5.25 s", "5.57 s", "5.65 s", "5.92 s", "6.07 s", "6.23 s", "6.36 s",
-    "6.71 s", "8.05 s"],
-  "broker_stop": ["5.91 s", "6.78 s", "6.81 s", "8.45 s", "9.56 s", "10.18 s", "11.13 s",
-    "12.09 s", "14.09 s", "16.72 s"],
-  "name_server_start": ["2.1 s", "2.19 s", "2.48 s", "2.51 s", "2.64 s", "2.74 s", "2.98 s",
-    "3 s", "3.01 s", "3.3 s"],
+  "broker_start": ["3.4 s", "3.5 s", "3.61 s", "3.95 s", "4.48 s", "4.67 s", "4.82 s", "4.83 s",
+    "4.85 s", "5.23 s"],
+  "broker_stop": ["5.81 s", "8.3 s", "8.47 s", "9.29 s", "10.17 s", "10.66 s", "11.97 s",
+    "12.17 s", "12.93 s", "17.43 s"],
+  "name_server_start": ["1.47 s", "1.74 s", "1.76 s", "1.86 s", "2.1 s", "2.12 s", "2.2 s",
+    "2.2 s", "2.29 s", "2.58 s"],
   "pre_touch": "910 MiB/s",
   "host_boot": ["30 s", "60 s"],
   "operator_delay": ["60 s", "180 s"],
-  "first_registration_lost": "3%"
+  "first_registration_lost": "5%"
 })";
 constexpr const char* kInstantTiming = R"({
   "source": "instant", "broker_start": "0 s", "broker_stop": "0 s", "name_server_start": "0 s",
