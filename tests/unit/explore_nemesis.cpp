@@ -132,8 +132,8 @@ TEST(Nemesis, PromotesTheSlaveOfTheDestroyedMasterAndDrawsTheGeneratorsForGroups
       if (generators()[index].of != Brokers::unfenced) drawn.insert(index);
     }
     const std::vector<Fault>& faults = plan.plan.faults;
-    if (faults.empty() || faults.back().kind != operator_promote) continue;
-    failovers.insert(faults[faults.size() - 2].on.value + faults.back().on.value);
+    const auto promotion = std::ranges::find(faults, operator_promote, &Fault::kind);
+    if (promotion != faults.end()) failovers.insert(promotion[-1].on.value + promotion->on.value);
   }
   EXPECT_EQ(failovers, (std::set<std::string>{"ab", "xy"}));
   EXPECT_EQ(std::ssize(drawn), std::ranges::count_if(generators(), [](const Generator& generator) {

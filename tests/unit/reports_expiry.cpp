@@ -112,6 +112,7 @@ TEST_F(Expiry, OfTwoRecordsAtOneOffsetTheSlaveDeletesTheOneThatItCopied) {
   begin(0, Role::master, 0);
   const SendRecord not_copied = acked(0, 0);
   const SendRecord next = acked(0, 100);
+  logs.follows(1, 0);
   append(1, 100);
   begin(1, Role::master, 200);
   logs.deleted(1, 200);

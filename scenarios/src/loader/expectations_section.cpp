@@ -31,7 +31,7 @@ std::vector<reports::Expectation> quantities() {
       }
       continue;
     }
-    if (metric == reports::Metric::status) {
+    if (name_of(metric) == "status.NAME") {
       for (int detail = 1; detail < static_cast<int>(SendDetail::count_); ++detail) {
         all.push_back(
             {.metric = metric, .stage = std::string(name_of(static_cast<SendDetail>(detail)))});
