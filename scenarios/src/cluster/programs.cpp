@@ -158,6 +158,10 @@ void add_standby(Cluster& cluster, const StandbySpec& spec, reports::TakeoverFac
 
 ProgramSpec broker_program(Cluster& cluster, Node& broker) {
   broker.configuration->loses_first_registration = loses_first_registration(cluster, broker);
+  if (!broker.volume.empty()) {  // It has no slaves, so a takeover need not wait to look for them.
+    broker.configuration->store.behaviour.set(BehaviourSwitch::offsets_master_ignores_slaves,
+                                              BehaviourValue::faithful);
+  }
   // On a shared disk, every start is a promotion.
   broker.configuration->master_epoch = Epoch(static_cast<std::uint32_t>(
       broker.volume.empty() ? broker.master_since : broker.incarnations));
