@@ -477,16 +477,20 @@ Answer answer_of(const DrillResult& result) {
   answer.why = own.cells.empty() ? "-" : reasons(own);
   answer.change = own.cells.empty() ? "-" : change(configurations);
   std::vector<std::string> remedies;
+  bool needed = false;
   for (const CellDiagnosis& found : diagnose(result)) {
     if (!found.diagnosis.notable &&
         !result.remedies.contains(std::string(name_of(found.diagnosis.symptom))))
       continue;
+    needed = needed || found.diagnosis.notable;
     answer.why += "; " + found.diagnosis.text;
     const std::string remedy = remedy_of(result, found.diagnosis);
     if (!remedy.empty() && std::ranges::count(remedies, remedy) == 0) remedies.push_back(remedy);
   }
   if (!remedies.empty()) {
-    if (own.total().lost > 0) remedies.insert(remedies.begin(), answer.change + ".");
+    if (own.total().lost > 0 || !needed) {
+      remedies.insert(remedies.begin(), answer.change + (needed ? "." : ". To go further:"));
+    }
     answer.change = joined(remedies, " ");
   }
   if (result.study) answer.change = best_change_in_words(result);

@@ -129,7 +129,7 @@ TEST(BrokerTopicDeletion, WhatIsSentMeanwhileIsTakenOrRefused) {
     ASSERT_EQ(it.sent(), 0);
     RawClient operator_client(it.world);
     RawClient producer(it.world);
-    it.world.files.sync_time = Duration::ms(400);
+    it.world.files.sync_time = Duration::ms(200);
     operator_client.send(remove("orders"));
     const auto answers = producer.ask(send("orders"));
     ASSERT_EQ(answers.size(), 1u);
