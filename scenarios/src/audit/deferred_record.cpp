@@ -34,11 +34,11 @@ std::vector<std::int64_t> offsets_in_op(std::span<const std::byte> body) {
   std::string_view text(reinterpret_cast<const char*>(body.data()), body.size());
   std::vector<std::int64_t> offsets;
   while (!text.empty()) {
-    const std::size_t end = std::min(text.find(','), text.size());
+    const std::string_view item = text.substr(0, text.find(','));
     std::int64_t offset = 0;
-    if (std::from_chars(text.data(), text.data() + end, offset).ec == std::errc())
+    if (std::from_chars(item.data(), item.data() + item.size(), offset).ec == std::errc())
       offsets.push_back(offset);
-    text.remove_prefix(std::min(end + 1, text.size()));
+    text.remove_prefix(std::min(item.size() + 1, text.size()));
   }
   return offsets;
 }

@@ -32,17 +32,22 @@ std::optional<std::int64_t> HealWatch::offset_to_copy(std::int32_t group) const 
   return healing_.first_offset(group);
 }
 
+// The length of a log says nothing if it has diverged, or if its group has stored nothing new.
+bool HealWatch::follows(const Node& slave) const {
+  if (cluster_.drill.timing.legacy || !asks_for(cluster_.cell, reports::Metric::replicas_unequal)) {
+    return true;
+  }
+  return cluster_.vitals.reported_by(slave) > offset_to_copy(slave.group).value_or(-1);
+}
+
 bool HealWatch::healed() const {
   if (!writes_resumed()) return false;
   if (cluster_.drill.demands != reports::Demands::safety_and_progress) return true;
   if (!healing_.first_offset() || !healing_.as_before()) return false;
   if (healing_.starving_consumer() != nullptr || !cluster_.brokers_serving()) return false;
   return std::ranges::all_of(cluster_.serving_slaves(), [this](const Node* slave) {
-    const std::int64_t offset = offset_to_copy(slave->group).value_or(-1);
-    // A log that has diverged can be long enough without having the message.
-    const bool reported =
-        offset < 0 || cluster_.drill.timing.legacy || cluster_.vitals.reported_by(*slave) > offset;
-    return reported && cluster_.events.end_of_log(slave->index) > offset;
+    return follows(*slave) &&
+           cluster_.events.end_of_log(slave->index) > offset_to_copy(slave->group).value_or(-1);
   });
 }
 
@@ -67,6 +72,10 @@ std::optional<reports::Stall> HealWatch::stall() const {
     auto stall = reports::diagnose_slaves(part_of(middle, group), part_of(end, group),
                                           offset_to_copy(group));
     if (stall) return stall;
+  }
+  for (const Node* const slave : cluster_.serving_slaves()) {
+    if (follows(*slave)) continue;
+    return reports::Stall{"stuck", "copy", slave->name + " does not report to its master"};
   }
   if (auto stall = healing_.stall()) return stall;
   if (!cluster_.deployment->settled()) {

@@ -19,6 +19,7 @@ class HealWatch {
 
  private:
   bool writes_resumed() const;
+  bool follows(const Node& slave) const;
   // Returns the offset that the group's slaves must pass, or nothing if no expectation needs them.
   std::optional<std::int64_t> offset_to_copy(std::int32_t group) const;
   // Returns only the brokers of one group.
