@@ -78,7 +78,8 @@ Task<Result<void>> Checkpoint::flush(Worker& worker) {
   const CheckpointFields fields = fields_;
   const std::array<std::byte, kCheckpointFieldBytes> all = encode_checkpoint(fields);
   // Releases before 5.5 do not have the last field.
-  const std::size_t unused = fields.logics_offset == 0 ? sizeof fields.logics_offset : 0;
+  const bool has_offset = fields.logics_offset != 0 || written_.logics_offset != 0;
+  const std::size_t unused = has_offset ? 0 : sizeof fields.logics_offset;
   const std::span<const std::byte> bytes(all.data(), all.size() - unused);
   if (!map_->try_store(worker, 0, bytes)) {
     SharedBytes copy = SharedBytes::copy_of(bytes);

@@ -210,6 +210,12 @@ Task<Result<void>> MessageStore::load_files(StopKind last_stop) {
   if (!queues) co_return queues;
   Result<void> checkpoint = co_await checkpoint_.load();
   if (!checkpoint) co_return checkpoint;
+  if (keeps_lineage() && !log_.has_files()) {
+    // An emptied slave copies records that are older than its checkpoint.
+    checkpoint_.clear();
+    Result<void> cleared = co_await checkpoint_.flush(worker_);
+    if (!cleared) co_return cleared;
+  }
   Result<void> index = co_await index_.load(worker_, last_stop);
   co_return index;
 }
