@@ -1,5 +1,7 @@
 #include "engine/store/checkpoint.hpp"
 
+#include <algorithm>
+
 #include "engine/runtime/poll_grid.hpp"
 #include "engine/wire/big_endian.hpp"
 
@@ -53,6 +55,14 @@ Task<Result<void>> Checkpoint::load() {
   written_ = fields_;
   dispatched_ms_ = fields_.logics_ms;
   co_return Result<void>();
+}
+
+void Checkpoint::lower_to(PhysicalOffset end, std::int64_t last_store_ms) {
+  for (std::int64_t* ms :
+       {&fields_.physical_ms, &fields_.logics_ms, &fields_.index_ms, &dispatched_ms_}) {
+    *ms = std::min(*ms, last_store_ms);
+  }
+  fields_.logics_offset = std::min(fields_.logics_offset, end.value());
 }
 
 Task<void> Checkpoint::run() {

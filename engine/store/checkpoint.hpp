@@ -60,11 +60,8 @@ class Checkpoint {
   void set_logics_offset(PhysicalOffset offset) { set(fields_.logics_offset, offset.value()); }
   std::int64_t dispatched_ms() const { return dispatched_ms_; }
   void set_confirm_offset(PhysicalOffset offset) { set(fields_.confirm_offset, offset.value()); }
-  // Sets every field to 0, so that recovery trusts nothing.
-  void clear() {
-    fields_ = {};
-    dispatched_ms_ = 0;
-  }
+  // Lowers every field that is beyond the end of the log, or later than its last record.
+  void lower_to(PhysicalOffset end, std::int64_t last_store_ms);
 
   // Writes the file on a grid of 1000 ms, whenever a field has changed. Until cancelled.
   Task<void> run();

@@ -45,8 +45,17 @@ std::optional<PhysicalOffset> common_end(const Lineage& master, const Lineage& r
 bool lost_flushed_data(const Lineage& master, const Lineage& replica, PhysicalOffset records_end) {
   const auto [same, end] = last_common_epoch(master, replica, records_end);
   if (same == master.end() || same + 1 == master.end()) return false;
-  const std::uint64_t writer = same->flushing_master;
-  return writer != 0 && same[1].flushing_master == writer && same[1].start < end;
+  const LogEpoch& next = same[1];
+  if (next.flushing_master == 0) return false;
+  if (same->flushing_master == next.flushing_master && next.start < end) return true;
+  // Damage in data that the master inherited also removes the master's own epochs from its list.
+  const auto later = std::ranges::find(replica, *same) + 1;
+  return next.start < records_end && std::any_of(
+                                         later, replica.end(),
+                                         [&](const LogEpoch& epoch) {
+                                           return epoch.flushing_master == next.flushing_master &&
+                                                  epoch.start > next.start;
+                                         });
 }
 
 SharedBytes encode_lineage(const Lineage& lineage) {

@@ -168,9 +168,13 @@ Task<Result<void>> MessageStore::secure_end(StopKind last_stop, RecoveryResult r
   if (!configuration_.replica) {
     Result<void> begun = co_await begin_epoch(recovered.end);
     if (!begun) co_return begun;
-  } else if (crashed && keeps_lineage()) {
+  } else if (keeps_lineage() && (crashed || !log_.has_files())) {
     Result<void> cleared = co_await clear_after(recovered.end);
     if (!cleared) co_return cleared;
+    // A slave that has truncated its log may next copy records that are older than its checkpoint.
+    checkpoint_.lower_to(recovered.end, recovered.last_store_ms);
+    Result<void> lowered = co_await checkpoint_.flush(worker_);
+    if (!lowered) co_return lowered;
   }
   // A log that ends in front of a blank record was closed by an earlier start. That of a replica
   // has the bytes of its master's and no others.
@@ -210,12 +214,6 @@ Task<Result<void>> MessageStore::load_files(StopKind last_stop) {
   if (!queues) co_return queues;
   Result<void> checkpoint = co_await checkpoint_.load();
   if (!checkpoint) co_return checkpoint;
-  if (keeps_lineage() && !log_.has_files()) {
-    // An emptied slave copies records that are older than its checkpoint.
-    checkpoint_.clear();
-    Result<void> cleared = co_await checkpoint_.flush(worker_);
-    if (!cleared) co_return cleared;
-  }
   Result<void> index = co_await index_.load(worker_, last_stop);
   co_return index;
 }

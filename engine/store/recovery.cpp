@@ -105,6 +105,7 @@ class Walk {
       parts_.log.note_store_ms(request.store_ms);
       at += checked->size;
       result_.end = file->start + at;
+      result_.last_store_ms = request.store_ms;
       ++result_.records;
     }
   }

@@ -62,6 +62,7 @@ struct RecoveryResult {
   std::int64_t records = 0;        // Accepted by the walk, from the start file on.
   std::int64_t refused_bytes = 0;  // What the record that ended the walk said to be its length.
   RecordFault fault = RecordFault::none;  // Why it ended; none: a blank record, or the last file.
+  std::int64_t last_store_ms = 0;         // The store time of the last accepted record.
 };
 
 struct RecoveryOptions {

@@ -43,7 +43,10 @@ RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) 
   using enum TroubleKind;
   const auto root = first_trouble(
       sends, run, {stranded_slave, diverged_slave, failed_write, failed_start, second_master});
-  if (!root && run.loss.acked > 0 && fault_in_effect(run, sends.last_ns).empty()) {
+  constexpr std::int64_t kCatchUpNs = 3'000'000'000;
+  const std::int64_t joined_ns = run.health.slaves_joined_ns;
+  const bool ended_on_joining = joined_ns >= 0 && sends.last_ns <= joined_ns + kCatchUpNs;
+  if (!root && ended_on_joining && fault_in_effect(run, sends.last_ns).empty()) {
     return {Cause::cold_start, "the load began before a slave had connected"};
   }
   return root.value_or(

@@ -53,9 +53,10 @@ struct Health {
   std::vector<FailedSends> failed_sends;
   std::vector<Trouble> troubles;                          // In the order of time.
   std::map<std::string, std::int64_t> disk_used_percent;  // The peak, by broker.
-  std::int64_t duplicates_ns = -1;  // When the middle one of the duplicated sends ended, or -1.
-  std::int64_t route_changes = 0;   // Seen by clients after the first fault.
-  std::int64_t route_removals = 0;  // Broker addresses that name servers dropped.
+  std::int64_t duplicates_ns = -1;     // When the middle one of the duplicated sends ended, or -1.
+  std::int64_t slaves_joined_ns = -1;  // When the last slave first reported to a master, or -1.
+  std::int64_t route_changes = 0;      // Seen by clients after the first fault.
+  std::int64_t route_removals = 0;     // Broker addresses that name servers dropped.
   std::int64_t route_unwritable_ns = 0;  // The longest time with a route without writable queues.
 
   // Returns the first trouble of that kind, or null.

@@ -26,6 +26,7 @@ nlohmann::json health_json(const Health& health) {
           {"troubles", troubles},
           {"disk_used_percent", health.disk_used_percent},
           {"duplicates_ns", health.duplicates_ns},
+          {"slaves_joined_ns", health.slaves_joined_ns},
           {"route_changes", health.route_changes},
           {"route_removals", health.route_removals},
           {"route_unwritable_ns", health.route_unwritable_ns}};
@@ -45,6 +46,7 @@ Health health_from(const nlohmann::json& json) {
   }
   json.at("disk_used_percent").get_to(health.disk_used_percent);
   health.duplicates_ns = json.at("duplicates_ns");
+  health.slaves_joined_ns = json.at("slaves_joined_ns");
   health.route_changes = json.at("route_changes");
   health.route_removals = json.at("route_removals");
   health.route_unwritable_ns = json.at("route_unwritable_ns");

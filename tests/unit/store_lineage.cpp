@@ -55,6 +55,10 @@ TEST(Lineage, OnlyDamageExplainsThatAMasterLacksWhatItHadFlushed) {
   EXPECT_FALSE(lost_flushed_data(with_new_epoch(slave, {2, end, 7}), slave, end));
   // A slave that lagged was promoted.
   EXPECT_FALSE(lost_flushed_data(with_new_epoch(slave, {2, PhysicalOffset(60), 8}), slave, end));
+  // A promoted slave has lost records of the master before it.
+  const Lineage promoted = with_new_epoch(slave, {2, PhysicalOffset(80), 8});
+  EXPECT_TRUE(
+      lost_flushed_data(with_new_epoch(promoted, {3, PhysicalOffset(60), 8}), promoted, end));
   const Lineage async = {{1, PhysicalOffset()}};
   EXPECT_FALSE(lost_flushed_data(with_new_epoch(async, {2, PhysicalOffset(60)}), async, end));
 }

@@ -95,7 +95,10 @@ void Vitals::broker_event(std::size_t index, EventName name, std::int64_t a, std
           .written_ns[a / cluster_.cell.brokers[index].store.mapped_file_size_commit_log] =
           now_ns();
       return;
-    case EventName::ha_slave_acknowledged: stores_[index].reports[b] = a; return;
+    case EventName::ha_slave_acknowledged:
+      stores_[index].reports[b] = a;
+      if (joined_slaves_.insert(b).second) health_.slaves_joined_ns = now_ns();
+      return;
     case EventName::store_recovery_finished: stores_[index].reports.clear(); return;
     case EventName::store_disk_full:
       return add(TroubleKind::disk_full, broker(), fmt::format("{}% full", a));

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -56,6 +57,7 @@ class Vitals {
   std::int64_t now_ns() const;
 
   const Cluster& cluster_;
+  std::set<std::int64_t> joined_slaves_;  // The addresses of those that have reported.
   reports::Health health_;
   std::map<std::size_t, Store> stores_;              // By Node::index.
   std::map<std::string, std::string> first_errors_;  // By incarnation.
