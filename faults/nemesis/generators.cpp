@@ -191,6 +191,10 @@ void throttle(Drawing& drawing) {
 }
 
 void forbid_writes(Drawing& drawing) {
+  if (std::ranges::none_of(drawing.arena().members,
+                           [](const Member& member) { return member.role == "nameserver"; })) {
+    return;
+  }
   drawing.add(operator_wipe_write_permission, drawing.any("master")->name);
 }
 

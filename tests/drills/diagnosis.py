@@ -282,5 +282,15 @@ def expectations(session):
     )
 
 
+def impatient_master(session):
+    conf = {**SYNC, "slaveTimeout": 1, "syncFlushTimeout": 1}
+    text = run(session, drill(conf=conf, slave=True, producer={"body": "100 KiB"}, hold="5 s"))
+    session.check(
+        "copies that time out on a connected slave are not a cold start",
+        "too few slaves confirmed a copy in time" in text,
+        text,
+    )
+
+
 if __name__ == "__main__":
-    sys.exit(main(deleted_unread, refused, repeated, slow, root_causes, cases, expectations))
+    sys.exit(main(deleted_unread, refused, repeated, slow, root_causes, cases, expectations, impatient_master))
