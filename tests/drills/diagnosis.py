@@ -293,4 +293,6 @@ def impatient_master(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(deleted_unread, refused, repeated, slow, root_causes, cases, expectations, impatient_master))
+    sys.exit(
+        main(deleted_unread, refused, repeated, slow, root_causes, cases, expectations, impatient_master)
+    )
