@@ -1,0 +1,1 @@
+#include "engine/raft/raft_node.hpp"
