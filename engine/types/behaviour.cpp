@@ -228,6 +228,44 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "a starting master first takes the higher offsets of the slaves that it can reach; a slave "
      "that cannot copy them for lack of an address tries again every 3 s",
      "scenarios/found/returning-master-offsets.json", "SlaveSynchronize, BrokerPreOnlineService"},
+    {"raft.acks-before-sync",
+     "DLedger answers votes and appends without an fsync, so a power loss can undo a vote or a "
+     "committed entry",
+     "the term, the vote and the entries are durable before a member answers",
+     "RaftSwitches.AnEntryThatWasNotSyncedIsLostOrNot", "MemberState, DLedgerMmapFileStore"},
+    {"raft.commits-earlier-terms",
+     "a DLedger leader commits entries of earlier terms by counting their copies, so a later "
+     "leader can replace a committed entry",
+     "such entries are committed only together with an entry of the leader's own term",
+     "RaftSwitches.AnEntryOfAnEarlierTermIsCommittedByCountingOrNot", "DLedgerEntryPusher"},
+    {"epoch.file-not-synced",
+     "the epoch file and the broker's identity are rewritten in place without an fsync, so a power "
+     "loss can undo or empty them",
+     "both files are replaced atomically and durably",
+     "scenarios/controller/windows/epoch-file.json", "CheckpointFile, MetadataFile"},
+    {"epoch.history-has-gaps",
+     "the epoch file omits a term without messages, a slave can miss an epoch, and a slave without "
+     "epochs is never truncated",
+     "every term is recorded on the master and on its slaves, and a slave without epochs keeps no "
+     "more than the part before the master's first epoch",
+     "scenarios/controller/windows/epoch-gap.json",
+     "EpochFileCache, AutoSwitchHAConnection, AutoSwitchHAClient"},
+    {"controller.master-resumes-epoch",
+     "a master that restarts before the controller replaces it continues in its old epoch, even if "
+     "it has lost the end of its log. Its slaves then truncate acknowledged messages, or diverge",
+     "a restarted master asks for a new election, in which the other members of the SyncStateSet "
+     "are preferred",
+     "scenarios/controller/windows/master-resumes.json", "ReplicasManager, ReplicasInfoManager"},
+    {"controller.proposal-never-ends",
+     "a master waits for a replica that it has proposed for the SyncStateSet until the set next "
+     "changes, even if the controller never accepted the replica and the replica is dead",
+     "the master repeats or withdraws its proposal until the controller has raised the set's epoch",
+     "scenarios/controller/windows/stuck-proposal.json", "AutoSwitchHAService, ReplicasManager"},
+    {"ha.follows-deposed-master",
+     "a slave follows whichever master a name server names, and truncates its log to match, even "
+     "if that master has been replaced",
+     "a slave refuses a master whose epoch is older than the one that the controller has announced",
+     "scenarios/controller/windows/deposed-master.json", "AutoSwitchHAClient, BrokerController"},
 }};
 
 }  // namespace

@@ -48,6 +48,13 @@ enum class BehaviourSwitch : std::uint16_t {
   ha_compares_lengths,
   route_last_master_wins,
   offsets_master_ignores_slaves,
+  raft_acks_before_sync,
+  raft_commits_earlier_terms,
+  epoch_file_not_synced,
+  epoch_history_has_gaps,
+  controller_master_resumes_epoch,
+  controller_proposal_never_ends,
+  ha_follows_deposed_master,
   count_,
 };
 

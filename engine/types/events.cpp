@@ -44,6 +44,15 @@ std::string_view name_of(EventName name) {
     case EventName::fence_master: return "fence.master";
     case EventName::fence_demoting: return "fence.demoting";
     case EventName::broker_loading: return "broker.loading";
+    case EventName::raft_role_changed: return "raft.role-changed";
+    case EventName::controller_broker_inactive: return "controller.broker-inactive";
+    case EventName::controller_master_elected: return "controller.master-elected";
+    case EventName::peer_refused: return "peer.refused";
+    case EventName::broker_identified: return "broker.identified";
+    case EventName::broker_role_changed: return "broker.role-changed";
+    case EventName::ha_sync_state_set_changed: return "ha.sync-state-set-changed";
+    case EventName::ha_exclusion_proposed: return "ha.exclusion-proposed";
+    case EventName::ha_log_truncated: return "ha.log-truncated";
     case EventName::count_: break;
   }
   return "unnamed";

@@ -50,8 +50,20 @@ enum class EventName : std::uint16_t {
   fence_master,              // a: the same
   fence_demoting,            // a: the same
   broker_loading,            // The process has started, and now begins to read its files.
+  raft_role_changed,         // a: 0 follower, 1 candidate, 2 leader; b: the term
+  controller_broker_inactive,  // a: its address, b: 0 heartbeats expired, 1 connection closed
+  controller_master_elected,   // a: the master epoch, b: the master's address, or 0 for none
+  peer_refused,                // a: the address of a peer that sent an impossible claim
+  broker_identified,           // a: the id that the controller has assigned to it
+  broker_role_changed,         // a: the master epoch, b: its brokerId, 0 for the master
+  ha_sync_state_set_changed,   // a: the set's epoch, b: one bit for each member's id
+  ha_exclusion_proposed,       // a: the replica's id, b: the ExclusionReason
+  ha_log_truncated,            // a: where a slave's log will end, b: where it ends now
   count_,
 };
+
+// Why a master wants to remove a replica from the SyncStateSet.
+enum class ExclusionReason : std::uint8_t { disconnected, lagging, never_connected };
 
 // Places where a crash is worth trying: `co_await chaos.reach(point)` in the engine.
 enum class CrashPoint : std::uint16_t {

@@ -103,6 +103,25 @@ constexpr auto kBugTexts = std::to_array<SeededBugText>({
     {"lease-ignores-data-path",
      "the lease is renewed for as long as the broker answers on the network",
      "cloudamqp/lavinmq#2151"},
+    {"controller-elects-outside-set",
+     "the controller elects any live replica, although enableElectUncleanMaster is false", ""},
+    {"controller-never-scans", "the controller replaces a master only if its connection closes",
+     "apache/rocketmq#9717"},
+    {"controller-keeps-failed-master",
+     "after an election without a candidate, the controller never elects a master again", ""},
+    {"shrink-without-controller",
+     "a master stops waiting for a replica before the controller has removed it from the "
+     "SyncStateSet",
+     ""},
+    {"expand-before-catching-up",
+     "a master adds a replica to the SyncStateSet as soon as it connects", ""},
+    {"all-ack-needs-one-slave",
+     "with allAckInSyncStateSet, the acknowledgement of one slave is enough", ""},
+    {"confirm-ignores-slaves",
+     "consumers can read messages that the SyncStateSet has not confirmed", "apache/rocketmq#6662"},
+    {"slave-skips-truncation", "a deposed master keeps the records that the new master lacks", ""},
+    {"promotion-keeps-epoch", "a new master does not add its epoch to the epoch file", ""},
+    {"deposed-master-stays", "a master ignores the news that another master has been elected", ""},
 });
 static_assert(kBugTexts.size() == static_cast<std::size_t>(SeededBug::count_));
 

@@ -65,8 +65,24 @@ enum class SeededBug : std::uint16_t {
   shadow_may_not_read,
   trusts_listed_key,
   lease_ignores_data_path,
+  // The bugs of Controller mode.
+  controller_elects_outside_set,
+  controller_never_scans,
+  controller_keeps_failed_master,
+  shrink_without_controller,
+  expand_before_catching_up,
+  all_ack_needs_one_slave,
+  confirm_ignores_slaves,
+  slave_skips_truncation,
+  promotion_keeps_epoch,
+  deposed_master_stays,
   count_,
 };
+
+// Returns true for the bugs that only brokers in Controller mode and their controllers can have.
+constexpr bool is_of_controller_mode(SeededBug bug) {
+  return bug >= SeededBug::controller_elects_outside_set && bug <= SeededBug::deposed_master_stays;
+}
 
 // Whether it is a mistake of prober or node agent, which only fenced brokers have.
 constexpr bool is_of_fencing(SeededBug bug) {

@@ -80,7 +80,18 @@ enum class RequestCode : std::int32_t {
   delete_expired_commitlog = 329,
   get_topic_config = 351,
   lite_pull_message = 361,  // As pull_message; RocketMQ has other threads for it.
+  get_broker_member_group = 901,
   broker_heartbeat = 904,
+  controller_alter_sync_state_set = 1001,
+  controller_elect_master = 1002,
+  controller_register_broker = 1003,
+  controller_get_replica_info = 1004,
+  controller_get_metadata_info = 1005,
+  controller_get_sync_state_data = 1006,
+  notify_broker_role_changed = 1008,  // The controller sends this to a broker.
+  clean_broker_data = 1011,
+  controller_get_next_broker_id = 1012,
+  controller_apply_broker_id = 1013,
   // Drydock's own, for a prober: success, unless the store has stopped itself after an error.
   check_store_health = 31'001,
 };
@@ -110,6 +121,21 @@ enum class ResponseCode : std::int32_t {
   not_in_current_unit = 205,
   illegal_operation = 604,
   go_away = 1500,
+  controller_fenced_master_epoch = 2000,
+  controller_fenced_sync_state_set_epoch = 2001,
+  controller_invalid_master = 2002,
+  controller_invalid_replicas = 2003,
+  controller_master_not_available = 2004,
+  controller_invalid_request = 2005,
+  controller_broker_not_alive = 2006,
+  controller_not_leader = 2007,
+  controller_broker_metadata_not_exist = 2008,
+  controller_invalid_clean_broker_metadata = 2009,
+  controller_broker_need_to_be_registered = 2010,
+  controller_master_still_exist = 2011,
+  controller_elect_master_failed = 2012,
+  controller_alter_sync_state_set_failed = 2013,
+  controller_broker_id_invalid = 2014,
 };
 
 inline constexpr std::int32_t kFlagResponse = 1;
