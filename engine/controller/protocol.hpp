@@ -1,6 +1,6 @@
-// Pure: the requests that brokers, controllers and mqadmin exchange in Controller mode, and their
-// responses. One struct holds every request and one every response. A request code uses only the
-// fields that the table lists; the others keep their defaults.
+// The requests that brokers, controllers and mqadmin exchange in Controller mode, and their
+// responses. Pure. One struct holds every request and one every response. A request code uses only
+// the fields that the table lists; the others keep their defaults.
 //
 //   code  request            fields of the request                  fields of the response
 //   904   heartbeat          cluster, name, id, address, heartbeat  (one-way)
