@@ -60,8 +60,9 @@ class RaftNode {
   // Appends an entry, and returns its index once it is committed and applied on this node.
   // Errors after which nothing was appended: read_only if this node is not the leader; busy if it
   // is transferring leadership or too many entries are uncommitted; invalid_argument if the body
-  // exceeds 4 MiB. Error after which the entry may still be committed: outcome_unknown, if the
-  // deadline passed, the caller was cancelled or the node lost its leadership.
+  // exceeds 4 MiB; no_space if the log has reached 1 GiB. Error after which the entry may still be
+  // committed: outcome_unknown, if the deadline passed, the caller was cancelled or the node lost
+  // its leadership.
   Task<Result<RaftIndex>> append(SharedBytes body, Deadline deadline);
   // Appends at least one entry at consecutive indexes, and returns the last index once that entry
   // is committed and applied. The errors are those of `append`. After outcome_unknown, any prefix
