@@ -155,12 +155,42 @@ void add_serve_nameserver(CLI::App& serve, Chosen& chosen) {
       "Example: drydock serve nameserver --listen 127.0.0.1:9876");
 }
 
+void add_serve_controller(CLI::App& serve, Chosen& chosen) {
+  CLI::App* const command =
+      serve.add_subcommand("controller", "Run a controller for testing (not for production)");
+  const auto options = options_for<ServeControllerOptions>(command, chosen, serve_controller);
+  command
+      ->add_option("-c,--conf", options->conf,
+                   "The controller.conf to use, or a namesrv.conf with "
+                   "enableControllerInNamesrv=true")
+      ->type_name("FILE")
+      ->required();
+  command
+      ->add_option("--store", options->store,
+                   "Directory for the Raft log (default: controllerStorePath)")
+      ->type_name("DIR");
+  command
+      ->add_option("--listen", options->listen,
+                   "IPv4 address to listen on, or 0.0.0.0 for every address (default: its own "
+                   "address in controllerDLegerPeers)")
+      ->type_name("ADDR");
+  add_drill_setup(*command, options->drill);
+  command->footer(
+      "Give the addresses of all controllers to brokers as controllerAddr. With "
+      "enableControllerInNamesrv=true, the process is also a name server. It prints a line for "
+      "each election. SIGINT or SIGTERM stops it. A second signal ends the process immediately.\n"
+      "Exit status: 0 after a clean shutdown; 2 if it could not start, for example because the "
+      "port is in use or the file is invalid.\n"
+      "Example: drydock serve controller -c controller.conf --store /tmp/controller");
+}
+
 void add_serve(CLI::App& app, Chosen& chosen) {
-  CLI::App* const serve =
-      app.add_subcommand("serve", "Run a broker or a name server on real files and sockets");
+  CLI::App* const serve = app.add_subcommand(
+      "serve", "Run a broker, a name server or a controller on real files and sockets");
   serve->require_subcommand(1);
   add_serve_broker(*serve, chosen);
   add_serve_nameserver(*serve, chosen);
+  add_serve_controller(*serve, chosen);
 }
 
 void add_namesrv(CLI::App& command, std::optional<std::string>& addresses) {

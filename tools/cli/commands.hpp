@@ -16,6 +16,7 @@
 //   lint_conf     what a broker.conf says, what of it counts here, and what it promises
 //   serve_broker  runs a broker on real files and sockets
 //   serve_nameserver  runs a name server on a real socket
+//   serve_controller  runs a controller on real files and sockets
 //   send          sends messages to brokers
 //   consume       reads messages from brokers
 //   store_dump    the records of a store, or another part of it
@@ -73,6 +74,13 @@ struct ServeBrokerOptions {
 
 struct ServeNameserverOptions {
   std::optional<std::string> listen;  // ADDR or ADDR:PORT.
+  std::optional<std::string> drill;   // Set by `run --world linux`.
+};
+
+struct ServeControllerOptions {
+  std::string conf;
+  std::optional<std::string> store;
+  std::optional<std::string> listen;  // ADDR.
   std::optional<std::string> drill;   // Set by `run --world linux`.
 };
 
@@ -139,6 +147,7 @@ int list_fencing();
 int list_metrics();
 int serve_broker(const ServeBrokerOptions& options);
 int serve_nameserver(const ServeNameserverOptions& options);
+int serve_controller(const ServeControllerOptions& options);
 int send(const SendOptions& options);
 int consume(const ConsumeOptions& options);
 int store_dump(const StoreDumpOptions& options);

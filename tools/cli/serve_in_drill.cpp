@@ -46,4 +46,13 @@ int serve_in_drill(const ServeNameserverOptions& options) {
   });
 }
 
+int serve_in_drill(const ServeControllerOptions& options) {
+  const scenarios::ServerSetup setup = scenarios::parse_server_setup(options.drill.value_or(""));
+  const ControllerConfiguration configuration =
+      scenarios::parse_drill_controller_conf(read_file(options.conf), setup);
+  return run_drill_server(setup, listen_endpoint(options.listen), [&](Context& context) {
+    return scenarios::run_reporting_controller(context, configuration, setup.channel);
+  });
+}
+
 }  // namespace drydock::cli

@@ -79,4 +79,11 @@ Task<void> run_reporting_name_server(Context& context, NameServerConfiguration c
   co_await run_name_server(observed, configuration);
 }
 
+Task<void> run_reporting_controller(Context& context, ControllerConfiguration configuration,
+                                    int channel) {
+  ChannelObserver observer(context.clock, channel);
+  Context observed = observed_by(context, observer);
+  co_await run_controller(observed, std::move(configuration));
+}
+
 }  // namespace drydock::scenarios

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/config/configuration.hpp"
-#include "engine/nameserver/name_server.hpp"
+#include "engine/controller/controller_configuration.hpp"
 
 namespace drydock::scenarios {
 
@@ -10,5 +10,7 @@ namespace drydock::scenarios {
 Task<void> run_reporting_broker(Context& context, BrokerConfiguration configuration, int channel);
 Task<void> run_reporting_name_server(Context& context, NameServerConfiguration configuration,
                                      int channel);
+Task<void> run_reporting_controller(Context& context, ControllerConfiguration configuration,
+                                    int channel);
 
 }  // namespace drydock::scenarios

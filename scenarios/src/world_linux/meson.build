@@ -6,7 +6,7 @@ embedded_for_rocketmq = custom_target('embedded_for_rocketmq',
   input: [host_sockets, 'rocketmq/java/Client.java', 'rocketmq/java/Consumer.java',
     'rocketmq/java/FixedRoute.java', 'rocketmq/java/Producer.java'],
   output: 'embedded_for_rocketmq.cpp')
-scenarios_world_linux_deps = [scenarios_run_dep, faults_on_linux_dep, json_dep]
+scenarios_world_linux_deps = [scenarios_run_dep, controller_dep, faults_on_linux_dep, json_dep]
 scenarios_world_linux_lib = static_library('scenarios-world-linux',
   embedded_for_rocketmq,
   'channel.cpp',

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/config/configuration_keys.hpp"
+#include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/linux/file_system.hpp"
@@ -183,6 +184,44 @@ BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup
     if (const auto bug = seeded_bug_named(name)) configuration.store.bugs.plant(*bug);
   }
   return configuration;
+}
+
+std::string controller_conf_of(const ControllerConfiguration& controller, const std::string& root) {
+  std::vector<std::string> peers;
+  for (const ControllerPeer& peer : controller.peers) {
+    peers.push_back(peer.id + "-" + to_text(peer.endpoint));
+  }
+  ConfValues values = {
+      {"controllerDLegerGroup", controller.group},
+      {"controllerDLegerPeers", fmt::to_string(fmt::join(peers, ";"))},
+      {"controllerDLegerSelfId", controller.self_id},
+      {"controllerStorePath", on_linux::path_in_root(root, controller.store_path)},
+      {"scanNotActiveBrokerInterval",
+       fmt::to_string(controller.scan_not_active_broker_interval.count_ms())},
+      {"scanInactiveMasterInterval",
+       fmt::to_string(controller.scan_inactive_master_interval.count_ms())},
+      {"electMasterMaxRetryCount", fmt::to_string(controller.elect_master_max_retry_count)},
+      {"enableElectUncleanMaster", fmt::to_string(controller.enable_elect_unclean_master)},
+      {"notifyBrokerRoleChanged", fmt::to_string(controller.notify_broker_role_changed)},
+      {"processReadEvent", fmt::to_string(controller.process_read_event)}};
+  if (const std::optional<NameServerConfiguration>& embedded = controller.name_server) {
+    values["enableControllerInNamesrv"] = "true";
+    values["listenPort"] = fmt::to_string(embedded->listen_port);
+    values["supportActingMaster"] = fmt::to_string(embedded->routes.support_acting_master);
+  }
+  return properties_text(values);
+}
+
+ControllerConfiguration parse_drill_controller_conf(const std::string& text,
+                                                    const ServerSetup& setup) {
+  ControllerConf conf = parse_controller_conf(text);
+  const auto error = std::ranges::find_if(conf.notes, &ConfigurationNote::stops_real_broker);
+  if (error != conf.notes.end()) throw InputError("--conf: " + describe(*error));
+  conf.configuration.behaviour = behaviour_from(setup.behaviour);
+  for (const std::string& name : setup.behaviour.bugs) {
+    if (const auto bug = seeded_bug_named(name)) conf.configuration.bugs.plant(*bug);
+  }
+  return conf.configuration;
 }
 
 }  // namespace drydock::scenarios

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "engine/controller/controller_configuration.hpp"
 #include "scenarios/src/drill/cells.hpp"
 
 namespace drydock::scenarios {
@@ -26,6 +27,12 @@ std::string broker_conf_of(const Experiment& experiment, const Cell& cell,
                            const std::string& broker, const BrokerConfiguration& configuration);
 // Reads such a file. Throws InputError.
 BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup& setup);
+
+// Returns the file of a controller, for Drydock and for RocketMQ. `root` is put before its paths.
+std::string controller_conf_of(const ControllerConfiguration& controller, const std::string& root);
+// Reads such a file. Throws InputError.
+ControllerConfiguration parse_drill_controller_conf(const std::string& text,
+                                                    const ServerSetup& setup);
 
 struct HostPlace {
   std::uint32_t address = 0;
