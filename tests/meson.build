@@ -13,6 +13,7 @@ source_root_dep = declare_dependency(
 subdir('guards')
 subdir('compiler')
 subdir('unit')
+subdir('controller')
 subdir('property')
 subdir('fingerprint')
 subdir('contract')
