@@ -18,6 +18,11 @@
     </dependency>
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-controller</artifactId>
+      <version>${rocketmq.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-namesrv</artifactId>
       <version>${rocketmq.version}</version>
     </dependency>
