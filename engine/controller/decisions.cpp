@@ -108,7 +108,8 @@ std::int64_t choose_master(const ControllerView& view, const ReplicaGroup& group
 ControllerDecision decide_election(const ControllerView& view, const ReplicaGroup& group,
                                    const ControllerRequest& request) {
   const ReplicaInfo& known = group.replicas;
-  if (request.broker_id != kNoBrokerId && !group.members.contains(request.broker_id)) {
+  const bool names_broker = request.designated || request.broker_id != kNoBrokerId;
+  if (names_broker && !group.members.contains(request.broker_id)) {
     return rejection(ResponseCode::controller_elect_master_failed,
                      "no broker has the id " + std::to_string(request.broker_id), true);
   }

@@ -103,6 +103,7 @@ TEST_F(ControllerDecisions, CandidatesAreRankedByEpochThenOffsetThenPriority) {
 }
 
 TEST_F(ControllerDecisions, ADesignatedBrokerReplacesALiveMasterIfItIsInTheSet) {
+  EXPECT_EQ(elect(kNoBrokerId, true), controller_elect_master_failed);
   EXPECT_EQ(elect(3, true), controller_elect_master_failed);
   EXPECT_EQ(elect(2, true), success);
   EXPECT_EQ(replicas().master_id, 2);
