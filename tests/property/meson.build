@@ -52,3 +52,12 @@ foreach name, group : property_groups
       env: {'RC_PARAMS': '@0@ max_success=@1@'.format(group[1], cases)})
   endforeach
 endforeach
+
+property_raft = executable('property-raft', 'raft_laws.cpp',
+  dependencies: [raft_dep, gtest_dep, rapidcheck_dep, unoptimised_dep],
+  build_by_default: false)
+foreach suffix, cases : {'': 100, '-long': 3000}
+  test('property-raft' + suffix, property_raft,
+    suite: suffix == '' ? ['property'] : ['property', 'long'], protocol: 'gtest', timeout: 600,
+    env: {'RC_PARAMS': 'seed=20261226 max_size=200 max_success=@0@'.format(cases)})
+endforeach

@@ -229,3 +229,9 @@ foreach name, parts : unit_tests
       suite: ['unit', 'large'], protocol: 'gtest', timeout: 600)
   endif
 endforeach
+
+# These tests link only the libraries that they use.
+unit_raft = executable('unit-raft', 'raft_core.cpp', 'raft_formats.cpp', 'raft_node.cpp', 'raft_transcripts.cpp',
+  dependencies: [raft_dep, sim_fs_dep, sim_net_dep, gtest_dep, source_root_dep, unoptimised_dep],
+  build_by_default: false)
+test('unit-raft', unit_raft, suite: 'unit', protocol: 'gtest', timeout: 600)
