@@ -5,6 +5,7 @@ confined to one loopback address.
 """
 
 import ipaddress
+import itertools
 import os
 import re
 import subprocess
@@ -16,7 +17,6 @@ import driver
 from driver import DRYDOCK, Driver, drydock, tap
 
 HOST_SOCKETS = os.path.abspath(os.environ["INTEROP_HOST_SOCKETS"])
-TOPIC = "orders"
 
 
 class Cluster:
@@ -27,7 +27,9 @@ class Cluster:
         self.folder.mkdir()
         self.controllers = []
         self.processes = {}  # By address.
-        self.acked = {}  # The CommitLog offset of each acknowledged key.
+        self.acked = set()  # Keys.
+        self.first_keys = itertools.count(1, 500)
+        self.last_output = ""  # The output of the last client or mqadmin command.
 
     def start(self, address, whose, kind, keys):
         home = self.folder / address
@@ -81,15 +83,21 @@ class Cluster:
     def admin(self, command, *words):
         """Runs a command of RocketMQ's mqadmin against a live controller, and returns its output."""
         controller = next(one for one in self.controllers if one in self.processes)
-        return self.jvm("admin", words=[command, "-a", f"{controller}:9878", *words])["printed"]
+        self.last_output = self.jvm("admin", words=[command, "-a", f"{controller}:9878", *words])["printed"]
+        return self.last_output
+
+    def client(self, *words):
+        done = drydock(*words, "--topic", "orders")
+        self.last_output = done.stdout[-500:] + done.stderr
+        return done.stdout
 
     def wait_for(self, what, probe):
         """Returns the first true result of `probe`."""
         end = time.monotonic() + driver.LIMIT_S
         while not (result := probe()):
             if time.monotonic() > end or any(one.poll() is not None for one in self.processes.values()):
-                outputs = [f"{path}: {path.read_text()[-1500:]}" for path in self.folder.glob("*/output")]
-                raise driver.DriverError("\n".join([f"gave up waiting for {what}", *outputs]))
+                outputs = [f"{path}: {path.read_text()[-600:]}" for path in self.folder.glob("*/output")]
+                raise driver.DriverError("\n".join([f"gave up waiting for {what}", self.last_output, *outputs]))
             time.sleep(0.5)
         return result
 
@@ -116,10 +124,10 @@ class Cluster:
         def enough():
             acked = self.folder / "acked"
             acked.unlink(missing_ok=True)
-            drydock("send", "--namesrv", name_servers, "--topic", TOPIC, "--count", 500, "--acked", acked,
-                    "--first-key", max(self.acked, default=0) + 1000)
+            self.client("send", "--namesrv", name_servers, "--count", 500, "--acked", acked,
+                        "--keys", next(self.first_keys))
             for line in acked.read_text().splitlines() if acked.exists() else []:
-                self.acked[int(line.split()[0])] = int(line.split()[1])
+                self.acked.add(int(line.split()[0]))
             return len(self.acked) >= wanted
         self.wait_for("acknowledged sends", enough)
 
@@ -134,8 +142,8 @@ class Cluster:
         self.send()
 
         def all_read():
-            read = drydock("consume", "--broker", f"{slave}:10911", "--topic", TOPIC).stdout
-            return self.acked.keys() <= {int(key) for key in re.findall(r"^(\d+) ", read, re.M)}
+            read = self.client("consume", "--broker", f"{slave}:10911")
+            return self.acked <= {int(key) for key in re.findall(r"^(\d+) ", read, re.M)}
         report.check(f"{what}: the new master serves every acknowledged message",
                      self.wait_for("the acknowledged messages", all_read), "")
 
