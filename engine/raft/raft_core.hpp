@@ -144,6 +144,7 @@ class RaftCore {
   bool follows_term_rules() const {
     return options_.behaviour.hardened(BehaviourSwitch::raft_commits_earlier_terms);
   }
+  bool commits_are_final() const { return keeps_acknowledged_entries() && follows_term_rules(); }
 
   // raft_election.cpp
   void maintain_role();

@@ -183,10 +183,9 @@ void RaftCore::append_waiting_entries() {
 RaftCode RaftCore::truncate_log(const RaftMessage& request) {
   if (!log_.holds(request.entry)) return put_from_leader(request);
   RaftIndex keep = request.entry.index;
-  if (keeps_acknowledged_entries()) {
-    // A delayed request must not remove entries that the same leader has sent since.
-    keep = last_term() == vote_.term ? log_.last_index() : std::max(keep, committed_);
-  }
+  // A delayed request must not remove entries that the same leader has sent since.
+  if (keeps_acknowledged_entries() && last_term() == vote_.term) keep = log_.last_index();
+  if (commits_are_final()) keep = std::max(keep, committed_);
   if (keep < log_.last_index()) last_write_ = log_.truncate_after(keep);
   committed_ = std::min(committed_, keep);
   follow_commit(request);
@@ -195,9 +194,8 @@ RaftCode RaftCore::truncate_log(const RaftMessage& request) {
 
 RaftCode RaftCore::put_from_leader(const RaftMessage& request) {
   const RaftEntry& entry = request.entry;
-  const bool commits_are_final = keeps_acknowledged_entries() && follows_term_rules();
   if (!log_.fits(entry) || entry.term < log_.term_at(entry.index - 1) ||
-      (commits_are_final && entry.index <= committed_)) {
+      (commits_are_final() && entry.index <= committed_)) {
     ++refused_;
     return RaftCode::inconsistent_state;
   }

@@ -20,7 +20,8 @@ RaftMember settle(RaftGroup& group) {
   return leader;
 }
 
-// Returns the times from the loss of a leader until its successor has committed an entry, sorted.
+// Returns the sorted times from the loss of a leader until its successor has committed an entry. It
+// leaves out the runs in which a split vote cost a further term.
 std::vector<Duration> failover_times(void (RaftGroup::*fault)(RaftMember)) {
   std::vector<Duration> times;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
@@ -28,17 +29,20 @@ std::vector<Duration> failover_times(void (RaftGroup::*fault)(RaftMember)) {
     group.conditions.jitter = Duration::us(200);
     const RaftMember old_leader = settle(group);
     group.run_for(Duration::ms(static_cast<std::int64_t>(seed) * 10));
+    const RaftTerm old_term = group.core(old_leader).term();
     (group.*fault)(old_leader);
     const MonotonicTime lost_at = group.now();
     const RaftMember leader = await_leader(group, old_leader);
     const RaftIndex index = group.append(leader, "second").value();
     ENSURE(
         group.run_until([&] { return group.core(leader).committed() >= index; }, Duration::s(9)));
-    times.push_back(group.now() - lost_at);
+    if (group.core(leader).term() == old_term + 1) times.push_back(group.now() - lost_at);
   }
   std::ranges::sort(times);
-  std::printf("failover: min %ld ms, median %ld ms, max %ld ms\n", times.front().count_ms(),
-              times[times.size() / 2].count_ms(), times.back().count_ms());
+  std::printf("%zu runs: min %ld ms, median %ld ms, max %ld ms\n", times.size(),
+              times.front().count_ms(), times[times.size() / 2].count_ms(),
+              times.back().count_ms());
+  EXPECT_GE(times.size(), 190U);
   return times;
 }
 

@@ -168,6 +168,7 @@ void check_transcript(const std::string& name) {
 TEST(RaftTranscripts, FirstElection) { check_transcript("first_election"); }
 TEST(RaftTranscripts, SingleMember) { check_transcript("single_member"); }
 TEST(RaftTranscripts, LeaderKilled) { check_transcript("leader_killed"); }
+TEST(RaftTranscripts, BackOff) { check_transcript("back_off"); }
 TEST(RaftTranscripts, DivergentLog) { check_transcript("divergent_log"); }
 TEST(RaftTranscripts, PreferredLeader) { check_transcript("preferred_leader"); }
 
