@@ -1,6 +1,6 @@
 // Golden transcripts of the Raft core, in the style of etcd's raft. A file in tests/cases/raft is a
 // series of blocks: a command, a line "----", the expected output, and an empty line. Lines that
-// start with '#' are comments. With DRYDOCK_REWRITE=tests/cases/raft, the test rewrites the
+// start with '#' are comments. With --rewrite=tests/cases/raft, the test rewrites the
 // expected output of the files in that directory.
 //
 //   start SIZE faithful|hardened [PREFERRED]   makes a group; its members are numbered from 0
@@ -11,7 +11,6 @@
 //   heal, status
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <fstream>
 #include <sstream>
 
@@ -140,10 +139,18 @@ class Interpreter {
   bool prints_messages_ = false;
 };
 
+// Returns the directory that the flag --rewrite names, if it was given.
+std::optional<std::string> directory_to_rewrite() {
+  constexpr std::string_view kFlag = "--rewrite=";
+  for (const std::string& argument : testing::internal::GetArgvs()) {
+    if (argument.starts_with(kFlag)) return argument.substr(kFlag.size());
+  }
+  return std::nullopt;
+}
+
 void check_transcript(const std::string& name) {
-  const char* rewrite_in = std::getenv("DRYDOCK_REWRITE");
-  const std::string directory =
-      rewrite_in != nullptr ? rewrite_in : DRYDOCK_SOURCE_ROOT "/tests/cases/raft";
+  const std::optional<std::string> rewrite_in = directory_to_rewrite();
+  const std::string directory = rewrite_in.value_or(DRYDOCK_SOURCE_ROOT "/tests/cases/raft");
   const std::string path = directory + "/" + name + ".txt";
   std::ifstream file(path);
   ASSERT_TRUE(file) << "cannot read " << path;
@@ -158,10 +165,10 @@ void check_transcript(const std::string& name) {
     actual += line + "\n";
     if (!line.empty() && !line.starts_with('#')) actual += "----\n" + interpreter.execute(line);
   }
-  if (rewrite_in != nullptr) {
+  if (rewrite_in) {
     std::ofstream(path) << actual;
   } else {
-    EXPECT_EQ(actual, expected) << "To rewrite the file, set DRYDOCK_REWRITE=" << directory;
+    EXPECT_EQ(actual, expected) << "To rewrite the file, pass --rewrite=" << directory;
   }
 }
 
