@@ -29,6 +29,18 @@ namespace {
 
 constexpr Duration kWaitInTransactionQueue = Duration::s(3);  // waitTimeMillsInTransactionQueue
 
+// In Controller mode, a broker is a slave until the controller has given it a role. A role change
+// would have to empty the transient pool, which Drydock does not simulate.
+BrokerConfiguration at_start(BrokerConfiguration configuration) {
+  if (!configuration.ha.controller_mode) return configuration;
+  configuration.ha.role = BrokerRole::slave;
+  configuration.ha.master_address.reset();
+  configuration.store.controlled = true;
+  configuration.store.transient_store_pool_enable = false;
+  configuration.loses_first_registration = false;
+  return configuration;
+}
+
 class Broker : private FrameServer::Handler,
                private HeldPulls::Waker,
                private ArrivalListener,
@@ -36,7 +48,7 @@ class Broker : private FrameServer::Handler,
  public:
   Broker(Context& context, BrokerConfiguration configuration, BrokerWatch watch)
       : context_(context),
-        configuration_(std::move(configuration)),
+        configuration_(at_start(std::move(configuration))),
         store_(context, store_configuration(), store_host(), std::move(watch.stats)),
         metrics_port_(watch.metrics_port),
         fast_port_(watch.fast_port),
@@ -89,7 +101,11 @@ class Broker : private FrameServer::Handler,
 
   // Errors: what kept it from serving; the log has a line about it.
   Task<Result<void>> start() {
-    if (is_slave() && configuration_.broker_id <= 0) {
+    if (is_controlled() && configuration_.ha.controlled.controllers.empty()) {
+      co_return failed("controllerAddr must list IPv4 addresses with ports, such as 10.0.0.5:9878",
+                       ErrorCode::invalid_argument);
+    }
+    if (!is_controlled() && is_slave() && configuration_.broker_id <= 0) {
       co_return failed("a slave's brokerId must be larger than 0", ErrorCode::invalid_argument);
     }
     if (!configuration_.store.behaviour.legacy_timing()) {
@@ -107,6 +123,8 @@ class Broker : private FrameServer::Handler,
     if (!loaded) co_return failed("the store can't be loaded", loaded.error());
     Result<void> deleted = co_await go_on_numbering();
     if (!deleted) co_return failed("the deleted topics can't be loaded", deleted.error());
+    Result<void> epochs = co_await replication_->load();
+    if (!epochs) co_return failed("the epoch file cannot be loaded", epochs.error());
     Result<void> started = co_await store_.start();
     if (!started) co_return failed("the store can't be started", started.error());
     if (!is_slave()) co_await prepare_as_master();
@@ -121,7 +139,7 @@ class Broker : private FrameServer::Handler,
       Result<void> watched = metrics_.listen(metrics_port_);
       if (!watched) co_return failed("can't listen for Prometheus", watched.error());
     }
-    registration_.start();
+    if (!is_controlled()) registration_.start();
     services_.spawn(pulls_.held().run());
     services_.spawn(pulls_.cold().run());
     services_.spawn(clients_.run());
@@ -132,6 +150,8 @@ class Broker : private FrameServer::Handler,
     start_services_of_role();
     fail_fast();
     roles_.start();
+    replication_->manage_role(
+        {configuration_.broker_cluster_name, configuration_.broker_name, store_host()}, roles_);
     serving_ = true;
     context_.observer.event(EventName::serving_started, context_.scope.process().id().value());
     co_return Result<void>();
@@ -139,8 +159,8 @@ class Broker : private FrameServer::Handler,
 
   // Waits for SIGTERM, or until the store has to be truncated. Error: cancelled.
   Task<Result<void>> serve() {
-    if (store_.keeps_lineage()) services_.spawn(forward_terminate());
-    Event& end = store_.keeps_lineage() ? store_.truncation_requested() : context_.terminate;
+    if (store_.may_be_truncated()) services_.spawn(forward_terminate());
+    Event& end = store_.may_be_truncated() ? store_.truncation_requested() : context_.terminate;
     Result<void> ended = co_await end.wait();
     co_return ended;
   }
@@ -212,6 +232,7 @@ class Broker : private FrameServer::Handler,
     ha.listen_port = configuration_.ha_port();
     return ha;
   }
+  bool is_controlled() const { return configuration_.ha.controller_mode; }
   bool is_slave() const { return configuration_.ha.role == BrokerRole::slave; }
 
   SlaveMetadata::Tables followed_tables() {
@@ -382,6 +403,9 @@ class Broker : private FrameServer::Handler,
   SharedBytes answer(const ServerConnection& connection, const RemotingCommand& request) {
     if (OffsetProcessor::answers(request)) return offset_requests_.answer(request);
     if (ClientProcessor::answers(request)) return clients_.answer(connection, request);
+    if (replication_->take_request(request)) {
+      return encode_answer(request.head, ResponseCode::success, "");
+    }
     if (request.is(RequestCode::get_all_topic_config)) {
       const std::string table = encode_topic_table(topics_.all());
       return encode_command(response_head(request.head, ResponseCode::success), NoFields(), {},

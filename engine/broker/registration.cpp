@@ -48,6 +48,7 @@ void Registration::start() {
 }
 
 void Registration::role_changed() {
+  if (!started_) return start();
   answered_round_ = rounds_;
   (void)tell_everyone(topics_.table.all());
 }

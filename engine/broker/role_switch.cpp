@@ -40,7 +40,8 @@ RoleSwitch::RoleSwitch(Context& context, BrokerConfiguration& configuration,
 RoleSwitch::~RoleSwitch() { detach(); }
 
 void RoleSwitch::start() {
-  epoch_ = topics_.epoch();
+  // After a restart, a controller announces the current epoch again.
+  if (!configuration_.ha.controller_mode) epoch_ = topics_.epoch();
   if (control_ != nullptr) control_->broker_ = this;
 }
 
@@ -48,6 +49,14 @@ Task<void> RoleSwitch::stop() {
   detach();
   requests_.cancel();
   co_await requests_.join();
+  // A change that the replication mode has asked for may still be running.
+  [[maybe_unused]] Result<Mutex::Permit> turn = co_await changing_.lock();
+}
+
+Task<bool> RoleSwitch::change_role(BrokerRole role, Epoch epoch, std::int64_t broker_id) {
+  const RoleRequest request{.role = role, .epoch = epoch, .broker_id = broker_id};
+  Result<PhysicalOffset> outcome = co_await change(request);
+  co_return outcome.has_value();
 }
 
 void RoleSwitch::detach() {
@@ -77,7 +86,7 @@ Task<Result<PhysicalOffset>> RoleSwitch::change(RoleRequest request) {
                      "transientStorePoolEnable is true; restart the broker in its new role");
   }
 
-  const bool was_slave = replication_.role() == BrokerRole::slave;
+  const bool was_slave = configuration_.ha.role == BrokerRole::slave;
   Result<void> changed =
       co_await replication_.change_role(request.role, request.epoch, request.master);
   if (!changed) co_return refuse(request, changed.error(), name_of(changed.error().code()));
@@ -89,6 +98,10 @@ Task<Result<PhysicalOffset>> RoleSwitch::change(RoleRequest request) {
   // Name servers compare this epoch, so a master of an earlier epoch cannot take the route back.
   topics_.set_epoch(epoch_, context_.clock.wall_now().count_ms());
   context_.observer.log(LogLevel::info, fmt::format("the role is now {}", role_and_epoch(request)));
+  if (configuration_.ha.controller_mode) {
+    context_.observer.event(EventName::broker_role_changed, epoch_.value(),
+                            configuration_.effective_broker_id());
+  }
   co_await services_.role_changed(was_slave);
   co_return confirmed;
 }

@@ -12,7 +12,7 @@
 
 namespace drydock {
 
-class RoleSwitch {
+class RoleSwitch final : public RoleChanger {
  public:
   // The broker's part of a change.
   class Services {
@@ -26,7 +26,7 @@ class RoleSwitch {
   // processors read for every request. `control` may be null.
   RoleSwitch(Context& context, BrokerConfiguration& configuration, Replication& replication,
              Topics& topics, Services& services, std::shared_ptr<RoleControl> control);
-  ~RoleSwitch();
+  ~RoleSwitch() override;
   RoleSwitch(const RoleSwitch&) = delete;
   RoleSwitch& operator=(const RoleSwitch&) = delete;
 
@@ -34,6 +34,7 @@ class RoleSwitch {
   void start();
   // Stops accepting requests, cancels the pending ones and waits for them.
   Task<void> stop();
+  Task<bool> change_role(BrokerRole role, Epoch epoch, std::int64_t broker_id) override;
 
  private:
   friend class RoleControl;

@@ -9,6 +9,7 @@ namespace {
 constexpr Duration kFirstSync = Duration::s(10);
 constexpr Duration kLook = Duration::s(3);
 constexpr Duration kSyncPeriod = Duration::s(60);
+constexpr Duration kControlledSyncPeriod = Duration::s(10);
 constexpr Duration kAskTimeout = Duration::s(3);
 constexpr RequestConnectionOptions kMasterConnectionOptions{.connect_timeout = Duration::s(3)};
 
@@ -18,6 +19,7 @@ SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, const StoreConfigu
                              Tables tables, Worker& worker, ScheduledJobs& jobs)
     : context_(context),
       self_(self),
+      period_(store.controlled ? kControlledSyncPeriod : kSyncPeriod),
       bugs_(store.bugs),
       behaviour_(store.behaviour),
       tables_(tables),
@@ -27,11 +29,11 @@ SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, const StoreConfigu
 
 Task<void> SlaveMetadata::run() {
   const PollGrid looks(context_.clock, context_.random, "metadata-look", kFirstSync, kLook);
-  asked_ = asked_ + context_.random.first_tick("metadata", kSyncPeriod, kSyncPeriod) - kSyncPeriod;
+  asked_ = asked_ + context_.random.first_tick("metadata", period_, period_) - period_;
   for (bool retries = false;;) {
     // The first look at which more than a period is over.
     const MonotonicTime due =
-        looks.next_after(retries ? context_.clock.now() : asked_ + kSyncPeriod);
+        looks.next_after(retries ? context_.clock.now() : asked_ + period_);
     Result<void> slept = co_await sleep_until(due);
     if (!slept) co_return;
     Result<Mutex::Permit> turn = co_await jobs_.turn();

@@ -78,6 +78,7 @@ class SlaveMetadata {
 
   Context& context_;
   Endpoint self_;
+  Duration period_;  // 60 s, or 10 s in Controller mode.
   SeededBugs bugs_;
   Behaviour behaviour_;
   Tables tables_;

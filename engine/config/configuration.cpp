@@ -141,6 +141,16 @@ void check_start(ConfigurationResult& result) {
                       "enable only one of them");
   }
   const BrokerConfiguration& configuration = result.configuration;
+  if (controller && configuration.ha.controlled.controller_count == 0) {
+    Notes(settings.get("enableControllerMode").line, "enableControllerMode", result.notes)
+        .add_stopping(Severity::assumed, "without controllerAddr, the broker never gets a role",
+                      "set controllerAddr");
+  }
+  if (controller && configuration.store.transient_store_pool_enable) {
+    Notes(settings.get("transientStorePoolEnable").line, "transientStorePoolEnable", result.notes)
+        .add_stopping(Severity::unsimulated, "Drydock has no transient pool in Controller mode",
+                      "set it to false");
+  }
   if (configuration.ha.listen_port == configuration.listen_port) {
     Notes(settings.get("haListenPort").line, "haListenPort", result.notes)
         .add(Severity::no_start, "RocketMQ cannot listen for clients and slaves on the same port",

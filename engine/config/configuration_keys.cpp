@@ -115,6 +115,20 @@ bool set_single_path(std::string& into, std::string_view value) {
   return value.find(',') == std::string_view::npos && set_path(into, value);
 }
 
+// A path that is not absolute leaves the file at its default place.
+bool set_optional_path(std::string& into, std::string_view value) {
+  if (!set_path(into, value)) into.clear();
+  return true;
+}
+
+// A simulation needs only the number of controllers, so host names are no error here.
+bool set_controllers(ControlledConfiguration& into, std::string_view value) {
+  into.controllers = parse_endpoints(value).value_or(std::vector<Endpoint>());
+  into.controller_count = static_cast<std::int32_t>(std::ranges::count_if(
+      std::views::split(value, ';'), [](const auto& part) { return !part.empty(); }));
+  return true;
+}
+
 bool set_delay_levels(Configuration& configuration, std::string_view value) {
   std::optional<DelayLevels> levels = DelayLevels::parse(value);
   if (levels) configuration.store.delay_levels = std::move(*levels);
@@ -168,7 +182,9 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.access_message_in_memory_max_ratio, v, 1, 100);
                     }},
-        HonouredKey{"autoCreateSubscriptionGroup", kBool,
+        HonouredKey{"allAckInSyncStateSet", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controlled.all_ack, v); }},
+HonouredKey{"asyncLearner", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controlled.async_learner, v); }},
+HonouredKey{"autoCreateSubscriptionGroup", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.auto_create_subscription_group, v);
                     }},
@@ -184,11 +200,13 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_name(c.broker_cluster_name, v);
                     }},
-        HonouredKey{"brokerFastFailureEnable", kBool,
+        HonouredKey{"brokerElectionPriority", "a whole number", [](Configuration& c, std::string_view v) { return set_integer(c.ha.controlled.election_priority, v, -kInt32Max - 1, kInt32Max); }},
+HonouredKey{"brokerFastFailureEnable", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.broker_fast_failure_enable, v);
                     }},
-        HonouredKey{
+        HonouredKey{"brokerHeartbeatInterval", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.heartbeat_interval, v); }},
+HonouredKey{
             "brokerIP1", "an IPv4 address such as 10.20.16.31",
             [](Configuration& c, std::string_view v) { return set_address(c.broker_ip1, v); }},
         HonouredKey{
@@ -211,7 +229,8 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.store.check_crc_on_recover, v);
                     }},
-        HonouredKey{"cleanFileForciblyEnable", kBool,
+        HonouredKey{"checkSyncStateSetPeriod", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.check_period, v); }},
+HonouredKey{"cleanFileForciblyEnable", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.store.retention.clean_file_forcibly_enable, v);
                     }},
@@ -252,7 +271,9 @@ constexpr std::array kHonoured =
         HonouredKey{"compressedRegister", kBool,
                     [](Configuration& c,
                        std::string_view v) { return set_bool(c.compressed_register, v); }},
-        HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
+        HonouredKey{"controllerAddr", "HOST:PORT, with semicolons between several", [](Configuration& c, std::string_view v) { return set_controllers(c.ha.controlled, v); }},
+HonouredKey{"controllerHeartBeatTimeoutMills", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.heartbeat_timeout, v); }},
+HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.default_query_max_num, v, 1, kInt32Max);
                     }},
@@ -290,7 +311,8 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.retention.levels.warning_level, v, 0, 100);
                     }},
-        HonouredKey{
+        HonouredKey{"enableControllerMode", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controller_mode, v); }},
+HonouredKey{
             "enabledAppendPropCRC", kBool,
             [](Configuration& c,
                std::string_view v) { return set_bool(c.store.enabled_append_prop_crc, v); }},
@@ -359,7 +381,8 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_endpoint(c.ha.master_address, v);
                     }},
-        HonouredKey{"haSendHeartbeatInterval", kMs,
+        HonouredKey{"haMaxTimeSlaveNotCatchup", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.lag_max, v); }},
+HonouredKey{"haSendHeartbeatInterval", kMs,
                     [](Configuration& c,
                        std::string_view v) { return set_ms(c.ha.heartbeat_interval, v); }},
         HonouredKey{"haSlaveFallbehindMax", "bytes, a whole number from 0 to 2147483647",
@@ -441,7 +464,8 @@ constexpr std::array kHonoured =
         HonouredKey{"messageIndexSafe", kBool,
                     [](Configuration& c,
                        std::string_view v) { return set_bool(c.store.message_index_safe, v); }},
-        HonouredKey{
+        HonouredKey{"minInSyncReplicas", "a whole number", [](Configuration& c, std::string_view v) { return set_integer(c.ha.controlled.members_min, v, -kInt32Max - 1, kInt32Max); }},
+HonouredKey{
             "namesrvAddr",
             "IPv4 addresses and ports such as 10.20.16.31:9876, separated by semicolons",
             [](Configuration& c, std::string_view v) { return set_endpoints(c.name_servers, v); }},
@@ -501,18 +525,23 @@ constexpr std::array kHonoured =
         HonouredKey{
             "slaveTimeout", kMs,
             [](Configuration& c, std::string_view v) { return set_ms(c.ha.slave_timeout, v); }},
-        HonouredKey{"storePathCommitLog", "one absolute path",
+        HonouredKey{"storePathBrokerIdentity", "a path", [](Configuration& c, std::string_view v) { return set_optional_path(c.ha.controlled.identity_file, v); }},
+HonouredKey{"storePathCommitLog", "one absolute path",
                     [](Configuration& c, std::string_view v) {
                       return set_single_path(c.store.store_path_commit_log, v);
                     }},
-        HonouredKey{"storePathRootDir", "an absolute path",
+        HonouredKey{"storePathEpochFile", "a path", [](Configuration& c, std::string_view v) { return set_optional_path(c.ha.controlled.epoch_file, v); }},
+HonouredKey{"storePathRootDir", "an absolute path",
                     [](Configuration& c, std::string_view v) {
                       return set_path(c.store.store_path_root, v);
                     }},
-        HonouredKey{"syncFlushTimeout", kMs,
+        HonouredKey{"syncBrokerMetadataPeriod", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.poll_period, v); }},
+HonouredKey{"syncControllerMetadataPeriod", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.leader_refresh_period, v); }},
+HonouredKey{"syncFlushTimeout", kMs,
                     [](Configuration& c,
                        std::string_view v) { return set_ms(c.store.sync_flush_timeout, v); }},
-        HonouredKey{"totalReplicas", "a whole number from 0 to 127",
+        HonouredKey{"syncFromLastFile", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controlled.sync_from_last_file, v); }},
+HonouredKey{"totalReplicas", "a whole number from 0 to 127",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.ha.total_replicas, v, 0, 127);
                     }},
@@ -561,7 +590,6 @@ constexpr std::array kHonoured =
 constexpr std::array kRefused = {
     RefusedKey{"duplicationEnable", "true", "Duplication mode"},
     RefusedKey{"enableConsumeQueueExt", "true", "The ConsumeQueue extension"},
-    RefusedKey{"enableControllerMode", "true", "Controller mode"},
     RefusedKey{"enableDLegerCommitLog", "true", "DLedger mode"},
     RefusedKey{"enableSlaveActingMaster", "true", "Slave-acting-master mode"},
     RefusedKey{"storeType", "defaultRocksDB", "The RocksDB store"},
@@ -609,7 +637,7 @@ bool is_location_key(std::string_view name) {
   constexpr std::string_view kKeys[] = {"brokerClusterName",  "brokerIP1",       "brokerIP2",
                                         "brokerId",           "brokerName",      "haListenPort",
                                         "haMasterAddress",    "listenPort",      "namesrvAddr",
-                                        "storePathCommitLog", "storePathRootDir"};
+                                        "storePathCommitLog", "storePathRootDir", "controllerAddr", "storePathBrokerIdentity", "storePathEpochFile"};
   return std::ranges::find(kKeys, name) != std::ranges::end(kKeys);
 }
 

@@ -6,6 +6,7 @@
 //   classic/           the classic master/slave mode: ha_master ships the log over one ha_link per
 //                      slave and counts acknowledgements; ha_slave appends what arrives and reports
 //                      its offset; ha_frames has the bytes on the HA port (pure)
+//   autoswitch/        Controller mode; switch_replication.hpp lists its parts
 //
 // RocketMQ's classic mode has no handshake, no truncation and no failover. A slave acknowledges
 // what is in its page cache; a master ships what is in its own.
@@ -15,7 +16,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <limits>
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "engine/runtime/network.hpp"
 #include "engine/types/behaviour.hpp"
@@ -24,6 +28,27 @@
 namespace drydock {
 
 enum class BrokerRole : std::uint8_t { async_master, sync_master, slave };
+
+// The keys that only Controller mode reads, with the defaults of RocketMQ 5.3.3.
+struct ControlledConfiguration {
+  // controllerAddr. The list is empty if it has host names, but the count is still known.
+  std::vector<Endpoint> controllers;
+  std::int32_t controller_count = 0;
+  bool all_ack = false;  // allAckInSyncStateSet
+  std::int32_t members_min = 1;  // minInSyncReplicas
+  Duration lag_max = Duration::s(15);  // haMaxTimeSlaveNotCatchup
+  bool sync_from_last_file = false;  // syncFromLastFile
+  bool async_learner = false;  // asyncLearner
+  Duration heartbeat_interval = Duration::s(1);  // brokerHeartbeatInterval
+  Duration heartbeat_timeout = Duration::s(10);  // controllerHeartBeatTimeoutMills
+  Duration poll_period = Duration::s(5);  // syncBrokerMetadataPeriod
+  Duration check_period = Duration::s(5);  // checkSyncStateSetPeriod
+  Duration leader_refresh_period = Duration::s(10);  // syncControllerMetadataPeriod
+  // brokerElectionPriority. Among equally long logs, the smaller number wins.
+  std::int32_t election_priority = std::numeric_limits<std::int32_t>::max();
+  std::string epoch_file;  // storePathEpochFile; if empty, it is in the store's root
+  std::string identity_file;  // storePathBrokerIdentity; if empty, it is in the store's root
+};
 
 // Defaults are those of RocketMQ 5.3.3's MessageStoreConfig; the comment names the key.
 struct HaConfiguration {
@@ -37,9 +62,20 @@ struct HaConfiguration {
   Duration housekeeping_interval = Duration::ms(20'000);  // haHousekeepingInterval
   std::int32_t transfer_batch_size = 32 * 1024;           // haTransferBatchSize, bytes
   std::int32_t slave_fall_behind_max = 256 << 20;  // haSlaveFallbehindMax, bytes; only in 4.9
+  bool controller_mode = false;  // enableControllerMode
+  ControlledConfiguration controlled = {};
 
-  // Copies that a put waits for, the master's included. 1: for nobody.
+  // Returns true if a put waits for every member of the SyncStateSet.
+  bool waits_for_set(Behaviour behaviour = {}) const {
+    return controller_mode &&
+           (controlled.all_ack || behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody));
+  }
+
+  // Copies that a put waits for, the master's included. 1: for nobody. If it waits for the
+  // SyncStateSet, this is the size of the smallest set that takes sends.
   std::int32_t copies_awaited(Behaviour behaviour = {}) const {
+    if (waits_for_set(behaviour)) return controlled.members_min;
+    if (controller_mode) return in_sync_replicas;
     if (role != BrokerRole::sync_master) return 1;
     if (is_4_9(behaviour.release())) return 2;
     const bool never_alone = behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody);

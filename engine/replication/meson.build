@@ -1,11 +1,21 @@
 replication_lib = static_library('replication',
   'registry.cpp',
+  'autoswitch/controller_client.cpp',
+  'autoswitch/epochs.cpp',
+  'autoswitch/replica_files.cpp',
+  'autoswitch/replicas_manager.cpp',
+  'autoswitch/switch_frames.cpp',
+  'autoswitch/switch_link.cpp',
+  'autoswitch/switch_master.cpp',
+  'autoswitch/switch_replication.cpp',
+  'autoswitch/switch_slave.cpp',
+  'autoswitch/sync_state_set.cpp',
   'classic/classic_replication.cpp',
   'classic/ha_frames.cpp',
   'classic/ha_link.cpp',
   'classic/ha_master.cpp',
   'classic/ha_slave.cpp',
-  dependencies: [store_dep, fmt_dep],
+  dependencies: [controller_protocol_dep, store_dep, fmt_dep],
   include_directories: root_include)
-replication_dep = declare_dependency(link_with: replication_lib, dependencies: store_dep)
+replication_dep = declare_dependency(link_with: replication_lib, dependencies: [controller_protocol_dep, store_dep])
 engine_archives += replication_lib

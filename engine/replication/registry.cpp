@@ -1,4 +1,5 @@
 // Chooses the replication mode. This is the only file that includes a mode's folder.
+#include "engine/replication/autoswitch/switch_replication.hpp"
 #include "engine/replication/classic/classic_replication.hpp"
 #include "engine/replication/replication.hpp"
 
@@ -6,6 +7,9 @@ namespace drydock {
 
 std::unique_ptr<Replication> make_replication(Context& context, HaConfiguration configuration,
                                               MessageStore& store) {
+  if (configuration.controller_mode) {
+    return std::make_unique<SwitchReplication>(context, std::move(configuration), store);
+  }
   return std::make_unique<ClassicReplication>(context, configuration, store);
 }
 

@@ -13,9 +13,30 @@
 
 namespace drydock {
 
+struct BrokerNames {
+  std::string cluster;
+  std::string broker;
+  Endpoint address;  // Clients and controllers reach the broker here.
+};
+
+// Changes the role of the whole broker, which includes a call of Replication::change_role.
+class RoleChanger {
+ public:
+  virtual ~RoleChanger() = default;
+  // Returns false if the broker keeps its old role. Its log then says why.
+  virtual Task<bool> change_role(BrokerRole role, Epoch epoch, std::int64_t broker_id) = 0;
+};
+
 class Replication {
  public:
   virtual ~Replication() = default;
+
+  // Reads the mode's own files, before `start`.
+  virtual Task<Result<void>> load() { co_return Result<void>(); }
+  // Lets a mode that elects masters choose the broker's role from now on. The broker must be serving.
+  virtual void manage_role(const BrokerNames& /*names*/, RoleChanger& /*changer*/) {}
+  // Returns true if the request on the client port was one of this mode's own.
+  virtual bool take_request(const RemotingCommand& /*request*/) { return false; }
 
   // Starts to replicate in the configured role. The store must have started. Fails if a master
   // cannot listen for its slaves.

@@ -51,7 +51,13 @@ class DispatchService {
   // Everything in front of it is dispatched, or was passed over.
   PhysicalOffset position() const { return position_; }
   PhysicalOffset limit() const {
-    return visible_ == VisibleTo::flushed ? log_.flushed_to() : log_.max_offset();
+    const PhysicalOffset end =
+        visible_ == VisibleTo::flushed ? log_.flushed_to() : log_.max_offset();
+    return confirmed_ ? std::min(end, std::max(*confirmed_, position_)) : end;
+  }
+  // Keeps the limit at or before `end`. Without a value, only the log limits dispatch.
+  void confirm(std::optional<PhysicalOffset> end) {
+    if (std::exchange(confirmed_, end) != end) log_.advanced().set();
   }
   std::int64_t behind() const { return limit() - position_; }
   // Returns true if every complete record of the log is dispatched.
@@ -80,6 +86,7 @@ class DispatchService {
   ArrivalListener* listener_ = nullptr;
   Duration owed_;
   PhysicalOffset position_;
+  std::optional<PhysicalOffset> confirmed_;
   std::optional<PhysicalOffset> waited_at_;  // With this limit there was nothing more to do.
 };
 

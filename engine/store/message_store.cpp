@@ -46,6 +46,10 @@ ConsumeQueueOptions queue_options(const StoreConfiguration& configuration) {
 
 VisibleTo visible_to(const StoreConfiguration& configuration) {
   if (configuration.bugs.has(SeededBug::dispatch_before_flush)) return VisibleTo::appended;
+  if (configuration.controlled &&
+      configuration.behaviour.faithful(BehaviourSwitch::ha_ships_unflushed)) {
+    return VisibleTo::appended;
+  }
   const bool flushed =
       configuration.flush_disk_type == FlushDiskType::sync_flush && !configuration.read_uncommitted;
   return flushed ? VisibleTo::flushed : VisibleTo::appended;
@@ -165,10 +169,14 @@ Task<Result<void>> MessageStore::secure_end(StopKind last_stop, RecoveryResult r
     Result<void> synced = co_await log_.sync_from(worker_, recovered.start);
     if (!synced) co_return synced;
   }
+  const bool clears_tail = configuration_.controlled
+                               ? configuration_.truncate_at ||
+                                     behaviour.hardened(BehaviourSwitch::recovery_leaves_old_records)
+                               : keeps_lineage();
   if (!configuration_.replica) {
     Result<void> begun = co_await begin_epoch(recovered.end);
     if (!begun) co_return begun;
-  } else if (keeps_lineage() && (crashed || !log_.has_files())) {
+  } else if (clears_tail && (crashed || !log_.has_files())) {
     Result<void> cleared = co_await clear_after(recovered.end);
     if (!cleared) co_return cleared;
     // A slave that has truncated its log may next copy records that are older than its checkpoint.
@@ -334,6 +342,7 @@ PutStatus MessageStore::admit(const IncomingMessage& message) const {
   }
   if (message.body.empty()) return PutStatus::message_illegal;
   if (os_page_cache_busy()) return PutStatus::os_page_cache_busy;
+  if (lacks_replicas_ && message.wait_store_ok) return PutStatus::in_sync_replicas_not_enough;
   return PutStatus::put_ok;
 }
 

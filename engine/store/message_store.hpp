@@ -186,10 +186,18 @@ class MessageStore {
   // Makes a replica accept puts. Call it right after drop_partial_record.
   void become_master();
 
-  // The store has a lineage only if ha.compares-lengths is hardened.
+  // Lets consumers see the log only up to `end`. Without a value, they see all of it.
+  void confirm(std::optional<PhysicalOffset> end) {
+ if (!configuration_.read_uncommitted) dispatch_.confirm(end); }
+  // While this is true, puts that wait for their result are refused.
+  void set_lacks_replicas(bool lacks) { lacks_replicas_ = lacks; }
+
+  // The store has a lineage only if ha.compares-lengths is hardened, and not in Controller mode.
   bool keeps_lineage() const {
-    return configuration_.behaviour.hardened(BehaviourSwitch::ha_compares_lengths);
+    return !configuration_.controlled &&
+           configuration_.behaviour.hardened(BehaviourSwitch::ha_compares_lengths);
   }
+  bool may_be_truncated() const { return configuration_.controlled || keeps_lineage(); }
   const Lineage& lineage() const { return lineage_; }
   // Durably replaces the lineage. A replica calls this when its log is a prefix of its master's.
   Task<Result<void>> adopt_lineage(Worker& worker, Lineage lineage);
@@ -315,6 +323,7 @@ class MessageStore {
   Event truncation_requested_;
   Phase phase_ = Phase::closed;
   bool puts_closed_ = false;  // True from become_replica to become_master.
+  bool lacks_replicas_ = false;
   bool backs_off_ = false;    // Only a seeded bug sets this one, or the next.
   bool pulls_closed_ = false;
   TaskScope flush_scope_;        // The flush service alone: it ends by itself.

@@ -14,6 +14,7 @@ std::string_view name_of(PutStatus status) {
     case PutStatus::properties_size_exceeded: return "PROPERTIES_SIZE_EXCEEDED";
     case PutStatus::os_page_cache_busy: return "OS_PAGE_CACHE_BUSY";
     case PutStatus::unknown_error: return "UNKNOWN_ERROR";
+    case PutStatus::in_sync_replicas_not_enough: return "IN_SYNC_REPLICAS_NOT_ENOUGH";
   }
   return "unnamed";
 }
@@ -29,6 +30,7 @@ ResponseCode response_code_of(PutStatus status) {
     case PutStatus::properties_size_exceeded: return ResponseCode::message_illegal;
     case PutStatus::os_page_cache_busy: return ResponseCode::system_busy;
     case PutStatus::create_mapped_file_failed: return ResponseCode::system_error;
+    case PutStatus::in_sync_replicas_not_enough:
     case PutStatus::unknown_error: return ResponseCode::system_error;
   }
   return ResponseCode::system_error;

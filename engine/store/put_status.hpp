@@ -19,6 +19,7 @@ enum class PutStatus : std::uint8_t {
   properties_size_exceeded,
   os_page_cache_busy,
   unknown_error,
+  in_sync_replicas_not_enough,  // Not appended; the SyncStateSet is below minInSyncReplicas.
 };
 
 std::string_view name_of(PutStatus status);

@@ -102,6 +102,8 @@ struct StoreConfiguration {
   Duration flush_consume_queue_thorough_interval = Duration::s(60);
   // The log is a copy of another broker's, which comes in pieces that end anywhere.
   bool replica = false;
+  // In Controller mode, epochs decide what a replica keeps, and a confirm offset limits dispatch.
+  bool controlled = false;
   // If set, loading removes the log from this offset on. No key of broker.conf sets it.
   std::optional<PhysicalOffset> truncate_at;
   // A replica moves readers whose offset is out of range; without it they are told to try again.

@@ -58,8 +58,6 @@ TABLE = {
 }
 # Nobody else includes these.
 CLOSED = ("tools", "tests")
-# Folders whose every file is pure; other pure files open with a comment `// Pure: …`.
-PURE_FOLDERS = ("engine/raft",)
 
 # Headers that reach around the seam; where they are allowed.
 OUTSIDE_HEADERS = re.compile(
@@ -132,9 +130,7 @@ def check(root):
     found = []
     paths = guard.cpp_sources(root)
     texts = {path: cpp_text.CppText(guard.read(root, path)) for path in paths}
-    pure = {path for path in paths
-            if folder_of(path) in PURE_FOLDERS
-            or texts[path].text.lstrip().startswith("// Pure:")}
+    pure = {path for path in paths if texts[path].text.lstrip().startswith("// Pure:")}
     edges = {}
     for path in paths:
         folder = folder_of(path)
@@ -257,8 +253,8 @@ SELF_TESTS = (
            "engine/store/b.hpp": "int b();\n"}),
     Plant("a pure file that awaits", "pure-coroutine",
           _one("engine/store/a.cpp", "// Pure: decides.\nvoid f() { co_await x; }")),
-    Plant("a pure folder that returns a task", "pure-coroutine",
-          _one("engine/raft/a.hpp", "Task<int> f();")),
+    Plant("a pure file that returns a task", "pure-coroutine",
+          _one("engine/raft/a.hpp", "// Pure: decides.\nTask<int> f();")),
     Plant("an engine with threads", "outside-include",
           _one("engine/store/a.cpp", "#include <thread>")),
     Plant("a simulation with files", "outside-include", _one("sim/disk/a.cpp", "#include <sys/mman.h>")),

@@ -45,6 +45,7 @@ std::int32_t PutSafety::copies_awaited() const {
   if (store.bugs.has(SeededBug::ack_before_copy)) return 1;
   // The broker became a slave after the append, so nobody can confirm a copy any more.
   if (replication_.role() == BrokerRole::slave) return 2;
+  if (configuration_.ha.waits_for_set(store.behaviour)) return 2;  // The set decides how many.
   return configuration_.ha.copies_awaited(store.behaviour);
 }
 
