@@ -196,6 +196,7 @@ class Broker : private FrameServer::Handler,
       co_await topics_file_.save(worker_);
       co_await offsets_file_.save(worker_);
     }
+    if (store_.truncation() == PhysicalOffset()) co_await remember_numbering();
     co_await store_.shutdown();
   }
 
@@ -319,6 +320,19 @@ class Broker : private FrameServer::Handler,
       store_.begin_queue_at(queue.topic, queue.queue_id, queue.next);
     }
     co_return Result<void>();
+  }
+
+  // A slave that discards its whole log may be promoted before it has copied the master's again.
+  // Its queues must then continue their numbering, like those of a deleted topic.
+  Task<void> remember_numbering() {
+    const Behaviour& behaviour = configuration_.store.behaviour;
+    if (behaviour.faithful(BehaviourSwitch::topic_numbers_start_again)) co_return;
+    for (const ConsumeQueue* const queue : store_.consume_queues().by_name()) {
+      if (!queue->has_files()) continue;
+      deleted_topics_.remember(queue->topic(), {{queue->queue_id(), queue->max_offset()}},
+                               store_.log_end());
+    }
+    co_await deleted_file_.save(worker_);
   }
 
   // Saved at once: the queues grow, and what is lowered must not come back. Error: it might.
