@@ -39,8 +39,8 @@ class Registration {
                TopicsOfBroker topics, Followers followers, ScheduledJobs& jobs);
 
   void start();
-  // Registers at once under the new brokerId, and starts if it has not. Answers to earlier rounds no
-  // longer name the master.
+  // Registers at once under the new brokerId, and starts if it has not. Answers to earlier rounds
+  // no longer name the master.
   void role_changed();
   // Orderly: unregisters with one name server after the other, 3 s each at most. Without a start
   // before it tells nobody: who has our address may be another process, which has the port.

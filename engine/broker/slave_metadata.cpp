@@ -32,8 +32,7 @@ Task<void> SlaveMetadata::run() {
   asked_ = asked_ + context_.random.first_tick("metadata", period_, period_) - period_;
   for (bool retries = false;;) {
     // The first look at which more than a period is over.
-    const MonotonicTime due =
-        looks.next_after(retries ? context_.clock.now() : asked_ + period_);
+    const MonotonicTime due = looks.next_after(retries ? context_.clock.now() : asked_ + period_);
     Result<void> slept = co_await sleep_until(due);
     if (!slept) co_return;
     Result<Mutex::Permit> turn = co_await jobs_.turn();

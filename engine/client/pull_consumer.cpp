@@ -385,6 +385,7 @@ class PullConsumer::Implementation {
     note_damage(read.damaged);
     for (ReceivedMessage& message : read.messages) {
       message.broker = broker;
+      message.pulled = context_.clock.now();
       message.retried = reads_retries(reader);
       reader.waiting_bytes += message.record.size();
       reader.waiting.push_back(std::move(message));

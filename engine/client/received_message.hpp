@@ -22,8 +22,9 @@ struct ReceivedMessage {
   SharedBytes record;              // All of it, as the log holds it.
   SharedBytes body;                // As it was before a producer compressed it.
   SharedBytes properties;
-  Endpoint broker = {};  // The broker from which a PullConsumer pulled it.
-  bool retried = false;  // A PullConsumer pulled it from the group's retry topic.
+  Endpoint broker = {};       // The broker from which a PullConsumer pulled it.
+  MonotonicTime pulled = {};  // When that pull was answered.
+  bool retried = false;       // A PullConsumer pulled it from the group's retry topic.
 
   std::string_view property(std::string_view name) const {
     return find_property({reinterpret_cast<const char*>(properties.data()), properties.size()},

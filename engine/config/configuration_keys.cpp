@@ -182,9 +182,15 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.access_message_in_memory_max_ratio, v, 1, 100);
                     }},
-        HonouredKey{"allAckInSyncStateSet", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controlled.all_ack, v); }},
-HonouredKey{"asyncLearner", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controlled.async_learner, v); }},
-HonouredKey{"autoCreateSubscriptionGroup", kBool,
+        HonouredKey{"allAckInSyncStateSet", kBool,
+                    [](Configuration& c, std::string_view v) {
+                      return set_bool(c.ha.controlled.all_ack, v);
+                    }},
+        HonouredKey{"asyncLearner", kBool,
+                    [](Configuration& c, std::string_view v) {
+                      return set_bool(c.ha.controlled.async_learner, v);
+                    }},
+        HonouredKey{"autoCreateSubscriptionGroup", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.auto_create_subscription_group, v);
                     }},
@@ -200,13 +206,20 @@ HonouredKey{"autoCreateSubscriptionGroup", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_name(c.broker_cluster_name, v);
                     }},
-        HonouredKey{"brokerElectionPriority", "a whole number", [](Configuration& c, std::string_view v) { return set_integer(c.ha.controlled.election_priority, v, -kInt32Max - 1, kInt32Max); }},
-HonouredKey{"brokerFastFailureEnable", kBool,
+        HonouredKey{"brokerElectionPriority", "a whole number",
+                    [](Configuration& c, std::string_view v) {
+                      return set_integer(c.ha.controlled.election_priority, v, -kInt32Max - 1,
+                                         kInt32Max);
+                    }},
+        HonouredKey{"brokerFastFailureEnable", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.broker_fast_failure_enable, v);
                     }},
-        HonouredKey{"brokerHeartbeatInterval", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.heartbeat_interval, v); }},
-HonouredKey{
+        HonouredKey{"brokerHeartbeatInterval", kMs,
+                    [](Configuration& c, std::string_view v) {
+                      return set_ms(c.ha.controlled.heartbeat_interval, v);
+                    }},
+        HonouredKey{
             "brokerIP1", "an IPv4 address such as 10.20.16.31",
             [](Configuration& c, std::string_view v) { return set_address(c.broker_ip1, v); }},
         HonouredKey{
@@ -229,8 +242,11 @@ HonouredKey{
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.store.check_crc_on_recover, v);
                     }},
-        HonouredKey{"checkSyncStateSetPeriod", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.check_period, v); }},
-HonouredKey{"cleanFileForciblyEnable", kBool,
+        HonouredKey{"checkSyncStateSetPeriod", kMs,
+                    [](Configuration& c, std::string_view v) {
+                      return set_ms(c.ha.controlled.check_period, v);
+                    }},
+        HonouredKey{"cleanFileForciblyEnable", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.store.retention.clean_file_forcibly_enable, v);
                     }},
@@ -247,9 +263,8 @@ HonouredKey{"cleanFileForciblyEnable", kBool,
                       return set_bool(c.store.cold_data_flow_control_enable, v);
                     }},
         HonouredKey{"coldDataScanEnable", kBool,
-                    [](Configuration& c, std::string_view v) {
-                      return set_bool(c.store.cold_data_scan_enable, v);
-                    }},
+                    [](Configuration& c,
+                       std::string_view v) { return set_bool(c.store.cold_data_scan_enable, v); }},
         HonouredKey{"commitCommitLogLeastPages", "pages of 4096 bytes, a whole number from 0",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.commit_commit_log_least_pages, v, 0, kInt32Max);
@@ -258,10 +273,10 @@ HonouredKey{"cleanFileForciblyEnable", kBool,
                     [](Configuration& c, std::string_view v) {
                       return set_ms(c.store.commit_commit_log_thorough_interval, v);
                     }},
-        HonouredKey{"commitIntervalCommitLog", kMs,
-                    [](Configuration& c, std::string_view v) {
-                      return set_ms(c.store.commit_interval_commit_log, v);
-                    }},
+        HonouredKey{
+            "commitIntervalCommitLog", kMs,
+            [](Configuration& c,
+               std::string_view v) { return set_ms(c.store.commit_interval_commit_log, v); }},
         HonouredKey{"commitLogRecoverMaxNum", "a whole number; 0 or less means 10",
                     [](Configuration& c, std::string_view v) {
                       using Limits = std::numeric_limits<std::int32_t>;
@@ -271,9 +286,15 @@ HonouredKey{"cleanFileForciblyEnable", kBool,
         HonouredKey{"compressedRegister", kBool,
                     [](Configuration& c,
                        std::string_view v) { return set_bool(c.compressed_register, v); }},
-        HonouredKey{"controllerAddr", "HOST:PORT, with semicolons between several", [](Configuration& c, std::string_view v) { return set_controllers(c.ha.controlled, v); }},
-HonouredKey{"controllerHeartBeatTimeoutMills", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.heartbeat_timeout, v); }},
-HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
+        HonouredKey{"controllerAddr", "HOST:PORT, with semicolons between several",
+                    [](Configuration& c, std::string_view v) {
+                      return set_controllers(c.ha.controlled, v);
+                    }},
+        HonouredKey{"controllerHeartBeatTimeoutMills", kMs,
+                    [](Configuration& c, std::string_view v) {
+                      return set_ms(c.ha.controlled.heartbeat_timeout, v);
+                    }},
+        HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.default_query_max_num, v, 1, kInt32Max);
                     }},
@@ -311,8 +332,10 @@ HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.retention.levels.warning_level, v, 0, 100);
                     }},
-        HonouredKey{"enableControllerMode", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controller_mode, v); }},
-HonouredKey{
+        HonouredKey{
+            "enableControllerMode", kBool,
+            [](Configuration& c, std::string_view v) { return set_bool(c.ha.controller_mode, v); }},
+        HonouredKey{
             "enabledAppendPropCRC", kBool,
             [](Configuration& c,
                std::string_view v) { return set_bool(c.store.enabled_append_prop_crc, v); }},
@@ -381,8 +404,10 @@ HonouredKey{
                     [](Configuration& c, std::string_view v) {
                       return set_endpoint(c.ha.master_address, v);
                     }},
-        HonouredKey{"haMaxTimeSlaveNotCatchup", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.lag_max, v); }},
-HonouredKey{"haSendHeartbeatInterval", kMs,
+        HonouredKey{"haMaxTimeSlaveNotCatchup", kMs,
+                    [](Configuration& c,
+                       std::string_view v) { return set_ms(c.ha.controlled.lag_max, v); }},
+        HonouredKey{"haSendHeartbeatInterval", kMs,
                     [](Configuration& c,
                        std::string_view v) { return set_ms(c.ha.heartbeat_interval, v); }},
         HonouredKey{"haSlaveFallbehindMax", "bytes, a whole number from 0 to 2147483647",
@@ -464,8 +489,11 @@ HonouredKey{"haSendHeartbeatInterval", kMs,
         HonouredKey{"messageIndexSafe", kBool,
                     [](Configuration& c,
                        std::string_view v) { return set_bool(c.store.message_index_safe, v); }},
-        HonouredKey{"minInSyncReplicas", "a whole number", [](Configuration& c, std::string_view v) { return set_integer(c.ha.controlled.members_min, v, -kInt32Max - 1, kInt32Max); }},
-HonouredKey{
+        HonouredKey{"minInSyncReplicas", "a whole number",
+                    [](Configuration& c, std::string_view v) {
+                      return set_integer(c.ha.controlled.members_min, v, -kInt32Max - 1, kInt32Max);
+                    }},
+        HonouredKey{
             "namesrvAddr",
             "IPv4 addresses and ports such as 10.20.16.31:9876, separated by semicolons",
             [](Configuration& c, std::string_view v) { return set_endpoints(c.name_servers, v); }},
@@ -525,23 +553,37 @@ HonouredKey{
         HonouredKey{
             "slaveTimeout", kMs,
             [](Configuration& c, std::string_view v) { return set_ms(c.ha.slave_timeout, v); }},
-        HonouredKey{"storePathBrokerIdentity", "a path", [](Configuration& c, std::string_view v) { return set_optional_path(c.ha.controlled.identity_file, v); }},
-HonouredKey{"storePathCommitLog", "one absolute path",
+        HonouredKey{
+            "storePathBrokerIdentity", "a path",
+            [](Configuration& c,
+               std::string_view v) { return set_optional_path(c.ha.controlled.identity_file, v); }},
+        HonouredKey{"storePathCommitLog", "one absolute path",
                     [](Configuration& c, std::string_view v) {
                       return set_single_path(c.store.store_path_commit_log, v);
                     }},
-        HonouredKey{"storePathEpochFile", "a path", [](Configuration& c, std::string_view v) { return set_optional_path(c.ha.controlled.epoch_file, v); }},
-HonouredKey{"storePathRootDir", "an absolute path",
+        HonouredKey{
+            "storePathEpochFile", "a path",
+            [](Configuration& c,
+               std::string_view v) { return set_optional_path(c.ha.controlled.epoch_file, v); }},
+        HonouredKey{"storePathRootDir", "an absolute path",
                     [](Configuration& c, std::string_view v) {
                       return set_path(c.store.store_path_root, v);
                     }},
-        HonouredKey{"syncBrokerMetadataPeriod", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.poll_period, v); }},
-HonouredKey{"syncControllerMetadataPeriod", kMs, [](Configuration& c, std::string_view v) { return set_ms(c.ha.controlled.leader_refresh_period, v); }},
-HonouredKey{"syncFlushTimeout", kMs,
+        HonouredKey{"syncBrokerMetadataPeriod", kMs,
+                    [](Configuration& c,
+                       std::string_view v) { return set_ms(c.ha.controlled.poll_period, v); }},
+        HonouredKey{
+            "syncControllerMetadataPeriod", kMs,
+            [](Configuration& c,
+               std::string_view v) { return set_ms(c.ha.controlled.leader_refresh_period, v); }},
+        HonouredKey{"syncFlushTimeout", kMs,
                     [](Configuration& c,
                        std::string_view v) { return set_ms(c.store.sync_flush_timeout, v); }},
-        HonouredKey{"syncFromLastFile", kBool, [](Configuration& c, std::string_view v) { return set_bool(c.ha.controlled.sync_from_last_file, v); }},
-HonouredKey{"totalReplicas", "a whole number from 0 to 127",
+        HonouredKey{
+            "syncFromLastFile", kBool,
+            [](Configuration& c,
+               std::string_view v) { return set_bool(c.ha.controlled.sync_from_last_file, v); }},
+        HonouredKey{"totalReplicas", "a whole number from 0 to 127",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.ha.total_replicas, v, 0, 127);
                     }},
@@ -634,10 +676,20 @@ bool is_access_control_key(std::string_view name) {
 }
 
 bool is_location_key(std::string_view name) {
-  constexpr std::string_view kKeys[] = {"brokerClusterName",  "brokerIP1",       "brokerIP2",
-                                        "brokerId",           "brokerName",      "haListenPort",
-                                        "haMasterAddress",    "listenPort",      "namesrvAddr",
-                                        "storePathCommitLog", "storePathRootDir", "controllerAddr", "storePathBrokerIdentity", "storePathEpochFile"};
+  constexpr std::string_view kKeys[] = {"brokerClusterName",
+                                        "brokerIP1",
+                                        "brokerIP2",
+                                        "brokerId",
+                                        "brokerName",
+                                        "haListenPort",
+                                        "haMasterAddress",
+                                        "listenPort",
+                                        "namesrvAddr",
+                                        "storePathCommitLog",
+                                        "storePathRootDir",
+                                        "controllerAddr",
+                                        "storePathBrokerIdentity",
+                                        "storePathEpochFile"};
   return std::ranges::find(kKeys, name) != std::ranges::end(kKeys);
 }
 

@@ -30,7 +30,7 @@ struct ControllerConfiguration {
   std::int32_t elect_master_max_retry_count = 3;              // electMasterMaxRetryCount
   bool enable_elect_unclean_master = false;                   // enableElectUncleanMaster
   bool notify_broker_role_changed = true;                     // notifyBrokerRoleChanged
-  bool process_read_event = false;                            // isProcessReadEvent
+  bool process_read_event = false;                            // processReadEvent
   // With enableControllerInNamesrv, the same process also runs this name server.
   std::optional<NameServerConfiguration> name_server;
   Behaviour behaviour;

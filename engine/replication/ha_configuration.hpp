@@ -34,19 +34,19 @@ struct ControlledConfiguration {
   // controllerAddr. The list is empty if it has host names, but the count is still known.
   std::vector<Endpoint> controllers;
   std::int32_t controller_count = 0;
-  bool all_ack = false;  // allAckInSyncStateSet
-  std::int32_t members_min = 1;  // minInSyncReplicas
-  Duration lag_max = Duration::s(15);  // haMaxTimeSlaveNotCatchup
-  bool sync_from_last_file = false;  // syncFromLastFile
-  bool async_learner = false;  // asyncLearner
-  Duration heartbeat_interval = Duration::s(1);  // brokerHeartbeatInterval
-  Duration heartbeat_timeout = Duration::s(10);  // controllerHeartBeatTimeoutMills
-  Duration poll_period = Duration::s(5);  // syncBrokerMetadataPeriod
-  Duration check_period = Duration::s(5);  // checkSyncStateSetPeriod
+  bool all_ack = false;                              // allAckInSyncStateSet
+  std::int32_t members_min = 1;                      // minInSyncReplicas
+  Duration lag_max = Duration::s(15);                // haMaxTimeSlaveNotCatchup
+  bool sync_from_last_file = false;                  // syncFromLastFile
+  bool async_learner = false;                        // asyncLearner
+  Duration heartbeat_interval = Duration::s(1);      // brokerHeartbeatInterval
+  Duration heartbeat_timeout = Duration::s(10);      // controllerHeartBeatTimeoutMills
+  Duration poll_period = Duration::s(5);             // syncBrokerMetadataPeriod
+  Duration check_period = Duration::s(5);            // checkSyncStateSetPeriod
   Duration leader_refresh_period = Duration::s(10);  // syncControllerMetadataPeriod
   // brokerElectionPriority. Among equally long logs, the smaller number wins.
   std::int32_t election_priority = std::numeric_limits<std::int32_t>::max();
-  std::string epoch_file;  // storePathEpochFile; if empty, it is in the store's root
+  std::string epoch_file;     // storePathEpochFile; if empty, it is in the store's root
   std::string identity_file;  // storePathBrokerIdentity; if empty, it is in the store's root
 };
 
@@ -62,7 +62,7 @@ struct HaConfiguration {
   Duration housekeeping_interval = Duration::ms(20'000);  // haHousekeepingInterval
   std::int32_t transfer_batch_size = 32 * 1024;           // haTransferBatchSize, bytes
   std::int32_t slave_fall_behind_max = 256 << 20;  // haSlaveFallbehindMax, bytes; only in 4.9
-  bool controller_mode = false;  // enableControllerMode
+  bool controller_mode = false;                    // enableControllerMode
   ControlledConfiguration controlled = {};
 
   // Returns true if a put waits for every member of the SyncStateSet.

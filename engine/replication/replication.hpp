@@ -33,7 +33,8 @@ class Replication {
 
   // Reads the mode's own files, before `start`.
   virtual Task<Result<void>> load() { co_return Result<void>(); }
-  // Lets a mode that elects masters choose the broker's role from now on. The broker must be serving.
+  // Lets a mode that elects masters choose the broker's role from now on. The broker must be
+  // serving.
   virtual void manage_role(const BrokerNames& /*names*/, RoleChanger& /*changer*/) {}
   // Returns true if the request on the client port was one of this mode's own.
   virtual bool take_request(const RemotingCommand& /*request*/) { return false; }

@@ -169,10 +169,11 @@ Task<Result<void>> MessageStore::secure_end(StopKind last_stop, RecoveryResult r
     Result<void> synced = co_await log_.sync_from(worker_, recovered.start);
     if (!synced) co_return synced;
   }
-  const bool clears_tail = configuration_.controlled
-                               ? configuration_.truncate_at ||
-                                     behaviour.hardened(BehaviourSwitch::recovery_leaves_old_records)
-                               : keeps_lineage();
+  const bool clears_tail =
+      configuration_.controlled
+          ? configuration_.truncate_at ||
+                behaviour.hardened(BehaviourSwitch::recovery_leaves_old_records)
+          : keeps_lineage();
   if (!configuration_.replica) {
     Result<void> begun = co_await begin_epoch(recovered.end);
     if (!begun) co_return begun;

@@ -188,7 +188,8 @@ class MessageStore {
 
   // Lets consumers see the log only up to `end`. Without a value, they see all of it.
   void confirm(std::optional<PhysicalOffset> end) {
- if (!configuration_.read_uncommitted) dispatch_.confirm(end); }
+    if (!configuration_.read_uncommitted) dispatch_.confirm(end);
+  }
   // While this is true, puts that wait for their result are refused.
   void set_lacks_replicas(bool lacks) { lacks_replicas_ = lacks; }
 
@@ -324,7 +325,7 @@ class MessageStore {
   Phase phase_ = Phase::closed;
   bool puts_closed_ = false;  // True from become_replica to become_master.
   bool lacks_replicas_ = false;
-  bool backs_off_ = false;    // Only a seeded bug sets this one, or the next.
+  bool backs_off_ = false;  // Only a seeded bug sets this one, or the next.
   bool pulls_closed_ = false;
   TaskScope flush_scope_;        // The flush service alone: it ends by itself.
   TaskScope commit_scope_;       // As flush_scope_.

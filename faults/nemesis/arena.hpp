@@ -5,6 +5,7 @@
 //   drawing     targets, moments and spans, drawn
 //   generators  episodes: one fault, or a few that public incidents show together
 //   fence_atlas, fence_episodes  the same for fenced brokers
+//   controller_episodes  episodes for Controller mode
 //   nemesis     swarm, weights and atlas: from a seed to a plan
 //
 // What it does not do: run anything, or know how a scenario is written.
@@ -67,6 +68,7 @@ struct Arena {
   // The value of `copies` for each broker group. It may be empty if there is only one group. With
   // several groups, `sync_flush` and `transient_pool` describe the weakest master.
   std::vector<int> copies_by_group = {};
+  std::vector<Member> controllers = {};  // Empty unless controllers elect the masters.
 
   int copies_in(std::int32_t group) const {
     return copies_by_group.empty() ? copies : copies_by_group.at(static_cast<std::size_t>(group));

@@ -21,6 +21,8 @@ bool promotes(const Fault& fault) { return fault.kind == FaultKind::operator_pro
 
 bool destroys(const Fault& fault) { return fault.kind == FaultKind::host_destroy; }
 
+bool erases(const Fault& fault) { return destroys(fault) || fault.kind == FaultKind::disk_wipe; }
+
 bool stops_waiting(const Fault& fault) {
   const auto role = fault.parameters.settings.find("brokerRole");
   return role != fault.parameters.settings.end() && role->second == "ASYNC_MASTER";
@@ -35,6 +37,16 @@ class Survey {
       for (const Member& member : arena_.members) {
         if (hits(fault, member)) weigh(fault, member);
       }
+    }
+    const auto is_destroyed = [this](const Member& controller) {
+      return std::ranges::any_of(plan_.faults, [&](const Fault& fault) {
+        return erases(fault) && (fault.on.value == controller.name || hits(fault, controller) ||
+                                 fault.on.value == controller.host);
+      });
+    };
+    const auto lost = std::ranges::count_if(arena_.controllers, is_destroyed);
+    if (lost > 0 && 2 * lost >= std::ssize(arena_.controllers)) {
+      suspend_all("the controllers lose their majority or their data");
     }
     const auto is_left = [this](const Member& broker) { return !suffers(broker, destroys); };
     const auto is_alone = [this](const Member& broker) {
@@ -83,6 +95,9 @@ class Survey {
   }
 
   void weigh(const Fault& fault, const Member& member) {
+    if (!arena_.controllers.empty() && member.is_broker() && erases(fault)) {
+      return weigh_erasure(fault, member);
+    }
     if (destroys(fault)) return weigh_loss_of(member);
     if (!member.is_broker()) return;
     switch (fault.kind) {
@@ -128,6 +143,16 @@ class Survey {
       return suspend({resumption}, "a wiped slave has no consumer offsets");
     }
     suspend_all("a disk that is needed is wiped");
+  }
+
+  // Before any other fault, the SyncStateSet is complete. Later, any broker may be its only member.
+  void weigh_erasure(const Fault& erasure, const Member& broker) {
+    const auto others = count_in_group(broker, [](const Member&) { return true; }) - 1;
+    if (begin_of(erasure) != Duration() || others == 0 ||
+        std::ranges::count_if(plan_.faults, erases) > 1) {
+      return suspend_all("the only member of the SyncStateSet may lose its disk");
+    }
+    if (!destroys(erasure)) suspend({resumption}, "a wiped slave has no consumer offsets");
   }
 
   void weigh_loss_of(const Member& member) {

@@ -1,4 +1,5 @@
 #include "faults/nemesis/generators.hpp"
+#include "faults/nemesis/controller_episodes.hpp"
 #include "faults/nemesis/fence_episodes.hpp"
 
 #include <algorithm>
@@ -224,7 +225,7 @@ void remove_file(Drawing& drawing) {
 
 void promote_beside_master(Drawing& drawing) {
   const Member* const slave = drawing.any("slave");
-  if (slave == nullptr) return;
+  if (slave == nullptr || !drawing.arena().controllers.empty()) return;
   drawing.add(process_kill, drawing.master_of(*slave).name);
   drawing.meanwhile();
   drawing.add(operator_promote, slave->name);
@@ -372,6 +373,22 @@ constexpr auto kGenerators = std::to_array<Generator>({
     {"retention", "", 4, slow_unlink},
     {"crashpoint", "", 3, crash_in_save, Brokers::fenced},
     {"fencefault", "", 8, fence_episodes::fail_reservations, Brokers::fenced},
+    // Controller mode. These weights are chosen.
+    {"controller", "", 25, controller_episodes::fail_controller, Brokers::with_controllers},
+    {"controller", "kill9", 20, overlapping<controller_episodes::fail_controller, kill>,
+     Brokers::with_controllers},
+    {"controller", "power", 15, overlapping<controller_episodes::fail_quorum, power>,
+     Brokers::with_controllers},
+    {"controller", "iostall", 10, controller_episodes::lose_controller_writes,
+     Brokers::with_controllers},
+    {"election", "", 40, controller_episodes::silence_broker, Brokers::with_controllers},
+    {"election", "", 25, controller_episodes::cut_from_controllers, Brokers::with_controllers},
+    {"syncset", "", 40, controller_episodes::cut_replication, Brokers::with_controllers},
+    {"syncset", "election", 20,
+     overlapping<controller_episodes::cut_from_controllers, controller_episodes::cut_replication>,
+     Brokers::with_controllers},
+    {"race", "", 40, controller_episodes::crash_at_change, Brokers::with_controllers},
+    {"wipe", "", 25, controller_episodes::lose_replica, Brokers::with_controllers},
 });
 
 }  // namespace

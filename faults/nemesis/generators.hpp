@@ -15,6 +15,7 @@ enum class Brokers : std::uint8_t {
   fenced,
   several_groups,       // Unfenced, in at least two groups.
   with_consumer_group,  // Unfenced, with consumers that share queues.
+  with_controllers,     // Unfenced, in Controller mode.
 };
 
 struct Generator {

@@ -1,5 +1,6 @@
 faults_nemesis_lib = static_library('faults-nemesis',
   'atlas.cpp',
+  'controller_episodes.cpp',
   'drawing.cpp',
   'fence_atlas.cpp',
   'fence_episodes.cpp',

@@ -59,6 +59,7 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
                         .queue_offset = delivery.queue_offset,
                         .physical_offset = delivery.physical_offset,
                         .at_ns = delivery.at_ns,
+                        .buffered_ns = delivery.buffered_ns,
                         .earlier = latest_[key]});
   latest_[key] = sightings_.size() - 1;
 }
@@ -75,7 +76,8 @@ DeliveryChecker::Excuses DeliveryChecker::excuses_of(const History& history,
       const Sighting& seen = sightings_[i];
       const DeliveryRecord delivery{.physical_offset = seen.physical_offset,
                                     .at_ns = seen.at_ns,
-                                    .broker_group = seen.queue.broker_group};
+                                    .broker_group = seen.queue.broker_group,
+                                    .buffered_ns = seen.buffered_ns};
       if (!may_be_lost(*history.find(key), delivery)) continue;
       excuses.sightings[i] = true;
       excuses.reused.insert({{seen.consumer, seen.queue}, seen.queue_offset});
@@ -154,7 +156,8 @@ std::int64_t DeliveryChecker::count_gone(std::uint64_t key, const History& histo
     const Sighting& seen = sightings_[i];
     const DeliveryRecord delivery{.physical_offset = seen.physical_offset,
                                   .at_ns = seen.at_ns,
-                                  .broker_group = seen.queue.broker_group};
+                                  .broker_group = seen.queue.broker_group,
+                                  .buffered_ns = seen.buffered_ns};
     if (send != nullptr &&
         has_expired(sent_to(delivery.broker_group, *send, history), delivery, store))
       return 0;

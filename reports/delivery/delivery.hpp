@@ -64,6 +64,7 @@ class DeliveryChecker {
     std::int64_t queue_offset = 0;
     std::int64_t physical_offset = 0;
     std::int64_t at_ns = 0;
+    std::int64_t buffered_ns = 0;
     std::int64_t again_ns = -1;   // The last time that the record was delivered again, or -1.
     std::size_t earlier = kNone;  // Of the same key.
   };

@@ -182,6 +182,7 @@ void find_damage_of_fencing(const RunResult& run, const std::vector<Expectation>
   find(Metric::interrupted_recoveries, "interrupted-recovery",
        "a node was preempted while it was still recovering");
   find(Metric::blind_renewals, "blind-renewal", "the lease was renewed while the data path hung");
+  find(Metric::shared_epochs, "shared-epoch", "two brokers were masters in one epoch");
 }
 
 void find_damage_of_deferred(const RunResult& run, const std::vector<Expectation>& expectations,

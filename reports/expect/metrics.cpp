@@ -6,6 +6,7 @@
 
 #include "engine/types/ensure.hpp"
 #include "reports/evidence/disk_figures.hpp"
+#include "reports/expect/failover_metrics.hpp"
 #include "reports/fencing/takeovers.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
@@ -872,6 +873,7 @@ constexpr MetricFamily kFamilies[] = {
     {"Disks", kDisks},
     {"Broker groups", kBrokerGroups},
     {"Fenced brokers", kFencedBrokers},
+    {"Controller mode", kFailoverMetrics},
 };
 
 constexpr auto kDefinitions = [] {
@@ -988,6 +990,7 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
     // The run alone does not say whether these two needs were met.
     if (row->has(kExpectation) || row->has(kInventory)) continue;
     if (row->owner == Owner::group && run.groups.empty()) continue;
+    if (row->has(kControllers) && !run.failover) continue;
     if ((row->has(kStore) && !run.loss.read) || (row->has(kFencing) && !run.fencing) ||
         (row->needs_fault() && !run.fault_took_effect())) {
       continue;
@@ -1015,7 +1018,8 @@ std::span<const Metric> damage_metrics() {
        Metric::order_violations, Metric::delivery_skipped, Metric::effects_missing,
        Metric::effects_twice, Metric::retry_lost, Metric::delayed_early, Metric::transaction_leaked,
        Metric::properties_broken, Metric::stale_reads, Metric::foreign_writes, Metric::dual_writers,
-       Metric::unfenced_takeovers, Metric::interrupted_recoveries, Metric::blind_renewals});
+       Metric::unfenced_takeovers, Metric::interrupted_recoveries, Metric::blind_renewals,
+       Metric::shared_epochs});
   return kDamage;
 }
 

@@ -43,6 +43,7 @@ struct MetricDef {
     kInventory = 1 << 4,  // A consumer has an inventory.
     kNameServer = 1 << 5,
     kExpectation = 1 << 6,  // An expectation names it; otherwise the run skips the measurement.
+    kControllers = 1 << 7,
   };
 
   Metric metric;

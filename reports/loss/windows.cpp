@@ -61,6 +61,28 @@ bool LossWindows::unshipped(const Record& record) const {
   });
 }
 
+bool LossWindows::lost_in_election(const Record& record, const BrokerPromise& promise) const {
+  const MasterLife& origin = record.origin;
+  const std::int64_t end = record.offset + record.bytes_max;
+  const auto group_of = [this](const MasterLife& life) {
+    return history_.brokers.at(static_cast<std::size_t>(life.broker)).group;
+  };
+  return std::ranges::any_of(store_.master_lives, [&](const MasterLife& later) {
+    if (later.began_ns <= origin.began_ns || group_of(later) != group_of(origin)) return false;
+    const bool unshipped = later.broker != origin.broker &&
+                           !origin.reached(static_cast<std::size_t>(later.broker), record.offset);
+    if (unshipped && !promise.waits_for_set) return true;
+    return std::ranges::any_of(origin.cuts, [&](const LogCut& cut) {
+      if (cut.broker != later.broker || cut.at_ns > later.began_ns) return false;
+      if (!cut.range.holds(record.offset)) return false;
+      const bool partial = cut.range.from == record.offset && cut.range.to < end;
+      const bool unflushed = end > volatile_from(cut);
+      if (cut.broker != origin.broker && !promise.waits_for_set) return partial || unflushed;
+      return unflushed && !promise.sync_flush;
+    });
+  });
+}
+
 // A fenced master may go on serving from its page cache, beside the incarnation that replaced it.
 // Its appends are not recorded, and none of its flushes succeeds.
 bool LossWindows::written_after_takeover(const AttemptRecord& attempt, std::int64_t offset,
@@ -84,6 +106,7 @@ bool LossWindows::cover(const SendRecord& send) const {
     return !promise.sync_flush &&
            written_after_takeover(*acked, send.physical_offset, send.completed_ns);
   const Record record{*origin, send.physical_offset, send.body_bytes + kRecordExtraBytesMax};
+  if (promise_of(acked->broker).elected) return lost_in_election(record, promise);
   return (!promise.sync_flush && unflushed(record)) ||
          (!promise.waits_for_every_slave && unshipped(record));
 }
@@ -101,6 +124,7 @@ bool LossWindows::cover(const SendRecord& send, const DeliveryRecord& delivery) 
     if (origin == nullptr)
       return !waited && written_after_takeover(attempt, offset, delivery.at_ns);
     const Record record{*origin, offset, send.body_bytes + kRecordExtraBytesMax};
+    if (promise_of(broker).elected) return lost_in_election(record, promise_of(broker));
     return (!waited && unflushed(record)) || unshipped(record);
   };
   // The attempts of a send that never ended are not known.

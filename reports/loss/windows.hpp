@@ -4,6 +4,10 @@
 //               took the master's page cache or transient pool.
 //   unshipped   The send did not wait for every slave, and the master was replaced by a slave that
 //               had not received the message, or had lost it from its own page cache.
+//
+// In Controller mode, a master that has lost its page cache is normally replaced. The first window
+// then exists only if the broker that lost the message was elected afterwards. The second one
+// exists only without allAckInSyncStateSet, for acknowledged and for delivered messages alike.
 #pragma once
 
 #include "reports/record/final_store.hpp"
@@ -18,6 +22,8 @@ struct BrokerPromise {
   bool transient_pool = false;
   bool waits_for_every_slave = false;
   bool on_shared_disk = false;  // Every restart then purges the page cache.
+  bool elected = false;         // A controller chooses the master.
+  bool waits_for_set = false;
 };
 
 class LossWindows {
@@ -51,6 +57,7 @@ class LossWindows {
 
   bool unflushed(const Record& record) const;
   bool unshipped(const Record& record) const;
+  bool lost_in_election(const Record& record, const BrokerPromise& promise) const;
   bool written_after_takeover(const AttemptRecord& attempt, std::int64_t offset,
                               std::int64_t seen_ns) const;
   // Returns the offset from which the faults before a cut may have destroyed the log.

@@ -1,6 +1,7 @@
 // What the main job, `drydock run --conf FILE`, knows beyond the runs of the user's own settings.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,6 +37,8 @@ struct ConfStudy {
   std::string assumed;                    // The assumed parameters that drive the answer.
   std::vector<StudiedFault> faults;       // In the order of DrillResult::cells.
   std::vector<TriedChange> changes = {};  // The cheapest first.
+  // The move of a classic cluster to Controller mode, if it was simulated.
+  std::optional<TriedChange> with_controllers = std::nullopt;
 };
 
 }  // namespace drydock::reports

@@ -14,6 +14,7 @@ constexpr auto kDetailedStageNames = std::to_array<DetailedStageNames>({
     {"fault_duration", "the fault itself"},
     {"operator_delay", "operator (assumed)"},
     {"failure_detection", "failure detection"},
+    {"election", "the election"},
     {"process_stop", "broker shutdown"},
     {"restart_delay", "restart delay (assumed)"},
     {"host_boot", "host boot (assumed)"},

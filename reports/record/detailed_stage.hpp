@@ -15,7 +15,8 @@ namespace drydock::reports {
 enum class DetailedStage : std::uint8_t {
   fault_duration,     // The fault itself: the power is off, or a pause or a partition lasts.
   operator_delay,     // Until an operator promotes a slave.
-  failure_detection,  // Until a fenced broker's prober begins a takeover.
+  failure_detection,  // Until a prober or a controller gives up on the master.
+  election,           // Until the broker that a controller has elected is the master.
   process_stop,       // Until the old process has exited.
   restart_delay,      // Until the supervisor starts the new process.
   host_boot,          // From power-on until the host starts its programs.

@@ -107,6 +107,12 @@ enum class Metric : std::uint8_t {
   route_changes,
   route_removals,
   route_unwritable,
+  elections,
+  failover,
+  set_exclusions,
+  set_single_copy,
+  shared_epochs,
+  refused_peers,
   count_,
 };
 

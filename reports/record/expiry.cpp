@@ -45,13 +45,14 @@ bool has_expired(const SendRecord& send, const FinalStore& store) {
 
 const MasterLife* origin_of(const SendRecord& send, const AttemptRecord& attempt,
                             const DeliveryRecord& delivery, const FinalStore& store) {
-  return life_of(send, {attempt.broker, delivery.physical_offset, delivery.at_ns, attempt.address},
+  return life_of(send,
+                 {attempt.broker, delivery.physical_offset, delivery.pulled_ns(), attempt.address},
                  store);
 }
 
 bool has_expired(const SendRecord& send, const DeliveryRecord& delivery, const FinalStore& store) {
   const auto expired_at = [&](std::int32_t broker) {
-    const Sighting seen{broker, delivery.physical_offset, delivery.at_ns};
+    const Sighting seen{broker, delivery.physical_offset, delivery.pulled_ns()};
     return expired_in(life_of(send, seen, store), seen.offset);
   };
   if (send.attempts.empty()) return expired_at(-1);

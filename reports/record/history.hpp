@@ -133,6 +133,10 @@ struct DeliveryRecord {
   std::int64_t physical_offset = -1;
   std::int64_t at_ns = 0;
   std::int32_t broker_group = 0;
+  // How long the record had waited in the client. Meanwhile its offset may have been reused.
+  std::int64_t buffered_ns = 0;
+
+  std::int64_t pulled_ns() const { return at_ns - buffered_ns; }
 
   friend bool operator==(const DeliveryRecord&, const DeliveryRecord&) = default;
 };

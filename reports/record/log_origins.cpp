@@ -46,6 +46,16 @@ void LogOrigins::recovered(std::size_t broker, Role role, std::int64_t end, std:
                     .wrote = {end, end}});
 }
 
+// Unlike a recovery, a role change says nothing about what is on disk.
+void LogOrigins::changed_role(std::size_t broker, Role role, std::int64_t end,
+                              std::int64_t now_ns) {
+  const std::int64_t flushed_to = std::min(log_of(broker).flushed_to, end);
+  const std::int64_t recovered_ns = log_of(broker).recovered_ns;
+  recovered(broker, role, end, now_ns);
+  logs_[broker].flushed_to = flushed_to;
+  logs_[broker].recovered_ns = recovered_ns;
+}
+
 void LogOrigins::record_cuts(std::size_t broker, std::int64_t end, std::int64_t now_ns) {
   Log& log = logs_[broker];
   for (const Part& part : log.parts) {

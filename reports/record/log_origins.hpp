@@ -20,6 +20,8 @@ class LogOrigins {
 
   // A life begins, with a log that ends at `end`.
   void recovered(std::size_t broker, Role role, std::int64_t end, std::int64_t now_ns);
+  // A running broker takes another role, with a log that ends at `end`.
+  void changed_role(std::size_t broker, Role role, std::int64_t end, std::int64_t now_ns);
   // From now on the slave appends what this master sends.
   void follows(std::size_t slave, std::size_t master);
   void appended(std::size_t broker, LogRange range, std::int64_t now_ns);

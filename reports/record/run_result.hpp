@@ -15,6 +15,7 @@
 #include "engine/types/wait_place.hpp"
 #include "reports/record/deferred.hpp"
 #include "reports/record/detailed_stage.hpp"
+#include "reports/record/failover.hpp"
 #include "reports/record/health.hpp"
 #include "reports/record/operations.hpp"
 
@@ -545,6 +546,7 @@ struct RunResult {
   Health health = {};
   // One sentence for each check that failed, including the one in `note`.
   std::vector<std::string> findings = {};
+  std::optional<FailoverReport> failover = std::nullopt;  // Set in Controller mode.
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

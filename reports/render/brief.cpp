@@ -12,6 +12,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/answer.hpp"
 #include "reports/render/cell_words.hpp"
+#include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/study_brief.hpp"
 #include "reports/waits/waits.hpp"
@@ -149,6 +150,22 @@ void add_groups(const std::vector<const CellResult*>& cells, Brief& brief) {
   }
 }
 
+// Adds each cell's failover time to the table, and names one replica that left the SyncStateSet.
+void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
+  const auto has_failover = [](const CellResult* cell) {
+    return !failover_in_words(*cell).empty();
+  };
+  if (std::ranges::none_of(cells, has_failover)) return;
+  brief.table.front().insert(brief.table.front().end() - 1, "New master");
+  std::string excluded;
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    brief.table[i + 1].insert(brief.table[i + 1].end() - 1, failover_in_words(*cells[i]));
+    const std::string text = exclusion_in_words(*cells[i]);
+    if (excluded.empty() && !text.empty()) excluded = cell_prefix(*cells[i]) + text + ".";
+  }
+  if (!excluded.empty()) brief.notes.push_back({"Replica", excluded});
+}
+
 void describe_drill(const DrillResult& result, Brief& brief) {
   const DrillFacts& facts = result.facts;
   const std::vector<const CellResult*> cells = by_interest(result);
@@ -185,6 +202,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
          outage_in_words(summary), verdict_in_words(cell->verdict)});
   }
   add_groups(cells, brief);
+  add_failovers(cells, brief);
   add_cause_of_loss(result, cells, brief);
   add_diagnoses(result, brief);
   add_cause_of_outage(cells, brief);

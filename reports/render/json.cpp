@@ -6,6 +6,7 @@
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/render/deferred.hpp"
+#include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/health_json.hpp"
 #include "reports/render/operations_json.hpp"
@@ -279,7 +280,8 @@ std::optional<DetailedStageTimes> detailed_stages_from(const Json& rto, const ch
   if (!rto.contains(key) || rto.at(key).is_null()) return std::nullopt;
   DetailedStageTimes stages{};
   for (std::size_t i = 0; i < kDetailedStages; ++i) {
-    stages[i] = rto.at(key).at(name_of(static_cast<DetailedStage>(i)));
+    stages[i] =
+        rto.at(key).value(std::string(name_of(static_cast<DetailedStage>(i))), std::int64_t{0});
   }
   return stages;
 }
@@ -556,6 +558,7 @@ Json json_of(const RunResult& run) {
   for (const Probe probe : run.missing_probes) json["missing_probes"].push_back(name_of(probe));
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));
   if (run.fencing) json["fencing"] = json_of(*run.fencing);
+  if (run.failover) json["failover"] = failover_json(*run.failover);
   add_operations(json, run);
   add_deferred(json, run);
   return json;
@@ -727,6 +730,7 @@ RunResult run_from_json(const std::string& text) {
   for (const Json& group : json.value("groups", Json::array()))
     run.groups.push_back(group_from(group));
   if (json.contains("fencing")) run.fencing = fencing_from(json.at("fencing"));
+  if (json.contains("failover")) run.failover = failover_from(json.at("failover"));
   take_operations(json, run);
   read_deferred(json, run);
   const Json missing = json.value("missing_probes", Json::array());

@@ -134,6 +134,31 @@ std::string change_in_words(const DrillResult& result, const ConfStudy& study,
                      duration_text(harm.send_ns), longer_outage(result, change));
 }
 
+// Returns the measured benefit of Controller mode, or an empty string if it showed none.
+std::string controllers_in_words(const DrillResult& result, const ConfStudy& study) {
+  if (!study.with_controllers) return "";
+  const TriedChange& change = *study.with_controllers;
+  const Harm harm(change.faults, change.cells);
+  if (!harm.conclusive || harm.rank() != std::pair<std::size_t, std::size_t>()) return "";
+  std::string gain;
+  std::int64_t most_ns = 1'000'000'000;
+  for (std::size_t i = 0; i < change.cells.size(); ++i) {
+    const StudiedFault& fault = change.faults[i];
+    const bool never = stays_down(fault, result.cells.at(i));
+    const std::int64_t before_ns =
+        never ? std::numeric_limits<std::int64_t>::max() : median_outage_ns(fault, result.cells[i]);
+    const std::int64_t after_ns = median_outage_ns(fault, change.cells[i]);
+    if (before_ns - after_ns <= most_ns) continue;
+    most_ns = before_ns - after_ns;
+    gain = fmt::format("{} -> {} if {}", never ? "forever" : duration_text(before_ns),
+                       duration_text(after_ns), fault.condition);
+  }
+  if (gain.empty()) return "";
+  return fmt::format(
+      "Or use Controller mode with allAckInSyncStateSet=true{}: no loss; outage {}{}.",
+      change.added_slaves > 0 ? " and a slave" : "", gain, longer_outage(result, change));
+}
+
 std::string failures_in_words(const CellSummary& summary) {
   if (summary.sends_not_acked == 0) return "none";
   const std::int64_t percent = summary.sends_not_acked * 100 / summary.sends_made;
@@ -256,6 +281,8 @@ void describe_study(const DrillResult& result, Brief& brief) {
     brief.notes.push_back(
         {"", "Or, without new hosts, " + change_in_words(result, study, *without_hosts)});
   }
+  const std::string controllers = controllers_in_words(result, study);
+  if (!controllers.empty() && !is_crowded(study)) brief.notes.push_back({"", controllers});
   brief.notes.push_back({"Assumed", study.assumed});
   // A run that passes has a note only if something unusual happened, such as a slave out of sync.
   if (runs > 0) {

@@ -10,6 +10,7 @@
 #include "reports/render/answer.hpp"
 #include "reports/render/deferred.hpp"
 #include "reports/render/evidence.hpp"
+#include "reports/render/failover.hpp"
 #include "reports/render/fencing.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/layout.hpp"
@@ -388,8 +389,9 @@ std::string render_text(const DrillResult& result, std::size_t width) {
   out += "\n" + counted_apart(result);
   for (const std::string& part :
        {groups_table(result), deliveries_of(result), orders_of(result), deferred_tables(result),
-        outage(result), takeovers(result), fencing_tables(result), sends(result), waits(result),
-        render_remedies(result, width), expectations(result, width), failed_runs(result, width),
+        outage(result), takeovers(result), fencing_tables(result), failover_tables(result),
+        sends(result), waits(result), render_remedies(result, width), expectations(result, width),
+        failed_runs(result, width),
         list("values that RocketMQ ignores", facts.ignored_values, width),
         list("settings that are not simulated", facts.unsimulated, width),
         list("notes", facts.notices, width), list("warnings", facts.warnings, width),

@@ -59,6 +59,7 @@ std::vector<std::string> modes_for(const std::vector<std::string>& bugs) {
   for (const std::string& name : bugs) {
     const std::optional<SeededBug> bug = seeded_bug_named(name);
     if (bug && is_of_fencing(*bug)) return {"fenced"};
+    if (bug && is_of_controller_mode(*bug)) return {"controller"};
     if (bug && is_of_rebalancing(*bug)) return {"groups"};
   }
   return {"single", "classic"};

@@ -7,6 +7,7 @@
 
 #include "engine/config/property_value.hpp"
 #include "scenarios/src/main_job/conf_file.hpp"
+#include "scenarios/src/main_job/controller_file.hpp"
 #include "tools/support/input_file.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -84,7 +85,7 @@ ConfDirectory read_conf_directory(const std::string& path) {
     } else if (!has_conf_extension(name) || std::filesystem::is_other(status)) {
       ignored.other_names.push_back(name);
     } else if (scenarios::UserConfiguration user{file, read_file(file), ""};
-               scenarios::is_broker_file(user)) {
+               scenarios::is_broker_file(user) || scenarios::is_controller_file(user)) {
       directory.files.push_back(std::move(user));
       read.push_back(name);
     } else {

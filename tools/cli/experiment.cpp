@@ -163,9 +163,14 @@ scenarios::UserConfigurations configurations_of(const ExperimentOptions& options
       }
       ConfDirectory directory = read_conf_directory(text);
       notices = std::move(directory.notices);
+      std::erase_if(directory.files, scenarios::is_controller_file);
       return scenarios::files_for_drill(text, scenarios::group_files(directory.files, keys), drill);
     }
     users.push_back(configuration_of(text));
+    if (scenarios::is_controller_file(users.back())) {
+      users.pop_back();
+      continue;
+    }
     for (std::size_t i = 0; i + 1 < users.size(); ++i) {
       if (users[i].target != users.back().target) continue;
       const std::string whom = users[i].target.empty() ? "all brokers" : users[i].target;
@@ -174,6 +179,28 @@ scenarios::UserConfigurations configurations_of(const ExperimentOptions& options
     }
   }
   return users;
+}
+
+scenarios::ControllerFile controller_file_of(const ExperimentOptions& options) {
+  scenarios::UserConfigurations files;
+  for (const std::string& text : options.conf) {
+    if (!is_directory(text)) {
+      files.push_back(configuration_of(text));
+    } else {
+      std::ranges::move(read_conf_directory(text).files, std::back_inserter(files));
+    }
+  }
+  return scenarios::take_controller_file(files);
+}
+
+// Returns the paths of --set, and those of the controller's file that --set does not name.
+std::vector<scenarios::PathSetting> paths_with(const scenarios::ControllerFile& controller,
+                                               std::vector<scenarios::PathSetting> paths) {
+  for (const scenarios::PathSetting& setting : controller.settings) {
+    if (std::ranges::count(paths, setting.path, &scenarios::PathSetting::path) > 0) continue;
+    paths.push_back(setting);
+  }
+  return paths;
 }
 
 ScenarioFile::Referenced read_profile_file(const ScenarioFile& scenario, const std::string& place,
@@ -246,8 +273,9 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options,
                                     const std::optional<std::string>& text) {
   const Given given = given_of(options);
   const ScenarioFile scenario(options.scenario);
-  scenarios::Drill drill =
-      scenarios::parse_drill(options.scenario, text.value_or(scenario.text()), given.paths);
+  const scenarios::ControllerFile controller = controller_file_of(options);
+  scenarios::Drill drill = scenarios::parse_drill(options.scenario, text.value_or(scenario.text()),
+                                                  paths_with(controller, given.paths));
   scenarios::read_disk_profiles(drill, [&](const std::string& place, const std::string& file) {
     return profile_beside(scenario, place, file);
   });
@@ -257,6 +285,7 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options,
   std::ranges::move(unused_times(options, drill), std::back_inserter(notices));
   scenarios::Experiment experiment = assembled(std::move(drill), users, given.keys, options.expect);
   experiment.facts.notices.insert(experiment.facts.notices.end(), notices.begin(), notices.end());
+  std::ranges::copy(controller.warnings, std::back_inserter(experiment.facts.ignored_values));
   experiment.facts.replay += repeated_option("--expect", options.expect);
   return experiment;
 }
@@ -291,8 +320,8 @@ scenarios::Experiment main_job_experiment(const ExperimentOptions& options,
     throw InputError(
         fmt::format("--set {}: this part can be changed only in a scenario file", setting.path));
   }
-  scenarios::Drill drill =
-      scenarios::parse_drill("the main job", scenarios::scenario_of(cluster), given.paths);
+  scenarios::Drill drill = scenarios::parse_drill("the main job", scenarios::scenario_of(cluster),
+                                                  paths_with(cluster.controller, given.paths));
   scenarios::read_disk_profiles(drill, [](const std::string&, const std::string& file) {
     return checked_profile(file, read_file(file));
   });

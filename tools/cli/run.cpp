@@ -45,6 +45,13 @@ bool try_changes(const RunOptions& options, const scenarios::ConfCluster& cluste
   without_thresholds.expect.clear();
   batch_options.verification = scenarios::Verification::none;
   std::vector<reports::TriedChange> changes = scenarios::changes_to_try(cluster);
+  // A fault that the user has changed, such as the promotion, may not exist in Controller mode.
+  const bool has_paths = std::ranges::any_of(options.experiment.set, [](const std::string& text) {
+    return text.starts_with("faults/") || text.starts_with("/faults/");
+  });
+  const auto move = scenarios::move_to_controllers(cluster);
+  const bool moves = move && !has_paths && options.experiment.timing != "legacy";
+  if (moves) changes.push_back(*move);
   for (reports::TriedChange& change : changes) {
     scenarios::Experiment experiment = main_job_experiment(
         without_thresholds, scenarios::with_change(cluster, change.settings, change.slaves_min));
@@ -55,6 +62,10 @@ bool try_changes(const RunOptions& options, const scenarios::ConfCluster& cluste
     if (batch.interrupted) return false;
     change.cells = std::move(batch.result.cells);
     study.changes.push_back(std::move(change));
+  }
+  if (moves) {
+    study.with_controllers = std::move(study.changes.back());
+    study.changes.pop_back();
   }
   return true;
 }

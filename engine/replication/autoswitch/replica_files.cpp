@@ -38,8 +38,9 @@ Task<Result<void>> ReplicaFiles::load_epochs() {
     }
     damaged = true;
     context_.observer.event(EventName::peer_refused, context_.network.address());
-    context_.observer.log(LogLevel::error,
-                          path + " is damaged; clear this broker's store to copy the master's again");
+    context_.observer.log(
+        LogLevel::error,
+        path + " is damaged; clear this broker's store to copy the master's again");
   }
   if (damaged && durable_) co_return ErrorCode::invalid_argument;
   co_return Result<void>();

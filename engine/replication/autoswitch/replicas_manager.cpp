@@ -150,15 +150,11 @@ bool ReplicasManager::resumes_epoch(const ReplicaInfo& info) const {
          info.master_epoch <= last_epoch(files_.epochs());
 }
 
+// A hardened controller takes this request from the current master as the news of its restart.
 Task<void> ReplicasManager::request_election() {
-  ControllerRequest election = request(RequestCode::controller_elect_master);
-  std::optional<ControllerResponse> answer = co_await controllers_.ask(election);
-  if (answer && resumes_epoch(answer->replicas)) {
-    election.renews = true;
-    std::optional<ControllerResponse> renewed = co_await controllers_.ask(election);
-    answer = std::move(renewed);
-  }
-  if (answer && !resumes_epoch(answer->replicas)) co_await take(answer->replicas);
+  const std::optional<ControllerResponse> answer =
+      co_await controllers_.ask(request(RequestCode::controller_elect_master));
+  if (answer) co_await take(answer->replicas);
 }
 
 Task<void> ReplicasManager::poll() {
@@ -180,7 +176,7 @@ Task<void> ReplicasManager::poll() {
 
 void ReplicasManager::notified(const RemotingCommand& command) {
   ControllerRequest notification;
-  if (decode_controller_request(command, notification)) {
+  if (!decode_controller_request(command, notification).ok()) {
     context_.observer.event(EventName::peer_refused, 0);
   } else if (id_ != 0 && !resumes_epoch(notification.replicas)) {
     tasks_.spawn(take(notification.replicas));
@@ -240,7 +236,6 @@ Task<void> ReplicasManager::report_proposals(SwitchMaster& master) {
                        .master_epoch = announced_.master_id == id_ ? announced_.master_epoch : 0,
                        .sync_state_set = *proposal,
                        .sync_state_set_epoch = master.set().epoch()};
-    change.renews = *proposal == master.set().members();
     const std::optional<ControllerResponse> answer = co_await controllers_.ask(change);
     if (!succeeded(answer)) continue;
     master.install(answer->replicas.sync_state_set, answer->replicas.sync_state_set_epoch);

@@ -1,8 +1,8 @@
 // A broker's dealings with its controller (RocketMQ's ReplicasManager).
 //
-// It first gets a broker id, which it keeps in a file, and registers. If the group has no master, it
-// asks for an election. From then on it sends heartbeats and polls for the group's master, and the
-// controller also notifies it of each election. A master reports changes of the SyncStateSet.
+// It first gets a broker id, which it keeps in a file, and registers. If the group has no master,
+// it asks for an election. From then on it sends heartbeats and polls for the group's master, and
+// the controller also notifies it of each election. A master reports changes of the SyncStateSet.
 //
 // A master that cannot reach the controller stays a master. Only its slaves, which stop
 // acknowledging, and the name servers, which compare epochs, limit what it can still do.

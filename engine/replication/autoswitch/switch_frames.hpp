@@ -1,5 +1,5 @@
-// Pure: the bytes on the HA port in Controller mode. Everything is big-endian, and each frame starts
-// with its sender's state: 1 during the handshake, 2 afterwards.
+// Pure: the bytes on the HA port in Controller mode. Everything is big-endian, and each frame
+// starts with its sender's state: 1 during the handshake, 2 afterwards.
 //
 //   slave to master   1:i32 from_last_file:i16 learner:i16 id:i64
 //                     2:i32 offset:i64

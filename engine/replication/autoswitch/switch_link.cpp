@@ -114,7 +114,8 @@ std::int64_t SwitchMaster::Link::shippable() const {
   const bool flushed_only = master_.hardened(BehaviourSwitch::ha_ships_unflushed) &&
                             store_.configuration().flush_disk_type == FlushDiskType::sync_flush;
   const PhysicalOffset end = flushed_only ? store_.commit_log().flushed_to() : store_.log_end();
-  const std::int32_t batch = std::min(master_.configuration_.transfer_batch_size, kTransferBytesMax);
+  const std::int32_t batch =
+      std::min(master_.configuration_.transfer_batch_size, kTransferBytesMax);
   return std::min<std::int64_t>(end - next_, batch);
 }
 
@@ -125,7 +126,8 @@ Task<bool> SwitchMaster::Link::ship_some() {
   }
   if (const CommitLog& log = store_.commit_log(); log.has_files() && next_ < log.min_offset()) {
     if (!std::exchange(stranded_, true)) {
-      context_.observer.event(EventName::ha_slave_stranded, next_.value(), log.min_offset().value());
+      context_.observer.event(EventName::ha_slave_stranded, next_.value(),
+                              log.min_offset().value());
     }
     // The gap makes a hardened slave start again with an empty log.
     if (master_.hardened(BehaviourSwitch::ha_ships_nothing_deleted)) next_ = log.min_offset();
@@ -166,7 +168,8 @@ void SwitchMaster::Link::wake() {
 // RocketMQ looks for data every 100 ms, and at once if a send waits for copies.
 Task<bool> SwitchMaster::Link::next_look() {
   const PollGrid grid(context_.clock, context_.clock.now(), kLinkIdlePoll);
-  const Deadline heartbeat = grid.next_after(last_write_ + master_.configuration_.heartbeat_interval);
+  const Deadline heartbeat =
+      grid.next_after(last_write_ + master_.configuration_.heartbeat_interval);
   idle_ = true;
   while (!woken_ || shippable() <= 0) {
     const Deadline look =

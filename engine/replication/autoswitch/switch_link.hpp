@@ -50,8 +50,9 @@ class SwitchMaster::Link {
   std::optional<PhysicalOffset> acknowledged_;
   Event reported_;
   PhysicalOffset next_;
-  std::optional<EpochEntry> epoch_;          // The label of the next frame.
-  std::optional<PhysicalOffset> epoch_end_;  // Empty if that was the last epoch when it was entered.
+  std::optional<EpochEntry> epoch_;  // The label of the next frame.
+  std::optional<PhysicalOffset>
+      epoch_end_;  // Empty if that was the last epoch when it was entered.
   PhysicalOffset log_end_at_transfer_;
   MonotonicTime last_transfer_;
   MonotonicTime last_write_;

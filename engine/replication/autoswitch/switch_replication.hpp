@@ -5,8 +5,8 @@
 //   switch_slave       truncates the log by its epochs, and appends what arrives
 //   replica_files      the epochs and the identity on disk
 //
-// This file switches the store and the connections when the role changes. A broker starts as a slave
-// without a master, and takes no sends until the controller has given it a role.
+// This file switches the store and the connections when the role changes. A broker starts as a
+// slave without a master, and takes no sends until the controller has given it a role.
 #pragma once
 
 #include <memory>

@@ -163,7 +163,8 @@ Task<bool> SwitchSlave::take_transfer(LogTransfer transfer) {
     co_return refuse(fmt::format("it sends offset {}, but this log ends at {}",
                                  transfer.offset.value(), end.value()));
   }
-  const bool new_label = std::exchange(received_epoch_, transfer.epoch.epoch) != transfer.epoch.epoch;
+  const bool new_label =
+      std::exchange(received_epoch_, transfer.epoch.epoch) != transfer.epoch.epoch;
   if (new_label && !hardened(BehaviourSwitch::epoch_history_has_gaps)) {
     Epochs epochs = files_.epochs();
     append_if_later(epochs, transfer.epoch);

@@ -1,5 +1,5 @@
-// The slave's side of Controller mode (AutoSwitchHAClient). After connecting, it compares its epochs
-// with the master's and removes what the master lacks. Then it appends what arrives.
+// The slave's side of Controller mode (AutoSwitchHAClient). After connecting, it compares its
+// epochs with the master's and removes what the master lacks. Then it appends what arrives.
 #pragma once
 
 #include <memory>

@@ -45,7 +45,8 @@ std::map<std::int64_t, ExclusionReason> SyncStateSet::check(std::int64_t self, M
   for (const std::int64_t id : members_) {
     const auto seen = caught_up_.find(id);
     if (id == self || (seen != caught_up_.end() && now - seen->second <= limit)) continue;
-    late[id] = seen == caught_up_.end() ? ExclusionReason::never_connected : ExclusionReason::lagging;
+    late[id] =
+        seen == caught_up_.end() ? ExclusionReason::never_connected : ExclusionReason::lagging;
   }
   for (const auto& [id, reason] : late) propose_to_remove(id);
   unsent_ = !late.empty() || (ends_proposals_ && awaited_ != members_);

@@ -138,6 +138,7 @@ class EventLog {
   };
   void keep(Entry entry);
   void serves_slave(std::size_t master, std::int64_t address);
+  void role_changed(std::size_t broker, bool master);
   void life_begins(std::size_t broker);
   BrokerState& state(std::size_t broker);
   // Null if it has none.

@@ -5,15 +5,23 @@
 #include "scenarios/src/cluster/cluster.hpp"
 
 namespace drydock::scenarios {
+namespace {
+
+const Node* selected(const Cluster& cluster, const faults::Selector& selector) {
+  const Node* const chosen = cluster.deployment->selected(selector);
+  return chosen != nullptr ? chosen : cluster.nodes.selected(selector);
+}
+
+}  // namespace
 
 std::string Selectors::process_meant(const faults::Selector& selector) {
-  const Node* const node = cluster_.nodes.selected(selector);
+  const Node* const node = selected(cluster_, selector);
   return node == nullptr ? "" : node->name;
 }
 
 // If a host and a client have the same name, the host is meant, as in `host_named`.
 std::string Selectors::host_meant(const faults::Selector& selector) {
-  const Node* const node = cluster_.nodes.selected(selector);
+  const Node* const node = selected(cluster_, selector);
   const bool is_server =
       node != nullptr && node->kind != NodeKind::producer && node->kind != NodeKind::consumer;
   const bool is_host =

@@ -99,6 +99,7 @@ void Vitals::broker_event(std::size_t index, EventName name, std::int64_t a, std
       stores_[index].reports[b] = a;
       if (joined_slaves_.insert(b).second) health_.slaves_joined_ns = now_ns();
       return;
+    case EventName::broker_role_changed:
     case EventName::store_recovery_finished: stores_[index].reports.clear(); return;
     case EventName::store_disk_full:
       return add(TroubleKind::disk_full, broker(), fmt::format("{}% full", a));

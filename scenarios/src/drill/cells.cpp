@@ -267,10 +267,25 @@ class Expansion {
       configuration.store.behaviour = behaviour_in(drill);
       configuration.store.bugs = bugs_in(drill);
     }
+    refuse_missing_controllers(cell);
     if (drill.ha != nullptr) drill.ha->configure(drill, cell.brokers);
     cell.faults = faults_of(cell);
     for (const reports::Expectation& expectation : drill_.expectations) {
       if (reports::applies_to(expectation, cell.id)) cell.expectations.push_back(expectation);
+    }
+  }
+
+  bool elects_masters(const Cell& cell) const {
+    const HaRules* const mode = cell.variant == nullptr ? drill_.ha : cell.variant->ha;
+    return mode != nullptr && mode->elects_masters();
+  }
+
+  void refuse_missing_controllers(const Cell& cell) const {
+    for (const BrokerConfiguration& broker : cell.brokers) {
+      if (!broker.ha.controller_mode || elects_masters(cell)) continue;
+      throw InputError("enableControllerMode=true: " + drill_.source.file +
+                       " has no controllers; add them with --set 'topology/controllers={}', or "
+                       "run the drill controller/failover");
     }
   }
 
@@ -302,7 +317,8 @@ class Expansion {
         if (broker_id > 0) continue;
         broker_id = slaves;
         while (!taken.insert(broker_id).second) ++broker_id;
-      } else if (role == BrokerRole::slave) {
+      } else if (role == BrokerRole::slave && !elects_masters(cell) &&
+                 !cell.brokers[i].ha.controller_mode) {
         throw InputError("brokerRole=SLAVE: " + drill_.source.file + " runs " + spec.name +
                          " as a master; give it a master's broker.conf");
       }

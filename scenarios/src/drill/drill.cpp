@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/drill/json_position.hpp"
 
 namespace drydock::scenarios {
@@ -50,7 +51,8 @@ std::string host_at_start(const Drill& drill, const faults::Selector& selector) 
   if (selector.value == "producer") return drill.producers.front().host;
   if (selector.value == "consumer") return drill.consumers.front().host;
   const auto broker = std::ranges::find(drill.brokers, selector.value, &BrokerSpec::role);
-  return broker == drill.brokers.end() ? "" : broker->host;
+  if (broker != drill.brokers.end()) return broker->host;
+  return drill.ha == nullptr ? "" : drill.ha->host_with_role(drill, selector.value);
 }
 
 std::vector<std::string> hosts_at_start(const Drill& drill, const faults::Selector& selector) {

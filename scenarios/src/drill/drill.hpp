@@ -481,7 +481,8 @@ struct Drill {
   // of those axes. Of the base drill only.
   std::map<reports::CellId, std::shared_ptr<const Drill>> variants;
   std::vector<reports::Expectation> expectations;
-  std::string canonical;  // The file without comments, keys sorted: equal text, equal drill.
+  std::string canonical;      // The file without comments, keys sorted: equal text, equal drill.
+  std::any ha_settings = {};  // What the HA mode has read from its section of the topology.
 };
 
 // Returns the number of the broker's group.

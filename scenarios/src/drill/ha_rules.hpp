@@ -2,6 +2,7 @@
 // scenarios/src/ha/ha_mode.hpp.
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,23 @@ class HaRules {
   // stores its settings in BrokerSpec::ha_settings.
   virtual void read_section(const JsonAt& /*json*/, const Drill& /*drill*/,
                             BrokerSpec& /*broker*/) const {}
+
+  // Returns the key of the topology that selects this mode, if no key of a broker does. The mode
+  // reads that key in `complete`.
+  virtual std::string_view topology_section() const { return ""; }
+  // Adds the defaults of that key to a topology whose brokers and name servers have hosts.
+  virtual void fill_defaults(nlohmann::ordered_json& /*topology*/) const {}
+  // Returns where a scenario selects the mode, for messages such as "add fencing to a broker".
+  std::string selector_text() const {
+    return section().empty() ? "/topology/" + std::string(topology_section())
+                             : std::string(section()) + " to a broker";
+  }
+  // Returns true if the topology gives only the first roles, and brokerRole means nothing.
+  virtual bool elects_masters() const { return false; }
+  // Returns the host of a process that has one of the mode's own roles at the start, or "".
+  virtual std::string host_with_role(const Drill& /*drill*/, const std::string& /*role*/) const {
+    return "";
+  }
 
   // The loader calls the next three methods on every mode, so that a mode can also refuse its own
   // features in a drill of another mode.

@@ -231,7 +231,7 @@ void read_bugs(const JsonAt& bugs, Drill& drill) {
     for (const HaMode* const mode : ha_modes()) {
       if (mode == drill.ha || !mode->owns_bug(*known)) continue;
       bug.refuse(fmt::format("this bug needs a {} broker; add {}, or remove it", mode->name(),
-                             mode->section()),
+                             mode->section().empty() ? mode->selector_text() : mode->section()),
                  {kBrokerMembers});
     }
     drill.behaviour.bugs.push_back(bug.text());

@@ -5,6 +5,7 @@
 
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/loader/timing_section.hpp"
 
 namespace drydock::scenarios {
@@ -106,6 +107,9 @@ ClusterShape fill_topology(Json* topology) {
   for (const auto& [name, server] : children_of(find_member(topology, "name_servers"))) {
     place_program(server, as_name(name) + "-host", topology);
     shape.has_name_servers = true;
+  }
+  for (const HaMode* const mode : ha_modes()) {
+    if (hosts != nullptr && hosts->is_object()) mode->fill_defaults(*topology);
   }
   for (const auto& [name, host] : children_of(hosts)) {
     fill_disk(find_member(host, "disk"), "local-nvme");

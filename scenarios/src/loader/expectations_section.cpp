@@ -205,9 +205,9 @@ void read_measurable(const JsonAt& json, const Drill& drill, reports::Expectatio
   }
   for (const HaMode* const mode : ha_modes()) {
     if (mode == drill.ha || !mode->owns_metric(expectation.metric)) continue;
-    json.report(fmt::format("this metric needs a {} broker; add {} to a broker", mode->name(),
-                            mode->section()),
-                {kBrokerMembers});
+    json.report(
+        fmt::format("this metric needs a {} broker; add {}", mode->name(), mode->selector_text()),
+        {kBrokerMembers});
   }
   if (definition_of(expectation.metric).owner == MetricDef::Owner::group &&
       !has_several_groups(drill)) {

@@ -19,13 +19,14 @@ bool has_role(const Drill& drill, const std::string& role) {
   if (role == "nameserver") return !drill.name_servers.empty();
   if (role == "producer") return !drill.producers.empty();
   if (role == "consumer") return !drill.consumers.empty();
+  if (drill.ha != nullptr && !drill.ha->host_with_role(drill, role).empty()) return true;
   return std::ranges::any_of(drill.brokers,
                              [&](const BrokerSpec& broker) { return broker.role == role; });
 }
 
 Names roles_of(const Drill& drill) {
   Names roles;
-  for (const char* role : {"master", "slave", "nameserver", "producer", "consumer"}) {
+  for (const char* role : {"master", "slave", "nameserver", "producer", "consumer", "controller"}) {
     if (has_role(drill, role)) roles.push_back(role);
   }
   return roles;
@@ -40,6 +41,7 @@ faults::Selector read_role(const JsonAt& json, const std::string& role, Subject 
                 {kBrokerRoles, kNameServerNames, kProgramNames});
   }
   if (subject == Subject::producer && role != "producer") json.refuse("must be a producer");
+  if (subject == Subject::broker && role == "controller") json.refuse("must be a broker");
   return {faults::Selector::By::role, role};
 }
 

@@ -301,7 +301,9 @@ void read_heap(const JsonAt& json, const HostSpec& host, JvmSpec& jvm) {
 void read_broker(const JsonAt& json, Drill& drill, BrokerSpec& broker) {
   refuse_reserved(broker.name, json);
   Names keys = {"host", "role", "group", "heap", "jvm"};
-  for (const HaMode* const mode : ha_modes().subspan(1)) keys.push_back(mode->section());
+  for (const HaMode* const mode : ha_modes()) {
+    if (!mode->section().empty()) keys.push_back(mode->section());
+  }
   json.allow_only(keys);
   json.require("host", broker.host, read_host_name, drill);
   for (const HaMode* const mode : ha_modes().subspan(1)) {
@@ -410,7 +412,11 @@ void report_without_memory(const JsonAt& json, const HostSpec& host) {
 }
 
 void read_topology(const JsonAt& topology, Drill& drill) {
-  topology.allow_only({"hosts", "disks", "links", "name_servers", "brokers"});
+  Names keys = {"hosts", "disks", "links", "name_servers", "brokers"};
+  for (const HaMode* const mode : ha_modes()) {
+    if (!mode->topology_section().empty()) keys.push_back(mode->topology_section());
+  }
+  topology.allow_only(keys);
   drill.ha = ha_modes().front();  // Until a broker has the section of another mode.
   const bool has_brokers = topology.has("brokers");
   topology.with("hosts", read_all_hosts, drill);

@@ -5,9 +5,50 @@
 #include "scenarios/src/main_job/drill.hpp"
 
 namespace drydock::scenarios {
+namespace {
+
+reports::TriedChange change_of(const ConfCluster& cluster, const Settings& settings,
+                               int slaves_min) {
+  int added_slaves = 0;
+  for (const ConfGroup& group : cluster.groups) {
+    added_slaves += std::max(slaves_min - group.slaves, 0);
+  }
+  return {.settings = settings,
+          .added_slaves = added_slaves,
+          .slaves_min = slaves_min,
+          .faults = faults_studied(with_change(cluster, settings, slaves_min))};
+}
+
+// Once the master is lost, the slaves alone must be enough for minInSyncReplicas.
+std::vector<reports::TriedChange> changes_with_controllers(const ConfCluster& cluster) {
+  Settings settings;
+  int slaves_min = 1;
+  for (const ConfGroup& group : cluster.groups) {
+    if (!group.master.ha.controlled.all_ack) settings = {{"allAckInSyncStateSet", "true"}};
+    slaves_min = std::max(slaves_min, group.master.ha.controlled.members_min);
+  }
+  std::vector<reports::TriedChange> changes;
+  if (!settings.empty()) changes.push_back(change_of(cluster, settings, 0));
+  const reports::TriedChange larger =
+      change_of(cluster, settings, std::min(slaves_min, kSlavesMax));
+  if (larger.added_slaves > 0) changes.push_back(larger);
+  return changes;
+}
+
+}  // namespace
+
+std::optional<reports::TriedChange> move_to_controllers(const ConfCluster& cluster) {
+  if (cluster.has_controllers() || is_4_9(cluster.release)) return std::nullopt;
+  const Settings settings = {{"enableControllerMode", "true"},
+                             {"allAckInSyncStateSet", "true"},
+                             {"minInSyncReplicas", "1"},
+                             {"transientStorePoolEnable", "false"}};
+  return change_of(cluster, settings, 1);
+}
 
 // A change applies to every broker, so it has each setting that any group lacks.
 std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
+  if (cluster.has_controllers()) return changes_with_controllers(cluster);
   Settings flush;
   bool flushes_later = false;
   bool has_pool = false;
@@ -36,18 +77,12 @@ std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
 
   std::vector<reports::TriedChange> changes;
   const auto add = [&](const Settings& settings, int slaves_min) {
-    int added_slaves = 0;
-    for (const ConfGroup& group : cluster.groups)
-      added_slaves += std::max(slaves_min - group.slaves, 0);
+    const reports::TriedChange wanted = change_of(cluster, settings, slaves_min);
     const bool known = std::ranges::any_of(changes, [&](const reports::TriedChange& change) {
-      return change.settings == settings && change.added_slaves == added_slaves;
+      return change.settings == settings && change.added_slaves == wanted.added_slaves;
     });
-    const bool nothing = settings.empty() && added_slaves == 0;
-    if (known || nothing || slaves_min > kSlavesMax) return;
-    changes.push_back({.settings = settings,
-                       .added_slaves = added_slaves,
-                       .slaves_min = slaves_min,
-                       .faults = faults_studied(with_change(cluster, settings, slaves_min))});
+    const bool nothing = settings.empty() && wanted.added_slaves == 0;
+    if (!known && !nothing && slaves_min <= kSlavesMax) changes.push_back(wanted);
   };
   add(flush, 0);
   if (fewest_slaves >= copies - 1) add(flush_and_copies, 0);

@@ -11,5 +11,7 @@ namespace drydock::scenarios {
 // Returns the changes that close a gap in the cluster's guarantees or let writes resume after the
 // master is lost, cheapest first. Their cells are empty. Returns none if there is no such gap.
 std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster);
+// Returns the move to Controller mode, unless the cluster uses it or its release lacks it.
+std::optional<reports::TriedChange> move_to_controllers(const ConfCluster& cluster);
 
 }  // namespace drydock::scenarios

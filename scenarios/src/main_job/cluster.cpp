@@ -21,6 +21,7 @@ Settings differing_names(const ConfGroup& group, const Settings& settings) {
   const auto has_any_name = [&](const UserConfiguration& file) {
     return has_name(file) || sets_key(file, "brokerClusterName");
   };
+  if (group.master.ha.controller_mode) return {};
   std::map<std::string, std::string> names;
   for (const UserConfiguration& file : group.files.slaves) {
     const BrokerConfiguration slave = parsed_with(file, settings);
@@ -66,6 +67,7 @@ void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
 // groups describe a whole cluster, so there a missing file means a missing slave.
 // In 4.9 it cannot acknowledge anything without one.
 int slaves_needed(const HaConfiguration& ha, const ConfCluster& cluster) {
+  if (ha.controller_mode) return std::max({2, ha.copies_awaited(), ha.controlled.members_min}) - 1;
   const bool implied = !cluster.has_several_groups() || is_4_9(cluster.release);
   const int least = ha.role == BrokerRole::sync_master && implied ? 2 : 1;
   return std::max({least, ha.in_sync_replicas, ha.total_replicas}) - 1;
@@ -81,7 +83,14 @@ void add_slaves(ConfGroup& group, ConfCluster& cluster) {
         "inSyncReplicas and totalReplicas",
         cluster.has_several_groups() ? " " + master : "", group.slaves, kSlavesMax));
   }
-  if (master.empty()) {
+  if (group.master.ha.controller_mode) {
+    if (given < group.slaves) {
+      cluster.notices.push_back(fmt::format(
+          "The drill assumes {} brokers with the settings of {}. Add the others' files if you have "
+          "more.",
+          group.slaves + 1, master));
+    }
+  } else if (master.empty()) {
     cluster.notices.emplace_back(
         "No file describes a master, so the master has RocketMQ's defaults. Add its file with "
         "another --conf.");
@@ -152,9 +161,16 @@ std::string broker_prefix(const ConfCluster& cluster, const ConfGroup& group) {
 
 }  // namespace
 
-ConfCluster cluster_of(const UserConfigurations& files, const Settings& settings,
+ConfCluster cluster_of(const UserConfigurations& all_files, const Settings& settings,
                        RocketMqRelease release) {
   ConfCluster cluster;
+  UserConfigurations files = all_files;
+  cluster.controller = take_controller_file(files);
+  cluster.warnings = cluster.controller.warnings;
+  if (files.empty() && !cluster.controller.file.empty()) {
+    throw InputError("--conf: " + cluster.controller.file +
+                     " is a controller's file; add a broker's file with another --conf");
+  }
   cluster.release = release;
   cluster.settings = settings;
   for (GroupFiles& group : group_files(files, settings))
@@ -167,6 +183,12 @@ ConfCluster cluster_of(const UserConfigurations& files, const Settings& settings
   }
   cluster = with_change(std::move(cluster), implied, 0);
   if (cluster.has_several_groups()) check_several_groups(cluster);
+  if (!cluster.has_controllers() && !cluster.controller.file.empty()) {
+    cluster.notices.push_back(
+        fmt::format("{} is not used, because no broker has "
+                    "enableControllerMode=true.",
+                    std::exchange(cluster.controller, {}).file));
+  }
   for (ConfGroup& group : cluster.groups) {
     check_slaves_against_master(group, cluster);
     add_slaves(group, cluster);

@@ -1,6 +1,7 @@
 // scenarios/main_job turns broker.conf files into the drill of `drydock run --conf`.
 //
 //   conf_file  what one file says
+//   controller_file  what a controller's file says
 //   grouping   which files belong to one broker group
 //   cluster    which brokers the files describe
 //   drill      the scenario for that cluster, and what its settings guarantee
@@ -13,6 +14,7 @@
 #include <vector>
 
 #include "engine/config/configuration.hpp"
+#include "scenarios/src/main_job/controller_file.hpp"
 #include "scenarios/src/main_job/grouping.hpp"
 
 namespace drydock::scenarios {
@@ -37,8 +39,10 @@ struct ConfCluster {
   std::vector<std::string> warnings;  // Mistakes in a group that RocketMQ does not report.
   std::vector<std::string> notices;   // What had to be assumed about the shape.
   RocketMqRelease release = kDefaultRelease;
+  ControllerFile controller = {};  // Has defaults if the user gave no controller's file.
 
   bool has_several_groups() const { return groups.size() > 1; }
+  bool has_controllers() const { return groups.front().master.ha.controller_mode; }
 };
 
 // Sorts the files into groups, and adds as many slaves as each master's settings need. Throws

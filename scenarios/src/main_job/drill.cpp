@@ -21,7 +21,7 @@ constexpr const char* kScenario = R"({{
   "demands": "safety",
   "topology": {{
     "hosts": {{{hosts}"name-host": {{}}, "client-host": {{}}}},
-    "name_servers": {{"name-server": {{"host": "name-host"}}}},
+    "name_servers": {{"name-server": {{"host": "name-host"}}{name_servers}}},{controllers}
     "brokers": {{{brokers}}}
   }},
   "load": {{"producers": {{"producer": {{
@@ -50,12 +50,30 @@ bool flushes_before_ack(const ConfGroup& group) {
   return group.master.store.flush_disk_type == FlushDiskType::sync_flush;
 }
 
+// In Controller mode, each of the three faults ends in an election.
+std::string gap_under_election(const ConfGroup& group) {
+  const HaConfiguration& ha = group.master.ha;
+  if (ha.controlled.all_ack || ha.in_sync_replicas > group.slaves) return "";
+  return "Without allAckInSyncStateSet, the new master may lack messages that the old one has "
+         "acknowledged.";
+}
+
+// The controller's file knows best. Otherwise controllerAddr may list all of them.
+int controller_count(const ConfCluster& cluster) {
+  constexpr int kUsualCount = 3;
+  if (cluster.controller.count > 0) return cluster.controller.count;
+  const int listed = cluster.groups.front().master.ha.controlled.controller_count;
+  return listed > 0 ? listed : kUsualCount;
+}
+
 std::string gap_under_kill(const ConfGroup& group) {
+  if (group.master.ha.controller_mode) return gap_under_election(group);
   if (flushes_before_ack(group) || !group.master.store.has_transient_pool()) return "";
   return "The transient store pool acknowledges messages that are only in the broker's memory.";
 }
 
 std::string gap_under_power_loss(const ConfGroup& group) {
+  if (group.master.ha.controller_mode) return gap_under_election(group);
   if (flushes_before_ack(group)) return "";
   const std::string gap = "ASYNC_FLUSH acknowledges before the message is on disk.";
   return group.slaves == 0 ? gap : gap + " A restarted master does not fetch it from a slave.";
@@ -63,6 +81,7 @@ std::string gap_under_power_loss(const ConfGroup& group) {
 
 std::string gap_under_destruction(const ConfGroup& group) {
   const HaConfiguration& ha = group.master.ha;
+  if (ha.controller_mode) return gap_under_election(group);
   if (group.slaves == 0) return "A single broker has the only copy of its messages.";
   if (ha.copies_awaited(group.master.store.behaviour) > 1) return "";
   if (!group.master_names.empty()) {
@@ -79,6 +98,10 @@ std::string why_no_failover(const ConfGroup& group) {
   const int copies = group.master.ha.copies_awaited(group.master.store.behaviour);
   if (group.slaves == 0) return "There is no slave to promote.";
   if (group.slaves >= copies) return "";
+  if (group.master.ha.waits_for_set()) {
+    return fmt::format("Without the master, too few brokers are left for minInSyncReplicas={}.",
+                       copies);
+  }
   if (is_4_9(group.master.release()))
     return "A promoted SYNC_MASTER has no slave left, so every send gets SLAVE_NOT_AVAILABLE.";
   return fmt::format("Without the master, too few brokers are left for inSyncReplicas={}.", copies);
@@ -88,6 +111,10 @@ std::string group_in_words(const ConfGroup& group, const char* alone) {
   const char* const flush = flushes_before_ack(group) ? "SYNC_FLUSH" : "ASYNC_FLUSH";
   if (group.slaves == 0) return fmt::format("{}, {}", alone, flush);
   const HaConfiguration& ha = group.master.ha;
+  if (ha.controller_mode) {
+    return fmt::format("{} brokers, {}, allAckInSyncStateSet={}", group.slaves + 1, flush,
+                       ha.controlled.all_ack);
+  }
   std::string role = ha.role == BrokerRole::sync_master ? "SYNC_MASTER" : "ASYNC_MASTER";
   if (ha.role == BrokerRole::sync_master && !is_4_9(group.master.release()))
     role += fmt::format(", inSyncReplicas={}", ha.in_sync_replicas);
@@ -147,10 +174,11 @@ std::vector<reports::StudiedFault> faults_of_group(const ConfCluster& cluster,
 std::string fault_sets_of(const ConfCluster& cluster, const ConfGroup& group) {
   const std::string slave =
       cluster.has_several_groups() ? slave_name(cluster, group, 0) : "role:slave";
-  return fmt::format(
-      kFaults, fmt::arg("suffix", fault_suffix(cluster, group)),
-      fmt::arg("master", master_name(cluster, group)), fmt::arg("when", kWhen),
-      fmt::arg("promotion", group.slaves == 0 ? "" : fmt::format(kPromotion, slave)));
+  return fmt::format(kFaults, fmt::arg("suffix", fault_suffix(cluster, group)),
+                     fmt::arg("master", master_name(cluster, group)), fmt::arg("when", kWhen),
+                     fmt::arg("promotion", group.slaves == 0 || cluster.has_controllers()
+                                               ? ""
+                                               : fmt::format(kPromotion, slave)));
 }
 
 // A gap in the settings of the group that the fault hits excuses no loss in another group.
@@ -233,18 +261,35 @@ std::string scenario_of(const ConfCluster& cluster) {
     names.push_back(fmt::format(R"("{}")", fault.name));
     expectations.push_back(expectation_under(fault));
   }
+  std::string name_servers;
+  std::string controllers;
+  if (cluster.has_controllers()) {
+    const int count = controller_count(cluster);
+    const bool embedded = cluster.controller.in_name_servers;
+    for (int i = 2; embedded && i <= count; ++i) {
+      name_servers += fmt::format(R"(, "name-server-{}": {{}})", i);
+    }
+    controllers =
+        fmt::format(R"("controllers": {{{}, "conf": {{}}}},)",
+                    embedded ? R"("in_name_servers": true)" : fmt::format(R"("count": {})", count));
+  }
   const auto list = [](const std::vector<std::string>& items) {
     return fmt::format("{}", fmt::join(items, ", "));
   };
   return fmt::format(
-      kScenario, fmt::arg("hosts", hosts), fmt::arg("brokers", list(brokers)),
+      kScenario, fmt::arg("name_servers", name_servers), fmt::arg("controllers", controllers),
+      fmt::arg("hosts", hosts), fmt::arg("brokers", list(brokers)),
       fmt::arg("until", cluster.has_several_groups() ? "groups-resume" : "writes-resume"),
       fmt::arg("faults", list(fault_sets)), fmt::arg("fault_names", list(names)),
       fmt::arg("expectations", list(expectations)));
 }
 
 reports::ConfStudy study_of(const ConfCluster& cluster, const Drill& drill) {
-  return {.cluster = cluster_in_words(cluster),
+  std::string words = cluster_in_words(cluster);
+  if (cluster.has_controllers()) {
+    words += ", " + reports::counted(controller_count(cluster), "controller");
+  }
+  return {.cluster = words,
           .slaves = cluster.groups.front().slaves,
           .assumed = assumptions_in_words(drill),
           .faults = faults_studied(cluster)};

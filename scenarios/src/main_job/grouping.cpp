@@ -154,10 +154,44 @@ std::vector<GroupFiles> group_by_name(const UserConfigurations& masters,
   return groups;
 }
 
+// In Controller mode, brokerRole and brokerId mean nothing. The drill starts with the first file of
+// a group as its master, unless that is a learner's.
+std::vector<GroupFiles> group_controlled(UserConfigurations files, const Settings& settings) {
+  std::ranges::stable_partition(files, [&settings](const UserConfiguration& file) {
+    return !is_slave_file(file) && !parsed_with(file, settings).ha.controlled.async_learner;
+  });
+  std::ranges::stable_partition(files, [&settings](const UserConfiguration& file) {
+    return !parsed_with(file, settings).ha.controlled.async_learner;
+  });
+  std::vector<GroupFiles> groups;
+  for (const UserConfiguration& file : files) {
+    if (!parsed_with(file, settings).ha.controller_mode) {
+      throw InputError(
+          fmt::format("{}: other files have enableControllerMode=true; set it here "
+                      "too, or simulate this broker separately",
+                      file.file));
+    }
+    const auto same = std::ranges::find_if(groups, [&file](const GroupFiles& group) {
+      return broker_name_in(group.master) == broker_name_in(file);
+    });
+    if (same == groups.end()) {
+      groups.push_back({unique_group_name(file, groups), file, {}});
+    } else {
+      same->slaves.push_back(file);
+    }
+  }
+  std::ranges::sort(groups, {}, &GroupFiles::name);
+  return groups;
+}
+
 }  // namespace
 
 std::vector<GroupFiles> group_files(const UserConfigurations& files, const Settings& settings) {
   for (const UserConfiguration& file : files) refuse_missing_mode(file, settings);
+  const auto is_controlled = [&settings](const UserConfiguration& file) {
+    return parsed_with(file, settings).ha.controller_mode;
+  };
+  if (std::ranges::any_of(files, is_controlled)) return group_controlled(files, settings);
   UserConfigurations masters;
   UserConfigurations slaves;
   for (const UserConfiguration& file : files)

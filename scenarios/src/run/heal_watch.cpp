@@ -79,7 +79,7 @@ std::optional<reports::Stall> HealWatch::stall() const {
   }
   if (auto stall = healing_.stall()) return stall;
   if (!cluster_.deployment->settled()) {
-    return reports::Stall{"stuck", "master", "a takeover or a failback never completes"};
+    return reports::Stall{"stuck", "master", cluster_.deployment->why_unsettled()};
   }
   if (!cluster_.brokers_serving()) {
     return reports::Stall{"stuck", "route",

@@ -109,10 +109,13 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   const Duration commit_time =
       store.commit_commit_log_thorough_interval + store.commit_interval_commit_log * 2;
   const std::int64_t committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
-  request.dispatching = [this, broker, committed_by_ns] {
+  const Duration delay = node.is_slave() ? cluster_.deployment->dispatch_delay(node) : Duration();
+  const std::int64_t confirmed_by_ns = cluster_.world.timeline().now_ns() + delay.count_ns();
+  request.dispatching = [this, broker, committed_by_ns, confirmed_by_ns] {
     const Node& now = cluster_.nodes.broker(broker);
     if (!now.alive() || now.stats.empty()) return false;
     if (now.stats.back()->dispatching()) return true;
+    if (cluster_.world.timeline().now_ns() < confirmed_by_ns) return true;
     if (cluster_.world.timeline().now_ns() >= committed_by_ns) return false;
     const reports::StoreFacts log = cluster_.events.store_facts(broker, -1);
     return log.committed_to >= 0 && log.committed_to < log.appended_to;

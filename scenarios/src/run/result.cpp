@@ -279,7 +279,9 @@ std::optional<reports::LossWindows> loss_windows(const Cluster& cluster,
         {.sync_flush = own.flush_disk_type == FlushDiskType::sync_flush,
          .transient_pool = own.transient_store_pool_enable,
          .waits_for_every_slave = copies > 1 && copies > slaves_of(drill, broker->group),
-         .on_shared_disk = !broker->volume.empty()});
+         .on_shared_disk = !broker->volume.empty(),
+         .elected = broker->configuration->ha.controller_mode,
+         .waits_for_set = broker->configuration->ha.waits_for_set(own.behaviour)});
   }
   const reports::History& history = cluster.recorder.history();
   std::vector<bool> waiting;

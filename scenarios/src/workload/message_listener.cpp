@@ -33,7 +33,8 @@ void record_delivery(const MessageListener& listener, const ReceivedMessage& mes
                       .queue_id = queue.queue_id,
                       .queue_offset = message.queue_offset.value(),
                       .physical_offset = message.physical_offset.value(),
-                      .broker_group = queue.broker_group});
+                      .broker_group = queue.broker_group,
+                      .buffered_ns = (listener.context.clock.now() - message.pulled).count_ns()});
 }
 
 // `times` is how often the message has failed before.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "engine/config/configuration.hpp"
+#include "engine/controller/controller_configuration.hpp"
 #include "engine/nameserver/name_server.hpp"
 #include "engine/runtime/context.hpp"
 #include "engine/store/store_stats.hpp"
@@ -43,7 +44,7 @@ struct ProcessTiming {
 };
 
 struct ProgramSpec {
-  std::variant<Program, BrokerProgram, NameServerConfiguration> program;
+  std::variant<Program, BrokerProgram, NameServerConfiguration, ControllerConfiguration> program;
   std::string name = {};  // The incarnation, such as "broker-a#2".
   std::string node = {};  // The name in the topology, or empty for a tool that runs once.
   // If set, the world calls this when the process begins to run, and then sends the process's

@@ -91,6 +91,9 @@ Task<void> SimWorld::run(Spawned& spawned, Context& context) {
   if (const auto* const name_server = std::get_if<NameServerConfiguration>(&spec.program)) {
     return run_name_server(used, *name_server);
   }
+  if (const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program)) {
+    return run_controller(used, *controller);
+  }
   return std::get<Program>(spec.program)(used);
 }
 

@@ -1,0 +1,75 @@
+// The rows of the table of metrics that describe Controller mode.
+#pragma once
+
+#include "reports/expect/metrics.hpp"
+
+namespace drydock::reports {
+
+template <auto Member>
+MetricValue failover_figure(const RunResult& run, const Expectation& /*expectation*/) {
+  if (!run.failover) return std::nullopt;
+  const auto& figure = (*run.failover).*Member;
+  if constexpr (requires { figure.size(); }) {
+    return std::ssize(figure);
+  } else {
+    return figure;
+  }
+}
+
+inline MetricValue failover_time(const RunResult& run, const Expectation& /*expectation*/) {
+  if (!run.failover || !run.fault_took_effect()) return std::nullopt;
+  const Election* const election = run.failover->first_after(run.fault()->began_ns);
+  if (election == nullptr) return std::nullopt;
+  return election->serving_ns - run.fault()->began_ns;
+}
+
+inline constexpr MetricDef kFailoverMetrics[] = {
+    {.metric = Metric::elections,
+     .name = "elections",
+     .description = "Elections of a master after the load had started.",
+     .value = failover_figure<&FailoverReport::elections>,
+     .needs = MetricDef::kControllers,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+    {.metric = Metric::failover,
+     .name = "failover",
+     .description = "The time from the fault until a newly elected master takes sends. Clients "
+                    "need their next route poll in addition.",
+     .value = failover_time,
+     .unit = MetricDef::Unit::time_or_never,
+     .needs = MetricDef::kControllers | MetricDef::kOutage,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+    {.metric = Metric::set_exclusions,
+     .name = "set.exclusions",
+     .description = "Times that a replica left the SyncStateSet. An election removes every "
+                    "replica except the new master.",
+     .value = failover_figure<&FailoverReport::exclusions>,
+     .needs = MetricDef::kControllers,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+    {.metric = Metric::set_single_copy,
+     .name = "set.single_copy",
+     .description = "The time in which a master was the only member of its SyncStateSet, summed "
+                    "over the groups.",
+     .value = failover_figure<&FailoverReport::single_copy_ns>,
+     .unit = MetricDef::Unit::time,
+     .needs = MetricDef::kControllers,
+     .probe = Probe::engine_events,
+     .if_false = Verdict::slo},
+    {.metric = Metric::shared_epochs,
+     .name = "shared_epochs",
+     .description = "Epochs in which two brokers of one group were masters.",
+     .value = failover_figure<&FailoverReport::shared_epochs>,
+     .needs = MetricDef::kControllers,
+     .probe = Probe::engine_events},
+    {.metric = Metric::refused_peers,
+     .name = "refused_peers",
+     .description = "Impossible frames, offsets, terms and identities, deposed masters and damaged "
+                    "epoch files that brokers and controllers refused.",
+     .value = failover_figure<&FailoverReport::refused_peers>,
+     .needs = MetricDef::kControllers,
+     .probe = Probe::engine_events},
+};
+
+}  // namespace drydock::reports

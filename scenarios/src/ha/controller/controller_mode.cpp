@@ -1,0 +1,123 @@
+// RocketMQ's Controller mode: a quorum of controllers elects each group's master among the members
+// of its SyncStateSet. docs/controller.md describes it.
+#include <fmt/format.h>
+
+#include "reports/expect/metrics.hpp"
+#include "scenarios/src/ha/controller/controlled_deployment.hpp"
+#include "scenarios/src/ha/controller/controller_section.hpp"
+#include "scenarios/src/ha/ha_mode.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// Generated faults must be able to outlast the heartbeat time-out of 10 s.
+constexpr Duration kControlledHold = Duration::s(12);
+
+std::string guarantee_of_acks(const HaConfiguration& ha) {
+  if (!ha.controlled.all_ack) {
+    return fmt::format(
+        "Controller mode without allAckInSyncStateSet: SEND_OK means {} in any page caches, so a "
+        "failover can lose messages",
+        ha.in_sync_replicas > 1 ? fmt::format("{} copies", ha.in_sync_replicas) : "one copy");
+  }
+  return fmt::format(
+      "allAckInSyncStateSet=true: SEND_OK means that every member of the SyncStateSet, at least "
+      "{}, "
+      "has the message in its page cache, so it should survive a failover",
+      std::max(ha.controlled.members_min, 1));
+}
+
+class ControllerMode final : public HaMode {
+ public:
+  std::string_view name() const override { return "controller"; }
+  std::string_view section() const override { return ""; }
+  std::string_view topology_section() const override { return "controllers"; }
+  bool elects_masters() const override { return true; }
+  void fill_defaults(Json& topology) const override { fill_controller_defaults(topology); }
+
+  void complete(const JsonAt& topology, Drill& drill) const override {
+    topology.with("controllers", [&](const JsonAt& json) {
+      if (!drill.ha->section().empty()) {
+        json.refuse(fmt::format("a topology has one HA mode; remove either this or {}",
+                                drill.ha->section()));
+      }
+      drill.ha = this;
+      read_controllers(json, drill);
+    });
+  }
+
+  void check_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) const override {
+    const bool changes_role = fault.kind == faults::FaultKind::operator_promote ||
+                              fault.kind == faults::FaultKind::operator_demote;
+    if (drill.ha != this || !changes_role) return;
+    json.report("in Controller mode, only the controller changes roles; remove this fault");
+  }
+
+  std::string host_with_role(const Drill& drill, const std::string& role) const override {
+    if (role != "controller" || controllers_of(drill).members.empty()) return "";
+    return controllers_of(drill).members.front().host;
+  }
+
+  bool owns_bug(SeededBug bug) const override { return is_of_controller_mode(bug); }
+  bool owns_metric(reports::Metric metric) const override {
+    return reports::definition_of(metric).has(reports::MetricDef::kControllers);
+  }
+
+  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers) const override {
+    const Behaviour behaviour = behaviour_in(drill);
+    if (is_4_9(behaviour.release()) || behaviour.legacy_timing()) {
+      throw InputError(drill.source.at("/topology/controllers") +
+                       ": Controller mode needs RocketMQ 5, and timing other than legacy");
+    }
+    for (BrokerConfiguration& broker : brokers) {
+      if (broker.store.transient_store_pool_enable && !broker.ha.controller_mode) {
+        throw InputError(
+            "transientStorePoolEnable=true: Drydock has no transient pool in "
+            "Controller mode; add --set transientStorePoolEnable=false");
+      }
+      broker.store.transient_store_pool_enable = false;
+      broker.ha.controller_mode = true;
+    }
+  }
+
+  std::vector<std::string> guarantees(const Drill& drill,
+                                      const BrokerConfiguration& master) const override {
+    std::vector<std::string> all = {guarantee_of_acks(master.ha)};
+    if (controllers_of(drill).configuration.enable_elect_unclean_master) {
+      all.emplace_back(
+          "enableElectUncleanMaster=true: the controller may elect a replica that "
+          "lacks acknowledged messages");
+    }
+    return all;
+  }
+
+  std::unique_ptr<Deployment> deploy(Cluster& cluster) const override {
+    return std::make_unique<ControlledDeployment>(cluster);
+  }
+
+  std::vector<std::string> assumptions(const Drill& /*drill*/) const override {
+    return {"a controller starts as quickly as a name server, and its JVM never pauses"};
+  }
+
+  void extend(const Drill& drill, faults::Arena& arena) const override {
+    for (const FenceProgramSpec& member : controllers_of(drill).members) {
+      arena.controllers.push_back({member.name, member.host, "controller"});
+    }
+    arena.hold = kControlledHold;
+  }
+
+  std::vector<std::string> conditions(const Drill& /*drill*/,
+                                      const faults::Suspensions& suspended) const override {
+    if (suspended.contains(faults::Guarantee::replication)) return {};
+    return {"replicas.unequal = 0"};
+  }
+};
+
+}  // namespace
+
+const HaMode& controller_mode() {
+  static const ControllerMode mode;
+  return mode;
+}
+
+}  // namespace drydock::scenarios

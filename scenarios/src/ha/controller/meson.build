@@ -1,0 +1,7 @@
+ha_sources += files(
+  'controlled_deployment.cpp',
+  'controller_mode.cpp',
+  'controller_section.cpp',
+  'election_log.cpp',
+)
+scenarios_ha_deps += [controller_dep]

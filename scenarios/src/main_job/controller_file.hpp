@@ -1,0 +1,26 @@
+// What a drill takes from the user's controller.conf, or from a namesrv.conf with a controller.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "scenarios/src/drill/cells.hpp"
+
+namespace drydock::scenarios {
+
+struct ControllerFile {
+  std::string file;  // Empty if there is none.
+  int count = 0;     // 0 if the file lists no peers.
+  bool in_name_servers = false;
+  std::vector<PathSetting> settings;  // They put the file's keys into /topology/controllers/conf.
+  std::vector<std::string> warnings;
+};
+
+// Returns true for a file that is given as controller=FILE, or that lists a controller's peers.
+bool is_controller_file(const UserConfiguration& file);
+
+// Removes the controllers' files from `files`, and reads them. Throws InputError if one cannot be
+// read, or if two of them have different settings.
+ControllerFile take_controller_file(UserConfigurations& files);
+
+}  // namespace drydock::scenarios
