@@ -33,8 +33,9 @@ void add_explore(CLI::App& app, Chosen& chosen) {
   add_experiment(*command, options->experiment);
   CLI::Option* const scenario = command->get_option("scenario")->required(false);
   add_repeated(*command, "--mode", options->modes,
-               "Built-in cluster to explore instead of a scenario: single, classic, fenced or "
-               "groups. Can be repeated (default: the first three, or those that --bug applies to)")
+               "Built-in cluster to explore instead of a scenario: single, classic, fenced, "
+               "groups or controller. Can be repeated (default: the first three, or those that "
+               "--bug applies to)")
       ->type_name("MODE")
       ->excludes(scenario);
   command
