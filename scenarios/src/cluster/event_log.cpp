@@ -58,16 +58,17 @@ void EventLog::keep(Entry entry) {
   entries_.push_back(entry);
 }
 
-void EventLog::role_changed(std::size_t broker, bool master) {
-  BrokerState& it = state(broker);
+void EventLog::Tap::role_changed(bool master) {
+  BrokerState& it = log_.state(broker_);
   if (std::exchange(it.master, master) == master) return;
-  const std::int64_t now_ns = timeline_.now_ns();
+  const std::int64_t now_ns = log_.timeline_.now_ns();
+  const std::int64_t end = log_.ends_[broker_];
   if (master) {
-    it.master_begins.push_back({now_ns, ends_[broker]});
-    latest_life(broker)->master = true;
+    it.master_begins.push_back({now_ns, end});
+    log_.latest_life(broker_)->master = true;
   }
   using Role = reports::LogOrigins::Role;
-  origins_.changed_role(broker, master ? Role::master : Role::slave, ends_[broker], now_ns);
+  log_.origins_.changed_role(broker_, master ? Role::master : Role::slave, end, now_ns);
 }
 
 void EventLog::life_begins(std::size_t broker) {
@@ -175,7 +176,7 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
       log_.state(broker_).begin = std::max(log_.state(broker_).begin, b);
       break;
     case EventName::ha_log_truncated: log_.ends_.at(broker_) = a; break;
-    case EventName::broker_role_changed: log_.role_changed(broker_, b == 0); break;
+    case EventName::broker_role_changed: role_changed(b == 0); break;
     case EventName::store_recovery_started: log_.state(broker_).scan_start = a; break;
     case EventName::broker_loading:
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {

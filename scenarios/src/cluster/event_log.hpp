@@ -131,6 +131,8 @@ class EventLog {
     void log(LogLevel level, std::string line) override { behind_.log(level, std::move(line)); }
 
    private:
+    void role_changed(bool master);
+
     EventLog& log_;
     std::size_t broker_;
     std::size_t life_;
@@ -138,7 +140,6 @@ class EventLog {
   };
   void keep(Entry entry);
   void serves_slave(std::size_t master, std::int64_t address);
-  void role_changed(std::size_t broker, bool master);
   void life_begins(std::size_t broker);
   BrokerState& state(std::size_t broker);
   // Null if it has none.
