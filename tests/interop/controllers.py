@@ -97,7 +97,8 @@ class Cluster:
         while not (result := probe()):
             if time.monotonic() > end or any(one.poll() is not None for one in self.processes.values()):
                 outputs = [f"{path}: {path.read_text()[-600:]}" for path in self.folder.glob("*/output")]
-                raise driver.DriverError("\n".join([f"gave up waiting for {what}", self.last_output, *outputs]))
+                lines = [f"gave up waiting for {what}", self.last_output, *outputs]
+                raise driver.DriverError("\n".join(lines))
             time.sleep(0.5)
         return result
 

@@ -151,14 +151,20 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
   std::vector<std::string> words = {"drydock", "serve"};
   Endpoint listen{host.address(), 0};
   Duration replication_at_stop;
-  if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
-    const std::string file = fmt::format("{}/broker-{}.conf", directory_, id.value());
+  const auto add_conf = [&](const char* kind, const std::string& text) {
+    const std::string file = fmt::format("{}/{}-{}.conf", directory_, kind, id.value());
     std::ofstream out(file);
-    out << broker_conf_of(experiment_, cell_, spec.node, *broker->configuration) << std::flush;
+    out << text << std::flush;
     if (!out) throw std::runtime_error(file + ": cannot be written");
-    words.insert(words.end(), {"broker", "--conf", file});
+    words.insert(words.end(), {kind, "--conf", file});
+  };
+  if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
+    add_conf("broker", broker_conf_of(experiment_, cell_, spec.node, *broker->configuration));
     listen.port = broker->configuration->listen_port;
     replication_at_stop = std::min(broker->configuration->replication_at_stop, kStopWaitMax);
+  } else if (const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program)) {
+    add_conf("controller", controller_conf_of(*controller, ""));
+    listen.port = port_of(*controller);
   } else {
     words.emplace_back("nameserver");
     listen.port = std::get<NameServerConfiguration>(spec.program).listen_port;

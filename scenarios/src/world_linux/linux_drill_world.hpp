@@ -4,7 +4,7 @@
 //   linux_runner       one (drill, cell, seed), from its directory to its verdict
 //   linux_drill_world  the World: hosts, processes and the event loop
 //   server_processes   child processes; child_program is what differs between them
-//   serve_program      a broker or a name server as a `drydock serve` process
+//   serve_program      a broker, a name server or a controller as a `drydock serve` process
 //   server_launch      what such a process is told; drill_server is what it runs
 //   channel            how it reports its events
 //   client_process     clients and tools, which run inside the drill's process
@@ -96,7 +96,7 @@ class LinuxDrillWorld final : public World {
   on_linux::LinuxOptions options_of_clients();
   ProcessHandle& spawn_on(const LinuxHost& host, ProgramSpec spec);
   bool destroy(const std::string& name);
-  // Writes the broker.conf of a broker, and returns the command of a server.
+  // Writes the file of a broker or a controller, and returns the command of a server.
   faults::ChildSpec launch(const LinuxHost& host, const ProgramSpec& spec, ProcessId id,
                            int channel) const;
   // Runs the event loop for a moment, but not past `limit_ns`, and then reports what has happened.

@@ -14,6 +14,9 @@
 namespace drydock::scenarios {
 namespace {
 
+// Every controller of a drill listens on this port.
+constexpr std::uint16_t kPortOfControllers = 9878;
+
 using Refusals = std::set<std::string>;
 
 void refuse_simulated(const Drill& drill, const std::string& place, std::string_view what,
@@ -83,6 +86,7 @@ PortRemedies ports_of(const Drill& drill, const Cell& cell) {
     ports[static_cast<std::uint16_t>(broker.listen_port + 1)] = "use --set listenPort=PORT";
     ports[broker.listen_port] = "use --set listenPort=PORT";
     if (broker.ha.listen_port != 0) ports[broker.ha_port()] = "use --set haListenPort=PORT";
+    if (broker.ha.controller_mode) ports[kPortOfControllers] = "stop that program";
   }
   return ports;
 }

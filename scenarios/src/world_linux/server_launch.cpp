@@ -31,22 +31,31 @@ ConfValues values_from_cluster(const BrokerConfiguration& broker) {
   const HaConfiguration& ha = broker.ha;
   std::string name_servers;
   for (const Endpoint server : broker.name_servers) name_servers += to_text(server) + ";";
-  return {{"brokerClusterName", broker.broker_cluster_name},
-          {"brokerName", broker.broker_name},
-          {"brokerId", fmt::to_string(broker.broker_id)},
-          {"listenPort", fmt::to_string(broker.listen_port)},
-          {"namesrvAddr", name_servers},
-          {"storePathRootDir", broker.store.store_path_root},
-          {"storePathCommitLog", broker.store.store_path_commit_log},
-          {"brokerRole", role_in_conf(ha.role)},
-          {"haListenPort", fmt::to_string(ha.listen_port)},
-          {"haMasterAddress", ha.master_address ? to_text(*ha.master_address) : ""},
-          {"inSyncReplicas", fmt::to_string(ha.in_sync_replicas)},
-          {"totalReplicas", fmt::to_string(ha.total_replicas)},
-          {"slaveTimeout", fmt::to_string(ha.slave_timeout.count_ms())},
-          {"haSendHeartbeatInterval", fmt::to_string(ha.heartbeat_interval.count_ms())},
-          {"haHousekeepingInterval", fmt::to_string(ha.housekeeping_interval.count_ms())},
-          {"haTransferBatchSize", fmt::to_string(ha.transfer_batch_size)}};
+  ConfValues values = {
+      {"brokerClusterName", broker.broker_cluster_name},
+      {"brokerName", broker.broker_name},
+      {"brokerId", fmt::to_string(broker.broker_id)},
+      {"listenPort", fmt::to_string(broker.listen_port)},
+      {"namesrvAddr", name_servers},
+      {"storePathRootDir", broker.store.store_path_root},
+      {"storePathCommitLog", broker.store.store_path_commit_log},
+      {"brokerRole", role_in_conf(ha.role)},
+      {"haListenPort", fmt::to_string(ha.listen_port)},
+      {"haMasterAddress", ha.master_address ? to_text(*ha.master_address) : ""},
+      {"inSyncReplicas", fmt::to_string(ha.in_sync_replicas)},
+      {"totalReplicas", fmt::to_string(ha.total_replicas)},
+      {"slaveTimeout", fmt::to_string(ha.slave_timeout.count_ms())},
+      {"haSendHeartbeatInterval", fmt::to_string(ha.heartbeat_interval.count_ms())},
+      {"haHousekeepingInterval", fmt::to_string(ha.housekeeping_interval.count_ms())},
+      {"haTransferBatchSize", fmt::to_string(ha.transfer_batch_size)}};
+  if (ha.controller_mode) {
+    values["enableControllerMode"] = "true";
+    values["transientStorePoolEnable"] = fmt::to_string(broker.store.transient_store_pool_enable);
+    for (const Endpoint controller : ha.controlled.controllers) {
+      values["controllerAddr"] += to_text(controller) + ";";
+    }
+  }
+  return values;
 }
 
 // Returns the user's and the drill's settings of a broker.
@@ -184,6 +193,11 @@ BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup
     if (const auto bug = seeded_bug_named(name)) configuration.store.bugs.plant(*bug);
   }
   return configuration;
+}
+
+std::uint16_t port_of(const ControllerConfiguration& controller) {
+  return std::ranges::find(controller.peers, controller.self_id, &ControllerPeer::id)
+      ->endpoint.port;
 }
 
 std::string controller_conf_of(const ControllerConfiguration& controller, const std::string& root) {

@@ -28,6 +28,7 @@ std::string broker_conf_of(const Experiment& experiment, const Cell& cell,
 // Reads such a file. Throws InputError.
 BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup& setup);
 
+std::uint16_t port_of(const ControllerConfiguration& controller);
 // Returns the file of a controller, for Drydock and for RocketMQ. `root` is put before its paths.
 std::string controller_conf_of(const ControllerConfiguration& controller, const std::string& root);
 // Reads such a file. Throws InputError.

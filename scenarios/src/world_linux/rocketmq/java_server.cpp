@@ -3,12 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <csignal>
 #include <stdexcept>
 
 #include "engine/linux/file_system.hpp"
-#include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/world_linux/rocketmq/log_text.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
 namespace drydock::scenarios {
@@ -17,29 +16,13 @@ namespace {
 // Topics, consumer offsets, delay offsets and consumer groups.
 constexpr int kSlaveTables = 4;
 
-// Returns the rest of the line after `mark`, or nothing if the line does not contain it.
-std::optional<std::string_view> text_after(std::string_view line, std::string_view mark) {
-  const std::size_t at = line.find(mark);
-  if (at == std::string_view::npos) return std::nullopt;
-  return line.substr(at + mark.size());
-}
-
-std::int64_t leading_number(std::string_view text) {
-  std::int64_t number = -1;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
-// Java prints a socket address as "NAME/ADDRESS:PORT", where the name may be empty.
-std::int64_t leading_address(std::string_view text) {
-  text = text.substr(0, text.find(':'));
-  return parse_address(text.substr(text.find('/') + 1)).value_or(0);
-}
-
 }  // namespace
 
 JavaServer::JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec)
-    : all_(all), host_(host), spec_(std::move(spec)) {
+    : all_(all),
+      host_(host),
+      spec_(std::move(spec)),
+      controller_(std::get_if<ControllerConfiguration>(&spec_.program)) {
   if (spec_.name.ends_with("#1")) turn_ = all_.first_starts_queued++;
 }
 
@@ -71,17 +54,32 @@ std::vector<std::string> JavaServer::name_server_arguments(const std::string& fi
           "org.apache.rocketmq.namesrv.NamesrvStartup"};
 }
 
+// A controller's events are in its INFO lines, so it logs as a broker does.
+std::vector<std::string> JavaServer::controller_arguments(const std::string& file) const {
+  write_whole_file(file, controller_conf_of(*controller_, host_.root()));
+  return {"-Xmx256m", "-XX:+UseSerialGC",
+          fmt::format("-Drmq.logback.configurationFile={}/conf/logback_broker.xml",
+                      all_.environment.directory),
+          controller_->name_server ? "org.apache.rocketmq.namesrv.NamesrvStartup"
+                                   : "org.apache.rocketmq.controller.ControllerStartup"};
+}
+
 pid_t JavaServer::start() {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
     awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave &&
-                     !is_4_9(broker_->store.behaviour.release());
+                     !broker_->ha.controller_mode && !is_4_9(broker_->store.behaviour.release());
+    port_ = broker_->listen_port;
+  } else if (controller_ != nullptr) {
+    port_ = port_of(*controller_);  // An embedded name server listens before this port opens.
+  } else {
+    port_ = std::get<NameServerConfiguration>(spec_.program).listen_port;
   }
-  port_ =
-      broker_ ? broker_->listen_port : std::get<NameServerConfiguration>(spec_.program).listen_port;
   const std::string file =
       fmt::format("{}/server-{}-{}.conf", all_.environment.directory, host_.number(), port_);
-  std::vector<std::string> words = broker_ ? broker_arguments(file) : name_server_arguments(file);
+  std::vector<std::string> words = broker_       ? broker_arguments(file)
+                                   : controller_ ? controller_arguments(file)
+                                                 : name_server_arguments(file);
   words.insert(words.begin(), {"-cp", all_.environment.install.class_path});
   words.insert(words.end(), {"-c", file});
   starting_since_ = all_.clock.now();
@@ -125,10 +123,17 @@ void JavaServer::take_line(std::string_view line) {
   if (port && leading_number(*port) == port_) {
     serving_ = true;
     using Step = ProcessTime::Step;
-    note_time(broker_ ? Step::broker_start : Step::name_server_start, starting_since_);
+    if (controller_ == nullptr)
+      note_time(broker_ ? Step::broker_start : Step::name_server_start, starting_since_);
     if (!awaits_master_) report_serving();
   }
+  if (controller_ != nullptr) {
+    if (const auto event = all_.controller_lines.of_controller(line)) {
+      add(event->name, event->a, event->b);
+    }
+  }
   if (!broker_) return;
+  if (broker_->ha.controller_mode && follower_) take_role_line(line);
   // BrokerOuterAPI logs the first text in release 5, and the second in 4.9.
   for (const std::string_view mark : {"name server completed. TargetHost=", "]to name server "}) {
     if (const auto rest = text_after(line, mark)) {
@@ -177,6 +182,26 @@ void JavaServer::take_replication_line(std::string_view line) {
   if (line.starts_with("INFO Update slave delay offset from master")) {
     add(EventName::slave_metadata_pulled, kSlaveTables - std::exchange(failed_tables_, 0));
   }
+}
+
+// The records so far are reported first, because they were written in the old role.
+void JavaServer::take_role_line(std::string_view line) {
+  if (const auto rest = text_after(line, "INFO truncate dirty files to ")) {
+    follow_log();
+    const std::int64_t end = leading_number(*rest);
+    if (end >= follower_->end()) return;
+    add(EventName::ha_log_truncated, end, follower_->end());
+    follower_->truncate(end, host_.address());
+  }
+  const std::optional<LoggedEvent> event = all_.controller_lines.of_broker(line);
+  if (!event) return;
+  if (event->name == EventName::broker_role_changed) {
+    follow_log();
+    broker_->ha.role = event->b == 0 ? BrokerRole::sync_master : BrokerRole::slave;
+    if (event->b == 0) follower_->accept_every_writer();
+    last_append_at_ = all_.clock.now();
+  }
+  add(event->name, event->a, event->b);
 }
 
 // A master's append gets the time in its record, so it is always before the slave's copy of it.

@@ -1,11 +1,13 @@
-// RocketMQ's name server and broker as programs of a drill. Their events are derived from the lines
-// that they log and from the broker's CommitLog, so the drill sends them no requests of its own.
+// RocketMQ's name server, controller and broker as programs of a drill. Their events are derived
+// from the lines that they log and from the broker's CommitLog, so the drill sends them no requests
+// of its own.
 #pragma once
 
 #include <memory>
 #include <optional>
 
 #include "scenarios/src/world_linux/child_program.hpp"
+#include "scenarios/src/world_linux/rocketmq/controller_lines.hpp"
 #include "scenarios/src/world_linux/rocketmq/jvm.hpp"
 #include "scenarios/src/world_linux/rocketmq/log_follower.hpp"
 
@@ -22,11 +24,12 @@ struct JavaServers {
   // finds its master, and their start times are not distorted.
   int first_starts_queued = 0;
   int first_starts_done = 0;
+  ControllerLines controller_lines = {};
 };
 
 class JavaServer final : public ChildProgram {
  public:
-  // `spec` is a broker or a name server.
+  // `spec` is a broker, a name server or a controller.
   JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec);
 
   bool may_start() const override { return !turn_ || *turn_ == all_.first_starts_done; }
@@ -40,11 +43,13 @@ class JavaServer final : public ChildProgram {
  private:
   std::vector<std::string> broker_arguments(const std::string& file) const;
   std::vector<std::string> name_server_arguments(const std::string& file) const;
+  std::vector<std::string> controller_arguments(const std::string& file) const;
   void report_serving();
   void await_master(std::string_view line);
   void take_line(std::string_view line);
   void take_store_line(std::string_view line);
   void take_replication_line(std::string_view line);
+  void take_role_line(std::string_view line);
   void follow_log();
   void add(EventName name, std::int64_t a = 0, std::int64_t b = 0);
   void note_time(ProcessTime::Step step, std::optional<MonotonicTime> since);
@@ -52,8 +57,10 @@ class JavaServer final : public ChildProgram {
   JavaServers& all_;
   const LinuxHost& host_;
   ProgramSpec spec_;
-  std::optional<int> turn_;                    // Set for a first incarnation.
-  std::optional<BrokerConfiguration> broker_;  // As it was at the start. Not set for a name server.
+  std::optional<int> turn_;  // Set for a first incarnation.
+  // A broker's configuration at its start, with its current role.
+  std::optional<BrokerConfiguration> broker_;
+  const ControllerConfiguration* controller_;  // Null unless the server is a controller.
   std::uint16_t port_ = 0;
   std::unique_ptr<Jvm> jvm_;
   std::optional<LogFollower> follower_;  // Set when the recovery has ended.

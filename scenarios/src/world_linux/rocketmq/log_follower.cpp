@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <vector>
 
+#include "engine/wire/big_endian.hpp"
 #include "scenarios/src/audit/queue_files.hpp"
 #include "scenarios/src/audit/record_decoder.hpp"
 
@@ -36,6 +37,13 @@ bool LogFollower::open_file() {
   return static_cast<bool>(file_);
 }
 
+void LogFollower::truncate(std::int64_t end, std::uint32_t writer) {
+  end_ = end;
+  last_store_ms_ = 0;
+  ignored_writer_ = writer;
+  file_.close();
+}
+
 std::optional<LogFollower::Record> LogFollower::next() {
   for (;;) {
     if (!file_ && !open_file()) return std::nullopt;
@@ -59,6 +67,10 @@ std::optional<LogFollower::Record> LogFollower::next() {
         record.physical_offset != end_ || record.store_ms < last_store_ms_) {
       return std::nullopt;
     }
+    // The store host is at this offset if the producer has an IPv4 address, as in every drill.
+    constexpr std::size_t kStoreHostAt = 64;
+    BigEndianReader store_host{std::span(bytes).subspan(kStoreHostAt)};
+    if (ignored_writer_ == store_host.integer<std::uint32_t>()) return std::nullopt;
     last_store_ms_ = record.store_ms;
     end_ += size;
     return Record{record.physical_offset, size, record.store_ms};

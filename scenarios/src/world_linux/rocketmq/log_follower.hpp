@@ -23,6 +23,12 @@ class LogFollower {
 
   // Returns the next record, or nothing if it is not complete yet.
   std::optional<Record> next();
+  std::int64_t end() const { return end_; }
+
+  // Continues at `end`, where a deposed master has truncated its log. Its own records stay in the
+  // file until copies overwrite them, so records that the host `writer` has stored are ignored.
+  void truncate(std::int64_t end, std::uint32_t writer);
+  void accept_every_writer() { ignored_writer_.reset(); }
 
  private:
   bool open_file();
@@ -31,6 +37,7 @@ class LogFollower {
   std::int64_t file_bytes_;
   std::int64_t end_;
   std::int64_t last_store_ms_ = 0;
+  std::optional<std::uint32_t> ignored_writer_;
   on_linux::OwnedDescriptor file_;  // The file that contains `end_`, once it exists.
 };
 

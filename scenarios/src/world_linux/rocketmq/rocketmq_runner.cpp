@@ -3,7 +3,8 @@
 //   rocketmq_runner   one run: which programs are replaced, and what is not observed
 //   rocketmq_support  what RocketMQ or this machine cannot reproduce
 //   jvm               a Java process; host_sockets confines it to its host's address
-//   java_server       the name server and the broker; log_follower finds the broker's appends
+//   java_server       the name server, the controller and the broker; log_follower finds the
+//                     broker's appends; controller_lines and log_text read what they log
 //   java_client       producers and consumers; client_classes compiles the folder `java`
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
@@ -64,6 +65,8 @@ class RocketMqPrograms {
   void remove_unobserved(reports::RunResult& run) const {
     run.missing_probes.insert(reports::Probe::engine_events);
     run.loss.at_risk = 0;
+    // The logs do not say why a master has removed a replica from the SyncStateSet.
+    if (run.failover) run.failover->exclusions.clear();
     for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
     const bool pool = std::ranges::any_of(servers_.cell.brokers, [](const auto& broker) {
       return broker.store.transient_store_pool_enable;

@@ -23,7 +23,8 @@ constexpr std::array kObservedEvents = {
     EventName::store_appended,       EventName::store_file_deleted,
     EventName::ha_slave_connected,   EventName::send_acknowledged,
     EventName::serving_started,      EventName::broker_registered,
-    EventName::client_route_changed, EventName::slave_metadata_pulled};
+    EventName::client_route_changed, EventName::slave_metadata_pulled,
+    EventName::broker_role_changed,  EventName::controller_broker_inactive};
 
 Reason why_not_observed(EventName name) {
   if (std::ranges::count(kObservedEvents, name) > 0) return std::nullopt;
