@@ -56,6 +56,15 @@ constexpr auto kEventFields = std::to_array<EventFields>({
     {EventName::fence_master, "finding"},
     {EventName::fence_demoting, "finding"},
     {EventName::broker_loading, ""},
+    {EventName::raft_role_changed, "role", "term"},
+    {EventName::controller_broker_inactive, "address", "connection_closed"},
+    {EventName::controller_master_elected, "epoch", "address"},
+    {EventName::peer_refused, "address"},
+    {EventName::broker_identified, "id"},
+    {EventName::broker_role_changed, "epoch", "broker_id"},
+    {EventName::ha_sync_state_set_changed, "set_epoch", "member_bits"},
+    {EventName::ha_exclusion_proposed, "id", "reason"},
+    {EventName::ha_log_truncated, "end", "old_end"},
 });
 static_assert(kEventFields.size() == static_cast<std::size_t>(EventName::count_));
 

@@ -112,7 +112,7 @@ def real_commands(report, folder):
         ("multi-path", "one absolute path"),
         ("acl", "no access control"),
         ("lowercase", "uses ASYNC_FLUSH"),
-        ("controller", "Controller mode"),
+        ("controller", "set controllerAddr"),
     ):
         done = drydock("serve", "broker", "--listen", "127.0.0.1", "--conf", CONFS / f"{name}.conf")
         report.check(
@@ -174,7 +174,6 @@ def ignored_values(report, folder):
 
 def unsupported(report, folder):
     for line, mode in (
-        ("enableControllerMode=true", "Controller mode"),
         ("enableDLegerCommitLog=true", "DLedger mode"),
         ("enableSlaveActingMaster=true", "Slave-acting-master mode"),
         ("storeType=defaultRocksDB", "The RocksDB store"),

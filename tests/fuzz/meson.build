@@ -10,6 +10,7 @@ fuzzers = {
   'broker': [[broker_dep, client_dep, sim_net_dep], '500', '5000'],
   'clients': [[broker_dep, json_dep], '4000', '20000'],
   'conf': [[broker_dep], '300', '5000'],
+  'controller': [[controller_dep, config_dep], '4000', '20000'],
   'files': [[broker_dep, json_dep], '4000', '20000'],
   'frame': [[wire_dep], '4000', '20000'],
   'headers': [[wire_dep, json_dep], '4000', '20000'],
@@ -23,6 +24,7 @@ fuzzers = {
   'routes': [[wire_dep, json_dep], '4000', '20000'],
   'scenario': [[scenarios_loader_dep, json_dep], '4000', '5000'],
   'store': [[store_commands_dep, sim_fs_dep], '150', '300'],
+  'switching': [[replication_dep], '4000', '20000'],
   'texts': [[broker_dep], '4000', '20000'],
 }
 

@@ -6,6 +6,7 @@ property_lib = static_library('property',
   'block_laws.cpp',
   'broker_laws.cpp',
   'codec_laws.cpp',
+  'controller_laws.cpp',
   'fence_laws.cpp',
   'file_laws.cpp',
   'page_laws.cpp',
@@ -35,6 +36,7 @@ property_groups = {
   'streams': ['StreamLaw.*', 'seed=7 max_size=200', 5000],
   'store': ['StoreLaws.*:RecoveryLaws.*', 'seed=20261130', 500],
   'plans': ['PlanLaws*', 'seed=20261130', 50],
+  'controller': ['ControllerLaws.*', 'seed=20261226', 400],
   'broker': ['BrokerLaws.*', 'seed=20261130 max_size=60', 60],
 }
 # The last group takes every property that no other group names, so that none is left out.

@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 import compare
+import cluster
 import exploration
 import main_job
 import measure
@@ -52,6 +53,7 @@ def list_benchmarks():
         print(f"{name:12} {what}")
     print(f"{'all':12} all of these")
     print(f"{'main-job':12} CPU time of drydock run --conf docs/examples/broker.conf")
+    print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
     print(f"{'rocketmq':12} drydock serve broker against RocketMQ's own broker; has options of its own")
 
@@ -76,20 +78,22 @@ def main(arguments):
     if options.name is None:
         list_benchmarks()
         return 0
-    if options.name not in ("all", "main-job", "explore", *BENCHMARKS):
+    if options.name not in ("all", "main-job", "cluster", "explore", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all, main-job,"
-                    " explore")
+                    " cluster, explore")
     if options.name == "explore" and not (options.against and options.against.is_file()):
         return fail("explore needs --against PROGRAM, the path of another build of drydock")
     if options.repeats < 1:
         return fail("--repeats must be at least 1")
-    if options.name in ("main-job", "explore"):
+    if options.name in ("main-job", "cluster", "explore"):
         try:
             drydock = programs.build(ROOT, options.build.resolve(), ["drydock"])["drydock"][0]
         except programs.BuildFailed as failure:
             return fail(failure)
         if options.name == "explore":
             return exploration.measure(drydock, options.against.resolve(), options.repeats)
+        if options.name == "cluster":
+            return cluster.measure(drydock, ROOT, options.repeats)
         return main_job.measure(drydock, ROOT, options.repeats)
     names = list(BENCHMARKS) if options.name == "all" else [options.name]
     series_list = [series for name in names for series in BENCHMARKS[name][0](options.peers)]
