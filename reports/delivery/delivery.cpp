@@ -194,6 +194,9 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy, const History& h
       continue;
     ++report.undelivered;
     if (excuses.cover({consumer, queue}, copy.queue_offset)) continue;
+    // A promoted slave may still have a message that its master deleted. It is in `expired_unread`.
+    const SendRecord* const send = history.find(copy.key);
+    if (send != nullptr && has_expired(*send, store)) continue;
     const auto furthest = furthest_.find({consumer, queue});
     if (furthest != furthest_.end() && copy.queue_offset <= furthest->second) ++report.skipped;
   }

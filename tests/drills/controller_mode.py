@@ -1,0 +1,107 @@
+"""Controller mode from the command line: its drills, the main job, exploration and bad input."""
+
+import json
+import os
+import re
+import sys
+
+from command_test import ROOT, main
+
+DRILLS = ROOT / "scenarios" / "controller"
+EXAMPLE = ROOT / "docs" / "examples" / "controller"
+LONG = "DRYDOCK_LONG" in os.environ
+
+
+def cells_of(session):
+    result = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))
+    return {cell["id"]: cell for cell in result["cells"]}
+
+
+def failover(session):
+    done = session.expect("each failover time lies in the range that RocketMQ's timers give",
+                          ["run", DRILLS / "failover.json", "--seed", "1..200" if LONG else "1..3",
+                           "--out", "out"], 0, "New master")
+    text = " ".join(done.stdout.split())
+    session.check("the summary names a replica that left the SyncStateSet, with time and reason",
+                  bool(re.search(r"broker-\w left the SyncStateSet [\d.]+ s after the fault.* because", text)),
+                  text)
+    cells = cells_of(session)
+    for run in cells["fault=cut-from-slaves"]["runs"]:
+        # The master closes a silent connection after haHousekeepingInterval, 20 s, and a select of 1 s.
+        delays = [each["began_ns"] - run["faults"][0]["began_ns"] for each in run["failover"]["exclusions"]]
+        session.check("silent slaves leave the set after 15 to 21 s",
+                      len(delays) == 2 and all(15e9 <= delay <= 21.1e9 for delay in delays), str(delays))
+    for run in cells["fault=power-loss"]["runs"]:
+        stages = run["rto"]["detailed_stages_ns"]
+        session.check("the stages of an outage name detection and election, and add up",
+                      stages["failure_detection"] + stages["election"] == run["metrics"]["failover"]
+                      and sum(stages.values()) == run["rto"]["fault_ns"], str(stages))
+
+
+def drills(session):
+    page = (ROOT / "docs/controller.md").read_text(encoding="utf-8")
+    for path in sorted(DRILLS.rglob("*.json")):
+        session.check(f"docs/controller.md names {path.stem}", f"{path.stem}`" in page)
+        if path.stem != "failover":
+            session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..2"])], 0)
+
+
+def quorums(session):
+    drill = DRILLS / "windows/no-all-ack.json"
+    for quorum in ({"count": 1}, {"count": 5}, {"in_name_servers": True}):
+        session.expect(f"the controllers {quorum} elect a new master",
+                       ["run", drill, "--seed", "1", "--set", f"topology/controllers={json.dumps(quorum)}",
+                        "--expect", "elections = 1"], 0)
+    session.expect("a seed repeats bit for bit", ["run", drill, "--seed", "1", "--verify"], 0)
+
+
+def main_job(session):
+    session.expect("a directory gives the brokers and the controllers",
+                   ["run", "--conf", EXAMPLE, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
+                   "2 brokers, ASYNC_FLUSH, allAckInSyncStateSet=true, 3 controllers")
+    broker = session.folder / "broker.conf"
+    broker.write_text("enableControllerMode=true\ncontrollerAddr=ctl.example:9878\nbrokerRole=SLAVE\n")
+    session.expect("without allAckInSyncStateSet, the advice is to set it",
+                   ["run", "--conf", broker, "--seed", "1..2"], 0, "allAckInSyncStateSet=true: no loss")
+    slow = session.folder / "controller.conf"
+    slow.write_text("controllerDLegerGroup=g\ncontrollerDLegerSelfId=n0\n"
+                    "controllerDLegerPeers=n0-127.0.0.1:9878\nnotifyBrokerRoleChanged=false\n")
+    session.expect("without notifications, a new master waits for its next poll",
+                   ["run", "--conf", broker, "--conf", f"controller={slow}", "--seed", "1..2",
+                    "--expect", "failover > 20 ms"], 0, "1 controller")
+    session.expect("a classic cluster is told what Controller mode would gain",
+                   ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", "1..2"], 0,
+                   "use Controller mode")
+
+
+def exploration(session):
+    runs = 5000 if LONG else 500
+    session.expect(f"{runs} hardened runs are clean",
+                   ["explore", "--mode", "controller", "--runs", runs, "--shrink-for", "0s"], 0)
+
+
+def bad_input(session):
+    drill = DRILLS / "windows/no-all-ack.json"
+    broker = session.folder / "broker.conf"
+    broker.write_text("enableControllerMode=true\ncontrollerAddr=127.0.0.1:9878\n")
+    for change, text in (
+        ('topology/controllers={"count": 0}', "/topology/controllers/count"),
+        ('topology/controllers={"hosts": ["nowhere"]}', "there is no such host"),
+        ('topology/controllers={"count": 1, "in_name_servers": true}', "remove this key"),
+        ('topology/controllers={"conf": {"enableElectUncleanMaster": "maybe"}}', "true or false"),
+        ('faults/plan=[{"do": "operator.promote", "on": "broker-b"}]', "only the controller changes roles"),
+        ("transientStorePoolEnable=true", "no transient pool"),
+        ("/rocketmq=4.9.4", "needs RocketMQ 5"),
+    ):
+        session.expect(f"{change} is refused", ["run", drill, "--set", change], 2, text)
+    classic = ROOT / "scenarios/power-loss.json"
+    session.expect("a broker in Controller mode needs a drill with controllers",
+                   ["run", classic, "--conf", broker], 2, "has no controllers")
+    session.expect("and so do the mode's metrics", ["run", classic, "--expect", "elections = 0"], 2,
+                   "/topology/controllers")
+    session.expect("a controller's file alone is not a cluster",
+                   ["run", "--conf", EXAMPLE / "controller.conf"], 2, "add a broker's file")
+
+
+if __name__ == "__main__":
+    sys.exit(main(failover, drills, quorums, main_job, exploration, bad_input))
