@@ -167,7 +167,8 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "DefaultMessageStore, ConsumeQueue"},
     {"ha.sync-waits-for-nobody",
      "a SYNC_MASTER with the default inSyncReplicas=1 waits for no slave",
-     "it waits for at least one slave",
+     "it waits for at least one slave; in Controller mode, for the SyncStateSet and for "
+     "minInSyncReplicas copies",
      "HaBehaviour.ASyncMasterWaitsForNobodyByDefaultOrForOneSlave", "CommitLog"},
     {"ha.slave-acks-before-flush", "a slave acknowledges data that is only in its page cache",
      "a slave acknowledges only flushed data; with ASYNC_FLUSH it flushes before each report",

@@ -16,13 +16,23 @@ std::string path_or(const std::string& path, const StoreConfiguration& store, co
 
 }  // namespace
 
+std::string epoch_file_of(const ControlledConfiguration& configuration,
+                          const StoreConfiguration& store) {
+  return path_or(configuration.epoch_file, store, "/epochFileCheckpoint");
+}
+
+std::string identity_file_of(const ControlledConfiguration& configuration,
+                             const StoreConfiguration& store) {
+  return path_or(configuration.identity_file, store, "/brokerIdentity");
+}
+
 ReplicaFiles::ReplicaFiles(Context& context, const ControlledConfiguration& configuration,
                            const StoreConfiguration& store)
     : context_(context),
       worker_(context.workers.add("ReplicasManager_ScheduledService_1")),
       durable_(store.behaviour.hardened(BehaviourSwitch::epoch_file_not_synced)),
-      epoch_path_(path_or(configuration.epoch_file, store, "/epochFileCheckpoint")),
-      identity_path_(path_or(configuration.identity_file, store, "/brokerIdentity")) {}
+      epoch_path_(epoch_file_of(configuration, store)),
+      identity_path_(identity_file_of(configuration, store)) {}
 
 Task<Result<void>> ReplicaFiles::load_epochs() {
   const std::array paths = {epoch_path_, epoch_path_ + ".bak"};

@@ -7,6 +7,11 @@
 
 namespace drydock {
 
+std::string epoch_file_of(const ControlledConfiguration& configuration,
+                          const StoreConfiguration& store);
+std::string identity_file_of(const ControlledConfiguration& configuration,
+                             const StoreConfiguration& store);
+
 class ReplicaFiles {
  public:
   ReplicaFiles(Context& context, const ControlledConfiguration& configuration,

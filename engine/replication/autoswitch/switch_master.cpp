@@ -161,6 +161,9 @@ bool SwitchMaster::has_copies(const ReplicaRequest& request) const {
   };
   if (!waits_for_set_) return 1 + std::ranges::count_if(links_, has_copy) >= request.copies();
   if (has(SeededBug::all_ack_needs_one_slave) && std::ranges::any_of(links_, has_copy)) return true;
+  // RocketMQ checks minInSyncReplicas only when a put begins.
+  const bool too_few = std::ssize(set_.awaited()) < configuration_.controlled.members_min;
+  if (too_few && hardened(BehaviourSwitch::ha_sync_waits_for_nobody)) return false;
   return std::ranges::all_of(set_.awaited(), [&](std::int64_t id) {
     return id == id_ || ignored_.contains(id) || std::ranges::any_of(links_, [&](const Link* link) {
              return link->slave().id == id && has_copy(link);

@@ -127,7 +127,9 @@ Task<void> set_up_broker(Context& context, ClusterSetup setup, std::function<voi
   }
 }
 
-Task<void> sync_configuration(Context& context, std::string directory) {
+Task<void> sync_configuration(Context& context, std::string directory,
+                              std::vector<std::string> more_files) {
+  for (const std::string& file : more_files) co_await run_sync(context, file);
   co_await run_sync(context, directory + "/topics.json");
   co_await run_sync(context, directory + "/subscriptionGroup.json");
   Worker& worker = context.workers.add("sync");

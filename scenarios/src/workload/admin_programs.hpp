@@ -30,8 +30,10 @@ struct ClusterSetup {
 // Runs updateSubGroup and updateTopic, calls `created`, and repeats topicRoute until every name
 // server lists the broker for every topic.
 Task<void> set_up_broker(Context& context, ClusterSetup setup, std::function<void()> created);
-// Makes the files with topics and consumer groups in a broker's config directory durable.
-Task<void> sync_configuration(Context& context, std::string directory);
+// Makes the files with topics and consumer groups in a broker's config directory durable, and
+// `more_files` too.
+Task<void> sync_configuration(Context& context, std::string directory,
+                              std::vector<std::string> more_files);
 
 struct TopicRemoval {
   std::string topic;

@@ -21,10 +21,9 @@ std::string guarantee_of_acks(const HaConfiguration& ha) {
         ha.in_sync_replicas > 1 ? fmt::format("{} copies", ha.in_sync_replicas) : "one copy");
   }
   return fmt::format(
-      "allAckInSyncStateSet=true: SEND_OK means that every member of the SyncStateSet, at least "
-      "{}, "
-      "has the message in its page cache, so it should survive a failover",
-      std::max(ha.controlled.members_min, 1));
+      "allAckInSyncStateSet=true: SEND_OK means that every member of the SyncStateSet has the "
+      "message in its page cache, so it should survive a failover{}",
+      ha.controlled.members_min > 1 ? "" : "; the set can shrink to the master alone");
 }
 
 class ControllerMode final : public HaMode {
