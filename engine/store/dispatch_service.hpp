@@ -58,6 +58,7 @@ class DispatchService {
   // Keeps the limit at or before `end`. Without a value, only the log limits dispatch.
   void confirm(std::optional<PhysicalOffset> end) {
     if (std::exchange(confirmed_, end) != end) log_.advanced().set();
+    stats_.dispatch_confirmed(end ? std::optional(end->value()) : std::nullopt);
   }
   std::int64_t behind() const { return limit() - position_; }
   // Returns true if every complete record of the log is dispatched.

@@ -8,6 +8,9 @@ namespace {
 
 using enum Guarantee;
 
+// The controller's default heartbeat time-out.
+constexpr Duration kLostBrokerNoticed = Duration::s(10);
+
 std::optional<Duration> begin_of(const Fault& fault) {
   const auto* const at = std::get_if<AtTime>(&fault.when);
   return at == nullptr ? std::nullopt : std::optional(at->since_armed);
@@ -153,6 +156,13 @@ class Survey {
       return suspend_all("the only member of the SyncStateSet may lose its disk");
     }
     if (!destroys(erasure)) suspend({resumption}, "a wiped slave has no consumer offsets");
+    // scenarios/controller/windows/dead-candidate.json
+    const auto may_elect = [&erasure](const Fault& fault) {
+      return &fault != &erasure && begin_of(fault).value_or(Duration()) < kLostBrokerNoticed;
+    };
+    if (destroys(erasure) && std::ranges::any_of(plan_.faults, may_elect)) {
+      suspend({progress}, "a destroyed broker may be elected before the controller misses it");
+    }
   }
 
   void weigh_loss_of(const Member& member) {

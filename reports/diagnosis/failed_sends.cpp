@@ -127,6 +127,11 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
     return cause_of_missing_copy(sends, run);
   }
   if (status == "flush-disk-timeout") return cause_of_waiting(Cause::slow_disk, sends, run);
+  // A slave rejects a send with the same code as a busy master.
+  if (status == "system-busy" && run.failover && !run.failover->elections.empty() &&
+      longest_broker_wait(run, kFailingWaitNs).empty()) {
+    return with_fault(Cause::fault, "the client's route still named a former master", sends, run);
+  }
   if (status == "system-busy" || sends.remark.contains("BUSY")) {
     return cause_of_waiting(Cause::broker_busy, sends, run);
   }

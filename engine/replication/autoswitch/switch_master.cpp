@@ -179,6 +179,7 @@ void SwitchMaster::update() {
     auto& request = static_cast<ReplicaRequest&>(*requests_.front());
     const bool copied = has_copies(request);
     if (!copied && context_.clock.now() < request.deadline()) return;
+    if (!copied) context_.observer.check(RunProperty::copy_wait_lasts_to_deadline, true);
     request.answer_with(copied ? ReplicaAnswer::replicated : ReplicaAnswer::timed_out);
   }
 }

@@ -9,6 +9,8 @@
 namespace drydock::scenarios {
 namespace {
 
+constexpr Duration kRejoinTime = Duration::s(15);
+
 // One store of several joins what was read of the others.
 void add(reports::FinalStore store, reports::FinalStore& all) {
   const auto queues = static_cast<std::int32_t>(all.queues.size());
@@ -109,13 +111,18 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   const Duration commit_time =
       store.commit_commit_log_thorough_interval + store.commit_interval_commit_log * 2;
   const std::int64_t committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
-  const Duration delay = node.is_slave() ? cluster_.deployment->dispatch_delay(node) : Duration();
+  // The connection of a rebooted slave holds the confirm offset back until the master closes it.
+  // The slave then joins again, and learns the offset from a heartbeat.
+  const HaConfiguration& ha = node.configuration->ha;
+  const Duration delay = ha.housekeeping_interval + ha.heartbeat_interval * 2 + kRejoinTime;
   const std::int64_t confirmed_by_ns = cluster_.world.timeline().now_ns() + delay.count_ns();
   request.dispatching = [this, broker, committed_by_ns, confirmed_by_ns] {
     const Node& now = cluster_.nodes.broker(broker);
     if (!now.alive() || now.stats.empty()) return false;
     if (now.stats.back()->dispatching()) return true;
-    if (cluster_.world.timeline().now_ns() < confirmed_by_ns) return true;
+    const bool unconfirmed =
+        now.stats.back()->awaits_confirmation(cluster_.events.end_of_log(broker));
+    if (unconfirmed && cluster_.world.timeline().now_ns() < confirmed_by_ns) return true;
     if (cluster_.world.timeline().now_ns() >= committed_by_ns) return false;
     const reports::StoreFacts log = cluster_.events.store_facts(broker, -1);
     return log.committed_to >= 0 && log.committed_to < log.appended_to;

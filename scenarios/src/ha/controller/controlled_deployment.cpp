@@ -152,15 +152,6 @@ std::string ControlledDeployment::why_not_in_sync(const Node& broker,
   return why_unsettled();
 }
 
-// The confirm offset for the last record arrives with the master's next heartbeat.
-Duration ControlledDeployment::dispatch_delay(const Node& slave) const {
-  Duration longest;
-  for (const Node* const master : cluster_.writable(slave.group)) {
-    longest = std::max(longest, master->configuration->ha.heartbeat_interval + Duration::s(1));
-  }
-  return longest;
-}
-
 const Node* ControlledDeployment::selected(const faults::Selector& selector) const {
   if (selector.by != faults::Selector::By::role) return nullptr;
   if (selector.value == "controller") return leader_ != nullptr ? leader_ : controllers_.front();

@@ -22,7 +22,6 @@ class ControlledDeployment final : public Deployment {
   bool settled() const override { return first_unsettled() == nullptr; }
   std::string why_unsettled() const override;
   std::string why_not_in_sync(const Node& broker, std::int64_t topics_created_ns) const override;
-  Duration dispatch_delay(const Node& slave) const override;
   const Node* selected(const faults::Selector& selector) const override;
 
   void record(const PhaseTimes& times, reports::RunResult& run) const override;
