@@ -109,6 +109,9 @@ class Survey {
       case FaultKind::disk_wipe: return weigh_wipe(member);
       case FaultKind::clock_step:
         return suspend({resumption}, "a checkpoint holds timestamps from a clock that jumps");
+      case FaultKind::operator_wipe_write_permission:
+        if (arena_.controllers.empty()) return;
+        return suspend({progress}, "an elected slave may still have a read-only copy of the topic");
       case FaultKind::disk_flush_lie:
       case FaultKind::fs_corrupt:
       case FaultKind::fs_remove:

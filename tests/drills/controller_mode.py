@@ -80,6 +80,23 @@ def exploration(session):
                    ["explore", "--mode", "controller", "--runs", runs, "--shrink-for", "0s"], 0)
 
 
+def damaged_epoch_file(session):
+    plan = [{"do": "fs.corrupt", "on": "broker-b", "when": "0 s", "file": "/store/epochFileCheckpoint",
+             "damage": "flip", "offset": "3 B"},
+            {"do": "process.kill", "on": "broker-b", "when": "1 s", "for": "1 s"}]
+    scenario = session.folder / "damaged.json"
+    scenario.write_text(json.dumps({
+        "topology": {"name_servers": {"name-server": {}}, "controllers": {"count": 1},
+                     "brokers": {"broker-a": {}, "broker-b": {"role": "slave"}}},
+        "load": {"producers": {"producer": {"rate": "20/s"}}},
+        "phases": {"prepare": "60 s", "hold": "40 s"},
+        "faults": {"plan": plan},
+    }))
+    session.expect("a damaged epoch file is counted, and the slave follows its master again",
+                   ["run", scenario, "--seed", "1", "--expect", "refused_peers = 1",
+                    "--expect", "replicas.unequal = 0", "--expect", "acked_loss = 0"], 0)
+
+
 def bad_input(session):
     drill = DRILLS / "windows/no-all-ack.json"
     broker = session.folder / "broker.conf"
@@ -104,4 +121,4 @@ def bad_input(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(failover, drills, quorums, main_job, exploration, bad_input))
+    sys.exit(main(failover, drills, quorums, main_job, exploration, damaged_epoch_file, bad_input))
