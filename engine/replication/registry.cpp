@@ -13,4 +13,11 @@ std::unique_ptr<Replication> make_replication(Context& context, HaConfiguration 
   return std::make_unique<ClassicReplication>(context, configuration, store);
 }
 
+std::vector<std::string> replication_files(const HaConfiguration& configuration,
+                                           const StoreConfiguration& store) {
+  if (!configuration.controller_mode) return {};
+  return {epoch_file_of(configuration.controlled, store),
+          identity_file_of(configuration.controlled, store)};
+}
+
 }  // namespace drydock

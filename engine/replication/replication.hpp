@@ -67,5 +67,8 @@ class Replication {
 // Returns the implementation for a configuration, whose listen_port must be above 0.
 std::unique_ptr<Replication> make_replication(Context& context, HaConfiguration configuration,
                                               MessageStore& store);
+// Returns the paths of the files that this implementation may leave unsynced.
+std::vector<std::string> replication_files(const HaConfiguration& configuration,
+                                           const StoreConfiguration& store);
 
 }  // namespace drydock

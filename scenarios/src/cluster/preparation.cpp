@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/broker/tables/topics.hpp"
-#include "engine/replication/autoswitch/replica_files.hpp"
+#include "engine/replication/replication.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/workload/admin_programs.hpp"
 
@@ -39,12 +39,6 @@ ClusterSetup setup_of(const Cluster& cluster, const Node& master) {
   setup.broker = master.endpoint();
   setup.broker_name = master.configuration->broker_name;
   return setup;
-}
-
-std::vector<std::string> replica_files_of(const BrokerConfiguration& broker) {
-  if (!broker.ha.controller_mode) return {};
-  return {epoch_file_of(broker.ha.controlled, broker.store),
-          identity_file_of(broker.ha.controlled, broker.store)};
 }
 
 }  // namespace
@@ -93,9 +87,9 @@ bool Preparation::done() {
     const std::string directory = broker->configuration->store.store_path_root + "/config";
     operators_[broker->index] = &cluster_.supervisor.run_tool(
         broker->host, "admin",
-        {[directory, more = replica_files_of(*broker->configuration)](Context& context) {
-          return sync_configuration(context, directory, more);
-        }});
+        {[directory,
+          more = replication_files(broker->configuration->ha, broker->configuration->store)](
+             Context& context) { return sync_configuration(context, directory, more); }});
   }
   return false;
 }

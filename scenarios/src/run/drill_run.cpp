@@ -22,7 +22,7 @@ constexpr Duration kLoadAfterRestart = Duration::s(1);
 // The first write to a queue can come after the cluster looked healed, and then they need time for
 // it.
 bool finds_more_to_heal(const Drill& drill) {
-  return has_several_groups(drill) ||
+  return has_several_groups(drill) || drill.ha->elects_masters() ||
          std::ranges::any_of(drill.consumers, &ConsumerSpec::rebalances);
 }
 
@@ -139,14 +139,7 @@ bool DrillRun::ends_early() {
     return false;
   }
   const PhaseSpec* const spec = spec_of(phase_);
-  // An election can follow seconds after the faults have ended. The cluster must then heal again.
-  if (ending_early_ && phase_ == Phase::heal && spec->until == PhaseEnd::writes_resume &&
-      cluster_.drill.ha->elects_masters() && !cluster_.deployment->settled() && !has_come(*spec)) {
-    ending_early_ = false;
-    phase_end_ns_ = phase_limit_ns_;
-  }
   if (spec->until == PhaseEnd::time || ending_early_ || !has_come(*spec)) return false;
-  phase_limit_ns_ = phase_end_ns_;
   ending_early_ = true;  // Then its time is what is still left.
   phase_end_ns_ = std::min(phase_end_ns_, timeline_.now_ns() + spec->then.count_ns());
   return false;

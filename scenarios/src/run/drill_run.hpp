@@ -68,7 +68,6 @@ class DrillRun {
   PhaseTimes times_;
   Phase phase_ = Phase::start;
   std::int64_t phase_end_ns_ = 0;
-  std::int64_t phase_limit_ns_ = 0;  // Where the phase would have ended without `ending_early_`.
   bool ending_early_ = false;
   bool waiting_for_restarts_ = false;
   std::uint64_t events_before_phase_ = 0;  // Counts the event that ends the phase.
