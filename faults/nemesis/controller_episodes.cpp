@@ -82,6 +82,16 @@ void crash_at_change(Drawing& drawing) {
   drawing.add(any_crash(drawing), victim.name).when = when;
 }
 
+void crash_at_rejoin(Drawing& drawing) {
+  for (const Member& other : drawing.arena().members) {
+    if (!other.is_broker() || other.group != drawing.broker().group || &other == &drawing.broker())
+      continue;
+    drawing.add(FaultKind::process_kill, other.name);
+  }
+  const AtEvent when{EventName::ha_sync_state_set_changed, 2 + drawing.random().below(2)};
+  drawing.add(any_crash(drawing), drawing.broker().name).when = when;
+}
+
 void lose_replica(Drawing& drawing) {
   const FaultKind kind = drawing.one_of({FaultKind::host_destroy, FaultKind::disk_wipe});
   drawing.add(kind, drawing.broker().name).when = AtTime{};

@@ -20,6 +20,8 @@ void cut_from_controllers(Drawing& drawing);
 void cut_replication(Drawing& drawing);
 // A broker crashes at an election, a role change, a change of the SyncStateSet or a truncation.
 void crash_at_change(Drawing& drawing);
+// The other brokers of a group are killed. This one crashes when one of them joins the set again.
+void crash_at_rejoin(Drawing& drawing);
 // A broker's disk is wiped or its host is destroyed, while the SyncStateSet is still complete.
 void lose_replica(Drawing& drawing);
 

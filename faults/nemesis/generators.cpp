@@ -388,6 +388,7 @@ constexpr auto kGenerators = std::to_array<Generator>({
      overlapping<controller_episodes::cut_from_controllers, controller_episodes::cut_replication>,
      Brokers::with_controllers},
     {"race", "", 40, controller_episodes::crash_at_change, Brokers::with_controllers},
+    {"race", "", 25, controller_episodes::crash_at_rejoin, Brokers::with_controllers},
     {"wipe", "", 25, controller_episodes::lose_replica, Brokers::with_controllers},
 });
 

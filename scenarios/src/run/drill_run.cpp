@@ -20,7 +20,7 @@ constexpr Duration kLoadAfterRestart = Duration::s(1);
 
 // In these drills, consumers and slaves must follow each queue that is written after the healing.
 // The first write to a queue can come after the cluster looked healed, and then they need time for
-// it.
+// it. So can an election.
 bool finds_more_to_heal(const Drill& drill) {
   return has_several_groups(drill) || drill.ha->elects_masters() ||
          std::ranges::any_of(drill.consumers, &ConsumerSpec::rebalances);
