@@ -158,12 +158,17 @@ class Survey {
         std::ranges::count_if(plan_.faults, erases) > 1) {
       return suspend_all("the only member of the SyncStateSet may lose its disk");
     }
-    if (!destroys(erasure)) suspend({resumption}, "a wiped slave has no consumer offsets");
+    if (!destroys(erasure)) {
+      suspend({resumption}, "a wiped slave has no consumer offsets");
+      if (plan_.faults.size() > 1)
+        suspend({progress}, "a wiped broker may be elected before it knows the topics");
+      return;
+    }
     // scenarios/controller/windows/dead-candidate.json
     const auto may_elect = [&erasure](const Fault& fault) {
       return &fault != &erasure && begin_of(fault).value_or(Duration()) < kLostBrokerNoticed;
     };
-    if (destroys(erasure) && std::ranges::any_of(plan_.faults, may_elect)) {
+    if (std::ranges::any_of(plan_.faults, may_elect)) {
       suspend({progress}, "a destroyed broker may be elected before the controller misses it");
     }
   }

@@ -116,7 +116,11 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   const HaConfiguration& ha = node.configuration->ha;
   const Duration delay = ha.housekeeping_interval + ha.heartbeat_interval * 2 + kRejoinTime;
   const std::int64_t confirmed_by_ns = cluster_.world.timeline().now_ns() + delay.count_ns();
-  request.dispatching = [this, broker, committed_by_ns, confirmed_by_ns] {
+  // A confirm offset that has just arrived is dispatched only at the next poll.
+  const bool look_twice = ha.controller_mode;
+  request.dispatching = [this, broker, committed_by_ns, confirmed_by_ns,
+                         first = look_twice]() mutable {
+    if (std::exchange(first, false)) return true;
     const Node& now = cluster_.nodes.broker(broker);
     if (!now.alive() || now.stats.empty()) return false;
     if (now.stats.back()->dispatching()) return true;
