@@ -143,8 +143,10 @@ void check_start(ConfigurationResult& result) {
   const BrokerConfiguration& configuration = result.configuration;
   if (controller && configuration.ha.controlled.controller_count == 0) {
     Notes(settings.get("enableControllerMode").line, "enableControllerMode", result.notes)
-        .add_stopping(Severity::assumed, "without controllerAddr, the broker never gets a role",
-                      "set controllerAddr");
+        .add_stopping(Severity::assumed,
+                      "without a usable controllerAddr, a real broker never gets a role, but a "
+                      "drill assumes that it reaches its controllers",
+                      "set controllerAddr, with semicolons between the addresses");
   }
   if (controller && configuration.store.transient_store_pool_enable) {
     Notes(settings.get("transientStorePoolEnable").line, "transientStorePoolEnable", result.notes)

@@ -126,6 +126,7 @@ bool set_controllers(ControlledConfiguration& into, std::string_view value) {
   into.controllers = parse_endpoints(value).value_or(std::vector<Endpoint>());
   into.controller_count = static_cast<std::int32_t>(std::ranges::count_if(
       std::views::split(value, ';'), [](const auto& part) { return !part.empty(); }));
+  if (value.contains(',')) into.controller_count = 0;  // RocketMQ splits only at semicolons.
   return true;
 }
 

@@ -35,6 +35,8 @@ void add_async_flush(const Settings& settings, PromiseList& list) {
                flushes(settings) +
                " Recovery truncates the CommitLog at the first incomplete message.");
   if (!has_pool(settings)) {
+    // After a kill, another broker is elected, and the page cache no longer matters.
+    if (settings.is("enableControllerMode", "true")) return;
     list.add({"flushDiskType", "transientStorePoolEnable"},
              "An acknowledged message is in the page cache, so killing the process loses nothing.");
     return;

@@ -160,7 +160,8 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "same offsets are still in the log. A recovery or a slave that dispatches the old records "
      "gives them the entries of the new ones, so all new ones but the first are in no queue",
      "the queues continue from their old offsets, which config/deletedTopics.json records; the "
-     "store refuses messages for a topic while it is being deleted",
+     "store refuses messages for a topic while it is being deleted. A slave that discards its "
+     "whole log also keeps its queues' offsets",
      "BrokerTopicDeletion.NumbersOfATopicThatIsMadeAgainStartAgainOrGoOn, "
      "BrokerTopicDeletion.NewMessagesOfATopicThatWasMadeAgainAreLostInARecoveryOrNot, "
      "BrokerTopicDeletion.WhatIsSentMeanwhileIsTakenOrRefused",

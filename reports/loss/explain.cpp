@@ -427,6 +427,10 @@ std::string explain_without_example(const LossMechanism& m) {
   std::string text = with_stopped(m, effect_of(m));
   if (m.fault == "host.destroy" && m.hit_master) return explain_destruction(m, text);
   if (m.lost == 0) return text + explain_no_loss(m);
+  if (m.lost_after_election == m.lost && m.lost_in_log == 0) {
+    return "after " + m.fault + ", the controller elected a master that lacked " +
+           counted(m.lost, "acknowledged message") + text_of(m.copies) + unreachable(m);
+  }
   if (m.lost_in_pool > 0) {
     text += "; the transient pool was lost with its process, and with it " +
             counted(m.lost_in_pool, "acknowledged message") +
@@ -466,6 +470,8 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
     if (run.loss.lost.empty()) continue;
     ++m.runs_with_loss;
     m.lost += static_cast<std::int64_t>(run.loss.lost.size());
+    if (run.failover && !run.failover->elections.empty())
+      m.lost_after_election += std::ssize(run.loss.lost);
     count_copies(run, m);
     count_lost(run, m);
     count_unread(run, m);

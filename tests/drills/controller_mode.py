@@ -52,6 +52,9 @@ def quorums(session):
         session.expect(f"the controllers {quorum} elect a new master",
                        ["run", drill, "--seed", "1", "--set", f"topology/controllers={json.dumps(quorum)}",
                         "--expect", "elections = 1"], 0)
+    session.expect("a loss is explained by the election",
+                   ["run", DRILLS / "windows/two-masters.json", "--seed", "1"], 0,
+                   "the controller elected a master that lacked")
     session.expect("a seed repeats bit for bit", ["run", drill, "--seed", "1", "--verify"], 0)
 
 
@@ -72,6 +75,31 @@ def main_job(session):
     session.expect("a classic cluster is told what Controller mode would gain",
                    ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", "1..2"], 0,
                    "use Controller mode")
+
+
+def unequal_files(session):
+    first = EXAMPLE / "broker-a.conf"
+    text = (EXAMPLE / "broker-b.conf").read_text(encoding="utf-8")
+    weak = session.folder / "weak.conf"
+    weak.write_text(text.replace("allAckInSyncStateSet=true", "allAckInSyncStateSet=false"))
+    for files in ((first, weak), (weak, first)):
+        session.expect("the weaker file decides, in either order",
+                       ["run", "--conf", files[0], "--conf", files[1], "--seed", "1..2",
+                        "--expect", "acked_loss = 0"], 1, "differ in allAckInSyncStateSet")
+    session.expect("lint-conf reports the difference", ["lint-conf", first, weak], 0, "either can be elected")
+    learner = session.folder / "learner.conf"
+    learner.write_text(text + "asyncLearner=true\n")
+    session.expect("a learner is no replacement for the master",
+                   ["run", "--conf", learner, "--conf", first, "--seed", "1..2"], 0,
+                   "An asyncLearner is never elected")
+
+
+def lint(session):
+    session.expect("the example has no warnings", ["lint-conf", "--strict", EXAMPLE], 0,
+                   "a controller's file")
+    unclean = session.folder / "controller.conf"
+    unclean.write_text((EXAMPLE / "controller.conf").read_text(encoding="utf-8").replace("=false", "=true"))
+    session.expect("an unclean election gets a warning", ["lint-conf", unclean], 0, "a lagging slave")
 
 
 def exploration(session):
@@ -121,4 +149,5 @@ def bad_input(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(failover, drills, quorums, main_job, exploration, damaged_epoch_file, bad_input))
+    sys.exit(main(failover, drills, quorums, main_job, unequal_files, lint, exploration,
+                  damaged_epoch_file, bad_input))

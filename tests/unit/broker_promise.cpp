@@ -149,6 +149,7 @@ TEST(Promise, ControllerModeDependsOnWhoseAcknowledgementsCount) {
   const std::string all = mode + "allAckInSyncStateSet=true\n";
   EXPECT_TRUE(says(all, "SEND_OK means that every member of the SyncStateSet"));
   EXPECT_FALSE(says(all, "A failover truncates"));
+  EXPECT_FALSE(says(mode, "killing the process loses nothing"));
   EXPECT_TRUE(says(all, "may shrink to the master"));
   EXPECT_FALSE(says(all + "minInSyncReplicas=2", "may shrink to the master"));
   EXPECT_TRUE(says(all + "minInSyncReplicas=2", "fewer than 2 members. After each failover"));

@@ -102,6 +102,20 @@ TEST_F(Deliveries, AMessageThatHasExpiredIsNotGone) {
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5, .gone = 1}));
 }
 
+TEST_F(Deliveries, AMessageThatOnlyAPromotedSlaveStillHasIsNotSkipped) {
+  deliver(2);
+  SendRecord send;
+  send.key = 1;
+  send.outcome = SendOutcome::acked;
+  send.physical_offset = 0;
+  send.completed_ns = 1;
+  history.sends.push_back(send);
+  store.master_lives = {{.wrote = {0, 500}}};
+  EXPECT_EQ(check().skipped, 1);
+  store.master_lives[0].expired = {{0, 100}};
+  EXPECT_EQ(check().skipped, 0);
+}
+
 TEST_F(Deliveries, MessagesWithoutAKeyOfOursAreNotOneMessage) {
   deliver(1);
   for (int i = 0; i < 3; ++i) deliveries.push_back({0, 0, 0, 1 + i});

@@ -10,6 +10,7 @@
 
 #include "engine/config/configuration.hpp"
 #include "engine/config/configuration_keys.hpp"
+#include "engine/config/controller_conf.hpp"
 #include "engine/config/promise.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
@@ -17,6 +18,7 @@
 #include "engine/config/unsimulated_keys.hpp"
 #include "reports/render/layout.hpp"
 #include "scenarios/src/drill/drill.hpp"
+#include "scenarios/src/main_job/controller_file.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/conf_directory.hpp"
 #include "tools/cli/lint_group.hpp"
@@ -164,28 +166,57 @@ std::vector<std::string> files_to_lint(const std::vector<std::string>& paths) {
   return names;
 }
 
+// A controller's file has other keys than a broker's, and guarantees nothing by itself.
+void lint_controller(const std::string& name, const std::string& text, LintProblems& problems) {
+  const ControllerConf conf = parse_controller_conf(text);
+  print_lint(fmt::format("== {} (a controller's file)\n\n", printable(name)));
+  reports::Rows rows = {{"line", "key", "value", "state"}};
+  for (const PropertyLine& entry : read_properties(text)) {
+    const bool used = std::ranges::count(conf.settings, entry.line, &Setting::line) > 0;
+    rows.push_back({std::to_string(entry.line), cell(shown_key(entry.key, entry.value)),
+                    cell(shown_value(entry.key, entry.value)), used ? "honoured" : "not used"});
+  }
+  print_lint(reports::table_of(rows, "rlll") + "\n");
+  for (const ConfigurationNote& note : conf.notes) {
+    if (note.severity == Severity::replaced) continue;
+    (note.severity >= Severity::ignored ? problems.errors : problems.warnings)
+        .push_back(fmt::format("{}: {}.", name, describe(note)));
+  }
+  if (conf.configuration.enable_elect_unclean_master) {
+    problems.warnings.push_back(scenarios::unclean_election_warning(name));
+  }
+}
+
 }  // namespace
 
 int lint_conf(const LintConfOptions& options) {
   const BrokerConfiguration defaults = defaults_of(release_of(options.rocketmq));
   std::vector<std::string> texts;
   std::vector<LintedFile> files;
+  LintProblems problems;
+  bool several = false;
   for (const std::string& name : files_to_lint(options.files)) {
-    texts.push_back(read_file(name));
+    std::string text = read_file(name);
+    if (scenarios::is_controller_file({name, text, ""})) {
+      lint_controller(name, text, problems);
+      several = true;
+      continue;
+    }
+    texts.push_back(std::move(text));
     files.push_back({name, parse_broker_configuration(texts.back(), defaults)});
     for (const ConfigurationNote& note : files.back().parsed.notes) {
       if (note.line == 0)
         throw scenarios::InputError(printable(fmt::format("{}: {}", name, describe(note))));
     }
   }
-  LintProblems problems;
+  several = several || files.size() > 1;
   for (std::size_t i = 0; i < files.size(); ++i) {
-    if (files.size() > 1)
+    if (several)
       print_lint(fmt::format("{}== {}\n\n", i > 0 ? "\n" : "", printable(files[i].name)));
     note_unsimulated(files[i].parsed);
     print_lines(texts[i], files[i].parsed);
     print_guarantees(files[i].parsed);
-    collect_problems(files[i], files.size() > 1 ? files[i].name + ": " : "", problems);
+    collect_problems(files[i], several ? files[i].name + ": " : "", problems);
   }
   if (files.size() > 1) check_broker_groups(files, problems);
   print_section("Warnings", problems.warnings);

@@ -43,6 +43,11 @@ GroupMember group_member_of(const LintedFile& file) {
 
 bool is_fixed_master(const GroupMember& member) { return !member.elected && !member.slave; }
 
+bool is_electable(const GroupMember& member) {
+  return member.settings.is("enableControllerMode", "true") &&
+         !member.settings.is("asyncLearner", "true");
+}
+
 std::string name_in_file(const GroupMember& member) {
   return member.name.empty() ? fmt::format("no brokerName in {}", member.file)
                              : fmt::format("brokerName {} in {}",
@@ -63,6 +68,13 @@ void check_pair(const GroupMember& first, const GroupMember& second, LintProblem
         fmt::format("{} and {} differ in {}; a slave needs its master's value to copy the log "
                     "beyond the first file.",
                     first.file, second.file, kFileSize));
+  }
+  for (const char* const key : {"allAckInSyncStateSet", "inSyncReplicas", "minInSyncReplicas"}) {
+    if (!is_electable(first) || !is_electable(second)) break;
+    if (first.settings.get(key).value == second.settings.get(key).value) continue;
+    problems.warnings.push_back(
+        fmt::format("{} and {} differ in {}; either can be elected, so give them the same value.",
+                    first.file, second.file, key));
   }
   const auto cluster = [](const GroupMember& member) {
     return member.settings.get("brokerClusterName").value;

@@ -54,6 +54,16 @@ void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
           "assumes the master's name.",
           file.file));
     }
+    const auto acks = [](const HaConfiguration& ha) {
+      return std::tuple(ha.controlled.all_ack, ha.in_sync_replicas, ha.controlled.members_min);
+    };
+    if (slave.ha.controller_mode && !slave.ha.controlled.async_learner &&
+        acks(slave.ha) != acks(group.master.ha)) {
+      cluster.warnings.push_back(fmt::format(
+          "{} and {} differ in allAckInSyncStateSet, inSyncReplicas or minInSyncReplicas. Either "
+          "can be elected; the drill starts with the first as the master.",
+          group.files.master.file, file.file));
+    }
     if (value_of(file, "brokerPermission") == "4") {
       cluster.notices.push_back(
           fmt::format("{} is read-only; the drill assumes that the operator makes a "

@@ -35,6 +35,9 @@ ControllerFile read_controller_file(const UserConfiguration& file, const Control
     if (note.severity == error || note.severity == refused) throw InputError(text);
     if (note.severity >= assumed) read.warnings.push_back(text + ".");
   }
+  if (conf.configuration.enable_elect_unclean_master) {
+    read.warnings.push_back(unclean_election_warning(file.file));
+  }
   for (const auto& [key, value] : election_settings(conf)) {
     read.settings.push_back({"topology/controllers/conf/" + key, value});
   }
@@ -42,6 +45,12 @@ ControllerFile read_controller_file(const UserConfiguration& file, const Control
 }
 
 }  // namespace
+
+std::string unclean_election_warning(const std::string& file) {
+  return file +
+         ": with enableElectUncleanMaster=true, a lagging slave can be elected, and acknowledged "
+         "messages are then lost. The drill controller/windows/unclean-election shows that.";
+}
 
 bool is_controller_file(const UserConfiguration& file) {
   if (!file.target.empty()) return file.target == "controller";

@@ -19,6 +19,8 @@ struct ControllerFile {
 // Returns true for a file that is given as controller=FILE, or that lists a controller's peers.
 bool is_controller_file(const UserConfiguration& file);
 
+std::string unclean_election_warning(const std::string& file);
+
 // Removes the controllers' files from `files`, and reads them. Throws InputError if one cannot be
 // read, or if two of them have different settings.
 ControllerFile take_controller_file(UserConfigurations& files);

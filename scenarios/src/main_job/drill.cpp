@@ -8,6 +8,7 @@
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/main_job/conf_file.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -50,6 +51,16 @@ bool flushes_before_ack(const ConfGroup& group) {
   return group.master.store.flush_disk_type == FlushDiskType::sync_flush;
 }
 
+// Learners come last among a group's files.
+bool has_only_learners(const ConfGroup& group) {
+  return group.master.ha.controller_mode && !group.files.slaves.empty() &&
+         parsed_with(group.files.slaves.front(), {}).ha.controlled.async_learner;
+}
+
+bool fails_over(const ConfGroup& group) {
+  return group.master.ha.controller_mode && !has_only_learners(group);
+}
+
 // In Controller mode, each of the three faults ends in an election.
 std::string gap_under_election(const ConfGroup& group) {
   const HaConfiguration& ha = group.master.ha;
@@ -67,13 +78,13 @@ int controller_count(const ConfCluster& cluster) {
 }
 
 std::string gap_under_kill(const ConfGroup& group) {
-  if (group.master.ha.controller_mode) return gap_under_election(group);
+  if (fails_over(group)) return gap_under_election(group);
   if (flushes_before_ack(group) || !group.master.store.has_transient_pool()) return "";
   return "The transient store pool acknowledges messages that are only in the broker's memory.";
 }
 
 std::string gap_under_power_loss(const ConfGroup& group) {
-  if (group.master.ha.controller_mode) return gap_under_election(group);
+  if (fails_over(group)) return gap_under_election(group);
   if (flushes_before_ack(group)) return "";
   const std::string gap = "ASYNC_FLUSH acknowledges before the message is on disk.";
   return group.slaves == 0 ? gap : gap + " A restarted master does not fetch it from a slave.";
@@ -81,7 +92,8 @@ std::string gap_under_power_loss(const ConfGroup& group) {
 
 std::string gap_under_destruction(const ConfGroup& group) {
   const HaConfiguration& ha = group.master.ha;
-  if (ha.controller_mode) return gap_under_election(group);
+  if (fails_over(group)) return gap_under_election(group);
+  if (ha.controller_mode) return "A send does not wait for an asyncLearner.";
   if (group.slaves == 0) return "A single broker has the only copy of its messages.";
   if (ha.copies_awaited(group.master.store.behaviour) > 1) return "";
   if (!group.master_names.empty()) {
@@ -97,6 +109,7 @@ std::string gap_under_destruction(const ConfGroup& group) {
 std::string why_no_failover(const ConfGroup& group) {
   const int copies = group.master.ha.copies_awaited(group.master.store.behaviour);
   if (group.slaves == 0) return "There is no slave to promote.";
+  if (has_only_learners(group)) return "An asyncLearner is never elected.";
   if (group.slaves >= copies) return "";
   if (group.master.ha.waits_for_set()) {
     return fmt::format("Without the master, too few brokers are left for minInSyncReplicas={}.",

@@ -154,14 +154,13 @@ std::vector<GroupFiles> group_by_name(const UserConfigurations& masters,
   return groups;
 }
 
-// In Controller mode, brokerRole and brokerId mean nothing. The drill starts with the first file of
-// a group as its master, unless that is a learner's.
+// In Controller mode, brokerRole and brokerId mean nothing. Any broker but a learner can be
+// elected, so the drill starts with the one that waits for the fewest copies as the master.
 std::vector<GroupFiles> group_controlled(UserConfigurations files, const Settings& settings) {
-  std::ranges::stable_partition(files, [&settings](const UserConfiguration& file) {
-    return !is_slave_file(file) && !parsed_with(file, settings).ha.controlled.async_learner;
-  });
-  std::ranges::stable_partition(files, [&settings](const UserConfiguration& file) {
-    return !parsed_with(file, settings).ha.controlled.async_learner;
+  std::ranges::stable_sort(files, {}, [&settings](const UserConfiguration& file) {
+    const HaConfiguration ha = parsed_with(file, settings).ha;
+    return std::tuple(ha.controlled.async_learner, ha.controlled.all_ack, ha.in_sync_replicas,
+                      ha.controlled.members_min, is_slave_file(file));
   });
   std::vector<GroupFiles> groups;
   for (const UserConfiguration& file : files) {

@@ -47,6 +47,8 @@ void read_controller_host(const JsonAt& json, const Drill& drill, ControllersSpe
 }
 
 void read_controller_key(const std::string& key, const JsonAt& json, ControllersSpec& spec) {
+  if (key == "controllerType")
+    json.refuse("only the DLedger controller is simulated; remove this key");
   if (key.starts_with("controller") || key == "enableControllerInNamesrv" || key == "listenPort") {
     json.refuse("a drill chooses the controllers' addresses and paths itself; remove this key");
   }
