@@ -10,6 +10,7 @@ namespace drydock {
 namespace {
 
 constexpr std::size_t kFollowerReadBytes = std::size_t{4} << 20;
+constexpr std::int64_t kFirstOffsetMax = std::int64_t{1} << 62;  // Offsets must not overflow.
 constexpr Duration kFollowerConnectTimeout = Duration::s(5);
 constexpr Duration kFollowerPause = Duration::s(5);
 constexpr Duration kFailedHandshakePause = Duration::s(7);
@@ -162,6 +163,13 @@ Task<bool> SwitchSlave::take_transfer(LogTransfer transfer) {
     if (deleted) co_return truncate(PhysicalOffset());
     co_return refuse(fmt::format("it sends offset {}, but this log ends at {}",
                                  transfer.offset.value(), end.value()));
+  }
+  const std::int64_t start = transfer.offset.value();
+  const bool starts_file = start % store_.configuration().mapped_file_size_commit_log == 0;
+  if (end.value() == 0 && !transfer.body.empty() && (!starts_file || start > kFirstOffsetMax)) {
+    co_return refuse(fmt::format(
+        "no CommitLog file of this broker can begin at offset {}; check mappedFileSizeCommitLog",
+        start));
   }
   const bool new_label =
       std::exchange(received_epoch_, transfer.epoch.epoch) != transfer.epoch.epoch;
