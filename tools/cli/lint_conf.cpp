@@ -173,8 +173,11 @@ void lint_controller(const std::string& name, const std::string& text, LintProbl
   reports::Rows rows = {{"line", "key", "value", "state"}};
   for (const PropertyLine& entry : read_properties(text)) {
     const bool used = std::ranges::count(conf.settings, entry.line, &Setting::line) > 0;
-    rows.push_back({std::to_string(entry.line), cell(shown_key(entry.key, entry.value)),
-                    cell(shown_value(entry.key, entry.value)), used ? "honoured" : "not used"});
+    // No key that a controller uses is a secret.
+    rows.push_back({std::to_string(entry.line),
+                    cell(used ? entry.key : shown_key(entry.key, entry.value)),
+                    cell(used ? entry.value : shown_value(entry.key, entry.value)),
+                    used ? "honoured" : "not used"});
   }
   print_lint(reports::table_of(rows, "rlll") + "\n");
   for (const ConfigurationNote& note : conf.notes) {
