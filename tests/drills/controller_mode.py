@@ -85,12 +85,12 @@ def unequal_files(session):
     for files in ((first, weak), (weak, first)):
         session.expect("the weaker file decides, in either order",
                        ["run", "--conf", files[0], "--conf", files[1], "--seed", "1..2",
-                        "--expect", "acked_loss = 0"], 1, "differ in allAckInSyncStateSet")
+                        "--expect", "acked_loss = 0"], 1, "allAckInSyncStateSet=false, 3 controllers")
     session.expect("lint-conf reports the difference", ["lint-conf", first, weak], 0, "either can be elected")
     learner = session.folder / "learner.conf"
     learner.write_text(text + "asyncLearner=true\n")
-    session.expect("a learner is no replacement for the master",
-                   ["run", "--conf", learner, "--conf", first, "--seed", "1..2"], 0,
+    session.expect("with only a learner left, no master can be read back",
+                   ["run", "--conf", learner, "--conf", first, "--seed", "1..2"], 4,
                    "An asyncLearner is never elected")
 
 
