@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/types/ensure.hpp"
+#include "reports/record/expiry.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -47,8 +48,8 @@ bool acked_in_queue(const History& history, const SendRecord& send, const Stored
 
 // The latest invocation so far is kept: a message that was acknowledged before it comes too late.
 // `seen`: by key; all false before and after.
-void check_line(const History& history, const Line& line, std::vector<bool>& seen,
-                OrderReport& report) {
+void check_line(const History& history, const FinalStore& store, const Line& line,
+                std::vector<bool>& seen, OrderReport& report) {
   const StoredCopy* latest = line.front();
   for (const StoredCopy* const copy : line) {
     if (seen[copy->key]) continue;
@@ -60,6 +61,8 @@ void check_line(const History& history, const Line& line, std::vector<bool>& see
     const SendRecord& send = *history.find(copy->key);
     if (latest->key <= send.invoked_by_completion || !acked_in_queue(history, send, *copy))
       continue;
+    // This is a duplicate, and retention has deleted the first copy.
+    if (send.physical_offset < copy->physical_offset && has_expired(send, store)) continue;
     if (++report.violations > static_cast<std::int64_t>(kOrderExamplesMax)) continue;
     report.examples.push_back(
         {copy->key, latest->key, copy->queue_id, index_in_queue(*copy), index_in_queue(*latest)});
@@ -73,7 +76,8 @@ OrderReport check_order(const History& history, const FinalStore& store) {
   ENSURE(store.read);
   OrderReport report;
   std::vector<bool> seen(history.sends.size() + 1);
-  for (const auto& [name, line] : lines_of(history, store)) check_line(history, line, seen, report);
+  for (const auto& [name, line] : lines_of(history, store))
+    check_line(history, store, line, seen, report);
   return report;
 }
 

@@ -58,6 +58,16 @@ TEST_F(OrderChecker, NamesAMessageThatComesAfterALaterOne) {
   EXPECT_EQ(report.examples[0], (OrderViolation{2, 3, kQueue, 2, 1}));
 }
 
+TEST_F(OrderChecker, ALateDuplicateStaysADuplicateAfterTheFirstCopyHasExpired) {
+  send(1).physical_offset = 0;
+  place(1);
+  store.copies.erase(store.copies.begin());
+  store.master_lives = {{.wrote = {0, 700}}};
+  EXPECT_EQ(check().violations, 1);
+  store.master_lives[0].expired = {{0, 100}};
+  EXPECT_EQ(check().violations, 0);
+}
+
 TEST_F(OrderChecker, CountsMessagesAndNotPairs) {
   swap(1, 6);  // 6 2 3 4 5 1
   EXPECT_EQ(check().violations, 5);
