@@ -55,7 +55,7 @@ std::string failover_in_words(const CellResult& cell) {
   if (std::ranges::none_of(cell.runs, has_fault)) return "";
   const std::vector<std::int64_t> times = failover_times(cell);
   if (times.empty()) return "none";
-  const std::string median = duration_text(quantile(times, 50));
+  std::string median = duration_text(quantile(times, 50));
   if (times.size() == cell.runs.size()) return median;
   return fmt::format("{} in {} of {}", median, times.size(), cell.runs.size());
 }

@@ -277,12 +277,15 @@ void describe_study(const DrillResult& result, Brief& brief) {
   add_causes(result, study, brief);
   brief.notes.push_back({"Fix", best_change_in_words(result)});
   const TriedChange* const without_hosts = best_within(result, study, 0);
-  if (without_hosts != nullptr && without_hosts != best_change(result) && !is_crowded(study)) {
+  const bool second = without_hosts != nullptr && without_hosts != best_change(result);
+  if (second && !is_crowded(study)) {
     brief.notes.push_back(
         {"", "Or, without new hosts, " + change_in_words(result, study, *without_hosts)});
   }
   const std::string controllers = controllers_in_words(result, study);
-  if (!controllers.empty() && !is_crowded(study)) brief.notes.push_back({"", controllers});
+  // With the rows of two kinds of group, only two changes fit on a screen.
+  const bool full = is_crowded(study) || (second && study.faults.size() > 3);
+  if (!controllers.empty() && !full) brief.notes.push_back({"", controllers});
   brief.notes.push_back({"Assumed", study.assumed});
   // A run that passes has a note only if something unusual happened, such as a slave out of sync.
   if (runs > 0) {

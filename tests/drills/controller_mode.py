@@ -22,9 +22,8 @@ def failover(session):
                           ["run", DRILLS / "failover.json", "--seed", "1..200" if LONG else "1..3",
                            "--out", "out"], 0, "New master")
     text = " ".join(done.stdout.split())
-    session.check("the summary names a replica that left the SyncStateSet, with time and reason",
-                  bool(re.search(r"broker-\w left the SyncStateSet [\d.]+ s after the fault.* because", text)),
-                  text)
+    left = re.search(r"broker-\w left the SyncStateSet [\d.]+ s after the fault.* because", text)
+    session.check("the summary names a replica that left the set, with time and reason", bool(left), text)
     cells = cells_of(session)
     for run in cells["fault=cut-from-slaves"]["runs"]:
         # The master closes a silent connection after haHousekeepingInterval, 20 s, and a select of 1 s.

@@ -157,6 +157,11 @@ SCENARIO("every event is told in a drill", "[registries]") {
   count(run(load(kMatrix, all_at_once, filled_late), {filled, away}));
   const scenarios::Experiment damage = load("tests/drills/damage.json", "");
   for (const scenarios::Cell& cell : damage.cells) count(run_to_end(damage, cell));
+  for (const std::string window : {"two-masters", "deposed-master", "stuck-proposal"}) {
+    const scenarios::Experiment drill =
+        load("scenarios/controller/windows/" + window + ".json", "");
+    for (const scenarios::Cell& cell : drill.cells) count(run_to_end(drill, cell));
+  }
   for (std::size_t i = 0; i < events.size(); ++i) {
     const auto name = static_cast<EventName>(i);
     if (name_of(name).starts_with("fence.")) continue;

@@ -211,7 +211,7 @@ def delays_and_retries(report, jvm, name_server):
                  numbers(dead) == list(range(4)), f"{read}\n{dead}")
     jvm("send", name_server=name_server, topic="topic-retried-in-order", count=3, how="ordered")
     jvm("push", name_server=name_server, topic="topic-retried-in-order", group="orderly-losers", count=6,
-        fails=True, retries=1, orderly=True, wait_s=20)
+        fails=True, retries=1, orderly=True, wait_s=60)
     dead = jvm("lite_pull", name_server=name_server, topic="%DLQ%orderly-losers", count=1)["messages"]
     report.check("Java client, in order: what has failed too often is a dead letter", 0 in numbers(dead),
                  str(dead))

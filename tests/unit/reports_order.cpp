@@ -60,9 +60,10 @@ TEST_F(OrderChecker, NamesAMessageThatComesAfterALaterOne) {
 
 TEST_F(OrderChecker, ALateDuplicateStaysADuplicateAfterTheFirstCopyHasExpired) {
   send(1).physical_offset = 0;
+  send(1).attempts[0].broker = 0;
   place(1);
   store.copies.erase(store.copies.begin());
-  store.master_lives = {{.wrote = {0, 700}}};
+  store.master_lives = {{.last_append_ns = 100, .wrote = {0, 700}}};
   EXPECT_EQ(check().violations, 1);
   store.master_lives[0].expired = {{0, 100}};
   EXPECT_EQ(check().violations, 0);

@@ -23,7 +23,8 @@ std::string why_refused(ConfigurationNote note) {
   if (note.severity == assumed && is_access_control_key(note.key)) {
     note.text = "Drydock has no access control and would serve every client";
     note.remedy = "remove the line";
-  } else if ((note.severity == replaced || note.severity == assumed) && key != nullptr) {
+  } else if ((note.severity == replaced || note.severity == assumed) && key != nullptr &&
+             note.key != "enableControllerMode") {
     note.text = "only a simulation can run with this value";
     note.remedy = fmt::format("write {}", key->allowed);
   }

@@ -6,7 +6,7 @@ namespace drydock {
 
 ClassicReplication::ClassicReplication(Context& context, HaConfiguration configuration,
                                        MessageStore& store)
-    : context_(context), configuration_(configuration), store_(store) {
+    : context_(context), configuration_(std::move(configuration)), store_(store) {
   if (configuration_.role == BrokerRole::slave) {
     slave_ = std::make_unique<HaSlave>(context_, configuration_, store_);
   } else {
