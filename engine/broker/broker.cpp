@@ -196,7 +196,9 @@ class Broker : private FrameServer::Handler,
       co_await topics_file_.save(worker_);
       co_await offsets_file_.save(worker_);
     }
-    if (store_.truncation() == PhysicalOffset()) co_await remember_numbering();
+    if (store_.truncation() && *store_.truncation() <= store_.commit_log().min_offset()) {
+      co_await remember_numbering();
+    }
     co_await store_.shutdown();
   }
 

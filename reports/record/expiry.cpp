@@ -13,8 +13,18 @@ struct Sighting {
   std::uint32_t address = 0;  // Of that broker; 0: not known.
 };
 
-// Two lives may both have written that offset in the time in question. A single attempt went to the
-// first, and the word of it came late; a send that was tried again is taken to be of the last.
+// Returns the time at which the send's last attempt at this broker began.
+std::int64_t last_attempt_ns(const SendRecord& send, std::int32_t broker) {
+  std::int64_t delay_ns = 0;
+  for (const AttemptRecord& attempt : send.attempts) {
+    if (broker < 0 || attempt.broker == broker) delay_ns = attempt.delay_ns;
+  }
+  return send.invoked_ns + delay_ns;
+}
+
+// Several incarnations may have written that offset before it was seen, because an answer can be
+// late and a slave can serve records that its master has lost. The record belongs to the first one
+// that was still appending when the last attempt began.
 const MasterLife* life_of(const SendRecord& send, const Sighting& seen, const FinalStore& store) {
   const MasterLife* found = nullptr;
   for (const MasterLife& life : store.master_lives) {
@@ -23,7 +33,7 @@ const MasterLife* life_of(const SendRecord& send, const Sighting& seen, const Fi
     if (life.last_append_ns < send.invoked_ns || life.began_ns > seen.at_ns) continue;
     if (!life.wrote.holds(seen.offset)) continue;
     found = &life;
-    if (send.attempts.size() <= 1) break;
+    if (life.last_append_ns >= last_attempt_ns(send, seen.broker)) break;
   }
   return found;
 }

@@ -74,9 +74,20 @@ TEST_F(Expiry, WhatARecoveryCutDoesNotExpireWithTheNextRecordAtItsOffset) {
   EXPECT_FALSE(has_expired(young, read(0)));
   cut.completed_ns = now;
   EXPECT_FALSE(has_expired(cut, read(0))) << "its answer came after the recovery";
+  next.attempts[0].delay_ns = next.invoked_ns - kept.invoked_ns;
   next.invoked_ns = kept.invoked_ns;
   next.attempts.insert(next.attempts.begin(), AttemptRecord{.broker = 0});
   EXPECT_TRUE(has_expired(next, read(0))) << "its first attempt went to the life before";
+}
+
+TEST_F(Expiry, ARetriedRecordThatIsDeliveredLateBelongsToTheIncarnationOfItsAttempt) {
+  SendRecord send = acked(0, 0);
+  send.attempts.insert(send.attempts.begin(), AttemptRecord{.broker = 1});
+  begin(0, Role::master, 0);
+  acked(0, 0);
+  const DeliveryRecord from_slave{.physical_offset = 0, .at_ns = ++now};
+  const FinalStore store = read(0);
+  EXPECT_EQ(origin_of(send, send.attempts.back(), from_slave, store), &store.master_lives.front());
 }
 
 TEST_F(Expiry, WhatAReplacedMasterAcknowledgesExpiresInNeitherLog) {

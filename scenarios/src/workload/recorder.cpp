@@ -102,7 +102,8 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
   for (const SendAttempt& attempt : outcome.attempts) {
     send.attempts.push_back({attempt.id, attempt.queue_id, outcome_of(attempt.status),
                              attempt.detail == SendDetail::system_busy,
-                             broker_at_ ? broker_at_(attempt.broker) : -1, attempt.broker.address});
+                             broker_at_ ? broker_at_(attempt.broker) : -1, attempt.broker.address,
+                             (attempt.invoked - outcome.attempts.front().invoked).count_ns()});
   }
   ++completed_;
   ++sends_by_detail_[outcome.detail];
