@@ -29,10 +29,22 @@ namespace {
 
 constexpr Duration kWaitInTransactionQueue = Duration::s(3);  // waitTimeMillsInTransactionQueue
 
-// In Controller mode, a broker is a slave until the controller has given it a role. A role change
-// would have to empty the transient pool, which Drydock does not simulate.
+// DLedger has its own flush and retention services, which ignore most keys of the CommitLog.
+void use_dledger_settings(StoreConfiguration& store) {
+  const bool syncs = store.behaviour.hardened(BehaviourSwitch::raft_acks_before_sync);
+  store.flush_disk_type = syncs ? FlushDiskType::sync_flush : FlushDiskType::async_flush;
+  store.flush_interval_commit_log = Duration::ms(10);  // flushFileInterval
+  store.flush_commit_log_timed = true;
+  store.flush_commit_log_least_pages = 0;
+  store.read_uncommitted = false;
+  store.warm_maped_file_enable = false;
+  store.retention.file_reserved_time = store.retention.file_reserved_time + Duration::s(3600);
+}
+
+// A broker that can be elected is a slave until it has been given a role. A role change would have
+// to empty the transient pool, which Drydock does not simulate.
 BrokerConfiguration at_start(BrokerConfiguration configuration) {
-  if (!configuration.ha.controller_mode) return configuration;
+  if (!configuration.ha.is_elected()) return configuration;
   configuration.ha.role = BrokerRole::slave;
   configuration.ha.master_address.reset();
   configuration.store.controlled = true;
@@ -105,7 +117,12 @@ class Broker : private FrameServer::Handler,
       co_return failed("controllerAddr must list IPv4 addresses with ports, such as 10.0.0.5:9878",
                        ErrorCode::invalid_argument);
     }
-    if (!is_controlled() && is_slave() && configuration_.broker_id <= 0) {
+    if (configuration_.ha.dledger.enabled && !knows_its_peers()) {
+      co_return failed(
+          "dLegerPeers must list IPv4 addresses, and dLegerSelfId must be one of its ids",
+          ErrorCode::invalid_argument);
+    }
+    if (!configuration_.ha.is_elected() && is_slave() && configuration_.broker_id <= 0) {
       co_return failed("a slave's brokerId must be larger than 0", ErrorCode::invalid_argument);
     }
     if (!configuration_.store.behaviour.legacy_timing()) {
@@ -139,7 +156,7 @@ class Broker : private FrameServer::Handler,
       Result<void> watched = metrics_.listen(metrics_port_);
       if (!watched) co_return failed("can't listen for Prometheus", watched.error());
     }
-    if (!is_controlled()) registration_.start();
+    if (!configuration_.ha.is_elected()) registration_.start();
     services_.spawn(pulls_.held().run());
     services_.spawn(pulls_.cold().run());
     services_.spawn(clients_.run());
@@ -228,6 +245,7 @@ class Broker : private FrameServer::Handler,
   StoreConfiguration store_configuration() const {
     StoreConfiguration store = configuration_.store;
     store.replica = is_slave();
+    if (store.dledger) use_dledger_settings(store);
     return store;
   }
   HaConfiguration ha_configuration() const {
@@ -236,6 +254,12 @@ class Broker : private FrameServer::Handler,
     return ha;
   }
   bool is_controlled() const { return configuration_.ha.controller_mode; }
+  bool knows_its_peers() const {
+    const std::vector<DLedgerPeer>& peers = configuration_.ha.dledger.peers;
+    const auto is_resolved = [](const DLedgerPeer& peer) { return peer.endpoint.address != 0; };
+    return std::ranges::all_of(peers, is_resolved) &&
+           std::ranges::count(peers, configuration_.store.dledger_self_id, &DLedgerPeer::id) > 0;
+  }
   bool is_slave() const { return configuration_.ha.role == BrokerRole::slave; }
 
   SlaveMetadata::Tables followed_tables() {
@@ -288,7 +312,8 @@ class Broker : private FrameServer::Handler,
       Result<void> lowered = co_await lower_offsets();
       if (!lowered) offsets_changed_.set();
     }
-    co_await topics_file_.save(worker_);  // It holds the epoch.
+    // The file holds the epoch. In DLedger mode, the term file does.
+    if (!configuration_.ha.dledger.enabled) co_await topics_file_.save(worker_);
   }
 
   // Whoever can't have the port is served at the other one.

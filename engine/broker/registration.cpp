@@ -48,9 +48,18 @@ void Registration::start() {
 }
 
 void Registration::role_changed() {
-  if (!started_) return start();
-  answered_round_ = rounds_;
-  (void)tell_everyone(topics_.table.all());
+  if (started_) {
+    answered_round_ = rounds_;
+    (void)tell_everyone(topics_.table.all());
+  } else {
+    start();
+  }
+  // In DLedger mode this registration is one-way, so it brings no master's address
+  // (apache/rocketmq#7790).
+  if (configuration_.ha.dledger.enabled &&
+      configuration_.store.behaviour.faithful(BehaviourSwitch::offsets_master_ignores_slaves)) {
+    answered_round_ = rounds_;
+  }
 }
 
 Task<void> Registration::stop() {

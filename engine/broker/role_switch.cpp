@@ -73,7 +73,9 @@ Task<Result<PhysicalOffset>> RoleSwitch::change(RoleRequest request) {
   if (!turn || requests_.cancelled()) {
     co_return refuse(request, ErrorCode::cancelled, "the broker is shutting down");
   }
-  if (request.epoch <= epoch_) {
+  // In DLedger mode, a role can change several times within a term.
+  const bool dledger = configuration_.ha.dledger.enabled;
+  if (request.epoch <= epoch_ && !dledger) {
     co_return refuse(request, ErrorCode::invalid_argument,
                      fmt::format("the epoch must be above {}", epoch_.value()));
   }
@@ -96,9 +98,14 @@ Task<Result<PhysicalOffset>> RoleSwitch::change(RoleRequest request) {
   configuration_.ha.master_address = request.master;
   configuration_.broker_id = request.broker_id;
   // Name servers compare this epoch, so a master of an earlier epoch cannot take the route back.
-  topics_.set_epoch(epoch_, context_.clock.wall_now().count_ms());
+  // RocketMQ leaves it at 0 in DLedger mode.
+  if (!dledger ||
+      (request.role != BrokerRole::slave &&
+       configuration_.store.behaviour.hardened(BehaviourSwitch::route_last_master_wins))) {
+    topics_.set_epoch(epoch_, context_.clock.wall_now().count_ms());
+  }
   context_.observer.log(LogLevel::info, fmt::format("the role is now {}", role_and_epoch(request)));
-  if (configuration_.ha.controller_mode) {
+  if (configuration_.ha.is_elected()) {
     context_.observer.event(EventName::broker_role_changed, epoch_.value(),
                             configuration_.effective_broker_id());
   }

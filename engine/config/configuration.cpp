@@ -130,6 +130,27 @@ void apply_line(const PropertyLine& entry, ConfigurationResult& result) {
   note.remedy = "write " + std::string(find_honoured(entry.key)->allowed);
 }
 
+// DLedgerCommitLog and MemberState throw if one of these keys is missing or malformed.
+void check_dledger(const Settings& settings, ConfigurationResult& result) {
+  const DLedgerConfiguration& dledger = result.configuration.ha.dledger;
+  const std::string& id = result.configuration.store.dledger_self_id;
+  const auto add = [&](const char* key, const std::string& what, const char* remedy) {
+    const char* const place = settings.is_given(key) ? key : "enableDLegerCommitLog";
+    Notes(settings.get(place).line, place, result.notes)
+        .add_stopping(Severity::assumed,
+                      "RocketMQ does not start " + what + ", but a drill chooses its own", remedy);
+  };
+  if (dledger.peers.empty()) {
+    add("dLegerPeers", "without a valid dLegerPeers",
+        "list the members as n0-HOST:PORT;n1-HOST:PORT;n2-HOST:PORT");
+  }
+  const bool listed = std::ranges::count(dledger.peers, id, &DLedgerPeer::id) > 0;
+  if (!dledger_broker_id(id) || (!listed && !dledger.peers.empty())) {
+    add("dLegerSelfId", "without a valid dLegerSelfId",
+        "set it to an id of dLegerPeers that is a letter and a number, such as n0");
+  }
+}
+
 // Adds the combinations with which a RocketMQ broker does not start.
 void check_start(ConfigurationResult& result) {
   const Settings settings(result.settings, result.configuration.release());
@@ -141,6 +162,7 @@ void check_start(ConfigurationResult& result) {
                       "enable only one of them");
   }
   const BrokerConfiguration& configuration = result.configuration;
+  if (configuration.ha.dledger.enabled && !controller) check_dledger(settings, result);
   if (controller && configuration.ha.controlled.controller_count == 0) {
     Notes(settings.get("enableControllerMode").line, "enableControllerMode", result.notes)
         .add_stopping(Severity::assumed,
@@ -159,8 +181,8 @@ void check_start(ConfigurationResult& result) {
              "remove the line");
   }
   // BrokerController passes the address on before the store has made its replication client.
-  if (!is_4_9(configuration.release()) && !controller && settings.is("brokerRole", "SLAVE") &&
-      !settings.get("haMasterAddress").value.empty()) {
+  if (!is_4_9(configuration.release()) && !configuration.ha.is_elected() &&
+      settings.is("brokerRole", "SLAVE") && !settings.get("haMasterAddress").value.empty()) {
     Notes(settings.get("haMasterAddress").line, "haMasterAddress", result.notes)
         .add(Severity::assumed,
              "a slave of RocketMQ 5 never replicates with this key, but Drydock's does",

@@ -6,6 +6,7 @@
 #include <ranges>
 #include <vector>
 
+#include "engine/config/dledger_peers.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/release_keys.hpp"
 #include "engine/types/nearest_name.hpp"
@@ -118,6 +119,31 @@ bool set_single_path(std::string& into, std::string_view value) {
 // A path that is not absolute leaves the file at its default place.
 bool set_optional_path(std::string& into, std::string_view value) {
   if (!set_path(into, value)) into.clear();
+  return true;
+}
+
+bool set_dledger(Configuration& configuration, std::string_view value) {
+  const bool valid = set_bool(configuration.ha.dledger.enabled, value);
+  configuration.store.dledger = configuration.ha.dledger.enabled;
+  return valid;
+}
+
+// A simulation chooses the members' addresses and ids itself, so these three accept every value.
+// check_start reports those with which RocketMQ does not start.
+bool set_dledger_peers(Configuration& configuration, std::string_view value) {
+  configuration.ha.dledger.peers = parse_dledger_peers(value);
+  return true;
+}
+
+bool set_dledger_self_id(Configuration& configuration, std::string_view value) {
+  configuration.store.dledger_self_id = is_plain_word(value, "._") ? value : "";
+  return true;
+}
+
+bool set_preferred_leaders(Configuration& configuration, std::string_view value) {
+  std::vector<std::string>& ids = configuration.ha.dledger.preferred_leaders;
+  ids.clear();
+  for (const auto id : std::views::split(value, ';')) ids.emplace_back(id.begin(), id.end());
   return true;
 }
 
@@ -295,6 +321,12 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_ms(c.ha.controlled.heartbeat_timeout, v);
                     }},
+        HonouredKey{
+            "dLegerGroup", "a name",
+            [](Configuration& c, std::string_view v) { return set_name(c.ha.dledger.group, v); }},
+        HonouredKey{"dLegerPeers", "ID-HOST:PORT, with semicolons between several",
+                    &set_dledger_peers},
+        HonouredKey{"dLegerSelfId", "an id of dLegerPeers, such as n0", &set_dledger_self_id},
         HonouredKey{"defaultQueryMaxNum", "a whole number from 1",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.default_query_max_num, v, 1, kInt32Max);
@@ -336,6 +368,7 @@ constexpr std::array kHonoured =
         HonouredKey{
             "enableControllerMode", kBool,
             [](Configuration& c, std::string_view v) { return set_bool(c.ha.controller_mode, v); }},
+        HonouredKey{"enableDLegerCommitLog", kBool, &set_dledger},
         HonouredKey{
             "enabledAppendPropCRC", kBool,
             [](Configuration& c,
@@ -505,6 +538,8 @@ constexpr std::array kHonoured =
             "osPageCacheBusyTimeOutMills", kMs,
             [](Configuration& c,
                std::string_view v) { return set_ms(c.store.os_page_cache_busy_timeout, v); }},
+        HonouredKey{"preferredLeaderId", "ids of dLegerPeers, with semicolons between several",
+                    &set_preferred_leaders},
         HonouredKey{"pullMessageThreadPoolNums", "a whole number from 1 to 1000",
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.pull_message_thread_pool_nums, v, 1, 1000);
@@ -561,6 +596,10 @@ constexpr std::array kHonoured =
         HonouredKey{"storePathCommitLog", "one absolute path",
                     [](Configuration& c, std::string_view v) {
                       return set_single_path(c.store.store_path_commit_log, v);
+                    }},
+        HonouredKey{"storePathDLedgerCommitLog", "one absolute path",
+                    [](Configuration& c, std::string_view v) {
+                      return set_single_path(c.store.store_path_dledger, v);
                     }},
         HonouredKey{
             "storePathEpochFile", "a path",
@@ -633,7 +672,6 @@ constexpr std::array kHonoured =
 constexpr std::array kRefused = {
     RefusedKey{"duplicationEnable", "true", "Duplication mode"},
     RefusedKey{"enableConsumeQueueExt", "true", "The ConsumeQueue extension"},
-    RefusedKey{"enableDLegerCommitLog", "true", "DLedger mode"},
     RefusedKey{"enableSlaveActingMaster", "true", "Slave-acting-master mode"},
     RefusedKey{"storeType", "defaultRocksDB", "The RocksDB store"},
 };
@@ -690,7 +728,11 @@ bool is_location_key(std::string_view name) {
                                         "storePathRootDir",
                                         "controllerAddr",
                                         "storePathBrokerIdentity",
-                                        "storePathEpochFile"};
+                                        "storePathEpochFile",
+                                        "dLegerGroup",
+                                        "dLegerPeers",
+                                        "dLegerSelfId",
+                                        "storePathDLedgerCommitLog"};
   return std::ranges::find(kKeys, name) != std::ranges::end(kKeys);
 }
 

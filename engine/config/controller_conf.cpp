@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/config/dledger_peers.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
@@ -22,39 +23,15 @@ constexpr std::string_view kStorePathKey = "controllerStorePath";
 constexpr std::string_view kAnInterval = "a number of milliseconds from 1 to 86400000";
 constexpr std::string_view kABoolean = "true or false";
 
-bool is_plain_word(std::string_view text, std::string_view other_characters) {
-  return !text.empty() && text.size() <= 253 && std::ranges::all_of(text, [&](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           other_characters.contains(c);
-  });
-}
-
-// Reads "n0-10.0.0.5:9878;n1-host-b:9878". An id ends at the first hyphen, as in MemberState.
 bool take_peers(std::string_view text, std::vector<ControllerPeer>& into,
                 std::vector<std::string>& hosts) {
-  std::vector<ControllerPeer> peers;
-  std::vector<std::string_view> addresses;
-  while (text.ends_with(';')) text.remove_suffix(1);
-  while (!text.empty()) {
-    const std::string_view part = text.substr(0, text.find(';'));
-    text.remove_prefix(std::min(text.size(), part.size() + 1));
-    const std::size_t hyphen = part.find('-');
-    const std::size_t colon = part.rfind(':');
-    if (colon == std::string_view::npos || hyphen > colon) return false;
-    const std::string id(part.substr(0, hyphen));
-    const std::string_view host = part.substr(hyphen + 1, colon - hyphen - 1);
-    const std::uint16_t port = parse_decimal<std::uint16_t>(part.substr(colon + 1)).value_or(0);
-    const bool repeated = std::ranges::count(peers, id, &ControllerPeer::id) > 0 ||
-                          std::ranges::count(addresses, part.substr(hyphen)) > 0;
-    const bool valid_host = is_plain_word(host, "._-") || has_placeholder(host);
-    if (!is_plain_word(id, "._") || !valid_host || port == 0 || repeated) return false;
-    if (peers.size() == kControllerPeersMax) return false;
-    peers.push_back({id, {parse_address(host).value_or(0), port}});
-    addresses.push_back(part.substr(hyphen));
-    hosts.emplace_back(host);
+  const std::vector<DLedgerPeer> peers = parse_dledger_peers(text);
+  if (peers.empty() || peers.size() > kControllerPeersMax) return false;
+  into.clear();
+  for (const DLedgerPeer& peer : peers) {
+    into.push_back({peer.id, peer.endpoint});
+    hosts.push_back(peer.host);
   }
-  if (peers.empty()) return false;
-  into = std::move(peers);
   return true;
 }
 

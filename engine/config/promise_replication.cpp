@@ -145,6 +145,9 @@ void add_dledger(PromiseList& list) {
   list.add({"enableDLegerCommitLog", "flushDiskType"},
            "SEND_OK means that a majority of the group has the message in memory. DLedger ignores "
            "flushDiskType, so a power loss of all brokers at once can lose acknowledged messages.");
+  list.add({"enableDLegerCommitLog"},
+           "If the master fails, a majority elects another one in 4 to 11 s. Producers find it at "
+           "their next route poll.");
 }
 
 // H 1.10: somebody has to act.

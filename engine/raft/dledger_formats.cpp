@@ -27,14 +27,14 @@ std::optional<std::int64_t> line_number(std::string_view text, std::string_view 
 
 }  // namespace
 
-void write_dledger_entry(BigEndianWriter& writer, const RaftEntry& entry) {
+void write_dledger_entry(BigEndianWriter& writer, const RaftEntry& entry, EntryCrc crc) {
   writer.integer(kDLedgerMagic);
   writer.integer(static_cast<std::int32_t>(stored_bytes(entry)));
   writer.integer(entry.index);
   writer.integer(entry.term);
   writer.integer(entry.position);
   writer.integer(std::int64_t{0});  // The fields channel and chainCrc are unused.
-  writer.integer(body_crc(entry.body.span()));
+  writer.integer(crc == EntryCrc::zero ? 0U : body_crc(entry.body.span()));
   writer.integer(static_cast<std::int32_t>(entry.body.size()));
   writer.bytes(entry.body.span());
 }

@@ -18,7 +18,10 @@ inline std::int64_t stored_bytes(const RaftEntry& entry) {
   return kDLedgerHeaderBytes + static_cast<std::int64_t>(entry.body.size());
 }
 
-void write_dledger_entry(BigEndianWriter& writer, const RaftEntry& entry);
+// DLedger itself leaves the CRC of the body at 0.
+enum class EntryCrc : std::uint8_t { zero, computed };
+void write_dledger_entry(BigEndianWriter& writer, const RaftEntry& entry,
+                         EntryCrc crc = EntryCrc::computed);
 void write_dledger_index(BigEndianWriter& writer, const RaftEntry& entry);
 // Decodes the entry at the start of `bytes` and copies its body. Returns none if the entry is
 // incomplete or damaged.

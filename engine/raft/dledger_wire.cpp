@@ -44,30 +44,39 @@ constexpr JsonLimits kMessageLimits{.values = 256, .depth = 4};
 constexpr std::string_view kBase64Digits =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
+// The value of each Base64 digit, and 64 for any other character.
+constexpr auto kBase64Values = [] {
+  std::array<std::uint8_t, 256> values{};
+  values.fill(64);
+  for (std::uint8_t i = 0; i < 64; ++i) values[static_cast<unsigned char>(kBase64Digits[i])] = i;
+  return values;
+}();
+
 // fastjson writes a byte array in Base64 (RFC 4648).
 std::string to_base64(std::span<const std::byte> bytes) {
-  std::string text;
+  std::string text((bytes.size() + 2) / 3 * 4, '=');
+  char* out = text.data();
   std::uint32_t bits = 0;
   int count = 0;
   for (const std::byte byte : bytes) {
     bits = bits << 8 | std::to_integer<std::uint32_t>(byte);
-    for (count += 8; count >= 6; count -= 6) text += kBase64Digits[bits >> (count - 6) & 63];
+    for (count += 8; count >= 6; count -= 6) *out++ = kBase64Digits[bits >> (count - 6) & 63];
   }
-  if (count > 0) text += kBase64Digits[bits << (6 - count) & 63];
-  while (text.size() % 4 != 0) text += '=';
+  if (count > 0) *out = kBase64Digits[bits << (6 - count) & 63];
   return text;
 }
 
 std::optional<SharedBytes> from_base64(std::string_view text) {
   while (text.ends_with('=')) text.remove_suffix(1);
-  std::string bytes;
+  std::string bytes(text.size() * 6 / 8, '\0');
+  char* out = bytes.data();
   std::uint32_t bits = 0;
   int count = 0;
   for (const char digit : text) {
-    const std::size_t value = kBase64Digits.find(digit);
-    if (value == std::string_view::npos) return std::nullopt;
-    bits = bits << 6 | static_cast<std::uint32_t>(value);
-    for (count += 6; count >= 8; count -= 8) bytes += static_cast<char>(bits >> (count - 8));
+    const std::uint32_t value = kBase64Values[static_cast<unsigned char>(digit)];
+    if (value == 64) return std::nullopt;
+    bits = bits << 6 | value;
+    for (count += 6; count >= 8; count -= 8) *out++ = static_cast<char>(bits >> (count - 8));
   }
   return SharedBytes::copy_of(bytes);
 }

@@ -6,6 +6,7 @@ raft_lib = static_library('raft',
   'raft_file_log.cpp',
   'raft_node.cpp',
   'raft_replication.cpp',
+  'raft_state_files.cpp',
   'raft_transfer.cpp',
   dependencies: wire_dep,
   include_directories: root_include)

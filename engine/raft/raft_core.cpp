@@ -26,6 +26,7 @@ RaftCore::RaftCore(RaftCoreOptions options, RaftLog& log, RaftRecovered recovere
       vote_(recovered.vote),
       committed_(recovered.committed),
       loop_at_(now),
+      vote_at_(now + options_.first_vote_delay),
       preferred_check_at_(now + options_.first_preferred_leader_check) {
   ENSURE(options_.members <= kRaftMembersMax);
   ENSURE(options_.self >= 0);

@@ -46,6 +46,8 @@ struct RaftCoreOptions {
   std::vector<RaftMember> preferred_leaders;
   Duration first_preferred_leader_check = kRaftPreferredLeaderInterval;
   RaftBug bug = RaftBug::none;
+  // The member asks for no votes during this time. A drill chooses its first leader with it.
+  Duration first_vote_delay = {};
 };
 
 // What a member finds in its storage at start, apart from the entries.
@@ -87,6 +89,10 @@ class RaftCore {
   RaftMember leader() const { return leader_; }
   // The committed index decreases only if a faithful switch has let the group lose an entry.
   RaftIndex committed() const { return committed_; }
+  // Returns the last index that a member has acknowledged in this term. Only a leader knows it.
+  RaftIndex matched(RaftMember member) const {
+    return role_ == RaftRole::leader ? progress_[static_cast<std::size_t>(member)].matched : -1;
+  }
   // Returns how many messages were refused because they claimed something impossible.
   std::int64_t refused() const { return refused_; }
 

@@ -222,6 +222,7 @@ RaftCode RaftCore::answer_heartbeat(const RaftMessage& request) {
   if (leader_ == kNoMember) {
     leader_ = request.peer;
     raise_term_for_vote_ = false;
+    if (std::exchange(options_.first_vote_delay, {}) > Duration()) vote_at_ = now_;
     // The loop of a real follower drifts, so two followers do not time out at the same instant.
     const std::int64_t phase_ns = random_.between(1, kRoleLoopPeriod.count_ns());
     loop_at_ = now_ + Duration::ns(phase_ns);

@@ -11,9 +11,7 @@ namespace {
 // The log has one data file. DLedger's default size for it is 1 GiB, of which it keeps 8 bytes.
 constexpr std::int64_t kDataFileBytesMax = (std::int64_t{1} << 30) - 8;
 constexpr std::int64_t kEntryBytesMax = kDLedgerHeaderBytes + std::int64_t{kRaftBodyBytesMax};
-constexpr std::int64_t kTextFileBytesMax = 4096;
-constexpr Duration kFlushInterval = Duration::ms(10);     // flushFileInterval
-constexpr Duration kCheckpointInterval = Duration::s(3);  // checkPointInterval
+constexpr Duration kFlushInterval = Duration::ms(10);  // flushFileInterval
 
 }  // namespace
 
@@ -21,11 +19,11 @@ RaftFileLog::RaftFileLog(Context& context, std::string directory, const RaftName
                          const Behaviour& behaviour)
     : context_(context),
       directory_(std::move(directory)),
-      names_(names),
       sync_(behaviour.hardened(BehaviourSwitch::raft_acks_before_sync) ? Sync::yes : Sync::no),
       writer_(context.workers.add("DLedgerEntryHandler")),
       flusher_(context.workers.add("DLedgerFlushDataService")),
-      checkpointer_(context.workers.add("DLedgerCheckpoint")) {}
+      state_(context, directory_, names, sync_ == Sync::yes, writer_,
+             [this] { return stored_to_; }) {}
 
 RaftTerm RaftFileLog::term_at(RaftIndex index) const {
   return index >= 0 && index <= last_index() ? at(index).term : -1;
@@ -72,10 +70,6 @@ RaftWrite RaftFileLog::save_vote(RaftVote vote) {
   return ++last_write_;
 }
 
-void RaftFileLog::note_committed(RaftIndex index) {
-  if (std::exchange(committed_, index) != index) checkpoint_is_old_.set();
-}
-
 SharedBytes RaftFileLog::encode_data(RaftIndex first) const {
   const std::int64_t size = position_of(last_index() + 1) - position_of(first);
   SharedBytes bytes = SharedBytes::allocate(static_cast<std::size_t>(size));
@@ -97,7 +91,7 @@ SharedBytes RaftFileLog::encode_index(RaftIndex first) const {
 }
 
 Task<Result<RaftRecovered>> RaftFileLog::recover() {
-  Result<RaftVote> vote = co_await load_vote();
+  Result<RaftVote> vote = co_await state_.load_vote();
   if (!vote) co_return vote.error();
   Result<std::unique_ptr<File>> data = co_await open_first_file("/data");
   if (!data) co_return data.error();
@@ -116,17 +110,15 @@ Task<Result<RaftRecovered>> RaftFileLog::recover() {
     if (!indexed) co_return indexed.error();
   }
   if (sync_ == Sync::yes) {
-    Result<void> synced = co_await sync_directories();
+    Result<void> synced = co_await state_.sync_directories();
     if (!synced) co_return synced.error();
   }
   taken_to_ = stored_to_ = file_to_ = last_index();
   if (sync_ == Sync::no && !entries_.empty()) unflushed_.set();
 
-  Result<std::optional<std::string>> text = co_await load_text("/checkpoint");
-  if (!text) co_return text.error();
-  const auto checkpoint = decode_dledger_checkpoint(text->value_or(""));
-  if (checkpoint) committed_ = std::min(checkpoint->committed, last_index());
-  const RaftRecovered recovered{*vote, committed_};
+  Result<RaftIndex> committed = co_await state_.load_committed(last_index());
+  if (!committed) co_return committed.error();
+  const RaftRecovered recovered{*vote, *committed};
   co_return recovered;
 }
 
@@ -169,36 +161,6 @@ Task<Result<void>> RaftFileLog::load_entries() {
   co_return Result<void>();
 }
 
-Task<Result<RaftVote>> RaftFileLog::load_vote() {
-  Result<std::optional<std::string>> text = co_await load_text("/currterm");
-  if (!text) co_return text.error();
-  RaftVote vote;
-  if (!*text) co_return vote;
-  if (const std::optional<DLedgerTerm> term = decode_dledger_term(**text)) {
-    vote = {term->term, names_.member_named(term->voted_for)};
-    if (vote.voted_for != kNoMember || term->voted_for.empty()) co_return vote;
-  }
-  const std::string problem = directory_ + "/currterm is damaged or names an unknown member; ";
-  if (sync_ == Sync::yes) {
-    context_.observer.log(LogLevel::error, problem + "restore it, or check the list of peers");
-    co_return ErrorCode::invalid_argument;
-  }
-  context_.observer.log(LogLevel::warning, problem + "the earlier vote is ignored");
-  co_return vote;
-}
-
-// Makes the names of the files durable. That includes a rename of the term file that an earlier
-// incarnation left in the page cache.
-Task<Result<void>> RaftFileLog::sync_directories() {
-  for (std::string path = directory_ + "/data";; path.resize(path.rfind('/'))) {
-    const std::string folder = path.empty() ? "/" : path;
-    Result<void> synced = co_await context_.files.sync_directory(writer_, folder);
-    // A directory that this process may not read was not created by it.
-    if (!synced && synced.error().code() != ErrorCode::permission_denied) co_return synced;
-    if (path.empty()) co_return Result<void>();
-  }
-}
-
 Task<Result<void>> RaftFileLog::truncate_files(std::int64_t data_bytes, std::int64_t index_bytes) {
   Result<void> data = co_await data_->truncate(writer_, data_bytes);
   if (!data) co_return data;
@@ -209,46 +171,9 @@ Task<Result<void>> RaftFileLog::truncate_files(std::int64_t data_bytes, std::int
   co_return co_await data_->sync_data(writer_);
 }
 
-Task<Result<std::optional<std::string>>> RaftFileLog::load_text(std::string name) {
-  std::optional<std::string> text;
-  const OpenOptions options{.mode = OpenMode::read_only};
-  Result<std::unique_ptr<File>> file =
-      co_await context_.files.open(writer_, directory_ + name, options);
-  if (!file && file.error().code() == ErrorCode::not_found) co_return text;
-  if (!file) co_return file.error();
-  Result<ByteChain> bytes = co_await (*file)->read_at(writer_, 0, kTextFileBytesMax);
-  if (!bytes) co_return bytes.error();
-  text = std::string(as_text(bytes->flatten().span()));
-  co_return text;
-}
-
-Task<Result<void>> RaftFileLog::replace_text(Worker& worker, std::string name, std::string text,
-                                             Sync sync) {
-  const std::string path = directory_ + name;
-  const std::string temporary = path + ".tmp";
-  const OpenOptions options{.create = Create::if_missing};
-  Result<std::unique_ptr<File>> file = co_await context_.files.open(worker, temporary, options);
-  if (!file) co_return file.error();
-  Result<void> emptied = co_await (*file)->truncate(worker, 0);
-  if (!emptied) co_return emptied;
-  Result<void> written = co_await (*file)->write_at(worker, 0, SharedBytes::copy_of(text));
-  if (!written) co_return written;
-  if (sync == Sync::yes) {
-    Result<void> synced = co_await (*file)->sync_data(worker);
-    if (!synced) co_return synced;
-  } else {
-    // IOUtils.string2File deletes the old file first, so a crash can leave neither version.
-    Result<void> removed = co_await context_.files.remove(worker, path);
-    if (!removed && removed.error().code() != ErrorCode::not_found) co_return removed;
-  }
-  Result<void> renamed = co_await context_.files.rename(worker, temporary, path);
-  if (!renamed || sync == Sync::no) co_return renamed;
-  co_return co_await context_.files.sync_directory(worker, directory_);
-}
-
 void RaftFileLog::start(TaskScope& scope, std::function<void(RaftWrite)> on_stored) {
   scope.spawn(write_changes(std::move(on_stored)));
-  scope.spawn(write_checkpoints());
+  scope.spawn(state_.write_checkpoints());
   if (sync_ == Sync::no) scope.spawn(flush_entries());
 }
 
@@ -284,9 +209,7 @@ Task<Result<void>> RaftFileLog::write_pending_changes() {
   taken_to_ = file_to_ = last_index();
 
   if (vote) {
-    const DLedgerTerm term{vote->term, std::string(names_.id_of(vote->voted_for))};
-    Result<void> saved =
-        co_await replace_text(writer_, "/currterm", encode_dledger_term(term), sync_);
+    Result<void> saved = co_await state_.save_vote(*vote);
     if (!saved) co_return saved;
   }
   if (truncates) {
@@ -324,30 +247,9 @@ Task<void> RaftFileLog::flush() {
                                                std::string(name_of(synced.error().code())));
 }
 
-Task<void> RaftFileLog::write_checkpoints() {
-  const PollGrid grid(context_.clock, context_.random, "dledger-checkpoint", kCheckpointInterval,
-                      kCheckpointInterval);
-  for (;;) {
-    Result<void> woken = co_await checkpoint_is_old_.wait();
-    if (!woken) co_return;
-    Result<void> slept = co_await sleep_until(grid.next_after(context_.clock.now()));
-    if (!slept) co_return;
-    co_await write_checkpoint();
-  }
-}
-
-Task<void> RaftFileLog::write_checkpoint() {
-  // After `stored_to_`, the files may still hold entries that the leader has replaced.
-  const DLedgerCheckpoint checkpoint{stored_to_, std::min(committed_, stored_to_)};
-  if (checkpoint.committed == committed_) checkpoint_is_old_.reset();
-  Result<void> written = co_await replace_text(checkpointer_, "/checkpoint",
-                                               encode_dledger_checkpoint(checkpoint), Sync::no);
-  if (!written) checkpoint_is_old_.set();
-}
-
 Task<void> RaftFileLog::close() {
   co_await flush();
-  co_await write_checkpoint();
+  co_await state_.write_checkpoint();
 }
 
 }  // namespace drydock

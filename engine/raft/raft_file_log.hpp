@@ -6,16 +6,13 @@
 // as stored once it is durable.
 #pragma once
 
-#include <functional>
-
-#include "engine/raft/dledger_formats.hpp"
-#include "engine/raft/dledger_wire.hpp"
 #include "engine/raft/raft_core.hpp"
-#include "engine/runtime/context.hpp"
+#include "engine/raft/raft_state_files.hpp"
+#include "engine/raft/raft_storage.hpp"
 
 namespace drydock {
 
-class RaftFileLog : public RaftLog {
+class RaftFileLog : public RaftStorage {
  public:
   // `directory` is the member's own. `names` must outlive the log.
   RaftFileLog(Context& context, std::string directory, const RaftNames& names,
@@ -24,17 +21,15 @@ class RaftFileLog : public RaftLog {
   // Reads the files or creates them, and drops a torn tail. Errors: invalid_argument for a damaged
   // term file if the switch is hardened; the errors of the file system.
   Task<Result<RaftRecovered>> recover();
-  // Starts the tasks that write the files. After a write error, `on_stored` is not called again.
-  void start(TaskScope& scope, std::function<void(RaftWrite)> on_stored);
-  // Syncs the entries and writes a checkpoint. The tasks of `start` must have ended.
-  Task<void> close();
+  void start(TaskScope& scope, std::function<void(RaftWrite)> on_stored) override;
+  Task<void> close() override;
+  Task<Result<RaftEntry>> read(RaftIndex index) override { co_return at(index); }
+  void note_committed(RaftIndex index) override { state_.note_committed(index); }
 
   // The log must have an entry at `index`.
   const RaftEntry& at(RaftIndex index) const { return entries_[static_cast<std::size_t>(index)]; }
   // Returns true if entries of `bytes` in all, with their headers, can still be appended.
   bool has_room_for(std::int64_t bytes) const;
-  // Sets the committed index for the next checkpoint.
-  void note_committed(RaftIndex index);
 
   RaftIndex first_index() const override { return entries_.empty() ? -1 : 0; }
   RaftIndex last_index() const override { return std::ssize(entries_) - 1; }
@@ -56,41 +51,31 @@ class RaftFileLog : public RaftLog {
 
   Task<Result<std::unique_ptr<File>>> open_first_file(std::string folder);
   Task<Result<void>> load_entries();
-  Task<Result<RaftVote>> load_vote();
-  Task<Result<void>> sync_directories();
   Task<Result<void>> truncate_files(std::int64_t data_bytes, std::int64_t index_bytes);
-  // Returns the start of a small file, or none if the file does not exist.
-  Task<Result<std::optional<std::string>>> load_text(std::string name);
-  Task<Result<void>> replace_text(Worker& worker, std::string name, std::string text, Sync sync);
 
   Task<void> write_changes(std::function<void(RaftWrite)> on_stored);
   Task<Result<void>> write_pending_changes();
   Task<void> flush_entries();
   Task<void> flush();
-  Task<void> write_checkpoints();
-  Task<void> write_checkpoint();
 
   Context& context_;
   std::string directory_;
-  const RaftNames& names_;
   Sync sync_;
   Worker& writer_;
   Worker& flusher_;
-  Worker& checkpointer_;
+  RaftStateFiles state_;
   std::unique_ptr<File> data_;
   std::unique_ptr<File> index_;
 
   std::vector<RaftEntry> entries_;
   std::optional<RaftVote> unsaved_vote_;
   RaftWrite last_write_ = 0;
-  RaftIndex committed_ = -1;
   // A truncation lowers `taken_to_` and `stored_to_` at once, and `file_to_` when it is written.
   RaftIndex taken_to_ = -1;   // The entries up to here are stored or are being written.
   RaftIndex stored_to_ = -1;  // The entries up to here are stored.
   RaftIndex file_to_ = -1;    // The last entry in the files.
   Event changed_;
   Event unflushed_;
-  Event checkpoint_is_old_;
 };
 
 }  // namespace drydock

@@ -24,6 +24,10 @@ class RaftLog {
   // Returns true if `put` would store this entry of the leader at the same position as the leader.
   virtual bool fits(const RaftEntry& entry) const = 0;
 
+  // Is called if no entry of this log continues the leader's, whose first entry is `first`. Returns
+  // true if the log is emptied in the background. The member then starts again.
+  virtual bool start_over(const RaftEntry& /*first*/) { return false; }
+
   // Removes the entries from `entry.index` on, and appends `entry`. The log assigns the position.
   virtual RaftWrite put(RaftEntry entry) = 0;
   // Removes the entries after `index`.

@@ -14,13 +14,6 @@ constexpr std::uint64_t kCallsPerPeerMax = 4096;
 // The id of an incoming request is the id of its connection, followed by its opaque.
 constexpr int kOpaqueBits = 32;
 
-RaftNames raft_names_of(const RaftNodeOptions& options) {
-  RaftNames names{.group = options.group};
-  for (const RaftPeer& peer : options.peers) names.ids.push_back(peer.id);
-  names.self = names.member_named(options.self_id);
-  return names;
-}
-
 // Returns what is wrong with the options, or an empty text.
 std::string raft_options_problem(const RaftNodeOptions& options, const RaftNames& names) {
   if (names.self == kNoMember) return "add the id \"" + options.self_id + "\" to the list of peers";
@@ -42,39 +35,56 @@ std::string raft_options_problem(const RaftNodeOptions& options, const RaftNames
 
 }  // namespace
 
+RaftNames raft_names_of(const RaftNodeOptions& options) {
+  RaftNames names{.group = options.group};
+  for (const RaftPeer& peer : options.peers) names.ids.push_back(peer.id);
+  names.self = names.member_named(options.self_id);
+  return names;
+}
+
 class RaftNode::Driver : private FrameServer::Handler {
  public:
   Driver(Context& context, RaftNodeOptions options, RaftListener& listener,
-         FrameServer::Handler& other_requests)
+         FrameServer::Handler& other_requests, RaftStorage* storage)
       : context_(context),
         options_(std::move(options)),
         names_(raft_names_of(options_)),
         listener_(listener),
         other_requests_(other_requests),
-        log_(context, options_.directory + "/dledger-" + options_.self_id, names_,
-             options_.behaviour),
+        own_log_(storage != nullptr
+                     ? nullptr
+                     : std::make_unique<RaftFileLog>(
+                           context, options_.directory + "/dledger-" + options_.self_id, names_,
+                           options_.behaviour)),
+        log_(storage != nullptr ? *storage : *own_log_),
         server_(context, *this),
         tasks_(context.scope) {}
 
   Task<Result<void>> start() {
     const std::string problem = raft_options_problem(options_, names_);
     if (!problem.empty()) co_return fail(ErrorCode::invalid_argument, problem);
-    Result<RaftRecovered> recovered = co_await log_.recover();
+    Result<RaftRecovered> recovered = co_await own_log_->recover();
     if (!recovered) co_return fail(recovered.error(), "check the files in " + options_.directory);
+    co_return start_with(*recovered);
+  }
+
+  Result<void> start_with(RaftRecovered recovered) {
+    const std::string problem = raft_options_problem(options_, names_);
+    if (!problem.empty()) return fail(ErrorCode::invalid_argument, problem);
     const std::uint16_t port = peer_at(names_.self).endpoint.port;
     Result<void> listening = server_.listen(port);
     if (!listening) {
-      co_return fail(listening.error(), "check that port " + std::to_string(port) + " is free");
+      return fail(listening.error(), "check that port " + std::to_string(port) + " is free");
     }
     for (const RaftPeer& peer : options_.peers) links_.emplace_back(context_, peer.endpoint);
-    core_.emplace(core_options(), log_, *recovered, context_.random.stream("raft"), now());
+    core_.emplace(core_options(), log_, recovered, context_.random.stream("raft"), now());
     log_.start(tasks_, [this](RaftWrite write) {
       core_->stored(now(), write);
       act();
     });
     tasks_.spawn(run_timers());
     act();
-    co_return listening;
+    return listening;
   }
 
   Task<void> stop() {
@@ -99,17 +109,23 @@ class RaftNode::Driver : private FrameServer::Handler {
       if (body.size() > kRaftBodyBytesMax) co_return ErrorCode::invalid_argument;
       bytes += kDLedgerHeaderBytes + static_cast<std::int64_t>(body.size());
     }
-    if (!log_.has_room_for(bytes)) co_return ErrorCode::no_space;
+    if (!own_log_->has_room_for(bytes)) co_return ErrorCode::no_space;
     const std::int64_t role_changes = role_changes_;
-    Result<RaftIndex> index = core_->append(now(), bodies);
+    Result<RaftIndex> index = propose(bodies);
     if (!index) co_return index;
-    act();
     while (!stopped_ && role_changes_ == role_changes) {
       if (core_->committed() >= *index) co_return index;
       Result<void> woken = co_await progress_.wait(deadline);
       if (!woken) break;
     }
     co_return ErrorCode::outcome_unknown;
+  }
+
+  Result<RaftIndex> propose(std::span<const SharedBytes> bodies) {
+    if (role() != RaftRole::leader) return ErrorCode::read_only;
+    Result<RaftIndex> index = core_->append(now(), bodies);
+    if (index) act();
+    return index;
   }
 
   RaftRole role() const { return core_ && !stopped_ ? core_->role() : RaftRole::candidate; }
@@ -143,7 +159,9 @@ class RaftNode::Driver : private FrameServer::Handler {
   RaftCoreOptions core_options() {
     RaftCoreOptions options{.members = static_cast<int>(names_.ids.size()),
                             .self = names_.self,
-                            .behaviour = options_.behaviour};
+                            .behaviour = options_.behaviour,
+                            .bug = options_.bug,
+                            .first_vote_delay = options_.first_vote_delay};
     for (const std::string& id : options_.preferred_leaders) {
       options.preferred_leaders.push_back(names_.member_named(id));
     }
@@ -167,6 +185,7 @@ class RaftNode::Driver : private FrameServer::Handler {
         return;
       }
       ++malformed_;
+      listener_.message_refused();
       refusal.code = RaftCode::unexpected_argument;
     } else if (!is_dledger_client_request(code)) {
       other_requests_.handle(std::move(connection), std::move(request), std::move(slot));
@@ -188,14 +207,15 @@ class RaftNode::Driver : private FrameServer::Handler {
       if (message.is_response) {
         respond(message);
       } else {
-        if (carries_entry(message.call)) message.entry = log_.at(message.entry.index);
+        if (own_log_ && carries_entry(message.call)) {
+          message.entry = own_log_->at(message.entry.index);
+        }
         tasks_.spawn(call(std::move(message)));
       }
     }
-    log_.note_committed(core_->committed());
-    while (applied_ < core_->committed()) {
+    while (own_log_ && applied_ < core_->committed()) {
       ++applied_;
-      listener_.apply(applied_, log_.at(applied_).body);
+      listener_.apply(applied_, own_log_->at(applied_).body);
     }
     for (const RaftOutput::RoleChange& change : output.role_changes) {
       ++role_changes_;
@@ -203,6 +223,10 @@ class RaftNode::Driver : private FrameServer::Handler {
                               change.term);
       listener_.role_changed(change.role, change.term);
     }
+    // This follows the role changes, so a deposed leader cannot take its successor's commit for its
+    // own.
+    log_.note_committed(core_->committed());
+    if (std::exchange(refused_, core_->refused()) != core_->refused()) listener_.message_refused();
     const bool committed = std::exchange(reported_, core_->committed()) != core_->committed();
     if (committed || !output.role_changes.empty()) wake_appends();
     if (core_->next_tick() < sleeping_until_) earlier_tick_.set();
@@ -232,18 +256,30 @@ class RaftNode::Driver : private FrameServer::Handler {
         ++malformed_;
       }
     }
+    const bool acknowledges = carries_entry(request.call) && response.code == RaftCode::success;
     core_->receive(now(), std::move(response));
     act();
+    const RaftIndex matched = acknowledges ? core_->matched(request.peer) : -1;
+    if (matched >= 0) listener_.acknowledged(peer_at(request.peer), matched);
   }
 
   // Returns the body of the response. RequestConnection::ask cannot send a JSON header.
-  Task<Result<SharedBytes>> exchange(const RaftMessage& request) {
+  Task<Result<SharedBytes>> exchange(RaftMessage& request) {
     const Deadline deadline = now() + kRaftCallTimeout;
     Link& link = links_[static_cast<std::size_t>(request.peer)];
     const Semaphore::Permit slot = link.calls.try_acquire();
     if (!slot) co_return ErrorCode::busy;
     Result<void> connected = co_await link.connection.ready(deadline);
     if (!connected) co_return connected.error();
+    if (!own_log_ && carries_entry(request.call)) {
+      Result<RaftEntry> entry = co_await log_.read(request.entry.index);
+      if (!entry) co_return entry.error();
+      // A deposed leader may have replaced the entry meanwhile.
+      if (role() != RaftRole::leader || term() != request.term) co_return ErrorCode::read_only;
+      request.entry = std::move(*entry);
+      Result<void> still = co_await link.connection.ready(deadline);
+      if (!still) co_return still.error();
+    }
     RequestConnection::Call call(link.connection);
     link.connection.send(call, encode_dledger_message(names_, request, call.opaque()));
     Result<void> done = co_await call.done().wait(deadline);
@@ -269,7 +305,8 @@ class RaftNode::Driver : private FrameServer::Handler {
   RaftNames names_;
   RaftListener& listener_;
   FrameServer::Handler& other_requests_;
-  RaftFileLog log_;
+  std::unique_ptr<RaftFileLog> own_log_;  // Null if the node was given its storage.
+  RaftStorage& log_;
   std::optional<RaftCore> core_;  // It exists once the log is recovered.
   std::deque<Link> links_;        // One per member.
   // The connections on which peers have sent requests, by their ids.
@@ -280,6 +317,7 @@ class RaftNode::Driver : private FrameServer::Handler {
   RaftIndex reported_ = -1;  // The committed index at which the waiting appends were last woken.
   std::int64_t role_changes_ = 0;
   std::int64_t malformed_ = 0;
+  std::int64_t refused_ = 0;  // The core's count when the listener was last called.
   bool stopped_ = false;
   Event progress_;
   Event earlier_tick_;
@@ -291,12 +329,16 @@ class RaftNode::Driver : private FrameServer::Handler {
 };
 
 RaftNode::RaftNode(Context& context, RaftNodeOptions options, RaftListener& listener,
-                   FrameServer::Handler& other_requests)
-    : driver_(std::make_unique<Driver>(context, std::move(options), listener, other_requests)) {}
+                   FrameServer::Handler& other_requests, RaftStorage* storage)
+    : driver_(std::make_unique<Driver>(context, std::move(options), listener, other_requests,
+                                       storage)) {}
 
 RaftNode::~RaftNode() = default;
 
 Task<Result<void>> RaftNode::start() { return driver_->start(); }
+Result<void> RaftNode::start_with(RaftRecovered recovered) {
+  return driver_->start_with(recovered);
+}
 Task<void> RaftNode::stop() { return driver_->stop(); }
 
 Task<Result<RaftIndex>> RaftNode::append(SharedBytes body, Deadline deadline) {
@@ -305,6 +347,10 @@ Task<Result<RaftIndex>> RaftNode::append(SharedBytes body, Deadline deadline) {
 
 Task<Result<RaftIndex>> RaftNode::append_all(std::vector<SharedBytes> bodies, Deadline deadline) {
   return driver_->append(std::move(bodies), deadline);
+}
+
+Result<RaftIndex> RaftNode::propose(std::span<const SharedBytes> bodies) {
+  return driver_->propose(bodies);
 }
 
 RaftRole RaftNode::role() const { return driver_->role(); }

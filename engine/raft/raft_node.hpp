@@ -1,4 +1,4 @@
-// engine/raft is DLedger 0.3.1.2, the Raft library of RocketMQ's controller. docs/raft.md describes
+// engine/raft is DLedger 0.3.1.2, the Raft library of RocketMQ. docs/raft.md describes
 // the design, the formats and the differences from DLedger.
 //
 // This file: one member of a group, with its log in files and its peers on the network.
@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "engine/raft/raft_types.hpp"
-#include "engine/runtime/context.hpp"
-#include "engine/types/behaviour.hpp"
+#include "engine/raft/dledger_wire.hpp"
+#include "engine/raft/raft_core.hpp"
+#include "engine/raft/raft_storage.hpp"
 #include "engine/wire/frame_server.hpp"
 
 namespace drydock {
@@ -27,7 +27,11 @@ struct RaftNodeOptions {
   std::string directory;        // The files are in DIRECTORY/dledger-SELF_ID.
   Behaviour behaviour;
   std::vector<std::string> preferred_leaders{};  // preferredLeaderIds
+  RaftBug bug = RaftBug::none;
+  Duration first_vote_delay = {};  // See RaftCoreOptions.
 };
+
+RaftNames raft_names_of(const RaftNodeOptions& options);
 
 // Receives the committed entries and the role changes of a node. The calls must not block. They may
 // read the node's state and spawn tasks.
@@ -35,25 +39,33 @@ class RaftListener {
  public:
   virtual ~RaftListener() = default;
   // Called for each committed entry in order, from index 0 after every start. The body can be
-  // empty, because a new leader may append an empty entry.
+  // empty, because a new leader may append an empty entry. It is not called for a node that was
+  // given its storage.
   virtual void apply(RaftIndex index, const SharedBytes& body) = 0;
   // Called when the role changes. A node starts as a candidate, which is not reported. A new leader
   // may not have applied all committed entries yet; it has once an append of its own succeeds.
   virtual void role_changed(RaftRole role, RaftTerm term) = 0;
+  // Called on a leader when a follower has acknowledged the log up to `index`.
+  virtual void acknowledged(const RaftPeer& /*follower*/, RaftIndex /*index*/) {}
+  // Called when `RaftNode::refused_messages` has grown.
+  virtual void message_refused() {}
 };
 
 // Keep it in a frame that is older than the tasks that use it.
 class RaftNode {
  public:
   // `other_requests` receives every request that is not DLedger's, and the end of every connection.
+  // Without a `storage`, the node keeps its entries in a RaftFileLog.
   RaftNode(Context& context, RaftNodeOptions options, RaftListener& listener,
-           FrameServer::Handler& other_requests);
+           FrameServer::Handler& other_requests, RaftStorage* storage = nullptr);
   ~RaftNode();
 
   // Recovers the log, listens, and starts to take part in elections. A failure is also logged.
   // Errors: invalid_argument if the options or the files are unusable; busy if the port is taken;
   // the errors of the file system.
   Task<Result<void>> start();
+  // Starts a node that was given its storage. The caller has recovered that storage.
+  Result<void> start_with(RaftRecovered recovered);
   // Ends all tasks and connections. Appends that still wait fail with outcome_unknown.
   Task<void> stop();
 
@@ -68,6 +80,8 @@ class RaftNode {
   // is committed and applied. The errors are those of `append`. After outcome_unknown, any prefix
   // of the entries may be committed.
   Task<Result<RaftIndex>> append_all(std::vector<SharedBytes> bodies, Deadline deadline);
+  // Appends the entries without waiting. Errors: read_only and busy, as for `append`.
+  Result<RaftIndex> propose(std::span<const SharedBytes> bodies);
 
   RaftRole role() const;
   bool is_leader() const { return role() == RaftRole::leader; }

@@ -181,7 +181,9 @@ void RaftCore::append_waiting_entries() {
 
 // Makes the entry of the request the last one of the log.
 RaftCode RaftCore::truncate_log(const RaftMessage& request) {
-  if (!log_.holds(request.entry)) return put_from_leader(request);
+  if (!log_.holds(request.entry)) {
+    return log_.start_over(request.entry) ? RaftCode::inconsistent_state : put_from_leader(request);
+  }
   RaftIndex keep = request.entry.index;
   // A delayed request must not remove entries that the same leader has sent since.
   if (keeps_acknowledged_entries() && last_term() == vote_.term) keep = log_.last_index();

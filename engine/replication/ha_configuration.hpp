@@ -7,6 +7,7 @@
 //                      slave and counts acknowledgements; ha_slave appends what arrives and reports
 //                      its offset; ha_frames has the bytes on the HA port (pure)
 //   autoswitch/        Controller mode; switch_replication.hpp lists its parts
+//   dledger/           DLedger mode; dledger_replication.hpp lists its parts
 //
 // RocketMQ's classic mode has no handshake, no truncation and no failover. A slave acknowledges
 // what is in its page cache; a master ships what is in its own.
@@ -15,6 +16,7 @@
 #pragma once
 
 #include <algorithm>
+#include <charconv>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -50,6 +52,37 @@ struct ControlledConfiguration {
   std::string identity_file;  // storePathBrokerIdentity; if empty, it is in the store's root
 };
 
+struct DLedgerPeer {
+  std::string id;
+  Endpoint endpoint;  // The address is 0 if `host` is a name that nobody has resolved.
+  std::string host = {};
+};
+
+// The keys that only DLedger mode reads. The store's configuration has dLegerSelfId.
+struct DLedgerConfiguration {
+  bool enabled = false;                        // enableDLegerCommitLog
+  std::string group;                           // dLegerGroup
+  std::vector<DLedgerPeer> peers;              // dLegerPeers
+  std::vector<std::string> preferred_leaders;  // preferredLeaderId
+  // The broker asks for no votes during this time. No key sets it; a drill chooses its first leader
+  // so.
+  Duration first_vote_delay;
+
+  bool prefers(const std::string& id) const {
+    return std::ranges::count(preferred_leaders, id) > 0;
+  }
+};
+
+// Returns the brokerId of a follower, which is one more than the number in an id such as "n0".
+// RocketMQ does not start with an id of another form.
+inline std::optional<std::int64_t> dledger_broker_id(std::string_view id) {
+  std::int32_t number = -1;
+  const char* const end = id.data() + id.size();
+  if (id.size() < 2 || std::from_chars(id.data() + 1, end, number).ptr != end || number < 0)
+    return std::nullopt;
+  return std::int64_t{number} + 1;
+}
+
 // Defaults are those of RocketMQ 5.3.3's MessageStoreConfig; the comment names the key.
 struct HaConfiguration {
   BrokerRole role = BrokerRole::async_master;             // brokerRole
@@ -64,6 +97,10 @@ struct HaConfiguration {
   std::int32_t slave_fall_behind_max = 256 << 20;  // haSlaveFallbehindMax, bytes; only in 4.9
   bool controller_mode = false;                    // enableControllerMode
   ControlledConfiguration controlled = {};
+  DLedgerConfiguration dledger = {};
+
+  // Returns true if an election decides the role, and brokerRole and brokerId mean nothing.
+  bool is_elected() const { return controller_mode || dledger.enabled; }
 
   // Returns true if a put waits for every member of the SyncStateSet.
   bool waits_for_set(Behaviour behaviour = {}) const {
@@ -74,6 +111,7 @@ struct HaConfiguration {
   // Copies that a put waits for, the master's included. 1: for nobody. If it waits for the
   // SyncStateSet, this is the size of the smallest set that takes sends.
   std::int32_t copies_awaited(Behaviour behaviour = {}) const {
+    if (dledger.enabled) return static_cast<std::int32_t>(dledger.peers.size() / 2 + 1);
     if (waits_for_set(behaviour)) return controlled.members_min;
     if (controller_mode) return in_sync_replicas;
     if (role != BrokerRole::sync_master) return 1;

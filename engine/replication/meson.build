@@ -15,7 +15,9 @@ replication_lib = static_library('replication',
   'classic/ha_link.cpp',
   'classic/ha_master.cpp',
   'classic/ha_slave.cpp',
-  dependencies: [controller_protocol_dep, store_dep, fmt_dep],
+  'dledger/dledger_replication.cpp',
+  'dledger/entry_log.cpp',
+  dependencies: [controller_protocol_dep, raft_dep, store_dep, fmt_dep],
   include_directories: root_include)
-replication_dep = declare_dependency(link_with: replication_lib, dependencies: [controller_protocol_dep, store_dep])
+replication_dep = declare_dependency(link_with: replication_lib, dependencies: [controller_protocol_dep, raft_dep, store_dep])
 engine_archives += replication_lib

@@ -115,7 +115,10 @@ Task<AppendResult> CommitLog::append(Worker& worker, SharedBytes record, NextQue
     co_return refused;
   }
   locked_since_ = context_.clock.now();
-  const AppendResult result = co_await append_locked(worker, std::move(record), queue);
+  Task<AppendResult> appending = entries_ != nullptr
+                                     ? append_entries(std::move(record), queue)
+                                     : append_locked(worker, std::move(record), queue);
+  const AppendResult result = co_await std::move(appending);
   unlocked(result);
   co_return result;
 }
@@ -266,7 +269,8 @@ Task<Result<LogFile*>> CommitLog::file_with_room(Worker& worker, std::int64_t by
 
 Task<Result<void>> CommitLog::close_with_blank(Worker& worker, LogFile& file) {
   const std::int64_t rest = file.size - file.wrote;
-  const std::array<std::byte, kBlankBytes> blank = encode_blank(static_cast<std::int32_t>(rest));
+  const auto encode = entries_ != nullptr ? encode_filler : encode_blank;
+  const std::array<std::byte, kBlankBytes> blank = encode(static_cast<std::int32_t>(rest));
   // A commit writes the whole of a buffer, what lies behind the blank record included.
   const std::int64_t length = file.buffered() ? rest : kBlankBytes;
   SharedBytes bytes = SharedBytes::zeros(static_cast<std::size_t>(length));

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "engine/store/file_allocator.hpp"
+#include "engine/store/log_entries.hpp"
 #include "engine/store/queue_offsets.hpp"
 #include "engine/store/store_configuration.hpp"
 #include "engine/store/store_stats.hpp"
@@ -20,6 +21,7 @@ enum class AppendStatus : std::uint8_t {
   create_file_failed,  // No next file within 5 s, or the file system refused it.
   unknown_error,       // The store into the map failed; a prefix may be there.
   cancelled,
+  busy,  // In DLedger mode, the group takes no entry from this broker now.
 };
 
 struct AppendResult {
@@ -71,6 +73,16 @@ class CommitLog {
   // An empty log begins with the file that holds `at`, and, as RocketMQ's, at its front whatever
   // `at` is. Errors: invalid_argument if they don't fit into the file; what `append` meets.
   Task<Result<void>> append_raw(Worker& worker, PhysicalOffset at, SharedBytes bytes);
+
+  // In DLedger mode, `append` hands its records to `entries`, which then calls the next two
+  // methods. They do not take the put lock, and only one of them may run at a time.
+  void keep_in(LogEntries& entries) { entries_ = &entries; }
+  LogEntries* entries() const { return entries_; }
+  // Writes an entry at the end of the log or at the start of the next file. In an empty log, `at`
+  // is the start of any file.
+  Task<Result<void>> write_entry(Worker& worker, PhysicalOffset at, SharedBytes entry);
+  // Removes the entries from `end` on. With `durably`, no recovery can find them again.
+  Task<Result<void>> cut_entries(Worker& worker, PhysicalOffset end, bool durably);
 
   // Up to `max_bytes` of what was written from `from` on, of the file that holds it; none if
   // nothing was, or if that file is gone.
@@ -137,6 +149,7 @@ class CommitLog {
  private:
   // Decides where the records go and puts them there. The put lock is held.
   Task<AppendResult> append_locked(Worker& worker, SharedBytes record, NextQueueOffset& queue);
+  Task<AppendResult> append_entries(SharedBytes records, NextQueueOffset& queue);
   // The file that takes `bytes` more bytes, closing the last one if it can't.
   Task<Result<LogFile*>> file_with_room(Worker& worker, std::int64_t bytes);
   Task<Result<void>> close_with_blank(Worker& worker, LogFile& file);
@@ -156,6 +169,7 @@ class CommitLog {
   Behaviour behaviour_;
   SeededBugs bugs_;
   PropertyCrc property_crc_;  // Of the records that are appended.
+  LogEntries* entries_ = nullptr;
   LogFiles files_;
   std::optional<TransientStorePool> pool_;
   FileAllocator allocator_;

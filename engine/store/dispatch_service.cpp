@@ -62,7 +62,8 @@ Task<Result<void>> DispatchService::drain() {
 }
 
 Task<Result<DispatchService::FileDone>> DispatchService::drain_file(LogFilePointer file) {
-  RecordReader reader(worker_, file, ContentCheck::lengths_only);
+  const bool in_entries = log_.entries() != nullptr;
+  RecordReader reader(worker_, file, ContentCheck::lengths_only, in_entries);
   while (position_ < limit() && position_ < file->end()) {
     const std::int64_t at = position_ - file->start;
     const std::int64_t readable = file->readable();
@@ -74,14 +75,18 @@ Task<Result<DispatchService::FileDone>> DispatchService::drain_file(LogFilePoint
       if (!filled) co_return filled.error();
       continue;
     }
-    switch (dispatch_step(check, position_, limit(), kind_)) {
+    switch (dispatch_step(check, position_, limit(), in_entries ? LogKind::own : kind_)) {
       case DispatchStep::wait: waited_at_ = limit(); co_return FileDone::stop;
       case DispatchStep::next_file: position_ = file->end(); co_return FileDone::go_on;
       case DispatchStep::skip_record: skip_to(position_ + check.size); continue;
       case DispatchStep::skip_rest: skip_to(file->start + readable); co_return FileDone::stop;
       case DispatchStep::dispatch: break;
     }
-    const DispatchRequest request = dispatcher_.request_of(view, check.size);
+    if (reader.record_bytes(check) == 0) {
+      position_ = position_ + check.size;
+      continue;
+    }
+    const DispatchRequest request = dispatcher_.request_of(view, reader.record_bytes(check));
     Result<void> dispatched = co_await dispatcher_.dispatch(worker_, request);
     if (!dispatched) co_return dispatched.error();
     position_ = position_ + check.size;

@@ -68,13 +68,26 @@ LogKind log_kind(const StoreConfiguration& configuration) {
 // Whether the dispatcher tells the checkpoint how far the log has come.
 LogKind dispatched_kind(const StoreConfiguration& configuration) {
   const bool silent = configuration.bugs.has(SeededBug::replica_checkpoint_stays);
-  return silent ? LogKind::own : log_kind(configuration);
+  if (silent) return LogKind::own;
+  return configuration.dledger ? LogKind::replica : log_kind(configuration);
+}
+
+// Replaces each length but the last with the distance from that record to the next one.
+void to_entry_distances(std::span<std::int32_t> lengths, PhysicalOffset first,
+                        std::int64_t file_bytes) {
+  for (std::size_t i = 0; i + 1 < lengths.size(); ++i) {
+    const PhysicalOffset next =
+        entry_position(first + lengths[i], kEntryHeaderBytes + lengths[i + 1], file_bytes) +
+        kEntryHeaderBytes;
+    lengths[i] = static_cast<std::int32_t>(next - std::exchange(first, next));
+  }
 }
 
 PutStatus put_status_of(AppendStatus status) {
   switch (status) {
     case AppendStatus::ok: return PutStatus::put_ok;
     case AppendStatus::create_file_failed: return PutStatus::create_mapped_file_failed;
+    case AppendStatus::busy: return PutStatus::os_page_cache_busy;
     case AppendStatus::unknown_error:
     case AppendStatus::cancelled: break;
   }
@@ -123,20 +136,28 @@ Task<Result<void>> MessageStore::load() {
   Result<void> loaded = co_await load_files(last_stop);
   if (!loaded) co_return loaded;
 
-  const RecoveryOptions options{.last_stop = last_stop,
-                                .content_check = configuration_.recovery_check(),
-                                .index = index_needs(),
-                                .indexed_to = index_.known_to(),
-                                .queue_threads = queue_threads(configuration_),
-                                .files_max = configuration_.commit_log_recover_max_num,
-                                .behaviour = configuration_.behaviour,
-                                .bugs = configuration_.bugs};
+  RecoveryOptions options{.last_stop = last_stop,
+                          .content_check = configuration_.recovery_check(),
+                          .index = index_needs(),
+                          .indexed_to = index_.known_to(),
+                          .queue_threads = queue_threads(configuration_),
+                          .files_max = configuration_.commit_log_recover_max_num,
+                          .behaviour = configuration_.behaviour,
+                          .bugs = configuration_.bugs};
+  if (log_.entries() != nullptr) {
+    Result<EntryExtent> extent = co_await log_.entries()->recover(worker_);
+    if (!extent) co_return extent.error();
+    options.entries = *extent;
+  }
   StoreParts parts{context_, log_, queues_, checkpoint_, dispatcher_};
   Result<RecoveryResult> recovered = co_await recover_store(worker_, parts, options);
   if (!recovered) co_return recovered.error();
   Result<void> secured = co_await secure_end(last_stop, *recovered);
   if (!secured) co_return secured;
-  if (dispatches_from_queue_end(configuration_.behaviour)) {
+  if (options.entries) {
+    dispatch_.start_at(recovered->dispatched_to);
+    dispatch_.confirm(recovered->dispatched_to);
+  } else if (dispatches_from_queue_end(configuration_.behaviour)) {
     dispatch_.start_at(std::max(PhysicalOffset(queues_.known_to()), log_.min_offset()));
     Result<void> dispatched = co_await dispatch_.drain();
     stats_->dispatch_ended();
@@ -244,7 +265,9 @@ Task<Result<void>> MessageStore::start() {
     commit_scope_.spawn(commit_->run());
     context_.observer.event(EventName::store_committed, log_.max_offset().value());
   }
-  if (!dispatches_from_queue_end(configuration_.behaviour)) dispatch_.start_at(dispatch_.limit());
+  if (!configuration_.dledger && !dispatches_from_queue_end(configuration_.behaviour)) {
+    dispatch_.start_at(dispatch_.limit());
+  }
   dispatch_scope_.spawn(dispatch_.run());
   flush_scope_.spawn(flush_->run());
   queue_flush_scope_.spawn(queue_flush_.run());
@@ -458,6 +481,10 @@ Task<BatchPutResult> MessageStore::append_batch(Worker& worker, IncomingMessage 
   const AppendResult appended = co_await log_.append(worker, std::move(encoded.records), queue);
   result.put = result_of(appended, result.put.began);
   result.record_bytes = std::move(encoded.record_bytes);
+  if (configuration_.dledger) {
+    to_entry_distances(result.record_bytes, appended.start,
+                       configuration_.mapped_file_size_commit_log);
+  }
   const auto messages = static_cast<std::int64_t>(result.record_bytes.size());
   note_put(result.put, messages, batch.wait_store_ok);
   co_return result;
@@ -597,7 +624,8 @@ Task<Result<std::optional<StoredMessage>>> MessageStore::stored_at(Worker& worke
 }
 
 Task<Result<std::int64_t>> MessageStore::earliest_store_ms(Worker& worker) {
-  Result<std::optional<StoredMessage>> first = co_await stored_at(worker, log_.min_offset());
+  const PhysicalOffset at = log_.min_offset() + (configuration_.dledger ? kEntryHeaderBytes : 0);
+  Result<std::optional<StoredMessage>> first = co_await stored_at(worker, at);
   if (!first) co_return first.error();
   co_return first->has_value() ? (*first)->view.store_ms : -1;
 }

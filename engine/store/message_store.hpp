@@ -74,8 +74,9 @@ struct QueryResult {
 
 // Of a batch.
 struct BatchPutResult {
-  PutResult put;                           // `offset` and `queue_offset` are those of the first.
-  std::vector<std::int32_t> record_bytes;  // Of each message, in the order of the batch.
+  PutResult put;  // `offset` and `queue_offset` are those of the first.
+  // For each message in order, its length. In DLedger mode, it is the distance to the next one.
+  std::vector<std::int32_t> record_bytes;
 };
 
 // The messages of a queue that are there: [min, max).
@@ -175,6 +176,14 @@ class MessageStore {
   Task<Result<void>> sync_log(Worker& worker, PhysicalOffset from, PhysicalOffset end) {
     return log_.sync(worker, from, end);
   }
+
+  // In DLedger mode, the Raft log writes to the CommitLog itself. It calls this method before
+  // `load`, and `entries_written` after each write.
+  CommitLog& keep_log_in(LogEntries& entries) {
+    log_.keep_in(entries);
+    return log_;
+  }
+  void entries_written() { note_appended(true); }
 
   // Makes this store a replica: refuses further puts and waits for those that have begun. The store
   // must not have a transient pool. After an error (timed_out, cancelled) it accepts puts again.

@@ -25,6 +25,7 @@ RecordCheck RecordReader::peek(std::int64_t at, std::int64_t limit, RecordView& 
   const auto bytes = static_cast<std::int64_t>(loaded_.size());
   if (at >= at_ && at < at_ + bytes)
     window = loaded_.span().subspan(static_cast<std::size_t>(at - at_));
+  if (in_entries_) return check_entry(window, limit - at, content_check_, view);
   return check_record(window, limit - at, content_check_, view);
 }
 

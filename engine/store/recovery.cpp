@@ -60,8 +60,9 @@ constexpr int kFlushRoundsMax = 1000;  // Each one moves on by a file, so far fe
 // Follows records from the front of file `first` to where the log ends.
 class Walk {
  public:
-  Walk(Worker& worker, StoreParts& parts, const RecoveryOptions& options, std::int64_t known_to)
-      : worker_(worker), parts_(parts), options_(options), known_to_(known_to) {}
+  Walk(Worker& worker, StoreParts& parts, const RecoveryOptions& options, std::int64_t known_to,
+       PhysicalOffset limit)
+      : worker_(worker), parts_(parts), options_(options), known_to_(known_to), limit_(limit) {}
 
   Task<Result<void>> run(std::size_t first) {
     const auto& files = parts_.log.files().files();
@@ -81,9 +82,11 @@ class Walk {
   Task<Result<bool>> walk_file(LogFilePointer file, bool has_next) {
     const bool trusting = options_.bugs.has(SeededBug::recovery_keeps_torn_record);
     RecordReader reader(worker_, file,
-                        trusting ? ContentCheck::lengths_only : options_.content_check);
+                        trusting ? ContentCheck::lengths_only : options_.content_check,
+                        options_.entries.has_value());
     std::int64_t at = 0;
     for (;;) {
+      if (file->start + at >= limit_) co_return false;
       RecordView view;
       Result<RecordCheck> checked = co_await reader.check(at, file->size, view);
       if (!checked) co_return checked.error();
@@ -98,7 +101,13 @@ class Walk {
         case RecoveryStep::stop: refuse(*checked); co_return false;
         case RecoveryStep::accept: break;
       }
-      const DispatchRequest request = parts_.dispatcher.request_of(view, checked->size);
+      if (reader.record_bytes(*checked) == 0) {
+        at += checked->size;
+        result_.end = file->start + at;
+        continue;
+      }
+      const DispatchRequest request =
+          parts_.dispatcher.request_of(view, reader.record_bytes(*checked));
       Result<void> accepted = co_await accept(request);
       if (!accepted) co_return accepted.error();
       parts_.checkpoint.set_confirm_offset(file->start + at);
@@ -145,6 +154,7 @@ class Walk {
   StoreParts& parts_;
   const RecoveryOptions& options_;
   std::int64_t known_to_;
+  PhysicalOffset limit_;
   RecoveryResult result_;
 };
 
@@ -168,7 +178,7 @@ Task<Result<std::size_t>> orderly_start_file(Worker& worker, StoreParts& parts,
   if (!options.behaviour.since(RocketMqRelease::v5_3_4_snapshot)) co_return known;
   for (std::size_t i = known; i > 0; --i) {
     const LogFilePointer file = files[i];
-    RecordReader reader(worker, file, options.content_check);
+    RecordReader reader(worker, file, options.content_check, options.entries.has_value());
     RecordView view;
     Result<RecordCheck> first = co_await reader.check(0, file->size, view);
     if (!first) co_return first.error();
@@ -206,7 +216,7 @@ Task<Result<std::size_t>> checked_start_file(Worker& worker, StoreParts& parts,
   }
   for (std::size_t i = files.size() - 1; i > earliest; --i) {
     const LogFilePointer file = files[i];
-    RecordReader reader(worker, file, options.content_check);
+    RecordReader reader(worker, file, options.content_check, options.entries.has_value());
     RecordView view;
     Result<RecordCheck> first = co_await reader.check(0, file->size, view);
     if (!first) co_return first.error();
@@ -246,12 +256,29 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
   }
   for (std::size_t i = latest + 1; i-- > 1;) {
     const LogFilePointer file = files[i];
-    const std::int64_t length = std::min(kFirstTimestampBytes, file->size);
-    Result<ByteChain> front = co_await file->map->load(worker, 0, length);
+    const std::int64_t record_at = options.entries ? kEntryHeaderBytes : 0;
+    const std::int64_t length = std::min(kFirstTimestampBytes, file->size - record_at);
+    Result<ByteChain> front = co_await file->map->load(worker, record_at, length);
     if (!front) co_return front.error();
     if (abnormal_start_matches(front->flatten().span(), recovery_ms)) co_return i;
   }
   co_return std::size_t{0};
+}
+
+// Returns the offset up to which the entries are known to be committed. Without the defect that
+// dledger.dispatches-uncommitted describes, that includes every entry that a queue has.
+PhysicalOffset committed_end(const RecoveryOptions& options, std::int64_t known_to) {
+  const auto [committed, end] = *options.entries;
+  if (options.behaviour.faithful(BehaviourSwitch::dledger_dispatches_uncommitted)) return committed;
+  return std::clamp(PhysicalOffset(known_to), committed, end);
+}
+
+// Returns the offset at which the walk stops, even if good records follow.
+PhysicalOffset walk_limit(const RecoveryOptions& options, std::int64_t known_to) {
+  if (!options.entries) return PhysicalOffset(INT64_MAX);
+  const bool all = options.last_stop == StopKind::crash &&
+                   options.behaviour.faithful(BehaviourSwitch::dledger_dispatches_uncommitted);
+  return all ? options.entries->end : committed_end(options, known_to);
 }
 
 template <class Offset>
@@ -323,6 +350,8 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
   Result<std::size_t> start = co_await find_start_file(worker, parts, options);
   if (!start) co_return start.error();
+  const PhysicalOffset limit = walk_limit(options, parts.queues.known_to());
+  while (*start > 0 && parts.log.files().files()[*start]->start >= limit) --*start;
   observer.event(EventName::store_recovery_started,
                  parts.log.files().files()[*start]->start.value());
   if (rewrites) {
@@ -331,7 +360,7 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
 
   const std::int64_t known_to = parts.queues.known_to();
-  Walk walk(worker, parts, options, known_to);
+  Walk walk(worker, parts, options, known_to, limit);
   Result<void> walked = co_await walk.run(*start);
   if (!walked) co_return walked.error();
   const bool flushes_queues =
@@ -346,6 +375,10 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
   RecoveryResult result = walk.result();
   result.start = parts.log.files().files()[*start]->start;
+  if (options.entries) {
+    result.dispatched_to = std::min(result.end, committed_end(options, known_to));
+    result.end = options.entries->end;
+  }
   if (after_crash && options.bugs.has(SeededBug::recovery_appends_behind_hole)) {
     const std::int64_t pages = (result.end.value() + kPageBytes - 1) / kPageBytes;
     result.end = PhysicalOffset(pages * kPageBytes);

@@ -63,6 +63,7 @@ struct RecoveryResult {
   std::int64_t refused_bytes = 0;  // What the record that ended the walk said to be its length.
   RecordFault fault = RecordFault::none;  // Why it ended; none: a blank record, or the last file.
   std::int64_t last_store_ms = 0;         // The store time of the last accepted record.
+  PhysicalOffset dispatched_to = {};      // In DLedger mode, dispatch continues here.
 };
 
 struct RecoveryOptions {
@@ -75,6 +76,8 @@ struct RecoveryOptions {
   std::int32_t files_max = 0;      // commitLogRecoverMaxNum, in the releases that have it.
   Behaviour behaviour;
   SeededBugs bugs;
+  // In DLedger mode, the entries decide where the log ends, and the walk only dispatches.
+  std::optional<EntryExtent> entries = {};
 };
 
 // What recovery works on; everything is loaded.

@@ -6,6 +6,7 @@
 //   transient_store_pool  memory between a put and the page cache (transientStorePoolEnable)
 //   file_allocator        makes the next file, and the one after it in advance
 //   commit_log            appends under one lock; knows what is written and what is flushed
+//   log_entries           the records inside Raft entries, in DLedger mode
 //   batch_encoder         makes records of the messages of a batch (pure)
 //   flush_schedule        when the asynchronous flush acts, and the commit of the pool (pure)
 //   flush_service         group commit for SYNC_FLUSH, the periodic flush for ASYNC_FLUSH
@@ -102,8 +103,12 @@ struct StoreConfiguration {
   Duration flush_consume_queue_thorough_interval = Duration::s(60);
   // The log is a copy of another broker's, which comes in pieces that end anywhere.
   bool replica = false;
-  // In Controller mode, epochs decide what a replica keeps, and a confirm offset limits dispatch.
+  // In Controller mode and DLedger mode, the mode decides what a replica keeps, and a confirm
+  // offset limits dispatch.
   bool controlled = false;
+  bool dledger = false;            // enableDLegerCommitLog
+  std::string dledger_self_id;     // dLegerSelfId
+  std::string store_path_dledger;  // storePathDLedgerCommitLog; empty: dledger_path()/data
   // If set, loading removes the log from this offset on. No key of broker.conf sets it.
   std::optional<PhysicalOffset> truncate_at;
   // A replica moves readers whose offset is out of range; without it they are told to try again.
@@ -159,7 +164,9 @@ struct StoreConfiguration {
   }
   std::string index_path() const { return store_path_root + "/index"; }
   std::string consume_queue_path() const { return store_path_root + "/consumequeue"; }
+  std::string dledger_path() const { return store_path_root + "/dledger-" + dledger_self_id; }
   std::string commit_log_path() const {
+    if (dledger) return store_path_dledger.empty() ? dledger_path() + "/data" : store_path_dledger;
     return store_path_commit_log.empty() ? store_path_root + "/commitlog" : store_path_commit_log;
   }
 };

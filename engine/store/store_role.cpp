@@ -16,6 +16,10 @@ constexpr Duration kRoleChangePoll = Duration::ms(1);
 Task<Result<void>> MessageStore::become_replica() {
   ENSURE(!configuration_.has_transient_pool());
   puts_closed_ = true;
+  if (configuration_.dledger) {  // The Raft log refuses the puts that have begun.
+    set_replica(true);
+    co_return Result<void>();
+  }
   const Deadline deadline = context_.clock.now() + kRoleChangeWaitMax;
   Result<PhysicalOffset> appended = co_await log_.await_appends(deadline);
   if (!appended) {

@@ -268,6 +268,21 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "if that master has been replaced",
      "a slave refuses a master whose epoch is older than the one that the controller has announced",
      "scenarios/controller/windows/deposed-master.json", "AutoSwitchHAClient, BrokerController"},
+    {"dledger.accepts-torn-entry",
+     "DLedger stores no checksum of an entry, so its recovery keeps an entry whose header has "
+     "survived a power loss and whose body has not",
+     "each entry has a checksum, and recovery ends the log before the first wrong one",
+     "scenarios/dledger/windows/torn-entry.json", "DLedgerMmapFileStore"},
+    {"dledger.dispatches-uncommitted",
+     "after a crash, recovery adds uncommitted entries to the ConsumeQueues. They stay there when "
+     "the leader replaces those entries",
+     "recovery dispatches only the entries that are known to be committed",
+     "scenarios/dledger/windows/uncommitted-in-queue.json", "DLedgerCommitLog, ConsumeQueue"},
+    {"dledger.timeout-is-error",
+     "a send without a majority after 2.5 s gets an error, although its entry may be committed "
+     "later",
+     "such a send gets FLUSH_SLAVE_TIMEOUT, which says that the message may be stored",
+     "scenarios/dledger/windows/failed-but-stored.json", "DLedgerCommitLog"},
 }};
 
 }  // namespace

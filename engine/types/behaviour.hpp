@@ -55,6 +55,9 @@ enum class BehaviourSwitch : std::uint16_t {
   controller_master_resumes_epoch,
   controller_proposal_never_ends,
   ha_follows_deposed_master,
+  dledger_accepts_torn_entry,
+  dledger_dispatches_uncommitted,
+  dledger_timeout_is_error,
   count_,
 };
 

@@ -122,6 +122,21 @@ constexpr auto kBugTexts = std::to_array<SeededBugText>({
     {"slave-skips-truncation", "a deposed master keeps the records that the new master lacks", ""},
     {"promotion-keeps-epoch", "a new master does not add its epoch to the epoch file", ""},
     {"deposed-master-stays", "a master ignores the news that another master has been elected", ""},
+    {"raft-votes-for-stale-log", "a member votes for a candidate whose log is behind its own",
+     "openmessaging/dledger#52"},
+    {"raft-compares-index-only", "a follower keeps an entry of another term if its index matches",
+     ""},
+    {"raft-sends-before-stored", "a member acknowledges entries that it has not stored yet", ""},
+    {"leader-acks-alone", "a leader acknowledges a send without waiting for a majority", ""},
+    {"deposed-leader-acks", "a leader that steps down acknowledges the sends that still wait", ""},
+    {"leader-serves-at-once", "a new leader takes sends before it has dispatched its log",
+     "apache/rocketmq#3747"},
+    {"uncommitted-entries-visible", "consumers can read entries that are not committed", ""},
+    {"follower-never-starts-over",
+     "a follower that needs entries which the leader has deleted never catches up",
+     "openmessaging/dledger#87"},
+    {"deposed-leader-stays-master",
+     "a broker keeps the role of master after it has lost its leadership", ""},
 });
 static_assert(kBugTexts.size() == static_cast<std::size_t>(SeededBug::count_));
 

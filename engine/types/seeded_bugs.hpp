@@ -76,12 +76,28 @@ enum class SeededBug : std::uint16_t {
   slave_skips_truncation,
   promotion_keeps_epoch,
   deposed_master_stays,
+  // The bugs of DLedger mode.
+  raft_votes_for_stale_log,
+  raft_compares_index_only,
+  raft_sends_before_stored,
+  leader_acks_alone,
+  deposed_leader_acks,
+  leader_serves_at_once,
+  uncommitted_entries_visible,
+  follower_never_starts_over,
+  deposed_leader_stays_master,
   count_,
 };
 
 // Returns true for the bugs that only brokers in Controller mode and their controllers can have.
 constexpr bool is_of_controller_mode(SeededBug bug) {
   return bug >= SeededBug::controller_elects_outside_set && bug <= SeededBug::deposed_master_stays;
+}
+
+// Returns true for the bugs that only brokers in DLedger mode can have.
+constexpr bool is_of_dledger_mode(SeededBug bug) {
+  return bug >= SeededBug::raft_votes_for_stale_log &&
+         bug <= SeededBug::deposed_leader_stays_master;
 }
 
 // Whether it is a mistake of prober or node agent, which only fenced brokers have.

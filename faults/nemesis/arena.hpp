@@ -6,6 +6,7 @@
 //   generators  episodes: one fault, or a few that public incidents show together
 //   fence_atlas, fence_episodes  the same for fenced brokers
 //   controller_episodes  episodes for Controller mode
+//   raft_episodes  episodes for DLedger mode
 //   nemesis     swarm, weights and atlas: from a seed to a plan
 //
 // What it does not do: run anything, or know how a scenario is written.
@@ -69,7 +70,9 @@ struct Arena {
   // several groups, `sync_flush` and `transient_pool` describe the weakest master.
   std::vector<int> copies_by_group = {};
   std::vector<Member> controllers = {};  // Empty unless controllers elect the masters.
+  bool raft = false;  // The brokers elect their masters themselves, in DLedger mode.
 
+  bool has_elections() const { return raft || !controllers.empty(); }
   int copies_in(std::int32_t group) const {
     return copies_by_group.empty() ? copies : copies_by_group.at(static_cast<std::size_t>(group));
   }

@@ -101,6 +101,8 @@ class Survey {
     if (!arena_.controllers.empty() && member.is_broker() && erases(fault)) {
       return weigh_erasure(fault, member);
     }
+    if (arena_.raft && member.is_broker() && erases(fault))
+      return weigh_raft_erasure(fault, member);
     if (destroys(fault)) return weigh_loss_of(member);
     if (!member.is_broker()) return;
     switch (fault.kind) {
@@ -110,7 +112,7 @@ class Survey {
       case FaultKind::clock_step:
         return suspend({resumption}, "a checkpoint holds timestamps from a clock that jumps");
       case FaultKind::operator_wipe_write_permission:
-        if (arena_.controllers.empty()) return;
+        if (!arena_.has_elections()) return;
         return suspend({progress}, "an elected slave may still have a read-only copy of the topic");
       case FaultKind::disk_flush_lie:
       case FaultKind::fs_corrupt:
@@ -171,6 +173,19 @@ class Survey {
     if (std::ranges::any_of(plan_.faults, may_elect)) {
       suspend({progress}, "a destroyed broker may be elected before the controller misses it");
     }
+  }
+
+  // Raft survives the loss of a minority, but not a member that returns without its log and vote.
+  void weigh_raft_erasure(const Fault& erasure, const Member& broker) {
+    const auto is_left = [this](const Member& other) { return !suffers(other, destroys); };
+    if (count_in_group(broker, is_left) < arena_.copies_in(broker.group)) {
+      return suspend_all("a group permanently loses its majority");
+    }
+    if (destroys(erasure)) return;
+    if (broker.role != "slave" || plan_.faults.size() > 1) {
+      return suspend_all("a wiped broker may vote for one that lacks committed entries");
+    }
+    suspend({resumption}, "a wiped slave has no consumer offsets");
   }
 
   void weigh_loss_of(const Member& member) {

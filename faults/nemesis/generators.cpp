@@ -1,6 +1,7 @@
 #include "faults/nemesis/generators.hpp"
 #include "faults/nemesis/controller_episodes.hpp"
 #include "faults/nemesis/fence_episodes.hpp"
+#include "faults/nemesis/raft_episodes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -225,7 +226,7 @@ void remove_file(Drawing& drawing) {
 
 void promote_beside_master(Drawing& drawing) {
   const Member* const slave = drawing.any("slave");
-  if (slave == nullptr || !drawing.arena().controllers.empty()) return;
+  if (slave == nullptr || drawing.arena().has_elections()) return;
   drawing.add(process_kill, drawing.master_of(*slave).name);
   drawing.meanwhile();
   drawing.add(operator_promote, slave->name);
@@ -390,6 +391,15 @@ constexpr auto kGenerators = std::to_array<Generator>({
     {"race", "", 40, controller_episodes::crash_at_change, Brokers::with_controllers},
     {"race", "", 25, controller_episodes::crash_at_rejoin, Brokers::with_controllers},
     {"wipe", "", 25, controller_episodes::lose_replica, Brokers::with_controllers},
+    // DLedger mode. These weights are chosen.
+    {"election", "", 40, controller_episodes::silence_broker, Brokers::with_raft},
+    {"partasym", "", 30, controller_episodes::cut_replication, Brokers::with_raft},
+    {"power", "", 30, raft_episodes::crash_majority, Brokers::with_raft},
+    {"race", "", 40, raft_episodes::crash_at_election, Brokers::with_raft},
+    {"restartorder", "", 40, raft_episodes::replace_leader_while_one_lags, Brokers::with_raft},
+    {"iostall", "", 25, raft_episodes::lose_unsynced_entries, Brokers::with_raft},
+    {"retention", "", 15, raft_episodes::outrun_follower, Brokers::with_raft},
+    {"wipe", "", 25, raft_episodes::lose_member, Brokers::with_raft},
 });
 
 }  // namespace

@@ -16,6 +16,7 @@ enum class Brokers : std::uint8_t {
   several_groups,       // Unfenced, in at least two groups.
   with_consumer_group,  // Unfenced, with consumers that share queues.
   with_controllers,     // Unfenced, in Controller mode.
+  with_raft,            // Unfenced, in DLedger mode.
 };
 
 struct Generator {

@@ -6,6 +6,7 @@ faults_nemesis_lib = static_library('faults-nemesis',
   'fence_episodes.cpp',
   'generators.cpp',
   'nemesis.cpp',
+  'raft_episodes.cpp',
   dependencies: faults_plan_dep,
   include_directories: root_include)
 faults_nemesis_dep = declare_dependency(link_with: faults_nemesis_lib, dependencies: faults_plan_dep)

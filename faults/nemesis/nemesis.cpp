@@ -21,6 +21,7 @@ bool is_on(std::string_view fault_class, std::uint64_t seed) {
 bool is_of_kind(const Arena& arena, Brokers kind) {
   if (!arena.volumes.empty()) return kind == Brokers::fenced;
   if (kind == Brokers::with_controllers) return !arena.controllers.empty();
+  if (kind == Brokers::with_raft) return arena.raft;
   if (kind == Brokers::several_groups) return arena.copies_by_group.size() > 1;
   if (kind == Brokers::with_consumer_group) {
     return std::ranges::any_of(arena.members, &Member::rebalances);
@@ -112,7 +113,7 @@ DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
       drawn.generators.push_back(chosen);
     }
   }
-  if (arena.controllers.empty()) choose_core(drawn.plan, arena, limits, seed);
+  if (!arena.has_elections()) choose_core(drawn.plan, arena, limits, seed);
   return drawn;
 }
 

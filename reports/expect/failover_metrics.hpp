@@ -1,4 +1,4 @@
-// The rows of the table of metrics that describe Controller mode.
+// The rows of the table of metrics that describe elections and the SyncStateSet.
 #pragma once
 
 #include "reports/expect/metrics.hpp"
@@ -28,7 +28,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .name = "elections",
      .description = "Elections of a master after the load had started.",
      .value = failover_figure<&FailoverReport::elections>,
-     .needs = MetricDef::kControllers,
+     .needs = MetricDef::kElections,
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::failover,
@@ -37,7 +37,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
                     "need their next route poll in addition.",
      .value = failover_time,
      .unit = MetricDef::Unit::time_or_never,
-     .needs = MetricDef::kControllers | MetricDef::kOutage,
+     .needs = MetricDef::kElections | MetricDef::kOutage,
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::set_exclusions,
@@ -59,16 +59,17 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .if_false = Verdict::slo},
     {.metric = Metric::shared_epochs,
      .name = "shared_epochs",
-     .description = "Epochs in which two brokers of one group were masters.",
+     .description =
+         "Epochs in which two brokers of one group were masters, or terms with two leaders.",
      .value = failover_figure<&FailoverReport::shared_epochs>,
-     .needs = MetricDef::kControllers,
+     .needs = MetricDef::kElections,
      .probe = Probe::engine_events},
     {.metric = Metric::refused_peers,
      .name = "refused_peers",
      .description = "Impossible frames, offsets, terms and identities, deposed masters and damaged "
                     "epoch files that brokers and controllers refused.",
      .value = failover_figure<&FailoverReport::refused_peers>,
-     .needs = MetricDef::kControllers,
+     .needs = MetricDef::kElections,
      .probe = Probe::engine_events},
 };
 

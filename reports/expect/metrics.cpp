@@ -990,7 +990,7 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
     // The run alone does not say whether these two needs were met.
     if (row->has(kExpectation) || row->has(kInventory)) continue;
     if (row->owner == Owner::group && run.groups.empty()) continue;
-    if (row->has(kControllers) && !run.failover) continue;
+    if ((row->has(kControllers) || row->has(kElections)) && !run.failover) continue;
     if ((row->has(kStore) && !run.loss.read) || (row->has(kFencing) && !run.fencing) ||
         (row->needs_fault() && !run.fault_took_effect())) {
       continue;

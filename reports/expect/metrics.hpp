@@ -35,7 +35,7 @@ struct MetricDef {
     disk_host,  // A host with its own disk.
   };
   // What a drill or a run must have for the metric to exist. The flags can be combined.
-  enum Need : std::uint8_t {
+  enum Need : std::uint16_t {
     kStore = 1 << 0,   // The final store was read back.
     kFault = 1 << 1,   // The cell has a fault.
     kOutage = 1 << 2,  // The cell has a fault, and it took effect in the run.
@@ -44,6 +44,7 @@ struct MetricDef {
     kNameServer = 1 << 5,
     kExpectation = 1 << 6,  // An expectation names it; otherwise the run skips the measurement.
     kControllers = 1 << 7,
+    kElections = 1 << 8,  // Controller mode or DLedger mode.
   };
 
   Metric metric;

@@ -428,7 +428,7 @@ std::string explain_without_example(const LossMechanism& m) {
   if (m.fault == "host.destroy" && m.hit_master) return explain_destruction(m, text);
   if (m.lost == 0) return text + explain_no_loss(m);
   if (m.lost_after_election == m.lost && m.lost_in_log == 0) {
-    return "after " + m.fault + ", the controller elected a master that lacked " +
+    return "after " + m.fault + ", the elected master lacked " +
            counted(m.lost, "acknowledged message") + text_of(m.copies) + unreachable(m);
   }
   if (m.lost_in_pool > 0) {

@@ -43,6 +43,13 @@ bool LossWindows::unflushed(const Record& record) const {
   });
 }
 
+bool LossWindows::unflushed_anywhere(const Record& record) const {
+  return !promise_of(record.origin.broker).sync_flush &&
+         std::ranges::any_of(record.origin.cuts, [&](const LogCut& cut) {
+           return cut.range.holds(record.offset) && record.offset >= volatile_from(cut);
+         });
+}
+
 bool LossWindows::unshipped(const Record& record) const {
   const ReplicaFacts& origin = run_.replicas.at(static_cast<std::size_t>(record.origin.broker));
   if (origin.read) return false;
@@ -106,6 +113,7 @@ bool LossWindows::cover(const SendRecord& send) const {
     return !promise.sync_flush &&
            written_after_takeover(*acked, send.physical_offset, send.completed_ns);
   const Record record{*origin, send.physical_offset, send.body_bytes + kRecordExtraBytesMax};
+  if (promise_of(acked->broker).majority) return unflushed_anywhere(record);
   if (promise_of(acked->broker).elected) return lost_in_election(record, promise);
   return (!promise.sync_flush && unflushed(record)) ||
          (!promise.waits_for_every_slave && unshipped(record));
@@ -124,6 +132,7 @@ bool LossWindows::cover(const SendRecord& send, const DeliveryRecord& delivery) 
     if (origin == nullptr)
       return !waited && written_after_takeover(attempt, offset, delivery.at_ns);
     const Record record{*origin, offset, send.body_bytes + kRecordExtraBytesMax};
+    if (promise_of(broker).majority) return unflushed_anywhere(record);
     if (promise_of(broker).elected) return lost_in_election(record, promise_of(broker));
     return (!waited && unflushed(record)) || unshipped(record);
   };

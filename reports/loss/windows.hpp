@@ -8,6 +8,8 @@
 // In Controller mode, a master that has lost its page cache is normally replaced. The first window
 // then exists only if the broker that lost the message was elected afterwards. The second one
 // exists only without allAckInSyncStateSet, for acknowledged and for delivered messages alike.
+//
+// In DLedger mode only the first window exists, but for any broker that had the message.
 #pragma once
 
 #include "reports/record/final_store.hpp"
@@ -24,6 +26,7 @@ struct BrokerPromise {
   bool on_shared_disk = false;  // Every restart then purges the page cache.
   bool elected = false;         // A controller chooses the master.
   bool waits_for_set = false;
+  bool majority = false;  // Every send and every delivery waits for a majority of the group.
 };
 
 class LossWindows {
@@ -56,6 +59,7 @@ class LossWindows {
   };
 
   bool unflushed(const Record& record) const;
+  bool unflushed_anywhere(const Record& record) const;
   bool unshipped(const Record& record) const;
   bool lost_in_election(const Record& record, const BrokerPromise& promise) const;
   bool written_after_takeover(const AttemptRecord& attempt, std::int64_t offset,

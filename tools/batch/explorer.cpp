@@ -60,6 +60,7 @@ std::vector<std::string> modes_for(const std::vector<std::string>& bugs) {
     const std::optional<SeededBug> bug = seeded_bug_named(name);
     if (bug && is_of_fencing(*bug)) return {"fenced"};
     if (bug && is_of_controller_mode(*bug)) return {"controller"};
+    if (bug && is_of_dledger_mode(*bug)) return {"dledger"};
     if (bug && is_of_rebalancing(*bug)) return {"groups"};
   }
   return {"single", "classic"};

@@ -47,6 +47,7 @@ BrokerConfiguration configuration_of(const ServeBrokerOptions& options, Endpoint
     if (options.store->empty()) throw InputError("--store: names no directory");
     configuration.store.store_path_root = absolute(*options.store);
     configuration.store.store_path_commit_log.clear();
+    configuration.store.store_path_dledger.clear();
   } else if (!served.names_store) {
     throw InputError(options.conf +
                      ": sets no storePathRootDir (RocketMQ would use ~/store); add --store DIR");
@@ -57,6 +58,10 @@ BrokerConfiguration configuration_of(const ServeBrokerOptions& options, Endpoint
   }
   // The address that messages and routes carry is the one at which the broker can be reached.
   if (listen.address != 0) configuration.broker_ip1 = listen.address;
+  if (!configuration.ha.dledger.enabled) return configuration;
+  for (DLedgerPeer& peer : configuration.ha.dledger.peers) {
+    peer.endpoint.address = resolve_peer(options.conf + ": dLegerPeers", peer.host);
+  }
   return configuration;
 }
 
@@ -210,6 +215,8 @@ class Watch {
       return error.find(text) != std::string::npos;
     };
     const Endpoint at{listen_.address, configuration_.listen_port};
+    if (says("dLegerPeers must")) return "; see drydock lint-conf";
+    if (says("cannot start the Raft group")) return "";
     if (says("can't listen for slaves")) {
       return "; haListenPort (by default listenPort + 1) must be free beside " + to_text(at);
     }

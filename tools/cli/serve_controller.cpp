@@ -1,7 +1,5 @@
 // drydock serve controller: one controller on real files and sockets, until it is told to stop.
 #include <fmt/format.h>
-#include <netdb.h>
-#include <netinet/in.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -20,21 +18,6 @@
 
 namespace drydock::cli {
 namespace {
-
-std::uint32_t resolve_peer(const std::string& file, const std::string& host) {
-  if (const auto address = parse_address(host)) return *address;
-  const addrinfo hints{.ai_family = AF_INET, .ai_socktype = SOCK_STREAM};
-  addrinfo* found = nullptr;
-  if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0) {
-    throw scenarios::InputError(printable(
-        fmt::format("{}: controllerDLegerPeers: cannot resolve {}: {}; write its IPv4 address",
-                    file, host, ::gai_strerror(error))));
-  }
-  sockaddr_in address = {};
-  std::memcpy(&address, found->ai_addr, sizeof address);
-  ::freeaddrinfo(found);
-  return ntohl(address.sin_addr.s_addr);
-}
 
 ControllerConfiguration served_controller(const ServeControllerOptions& options) {
   if (options.conf.empty()) throw scenarios::InputError("--conf: names no file");
@@ -63,7 +46,8 @@ ControllerConfiguration served_controller(const ServeControllerOptions& options)
         "cannot use '{}' as the store: {}; give another --store", store, error.message())));
   }
   for (std::size_t i = 0; i < configuration.peers.size(); ++i) {
-    configuration.peers[i].endpoint.address = resolve_peer(options.conf, conf.peer_hosts[i]);
+    configuration.peers[i].endpoint.address =
+        resolve_peer(options.conf + ": controllerDLegerPeers", conf.peer_hosts[i]);
   }
   return configuration;
 }

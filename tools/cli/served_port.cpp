@@ -1,6 +1,8 @@
 #include "tools/cli/served_port.hpp"
 
 #include <arpa/inet.h>
+#include <fmt/format.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
@@ -54,6 +56,20 @@ std::vector<Endpoint> servers_of(const char* option, const std::string& text, co
   throw InputError(std::string(option) + ": '" + printable(text) +
                    "' is not an address; write ADDR:PORT (" + example +
                    "), with semicolons between several");
+}
+
+std::uint32_t resolve_peer(const std::string& place, const std::string& host) {
+  if (const auto address = parse_address(host)) return *address;
+  const addrinfo hints{.ai_family = AF_INET, .ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  if (const int error = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); error != 0) {
+    throw scenarios::InputError(printable(fmt::format(
+        "{}: cannot resolve {}: {}; write its IPv4 address", place, host, ::gai_strerror(error))));
+  }
+  sockaddr_in address = {};
+  std::memcpy(&address, found->ai_addr, sizeof address);
+  ::freeaddrinfo(found);
+  return ntohl(address.sin_addr.s_addr);
 }
 
 }  // namespace drydock::cli

@@ -4,6 +4,7 @@ namespace drydock {
 
 // The flush and the copies are waited for at the same time; what the copies came to counts last.
 Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
+  if (configuration_.ha.dledger.enabled) co_return co_await wait_for_commit(placed);
   const std::int32_t copies = copies_awaited();
   if (!wait_store_ok || copies <= 1) {
     const PutStatus flushed = co_await store_.await_flush(placed, wait_store_ok);
@@ -30,9 +31,27 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
   co_return replicated ? flushed : PutStatus::flush_slave_timeout;
 }
 
+// DLedgerCommitLog ignores waitStoreMsgOK and flushDiskType.
+Task<PutStatus> PutSafety::wait_for_commit(PutResult placed) {
+  constexpr Duration kQuorumTimeout = Duration::ms(2500);  // maxWaitAckTimeMs
+  const Deadline deadline = context_.clock.now() + kQuorumTimeout;
+  ReplicaRequest request(placed.offset + placed.bytes, configuration_.ha.copies_awaited(),
+                         deadline);
+  replication_.submit(request);
+  Result<void> answered = co_await request.answered().wait(deadline);
+  store_.put_ended(placed);
+  if (answered && request.answer() == ReplicaAnswer::replicated) co_return PutStatus::put_ok;
+  const Behaviour& behaviour = configuration_.store.behaviour;
+  if (behaviour.hardened(BehaviourSwitch::dledger_timeout_is_error))
+    co_return PutStatus::flush_slave_timeout;
+  co_return is_4_9(behaviour.release()) ? PutStatus::os_page_cache_busy
+                                        : PutStatus::in_sync_replicas_not_enough;
+}
+
 Task<PutStatus> PutSafety::wait_internal(PutResult placed) {
   const Behaviour& behaviour = configuration_.store.behaviour;
-  if (behaviour.faithful(BehaviourSwitch::internal_writes_not_awaited)) {
+  if (behaviour.faithful(BehaviourSwitch::internal_writes_not_awaited) &&
+      !configuration_.ha.dledger.enabled) {
     store_.put_ended(placed);
     co_return placed.status;
   }

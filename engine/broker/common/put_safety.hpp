@@ -23,6 +23,7 @@ class PutSafety {
   Task<PutStatus> wait_internal(PutResult placed);
 
  private:
+  Task<PutStatus> wait_for_commit(PutResult placed);
   // The master's own included. 1: for nobody.
   std::int32_t copies_awaited() const;
 

@@ -54,6 +54,12 @@ void walk_log_file(std::int64_t begin, std::span<const std::byte> bytes, QueueNa
                    reports::FinalStore& store) {
   std::size_t at = 0;
   while (at < bytes.size()) {
+    const std::optional<EntryHead> entry = entry_head(bytes.subspan(at));
+    if (entry && entry->total_bytes <= bytes.size() - at) {
+      const bool has_record = !entry->is_filler && entry->total_bytes > EntryHead::kBytes;
+      at += has_record ? EntryHead::kBytes : entry->total_bytes;
+      if (!has_record) continue;
+    }
     const std::int64_t offset = begin + static_cast<std::int64_t>(at);
     const DecodedRecord record = decode_record(bytes.subspan(at));
     const std::string why = fault_of(record, offset);

@@ -119,13 +119,25 @@ DecodedRecord decode_message(std::span<const std::byte> bytes, std::uint32_t mag
 
 }  // namespace
 
+std::optional<EntryHead> entry_head(std::span<const std::byte> bytes) {
+  Cursor head(bytes);
+  const auto magic = static_cast<std::int32_t>(head.integer(4));
+  const auto total = static_cast<std::int32_t>(head.integer(4));
+  const auto least = static_cast<std::int32_t>(magic == 1 ? EntryHead::kBytes : kBlankBytes);
+  if (head.beyond() || (magic != 1 && magic != -1) || total < least) return std::nullopt;
+  return EntryHead{magic == -1, static_cast<std::size_t>(total)};
+}
+
 WholeMessages whole_messages(std::span<const std::byte> bytes) {
   for (std::size_t at = 0;;) {
     Cursor head(bytes.subspan(at));
-    const auto total = static_cast<std::size_t>(head.integer(4));
+    auto total = static_cast<std::size_t>(head.integer(4));
     const auto magic = static_cast<std::uint32_t>(head.integer(4));
     if (head.beyond()) return {at};
-    if (magic == kMagicBlank) return {at, static_cast<std::int64_t>(total)};
+    const std::optional<EntryHead> entry = entry_head(bytes.subspan(at));
+    if (entry) total = entry->total_bytes;
+    if (magic == kMagicBlank || (entry && entry->is_filler))
+      return {at, static_cast<std::int64_t>(total)};
     if (total == 0 || total > bytes.size() - at) return {at};
     at += total;
   }

@@ -18,6 +18,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -51,6 +52,15 @@ struct DecodedRecord {
 // The record at the start of `bytes`, which reach to the end of the file or of the log. Views point
 // into `bytes`.
 DecodedRecord decode_record(std::span<const std::byte> bytes);
+
+// The start of a DLedger entry, whose body is one record or is empty.
+struct EntryHead {
+  static constexpr std::size_t kBytes = 48;
+  bool is_filler = false;  // The rest of the file is unused.
+  std::size_t total_bytes = 0;
+};
+// Returns none unless `bytes` begin with an entry or a filler. No record can begin like either.
+std::optional<EntryHead> entry_head(std::span<const std::byte> bytes);
 
 // The messages at the start of some bytes of a file that end within them, by their heads alone.
 struct WholeMessages {

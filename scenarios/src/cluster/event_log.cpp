@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/raft/raft_types.hpp"
+
 namespace drydock::scenarios {
 
 // Topics, consumer offsets, delay offsets and consumer groups.
@@ -176,7 +178,14 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
       log_.state(broker_).begin = std::max(log_.state(broker_).begin, b);
       break;
     case EventName::ha_log_truncated: log_.ends_.at(broker_) = a; break;
-    case EventName::broker_role_changed: role_changed(b == 0); break;
+    // In DLedger mode, a leader writes and ships entries before its broker has become the master.
+    case EventName::raft_role_changed:
+      follows_raft_ = broker_ != kNoBroker;
+      if (follows_raft_) role_changed(a == static_cast<std::int64_t>(RaftRole::leader));
+      break;
+    case EventName::broker_role_changed:
+      if (!follows_raft_) role_changed(b == 0);
+      break;
     case EventName::store_recovery_started: log_.state(broker_).scan_start = a; break;
     case EventName::broker_loading:
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {

@@ -136,6 +136,7 @@ class EventLog {
     EventLog& log_;
     std::size_t broker_;
     std::size_t life_;
+    bool follows_raft_ = false;
     Observer& behind_;
   };
   void keep(Entry entry);

@@ -3,6 +3,7 @@ scenarios_cluster_deps = [broker_dep, nameserver_dep, faults_schedule_dep, repor
 scenarios_cluster_lib = static_library('scenarios-cluster',
   'actions.cpp',
   'cluster.cpp',
+  'elected_deployment.cpp',
   'event_log.cpp',
   'nodes.cpp',
   'preparation.cpp',

@@ -267,7 +267,7 @@ class Expansion {
       configuration.store.behaviour = behaviour_in(drill);
       configuration.store.bugs = bugs_in(drill);
     }
-    refuse_missing_controllers(cell);
+    refuse_missing_mode(cell);
     if (drill.ha != nullptr) drill.ha->configure(drill, cell.brokers);
     cell.faults = faults_of(cell);
     for (const reports::Expectation& expectation : drill_.expectations) {
@@ -280,12 +280,20 @@ class Expansion {
     return mode != nullptr && mode->elects_masters();
   }
 
-  void refuse_missing_controllers(const Cell& cell) const {
+  void refuse_missing_mode(const Cell& cell) const {
+    const HaRules* const mode = cell.variant == nullptr ? drill_.ha : cell.variant->ha;
+    const std::string_view section = mode == nullptr ? "" : mode->topology_section();
     for (const BrokerConfiguration& broker : cell.brokers) {
-      if (!broker.ha.controller_mode || elects_masters(cell)) continue;
-      throw InputError("enableControllerMode=true: " + drill_.source.file +
-                       " has no controllers; add them with --set 'topology/controllers={}', or "
-                       "run the drill controller/failover");
+      if (broker.ha.controller_mode && section != "controllers") {
+        throw InputError("enableControllerMode=true: " + drill_.source.file +
+                         " has no controllers; add them with --set 'topology/controllers={}', or "
+                         "run the drill controller/failover");
+      }
+      if (broker.ha.dledger.enabled && section != "dledger") {
+        throw InputError("enableDLegerCommitLog=true: " + drill_.source.file +
+                         " is not in DLedger mode; add --set 'topology/dledger={}', or run the "
+                         "drill dledger/failover");
+      }
     }
   }
 
@@ -318,7 +326,7 @@ class Expansion {
         broker_id = slaves;
         while (!taken.insert(broker_id).second) ++broker_id;
       } else if (role == BrokerRole::slave && !elects_masters(cell) &&
-                 !cell.brokers[i].ha.controller_mode) {
+                 !cell.brokers[i].ha.is_elected()) {
         throw InputError("brokerRole=SLAVE: " + drill_.source.file + " runs " + spec.name +
                          " as a master; give it a master's broker.conf");
       }

@@ -57,7 +57,7 @@ std::vector<std::string> promises_of(const Drill& drill,
     groups_by_promise[promise].push_back(drill.groups[group]);
   };
   for (std::size_t group = 0; group < masters.size(); ++group) {
-    add(promise_of_flush(masters[group].store), group);
+    if (!masters[group].store.dledger) add(promise_of_flush(masters[group].store), group);
     if (drill.ha == nullptr) continue;
     for (const std::string& promise : drill.ha->guarantees(drill, masters[group]))
       add(promise, group);

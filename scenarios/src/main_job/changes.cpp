@@ -38,7 +38,8 @@ std::vector<reports::TriedChange> changes_with_controllers(const ConfCluster& cl
 }  // namespace
 
 std::optional<reports::TriedChange> move_to_controllers(const ConfCluster& cluster) {
-  if (cluster.has_controllers() || is_4_9(cluster.release)) return std::nullopt;
+  if (cluster.has_controllers() || cluster.uses_dledger() || is_4_9(cluster.release))
+    return std::nullopt;
   const Settings settings = {{"enableControllerMode", "true"},
                              {"allAckInSyncStateSet", "true"},
                              {"minInSyncReplicas", "1"},
@@ -49,6 +50,10 @@ std::optional<reports::TriedChange> move_to_controllers(const ConfCluster& clust
 // A change applies to every broker, so it has each setting that any group lacks.
 std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
   if (cluster.has_controllers()) return changes_with_controllers(cluster);
+  if (cluster.uses_dledger()) {  // No setting changes the guarantees; only a third broker does.
+    const reports::TriedChange three = change_of(cluster, {}, 2);
+    return three.added_slaves > 0 ? std::vector{three} : std::vector<reports::TriedChange>();
+  }
   Settings flush;
   bool flushes_later = false;
   bool has_pool = false;

@@ -21,7 +21,7 @@ Settings differing_names(const ConfGroup& group, const Settings& settings) {
   const auto has_any_name = [&](const UserConfiguration& file) {
     return has_name(file) || sets_key(file, "brokerClusterName");
   };
-  if (group.master.ha.controller_mode) return {};
+  if (group.master.ha.is_elected()) return {};
   std::map<std::string, std::string> names;
   for (const UserConfiguration& file : group.files.slaves) {
     const BrokerConfiguration slave = parsed_with(file, settings);
@@ -64,6 +64,12 @@ void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
           "can be elected; the drill starts with the first as the master.",
           group.files.master.file, file.file));
     }
+    if (slave.ha.dledger.enabled && slave.ha.dledger.group != group.master.ha.dledger.group) {
+      cluster.warnings.push_back(
+          fmt::format("{} and {} differ in dLegerGroup, so real brokers refuse each other. The "
+                      "drill assumes one group.",
+                      group.files.master.file, file.file));
+    }
     if (value_of(file, "brokerPermission") == "4") {
       cluster.notices.push_back(
           fmt::format("{} is read-only; the drill assumes that the operator makes a "
@@ -78,6 +84,8 @@ void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
 // In 4.9 it cannot acknowledge anything without one.
 int slaves_needed(const HaConfiguration& ha, const ConfCluster& cluster) {
   if (ha.controller_mode) return std::max({2, ha.copies_awaited(), ha.controlled.members_min}) - 1;
+  if (ha.dledger.enabled)
+    return ha.dledger.peers.empty() ? 2 : static_cast<int>(ha.dledger.peers.size()) - 1;
   const bool implied = !cluster.has_several_groups() || is_4_9(cluster.release);
   const int least = ha.role == BrokerRole::sync_master && implied ? 2 : 1;
   return std::max({least, ha.in_sync_replicas, ha.total_replicas}) - 1;
@@ -89,11 +97,24 @@ void add_slaves(ConfGroup& group, ConfCluster& cluster) {
   group.slaves = std::max(given, slaves_needed(group.master.ha, cluster));
   if (group.slaves > kSlavesMax) {
     throw InputError(fmt::format(
-        "--conf{}: these settings need {} slaves, and at most {} can be simulated; check "
-        "inSyncReplicas and totalReplicas",
-        cluster.has_several_groups() ? " " + master : "", group.slaves, kSlavesMax));
+        "--conf{}: these settings need {} slaves, and at most {} can be simulated; check {}",
+        cluster.has_several_groups() ? " " + master : "", group.slaves, kSlavesMax,
+        cluster.uses_dledger() ? "dLegerPeers" : "inSyncReplicas and totalReplicas"));
   }
-  if (group.master.ha.controller_mode) {
+  if (group.master.ha.dledger.enabled) {
+    const auto listed = std::ssize(group.master.ha.dledger.peers);
+    if (listed > 0 && given >= listed) {
+      throw InputError(
+          fmt::format("--conf: {} files describe one group, but dLegerPeers of {} has {} members; "
+                      "leave out the other files, or give them another brokerName",
+                      given + 1, master, listed));
+    }
+    if (given < group.slaves) {
+      cluster.notices.push_back(
+          fmt::format("The drill assumes {} brokers; those without a file have the settings of {}.",
+                      group.slaves + 1, given == 0 ? master : group.files.slaves.front().file));
+    }
+  } else if (group.master.ha.controller_mode) {
     if (given < group.slaves) {
       cluster.notices.push_back(fmt::format(
           "The drill assumes {} brokers with the settings of {}. Add the others' files if you have "

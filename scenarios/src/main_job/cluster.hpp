@@ -43,6 +43,7 @@ struct ConfCluster {
 
   bool has_several_groups() const { return groups.size() > 1; }
   bool has_controllers() const { return groups.front().master.ha.controller_mode; }
+  bool uses_dledger() const { return groups.front().master.ha.dledger.enabled; }
 };
 
 // Sorts the files into groups, and adds as many slaves as each master's settings need. Throws

@@ -39,7 +39,7 @@ constexpr const char* kScenario = R"({{
   "expectations": [{expectations}]
 }})";
 constexpr const char* kFaults = R"(
-    "process-kill{suffix}": [{{"do": "process.kill", "on": "{master}", {when}, "for": "5 s"}}],
+    "process-kill{suffix}": [{{"do": "process.kill", "on": "{process}", {when}, "for": "5 s"}}],
     "power-loss{suffix}": [{{"do": "host.power-loss", "on": "{master}-host", {when}, "for": "5 s"}}],
     "destroyed{suffix}": [{{"do": "host.destroy", "on": "{master}-host", {when}}}{promotion}])";
 constexpr const char* kWhen = R"("when": {"between": ["0 s", "2 s"]})";
@@ -58,13 +58,14 @@ bool has_only_learners(const ConfGroup& group) {
 }
 
 bool fails_over(const ConfGroup& group) {
+  if (group.master.ha.dledger.enabled) return group.slaves > 0;
   return group.master.ha.controller_mode && !has_only_learners(group);
 }
 
-// In Controller mode, each of the three faults ends in an election.
+// In Controller mode and DLedger mode, each of the three faults ends in an election.
 std::string gap_under_election(const ConfGroup& group) {
   const HaConfiguration& ha = group.master.ha;
-  if (ha.controlled.all_ack || ha.in_sync_replicas > group.slaves) return "";
+  if (ha.dledger.enabled || ha.controlled.all_ack || ha.in_sync_replicas > group.slaves) return "";
   return "Without allAckInSyncStateSet, the new master may lack messages that the old one has "
          "acknowledged.";
 }
@@ -79,12 +80,14 @@ int controller_count(const ConfCluster& cluster) {
 
 std::string gap_under_kill(const ConfGroup& group) {
   if (fails_over(group)) return gap_under_election(group);
-  if (flushes_before_ack(group) || !group.master.store.has_transient_pool()) return "";
+  const StoreConfiguration& store = group.master.store;
+  if (flushes_before_ack(group) || !store.has_transient_pool() || store.dledger) return "";
   return "The transient store pool acknowledges messages that are only in the broker's memory.";
 }
 
 std::string gap_under_power_loss(const ConfGroup& group) {
   if (fails_over(group)) return gap_under_election(group);
+  if (group.master.store.dledger) return "DLedger acknowledges before the message is on disk.";
   if (flushes_before_ack(group)) return "";
   const std::string gap = "ASYNC_FLUSH acknowledges before the message is on disk.";
   return group.slaves == 0 ? gap : gap + " A restarted master does not fetch it from a slave.";
@@ -110,6 +113,8 @@ std::string why_no_failover(const ConfGroup& group) {
   const int copies = group.master.ha.copies_awaited(group.master.store.behaviour);
   if (group.slaves == 0) return "There is no slave to promote.";
   if (has_only_learners(group)) return "An asyncLearner is never elected.";
+  if (group.master.ha.dledger.enabled)
+    return group.slaves > 1 ? "" : "One of two brokers is no majority.";
   if (group.slaves >= copies) return "";
   if (group.master.ha.waits_for_set()) {
     return fmt::format("Without the master, too few brokers are left for minInSyncReplicas={}.",
@@ -122,6 +127,8 @@ std::string why_no_failover(const ConfGroup& group) {
 
 std::string group_in_words(const ConfGroup& group, const char* alone) {
   const char* const flush = flushes_before_ack(group) ? "SYNC_FLUSH" : "ASYNC_FLUSH";
+  if (group.master.store.dledger)
+    return reports::counted(group.slaves + 1, "broker") + ", DLedger mode";
   if (group.slaves == 0) return fmt::format("{}, {}", alone, flush);
   const HaConfiguration& ha = group.master.ha;
   if (ha.controller_mode) {
@@ -189,7 +196,11 @@ std::string fault_sets_of(const ConfCluster& cluster, const ConfGroup& group) {
       cluster.has_several_groups() ? slave_name(cluster, group, 0) : "role:slave";
   return fmt::format(kFaults, fmt::arg("suffix", fault_suffix(cluster, group)),
                      fmt::arg("master", master_name(cluster, group)), fmt::arg("when", kWhen),
-                     fmt::arg("promotion", group.slaves == 0 || cluster.has_controllers()
+                     // Under `confirm`, any broker can win DLedger's first election.
+                     fmt::arg("process", cluster.uses_dledger() && !cluster.has_several_groups()
+                                             ? "role:master"
+                                             : master_name(cluster, group)),
+                     fmt::arg("promotion", group.slaves == 0 || group.master.ha.is_elected()
                                                ? ""
                                                : fmt::format(kPromotion, slave)));
 }
@@ -275,7 +286,7 @@ std::string scenario_of(const ConfCluster& cluster) {
     expectations.push_back(expectation_under(fault));
   }
   std::string name_servers;
-  std::string controllers;
+  std::string controllers = cluster.uses_dledger() ? R"("dledger": {},)" : "";
   if (cluster.has_controllers()) {
     const int count = controller_count(cluster);
     const bool embedded = cluster.controller.in_name_servers;

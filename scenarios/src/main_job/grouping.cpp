@@ -154,21 +154,26 @@ std::vector<GroupFiles> group_by_name(const UserConfigurations& masters,
   return groups;
 }
 
-// In Controller mode, brokerRole and brokerId mean nothing. Any broker but a learner can be
-// elected, so the drill starts with the one that waits for the fewest copies as the master.
-std::vector<GroupFiles> group_controlled(UserConfigurations files, const Settings& settings) {
+// With elections, brokerRole and brokerId mean nothing. Any broker but a learner can be elected, so
+// the drill starts with a preferred leader as the master, or with the one that waits for the fewest
+// copies.
+std::vector<GroupFiles> group_elected(UserConfigurations files, const Settings& settings,
+                                      bool dledger) {
   std::ranges::stable_sort(files, {}, [&settings](const UserConfiguration& file) {
-    const HaConfiguration ha = parsed_with(file, settings).ha;
-    return std::tuple(ha.controlled.async_learner, ha.controlled.all_ack, ha.in_sync_replicas,
+    const BrokerConfiguration broker = parsed_with(file, settings);
+    const HaConfiguration& ha = broker.ha;
+    return std::tuple(!ha.dledger.prefers(broker.store.dledger_self_id),
+                      ha.controlled.async_learner, ha.controlled.all_ack, ha.in_sync_replicas,
                       ha.controlled.members_min, is_slave_file(file));
   });
   std::vector<GroupFiles> groups;
   for (const UserConfiguration& file : files) {
-    if (!parsed_with(file, settings).ha.controller_mode) {
+    const HaConfiguration ha = parsed_with(file, settings).ha;
+    if (!(dledger ? ha.dledger.enabled : ha.controller_mode)) {
       throw InputError(
-          fmt::format("{}: other files have enableControllerMode=true; set it here "
+          fmt::format("{}: other files have {}=true; set it here "
                       "too, or simulate this broker separately",
-                      file.file));
+                      file.file, dledger ? "enableDLegerCommitLog" : "enableControllerMode"));
     }
     const auto same = std::ranges::find_if(groups, [&file](const GroupFiles& group) {
       return broker_name_in(group.master) == broker_name_in(file);
@@ -187,10 +192,10 @@ std::vector<GroupFiles> group_controlled(UserConfigurations files, const Setting
 
 std::vector<GroupFiles> group_files(const UserConfigurations& files, const Settings& settings) {
   for (const UserConfiguration& file : files) refuse_missing_mode(file, settings);
-  const auto is_controlled = [&settings](const UserConfiguration& file) {
-    return parsed_with(file, settings).ha.controller_mode;
-  };
-  if (std::ranges::any_of(files, is_controlled)) return group_controlled(files, settings);
+  for (const UserConfiguration& file : files) {
+    const HaConfiguration ha = parsed_with(file, settings).ha;
+    if (ha.is_elected()) return group_elected(files, settings, ha.dledger.enabled);
+  }
   UserConfigurations masters;
   UserConfigurations slaves;
   for (const UserConfiguration& file : files)

@@ -117,7 +117,7 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   const Duration delay = ha.housekeeping_interval + ha.heartbeat_interval * 2 + kRejoinTime;
   const std::int64_t confirmed_by_ns = cluster_.world.timeline().now_ns() + delay.count_ns();
   // A confirm offset that has just arrived is dispatched only at the next poll.
-  const bool look_twice = ha.controller_mode;
+  const bool look_twice = ha.is_elected();
   request.dispatching = [this, broker, committed_by_ns, confirmed_by_ns,
                          first = look_twice]() mutable {
     if (std::exchange(first, false)) return true;

@@ -276,12 +276,14 @@ std::optional<reports::LossWindows> loss_windows(const Cluster& cluster,
     const StoreConfiguration& own = cluster.cell.brokers[broker->index].store;
     const int copies = copies_awaited(drill, cluster.cell, broker->group);
     promises.push_back(
-        {.sync_flush = own.flush_disk_type == FlushDiskType::sync_flush,
+        {.sync_flush = own.dledger ? own.behaviour.hardened(BehaviourSwitch::raft_acks_before_sync)
+                                   : own.flush_disk_type == FlushDiskType::sync_flush,
          .transient_pool = own.transient_store_pool_enable,
          .waits_for_every_slave = copies > 1 && copies > slaves_of(drill, broker->group),
          .on_shared_disk = !broker->volume.empty(),
          .elected = broker->configuration->ha.controller_mode,
-         .waits_for_set = broker->configuration->ha.waits_for_set(own.behaviour)});
+         .waits_for_set = broker->configuration->ha.waits_for_set(own.behaviour),
+         .majority = own.dledger});
   }
   const reports::History& history = cluster.recorder.history();
   std::vector<bool> waiting;

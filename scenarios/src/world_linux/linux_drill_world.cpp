@@ -151,6 +151,7 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
   std::vector<std::string> words = {"drydock", "serve"};
   Endpoint listen{host.address(), 0};
   Duration replication_at_stop;
+  Duration first_vote_delay;
   const auto add_conf = [&](const char* kind, const std::string& text) {
     const std::string file = fmt::format("{}/{}-{}.conf", directory_, kind, id.value());
     std::ofstream out(file);
@@ -162,6 +163,7 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
     add_conf("broker", broker_conf_of(experiment_, cell_, spec.node, *broker->configuration));
     listen.port = broker->configuration->listen_port;
     replication_at_stop = std::min(broker->configuration->replication_at_stop, kStopWaitMax);
+    first_vote_delay = broker->configuration->ha.dledger.first_vote_delay;
   } else if (const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program)) {
     add_conf("controller", controller_conf_of(*controller, ""));
     listen.port = port_of(*controller);
@@ -170,7 +172,8 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
     listen.port = std::get<NameServerConfiguration>(spec.program).listen_port;
   }
   const ServerSetup setup{channel, RandomStream(seed_, spec.name).next(),
-                          drill_of(experiment_, cell_).behaviour, replication_at_stop};
+                          drill_of(experiment_, cell_).behaviour, replication_at_stop,
+                          first_vote_delay};
   words.insert(words.end(), {"--listen", to_text(listen), "--drill", text_of(setup)});
   return {.program = "/proc/self/exe",
           .arguments = std::move(words),

@@ -85,7 +85,9 @@ PortRemedies ports_of(const Drill& drill, const Cell& cell) {
   for (const BrokerConfiguration& broker : cell.brokers) {
     ports[static_cast<std::uint16_t>(broker.listen_port + 1)] = "use --set listenPort=PORT";
     ports[broker.listen_port] = "use --set listenPort=PORT";
-    if (broker.ha.listen_port != 0) ports[broker.ha_port()] = "use --set haListenPort=PORT";
+    if (broker.ha.listen_port != 0)
+      ports[broker.ha_port()] =
+          broker.ha.dledger.enabled ? "stop that program" : "use --set haListenPort=PORT";
     if (broker.ha.controller_mode) ports[kPortOfControllers] = "stop that program";
   }
   return ports;

@@ -55,6 +55,17 @@ ConfValues values_from_cluster(const BrokerConfiguration& broker) {
       values["controllerAddr"] += to_text(controller) + ";";
     }
   }
+  if (ha.dledger.enabled) {
+    values["enableDLegerCommitLog"] = "true";
+    values["transientStorePoolEnable"] = "false";
+    values["dLegerGroup"] = ha.dledger.group;
+    values["dLegerSelfId"] = broker.store.dledger_self_id;
+    values["storePathDLedgerCommitLog"] = broker.store.store_path_dledger;
+    for (const DLedgerPeer& peer : ha.dledger.peers) {
+      std::string& peers = values["dLegerPeers"];
+      peers += fmt::format("{}{}-{}", peers.empty() ? "" : ";", peer.id, to_text(peer.endpoint));
+    }
+  }
   return values;
 }
 
@@ -117,6 +128,7 @@ std::string text_of(const ServerSetup& setup) {
   return nlohmann::json{{"channel", setup.channel},
                         {"seed", setup.seed},
                         {"replication_at_stop_ns", setup.replication_at_stop.count_ns()},
+                        {"first_vote_delay_ns", setup.first_vote_delay.count_ns()},
                         {"preset", setup.behaviour.preset},
                         {"set", setup.behaviour.set},
                         {"bugs", setup.behaviour.bugs}}
@@ -132,6 +144,7 @@ ServerSetup parse_server_setup(const std::string& text) {
     json.at("channel").get_to(setup.channel);
     json.at("seed").get_to(setup.seed);
     setup.replication_at_stop = Duration::ns(json.at("replication_at_stop_ns").get<std::int64_t>());
+    setup.first_vote_delay = Duration::ns(json.value("first_vote_delay_ns", std::int64_t{0}));
     json.at("preset").get_to(behaviour.preset);
     json.at("set").get_to(behaviour.set);
     json.at("bugs").get_to(behaviour.bugs);
@@ -171,6 +184,9 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
   if (!names_master && !is_4_9(store.behaviour.release())) values.erase("haMasterAddress");
   values["storePathRootDir"] = on_linux::path_in_root(host.root, store.store_path_root);
   values["storePathCommitLog"] = on_linux::path_in_root(host.root, store.commit_log_path());
+  if (store.dledger) {
+    values["storePathDLedgerCommitLog"] = std::exchange(values["storePathCommitLog"], "");
+  }
   values["haListenPort"] = fmt::to_string(configuration.ha_port());
   values["brokerIP1"] = values["brokerIP2"] = address_text(host.address);
   return properties_text(values);
@@ -188,6 +204,7 @@ BrokerConfiguration parse_broker_conf(const std::string& text, const ServerSetup
       std::ranges::find(notes, ConfigurationNote::Severity::error, &ConfigurationNote::severity);
   if (error != notes.end()) throw InputError("--conf: " + describe(*error));
   configuration.replication_at_stop = setup.replication_at_stop;
+  configuration.ha.dledger.first_vote_delay = setup.first_vote_delay;
   configuration.store.behaviour = behaviour_from(behaviour);
   for (const std::string& name : behaviour.bugs) {
     if (const auto bug = seeded_bug_named(name)) configuration.store.bugs.plant(*bug);

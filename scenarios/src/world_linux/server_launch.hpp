@@ -14,7 +14,8 @@ struct ServerSetup {
   int channel = -1;  // An inherited descriptor; see channel.hpp.
   std::uint64_t seed = 0;
   BehaviourSpec behaviour;
-  Duration replication_at_stop;  // See BrokerConfiguration.
+  Duration replication_at_stop;    // See BrokerConfiguration.
+  Duration first_vote_delay = {};  // See DLedgerConfiguration.
 };
 
 std::string text_of(const ServerSetup& setup);

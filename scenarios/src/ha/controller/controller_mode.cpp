@@ -59,7 +59,8 @@ class ControllerMode final : public HaMode {
 
   bool owns_bug(SeededBug bug) const override { return is_of_controller_mode(bug); }
   bool owns_metric(reports::Metric metric) const override {
-    return reports::definition_of(metric).has(reports::MetricDef::kControllers);
+    const reports::MetricDef& row = reports::definition_of(metric);
+    return row.has(reports::MetricDef::kControllers) || row.has(reports::MetricDef::kElections);
   }
 
   void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers) const override {

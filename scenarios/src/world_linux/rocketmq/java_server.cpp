@@ -7,6 +7,7 @@
 #include <stdexcept>
 
 #include "engine/linux/file_system.hpp"
+#include "engine/raft/raft_types.hpp"
 #include "scenarios/src/world_linux/rocketmq/log_text.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
@@ -67,8 +68,8 @@ std::vector<std::string> JavaServer::controller_arguments(const std::string& fil
 pid_t JavaServer::start() {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
-    awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave &&
-                     !broker_->ha.controller_mode && !is_4_9(broker_->store.behaviour.release());
+    awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave && !broker_->ha.is_elected() &&
+                     !is_4_9(broker_->store.behaviour.release());
     port_ = broker_->listen_port;
   } else if (controller_ != nullptr) {
     port_ = port_of(*controller_);  // An embedded name server listens before this port opens.
@@ -134,6 +135,7 @@ void JavaServer::take_line(std::string_view line) {
   }
   if (!broker_) return;
   if (broker_->ha.controller_mode && follower_) take_role_line(line);
+  if (entries_) take_dledger_line(line);
   // BrokerOuterAPI logs the first text in release 5, and the second in 4.9.
   for (const std::string_view mark : {"name server completed. TargetHost=", "]to name server "}) {
     if (const auto rest = text_after(line, mark)) {
@@ -156,6 +158,8 @@ void JavaServer::take_store_line(std::string_view line) {
     add(EventName::store_recovery_finished, leading_number(*rest));
     last_append_at_ = all_.clock.now();
     follower_.emplace(directory(), store.mapped_file_size_commit_log, leading_number(*rest));
+    if (store.dledger)
+      entries_.emplace(directory(), store.mapped_file_size_commit_log, leading_number(*rest));
   }
   // The files that a recovery deletes are at the end of the log, and have not expired.
   if (!follower_ || !line.starts_with("INFO delete file[")) return;
@@ -204,9 +208,29 @@ void JavaServer::take_role_line(std::string_view line) {
   add(event->name, event->a, event->b);
 }
 
+// DLedgerRoleChangeHandler logs these lines.
+void JavaServer::take_dledger_line(std::string_view line) {
+  if (const auto rest = text_after(line, "Begin handling broker role change term=")) {
+    follow_log();
+    term_ = leading_number(*rest);
+    RaftRole role = rest->contains(" role=FOLLOWER") ? RaftRole::follower : RaftRole::candidate;
+    if (rest->contains(" role=LEADER")) role = RaftRole::leader;
+    add(EventName::raft_role_changed, static_cast<std::int64_t>(role), term_);
+    broker_->ha.role = role == RaftRole::leader ? BrokerRole::sync_master : BrokerRole::slave;
+    last_append_at_ = all_.clock.now();
+  }
+  if (line.contains("Finish to change to master "))
+    add(EventName::broker_role_changed, term_ + 1, 0);
+  if (line.contains("Begin to change to slave ")) {
+    add(EventName::broker_role_changed, term_ + 1,
+        dledger_broker_id(broker_->store.dledger_self_id).value_or(1));
+  }
+}
+
 // A master's append gets the time in its record, so it is always before the slave's copy of it.
 void JavaServer::follow_log() {
-  while (const std::optional<LogFollower::Record> record = follower_->next()) {
+  while (const std::optional<LogFollower::Record> record =
+             entries_ ? entries_->next() : follower_->next()) {
     MonotonicTime time = all_.clock.now();
     if (broker_->ha.role != BrokerRole::slave) {
       const Duration age = Duration::ms(all_.clock.wall_now().count_ms() - record->store_ms);
@@ -231,6 +255,7 @@ std::string JavaServer::ended(int status) {
                   text_of_wait_status(status), jvm_->failure());
   jvm_.reset();
   follower_.reset();
+  entries_.reset();
   if (broker_) note_time(ProcessTime::Step::broker_stop, stopping_since_);
   if (told_to_end_) return "";
   if (broker_ && (serving_ || !turn_)) return "RocketMQ " + how;

@@ -8,6 +8,7 @@
 
 #include "scenarios/src/world_linux/child_program.hpp"
 #include "scenarios/src/world_linux/rocketmq/controller_lines.hpp"
+#include "scenarios/src/world_linux/rocketmq/entry_follower.hpp"
 #include "scenarios/src/world_linux/rocketmq/jvm.hpp"
 #include "scenarios/src/world_linux/rocketmq/log_follower.hpp"
 
@@ -50,6 +51,7 @@ class JavaServer final : public ChildProgram {
   void take_store_line(std::string_view line);
   void take_replication_line(std::string_view line);
   void take_role_line(std::string_view line);
+  void take_dledger_line(std::string_view line);
   void follow_log();
   void add(EventName name, std::int64_t a = 0, std::int64_t b = 0);
   void note_time(ProcessTime::Step step, std::optional<MonotonicTime> since);
@@ -63,8 +65,10 @@ class JavaServer final : public ChildProgram {
   const ControllerConfiguration* controller_;  // Null unless the server is a controller.
   std::uint16_t port_ = 0;
   std::unique_ptr<Jvm> jvm_;
-  std::optional<LogFollower> follower_;  // Set when the recovery has ended.
-  MonotonicTime last_append_at_;         // Before the first append, the end of the recovery.
+  std::optional<LogFollower> follower_;   // Set when the recovery has ended.
+  std::optional<EntryFollower> entries_;  // In DLedger mode, it replaces `follower_`.
+  std::int64_t term_ = 0;
+  MonotonicTime last_append_at_;  // Before the first append, the end of the recovery.
   std::vector<ChannelRecord> records_;
   // A signal clears these two, because the time would no longer be that of a normal start or stop.
   std::optional<MonotonicTime> starting_since_;

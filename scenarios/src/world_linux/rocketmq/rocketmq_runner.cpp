@@ -4,7 +4,8 @@
 //   rocketmq_support  what RocketMQ or this machine cannot reproduce
 //   jvm               a Java process; host_sockets confines it to its host's address
 //   java_server       the name server, the controller and the broker; log_follower finds the
-//                     broker's appends; controller_lines and log_text read what they log
+//                     broker's appends, entry_follower in DLedger mode; controller_lines and
+//                     log_text read what they log
 //   java_client       producers and consumers; client_classes compiles the folder `java`
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 

@@ -1,0 +1,4 @@
+ha_sources += files(
+  'dledger_deployment.cpp',
+  'dledger_mode.cpp',
+)

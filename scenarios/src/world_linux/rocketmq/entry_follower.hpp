@@ -1,0 +1,36 @@
+// Finds the entries that a running RocketMQ broker in DLedger mode writes, by reading its files.
+#pragma once
+
+#include <vector>
+
+#include "scenarios/src/world_linux/rocketmq/log_follower.hpp"
+
+namespace drydock::scenarios {
+
+class EntryFollower {
+ public:
+  // `committed` is the end of the entries that the broker's recovery knows to be committed.
+  EntryFollower(std::string directory, std::int64_t file_bytes, std::int64_t committed)
+      : directory_(std::move(directory)), file_bytes_(file_bytes), end_(committed) {}
+
+  // Returns the next entry with its header, or nothing if it is not complete yet. A follower does
+  // not log its truncations, so this goes back by itself when entries have been overwritten.
+  std::optional<LogFollower::Record> next();
+
+ private:
+  struct Seen {
+    std::int64_t position;
+    std::int64_t term;
+  };
+
+  // Returns fewer bytes if the file is missing or ends earlier.
+  std::vector<std::byte> read(std::int64_t position, std::int64_t length) const;
+  std::optional<std::int64_t> term_at(std::int64_t position) const;
+
+  std::string directory_;
+  std::int64_t file_bytes_;
+  std::int64_t end_;
+  std::vector<Seen> seen_;
+};
+
+}  // namespace drydock::scenarios
