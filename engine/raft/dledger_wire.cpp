@@ -101,7 +101,7 @@ void write_request_fields(JsonWriter& json, const RaftNames& names, const RaftMe
   if (!carries_entry(request.call)) return;
   const RaftEntry& entry = request.entry;
   json.key("entry").begin_object();
-  json.key("body").text(to_base64(entry.body.span()));
+  json.key("body").raw('"' + to_base64(entry.body.span()) + '"');
   json.key("index").number(entry.index);
   json.key("magic").number(kDLedgerMagic);
   json.key("pos").number(entry.position);
@@ -122,7 +122,23 @@ void write_response_fields(JsonWriter& json, const RaftMessage& response) {
   json.key("index").number(response.entry.index);
 }
 
-bool read_push_fields(const nlohmann::json& json, RaftMessage& request) {
+// A request whose entry's body has been cut out, because the JSON parser is slow on long strings.
+struct SplitRequest {
+  std::string json;
+  std::string_view base64;  // It is empty if `json` still has the body.
+};
+
+SplitRequest split_request(std::string_view text) {
+  constexpr std::string_view kBodyStart = R"("entry":{"body":")";
+  const std::size_t key = text.find(kBodyStart);
+  if (key == std::string_view::npos) return {std::string(text), {}};
+  const std::size_t begin = key + kBodyStart.size();
+  const std::string_view base64 = text.substr(begin, text.find('"', begin) - begin);
+  if (base64.contains('\\')) return {std::string(text), {}};
+  return {std::string(text.substr(0, begin)).append(text.substr(begin + base64.size())), base64};
+}
+
+bool read_push_fields(const nlohmann::json& json, std::string_view base64, RaftMessage& request) {
   const std::string type = text_member(json, "type");
   const auto* found = std::ranges::find(kPushTypes, type);
   if (type.empty() || found == kPushTypes.end()) return false;
@@ -131,7 +147,8 @@ bool read_push_fields(const nlohmann::json& json, RaftMessage& request) {
   if (!carries_entry(request.call)) return true;
   const nlohmann::json* entry = object_member(json, "entry");
   if (entry == nullptr) return false;
-  std::optional<SharedBytes> body = from_base64(text_member(*entry, "body"));
+  std::optional<SharedBytes> body =
+      base64.empty() ? from_base64(text_member(*entry, "body")) : from_base64(base64);
   if (!body || body->size() > kRaftBodyBytesMax) return false;
   request.entry = {.index = integer_member(*entry, "index", -1),
                    .term = integer_member(*entry, "term", -1),
@@ -182,7 +199,8 @@ SharedBytes encode_dledger_message(const RaftNames& names, const RaftMessage& me
 
 std::optional<RaftMessage> decode_dledger_request(const RaftNames& names, std::int32_t code,
                                                   std::string_view body) {
-  const std::optional<nlohmann::json> json = read_json(body, kMessageLimits);
+  const SplitRequest split = split_request(body);
+  const std::optional<nlohmann::json> json = read_json(split.json, kMessageLimits);
   if (!json || text_member(*json, "group") != names.group ||
       text_member(*json, "remoteId") != names.id_of(names.self)) {
     return std::nullopt;
@@ -199,7 +217,8 @@ std::optional<RaftMessage> decode_dledger_request(const RaftNames& names, std::i
     request.call = RaftCall::take_leadership;
     request.peer = names.member_named(text_member(*json, "transferId"));
     request.last_index = integer_member(*json, "takeLeadershipLedgerIndex", -1);
-  } else if (code != kHeartbeatCode && (code != kPushCode || !read_push_fields(*json, request))) {
+  } else if (code != kHeartbeatCode &&
+             (code != kPushCode || !read_push_fields(*json, split.base64, request))) {
     return std::nullopt;
   }
   return request;

@@ -198,6 +198,16 @@ JsonWriter& JsonWriter::key(std::int64_t number, JsonKeys keys) {
 
 JsonWriter& JsonWriter::text(std::string_view value) {
   separate();
+  unsigned special = 0;
+  for (const char c : value) {
+    const auto byte = static_cast<unsigned char>(c);
+    special |=
+        unsigned{byte < ' '} | unsigned{byte > '~'} | unsigned{c == '"'} | unsigned{c == '\\'};
+  }
+  if (special == 0) {
+    out_.append(1, '"').append(value).append(1, '"');
+    return *this;
+  }
   out_ += Json(value).dump(-1, ' ', false, Json::error_handler_t::replace);
   return *this;
 }

@@ -116,6 +116,20 @@ void check_log_directory(const std::string& commit_log) {
                    " another --store");
 }
 
+// A broker that does not find its log takes the store for empty, and deletes the ConsumeQueues.
+void check_kind_of_log(const StoreConfiguration& store) {
+  std::vector<std::string> logs = dledger_logs(store.store_path_root);
+  const std::string classic = store.store_path_commit_log.empty()
+                                  ? store.store_path_root + "/commitlog"
+                                  : store.store_path_commit_log;
+  if (store.dledger && has_files(classic)) logs.push_back(classic);
+  std::erase(logs, store.commit_log_path());
+  if (logs.empty() || has_files(store.commit_log_path())) return;
+  throw InputError(printable(logs.front()) +
+                   ": this broker would not find that log; check enableDLegerCommitLog and "
+                   "dLegerSelfId, or give another --store");
+}
+
 // Where RocketMQ's broker has its fast channel: two below its port.
 std::uint16_t fast_port_of(const ServeBrokerOptions& options, Endpoint listen,
                            const BrokerConfiguration& configuration) {
@@ -252,6 +266,7 @@ int serve_broker(const ServeBrokerOptions& options) {
   const BrokerConfiguration configuration = configuration_of(options, listen);
   const std::uint16_t fast_port = fast_port_of(options, listen, configuration);
   check_store_directory(configuration.store.store_path_root);
+  check_kind_of_log(configuration.store);
   check_log_directory(configuration.store.commit_log_path());
   // Before a store is recovered for nothing, and because the broker tries the port of its slaves
   // first.

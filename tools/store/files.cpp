@@ -101,6 +101,25 @@ std::vector<std::string> directories_in_log(const std::string& commit_log) {
   return found;
 }
 
+bool has_files(const std::string& directory) {
+  std::error_code error;
+  return std::filesystem::is_directory(directory, error) &&
+         !std::filesystem::is_empty(directory, error);
+}
+
+std::vector<std::string> dledger_logs(const std::string& root) {
+  std::vector<std::string> logs;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(root, error), end; !error && entry != end;
+       entry.increment(error)) {
+    const std::string name = entry->path().filename().string();
+    const std::string data = root + "/" + name + "/data";
+    if (name.starts_with("dledger-") && has_files(data)) logs.push_back(data);
+  }
+  std::ranges::sort(logs);
+  return logs;
+}
+
 StoreFiles list_store(const std::string& directory, const std::optional<std::string>& conf) {
   if (directory.empty()) throw InputError("the name of the store directory is empty");
   StoreFiles store;
@@ -118,6 +137,11 @@ StoreFiles list_store(const std::string& directory, const std::optional<std::str
   if (!std::filesystem::is_directory(directory, error)) {
     throw InputError(directory + (error ? ": cannot be read: " + error.message()
                                         : ": is not a store: not a directory"));
+  }
+  if (!has_files(store.commit_log) && !dledger_logs(directory).empty()) {
+    throw InputError(directory +
+                     ": is a DLedger store, which the store commands cannot read; to read its "
+                     "messages, run drydock serve broker on a copy");
   }
   if (!std::filesystem::is_directory(store.commit_log, error)) {
     throw InputError(directory + ": is not a store: there is no directory " + store.commit_log +

@@ -37,6 +37,11 @@ std::vector<LogFile> list_log(const std::string& commit_log);
 // directory can't be read.
 std::vector<std::string> directories_in_log(const std::string& commit_log);
 
+// Returns true for a directory that is not empty.
+bool has_files(const std::string& directory);
+// Returns the directories `dledger-ID/data` of a store that have files.
+std::vector<std::string> dledger_logs(const std::string& root);
+
 // Lists a store. `conf`, if there is one, says how long files are, where the log is and what
 // recovery wants; otherwise the distance between names says how long, or the only file. Throws
 // InputError if there is no commit log or it can't be read.
