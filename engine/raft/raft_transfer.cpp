@@ -35,7 +35,9 @@ void RaftCore::check_preferred_leader() {
     std::int64_t best_lag = kTransferLagMax;
     for (const RaftMember member : options_.preferred_leaders) {
       const std::int64_t lag = log_.last_index() - progress_of(member).matched;
-      if (!progress_of(member).live || lag >= best_lag) continue;
+      // DLedger counts an unknown position as -1, which is too far behind once the log has grown.
+      const bool unknown = progress_of(member).matched < 0 && log_.last_index() >= 0;
+      if (!progress_of(member).live || unknown || lag >= best_lag) continue;
       best = member;
       best_lag = lag;
     }

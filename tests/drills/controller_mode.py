@@ -53,7 +53,7 @@ def quorums(session):
                         "--expect", "elections = 1"], 0)
     session.expect("a loss is explained by the election",
                    ["run", DRILLS / "windows/two-masters.json", "--seed", "1"], 0,
-                   "the controller elected a master that lacked")
+                   "the elected master lacked")
     session.expect("a seed repeats bit for bit", ["run", drill, "--seed", "1", "--verify"], 0)
 
 

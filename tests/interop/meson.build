@@ -38,11 +38,13 @@ foreach name : ['properties', 'stores', 'recovery', 'property_crc', 'pool', 'fra
     protocol: 'tap', suite: 'interop', timeout: 900)
 endforeach
 
-test('interop-controllers', python3,
-  args: files('controllers.py'),
-  env: interop_env + ['INTEROP_HOST_SOCKETS=' + host_sockets.full_path()],
-  depends: [drydock_exe, interop_driver, host_sockets],
-  protocol: 'tap', suite: 'interop', timeout: 900)
+foreach script : ['controllers', 'dledger']
+  test('interop-' + script, python3,
+    args: files(script + '.py'),
+    env: interop_env + ['INTEROP_HOST_SOCKETS=' + host_sockets.full_path()],
+    depends: [drydock_exe, interop_driver, host_sockets],
+    protocol: 'tap', suite: 'interop', timeout: 900)
+endforeach
 
 # It runs alone, because an overloaded broker answers with other statuses.
 test('interop-confirmation', python3,
