@@ -873,7 +873,7 @@ constexpr MetricFamily kFamilies[] = {
     {"Disks", kDisks},
     {"Broker groups", kBrokerGroups},
     {"Fenced brokers", kFencedBrokers},
-    {"Controller mode", kFailoverMetrics},
+    {"Elections", kFailoverMetrics},
 };
 
 constexpr auto kDefinitions = [] {

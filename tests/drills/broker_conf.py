@@ -174,7 +174,7 @@ def ignored_values(report, folder):
 
 def unsupported(report, folder):
     for line, mode in (
-        ("enableDLegerCommitLog=true", "DLedger mode"),
+        ("duplicationEnable=true", "Duplication mode"),
         ("enableSlaveActingMaster=true", "Slave-acting-master mode"),
         ("storeType=defaultRocksDB", "The RocksDB store"),
     ):

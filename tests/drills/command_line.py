@@ -33,7 +33,7 @@ def refusals(report):
     """(arguments, what the one line on standard error must contain); exit status 2, nothing printed."""
     with tempfile.TemporaryDirectory() as folder:
         bad_conf = Path(folder) / "bad.conf"
-        bad_conf.write_text("enableDLegerCommitLog=true\n")
+        bad_conf.write_text("duplicationEnable=true\n")
         bad_drill = Path(folder) / "bad.json"
         bad_drill.write_text((ROOT / DRILL).read_text().replace('"local-nvme"', '"floppy"'))
         bad_name, bad_file = Path(folder) / "bad-name.json", Path(folder) / "bad-file.json"
@@ -77,7 +77,7 @@ def refusals(report):
             (["check", str(bad_file)], f"{bad_file}:{profile_at}: {profile}: {folder}/nosuch.json: cannot be"
                                        " read: No such file or directory"),
             (["run", DRILL, "--conf", "no-such.conf"], "no-such.conf: cannot be read"),
-            (["run", DRILL, "--conf", str(bad_conf)], "line 1: enableDLegerCommitLog: DLedger mode is not"),
+            (["run", DRILL, "--conf", str(bad_conf)], "line 1: duplicationEnable: Duplication mode is not"),
             (["run", DRILL, "--seed", "x"], "--seed: 'x' is not a seed"),
             (["run", DRILL, "--seed", "1.."], "--seed: '1..' is not a seed"),
             (["run", DRILL, "--seed", "9..3"], "ends before it begins"),
@@ -320,11 +320,11 @@ def lint(report):
                      and 'line 2: slaveReadEnable: RocketMQ ignores "yes" and uses false; write true or' in words
                      and bad.stderr == "drydock: the configuration has 2 errors and 1 warning\n",
                      bad.stdout + bad.stderr)
-        twice = linted(b"listenPort=1\nlistenPort=2\nenableDLegerCommitLog=true\nbrokerName=\x1b[2J\x9b\xe9\n")
+        twice = linted(b"listenPort=1\nlistenPort=2\nduplicationEnable=true\nbrokerName=\x1b[2J\x9b\xe9\n")
         words = " ".join(twice.stdout.split())
         report.check("lint-conf: replaced and refused lines are said to be so",
                      twice.returncode == 0 and "line 1: listenPort: line 2 overrides this line" in words
-                     and "line 3: enableDLegerCommitLog: DLedger mode is not supported yet" in words, twice.stdout)
+                     and "line 3: duplicationEnable: Duplication mode is not supported yet" in words, twice.stdout)
         report.check("lint-conf: control characters of the file do not reach the terminal",
                      "\x1b" not in twice.stdout and "\x9b" not in twice.stdout
                      and "?[2J" in twice.stdout and "?\u00e9" in twice.stdout, repr(twice.stdout))

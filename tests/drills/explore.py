@@ -254,7 +254,7 @@ def refusals(drydock):
         (["runs", "none.db"], "none.db: unable to open"),
         (["runs", "good.db", "--where", "colour=red"], "there is no column 'colour'"),
         (["runs", "good.db", "--repro", 9], "has no run 9"),
-        (["explore", "--mode", "dledger"], "known here: single, classic"),
+        (["explore", "--mode", "paxos"], "known here: single, classic"),
         (["explore", "--preset", "safe"], "--preset: there is no 'safe'"),
         (["sensitivity", "--bug", "ack-before-flsh"], "did you mean 'ack-before-flush'"),
         (["explore", "--shard", "3/2"], "--shard: must be I/N"),

@@ -159,7 +159,7 @@ def refusals(report, folder):
         ([*master, "--conf", f"slave={comment}"], "uses ASYNC_MASTER"),
         ([*master, "--conf", f"slave={EXAMPLE}"], "set brokerRole=SLAVE"),
         ([*master, *("--conf", CONF / "pair-slave.conf") * 2], "both have brokerId=1"),
-        (["--conf", CONF / "pair-master.conf", "--set", "enableDLegerCommitLog=true"], "DLedger mode"),
+        (["--conf", CONF / "pair-master.conf", "--set", "duplicationEnable=true"], "Duplication mode"),
         (["--conf", EXAMPLE, "--conf", EXAMPLE], "both describe the master"),
         (["--conf", many], "at most 7"),
         (["--conf", f"other={EXAMPLE}"], "master= or slave="),

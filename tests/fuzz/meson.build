@@ -18,7 +18,7 @@ fuzzers = {
   'links': [[replication_dep], '4000', '20000'],
   'profile': [[sim_disk_dep, json_dep], '4000', '5000'],
   'raft': [[raft_dep], '2000', '3000'],
-  'record': [[client_dep, scenarios_audit_dep], '4000', '20000'],
+  'record': [[client_dep, store_dep, scenarios_audit_dep], '4000', '20000'],
   'repro': [[reports_render_dep, json_dep], '4000', '20000'],
   'requests': [[store_dep], '4000', '20000'],
   'routes': [[wire_dep, json_dep], '4000', '20000'],

@@ -2,6 +2,7 @@
 #include <cstdint>
 
 #include "engine/client/received_message.hpp"
+#include "engine/store/log_entries.hpp"
 #include "engine/wire/compression.hpp"
 #include "engine/wire/property_crc.hpp"
 #include "engine/wire/pull_message.hpp"
@@ -56,6 +57,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       .sys_flag = sys_flag::kCompressed, .body = bytes, .topic = as_byte_span("T")};
   if (size > 0) (void)read_records(encode_record(compressed), MessageQueue(), TagSet("*"));
   // The judge has decoders of its own.
+  RecordView in_entry;
+  ENSURE(check_entry(bytes, std::ssize(bytes), ContentCheck::body_crc, in_entry).size <=
+         std::ssize(bytes));
+  ENSURE(scenarios::whole_messages(bytes).bytes <= bytes.size());
   ENSURE(scenarios::decode_record(bytes).total_bytes <= std::ssize(bytes));
   if (std::ssize(bytes) >= scenarios::kQueueEntryBytes) (void)scenarios::decode_queue_entry(bytes);
   return 0;

@@ -41,6 +41,8 @@ class Cluster:
         if whose == "RocketMQ":
             main = "broker.BrokerStartup" if kind == "broker" else "namesrv.NamesrvStartup"
             command = ["java", "-Xmx400m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
+                       "--add-opens=java.base/java.nio=ALL-UNNAMED",  # DLedger needs both to remove a file.
+                       "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
                        "-Djava.net.preferIPv4Stack=true", f"-Duser.home={home}", "-cp", driver.CLASSPATH,
                        f"org.apache.rocketmq.{main}", "-c", str(conf)]
             environment = {"PATH": os.environ["PATH"], "ROCKETMQ_HOME": str(home), "LD_PRELOAD": HOST_SOCKETS,

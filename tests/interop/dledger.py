@@ -33,7 +33,7 @@ class Group(Cluster):
         def enough():
             acked = self.folder / "acked"
             acked.unlink(missing_ok=True)
-            self.client("send", "--broker", f"{self.members[number]}:10911", "--count", 500,
+            self.client("send", "--to", f"{self.members[number]}:10911", "--count", 500,
                         "--acked", acked, "--keys", next(self.first_keys))
             for line in acked.read_text().splitlines() if acked.exists() else []:
                 self.acked.add(int(line.split()[0]))

@@ -1,5 +1,5 @@
 // Laws of Controller mode. The first group is about the pure rules, and the second runs the whole
-// hardened cluster under generated kills, power losses and partitions.
+// hardened cluster under generated kills, power losses and partitions, also in DLedger mode.
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
@@ -81,27 +81,25 @@ TEST(ControllerLaws, AMasterThatRemembersOnlyItsLastProposalDoesNot) {
   EXPECT_TRUE(seen);
 }
 
-faults::Plan crashes_and_partitions() {
+faults::Plan crashes_and_partitions(const char* other_role) {
   constexpr std::array kKinds = {faults::FaultKind::process_kill,
                                  faults::FaultKind::host_power_loss,
                                  faults::FaultKind::net_partition};
-  constexpr std::array kTargets = {"master", "master", "slave", "controller"};
+  const std::array targets = {"master", "master", "slave", other_role};
   faults::Plan plan;
   for (int count = 1 + below(6); count > 0; --count) {
     faults::Fault& fault = plan.faults.emplace_back();
     fault.kind = kKinds.at(static_cast<std::size_t>(below(kKinds.size())));
     fault.on = {faults::Selector::By::role,
-                kTargets.at(static_cast<std::size_t>(below(kTargets.size())))};
+                targets.at(static_cast<std::size_t>(below(targets.size())))};
     fault.when = faults::AtTime{Duration::ms(below(20'000))};
     fault.lasts = Duration::ms(1 + below(20'000));
   }
   return plan;
 }
 
-RC_GTEST_PROP(ControllerLaws, AnEpochHasOneMasterAndReplicasAreEqual, ()) {
-  static const scenarios::Campaign campaign =
-      scenarios::campaign_of({scenarios::mode_named("controller")});
-  const faults::Plan plan = crashes_and_partitions();
+void check_one_master_and_equal_replicas(const scenarios::Campaign& campaign,
+                                         const faults::Plan& plan) {
   const auto seed = static_cast<std::uint64_t>(below(1'000'000));
   const scenarios::Experiment experiment = scenarios::load_trial(campaign.with(plan, seed).trial);
   const reports::RunResult run =
@@ -111,6 +109,18 @@ RC_GTEST_PROP(ControllerLaws, AnEpochHasOneMasterAndReplicasAreEqual, ()) {
   RC_ASSERT(run.failover->shared_epochs == 0);
   RC_ASSERT(run.loss.replicas_unequal == 0);
   RC_ASSERT(run.verdict == reports::Verdict::pass);
+}
+
+RC_GTEST_PROP(ControllerLaws, AnEpochHasOneMasterAndReplicasAreEqual, ()) {
+  static const scenarios::Campaign campaign =
+      scenarios::campaign_of({scenarios::mode_named("controller")});
+  check_one_master_and_equal_replicas(campaign, crashes_and_partitions("controller"));
+}
+
+RC_GTEST_PROP(DLedgerLaws, ATermHasOneLeaderAndReplicasAreEqual, ()) {
+  static const scenarios::Campaign campaign =
+      scenarios::campaign_of({scenarios::mode_named("dledger")});
+  check_one_master_and_equal_replicas(campaign, crashes_and_partitions("slave"));
 }
 
 }  // namespace

@@ -37,6 +37,7 @@ property_groups = {
   'store': ['StoreLaws.*:RecoveryLaws.*', 'seed=20261130', 500],
   'plans': ['PlanLaws*', 'seed=20261130', 50],
   'controller': ['ControllerLaws.*', 'seed=20261226', 400],
+  'dledger': ['DLedgerLaws.*', 'seed=20261226', 200],
   'broker': ['BrokerLaws.*', 'seed=20261130 max_size=60', 60],
 }
 # The last group takes every property that no other group names, so that none is left out.

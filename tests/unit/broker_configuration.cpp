@@ -233,9 +233,9 @@ TEST(BrokerConfiguration, KeysOfOtherProcessesSayWhoseTheyAre) {
 // What would change the meaning of an answer is not passed over in silence.
 TEST(BrokerConfiguration, WhatCannotRunIsRefusedUnlessItIsTheDefault) {
   EXPECT_EQ(notes(parse_broker_configuration("enableControllerMode=false\nstoreType=default")), "");
-  const ConfigurationResult result = parse_broker_configuration("enableDLegerCommitLog=true");
+  const ConfigurationResult result = parse_broker_configuration("duplicationEnable=true");
   EXPECT_TRUE(result.has_errors());
-  EXPECT_EQ(notes(result), "line 1: enableDLegerCommitLog: DLedger mode is not supported yet\n");
+  EXPECT_EQ(notes(result), "line 1: duplicationEnable: Duplication mode is not supported yet\n");
   EXPECT_TRUE(
       notes(parse_broker_configuration("enableControllerMode=true\nenableDLegerCommitLog=true"))
           .contains("RocketMQ does not start in both"));

@@ -101,8 +101,8 @@ TEST(Cells, RefuseWhatCanNotBe) {
   idle.expectations.emplace_back();
   idle.expectations.back().cells = {{"fault", "kil"}};
   EXPECT_EQ(refusal(idle), "f.json:1:1: /expectations/0: no cell has fault=kil");
-  EXPECT_EQ(refusal(drill_of(), "enableDLegerCommitLog=true\n"),
-            "broker.conf: line 1: enableDLegerCommitLog: DLedger mode is not supported yet");
+  EXPECT_EQ(refusal(drill_of(), "duplicationEnable=true\n"),
+            "broker.conf: line 1: duplicationEnable: Duplication mode is not supported yet");
 }
 
 // Nothing is ever out of order in a cell in which nothing breaks.

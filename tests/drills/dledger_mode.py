@@ -1,0 +1,109 @@
+"""DLedger mode from the command line: its drills, the main job, exploration and bad input."""
+
+import json
+import os
+import sys
+
+from command_test import ROOT, main
+
+DRILLS = ROOT / "scenarios" / "dledger"
+EXAMPLE = ROOT / "docs" / "examples" / "dledger"
+LONG = "DRYDOCK_LONG" in os.environ
+SHORT_DRILL = DRILLS / "windows/failed-but-stored.json"
+
+
+def failover(session):
+    session.expect("each failover time lies in the range that DLedger's timers give",
+                   ["run", DRILLS / "failover.json", "--seed", "1..20" if LONG else "1..2", "--out", "out"],
+                   0, "New master")
+    cells = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))["cells"]
+    for run in next(cell for cell in cells if cell["id"] == "fault=power-loss")["runs"]:
+        stages = run["rto"]["detailed_stages_ns"]
+        session.check("a follower misses the leader after 4 to 6 s, and the stages add up",
+                      4e9 <= stages["failure_detection"] <= 6.02e9
+                      and stages["failure_detection"] + stages["election"] == run["metrics"]["failover"]
+                      and sum(stages.values()) == run["rto"]["fault_ns"], str(stages))
+
+
+def drills(session):
+    page = (ROOT / "docs/dledger.md").read_text(encoding="utf-8")
+    for path in sorted(DRILLS.rglob("*.json")):
+        session.check(f"docs/dledger.md names {path.stem}", f"{path.stem}`" in page)
+        if path.stem != "failover":
+            session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..3"])], 0)
+    session.expect("a seed repeats bit for bit", ["run", SHORT_DRILL, "--seed", "1", "--verify"], 0)
+
+
+def other_loads(session):
+    scenario = session.folder / "five.json"
+    brokers = {f"broker-{name}": {"role": "master" if name == "a" else "slave"} for name in "abcde"}
+    scenario.write_text(json.dumps({
+        "topology": {"name_servers": {"name-server": {}}, "dledger": {}, "brokers": brokers},
+        "behaviour": {"preset": "hardened"},
+        "load": {"producers": {"producer": {"rate": "20/s"}}, "consumers": {"consumer": {}}},
+        "phases": {"prepare": "60 s", "hold": "50 s"},
+        "faults": {"plan": [{"do": "host.destroy", "on": name, "when": "0 s"}
+                            for name in ("broker-a", "broker-b")]},
+    }))
+    session.expect("five brokers survive the loss of two",
+                   ["run", scenario, "--seed", "1", "--expect", "elections = 1", "--expect", "acked_loss = 0",
+                    "--expect", "replicas.unequal = 0", "--expect", "rto <= 45 s"], 0)
+
+
+def main_job(session):
+    session.expect("a directory gives the group",
+                   ["run", "--conf", EXAMPLE, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
+                   "3 brokers, DLedger mode")
+    text = (EXAMPLE / "broker-n1.conf").read_text(encoding="utf-8")
+    one = session.folder / "one.conf"
+    one.write_text(text.replace("127.0.0.1:4", "mq.example:4") + "preferredLeaderId=n0\n")
+    session.expect("one file is enough, even with host names and another preferred leader",
+                   ["run", "--conf", one, "--seed", "1", "--expect", "acked_loss = 0"], 0,
+                   "assumes 3 brokers")
+    session.expect("and with RocketMQ 4.9", ["run", "--conf", one, "--seed", "1", "--rocketmq", "4.9.4"], 0)
+    one.write_text(text.replace(";n2-127.0.0.1:40913", ""))
+    done = session.run("run", "--conf", one, "--seed", "1")
+    session.check("a group of two is told that it has no majority",
+                  "is no majority" in " ".join(done.stdout.split()), done.stdout + done.stderr)
+
+
+def lint(session):
+    session.expect("the example has no warnings", ["lint-conf", "--strict", EXAMPLE], 0, "a majority")
+    wrong = session.folder / "wrong.conf"
+    wrong.write_text((EXAMPLE / "broker-n0.conf").read_text(encoding="utf-8").replace("Id=n0", "Id=n7"))
+    done = session.run("lint-conf", wrong)
+    session.check("an id that is not in the list is reported with its line",
+                  "line 10" in done.stdout and "valid dLegerSelfId" in " ".join(done.stdout.split()), done.stdout)
+
+
+def exploration(session):
+    runs = 5000 if LONG else 500
+    session.expect(f"{runs} hardened runs are clean",
+                   ["explore", "--mode", "dledger", "--runs", runs, "--shrink-for", "0s"], 0)
+
+
+def bad_input(session):
+    for change, text in (
+        ('topology/dledger={"count": 3}', "/topology/dledger"),
+        ("topology/controllers={}", "one HA mode"),
+        ('faults/plan=[{"do": "operator.promote", "on": "broker-b"}]', "only an election changes roles"),
+        ("enableControllerMode=true", "has no controllers"),
+    ):
+        session.expect(f"{change} is refused", ["run", SHORT_DRILL, "--set", change], 2, text)
+    session.expect("the metrics of the SyncStateSet need controllers",
+                   ["run", SHORT_DRILL, "--expect", "set.exclusions = 0"], 2, "/topology/controllers")
+    conf = EXAMPLE / "broker-n0.conf"
+    session.expect("a broker in DLedger mode needs a drill in that mode",
+                   ["run", ROOT / "scenarios/power-loss.json", "--conf", conf], 2, "not in DLedger mode")
+    for log in ("commitlog", "dledger-n1/data"):
+        store = session.folder / log.replace("/", "-")
+        (store / log).mkdir(parents=True)
+        (store / "lock").touch()
+        (store / log / ("0" * 20)).touch()
+        session.expect(f"serve does not take a store with {log} for an empty one",
+                       ["serve", "broker", "--conf", conf, "--store", store], 2, "would not find that log")
+    session.expect("the store commands refuse a DLedger store", ["store", "verify", store], 2, "DLedger store")
+
+
+if __name__ == "__main__":
+    sys.exit(main(failover, drills, other_loads, main_job, lint, exploration, bad_input))
