@@ -30,6 +30,8 @@ std::vector<std::string> fuzz::seeds() {
   return {one,
           one + one,
           second,
+          std::string("\0\0\0\1\0\0\0", 7) + static_cast<char>(48 + one.size()) +
+              std::string(40, '\0') + one,  // Inside a DLedger entry.
           one + fuzz::text_of(encode_blank(100)),
           fuzz::text_of(whole.span()),
           fuzz::text_of(deflate_bytes(record.span()).span())};
