@@ -136,13 +136,21 @@ void check_dledger(const Settings& settings, ConfigurationResult& result) {
   const std::string& id = result.configuration.store.dledger_self_id;
   const auto add = [&](const char* key, const std::string& what, const char* remedy) {
     const char* const place = settings.is_given(key) ? key : "enableDLegerCommitLog";
+    const bool wrong = settings.is_given(key) && !has_placeholder(settings.get(key).value);
     Notes(settings.get(place).line, place, result.notes)
-        .add_stopping(Severity::assumed,
+        .add_stopping(wrong ? Severity::no_start : Severity::assumed,
                       "RocketMQ does not start " + what + ", but a drill chooses its own", remedy);
   };
   if (dledger.peers.empty()) {
     add("dLegerPeers", "without a valid dLegerPeers",
         "list the members as n0-HOST:PORT;n1-HOST:PORT;n2-HOST:PORT");
+  }
+  for (const std::string& preferred : dledger.preferred_leaders) {
+    if (dledger.peers.empty() || std::ranges::count(dledger.peers, preferred, &DLedgerPeer::id) > 0)
+      continue;
+    Notes(settings.get("preferredLeaderId").line, "preferredLeaderId", result.notes)
+        .add(Severity::warning, "DLedger ignores an id that is not in dLegerPeers",
+             "write one of its ids");
   }
   const bool listed = std::ranges::count(dledger.peers, id, &DLedgerPeer::id) > 0;
   if (!dledger_broker_id(id) || (!listed && !dledger.peers.empty())) {

@@ -87,6 +87,7 @@ void add_retention(const Settings& settings, PromiseList& list) {
   }
   list.add({"fileReservedTime", "deleteWhen", "diskMaxUsedSpaceRatio"},
            "A CommitLog file that was last written " + settings.get("fileReservedTime").value +
+               (settings.is("enableDLegerCommitLog", "true") ? " + 1" : "") +
                " h ago is deleted, even if it has not been consumed. This happens during hour " +
                settings.get("deleteWhen").value + ", or when the disk is more than " +
                percent(settings, "diskMaxUsedSpaceRatio", 10, 95) + " full.");

@@ -146,7 +146,8 @@ void add_dledger(PromiseList& list) {
            "SEND_OK means that a majority of the group has the message in memory. DLedger ignores "
            "flushDiskType, so a power loss of all brokers at once can lose acknowledged messages.");
   list.add({"enableDLegerCommitLog"},
-           "If the master fails, a majority elects another one in 4 to 11 s. Producers find it at "
+           "If the master fails, a group of three or more elects another one in 4 to 11 s. "
+           "Producers find it at "
            "their next route poll.");
 }
 

@@ -36,6 +36,10 @@ Task<Result<RaftIndex>> RaftStateFiles::load_committed(RaftIndex last) {
   co_return committed_;
 }
 
+Task<Result<void>> RaftStateFiles::reset_checkpoint() {
+  return replace_text(checkpointer_, "/checkpoint", encode_dledger_checkpoint({}), sync_);
+}
+
 void RaftStateFiles::note_committed(RaftIndex index) {
   if (std::exchange(committed_, index) != index) checkpoint_is_old_.set();
 }

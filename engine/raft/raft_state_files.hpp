@@ -29,6 +29,8 @@ class RaftStateFiles {
   // Writes a checkpoint every 3 s while the committed index changes. It runs until it is cancelled.
   Task<void> write_checkpoints();
   Task<void> write_checkpoint();
+  // Replaces the checkpoint with that of an empty log.
+  Task<Result<void>> reset_checkpoint();
 
  private:
   enum class Sync : std::uint8_t { no, yes };

@@ -4,7 +4,7 @@ import json
 import re
 import sys
 
-from command_test import CASES, main
+from command_test import CASES, ROOT, main
 
 SMALL = {
     "mappedFileSizeCommitLog": 1 << 17,
@@ -292,7 +292,13 @@ def impatient_master(session):
     )
 
 
+def open_files(session):
+    session.expect("the shipped drill holds, and names the limit of open files",
+                   ["run", ROOT / "scenarios/storage/descriptors.json", "--seed", "1"], 0, "ulimit -n")
+
+
 if __name__ == "__main__":
     sys.exit(
-        main(deleted_unread, refused, repeated, slow, root_causes, cases, expectations, impatient_master)
+        main(deleted_unread, refused, repeated, slow, root_causes, cases, expectations, impatient_master,
+             open_files)
     )

@@ -50,6 +50,37 @@ def other_loads(session):
                     "--expect", "replicas.unequal = 0", "--expect", "rto <= 45 s"], 0)
 
 
+def damaged_log(session):
+    scenario = session.folder / "damaged.json"
+    names = ("broker-a", "broker-b", "broker-c")
+    flip = {"do": "fs.corrupt", "on": "broker-b", "when": "1 s", "damage": "flip", "offset": "500 B",
+            "file": "/store/dledger-n1/data/" + "0" * 20}
+    # Only broker-b has the last entries while the first leader is away.
+    plan = [{"do": "process.kill", "on": "broker-c", "when": "0 s", "for": "4 s"}, flip,
+            {"do": "host.destroy", "on": "broker-a", "when": "2 s"},
+            {"do": "process.kill", "on": "broker-b", "when": "2 s", "for": "1 s"}]
+    for file_bytes in (32_768, 1 << 20):
+        scenario.write_text(json.dumps({
+            "timing": {"broker_start": "100 ms", "pre_touch": "instant"},
+            "topology": {"name_servers": {"name-server": {}}, "dledger": {},
+                         "brokers": {name: {"role": "slave"} for name in names} | {"broker-a": {}}},
+            "conf": {name: {"mappedFileSizeCommitLog": file_bytes} for name in names},
+            "behaviour": {"preset": "hardened"},
+            "load": {"producers": {"producer": {"rate": "20/s"}}},
+            "phases": {"prepare": "60 s", "warm": "10 s", "inject": "5 s", "hold": "45 s"},
+            "faults": {"plan": plan},
+            "allow": ["corruption"],
+        }))
+        session.run("run", scenario, "--seed", "1", "--out", "out")
+        run = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))["cells"][0]["runs"][0]
+        elected = [election["broker"] for election in run["failover"]["elections"]]
+        if file_bytes == 32_768:
+            session.check("damage in an old file does not shorten the log", elected == ["broker-b"], run["note"])
+        else:
+            session.check("a broker that has lost committed entries elects nobody",
+                          not elected and "is damaged at offset" in run["note"] + str(run["health"]), run["note"])
+
+
 def main_job(session):
     session.expect("a directory gives the group",
                    ["run", "--conf", EXAMPLE, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
@@ -61,6 +92,8 @@ def main_job(session):
                    ["run", "--conf", one, "--seed", "1", "--expect", "acked_loss = 0"], 0,
                    "assumes 3 brokers")
     session.expect("and with RocketMQ 4.9", ["run", "--conf", one, "--seed", "1", "--rocketmq", "4.9.4"], 0)
+    session.expect("files with different peers get a warning",
+                   ["run", "--conf", one, "--conf", EXAMPLE / "broker-n1.conf", "--seed", "1"], 0, "correct the files")
     one.write_text(text.replace(";n2-127.0.0.1:40913", ""))
     done = session.run("run", "--conf", one, "--seed", "1")
     session.check("a group of two is told that it has no majority",
@@ -73,7 +106,8 @@ def lint(session):
     wrong.write_text((EXAMPLE / "broker-n0.conf").read_text(encoding="utf-8").replace("Id=n0", "Id=n7"))
     done = session.run("lint-conf", wrong)
     session.check("an id that is not in the list is reported with its line",
-                  "line 10" in done.stdout and "valid dLegerSelfId" in " ".join(done.stdout.split()), done.stdout)
+                  done.returncode == 2 and "line 10" in done.stdout
+                  and "valid dLegerSelfId" in " ".join(done.stdout.split()), done.stdout)
 
 
 def exploration(session):
@@ -106,4 +140,4 @@ def bad_input(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(failover, drills, other_loads, main_job, lint, exploration, bad_input))
+    sys.exit(main(failover, drills, other_loads, damaged_log, main_job, lint, exploration, bad_input))

@@ -54,6 +54,12 @@ std::string name_in_file(const GroupMember& member) {
                                            quoted_value("brokerName", member.name), member.file);
 }
 
+bool share_peers(const GroupMember& first, const GroupMember& second) {
+  const std::string peers = first.settings.get("dLegerPeers").value;
+  return first.settings.is("enableDLegerCommitLog", "true") && !peers.empty() &&
+         !has_placeholder(peers) && peers == second.settings.get("dLegerPeers").value;
+}
+
 void check_pair(const GroupMember& first, const GroupMember& second, LintProblems& problems) {
   if (!first.id.empty() && first.id == second.id) {
     problems.errors.push_back(
@@ -74,6 +80,13 @@ void check_pair(const GroupMember& first, const GroupMember& second, LintProblem
     if (first.settings.get(key).value == second.settings.get(key).value) continue;
     problems.warnings.push_back(
         fmt::format("{} and {} differ in {}; either can be elected, so give them the same value.",
+                    first.file, second.file, key));
+  }
+  for (const char* const key : {"dLegerGroup", "dLegerPeers"}) {
+    if (!first.settings.is("enableDLegerCommitLog", "true")) break;
+    if (first.settings.get(key).value == second.settings.get(key).value) continue;
+    problems.warnings.push_back(
+        fmt::format("{} and {} differ in {}; give all brokers of a group the same value.",
                     first.file, second.file, key));
   }
   const auto cluster = [](const GroupMember& member) {
@@ -138,6 +151,12 @@ void check_broker_groups(const std::vector<LintedFile>& files, LintProblems& pro
       const bool named = !member.name.empty() && !has_placeholder(member.name);
       if (named && members[earlier].name == member.name)
         check_pair(members[earlier], member, problems);
+      if (named && members[earlier].name != member.name && share_peers(members[earlier], member)) {
+        problems.errors.push_back(
+            fmt::format("{} and {} have the same dLegerPeers, but different brokerNames; give them "
+                        "the same name.",
+                        members[earlier].file, member.file));
+      }
     }
     if (member.slave) check_slave(member, members, problems);
     if (is_fixed_master(member)) check_copies(member, members, problems);

@@ -26,7 +26,7 @@ EntryLog::EntryLog(Context& context, MessageStore& store, CommitLog& log, const 
       writer_(context.workers.add("DLedgerEntryHandler")),
       reader_(context.workers.add("DLedgerEntryDispatcher")),
       state_(context, store.configuration().dledger_path(), names, durable_, writer_,
-             [this] { return written_to_; }),
+             [this] { return durable_ ? synced_to_ : written_to_; }),
       on_commit_(std::move(on_commit)) {
   written_.set();
 }
@@ -37,12 +37,23 @@ Task<Result<RaftRecovered>> EntryLog::recover(Worker& worker) {
   if (!made) co_return made.error();
   Result<RaftVote> vote = co_await state_.load_vote();
   if (!vote) co_return vote.error();
-  const std::vector<LogFilePointer> files = log_.files().files();
-  for (const LogFilePointer& file : files) {
-    Result<bool> closed = co_await recover_file(worker, file);
-    if (!closed) co_return closed.error();
-    if (!*closed) break;
+  if (store_.configuration().truncate_at) {
+    Result<void> reset = co_await state_.reset_checkpoint();
+    if (!reset) co_return reset.error();
   }
+  Result<RaftIndex> checkpoint = co_await state_.load_committed(kRaftNumberMax);
+  if (!checkpoint) co_return checkpoint.error();
+  Result<void> read = co_await recover_files(worker, *checkpoint);
+  if (!read) co_return read.error();
+  // With a shortened log, this member could elect a leader that lacks committed entries.
+  if (durable_ && *checkpoint > (table_.empty() ? -1 : last_index())) {
+    context_.observer.log(LogLevel::error,
+                          fmt::format("{} is damaged at offset {}, before its committed entry {}; "
+                                      "clear this store while the rest of the group is healthy",
+                                      log_.files().directory(), end().value(), *checkpoint));
+    co_return ErrorCode::invalid_argument;
+  }
+  if (table_.empty()) base_ = 0;
   while (table_.empty() && log_.has_files()) {
     Result<void> removed = co_await log_.files().remove_last(worker);
     if (!removed) co_return removed.error();
@@ -51,11 +62,44 @@ Task<Result<RaftRecovered>> EntryLog::recover(Worker& worker) {
     Result<void> synced = co_await state_.sync_directories();
     if (!synced) co_return synced.error();
   }
-  written_to_ = last_index();
-  Result<RaftIndex> committed = co_await state_.load_committed(last_index());
-  if (!committed) co_return committed.error();
-  const RaftRecovered recovered{*vote, *committed};
+  written_to_ = synced_to_ = last_index();
+  state_.note_committed(std::min(*checkpoint, last_index()));
+  const RaftRecovered recovered{*vote, state_.committed()};
   co_return recovered;
+}
+
+// Damage in an old file is no torn tail. The Raft log then begins after that file, and the queues
+// still lead to its records. DLedger does not look at any but the last three files.
+Task<Result<void>> EntryLog::recover_files(Worker& worker, RaftIndex checkpoint) {
+  constexpr std::size_t kFilesRecovered = 3;
+  const std::vector<LogFilePointer> files = log_.files().files();
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    Result<bool> closed = co_await recover_file(worker, files[i]);
+    if (!closed) co_return closed.error();
+    if (*closed) continue;
+    if (i + 1 == files.size() || file_bytes() < kEntryHeaderBytes) break;
+    Result<ByteChain> front = co_await files[i + 1]->map->load(worker, 0, kEntryHeaderBytes);
+    if (!front) co_return front.error();
+    const SharedBytes header = front->flatten();
+    if (read_big_endian<std::int32_t>(header.data()) != kDLedgerMagic) break;
+    const auto next_index = read_big_endian<RaftIndex>(header.data() + 8);
+    if (durable_ ? next_index > checkpoint : i + kFilesRecovered >= files.size()) break;
+    context_.observer.log(
+        LogLevel::warning,
+        log_.files().path_of(files[i]->start) +
+            " is damaged; other brokers can copy this log only from the next file on");
+    table_.clear();
+  }
+  co_return Result<void>();
+}
+
+Task<void> EntryLog::close() {
+  if (store_.truncation()) {
+    // If this fails, the next recovery tries again.
+    [[maybe_unused]] Result<void> reset = co_await state_.reset_checkpoint();
+  } else {
+    co_await state_.write_checkpoint();
+  }
 }
 
 Task<Result<bool>> EntryLog::recover_file(Worker& worker, LogFilePointer file) {
@@ -162,6 +206,7 @@ RaftWrite EntryLog::truncate_after(RaftIndex index) {
   table_.resize(static_cast<std::size_t>(index + 1 - base_));
   std::erase_if(unwritten_, [index](const RaftEntry& entry) { return entry.index > index; });
   written_to_ = std::min(written_to_, index);
+  synced_to_ = std::min(synced_to_, index);
   return note_change();
 }
 
@@ -280,6 +325,7 @@ Task<void> EntryLog::sync_changes() {
     if (!turn) co_return;
     unsynced_.reset();
     const RaftWrite write = last_written_;
+    const RaftIndex index = written_to_;
     const PutResult all{.offset = log_.max_offset()};
     while (log_.flushed_to() < all.offset) {
       const PutStatus flushed = co_await store_.await_flush(all, true);
@@ -287,6 +333,7 @@ Task<void> EntryLog::sync_changes() {
       if (flushed == PutStatus::put_ok) break;
     }
     if (log_.stopped()) co_return;
+    synced_to_ = std::min(index, written_to_);
     on_stored_(write);
   }
 }

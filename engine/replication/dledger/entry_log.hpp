@@ -20,7 +20,8 @@ class EntryLog final : public RaftStorage {
   EntryLog(Context& context, MessageStore& store, CommitLog& log, const RaftNames& names,
            std::function<void()> on_commit);
 
-  // Reads every entry, and ends the log before the first invalid one.
+  // Reads every entry, and drops a torn tail. Errors: invalid_argument if synced entries are
+  // missing at the end; those of the file system.
   Task<Result<RaftRecovered>> recover(Worker& worker);
 
   // Returns the offset after an entry. For an index before the first entry, that is the log's
@@ -33,7 +34,7 @@ class EntryLog final : public RaftStorage {
   Task<Result<void>> await_written();
 
   void start(TaskScope& scope, std::function<void(RaftWrite)> on_stored) override;
-  Task<void> close() override { return state_.write_checkpoint(); }
+  Task<void> close() override;
   Task<Result<RaftEntry>> read(RaftIndex index) override;
   void note_committed(RaftIndex index) override;
 
@@ -61,6 +62,7 @@ class EntryLog final : public RaftStorage {
   void add_row(const RaftEntry& entry);
   RaftWrite note_change();
 
+  Task<Result<void>> recover_files(Worker& worker, RaftIndex checkpoint);
   // Returns true if the file ends with a filler.
   Task<Result<bool>> recover_file(Worker& worker, LogFilePointer file);
   Task<void> write_changes();
@@ -86,6 +88,7 @@ class EntryLog final : public RaftStorage {
   std::deque<RaftEntry> unwritten_;
 
   RaftIndex written_to_ = -1;  // The files have the entries of the table up to here.
+  RaftIndex synced_to_ = -1;   // The same for the disk. It is used only if `durable_` is true.
   RaftWrite last_change_ = 0;
   RaftWrite last_written_ = 0;
   Event changed_;

@@ -9,6 +9,7 @@
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/configuration_line.hpp"
+#include "engine/config/property_value.hpp"
 #include "scenarios/src/main_job/conf_file.hpp"
 
 namespace drydock::scenarios {
@@ -37,6 +38,40 @@ Settings differing_names(const ConfGroup& group, const Settings& settings) {
   return {names.begin(), names.end()};
 }
 
+// The drill chooses these keys itself, so it would run a group that cannot work in reality.
+void check_dledger_files(ConfCluster& cluster) {
+  std::vector<std::pair<const ConfGroup*, const UserConfiguration*>> earlier;
+  const auto check = [&](const ConfGroup& group, const UserConfiguration& file) {
+    for (const auto& [its_group, other] : earlier) {
+      const auto same = [&, other = other](const char* key) {
+        return value_of(file, key) == value_of(*other, key);
+      };
+      const auto fixed = [&file](const char* key) {
+        return sets_key(file, key) && !has_placeholder(value_of(file, key));
+      };
+      const char* mistake = nullptr;
+      if (its_group != &group) {
+        if (fixed("dLegerPeers") && same("dLegerPeers"))
+          mistake = "have the same dLegerPeers, but different brokerNames";
+      } else if (!same("dLegerGroup") || !same("dLegerPeers")) {
+        mistake = "differ in dLegerGroup or dLegerPeers";
+      } else if (fixed("dLegerSelfId") && same("dLegerSelfId")) {
+        mistake = "have the same dLegerSelfId";
+      }
+      if (mistake == nullptr) continue;
+      cluster.warnings.push_back(
+          fmt::format("{} and {} {}. The drill does not simulate this mistake; correct the files.",
+                      other->file, file.file, mistake));
+      break;
+    }
+    earlier.emplace_back(&group, &file);
+  };
+  for (const ConfGroup& group : cluster.groups) {
+    check(group, group.files.master);
+    for (const UserConfiguration& file : group.files.slaves) check(group, file);
+  }
+}
+
 void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
   for (const UserConfiguration& file : group.files.slaves) {
     const BrokerConfiguration slave = parsed_with(file, cluster.settings);
@@ -63,12 +98,6 @@ void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
           "{} and {} differ in allAckInSyncStateSet, inSyncReplicas or minInSyncReplicas. Either "
           "can be elected; the drill starts with the first as the master.",
           group.files.master.file, file.file));
-    }
-    if (slave.ha.dledger.enabled && slave.ha.dledger.group != group.master.ha.dledger.group) {
-      cluster.warnings.push_back(
-          fmt::format("{} and {} differ in dLegerGroup, so real brokers refuse each other. The "
-                      "drill assumes one group.",
-                      group.files.master.file, file.file));
     }
     if (value_of(file, "brokerPermission") == "4") {
       cluster.notices.push_back(
@@ -220,6 +249,7 @@ ConfCluster cluster_of(const UserConfigurations& all_files, const Settings& sett
                     "enableControllerMode=true.",
                     std::exchange(cluster.controller, {}).file));
   }
+  if (cluster.uses_dledger()) check_dledger_files(cluster);
   for (ConfGroup& group : cluster.groups) {
     check_slaves_against_master(group, cluster);
     add_slaves(group, cluster);
