@@ -423,6 +423,10 @@ std::string with_stopped(const LossMechanism& m, const std::string& text) {
 }
 
 std::string explain_without_example(const LossMechanism& m) {
+  if (m.lost > 0 && m.lost_in_transactions == m.lost) {
+    return "the broker stopped checking " + counted(m.lost, "committed transaction") +
+           " before it had delivered them; see transactionCheckMax and fileReservedTime";
+  }
   if (m.several_faults) return with_stopped(m, explain_several(m));
   std::string text = with_stopped(m, effect_of(m));
   if (m.fault == "host.destroy" && m.hit_master) return explain_destruction(m, text);
@@ -472,6 +476,7 @@ LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
     m.lost += static_cast<std::int64_t>(run.loss.lost.size());
     if (run.failover && !run.failover->elections.empty())
       m.lost_after_election += std::ssize(run.loss.lost);
+    if (run.deferred.transactions) m.lost_in_transactions += run.deferred.transactions->stranded;
     count_copies(run, m);
     count_lost(run, m);
     count_unread(run, m);

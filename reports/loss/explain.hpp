@@ -67,7 +67,8 @@ struct LossMechanism {
   std::int64_t takeovers = 0;
   std::int64_t ghost_acks_lost = 0;  // Of `lost`: a broker that was fenced had acknowledged them.
   std::int64_t lost_with_disk = 0;   // Of `lost`: their shared disk is gone for good.
-  std::int64_t lost_after_election = 0;  // The part of `lost` in runs that elected a master.
+  std::int64_t lost_after_election = 0;   // The part of `lost` in runs that elected a master.
+  std::int64_t lost_in_transactions = 0;  // The part of `lost` that the broker no longer checks.
   OwnershipReport ownership;
   std::string root;     // The first trouble in the cluster that loses messages, in words; or empty.
   std::string example;  // What became of the copies of the first lost message that was traced.

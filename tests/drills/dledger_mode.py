@@ -72,13 +72,15 @@ def damaged_log(session):
             "allow": ["corruption"],
         }))
         session.run("run", scenario, "--seed", "1", "--out", "out")
-        run = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))["cells"][0]["runs"][0]
+        result = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))
+        run = result["cells"][0]["runs"][0]
         elected = [election["broker"] for election in run["failover"]["elections"]]
+        said = run["note"] + str(run["health"])
         if file_bytes == 32_768:
-            session.check("damage in an old file does not shorten the log", elected == ["broker-b"], run["note"])
+            session.check("damage in an old file does not shorten the log", elected == ["broker-b"], said)
         else:
             session.check("a broker that has lost committed entries elects nobody",
-                          not elected and "is damaged at offset" in run["note"] + str(run["health"]), run["note"])
+                          not elected and "is damaged at offset" in said, said)
 
 
 def main_job(session):
@@ -93,7 +95,8 @@ def main_job(session):
                    "assumes 3 brokers")
     session.expect("and with RocketMQ 4.9", ["run", "--conf", one, "--seed", "1", "--rocketmq", "4.9.4"], 0)
     session.expect("files with different peers get a warning",
-                   ["run", "--conf", one, "--conf", EXAMPLE / "broker-n1.conf", "--seed", "1"], 0, "correct the files")
+                   ["run", "--conf", one, "--conf", EXAMPLE / "broker-n1.conf", "--seed", "1"], 0,
+                   "correct the files")
     one.write_text(text.replace(";n2-127.0.0.1:40913", ""))
     done = session.run("run", "--conf", one, "--seed", "1")
     session.check("a group of two is told that it has no majority",
@@ -136,7 +139,8 @@ def bad_input(session):
         (store / log / ("0" * 20)).touch()
         session.expect(f"serve does not take a store with {log} for an empty one",
                        ["serve", "broker", "--conf", conf, "--store", store], 2, "would not find that log")
-    session.expect("the store commands refuse a DLedger store", ["store", "verify", store], 2, "DLedger store")
+    session.expect("the store commands refuse a DLedger store", ["store", "verify", store], 2,
+                   "DLedger store")
 
 
 if __name__ == "__main__":
