@@ -141,10 +141,15 @@ void add_controller(const Settings& settings, PromiseList& list) {
 }
 
 // H 4.1, 4.2, 4.8, 9.
-void add_dledger(PromiseList& list) {
+void add_dledger(const Settings& settings, PromiseList& list) {
   list.add({"enableDLegerCommitLog", "flushDiskType"},
            "SEND_OK means that a majority of the group has the message in memory. DLedger ignores "
            "flushDiskType, so a power loss of all brokers at once can lose acknowledged messages.");
+  if (!is_4_9(settings.release())) {
+    list.add({"enableDLegerCommitLog"},
+             "After a crash, a broker can drop committed messages from its ConsumeQueues. "
+             "Consumers miss them if it becomes the master again (apache/rocketmq#9084).");
+  }
   list.add({"enableDLegerCommitLog"},
            "If the master fails, a group of three or more elects another one in 4 to 11 s. "
            "Producers find it at "
@@ -183,7 +188,7 @@ ReplicationMode replication_mode_of(const Settings& settings) {
 
 void add_replication(const Settings& settings, PromiseList& list) {
   switch (replication_mode_of(settings)) {
-    case ReplicationMode::dledger: return add_dledger(list);
+    case ReplicationMode::dledger: return add_dledger(settings, list);
     case ReplicationMode::controller: return add_controller(settings, list);
     case ReplicationMode::none:
       list.add({"duplicationEnable"}, "Nothing is sent to a slave. " + std::string(kOneCopy));

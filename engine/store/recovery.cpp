@@ -68,7 +68,7 @@ class Walk {
     const auto& files = parts_.log.files().files();
     for (std::size_t i = first; i < files.size(); ++i) {
       const LogFilePointer file = files[i];
-      result_.end = file->start;
+      result_.end = end_without_headers_ = file->start;
       Result<bool> next = co_await walk_file(file, i + 1 < files.size());
       if (!next) co_return next.error();
       if (!*next) break;
@@ -76,6 +76,9 @@ class Walk {
     co_return Result<void>();
   }
   const RecoveryResult& result() const { return result_; }
+  // Returns the end as DLedgerCommitLog computes it, which leaves out the headers of the last
+  // file's entries (apache/rocketmq#9084).
+  PhysicalOffset end_without_headers() const { return end_without_headers_; }
 
  private:
   // True: go on with the next file.
@@ -114,6 +117,7 @@ class Walk {
       parts_.log.note_store_ms(request.store_ms);
       at += checked->size;
       result_.end = file->start + at;
+      end_without_headers_ = end_without_headers_ + reader.record_bytes(*checked);
       result_.last_store_ms = request.store_ms;
       ++result_.records;
     }
@@ -155,6 +159,7 @@ class Walk {
   const RecoveryOptions& options_;
   std::int64_t known_to_;
   PhysicalOffset limit_;
+  PhysicalOffset end_without_headers_;
   RecoveryResult result_;
 };
 
@@ -265,19 +270,23 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
   co_return std::size_t{0};
 }
 
-// Returns the offset up to which the entries are known to be committed. Without the defect that
-// dledger.dispatches-uncommitted describes, that includes every entry that a queue has.
+// RocketMQ 4.9 has no such recovery. It dispatches from the end of its queues.
+bool damages_queues(const RecoveryOptions& options) {
+  return options.entries && !is_4_9(options.behaviour.release()) &&
+         options.behaviour.faithful(BehaviourSwitch::dledger_dispatches_uncommitted);
+}
+
+// Returns the offset up to which the entries are known to be committed. If recovery does not damage
+// the queues, that includes every entry that they have.
 PhysicalOffset committed_end(const RecoveryOptions& options, std::int64_t known_to) {
   const auto [committed, end] = *options.entries;
-  if (options.behaviour.faithful(BehaviourSwitch::dledger_dispatches_uncommitted)) return committed;
-  return std::clamp(PhysicalOffset(known_to), committed, end);
+  return damages_queues(options) ? committed : std::clamp(PhysicalOffset(known_to), committed, end);
 }
 
 // Returns the offset at which the walk stops, even if good records follow.
 PhysicalOffset walk_limit(const RecoveryOptions& options, std::int64_t known_to) {
   if (!options.entries) return PhysicalOffset(INT64_MAX);
-  const bool all = options.last_stop == StopKind::crash &&
-                   options.behaviour.faithful(BehaviourSwitch::dledger_dispatches_uncommitted);
+  const bool all = options.last_stop == StopKind::crash && damages_queues(options);
   return all ? options.entries->end : committed_end(options, known_to);
 }
 
@@ -389,6 +398,10 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   std::int64_t queues_end =
       options.behaviour.since(RocketMqRelease::v5_3_4) ? parts.queues.known_to() : known_to;
   if (options.bugs.has(SeededBug::recovery_keeps_units_behind_log)) queues_end = -1;
+  if (after_crash && damages_queues(options) && queues_end >= walk.end_without_headers().value()) {
+    Result<void> shortened = co_await parts.queues.truncate(worker, walk.end_without_headers());
+    if (!shortened) co_return shortened.error();
+  }
   Result<void> done = co_await cut(worker, parts, result.end, queues_end);
   if (!done) co_return done.error();
   observer.event(EventName::store_recovery_finished, result.end.value(), result.refused_bytes);

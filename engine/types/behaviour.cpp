@@ -273,11 +273,13 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "survived a power loss and whose body has not",
      "each entry has a checksum, and recovery ends the log before the first wrong one",
      "scenarios/dledger/windows/torn-entry.json", "DLedgerMmapFileStore"},
-    {"dledger.dispatches-uncommitted",
-     "after a crash, recovery adds uncommitted entries to the ConsumeQueues. They stay there when "
-     "the leader replaces those entries",
-     "recovery dispatches only the entries that are known to be committed",
-     "scenarios/dledger/windows/uncommitted-in-queue.json", "DLedgerCommitLog, ConsumeQueue"},
+    {"dledger.recovery-damages-queues",
+     "after a crash, recovery adds uncommitted entries to the ConsumeQueues, and then truncates "
+     "the queues 48 bytes too early for each entry of the last file",
+     "recovery dispatches only committed entries, and truncates the queues at the end of the log",
+     "scenarios/dledger/windows/queues-cut-short.json, "
+     "scenarios/dledger/windows/uncommitted-in-queue.json",
+     "DLedgerCommitLog, apache/rocketmq#9084"},
     {"dledger.timeout-is-error",
      "a send without a majority after 2.5 s gets an error, although its entry may be committed "
      "later",

@@ -8,6 +8,8 @@ import driver
 from controllers import Cluster
 from driver import tap
 
+FILE_BYTES = 1 << 18
+
 
 class Group(Cluster):
     """Three members, of which the first is the preferred leader. Clients use no name server."""
@@ -15,6 +17,7 @@ class Group(Cluster):
     def __init__(self, folder, addresses):
         super().__init__(folder, None, addresses)
         self.members = [next(addresses) for _ in range(3)]
+        self.last_offset = 0
 
     def start_member(self, number, whose):
         address = self.members[number]
@@ -23,7 +26,7 @@ class Group(Cluster):
             "enableDLegerCommitLog": "true", "dLegerGroup": "g", "dLegerSelfId": f"n{number}",
             "dLegerPeers": ";".join(f"n{index}-{one}:40911" for index, one in enumerate(self.members)),
             "preferredLeaderId": "n0", "storePathRootDir": self.store(address),
-            "mappedFileSizeCommitLog": 1 << 18, "mappedFileSizeConsumeQueue": 20_000,
+            "mappedFileSizeCommitLog": FILE_BYTES, "mappedFileSizeConsumeQueue": 20_000,
             "maxHashSlotNum": 1009, "maxIndexNum": 20_000, "timerWheelEnable": "false"})
 
     def send_to(self, number):
@@ -36,15 +39,31 @@ class Group(Cluster):
             self.client("send", "--to", f"{self.members[number]}:10911", "--count", 500,
                         "--acked", acked, "--keys", next(self.first_keys))
             for line in acked.read_text().splitlines() if acked.exists() else []:
-                self.acked.add(int(line.split()[0]))
+                key, offset, _ = map(int, line.split())
+                self.acked.add(key)
+                self.last_offset = max(self.last_offset, offset)
             return len(self.acked) >= wanted
         self.wait_for(f"n{number} to acknowledge sends", enough)
 
+    def missing_on(self, number):
+        read = self.client("consume", "--broker", f"{self.members[number]}:10911")
+        return self.acked - {int(key) for key in re.findall(r"^(\d+) ", read, re.M)}
+
     def serves_everything(self, number):
-        def all_read():
-            read = self.client("consume", "--broker", f"{self.members[number]}:10911")
-            return self.acked <= {int(key) for key in re.findall(r"^(\d+) ", read, re.M)}
-        return self.wait_for(f"n{number} to serve the acknowledged messages", all_read)
+        return self.wait_for(f"n{number} to serve every message", lambda: not self.missing_on(number))
+
+    def shut_down(self, number):
+        process = self.processes.pop(self.members[number])
+        process.terminate()
+        process.wait()
+
+    def has_checkpoint_of_everything(self, number):
+        path = self.store(self.members[number]) / f"dledger-n{number}/checkpoint"
+        try:
+            found = re.search(r"committedIndex=(\d+)", path.read_text())
+        except FileNotFoundError:  # DLedger deletes the file before it writes the next one.
+            return False
+        return found and int(found[1]) + 1 >= len(self.acked)
 
 
 def story(report, group):
@@ -66,12 +85,25 @@ def story(report, group):
     report.check("Drydock opens RocketMQ's store, catches up and becomes the preferred leader",
                  group.serves_everything(0), "")
 
-    group.kill(group.members[1])
-    group.kill(group.members[0])
+    group.shut_down(1)
+    group.shut_down(0)
     group.start_member(0, "RocketMQ")
     group.send_to(0)
     report.check("RocketMQ opens the store that Drydock has continued, and leads again",
                  group.serves_everything(0), "")
+
+    # Only RocketMQ's brokers run now. The more entries the last file has, the more are dropped.
+    while group.last_offset % FILE_BYTES < FILE_BYTES // 4:
+        group.send_to(0)
+    group.wait_for("a checkpoint", lambda: group.has_checkpoint_of_everything(0))
+    before = set(group.acked)
+    group.kill(group.members[0])
+    group.start_member(0, "RocketMQ")
+    group.send_to(0)
+    group.wait_for("the later messages", lambda: group.missing_on(0) <= before)
+    missing = group.missing_on(0)
+    report.check("after a kill, RocketMQ drops the last messages from its queues (apache/rocketmq#9084)",
+                 0 < len(missing) < 50, str(missing))
 
 
 def main():
