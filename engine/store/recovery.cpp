@@ -273,7 +273,7 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
 // RocketMQ 4.9 has no such recovery. It dispatches from the end of its queues.
 bool damages_queues(const RecoveryOptions& options) {
   return options.entries && !is_4_9(options.behaviour.release()) &&
-         options.behaviour.faithful(BehaviourSwitch::dledger_dispatches_uncommitted);
+         options.behaviour.faithful(BehaviourSwitch::dledger_recovery_damages_queues);
 }
 
 // Returns the offset up to which the entries are known to be committed. If recovery does not damage

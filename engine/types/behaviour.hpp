@@ -56,7 +56,7 @@ enum class BehaviourSwitch : std::uint16_t {
   controller_proposal_never_ends,
   ha_follows_deposed_master,
   dledger_accepts_torn_entry,
-  dledger_dispatches_uncommitted,
+  dledger_recovery_damages_queues,
   dledger_timeout_is_error,
   count_,
 };
