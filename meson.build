@@ -32,6 +32,8 @@ add_project_arguments(compiler.get_supported_arguments([
   '-Wno-subobject-linkage', # g++ takes every source of a unity file for a header
   '-Wno-deprecated-declarations', # Boost 1.81 on clang 19
   '-fno-strict-aliasing',
+  # Libraries are compiled with -fPIC, which otherwise stops g++ from inlining their functions.
+  '-fno-semantic-interposition',
   # The same arithmetic on every compiler: no fused multiply-add behind our back.
   '-ffp-contract=off',
 ]), language: 'cpp')

@@ -123,9 +123,14 @@ class ByteChain {
   void append(SharedBytes piece) {
     if (piece.empty()) return;
     size_ += piece.size();
+    if (pieces_.capacity() == 0) pieces_.reserve(2);  // Two fit into the pool's smallest class.
     pieces_.push_back(std::move(piece));
   }
   void append(ByteChain other) {
+    if (pieces_.empty()) {
+      *this = std::move(other);
+      return;
+    }
     for (SharedBytes& piece : other.pieces_) append(std::move(piece));
   }
 
@@ -139,7 +144,7 @@ class ByteChain {
   SharedBytes flatten() const;
 
  private:
-  std::vector<SharedBytes> pieces_;
+  std::vector<SharedBytes, PoolAllocator<SharedBytes>> pieces_;
   std::size_t size_ = 0;
 };
 

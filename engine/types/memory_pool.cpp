@@ -10,7 +10,7 @@ namespace drydock {
 namespace {
 
 constexpr std::size_t kClassBytes = 64;
-constexpr std::size_t kClassCount = 32;
+constexpr std::size_t kClassCount = 65;  // The last one holds a page with its header.
 constexpr std::size_t kSlabBytes = 64 * 1024;
 
 #if defined(__SANITIZE_ADDRESS__)

@@ -12,6 +12,10 @@ std::size_t to_size(std::int64_t value) { return static_cast<std::size_t>(value)
 // and "nothing" too rare to be seen.
 enum class Kept : std::uint8_t { nothing, everything, oldest, any };
 
+// A block that is zero after this many bytes is stored without the zeros. A file system's journal
+// consists of such blocks, and would otherwise take more memory than the files.
+constexpr std::size_t kShortBlockBytes = 48;
+
 Kept draw_kept(RandomStream& stream) { return static_cast<Kept>(stream.below(4)); }
 
 }  // namespace
@@ -24,8 +28,7 @@ ByteChain BlockStore::read(std::int64_t offset, std::int64_t length) const {
     const std::int64_t inside = offset % kPageBytes;
     const std::int64_t piece = std::min(length, kPageBytes - inside);
     const Block* const block = blocks_.find(offset / kPageBytes);
-    const bool absent = block == nullptr || block->bytes.empty();
-    const SharedBytes& bytes = absent ? zero_page_ : block->bytes;
+    const SharedBytes bytes = block == nullptr ? zero_page_ : whole(block->bytes);
     result.append(bytes.slice(to_size(inside), to_size(piece)));
     offset += piece;
     length -= piece;
@@ -58,7 +61,18 @@ void BlockStore::write(std::int64_t offset, const ByteChain& bytes, BlockOrigin 
   }
 }
 
+SharedBytes BlockStore::whole(const SharedBytes& stored) const {
+  if (stored.size() == zero_page_.size()) return stored;
+  return stored.empty() ? zero_page_ : overlaid(zero_page_, 0, stored.span());
+}
+
 void BlockStore::put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, Landing landing) {
+  const std::span<const std::byte> rest = bytes.span().subspan(kShortBlockBytes);
+  if (std::memcmp(rest.data(), zero_page_.data(), rest.size()) == 0) {
+    const std::span<const std::byte> start = bytes.span().first(kShortBlockBytes);
+    const bool zero = std::memcmp(start.data(), zero_page_.data(), start.size()) == 0;
+    bytes = zero ? zero_page_ : SharedBytes::copy_of(start);
+  }
   Block& entry = blocks_.at(block);
   const std::uint64_t write = next_write_++;
   if (options_.volatile_cache) {
@@ -122,7 +136,7 @@ void BlockStore::keep_one_version(std::int64_t block, std::vector<Block> version
 // `bytes` written over the part of `base` that begins at `inside`.
 SharedBytes BlockStore::overlaid(const SharedBytes& base, std::int64_t inside,
                                  std::span<const std::byte> bytes) const {
-  SharedBytes result = SharedBytes::copy_of(base.empty() ? zero_page_.span() : base.span());
+  SharedBytes result = SharedBytes::copy_of(whole(base).span());
   std::memcpy(result.writable().data() + inside, bytes.data(), bytes.size());
   return result;
 }
@@ -131,8 +145,8 @@ SharedBytes BlockStore::mix(const SharedBytes& older, const SharedBytes& newer,
                             RandomStream& stream) const {
   SharedBytes result = SharedBytes::allocate(to_size(kPageBytes));
   const std::span<std::byte> into = result.writable();
-  const SharedBytes& first = older.empty() ? zero_page_ : older;
-  const SharedBytes& second = newer.empty() ? zero_page_ : newer;
+  const SharedBytes first = whole(older);
+  const SharedBytes second = whole(newer);
   const std::size_t unit = to_size(options_.atomic_write_bytes);
   for (std::size_t at = 0; at < into.size(); at += unit) {
     const SharedBytes& chosen = stream.chance(1, 2) ? second : first;

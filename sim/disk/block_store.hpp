@@ -98,7 +98,7 @@ class BlockStore {
 
  private:
   struct Block {
-    SharedBytes bytes;
+    SharedBytes bytes;  // If these are fewer than a block, the rest of the block is zero.
     BlockOrigin origin;
   };
   struct Undo {
@@ -108,6 +108,8 @@ class BlockStore {
     bool durable_after = false;  // Written through: nothing older of this block comes back.
   };
 
+  // Returns all 4 KiB of a stored block.
+  SharedBytes whole(const SharedBytes& stored) const;
   void put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, Landing landing);
   void keep_one_version(std::int64_t block, std::vector<Block> versions, std::uint64_t keep,
                         bool torn, RandomStream& stream);

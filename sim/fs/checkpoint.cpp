@@ -94,9 +94,9 @@ void Checkpoint::drop_unneeded() {
 }
 
 bool Checkpoint::superblock_is_due(Tid tail) const {
-  std::int64_t blocks = 0;
-  for (const Dropped& dropped : dropped_) {
-    if (dropped.tid <= tail) blocks += dropped.blocks;
+  std::int64_t blocks = unneeded_;
+  for (auto last = dropped_.rbegin(); last != dropped_.rend() && last->tid > tail; ++last) {
+    blocks -= last->blocks;
   }
   return blocks >= transaction_max();
 }

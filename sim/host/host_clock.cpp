@@ -26,6 +26,7 @@ std::int64_t HostClock::to_virtual(std::int64_t host_ns) const {
   if (host_ns <= host_origin_ns_) return virtual_origin_ns_;
   if (host_ns == kNever.count_ns()) return host_ns;
   const Wide elapsed = host_ns - host_origin_ns_;
+  if (drift_ppb_ == 0) return within_range(virtual_origin_ns_ + elapsed);
   const Wide rate = kBillion + drift_ppb_;
   const Wide virtual_elapsed = (elapsed * kBillion + rate - 1) / rate;
   return within_range(virtual_origin_ns_ + virtual_elapsed);

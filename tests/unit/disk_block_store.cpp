@@ -65,6 +65,19 @@ TEST(BlockStore, AWholeBlockIsSharedAndNotCopied) {
   EXPECT_EQ(store.read(0, kPageBytes).pieces()[0].data(), bytes.data());
 }
 
+TEST(BlockStore, ABlockThatEndsInZerosTakesLittleMemoryAndReadsBackWhole) {
+  BlockStore store = store_with(false);
+  std::string content(kPageBytes, '\0');
+  content.replace(0, 6, "header");
+  const std::size_t before = pool_bytes_in_use();
+  store.write(0, ByteChain(SharedBytes::copy_of(content)), {}, Landing::cached);
+  EXPECT_LT(pool_bytes_in_use() - before, 100u);
+  EXPECT_EQ(text(store, 0), content);
+
+  store.write(512, sector('a'), {}, Landing::cached);
+  EXPECT_EQ(text(store, 0), content.replace(512, 512, 512, 'a'));
+}
+
 TEST(BlockStore, AWriteOfASectorKeepsTheOthers) {
   BlockStore store = store_with(false);
   store.write(0, page('a'), {}, Landing::cached);

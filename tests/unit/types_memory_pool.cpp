@@ -12,7 +12,7 @@ namespace drydock {
 namespace {
 
 TEST(MemoryPool, EverySizeIsAlignedAndWritable) {
-  for (const std::size_t size : {0, 1, 63, 64, 65, 128, 1'000, 2'047, 2'048, 2'049, 100'000}) {
+  for (const std::size_t size : {0, 1, 63, 64, 65, 128, 1'000, 4'159, 4'160, 4'161, 100'000}) {
     void* const memory = pool_allocate(size);
     EXPECT_EQ(reinterpret_cast<std::uintptr_t>(memory) % alignof(std::max_align_t), 0u) << size;
     std::memset(memory, 0xa5, size);
