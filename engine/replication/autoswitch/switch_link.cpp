@@ -15,12 +15,12 @@ constexpr Duration kLinkIdlePoll = Duration::ms(100);
 
 }  // namespace
 
-SwitchMaster::Link::Link(SwitchMaster& master, std::unique_ptr<Stream> stream, int number)
+SwitchMaster::Link::Link(SwitchMaster& master, std::unique_ptr<Stream> stream, Worker& worker)
     : master_(master),
       context_(master.context_),
       store_(master.store_),
       stream_(std::move(stream)),
-      worker_(context_.workers.add("AutoSwitchHAConnection_" + std::to_string(number))),
+      worker_(worker),
       last_transfer_(context_.clock.now()),
       last_write_(context_.clock.now()) {}
 
@@ -99,7 +99,13 @@ void SwitchMaster::Link::begin_transfer() {
     next_ = slave_.from_last_file ? last_file : log.min_offset();
   }
   const std::optional<std::size_t> index = entry_at(master_.files_.epochs(), next_);
-  if (index) enter_epoch(*index);
+  if (index) {
+    enter_epoch(*index);
+  } else if (!master_.hardened(BehaviourSwitch::epoch_history_has_gaps)) {
+    context_.observer.log(LogLevel::error,
+                          fmt::format("slave {} cannot catch up: no epoch contains its offset {}",
+                                      slave_.id, next_.value()));
+  }
 }
 
 void SwitchMaster::Link::enter_epoch(std::size_t index) {
@@ -142,6 +148,11 @@ Task<bool> SwitchMaster::Link::ship_some() {
   }
   if (length > 0) {
     Result<ByteChain> read = co_await store_.read_log(worker_, next_, length);
+    if (!read && read.error().code() != ErrorCode::cancelled) {
+      context_.observer.log(LogLevel::warning,
+                            fmt::format("cannot read the log at offset {} for slave {}: {}",
+                                        next_.value(), slave_.id, name_of(read.error().code())));
+    }
     if (!read) co_return false;
     body = std::move(*read);
   }

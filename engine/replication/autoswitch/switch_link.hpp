@@ -11,7 +11,7 @@ namespace drydock {
 
 class SwitchMaster::Link {
  public:
-  Link(SwitchMaster& master, std::unique_ptr<Stream> stream, int number);
+  Link(SwitchMaster& master, std::unique_ptr<Stream> stream, Worker& worker);
 
   // Reads the slave's frames until the connection ends or is silent for too long.
   Task<void> read_frames();

@@ -19,11 +19,13 @@ std::int64_t bits_of(const ReplicaIds& ids) {
 }  // namespace
 
 SwitchMaster::SwitchMaster(Context& context, const HaConfiguration& configuration,
-                           MessageStore& store, const ReplicaFiles& files, std::int64_t id)
+                           MessageStore& store, const ReplicaFiles& files, LinkWorkers& workers,
+                           std::int64_t id)
     : context_(context),
       configuration_(configuration),
       store_(store),
       files_(files),
+      workers_(workers),
       id_(id),
       waits_for_set_(configuration.waits_for_set(store.configuration().behaviour)),
       set_(hardened(BehaviourSwitch::controller_proposal_never_ends)),
@@ -61,7 +63,8 @@ Task<void> SwitchMaster::accept_slaves(std::unique_ptr<Listener> listener) {
 }
 
 Task<void> SwitchMaster::serve(std::unique_ptr<Stream> stream) {
-  Link link(*this, std::move(stream), ++links_made_);
+  Worker& worker = workers_.take();
+  Link link(*this, std::move(stream), worker);
   const std::uint32_t address = link.address();
   links_.push_back(&link);
   context_.observer.event(EventName::ha_slave_connected, address);
@@ -71,6 +74,7 @@ Task<void> SwitchMaster::serve(std::unique_ptr<Stream> stream) {
   shipping.cancel();
   co_await shipping.join();
   std::erase(links_, &link);
+  workers_.give_back(worker);
   context_.observer.event(EventName::ha_slave_disconnected, address);
   if (scope_.cancelled() || !set_.propose_to_remove(link.slave().id)) co_return;
   exclusion_proposed(link.slave().id, ExclusionReason::disconnected);

@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "engine/replication/autoswitch/link_workers.hpp"
 #include "engine/replication/autoswitch/replica_files.hpp"
 #include "engine/replication/autoswitch/sync_state_set.hpp"
 #include "engine/replication/replica_request.hpp"
@@ -15,7 +16,7 @@ class SwitchMaster {
  public:
   // `id` is this broker's id at the controller.
   SwitchMaster(Context& context, const HaConfiguration& configuration, MessageStore& store,
-               const ReplicaFiles& files, std::int64_t id);
+               const ReplicaFiles& files, LinkWorkers& workers, std::int64_t id);
   ~SwitchMaster();
 
   // Listens for slaves. Error: busy.
@@ -62,13 +63,13 @@ class SwitchMaster {
   const HaConfiguration& configuration_;
   MessageStore& store_;
   const ReplicaFiles& files_;
+  LinkWorkers& workers_;
   std::int64_t id_;
   bool waits_for_set_;
   SyncStateSet set_;
   ReplicaIds ignored_;  // Only a seeded bug stops waiting for a member.
   PhysicalOffset confirmed_;
   std::vector<Link*> links_;
-  int links_made_ = 0;
   IntrusiveList requests_;  // In the order of their deadlines.
   Event asked_;
   Event proposed_;

@@ -14,6 +14,7 @@ SwitchReplication::SwitchReplication(Context& context, HaConfiguration configura
       worker_(context.workers.add("ReplicasManager_ExecutorService_1")),
       files_(context, configuration_.controlled, store.configuration()),
       slave_(context, configuration_, store, files_),
+      link_workers_(context.workers),
       manager_(context, configuration_.controlled, store, files_, *this) {}
 
 void SwitchReplication::manage_role(const BrokerNames& names, RoleChanger& changer) {
@@ -87,8 +88,8 @@ Task<Result<void>> SwitchReplication::promote(std::int32_t epoch) {
   if (!complete) co_return complete;
   Result<void> begun = co_await begin_epoch(epoch);
   if (!begun) co_return begun;
-  auto master =
-      std::make_unique<SwitchMaster>(context_, configuration_, store_, files_, manager_.id());
+  auto master = std::make_unique<SwitchMaster>(context_, configuration_, store_, files_,
+                                               link_workers_, manager_.id());
   Result<void> listening = master->start();
   if (!listening) co_return listening;
   master_ = std::move(master);

@@ -47,6 +47,7 @@ class SwitchReplication final : public Replication {
   Worker& worker_;
   ReplicaFiles files_;
   SwitchSlave slave_;
+  LinkWorkers link_workers_;
   std::unique_ptr<SwitchMaster> master_;  // Null while the broker is a slave.
   ReplicasManager manager_;
   std::optional<TaskScope> following_;
