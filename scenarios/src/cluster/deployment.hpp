@@ -62,6 +62,9 @@ class Deployment {
   virtual std::string destroyed_note(const std::string& group) const {
     return "every host that stored the messages of " + group + " was destroyed";
   }
+  // If a group has permanently lost the ability to elect a master, returns the serving broker whose
+  // store is read instead. Otherwise returns null.
+  virtual const Node* survivor(std::int32_t /*group*/) const { return nullptr; }
   // Corrects the hosts of the masters' incarnations, if brokers move between hosts.
   virtual void place(std::vector<reports::MasterLife>& /*lives*/) const {}
   // Adds the mode's failovers to a result that has its faults.

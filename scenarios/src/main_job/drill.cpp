@@ -114,7 +114,9 @@ std::string why_no_failover(const ConfGroup& group) {
   if (group.slaves == 0) return "There is no slave to promote.";
   if (has_only_learners(group)) return "An asyncLearner is never elected.";
   if (group.master.ha.dledger.enabled)
-    return group.slaves > 1 ? "" : "One of two brokers is no majority.";
+    return group.slaves > 1
+               ? ""
+               : "One of two brokers is no majority, so writes stop while either is down.";
   if (group.slaves >= copies) return "";
   if (group.master.ha.waits_for_set()) {
     return fmt::format("Without the master, too few brokers are left for minInSyncReplicas={}.",

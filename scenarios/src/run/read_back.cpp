@@ -36,6 +36,14 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
 }
 
+// A broker that has lost its master never learns that the end of its log is committed. The next
+// master would dispatch these records, so they are not lost.
+void count_tail_as_queued(reports::FinalStore& store) {
+  for (auto copy = store.copies.rbegin(); copy != store.copies.rend() && !copy->in_queue; ++copy) {
+    copy->in_queue = copy->queue >= 0;
+  }
+}
+
 }  // namespace
 
 bool asks_for(const Cell& cell, reports::Metric metric) {
@@ -70,6 +78,15 @@ void ReadBack::judge_group(std::int32_t group) {
     return;
   }
   const std::vector<Node*> writable = cluster_.writable(group);
+  const Node* const survivor = writable.empty() ? cluster_.deployment->survivor(group) : nullptr;
+  if (survivor != nullptr) {
+    store.note = "too few brokers are left to elect a master; verification reads the log of " +
+                 survivor->name;
+    without_master_.push_back(static_cast<std::size_t>(group));
+    judged_.push_back(survivor->index);
+    judge_broker(*survivor, store);
+    return;
+  }
   if (writable.empty()) {
     note_ = stores_.size() > 1 ? name + " accepts no writes at the end of the run"
                                : "no broker accepts writes at the end of the run";
@@ -200,6 +217,7 @@ void ReadBack::give_up_files() {
 }
 
 reports::FinalStore ReadBack::take_store() {
+  for (const std::size_t group : without_master_) count_tail_as_queued(stores_[group]);
   reports::FinalStore all;
   if (stores_.size() == 1) all = std::move(stores_.front());
   if (stores_.size() > 1) {

@@ -93,6 +93,20 @@ std::string DLedgerDeployment::why_unsettled() const {
   return "";
 }
 
+// Without a majority, an operator would rebuild the group from the longest log that is left.
+const Node* DLedgerDeployment::survivor(std::int32_t group) const {
+  const auto end_of = [this](const Node* each) { return cluster_.events.end_of_log(each->index); };
+  const Node* longest = nullptr;
+  int left = 0;
+  for (const Node* const broker : cluster_.nodes.brokers()) {
+    if (broker->group != group || broker->host.destroyed()) continue;
+    if (!cluster_.serving(*broker)) return nullptr;
+    ++left;
+    if (longest == nullptr || end_of(broker) > end_of(longest)) longest = broker;
+  }
+  return left < copies_awaited(cluster_.drill, cluster_.cell, group) ? longest : nullptr;
+}
+
 void DLedgerDeployment::record(const PhaseTimes& times, reports::RunResult& run) const {
   if (run.missing_probes.contains(reports::Probe::engine_events)) return;
   reports::FailoverReport& report = run.failover.emplace();

@@ -17,6 +17,7 @@ class DLedgerDeployment final : public ElectedDeployment {
   bool settled() const override;
   std::string why_unsettled() const override;
   void process_ended(const ProcessHandle& process) override;
+  const Node* survivor(std::int32_t group) const override;
   void record(const PhaseTimes& times, reports::RunResult& run) const override;
 
  private:
