@@ -42,8 +42,9 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .if_false = Verdict::slo},
     {.metric = Metric::set_exclusions,
      .name = "set.exclusions",
-     .description = "Times that a replica left the SyncStateSet. An election removes every "
-                    "replica except the new master.",
+     .description =
+         "Times that a replica left the SyncStateSet. An election removes every "
+         "replica except the new master. A replica that never joins after a migration counts once.",
      .value = failover_figure<&FailoverReport::exclusions>,
      .needs = MetricDef::kControllers,
      .probe = Probe::engine_events,

@@ -22,7 +22,8 @@ struct Election {
 // A time in which a replica was not in the SyncStateSet, and so could not have been elected.
 struct Exclusion {
   std::string broker;
-  std::string reason;  // "election", "disconnected", "lagging" or "never-connected".
+  // "election", "disconnected", "lagging", "never-connected", or "never-joined" after a migration.
+  std::string reason;
   std::int64_t began_ns = 0;
   std::int64_t ended_ns = -1;
 

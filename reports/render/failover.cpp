@@ -65,6 +65,12 @@ std::string exclusion_in_words(const CellResult& cell) {
     if (!run.failover) continue;
     for (const Exclusion& exclusion : run.failover->exclusions) {
       if (exclusion.reason == "election") continue;
+      if (exclusion.reason == "never-joined") {
+        return fmt::format(
+            "{} never joined the SyncStateSet after the migration, so it cannot be elected (seed "
+            "{})",
+            exclusion.broker, run.seed);
+      }
       return fmt::format("{} left the SyncStateSet {}, {}, because {} (seed {})", exclusion.broker,
                          exclusion_start(run, exclusion), exclusion_length(exclusion),
                          exclusion_cause(exclusion), run.seed);

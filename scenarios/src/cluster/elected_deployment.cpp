@@ -10,7 +10,7 @@ ElectedDeployment::ElectedDeployment(Cluster& cluster) : cluster_(cluster) {
     const Node& first = **std::ranges::find(cluster.nodes.brokers(), broker->group, &Node::group);
     broker->configuration->broker_name = first.configuration->broker_name;
     broker->configuration->broker_cluster_name = first.configuration->broker_cluster_name;
-    broker->role = "slave";
+    if (broker->configuration->ha.is_elected()) broker->role = "slave";
     broker->program = [this, broker, plain = broker->program] {
       return witnessed(*broker, plain());
     };
@@ -36,7 +36,8 @@ void ElectedDeployment::Witness::event(EventName name, std::int64_t a, std::int6
 
 void ElectedDeployment::process_ended(const ProcessHandle& process) {
   for (Node* const broker : cluster_.nodes.brokers()) {
-    if (broker->process == &process && broker->is_master()) broker->role = "slave";
+    if (broker->process != &process || !broker->configuration->ha.is_elected()) continue;
+    if (broker->is_master()) broker->role = "slave";
   }
 }
 

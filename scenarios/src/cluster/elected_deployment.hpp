@@ -19,7 +19,7 @@ class ElectedDeployment : public Deployment {
                                            std::int64_t served_ns) const override;
 
  protected:
-  // Makes every broker a slave, and passes its events to `node_event`.
+  // Makes a slave of each broker that awaits an election, and passes all events to `node_event`.
   explicit ElectedDeployment(Cluster& cluster);
 
   // Returns the program with an observer that calls `node_event`.

@@ -268,11 +268,22 @@ class Expansion {
       configuration.store.bugs = bugs_in(drill);
     }
     refuse_missing_mode(cell);
-    if (drill.ha != nullptr) drill.ha->configure(drill, cell.brokers);
+    const auto given = [&](std::size_t broker, std::string_view key) {
+      return is_given(cell, broker, key);
+    };
+    if (drill.ha != nullptr) drill.ha->configure(drill, cell.brokers, given);
     cell.faults = faults_of(cell);
     for (const reports::Expectation& expectation : drill_.expectations) {
       if (reports::applies_to(expectation, cell.id)) cell.expectations.push_back(expectation);
     }
+  }
+
+  bool is_given(const Cell& cell, std::size_t broker, std::string_view key) const {
+    const auto has_key = [key](const Settings& settings) {
+      return std::ranges::count(settings, key, &Settings::value_type::first) > 0;
+    };
+    return files_[broker].find(key) != nullptr || has_key(drill_.brokers[broker].set) ||
+           has_key(cell.settings) || has_key(settings_);
   }
 
   bool elects_masters(const Cell& cell) const {

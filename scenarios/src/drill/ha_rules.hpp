@@ -2,6 +2,7 @@
 // scenarios/src/ha/ha_mode.hpp.
 #pragma once
 
+#include <functional>
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 #include <string_view>
@@ -13,6 +14,10 @@
 namespace drydock::scenarios {
 
 class JsonAt;
+
+// Returns true if a file, the scenario or the command line sets this key for the broker with this
+// index, so that its value is not a default.
+using IsGiven = std::function<bool(std::size_t broker, std::string_view key)>;
 
 class HaRules {
  public:
@@ -64,8 +69,8 @@ class HaRules {
   }
 
   // Changes the brokers' configurations of a cell, after all of the user's settings are applied.
-  virtual void configure(const Drill& /*drill*/,
-                         std::vector<BrokerConfiguration>& /*brokers*/) const {}
+  virtual void configure(const Drill& /*drill*/, std::vector<BrokerConfiguration>& /*brokers*/,
+                         const IsGiven& /*is_given*/) const {}
   // Returns what a group with this master guarantees beyond its flush type, for the reports.
   virtual std::vector<std::string> guarantees(const Drill& /*drill*/,
                                               const BrokerConfiguration& /*master*/) const {

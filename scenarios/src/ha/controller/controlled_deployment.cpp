@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/src/ha/controller/controller_section.hpp"
+#include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -17,8 +18,32 @@ ControlledDeployment::ControlledDeployment(Cluster& cluster)
   add_controllers();
   for (Node* const broker : cluster.nodes.brokers()) {
     broker->configuration->ha.controlled.controllers = addresses_;
-    broker->supervised = false;
+    broker->supervised = !broker->configuration->ha.controller_mode;
   }
+  if (!cluster.cell.brokers.front().ha.controller_mode) start_classic();
+}
+
+void ControlledDeployment::start_classic() {
+  classic_ = ha_modes().front()->deploy(cluster_);
+  for (Node* const broker : cluster_.nodes.brokers()) {
+    // A master that was already down when it was reconfigured still has its old role.
+    broker->program = [broker, witnessed_program = broker->program] {
+      if (broker->configuration->ha.controller_mode) broker->role = "slave";
+      return witnessed_program();
+    };
+  }
+}
+
+std::string ControlledDeployment::why_not_in_sync(const Node& broker,
+                                                  std::int64_t topics_created_ns) const {
+  if (classic_ != nullptr) return classic_->why_not_in_sync(broker, topics_created_ns);
+  return ElectedDeployment::why_not_in_sync(broker, topics_created_ns);
+}
+
+bool ControlledDeployment::was_elected_last(const Node& broker) const {
+  const std::string& elected = log_of(broker).master();
+  if (classic_ == nullptr || !elected.empty()) return elected == broker.name;
+  return cluster_.drill.brokers[broker.index].role == "master";
 }
 
 void ControlledDeployment::add_controllers() {
@@ -100,7 +125,7 @@ const Node* ControlledDeployment::broker_at(std::int64_t address) const {
 
 const Node* ControlledDeployment::first_unsettled() const {
   for (const Node* const broker : cluster_.nodes.brokers()) {
-    if (broker->host.destroyed()) continue;
+    if (broker->host.destroyed() || !broker->configuration->ha.controller_mode) continue;
     const ElectionLog& log = log_of(*broker);
     const bool joins = !broker->configuration->ha.controlled.async_learner;
     if (broker->is_master() != (log.master() == broker->name)) return broker;
@@ -127,6 +152,10 @@ void ControlledDeployment::record(const PhaseTimes& times, reports::RunResult& r
   if (run.missing_probes.contains(reports::Probe::engine_events)) return;
   reports::FailoverReport& report = run.failover.emplace();
   for (const ElectionLog& log : logs_) log.report(times.warm_ns, times.settle_ns, report);
+  for (const Node* const broker : cluster_.nodes.brokers()) {
+    if (classic_ == nullptr || broker->configuration->ha.controlled.async_learner) continue;
+    log_of(*broker).report_if_never_joined(broker->name, report);
+  }
   std::ranges::stable_sort(report.elections, {}, &reports::Election::elected_ns);
   std::ranges::stable_sort(report.exclusions, {}, &reports::Exclusion::began_ns);
   report.refused_peers = refused_peers_;

@@ -2,10 +2,13 @@
 // of its SyncStateSet. docs/controller.md describes it.
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "engine/config/property_value.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/ha/controller/controlled_deployment.hpp"
 #include "scenarios/src/ha/controller/controller_section.hpp"
-#include "scenarios/src/ha/ha_mode.hpp"
+#include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -24,6 +27,54 @@ std::string guarantee_of_acks(const HaConfiguration& ha) {
       "allAckInSyncStateSet=true: SEND_OK means that every member of the SyncStateSet has the "
       "message in its page cache, so it should survive a failover{}",
       ha.controlled.members_min > 1 ? "" : "; the set can shrink to the master alone");
+}
+
+constexpr const char* kControllerModeKey = "enableControllerMode";
+
+bool migrates(const FaultSpec& fault) {
+  return fault.parameters.settings.contains(kControllerModeKey);
+}
+
+bool has_migration(const Drill& drill) {
+  return std::ranges::any_of(
+      drill.fault_sets, [](const auto& set) { return std::ranges::any_of(set.second, migrates); });
+}
+
+void check_migration(const JsonAt& json, const FaultSpec& fault, bool has_controllers) {
+  if (!equal_ignoring_case(trimmed(fault.parameters.settings.at(kControllerModeKey)), "true")) {
+    json.report("a return from Controller mode is not simulated; remove enableControllerMode");
+  } else if (!has_controllers) {
+    json.report("enableControllerMode=true needs controllers; add /topology/controllers");
+  }
+}
+
+// Brokers may start outside Controller mode only in order to migrate to it.
+void check_classic_start(const Drill& drill, const std::vector<BrokerConfiguration>& brokers) {
+  const auto is_classic = [](const BrokerConfiguration& each) { return !each.ha.controller_mode; };
+  const auto first = std::ranges::find_if(brokers, is_classic);
+  if (first == brokers.end()) return;
+  const std::string& name = drill.brokers[static_cast<std::size_t>(first - brokers.begin())].name;
+  if (!has_migration(drill)) {
+    throw InputError(fmt::format(
+        "enableControllerMode=false: {} would never use the controllers of {}; add --set "
+        "enableControllerMode=true, or migrate it as the drill controller/migration does",
+        name, drill.source.file));
+  }
+  for (std::size_t i = 0; i < brokers.size(); ++i) {
+    const BrokerSpec& broker = drill.brokers[i];
+    if (!is_classic(brokers[i])) {
+      throw InputError(
+          fmt::format("enableControllerMode=false: in {}, {} has this setting and {} does not; all "
+                      "brokers must start in the same mode",
+                      drill.source.file, name, broker.name));
+    }
+    if (broker.role == "master" && brokers[i].ha.role == BrokerRole::slave) {
+      throw InputError(fmt::format(
+          "brokerRole=SLAVE: {} runs {} as a master until its migration; give it a master's "
+          "broker.conf",
+          drill.source.file, broker.name));
+    }
+  }
 }
 
 class ControllerMode final : public HaMode {
@@ -46,6 +97,7 @@ class ControllerMode final : public HaMode {
   }
 
   void check_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) const override {
+    if (migrates(fault)) check_migration(json, fault, drill.ha == this);
     const bool changes_role = fault.kind == faults::FaultKind::operator_promote ||
                               fault.kind == faults::FaultKind::operator_demote;
     if (drill.ha != this || !changes_role) return;
@@ -63,26 +115,35 @@ class ControllerMode final : public HaMode {
     return row.has(reports::MetricDef::kControllers) || row.has(reports::MetricDef::kElections);
   }
 
-  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers) const override {
+  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers,
+                 const IsGiven& is_given) const override {
     const Behaviour behaviour = behaviour_in(drill);
     if (is_4_9(behaviour.release()) || behaviour.legacy_timing()) {
       throw InputError(drill.source.at("/topology/controllers") +
                        ": Controller mode needs RocketMQ 5, and timing other than legacy");
     }
-    for (BrokerConfiguration& broker : brokers) {
+    for (std::size_t i = 0; i < brokers.size(); ++i) {
+      BrokerConfiguration& broker = brokers[i];
       if (broker.store.transient_store_pool_enable && !broker.ha.controller_mode) {
         throw InputError(
             "transientStorePoolEnable=true: Drydock has no transient pool in "
             "Controller mode; add --set transientStorePoolEnable=false");
       }
       broker.store.transient_store_pool_enable = false;
-      broker.ha.controller_mode = true;
+      if (!is_given(i, kControllerModeKey)) broker.ha.controller_mode = true;
     }
+    check_classic_start(drill, brokers);
   }
 
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
-    std::vector<std::string> all = {guarantee_of_acks(master.ha)};
+    std::vector<std::string> all;
+    if (has_migration(drill) && !master.ha.controller_mode) {
+      for (const std::string& classic : ha_modes().front()->guarantees(drill, master)) {
+        all.push_back("until the migration, " + classic);
+      }
+    }
+    all.push_back(guarantee_of_acks(master.ha));
     if (controllers_of(drill).configuration.enable_elect_unclean_master) {
       all.emplace_back(
           "enableElectUncleanMaster=true: the controller may elect a replica that "

@@ -78,6 +78,14 @@ void ElectionLog::set_changed(const std::string& master, std::int64_t member_bit
   alone_[now_ns] = members_.size() == 1;
 }
 
+void ElectionLog::report_if_never_joined(const std::string& broker,
+                                         reports::FailoverReport& report) const {
+  const bool has_left =
+      std::ranges::count(all_.exclusions, broker, &reports::Exclusion::broker) > 0;
+  if (members_.empty() || is_member(broker) || has_left) return;
+  report.exclusions.push_back({broker, "never-joined", alone_.begin()->first});
+}
+
 void ElectionLog::report(std::int64_t begin_ns, std::int64_t end_ns,
                          reports::FailoverReport& report) const {
   for (const reports::Election& election : all_.elections) {

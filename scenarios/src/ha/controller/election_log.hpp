@@ -25,6 +25,8 @@ class ElectionLog {
   // Returns the master of the highest epoch, which may be dead, or "" before the first election.
   const std::string& master() const { return master_; }
   bool is_member(const std::string& broker) const { return members_.contains(broker); }
+  // Adds an exclusion from the first election on, if the broker has never been a member.
+  void report_if_never_joined(const std::string& broker, reports::FailoverReport& report) const;
   // Adds what happened after `begin_ns`. The load ended at `end_ns`.
   void report(std::int64_t begin_ns, std::int64_t end_ns, reports::FailoverReport& report) const;
 

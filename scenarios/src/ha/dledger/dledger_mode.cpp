@@ -87,13 +87,20 @@ class DLedgerMode final : public HaMode {
     return reports::definition_of(metric).has(reports::MetricDef::kElections);
   }
 
-  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers) const override {
+  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers,
+                 const IsGiven& is_given) const override {
     if (behaviour_in(drill).legacy_timing()) {
       throw InputError(drill.source.at("/topology/dledger") +
                        ": DLedger mode needs timing other than legacy");
     }
     std::vector<std::vector<BrokerConfiguration*>> groups(drill.groups.size());
     for (std::size_t i = 0; i < brokers.size(); ++i) {
+      if (is_given(i, "enableDLegerCommitLog") && !brokers[i].ha.dledger.enabled) {
+        throw InputError(
+            fmt::format("enableDLegerCommitLog=false: {} runs {} in DLedger mode; add --set "
+                        "enableDLegerCommitLog=true",
+                        drill.source.file, drill.brokers[i].name));
+      }
       groups[static_cast<std::size_t>(drill.brokers[i].group)].push_back(&brokers[i]);
     }
     std::ranges::for_each(groups, configure_group);

@@ -69,7 +69,8 @@ class FencedMode final : public HaMode {
   bool runs_on(const BrokerSpec& broker, const std::string& host) const override {
     return broker.host == host || (broker.fencing && broker.fencing->shadow_host == host);
   }
-  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers) const override {
+  void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers,
+                 const IsGiven& /*is_given*/) const override {
     make_room(drill, brokers);
   }
   std::vector<std::string> guarantees(const Drill& /*drill*/,
