@@ -1,5 +1,6 @@
 #include "engine/broker/broker.hpp"
 
+#include "engine/broker/acting_master.hpp"
 #include "engine/broker/admin/metrics_endpoint.hpp"
 #include "engine/broker/admin/offset_processor.hpp"
 #include "engine/broker/admin/query_processor.hpp"
@@ -106,8 +107,11 @@ class Broker : private FrameServer::Handler,
         server_(context, *this),
         registration_(context, configuration_, store_host(), topics_of_broker(),
                       {*replication_, metadata_}, jobs_),
+        acting_(context, configuration_, registration_, {*replication_, metadata_},
+                followed_tables(), worker_),
         roles_(context, configuration_, *replication_, topics_, *this, std::move(watch.roles)),
-        services_(context.scope) {
+        services_(context.scope),
+        group_tasks_(context.scope) {
     store_.tell_of_arrivals(*this);
   }
 
@@ -156,7 +160,7 @@ class Broker : private FrameServer::Handler,
       Result<void> watched = metrics_.listen(metrics_port_);
       if (!watched) co_return failed("can't listen for Prometheus", watched.error());
     }
-    if (!configuration_.ha.is_elected()) registration_.start();
+    if (!configuration_.ha.is_elected() && !acting_.isolated()) registration_.start();
     services_.spawn(pulls_.held().run());
     services_.spawn(pulls_.cold().run());
     services_.spawn(clients_.run());
@@ -164,9 +168,14 @@ class Broker : private FrameServer::Handler,
     services_.spawn(saves_.save_consumer_offsets(offsets_file_, offsets_changed_, offsets_period));
     if (saves_.rewrites_unused_files(offsets_period))
       services_.spawn(saves_.rewrite_unused_files());
-    start_services_of_role();
+    if (!acting_.isolated()) start_services_of_role();
     fail_fast();
-    roles_.start();
+    if (acting_.enabled()) group_tasks_.spawn(acting_.watch_group());
+    if (acting_.isolated()) {
+      group_tasks_.spawn(go_online());
+    } else {
+      roles_.start();
+    }
     replication_->manage_role(
         {configuration_.broker_cluster_name, configuration_.broker_name, store_host()}, roles_);
     serving_ = true;
@@ -193,6 +202,10 @@ class Broker : private FrameServer::Handler,
   // Orderly, also if the start failed half-way. Clients are no longer sent here before they are no
   // longer served.
   Task<void> stop() {
+    if (acting_.enabled()) {
+      group_tasks_.cancel();
+      co_await group_tasks_.join();
+    }
     co_await roles_.stop();
     co_await registration_.stop();
     if (serving_ && !store_.truncation() && configuration_.replication_at_stop > Duration()) {
@@ -223,6 +236,18 @@ class Broker : private FrameServer::Handler,
   Task<void> forward_terminate() {
     Result<void> asked = co_await context_.terminate.wait();
     if (asked) store_.truncation_requested().set();
+  }
+
+  Task<void> go_online() {
+    Result<void> prepared = co_await acting_.pre_online();
+    if (!prepared) co_return;
+    // A slave's offsets may lie beyond this master's queues.
+    Result<void> lowered = co_await lower_offsets();
+    if (!lowered) offsets_changed_.set();
+    if (group_tasks_.cancelled()) co_return;
+    start_services_of_role();
+    registration_.start();
+    roles_.start();
   }
 
   Task<void> prepare_as_master() {
@@ -447,6 +472,9 @@ class Broker : private FrameServer::Handler,
     if (replication_->take_request(request)) {
       return encode_answer(request.head, ResponseCode::success, "");
     }
+    if (request.is(RequestCode::exchange_broker_ha_info) && !configuration_.ha.is_elected()) {
+      return acting_.exchange_ha_info(request);
+    }
     if (request.is(RequestCode::get_all_topic_config)) {
       const std::string table = encode_topic_table(topics_.all());
       return encode_command(response_head(request.head, ResponseCode::success), NoFields(), {},
@@ -512,8 +540,10 @@ class Broker : private FrameServer::Handler,
   RuntimeInfo runtime_info_;
   FrameServer server_;
   Registration registration_;
+  ActingMaster acting_;
   RoleSwitch roles_;
   TaskScope services_;
+  TaskScope group_tasks_;  // These use the connections of registration_, so they stop first.
   bool serving_ = false;
   bool has_been_master_ = false;
   bool has_been_slave_ = false;

@@ -1,4 +1,5 @@
 broker_lib = static_library('broker',
+  'acting_master.cpp',
   'broker.cpp',
   'registration.cpp',
   'role_switch.cpp',

@@ -5,6 +5,7 @@
 #include "engine/runtime/join.hpp"
 #include "engine/wire/compression.hpp"
 #include "engine/wire/endpoint_text.hpp"
+#include "engine/wire/topic_route.hpp"
 
 namespace drydock {
 
@@ -14,6 +15,8 @@ constexpr Duration kFirstRepeat = Duration::s(10);
 constexpr Duration kPeriodMin = Duration::s(10);
 constexpr Duration kPeriodMax = Duration::s(60);
 constexpr Duration kUnregisterTimeout = Duration::s(3);
+constexpr Duration kMembersTimeout = Duration::s(3);
+constexpr Duration kHeartbeatSendTimeout = Duration::s(1);  // sendHeartbeatTimeoutMillis
 // A name server that is away is asked again when the next registration is due, not before.
 constexpr RequestConnectionOptions kConnectionOptions{.connect_timeout = Duration::s(3)};
 
@@ -45,6 +48,53 @@ void Registration::start() {
   if (!configuration_.loses_first_registration) (void)tell_everyone(topics_.table.all());
   tasks_.spawn(repeat());
   tasks_.spawn(follow_new_topics());
+  if (!configuration_.ha.has_acting_master()) return;
+  for (std::size_t i = 0; i < name_servers_.size(); ++i) tasks_.spawn(send_heartbeats(i));
+}
+
+Task<void> Registration::send_heartbeats(std::size_t name_server) {
+  for (;;) {
+    Result<void> slept =
+        co_await sleep_for(context_.clock, configuration_.ha.controlled.heartbeat_interval);
+    if (!slept) co_return;
+    CommandHead head = request_head(RequestCode::broker_heartbeat, 0);
+    head.flag = kFlagOneWay;
+    SharedBytes frame = encode_command(head, identity(), {}, {});
+    const Deadline deadline = context_.clock.now() + kHeartbeatSendTimeout;
+    [[maybe_unused]] Result<void> sent =
+        co_await name_servers_[name_server]->send_one_way(std::move(frame), deadline);
+  }
+}
+
+// Source: BrokerOuterAPI.getBrokerMemberGroupCompatible.
+Task<Result<Registration::Members>> Registration::members() {
+  const std::string topic = std::string(kMemberTopicPrefix) + configuration_.broker_name;
+  const GetRouteInfoHeader header{.topic = topic};
+  SharedBytes frame =
+      encode_command(request_head(RequestCode::get_route_info_by_topic, 0), header, {}, {});
+  const std::size_t asked = asked_for_members_;
+  Result<RemotingCommand> answer =
+      co_await name_servers_[asked]->ask(std::move(frame), context_.clock.now() + kMembersTimeout);
+  if (!answer) {
+    if (answer.error().code() == ErrorCode::timed_out) name_servers_[asked]->disconnect();
+    asked_for_members_ = (asked + 1) % name_servers_.size();
+    co_return answer.error();
+  }
+  Members members;
+  const TopicRoute route = decode_topic_route(answer->body.span()).value_or(TopicRoute());
+  for (const BrokerData& group : route.brokers) {
+    if (group.broker_name != configuration_.broker_name) continue;
+    if (group.cluster != configuration_.broker_cluster_name) continue;
+    for (const auto& entry : group.addresses) {
+      const std::optional<Endpoint> address = parse_endpoint(entry.second);
+      if (address && entry.first >= 0) members.emplace(entry.first, *address);
+    }
+  }
+  co_return members;
+}
+
+MasterHaInfo Registration::ha_info() const {
+  return {ha_address_, address_, followers_.log.confirm_offset().value()};
 }
 
 void Registration::role_changed() {
@@ -161,11 +211,13 @@ SharedBytes Registration::register_frame(const RegisterBrokerBody& body) const {
   const bool compressed = configuration_.compressed_register;
   const SharedBytes encoded =
       encode_register_broker_body(body, compressed ? BodyForm::compressed : BodyForm::json);
-  const RegisterBrokerHeader header{.broker = identity(),
-                                    .ha_server_addr = ha_address_,
-                                    .enable_acting_master = false,
-                                    .compressed = compressed,
-                                    .body_crc = body_crc(encoded.span())};
+  const HaConfiguration& ha = configuration_.ha;
+  RegisterBrokerHeader header{.broker = identity(),
+                              .ha_server_addr = ha_address_,
+                              .enable_acting_master = ha.has_acting_master(),
+                              .compressed = compressed,
+                              .body_crc = body_crc(encoded.span())};
+  if (ha.has_acting_master()) header.heartbeat_timeout_ms = ha.acting.inactive_timeout.count_ms();
   return encode_command(request_head(RequestCode::register_broker, 0), header, {}, encoded.span());
 }
 

@@ -13,6 +13,7 @@
 // an earlier round, may be that of a name server with an old view.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -46,6 +47,14 @@ class Registration {
   // before it tells nobody: who has our address may be another process, which has the port.
   Task<void> stop();
 
+  // The client addresses of a group's live brokers, by brokerId.
+  using Members = std::map<std::int64_t, Endpoint>;
+  // Asks one name server for this broker's group. After an error, the next call asks the next name
+  // server. There must be one. It may be called before start, but not after stop.
+  Task<Result<Members>> members();
+  // Returns the addresses that this broker gives to its slaves.
+  MasterHaInfo ha_info() const;
+
  private:
   // All name servers at the same time.
   struct Round {
@@ -62,6 +71,7 @@ class Registration {
   Task<void> repeat();
   // Tells of topics that were made, as soon as they are.
   Task<void> follow_new_topics();
+  Task<void> send_heartbeats(std::size_t name_server);
   std::shared_ptr<Round> tell_everyone(const RegisterBrokerBody& body);
   Task<void> tell_one(Telling which, SharedBytes frame, Deadline deadline);
   void take_answer(const Telling& which, const RemotingCommand& answer);
@@ -77,8 +87,9 @@ class Registration {
   std::string address_;
   std::string ha_address_;
   std::vector<std::unique_ptr<RequestConnection>> name_servers_;
-  std::uint64_t rounds_ = 0;          // So many have begun.
-  std::uint64_t answered_round_ = 0;  // The latest of which there is an answer.
+  std::uint64_t rounds_ = 0;           // So many have begun.
+  std::uint64_t answered_round_ = 0;   // The latest of which there is an answer.
+  std::size_t asked_for_members_ = 0;  // An index of name_servers_.
   bool started_ = false;
   TaskScope tasks_;  // Last: its tasks use all of the above.
 };

@@ -90,7 +90,8 @@ Task<bool> SlaveMetadata::pull(Part part) {
 }
 
 bool SlaveMetadata::take_offsets(std::string_view text) {
-  return bugs_.has(SeededBug::slave_pulls_no_offsets) || tables_.offsets.follow(text);
+  if (bugs_.has(SeededBug::slave_pulls_no_offsets)) return true;
+  return keeps_versions_ ? tables_.offsets.follow_with_version(text) : tables_.offsets.follow(text);
 }
 
 }  // namespace drydock

@@ -55,6 +55,9 @@ class SlaveMetadata {
   // While this is false, the broker is a master: nothing is asked, and late answers are dropped.
   void set_following(bool following) { following_ = following; }
 
+  // In slave-acting-master mode, a returning master compares the versions of the consumer offsets.
+  void keep_offset_versions() { keeps_versions_ = true; }
+
   // Asks again and again, until cancelled. The first grid begins now.
   Task<void> run();
   // Ends the connection; not while run() is at work.
@@ -86,6 +89,7 @@ class SlaveMetadata {
   ScheduledJobs& jobs_;
   std::optional<Endpoint> master_;
   bool following_ = false;
+  bool keeps_versions_ = false;
   MonotonicTime asked_;  // The last time that all were asked for.
   std::optional<Endpoint> connected_to_;
   std::unique_ptr<RequestConnection> connection_;  // To `connected_to_`.

@@ -159,6 +159,18 @@ void check_dledger(const Settings& settings, ConfigurationResult& result) {
   }
 }
 
+// DLedger has its own files and its own flush service (DLedgerCommitLog).
+void note_keys_that_dledger_ignores(const Settings& settings, ConfigurationResult& result) {
+  const auto add = [&](const char* key, const char* text, const char* remedy) {
+    if (!settings.is_given(key)) return;
+    Notes(settings.get(key).line, key, result.notes).add(Severity::suspect, text, remedy);
+  };
+  add("flushDiskType", "DLedger mode ignores this key, so a send never waits for a flush",
+      "remove the line");
+  add("storePathCommitLog", "DLedger mode writes no messages to this directory",
+      "set storePathDLedgerCommitLog to move the log");
+}
+
 // Adds the combinations with which a RocketMQ broker does not start.
 void check_start(ConfigurationResult& result) {
   const Settings settings(result.settings, result.configuration.release());
@@ -170,7 +182,10 @@ void check_start(ConfigurationResult& result) {
                       "enable only one of them");
   }
   const BrokerConfiguration& configuration = result.configuration;
-  if (configuration.ha.dledger.enabled && !controller) check_dledger(settings, result);
+  if (configuration.ha.dledger.enabled && !controller) {
+    check_dledger(settings, result);
+    note_keys_that_dledger_ignores(settings, result);
+  }
   if (controller && configuration.ha.controlled.controller_count == 0) {
     Notes(settings.get("enableControllerMode").line, "enableControllerMode", result.notes)
         .add_stopping(Severity::assumed,
@@ -273,9 +288,16 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
   if (!is_value_of(property, value)) return reject();
   const std::string_view text = trimmed(value);
   if (honoured != nullptr) {
+    const HaConfiguration& ha = configuration.ha;
+    const bool was_mixed = ha.acting.enabled && ha.is_elected();
     if (!honoured->set(configuration, text) &&
         !replace_location(configuration, *honoured, text, notes))
       reject();
+    if (!was_mixed && ha.acting.enabled && ha.is_elected()) {
+      notes.add_stopping(Severity::unsimulated,
+                         "Drydock has no acting master in Controller mode or DLedger mode",
+                         "set enableSlaveActingMaster=false");
+    }
   } else if (const RefusedKey* const refused = find_refused(key)) {
     if (!equal_ignoring_case(text, refused->value)) return;
     notes.add_stopping(Severity::refused, std::string(refused->mode) + " is not supported yet");

@@ -15,6 +15,7 @@
 //   worker_pool          a set of workers with a bounded queue, as RocketMQ's thread pools
 //   topics               which topics exist and how many queues they have (pure); system_topics
 //   registration         tells name servers of the broker and its topics
+//   acting_master        pre-online steps and the group's members, with enableSlaveActingMaster
 //   send_processor       the checks and the answer of one send, which waits for flush and copies;
 //                        send_batch has the part for batches
 //   pull_processor       the checks and the answer of one pull; pull_answer (pure)

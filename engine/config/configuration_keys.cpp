@@ -260,6 +260,10 @@ constexpr std::array kHonoured =
         HonouredKey{
             "brokerName", kText,
             [](Configuration& c, std::string_view v) { return set_name(c.broker_name, v); }},
+        HonouredKey{"brokerNotActiveTimeoutMillis", kMs,
+                    [](Configuration& c, std::string_view v) {
+                      return set_ms(c.ha.acting.inactive_timeout, v);
+                    }},
         HonouredKey{"brokerRole", "ASYNC_MASTER, SYNC_MASTER or SLAVE", &set_broker_role},
         HonouredKey{"cgColdReadThreshold", "bytes, a whole number from 1",
                     [](Configuration& c, std::string_view v) {
@@ -285,10 +289,10 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_bool(c.cold_ctr_strategy_enable, v);
                     }},
-        HonouredKey{"coldDataFlowControlEnable", kBool,
-                    [](Configuration& c, std::string_view v) {
-                      return set_bool(c.store.cold_data_flow_control_enable, v);
-                    }},
+        HonouredKey{
+            "coldDataFlowControlEnable", kBool,
+            [](Configuration& c,
+               std::string_view v) { return set_bool(c.store.cold_data_flow_control_enable, v); }},
         HonouredKey{"coldDataScanEnable", kBool,
                     [](Configuration& c,
                        std::string_view v) { return set_bool(c.store.cold_data_scan_enable, v); }},
@@ -366,9 +370,16 @@ constexpr std::array kHonoured =
                       return set_integer(c.store.retention.levels.warning_level, v, 0, 100);
                     }},
         HonouredKey{
+            "enableAutoInSyncReplicas", kBool,
+            [](Configuration& c,
+               std::string_view v) { return set_bool(c.ha.acting.auto_in_sync_replicas, v); }},
+        HonouredKey{
             "enableControllerMode", kBool,
             [](Configuration& c, std::string_view v) { return set_bool(c.ha.controller_mode, v); }},
         HonouredKey{"enableDLegerCommitLog", kBool, &set_dledger},
+        HonouredKey{
+            "enableSlaveActingMaster", kBool,
+            [](Configuration& c, std::string_view v) { return set_bool(c.ha.acting.enabled, v); }},
         HonouredKey{
             "enabledAppendPropCRC", kBool,
             [](Configuration& c,
@@ -437,6 +448,10 @@ constexpr std::array kHonoured =
         HonouredKey{"haMasterAddress", "an IPv4 address and a port such as 10.20.16.31:10912",
                     [](Configuration& c, std::string_view v) {
                       return set_endpoint(c.ha.master_address, v);
+                    }},
+        HonouredKey{"haMaxGapNotInSync", "bytes, a whole number from 0",
+                    [](Configuration& c, std::string_view v) {
+                      return set_integer(c.ha.acting.in_sync_gap_bytes, v, 0, kInt32Max);
                     }},
         HonouredKey{"haMaxTimeSlaveNotCatchup", kMs,
                     [](Configuration& c,
@@ -583,6 +598,9 @@ constexpr std::array kHonoured =
         HonouredKey{
             "shortPollingTimeMills", kMs,
             [](Configuration& c, std::string_view v) { return set_ms(c.short_polling_time, v); }},
+        HonouredKey{"skipPreOnline", kBool,
+                    [](Configuration& c,
+                       std::string_view v) { return set_bool(c.ha.acting.skip_pre_online, v); }},
         HonouredKey{
             "slaveReadEnable", kBool,
             [](Configuration& c, std::string_view v) { return set_bool(c.slave_read_enable, v); }},
@@ -609,6 +627,9 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_path(c.store.store_path_root, v);
                     }},
+        HonouredKey{"syncBrokerMemberGroupPeriod", kMs,
+                    [](Configuration& c,
+                       std::string_view v) { return set_ms(c.ha.acting.member_period, v); }},
         HonouredKey{"syncBrokerMetadataPeriod", kMs,
                     [](Configuration& c,
                        std::string_view v) { return set_ms(c.ha.controlled.poll_period, v); }},
@@ -672,7 +693,6 @@ constexpr std::array kHonoured =
 constexpr std::array kRefused = {
     RefusedKey{"duplicationEnable", "true", "Duplication mode"},
     RefusedKey{"enableConsumeQueueExt", "true", "The ConsumeQueue extension"},
-    RefusedKey{"enableSlaveActingMaster", "true", "Slave-acting-master mode"},
     RefusedKey{"storeType", "defaultRocksDB", "The RocksDB store"},
 };
 

@@ -78,8 +78,8 @@ constexpr ControllerKey kControllerKeys[] = {
        if (!take_flag(value, embedded)) return false;
        if (!embedded) c.name_server.reset();
        if (embedded && !c.name_server) {
-         c.name_server.emplace().scan_not_active_broker_interval =
-             c.scan_not_active_broker_interval;
+         c.name_server.emplace().routes.support_acting_master = false;  // RocketMQ's default.
+         c.name_server->scan_not_active_broker_interval = c.scan_not_active_broker_interval;
        }
        return true;
      }},

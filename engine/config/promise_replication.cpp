@@ -163,6 +163,36 @@ void add_no_failover(PromiseList& list) {
       "There is no automatic failover. While the master is down, its group accepts no writes.");
 }
 
+// Sources: RouteInfoManager, PullMessageProcessor.rejectRequest, BrokerController.start and
+// EscapeBridge.
+void add_acting_slave(const Settings& settings, PromiseList& list) {
+  list.add({"enableSlaveActingMaster", "brokerNotActiveTimeoutMillis"},
+           "The name servers remove a broker after " +
+               milliseconds(settings, "brokerNotActiveTimeoutMillis") +
+               " without a heartbeat. While the master is down, its group accepts no writes. "
+               "Consumers use the slave with the lowest brokerId in its place, but only if "
+               "RocketMQ's name servers have supportActingMaster=true.");
+  if (settings.is("brokerRole", "SLAVE")) {
+    if (!settings.is("slaveReadEnable", "true")) {
+      list.add(
+          {"enableSlaveActingMaster", "slaveReadEnable"},
+          "This slave refuses every pull, even as the acting master. Set slaveReadEnable=true.");
+    }
+    if (!settings.is("enableRemoteEscape", "true")) {
+      list.add({"enableSlaveActingMaster", "enableRemoteEscape"},
+               "Delayed messages and open transactions wait until the master is back.");
+    }
+    return;
+  }
+  const bool isolated =
+      settings.number("totalReplicas") > 1 && !settings.is("skipPreOnline", "true");
+  list.add({"enableSlaveActingMaster", "totalReplicas", "skipPreOnline"},
+           isolated ? "A returning master stays out of the route until every listed slave has "
+                      "connected. It takes a slave's offsets unless its own have a newer version."
+                    : "A returning master registers at once with its old consumer offsets, so "
+                      "messages can be delivered again.");
+}
+
 void add_classic(const Settings& settings, PromiseList& list) {
   if (settings.is("brokerRole", "SLAVE")) {
     add_slave(settings, list);
@@ -196,9 +226,14 @@ void add_replication(const Settings& settings, PromiseList& list) {
     case ReplicationMode::classic: return add_classic(settings, list);
     case ReplicationMode::acting_master: break;
   }
-  if (settings.is("brokerRole", "SYNC_MASTER")) return add_acting_master(settings, list);
-  if (settings.is("brokerRole", "SLAVE")) return add_slave(settings, list);
-  add_async_master(settings, list);
+  if (settings.is("brokerRole", "SYNC_MASTER")) {
+    add_acting_master(settings, list);
+  } else if (settings.is("brokerRole", "SLAVE")) {
+    add_slave(settings, list);
+  } else {
+    add_async_master(settings, list);
+  }
+  add_acting_slave(settings, list);
 }
 
 }  // namespace drydock

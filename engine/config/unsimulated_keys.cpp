@@ -45,6 +45,11 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
       {"enableBuildConsumeQueueConcurrently", "true", "several threads build the ConsumeQueues",
        every_drill,
        [](const Settings& s) { return s.is("enableBuildConsumeQueueConcurrently", "true"); }},
+      {"enableRemoteEscape", "true, with enableSlaveActingMaster",
+       "an acting master sends due delayed messages and open transactions to other groups", slaves,
+       [](const Settings& s) {
+         return s.is("enableRemoteEscape", "true") && s.is("enableSlaveActingMaster", "true");
+       }},
       {"enableRunningFlagsInFlush", "true", "a failed flush can make the store refuse sends",
        every_drill, [](const Settings& s) { return s.is("enableRunningFlagsInFlush", "true"); }},
       {"enableShutdownGracefully", "true", "a clean shutdown takes shutdownWaitTimeSeconds longer",
@@ -53,6 +58,11 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
        [](const Settings& s) { return s.is("haFlowControlEnable", "true"); }},
       {"indexRocksDBEnable", "true", "recovery also waits for an index in RocksDB", every_drill,
        [](const Settings& s) { return s.is("indexRocksDBEnable", "true"); }},
+      {"lockInStrictMode", "true, with totalReplicas above 1",
+       "a queue lock needs a majority of the group", consumers,
+       [](const Settings& s) {
+         return s.is("lockInStrictMode", "true") && s.number("totalReplicas") > 1;
+       }},
       {"messageStorePlugIn", "not empty", "a plug-in handles every read and write of the store",
        every_drill, [](const Settings& s) { return !s.get("messageStorePlugIn").value.empty(); }},
       {"notifyConsumerIdsChangedEnable", "false", "consumers rebalance later after a change",

@@ -54,6 +54,10 @@ class NameServer : private FrameServer::Handler {
       case RequestCode::get_broker_cluster_info:
         return encode_command(response_head(request.head, ResponseCode::success), NoFields(), {},
                               encode_cluster_info(table_.cluster_info()).span());
+      case RequestCode::query_data_version:
+        // RocketMQ's brokers send their heartbeats like this (compatibleWithOldNameSrv).
+        if (request.is_one_way()) return broker_heartbeat(request);
+        [[fallthrough]];
       default:
         return encode_answer(request.head, ResponseCode::request_code_not_supported,
                              "this version does not know the request");

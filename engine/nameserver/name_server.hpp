@@ -19,7 +19,9 @@ namespace drydock {
 struct NameServerConfiguration {
   std::uint16_t listen_port = 9876;                           // listenPort
   Duration scan_not_active_broker_interval = Duration::s(5);  // scanNotActiveBrokerInterval
-  RouteTable::Options routes;                                 // supportActingMaster
+  // supportActingMaster is false in RocketMQ. It is true here, because it affects only groups that
+  // set enableSlaveActingMaster, and a standalone name server of Drydock reads no file.
+  RouteTable::Options routes{.support_acting_master = true};
 };
 
 // The program of a name server process: serves until `context.terminate` is set, then returns. It

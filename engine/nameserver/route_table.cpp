@@ -220,7 +220,7 @@ std::optional<TopicRoute> RouteTable::route_of(std::string_view topic) const {
     route.queues.push_back(queues);
     BrokerData group = groups_.at(name);
     const bool acting = options_.support_acting_master && group.enable_acting_master &&
-                        !group.addresses.contains(0) &&
+                        !group.addresses.contains(0) && !topic.starts_with(kMemberTopicPrefix) &&
                         (queues.permissions & permission::kWrite) == 0;
     if (acting) {
       auto lowest = group.addresses.extract(group.addresses.begin());

@@ -52,6 +52,17 @@ struct ControlledConfiguration {
   std::string identity_file;  // storePathBrokerIdentity; if empty, it is in the store's root
 };
 
+// The keys that only slave-acting-master mode reads. It shares brokerHeartbeatInterval and
+// minInSyncReplicas with Controller mode.
+struct ActingConfiguration {
+  bool enabled = false;                         // enableSlaveActingMaster
+  bool skip_pre_online = false;                 // skipPreOnline
+  bool auto_in_sync_replicas = false;           // enableAutoInSyncReplicas
+  std::int32_t in_sync_gap_bytes = 256 << 20;   // haMaxGapNotInSync
+  Duration inactive_timeout = Duration::s(10);  // brokerNotActiveTimeoutMillis
+  Duration member_period = Duration::s(1);      // syncBrokerMemberGroupPeriod
+};
+
 struct DLedgerPeer {
   std::string id;
   Endpoint endpoint;  // The address is 0 if `host` is a name that nobody has resolved.
@@ -98,9 +109,15 @@ struct HaConfiguration {
   bool controller_mode = false;                    // enableControllerMode
   ControlledConfiguration controlled = {};
   DLedgerConfiguration dledger = {};
+  ActingConfiguration acting = {};
 
   // Returns true if an election decides the role, and brokerRole and brokerId mean nothing.
   bool is_elected() const { return controller_mode || dledger.enabled; }
+
+  // Returns true in slave-acting-master mode, which Drydock has for classic groups only.
+  bool has_acting_master() const { return acting.enabled && !is_elected(); }
+  // Returns true if a SYNC_MASTER waits for fewer copies while slaves are missing.
+  bool lowers_copies() const { return has_acting_master() && acting.auto_in_sync_replicas; }
 
   // Returns true if a put waits for every member of the SyncStateSet.
   bool waits_for_set(Behaviour behaviour = {}) const {
@@ -109,7 +126,8 @@ struct HaConfiguration {
   }
 
   // Copies that a put waits for, the master's included. 1: for nobody. If it waits for the
-  // SyncStateSet, this is the size of the smallest set that takes sends.
+  // SyncStateSet, this is the size of the smallest set that takes sends. With
+  // enableAutoInSyncReplicas, it is the lower limit.
   std::int32_t copies_awaited(Behaviour behaviour = {}) const {
     if (dledger.enabled) return static_cast<std::int32_t>(dledger.peers.size() / 2 + 1);
     if (waits_for_set(behaviour)) return controlled.members_min;
@@ -117,7 +135,9 @@ struct HaConfiguration {
     if (role != BrokerRole::sync_master) return 1;
     if (is_4_9(behaviour.release())) return 2;
     const bool never_alone = behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody);
-    return never_alone ? std::max(in_sync_replicas, 2) : in_sync_replicas;
+    const std::int32_t copies =
+        lowers_copies() ? std::max(controlled.members_min, 1) : in_sync_replicas;
+    return never_alone ? std::max(copies, 2) : copies;
   }
 };
 

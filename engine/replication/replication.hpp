@@ -57,6 +57,17 @@ class Replication {
   // Gives a slave the HA address that the name servers report. It is used for the next connection.
   virtual void set_master(Endpoint master) = 0;
 
+  // Only slave-acting-master mode uses the next four calls.
+  //
+  // Gives a slave another master, or none. With `at_once`, it ends its pause between two connects.
+  virtual void redirect(std::optional<Endpoint> /*master*/, bool /*at_once*/) {}
+  // Returns true if a replication connection to this host is open.
+  virtual bool is_connected_to(std::uint32_t /*host*/) const { return false; }
+  // Tells a master how many brokers of its group a name server lists, including itself.
+  virtual void set_live_brokers(std::int32_t /*count*/) {}
+  // Returns the copies that a put has to wait for now, which are at least `least`.
+  virtual std::int32_t copies_needed(std::int32_t least) { return least; }
+
   // Answers `request` when enough copies reach its end, or at its deadline. A slave answers
   // timed_out at once. The request must not be in a list.
   virtual void submit(ReplicaRequest& request) = 0;

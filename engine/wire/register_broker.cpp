@@ -71,6 +71,16 @@ std::optional<std::int64_t> decode_heartbeat_timeout(std::span<const std::byte> 
   return std::nullopt;
 }
 
+std::string_view decode_master_ha_address(std::span<const std::byte> ext_fields) {
+  ExtFieldReader fields(ext_fields);
+  std::string_view key;
+  std::string_view value;
+  while (fields.next(key, value)) {
+    if (key == "masterHaAddress") return value;
+  }
+  return {};
+}
+
 RegisterBrokerResponse decode_register_broker_response(std::span<const std::byte> ext_fields) {
   RegisterBrokerResponse response;
   ExtFieldReader fields(ext_fields);

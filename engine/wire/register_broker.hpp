@@ -77,6 +77,27 @@ struct RegisterBrokerResponse {
 };
 RegisterBrokerResponse decode_register_broker_response(std::span<const std::byte> ext_fields);
 
+// The fields of EXCHANGE_BROKER_HA_INFO (906) and of its response. A master sends them to a slave
+// unasked. A request without fields asks a master for them.
+struct MasterHaInfo {
+  std::string ha_address;
+  std::string address;
+  std::int64_t flush_offset = 0;  // RocketMQ's slaves require the field, but only display it.
+
+  template <class Visit>
+  void for_each(Visit visit) const {
+    visit("masterHaAddress", ha_address);
+    visit("masterAddress", address);
+    visit("masterFlushOffset", DecimalText(flush_offset).view());
+  }
+};
+// Returns masterHaAddress, or an empty view if it is missing.
+std::string_view decode_master_ha_address(std::span<const std::byte> ext_fields);
+
+// The route of this topic lists the live brokers of a group under their real ids. The group's
+// brokerName follows the prefix.
+inline constexpr std::string_view kMemberTopicPrefix = "rmq_sys_SYNC_BROKER_MEMBER_";
+
 struct TopicConfig {
   std::string topic;
   std::int32_t read_queues = 0;

@@ -77,11 +77,13 @@ enum class RequestCode : std::int32_t {
   delete_topic_in_name_server = 216,  // DELETE_TOPIC_IN_NAMESRV
   send_message_v2 = 310,
   send_batch_message = 320,
+  query_data_version = 322,
   delete_expired_commitlog = 329,
   get_topic_config = 351,
   lite_pull_message = 361,  // As pull_message; RocketMQ has other threads for it.
   get_broker_member_group = 901,
   broker_heartbeat = 904,
+  exchange_broker_ha_info = 906,
   controller_alter_sync_state_set = 1001,
   controller_elect_master = 1002,
   controller_register_broker = 1003,

@@ -175,7 +175,6 @@ def ignored_values(report, folder):
 def unsupported(report, folder):
     for line, mode in (
         ("duplicationEnable=true", "Duplication mode"),
-        ("enableSlaveActingMaster=true", "Slave-acting-master mode"),
         ("storeType=defaultRocksDB", "The RocksDB store"),
     ):
         done, _ = run(folder, POWER_LOSS, "--conf", write(folder, "mode.conf", f"brokerId=-1\n{line}\n"))

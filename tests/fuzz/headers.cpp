@@ -51,6 +51,7 @@ void read_fields(Bytes bytes) {
   (void)decode_pull_message_response(bytes);
   (void)decode_offset_response(bytes);
   (void)decode_register_broker_response(bytes);
+  (void)decode_master_ha_address(bytes);
 }
 
 }  // namespace

@@ -78,8 +78,8 @@ TEST(BrokerConfiguration, TheOldSpellingIsIgnoredAsRocketMqIgnoresIt) {
 }
 
 TEST(BrokerConfiguration, KeysOfRocketMqWithoutEffectAreSaidToHaveNone) {
-  EXPECT_EQ(notes(parse_broker_configuration("haMaxGapNotInSync=10912")),
-            "line 1: haMaxGapNotInSync: Drydock does not use this key\n");
+  EXPECT_EQ(notes(parse_broker_configuration("maxTopicLength=10912")),
+            "line 1: maxTopicLength: Drydock does not use this key\n");
 }
 
 TEST(BrokerConfiguration, UnknownKeysNameTheNearestOne) {

@@ -65,7 +65,7 @@ std::int32_t PutSafety::copies_awaited() const {
   // The broker became a slave after the append, so nobody can confirm a copy any more.
   if (replication_.role() == BrokerRole::slave) return 2;
   if (configuration_.ha.waits_for_set(store.behaviour)) return 2;  // The set decides how many.
-  return configuration_.ha.copies_awaited(store.behaviour);
+  return replication_.copies_needed(configuration_.ha.copies_awaited(store.behaviour));
 }
 
 }  // namespace drydock

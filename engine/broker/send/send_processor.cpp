@@ -84,6 +84,12 @@ Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
                                   RemotingCommand request,
                                   [[maybe_unused]] Semaphore::Permit slot) {
   const bool slave = configuration_.ha.role == BrokerRole::slave;
+  if (slave && configuration_.ha.has_acting_master()) {
+    // RocketMQ passes the send on to the store, which refuses it.
+    const Refusal read_only{ResponseCode::service_not_available, "a slave stores no messages"};
+    refuse(*connection, request, read_only);
+    co_return;
+  }
   if (slave || store_.os_page_cache_busy() || store_.transient_store_pool_deficient()) {
     const Refusal busy{ResponseCode::system_busy,
                        "[REJECTREQUEST]system busy, start flow control for a while"};

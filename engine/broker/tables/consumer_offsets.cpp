@@ -156,6 +156,18 @@ bool ConsumerOffsets::follow(std::string_view text) {
   return true;
 }
 
+bool ConsumerOffsets::follow_with_version(std::string_view text) {
+  const std::optional<Told> told = parse(text);
+  if (!told || !follow(text)) return false;
+  version_ = told->version.value_or(version_);
+  return true;
+}
+
+void ConsumerOffsets::follow_unless_older(std::string_view text) {
+  const std::optional<Told> told = parse(text);
+  if (told && told->version >= version_) (void)follow_with_version(text);
+}
+
 void ConsumerOffsets::raise_to(std::string_view text) {
   const std::optional<Told> told = parse(text);
   if (!told) return;

@@ -57,6 +57,11 @@ class ConsumerOffsets : public ConfigContent {
   // Takes every offset of another broker's table that is higher. Other text changes nothing.
   void raise_to(std::string_view text);
 
+  // Like follow, but it takes the version even if no offset differs.
+  bool follow_with_version(std::string_view text);
+  // Follows another broker's table unless that has an older version than this one.
+  void follow_unless_older(std::string_view text);
+
   bool read(std::string_view text) override;
   std::string write() const override;
   std::uint64_t changes() const override { return changes_; }

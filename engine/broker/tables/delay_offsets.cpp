@@ -49,6 +49,11 @@ bool DelayOffsets::read(std::string_view text) {
   return true;
 }
 
+void DelayOffsets::read_unless_older(std::string_view text) {
+  DelayOffsets other;
+  if (other.read(text) && other.version_ >= version_) (void)read(text);
+}
+
 std::string DelayOffsets::write() const {
   JsonWriter writer;
   writer.begin_object();

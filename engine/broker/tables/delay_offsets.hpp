@@ -23,6 +23,8 @@ class DelayOffsets : public ConfigContent {
 
   // The levels in it take the place of what there is of them; others stay.
   bool read(std::string_view text) override;
+  // Reads another broker's table unless that has an older version than this one.
+  void read_unless_older(std::string_view text);
   std::string write() const override;
   std::uint64_t changes() const override { return changes_; }
 

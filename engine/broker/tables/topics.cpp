@@ -57,7 +57,7 @@ Topics::Topics(Options options, std::int64_t now_ms) : options_(std::move(option
   add("SCHEDULE_TOPIC_XXXX", 18);
   add(options_.cluster_name + "_REPLY_TOPIC", 1);
   add("rmq_sys_REVIVE_LOG_" + options_.cluster_name, 8);
-  add("rmq_sys_SYNC_BROKER_MEMBER_" + options_.broker_name, 1, permission::kInherit);
+  add(std::string(kMemberTopicPrefix) + options_.broker_name, 1, permission::kInherit);
   add("RMQ_SYS_TRANS_HALF_TOPIC", 1);
   add("RMQ_SYS_TRANS_OP_HALF_TOPIC", 1);
   add("rmq_sys_wheel_timer", 1);

@@ -29,6 +29,35 @@ void ClassicReplication::set_master(Endpoint master) {
   if (slave_ != nullptr) slave_->set_master(master);
 }
 
+void ClassicReplication::redirect(std::optional<Endpoint> master, bool at_once) {
+  if (slave_ == nullptr) return;
+  slave_->set_master(master);
+  if (at_once) slave_->wake();
+}
+
+bool ClassicReplication::is_connected_to(std::uint32_t host) const {
+  return master_ != nullptr ? master_->is_connected_to(host) : slave_->is_connected_to(host);
+}
+
+void ClassicReplication::set_live_brokers(std::int32_t count) {
+  live_brokers_ = count;
+  review_replicas();
+}
+
+std::int32_t ClassicReplication::copies_needed(std::int32_t least) {
+  const std::int32_t in_sync = review_replicas();
+  if (!configuration_.lowers_copies() || role() != BrokerRole::sync_master) return least;
+  return std::max(least, std::min(configuration_.in_sync_replicas, in_sync));
+}
+
+std::int32_t ClassicReplication::review_replicas() {
+  if (!configuration_.has_acting_master() || master_ == nullptr) return 1;
+  const std::int32_t in_sync = std::min(live_brokers_, master_->replicas_in_sync());
+  store_.set_lacks_replicas(in_sync <
+                            configuration_.copies_awaited(store_.configuration().behaviour));
+  return in_sync;
+}
+
 void ClassicReplication::submit(ReplicaRequest& request) {
   if (master_ != nullptr) {
     master_->submit(request);
@@ -82,6 +111,8 @@ Task<Result<void>> ClassicReplication::demote() {
 
 Result<void> ClassicReplication::start_master() {
   if (master_ == nullptr) master_ = std::make_unique<HaMaster>(context_, configuration_, store_);
+  master_->on_links_changed([this] { review_replicas(); });
+  review_replicas();
   Result<void> listening = master_->start();
   if (!listening) master_.reset();
   return listening;

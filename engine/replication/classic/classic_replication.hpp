@@ -24,11 +24,18 @@ class ClassicReplication final : public Replication {
   Task<Result<void>> change_role(BrokerRole role, Epoch epoch,
                                  std::optional<Endpoint> master) override;
   void set_master(Endpoint master) override;
+  void redirect(std::optional<Endpoint> master, bool at_once) override;
+  bool is_connected_to(std::uint32_t host) const override;
+  void set_live_brokers(std::int32_t count) override;
+  std::int32_t copies_needed(std::int32_t least) override;
   void submit(ReplicaRequest& request) override;
   // Returns the end of the log, because this mode never takes bytes back.
   PhysicalOffset confirm_offset() const override { return store_.log_end(); }
 
  private:
+  // Returns the replicas that are alive and in sync. While those are too few for a SYNC_MASTER in
+  // slave-acting-master mode, the store refuses puts (CommitLog.asyncPutMessage).
+  std::int32_t review_replicas();
   Result<void> start_master();
   void start_following();
   Task<void> stop_following();
@@ -38,6 +45,7 @@ class ClassicReplication final : public Replication {
   Context& context_;
   HaConfiguration configuration_;
   MessageStore& store_;
+  std::int32_t live_brokers_ = 1;
   std::unique_ptr<HaMaster> master_;    // Null while the broker is a slave.
   std::unique_ptr<HaSlave> slave_;      // Created when first needed, then kept for its worker.
   std::optional<TaskScope> following_;  // Runs slave_ while the broker is a running slave.

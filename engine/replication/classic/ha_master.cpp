@@ -81,6 +81,7 @@ Task<void> HaMaster::serve(std::unique_ptr<Stream> stream) {
   Link link(context_, configuration_, store_, std::move(stream), acknowledged_, ++links_made_);
   const std::int64_t peer = link.peer().address;
   links_.push_back(&link);
+  links_changed_();
   context_.observer.event(EventName::ha_slave_connected, peer);
   TaskScope shipping(scope_);
   shipping.spawn(link.ship());
@@ -89,8 +90,21 @@ Task<void> HaMaster::serve(std::unique_ptr<Stream> stream) {
   co_await shipping.join();
   furthest_of_closed_links_ = furthest_report();
   std::erase(links_, &link);
+  links_changed_();
   if (link.strayed() && strayed_.size() < kStrayedMax) strayed_.insert(peer);
   context_.observer.event(EventName::ha_slave_disconnected, peer);
+}
+
+bool HaMaster::is_connected_to(std::uint32_t host) const {
+  return std::ranges::any_of(links_, [host](Link* link) { return link->peer().address == host; });
+}
+
+// A slave that has not reported yet counts as being at offset -1 (DefaultHAConnection).
+std::int32_t HaMaster::replicas_in_sync() const {
+  const std::int64_t limit = store_.log_end().value() - configuration_.acting.in_sync_gap_bytes;
+  return 1 + static_cast<std::int32_t>(std::ranges::count_if(links_, [limit](Link* link) {
+           return (link->acknowledged() ? link->acknowledged()->value() : -1) > limit;
+         }));
 }
 
 void HaMaster::submit(ReplicaRequest& request) {

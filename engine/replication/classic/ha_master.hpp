@@ -5,6 +5,7 @@
 // can't be satisfied holds those behind it up to its deadline (HA reference, 1.7).
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <set>
 #include <vector>
@@ -34,6 +35,11 @@ class HaMaster {
 
   // Slaves that are connected.
   std::size_t slaves() const { return links_.size(); }
+  bool is_connected_to(std::uint32_t host) const;
+  // Counts the master, and every connected slave that lags by less than haMaxGapNotInSync.
+  std::int32_t replicas_in_sync() const;
+  // `changed` is called whenever a slave has connected or disconnected.
+  void on_links_changed(std::function<void()> changed) { links_changed_ = std::move(changed); }
 
  private:
   class Link;
@@ -52,6 +58,7 @@ class HaMaster {
   MessageStore& store_;
   std::vector<Link*> links_;  // In the order in which they connected.
   int links_made_ = 0;
+  std::function<void()> links_changed_ = [] {};
   PhysicalOffset furthest_of_closed_links_;
   std::set<std::int64_t> strayed_;  // Addresses of slaves that have reported more than there is.
   IntrusiveList requests_;

@@ -41,6 +41,12 @@ Task<void> HaSlave::run() {
     if (was_connected && store_.configuration().bugs.has(SeededBug::slave_connects_once)) co_return;
     // Only a failed connect, read or write is followed by a pause.
     if (silent && !store_.configuration().behaviour.legacy_timing()) continue;
+    if (configuration_.has_acting_master()) {
+      Result<void> woken = co_await woken_.wait(context_.clock.now() + kRetry);
+      if (!woken && woken.error().code() == ErrorCode::cancelled) co_return;
+      woken_.reset();
+      continue;
+    }
     Result<void> slept = co_await sleep_for(context_.clock, kRetry);
     if (!slept) co_return;
   }

@@ -16,6 +16,11 @@ class HaSlave {
 
   // Where the master listens; none: nowhere yet. A connection that lives is not touched.
   void set_master(std::optional<Endpoint> master) { master_ = master; }
+  // Ends the current or the next pause between two connects, in slave-acting-master mode.
+  void wake() { woken_.set(); }
+  bool is_connected_to(std::uint32_t host) const {
+    return stream_ != nullptr && stream_->peer().address == host;
+  }
 
   // Connects, follows, connects again; until it is cancelled.
   Task<void> run();
@@ -41,6 +46,7 @@ class HaSlave {
   Worker& worker_;
   std::optional<Endpoint> master_;
   std::unique_ptr<Stream> stream_;
+  Event woken_;
   HaFrameReader frames_;
   PhysicalOffset reported_;
   PhysicalOffset flushed_to_;    // Hardened: by flushes none of which has failed.

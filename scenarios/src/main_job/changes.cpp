@@ -40,10 +40,13 @@ std::vector<reports::TriedChange> changes_with_controllers(const ConfCluster& cl
 std::optional<reports::TriedChange> move_to_controllers(const ConfCluster& cluster) {
   if (cluster.has_controllers() || cluster.uses_dledger() || is_4_9(cluster.release))
     return std::nullopt;
-  const Settings settings = {{"enableControllerMode", "true"},
-                             {"allAckInSyncStateSet", "true"},
-                             {"minInSyncReplicas", "1"},
-                             {"transientStorePoolEnable", "false"}};
+  Settings settings = {{"enableControllerMode", "true"},
+                       {"allAckInSyncStateSet", "true"},
+                       {"minInSyncReplicas", "1"},
+                       {"transientStorePoolEnable", "false"}};
+  const auto acts = [](const ConfGroup& group) { return group.master.ha.acting.enabled; };
+  if (std::ranges::any_of(cluster.groups, acts))
+    settings.insert(settings.begin(), {"enableSlaveActingMaster", "false"});
   return change_of(cluster, settings, 1);
 }
 

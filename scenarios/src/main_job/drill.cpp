@@ -103,6 +103,9 @@ std::string gap_under_destruction(const ConfGroup& group) {
     return fmt::format("A slave with another {} gets no messages.",
                        group.master_names.front().first);
   }
+  if (ha.role == BrokerRole::sync_master && ha.lowers_copies()) {
+    return "With enableAutoInSyncReplicas, a master does not wait for slaves that are out of sync.";
+  }
   if (ha.role == BrokerRole::sync_master) {
     return "SYNC_MASTER with inSyncReplicas=1 counts only itself, so it does not wait for a slave.";
   }
@@ -118,7 +121,7 @@ std::string why_no_failover(const ConfGroup& group) {
                ? ""
                : "One of two brokers is no majority, so writes stop while either is down.";
   if (group.slaves >= copies) return "";
-  if (group.master.ha.waits_for_set()) {
+  if (group.master.ha.waits_for_set() || group.master.ha.lowers_copies()) {
     return fmt::format("Without the master, too few brokers are left for minInSyncReplicas={}.",
                        copies);
   }

@@ -21,6 +21,11 @@ std::string promise_of_replicas(const HaConfiguration& ha, RocketMqRelease relea
            "in "
            "their page caches, so it should survive the destruction of one host";
   }
+  if (ha.lowers_copies()) {
+    return "brokerRole=SYNC_MASTER with enableAutoInSyncReplicas=true: while slaves are missing, "
+           "the number of copies that SEND_OK means drops as low as " +
+           std::to_string(ha.copies_awaited());
+  }
   if (ha.in_sync_replicas <= 1) {
     return "brokerRole=SYNC_MASTER with inSyncReplicas=1: the master waits for no slave, so "
            "messages can be lost if its host is destroyed";
@@ -212,7 +217,14 @@ class ClassicMode final : public HaMode {
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
     if (drill.brokers.size() == 1) return {};
-    return {promise_of_replicas(master.ha, master.release())};
+    std::vector<std::string> promises = {promise_of_replicas(master.ha, master.release())};
+    if (master.ha.has_acting_master()) {
+      promises.emplace_back(
+          "enableSlaveActingMaster=true: while the master is down, sends fail, and a slave with "
+          "slaveReadEnable=true serves consumers in its place; the drill assumes "
+          "supportActingMaster=true on the name servers");
+    }
+    return promises;
   }
   std::unique_ptr<Deployment> deploy(Cluster& cluster) const override {
     return std::make_unique<ClassicDeployment>(cluster);
