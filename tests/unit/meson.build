@@ -235,3 +235,7 @@ unit_raft = executable('unit-raft', 'raft_core.cpp', 'raft_formats.cpp', 'raft_n
   dependencies: [raft_dep, sim_fs_dep, sim_net_dep, gtest_dep, source_root_dep, unoptimised_dep],
   build_by_default: false)
 test('unit-raft', unit_raft, suite: 'unit', protocol: 'gtest', timeout: 600)
+unit_acting = executable('unit-acting', 'broker_acting_master.cpp',
+  dependencies: [broker_dep, client_dep, nameserver_dep, sim_fs_dep, sim_net_dep, gtest_dep, unoptimised_dep],
+  build_by_default: false)
+test('unit-acting', unit_acting, suite: 'unit', protocol: 'gtest', timeout: 600)
