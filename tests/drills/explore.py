@@ -143,24 +143,60 @@ def one_window(drydock, path, switches, evidence):
                   and not any(map(any, lost.values())), f"{lost}\n{done.stdout}{done.stderr}")
 
 
-def other_windows(drydock, closed):
+def losses(drydock, mode, switches, runs):
+    """Seeds that lose messages which no window excuses, whichever damage their signature names."""
     # The modes enable the CRC of properties, which RocketMQ does not do by default.
     default_crc = ["--set", "enabledAppendPropCRC=false", "--set", "forceVerifyPropCRC=false"]
+    store = f"{mode}-{len(switches)}.db"
+    drydock.run("explore", ROOT / f"scenarios/modes/{mode}.json", "--preset", "rocketmq-5.3.3", "--runs", runs,
+                "--set", f"behaviour/set={json.dumps(switches)}", *default_crc, "--store", store,
+                "--shrink-for", "0s")
+    (answered,), = drydock.sql(store, "SELECT count(lost) FROM runs")
+    drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", answered >= 0.98 * runs)
+    return [seed for seed, in drydock.sql(store, "SELECT seed FROM runs WHERE lost > 0")]
 
-    def losses(mode, switches, runs):
-        """Seeds that lose messages which no window excuses, whichever damage their signature names."""
-        store = f"{mode}-{len(switches)}.db"
-        drydock.run("explore", ROOT / f"scenarios/modes/{mode}.json", "--preset", "rocketmq-5.3.3", "--runs", runs,
-                    "--set", f"behaviour/set={json.dumps(switches)}", *default_crc, "--store", store,
-                    "--shrink-for", "0s")
-        (answered,), = drydock.sql(store, "SELECT count(lost) FROM runs")
-        drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", answered >= 0.98 * runs)
-        return [seed for seed, in drydock.sql(store, "SELECT seed FROM runs WHERE lost > 0")]
 
+def other_windows(drydock, closed):
     for mode in ("single", "classic"):
-        drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(mode, {}, 60)))
-        seeds = losses(mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(60, 1000))))
+        drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(drydock, mode, {}, 60)))
+        seeds = losses(drydock, mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(60, 1000))))
         drydock.check(f"with those windows closed, {mode} does not", not seeds, f"seeds {seeds}")
+
+
+def documented_switches(mode):
+    """Returns the switches of the store's windows and of the rows of the mode's page that name a drill."""
+    drills = {path.stem for path in (ROOT / "scenarios" / mode / "windows").glob("*.json")}
+    page = (ROOT / f"docs/{mode}.md").read_text()
+    rows = re.findall(r"^\| `([\w-]+)` \|[^|]+\| `([a-z]+\.[a-z-]+)` \|$", page, re.M)
+    own = {switch for name, switch in rows if name in drills}
+    # The pages name these switches outside of their tables of drills.
+    own.add("raft.commits-earlier-terms" if mode == "dledger" else "queue.gap-shifts-numbers")
+    return sorted(own.union(*(switches for switches, _ in listed_windows().values())))
+
+
+def skips(drydock, store):
+    """Returns the seeds in which a consumer skips messages. A signature names only the first finding."""
+    seeds = []
+    query = "SELECT seed, repro FROM runs WHERE verdict = 'safety' AND signature != 'safety/index.missed'"
+    for seed, text in drydock.sql(store, query):
+        repro = json.loads(text)
+        drydock.run("run", drydock.write("again.json", repro["scenario"]), "--quiet", "--out", f"again-{seed}",
+                    *(["--perturb"] if repro["perturb"] else []))
+        result = json.loads((drydock.folder / f"again-{seed}" / "result.json").read_text())
+        if result["cells"][0]["runs"][0]["metrics"]["delivery_skipped"] > 0:
+            seeds.append(seed)
+    return seeds
+
+
+def failover_windows(drydock):
+    """In Controller mode and DLedger mode, exploration finds no loss outside of the documented windows."""
+    for mode in ("controller", "dledger"):
+        drydock.check(f"with RocketMQ's behaviour, {mode} loses messages", bool(losses(drydock, mode, {}, 24)))
+        closed = dict.fromkeys(documented_switches(mode), "hardened")
+        seeds = losses(drydock, mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(30, 1000))))
+        drydock.check(f"with {len(closed)} switches hardened, it loses none", not seeds, f"seeds {seeds}")
+        seeds = skips(drydock, f"{mode}-{len(closed)}.db")
+        drydock.check("and no consumer skips a message", not seeds, f"seeds {seeds}")
 
 
 def from_failure_to_drill(drydock):
@@ -293,4 +329,5 @@ def main(*functions):
 
 
 if __name__ == "__main__":
-    sys.exit(main(silence, sensitivity, kept, windows, from_failure_to_drill, why, stores, refusals))
+    sys.exit(main(silence, sensitivity, kept, windows, failover_windows, from_failure_to_drill, why, stores,
+                  refusals))
