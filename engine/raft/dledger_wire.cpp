@@ -6,6 +6,7 @@
 
 #include "engine/raft/dledger_formats.hpp"
 #include "engine/wire/json_text.hpp"
+#include "engine/wire/plain_object.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
 namespace drydock {
@@ -56,6 +57,15 @@ constexpr auto kBase64Values = [] {
 std::string to_base64(std::span<const std::byte> bytes) {
   std::string text((bytes.size() + 2) / 3 * 4, '=');
   char* out = text.data();
+  for (; bytes.size() >= 3; bytes = bytes.subspan(3), out += 4) {
+    const std::uint32_t group = std::to_integer<std::uint32_t>(bytes[0]) << 16 |
+                                std::to_integer<std::uint32_t>(bytes[1]) << 8 |
+                                std::to_integer<std::uint32_t>(bytes[2]);
+    out[0] = kBase64Digits[group >> 18];
+    out[1] = kBase64Digits[group >> 12 & 63];
+    out[2] = kBase64Digits[group >> 6 & 63];
+    out[3] = kBase64Digits[group & 63];
+  }
   std::uint32_t bits = 0;
   int count = 0;
   for (const std::byte byte : bytes) {
@@ -70,6 +80,16 @@ std::optional<SharedBytes> from_base64(std::string_view text) {
   while (text.ends_with('=')) text.remove_suffix(1);
   std::string bytes(text.size() * 6 / 8, '\0');
   char* out = bytes.data();
+  for (; text.size() >= 4; text.remove_prefix(4), out += 3) {
+    const auto value = [text](std::size_t i) -> std::uint32_t {
+      return kBase64Values[static_cast<unsigned char>(text[i])];
+    };
+    if ((value(0) | value(1) | value(2) | value(3)) >= 64) return std::nullopt;
+    const std::uint32_t group = value(0) << 18 | value(1) << 12 | value(2) << 6 | value(3);
+    out[0] = static_cast<char>(group >> 16);
+    out[1] = static_cast<char>(group >> 8);
+    out[2] = static_cast<char>(group);
+  }
   std::uint32_t bits = 0;
   int count = 0;
   for (const char digit : text) {
@@ -122,39 +142,64 @@ void write_response_fields(JsonWriter& json, const RaftMessage& response) {
   json.key("index").number(response.entry.index);
 }
 
-// A request whose entry's body has been cut out, because the JSON parser is slow on long strings.
-struct SplitRequest {
-  std::string json;
-  std::string_view base64;  // It is empty if `json` still has the body.
-};
-
-SplitRequest split_request(std::string_view text) {
-  constexpr std::string_view kBodyStart = R"("entry":{"body":")";
-  const std::size_t key = text.find(kBodyStart);
-  if (key == std::string_view::npos) return {std::string(text), {}};
-  const std::size_t begin = key + kBodyStart.size();
-  const std::string_view base64 = text.substr(begin, text.find('"', begin) - begin);
-  if (base64.contains('\\')) return {std::string(text), {}};
-  return {std::string(text.substr(0, begin)).append(text.substr(begin + base64.size())), base64};
-}
-
-bool read_push_fields(const nlohmann::json& json, std::string_view base64, RaftMessage& request) {
-  const std::string type = text_member(json, "type");
+template <class Object>
+bool read_push_fields(const Object& json, RaftMessage& request) {
+  const auto type = text_member(json, "type");
   const auto* found = std::ranges::find(kPushTypes, type);
   if (type.empty() || found == kPushTypes.end()) return false;
   request.call = static_cast<RaftCall>(found - kPushTypes.begin());
   request.committed = integer_member(json, "commitIndex", -1);
   if (!carries_entry(request.call)) return true;
-  const nlohmann::json* entry = object_member(json, "entry");
-  if (entry == nullptr) return false;
-  std::optional<SharedBytes> body =
-      base64.empty() ? from_base64(text_member(*entry, "body")) : from_base64(base64);
+  const auto entry = object_member(json, "entry");
+  if (!entry) return false;
+  std::optional<SharedBytes> body = from_base64(text_member(*entry, "body"));
   if (!body || body->size() > kRaftBodyBytesMax) return false;
   request.entry = {.index = integer_member(*entry, "index", -1),
                    .term = integer_member(*entry, "term", -1),
                    .position = integer_member(*entry, "pos", -1),
                    .body = std::move(*body)};
   return integer_member(*entry, "size", -1) == stored_bytes(request.entry);
+}
+
+template <class Object>
+std::optional<RaftMessage> request_in(const Object& json, const RaftNames& names,
+                                      std::int32_t code) {
+  if (text_member(json, "group") != names.group ||
+      text_member(json, "remoteId") != names.id_of(names.self)) {
+    return std::nullopt;
+  }
+  RaftMessage request{.call = RaftCall::heartbeat,
+                      .peer = names.member_named(text_member(json, "leaderId")),
+                      .term = integer_member(json, "term", -1)};
+  if (code == kVoteCode) {
+    request.call = RaftCall::vote;
+    request.last_index = integer_member(json, "ledgerEndIndex", -1);
+    request.last_term = integer_member(json, "ledgerEndTerm", -1);
+  } else if (code == kTransferCode) {
+    if (text_member(json, "transfereeId") != names.id_of(names.self)) return std::nullopt;
+    request.call = RaftCall::take_leadership;
+    request.peer = names.member_named(text_member(json, "transferId"));
+    request.last_index = integer_member(json, "takeLeadershipLedgerIndex", -1);
+  } else if (code != kHeartbeatCode && (code != kPushCode || !read_push_fields(json, request))) {
+    return std::nullopt;
+  }
+  return request;
+}
+
+template <class Object>
+std::optional<RaftMessage> response_in(const Object& json, const RaftMessage& request) {
+  const std::int64_t code = integer_member(json, "code", 0);
+  if (code == 0 || !std::in_range<std::int32_t>(code)) return std::nullopt;
+  RaftMessage response = response_to(request, static_cast<RaftCode>(code));
+  response.term = integer_member(json, "term", -1);
+  response.entry.index = integer_member(json, "index", -1);
+  response.first_index = integer_member(json, "beginIndex", -1);
+  response.last_index = integer_member(json, "endIndex", -1);
+  const auto* vote = std::ranges::find(kVoteResults, text_member(json, "voteResult"));
+  if (vote != kVoteResults.end()) {
+    response.vote = static_cast<RaftVoteResult>(vote - kVoteResults.begin());
+  }
+  return response;
 }
 
 }  // namespace
@@ -199,47 +244,16 @@ SharedBytes encode_dledger_message(const RaftNames& names, const RaftMessage& me
 
 std::optional<RaftMessage> decode_dledger_request(const RaftNames& names, std::int32_t code,
                                                   std::string_view body) {
-  const SplitRequest split = split_request(body);
-  const std::optional<nlohmann::json> json = read_json(split.json, kMessageLimits);
-  if (!json || text_member(*json, "group") != names.group ||
-      text_member(*json, "remoteId") != names.id_of(names.self)) {
-    return std::nullopt;
-  }
-  RaftMessage request{.call = RaftCall::heartbeat,
-                      .peer = names.member_named(text_member(*json, "leaderId")),
-                      .term = integer_member(*json, "term", -1)};
-  if (code == kVoteCode) {
-    request.call = RaftCall::vote;
-    request.last_index = integer_member(*json, "ledgerEndIndex", -1);
-    request.last_term = integer_member(*json, "ledgerEndTerm", -1);
-  } else if (code == kTransferCode) {
-    if (text_member(*json, "transfereeId") != names.id_of(names.self)) return std::nullopt;
-    request.call = RaftCall::take_leadership;
-    request.peer = names.member_named(text_member(*json, "transferId"));
-    request.last_index = integer_member(*json, "takeLeadershipLedgerIndex", -1);
-  } else if (code != kHeartbeatCode &&
-             (code != kPushCode || !read_push_fields(*json, split.base64, request))) {
-    return std::nullopt;
-  }
-  return request;
+  if (const auto plain = PlainObject::read(body)) return request_in(*plain, names, code);
+  const std::optional<nlohmann::json> json = read_json(body, kMessageLimits);
+  return json ? request_in(*json, names, code) : std::nullopt;
 }
 
 std::optional<RaftMessage> decode_dledger_response(const RaftMessage& request,
                                                    std::string_view body) {
+  if (const auto plain = PlainObject::read(body)) return response_in(*plain, request);
   const std::optional<nlohmann::json> json = read_json(body, kMessageLimits);
-  if (!json) return std::nullopt;
-  const std::int64_t code = integer_member(*json, "code", 0);
-  if (code == 0 || !std::in_range<std::int32_t>(code)) return std::nullopt;
-  RaftMessage response = response_to(request, static_cast<RaftCode>(code));
-  response.term = integer_member(*json, "term", -1);
-  response.entry.index = integer_member(*json, "index", -1);
-  response.first_index = integer_member(*json, "beginIndex", -1);
-  response.last_index = integer_member(*json, "endIndex", -1);
-  const auto* vote = std::ranges::find(kVoteResults, text_member(*json, "voteResult"));
-  if (vote != kVoteResults.end()) {
-    response.vote = static_cast<RaftVoteResult>(vote - kVoteResults.begin());
-  }
-  return response;
+  return json ? response_in(*json, request) : std::nullopt;
 }
 
 }  // namespace drydock

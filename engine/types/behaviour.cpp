@@ -48,8 +48,8 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "StoreBehaviour.FillerThatIsAllThatACrashLeftCountsAsDispatchedOrNot",
      "ConsumeQueue"},
     {"queue.gap-shifts-numbers",
-     "after a crash, a record gets the next entry of its queue, regardless of its queue offset. If "
-     "CommitLog files were deleted before their entries were flushed, every later message is at "
+     "a record gets the next entry of its queue, regardless of its queue offset. If CommitLog "
+     "files are deleted before their entries are safely in the queues, every later message is at "
      "the wrong index. If no record of the queue is left, offsets are reused and consumers skip "
      "them",
      "the queues are flushed before a CommitLog file is deleted; a queue with no record left "

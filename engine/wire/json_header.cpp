@@ -3,6 +3,8 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 
+#include "engine/wire/plain_object.hpp"
+
 namespace drydock {
 
 namespace {
@@ -23,11 +25,18 @@ Language language_named(std::string_view name) {
   return Language::other;
 }
 
-// A member that has to be an integer of T's range if it is there at all.
-template <class T>
-bool read_integer(const Json& header, const char* name, T& into) {
+bool has_value(const Json& header, const char* name) {
   const auto found = header.find(name);
-  if (found == header.end() || found->is_null()) return true;
+  return found != header.end() && !found->is_null();
+}
+bool has_value(const PlainObject& header, const char* name) {
+  return !header.written(name).empty();
+}
+
+// A member that has to be an integer of T's range if it is there at all.
+template <class Object, class T>
+bool read_integer(const Object& header, const char* name, T& into) {
+  if (!has_value(header, name)) return true;
   constexpr std::int64_t kNone = std::numeric_limits<std::int64_t>::min();
   const std::int64_t value = integer_member(header, name, kNone);
   if (value < std::numeric_limits<T>::min() || value > std::numeric_limits<T>::max()) return false;
@@ -68,6 +77,21 @@ bool read_fields(const OrderedJson& header, SharedBytes& encoded) {
   return true;
 }
 
+// Reads all members but the fields.
+template <class Object>
+bool read_json_head(const Object& header, RemotingCommand& command) {
+  CommandHead& head = command.head;
+  head = CommandHead();
+  head.serialize_type = SerializeType::json;
+  head.version = 0;
+  head.language = language_named(text_member(header, "language"));
+  command.remark = SharedBytes::copy_of(text_member(header, "remark"));
+  command.ext_fields = SharedBytes();
+  return read_integer(header, "code", head.code) && read_integer(header, "flag", head.flag) &&
+         read_integer(header, "opaque", head.opaque) &&
+         read_integer(header, "version", head.version);
+}
+
 }  // namespace
 
 std::string_view name_of(Language language) {
@@ -76,23 +100,21 @@ std::string_view name_of(Language language) {
 }
 
 bool decode_json_header(std::string_view text, RemotingCommand& command) {
+  if (const std::optional<PlainObject> plain = PlainObject::read(text);
+      plain && text.size() <= kJsonHeaderLimits.bytes && !has_value(*plain, kFields) &&
+      !has_value(*plain, "remark")) {
+    return read_json_head(*plain, command);
+  }
   const std::optional<OrderedJson> whole = read_ordered_json(text, kJsonHeaderLimits);
   if (!whole || !whole->is_object()) return false;
   const Json header = without_fields(*whole);
+  if (!read_json_head(header, command)) return false;
   CommandHead& head = command.head;
-  head = CommandHead();
-  head.serialize_type = SerializeType::json;
-  head.version = 0;
-  head.language = language_named(text_member(header, "language"));
-  command.remark = SharedBytes::copy_of(text_member(header, "remark"));
-  command.ext_fields = SharedBytes();
   const auto remark = header.find("remark");
   head.empty_remark = remark != header.end() && remark->is_string() && command.remark.empty();
   const auto fields = whole->find(kFields);
   head.empty_fields = fields != whole->end() && fields->is_object() && fields->empty();
-  return read_integer(header, "code", head.code) && read_integer(header, "flag", head.flag) &&
-         read_integer(header, "opaque", head.opaque) &&
-         read_integer(header, "version", head.version) && read_fields(*whole, command.ext_fields);
+  return read_fields(*whole, command.ext_fields);
 }
 
 JsonHeaderText::JsonHeaderText(const CommandHead& head) : head_(head) {

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/wire/json_text.hpp"
+#include "engine/wire/plain_object.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
 namespace drydock::test::wire_json_test {
@@ -60,6 +61,34 @@ std::map<std::string, std::string> fields_of(const RemotingCommand& command) {
   while (reader.next(key, value)) all.emplace(key, value);
   EXPECT_TRUE(reader.ok());
   return all;
+}
+
+// Every text that differs from a plain object in one byte is either refused, or read as the general
+// parser reads it.
+TEST(PlainObject, AgreesWithTheGeneralParser) {
+  const std::string sample = R"({"a":-12,"b":"34","e":{"a":0,"b":"x}"},"a":7,"c":""})";
+  ASSERT_TRUE(PlainObject::read(sample));
+  const auto expect_same = [](const PlainObject& plain, const nlohmann::json& json) {
+    for (const char* name : {"a", "b", "c", "e"}) {
+      EXPECT_EQ(text_member(plain, name), text_member(json, name)) << json;
+      EXPECT_EQ(integer_member(plain, name, -1), integer_member(json, name, -1)) << json;
+    }
+  };
+  for (std::size_t at = 0; at < sample.size(); ++at) {
+    EXPECT_FALSE(PlainObject::read(std::string_view(sample).substr(0, at)));
+    for (int byte = 0; byte < 256; ++byte) {
+      std::string text = sample;
+      text[at] = static_cast<char>(byte);
+      const std::optional<PlainObject> plain = PlainObject::read(text);
+      if (!plain) continue;
+      const std::optional<nlohmann::json> json = read_json(text);
+      ASSERT_TRUE(json) << text;
+      expect_same(*plain, *json);
+      const std::optional<PlainObject> inner = object_member(*plain, "e");
+      ASSERT_EQ(inner.has_value(), object_member(*json, "e") != nullptr) << text;
+      if (inner) expect_same(*inner, *object_member(*json, "e"));
+    }
+  }
 }
 
 TEST(WireJsonHeader, ACommandHasTheDocumentedText) {
