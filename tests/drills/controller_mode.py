@@ -41,8 +41,48 @@ def drills(session):
     page = (ROOT / "docs/controller.md").read_text(encoding="utf-8")
     for path in sorted(DRILLS.rglob("*.json")):
         session.check(f"docs/controller.md names {path.stem}", f"{path.stem}`" in page)
-        if path.stem != "failover":
+        if path.stem not in ("failover", "migration"):
             session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..2"])], 0)
+
+
+def migration(session):
+    drill = DRILLS / "migration.json"
+    done = session.expect("migration.json holds", ["run", drill, "--seed", "1..100" if LONG else "1..2"], 0)
+    text = " ".join(done.stdout.split())
+    for finding in ("lagging-master-first: broker-b never joined the SyncStateSet", "their logs diverged"):
+        session.check(f"the summary says: {finding}", finding in text, text)
+
+    def migrate(broker, stop_s, start_s):
+        return {"do": "operator.reconfigure", "on": broker, "set": {"enableControllerMode": True},
+                "when": f"{stop_s} s", "for": f"{start_s - stop_s} s"}
+
+    def expect(name, plan, conditions, *more):
+        scenario = json.loads(re.sub(r"(?m)^\s*//.*", "", drill.read_text(encoding="utf-8")))
+        del scenario["matrix"]
+        scenario |= {"faults": {"plan": plan}, "expectations": [{"every_run": each} for each in conditions]}
+        scenario["phases"] |= {"inject": "100 s", "hold": "60 s"}
+        (session.folder / "variant.json").write_text(json.dumps(scenario))
+        session.expect(name, ["run", "variant.json", "--seed", "1", *more], 0)
+
+    kill = {"do": "process.kill", "on": "role:master", "when": "95 s", "for": "30 s"}
+    aligned = [migrate("broker-a", 0, 40), migrate("broker-b", 20, 50)]
+    lagging = [migrate("broker-b", 0, 50), migrate("broker-a", 20, 40)]
+    expect("after a migration with aligned logs, the slave takes over", [*aligned, kill],
+           ["elections = 2", "failover <= 6.5 s", "acked_loss = 0", "replicas.unequal = 0"])
+    expect("a slave that lagged does not, so the group waits for its master", [*lagging, kill],
+           ["failover >= 30 s", "acked_loss = 0"])
+    hardened = ("--set", 'behaviour/set={"epoch.history-has-gaps": "hardened"}')
+    expect("a hardened master ships what precedes its first epoch", lagging,
+           ["set.exclusions = 0", "acked_loss = 0", "replicas.unequal = 0"], *hardened)
+    expect("a hardened old master truncates what the new one lacks",
+           [migrate("broker-b", 0, 40), migrate("broker-a", 20, 50)],
+           ["set.exclusions = 0", "acked_loss >= 1", "replicas.unequal = 0"], *hardened)
+    expect("a master that is down can be migrated too",
+           [{"do": "process.kill", "on": "role:master", "when": "0 s", "for": "40 s"},
+            migrate("broker-a", 10, 40), migrate("broker-b", 20, 50)],
+           ["elections = 1", "acked_loss = 0"])
+    session.expect("brokers that start in different modes are refused",
+                   ["run", drill, "--set", "conf/broker-b/enableControllerMode=true"], 2, "the same mode")
 
 
 def quorums(session):
@@ -125,6 +165,10 @@ def damaged_epoch_file(session):
 
 
 def bad_input(session):
+    def reconfigure(value):
+        return json.dumps([{"do": "operator.reconfigure", "on": "broker-a", "for": "0 s",
+                            "set": {"enableControllerMode": value}}])
+
     drill = DRILLS / "windows/no-all-ack.json"
     broker = session.folder / "broker.conf"
     broker.write_text("enableControllerMode=true\ncontrollerAddr=127.0.0.1:9878\n")
@@ -135,12 +179,16 @@ def bad_input(session):
         ('topology/controllers={"conf": {"enableElectUncleanMaster": "maybe"}}', "true or false"),
         ('faults/plan=[{"do": "operator.promote", "on": "broker-b"}]', "only the controller changes roles"),
         ("transientStorePoolEnable=true", "no transient pool"),
+        ("enableControllerMode=false", "would never use the controllers"),
+        (f"faults/plan={reconfigure(False)}", "a return from Controller mode is not simulated"),
         ("/rocketmq=4.9.4", "needs RocketMQ 5"),
     ):
         session.expect(f"{change} is refused", ["run", drill, "--set", change], 2, text)
     classic = ROOT / "scenarios/power-loss.json"
     session.expect("a broker in Controller mode needs a drill with controllers",
                    ["run", classic, "--conf", broker], 2, "has no controllers")
+    session.expect("so does a migration",
+                   ["run", classic, "--set", f"faults/power-loss={reconfigure(True)}"], 2, "needs controllers")
     session.expect("and so do the mode's metrics", ["run", classic, "--expect", "elections = 0"], 2,
                    "/topology/controllers")
     session.expect("a controller's file alone is not a cluster",
@@ -148,5 +196,5 @@ def bad_input(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(failover, drills, quorums, main_job, unequal_files, lint, exploration,
+    sys.exit(main(failover, drills, migration, quorums, main_job, unequal_files, lint, exploration,
                   damaged_epoch_file, bad_input))

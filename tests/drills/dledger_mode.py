@@ -98,9 +98,11 @@ def main_job(session):
                    ["run", "--conf", one, "--conf", EXAMPLE / "broker-n1.conf", "--seed", "1"], 0,
                    "correct the files")
     one.write_text(text.replace(";n2-127.0.0.1:40913", ""))
-    done = session.run("run", "--conf", one, "--seed", "1")
+    done = session.expect("a group of two loses nothing, but cannot replace a destroyed master",
+                          ["run", "--conf", one, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
+                          "never resumed")
     session.check("a group of two is told that it has no majority",
-                  "is no majority" in " ".join(done.stdout.split()), done.stdout + done.stderr)
+                  "writes stop while either is down" in " ".join(done.stdout.split()), done.stdout)
 
 
 def lint(session):
@@ -125,6 +127,7 @@ def bad_input(session):
         ("topology/controllers={}", "one HA mode"),
         ('faults/plan=[{"do": "operator.promote", "on": "broker-b"}]', "only an election changes roles"),
         ("enableControllerMode=true", "has no controllers"),
+        ("enableDLegerCommitLog=false", "in DLedger mode"),
     ):
         session.expect(f"{change} is refused", ["run", SHORT_DRILL, "--set", change], 2, text)
     session.expect("the metrics of the SyncStateSet need controllers",
