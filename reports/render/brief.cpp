@@ -164,6 +164,17 @@ void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
     if (excluded.empty() && !text.empty()) excluded = cell_prefix(*cells[i]) + text + ".";
   }
   if (!excluded.empty()) brief.notes.push_back({"Replica", excluded});
+  for (const CellResult* cell : cells) {
+    const auto diverged = [](const RunResult& run) { return run.loss.replicas_unequal > 0; };
+    const auto run = std::ranges::find_if(cell->runs, diverged);
+    // A cell that has not passed gets a note of its own.
+    if (run == cell->runs.end() || cell->verdict != Verdict::pass) continue;
+    brief.notes.push_back(
+        {"Replica", fmt::format("{}a slave's log differs from the master's in {} (seed {}).",
+                                cell_prefix(*cell), counted(run->loss.replicas_unequal, "record"),
+                                run->seed)});
+    break;
+  }
 }
 
 void describe_drill(const DrillResult& result, Brief& brief) {

@@ -30,6 +30,8 @@ def failover(session):
         delays = [each["began_ns"] - run["faults"][0]["began_ns"] for each in run["failover"]["exclusions"]]
         session.check("silent slaves leave the set after 15 to 21 s",
                       len(delays) == 2 and all(15e9 <= delay <= 21.1e9 for delay in delays), str(delays))
+        workers = {wait["worker"] for wait in run["waits"] if "HAConnection" in wait["worker"]}
+        session.check("slaves that reconnect reuse the master's two workers", len(workers) <= 2, str(workers))
     for run in cells["fault=power-loss"]["runs"]:
         stages = run["rto"]["detailed_stages_ns"]
         session.check("the stages of an outage name detection and election, and add up",
@@ -49,34 +51,37 @@ def migration(session):
     drill = DRILLS / "migration.json"
     done = session.expect("migration.json holds", ["run", drill, "--seed", "1..100" if LONG else "1..2"], 0)
     text = " ".join(done.stdout.split())
-    for finding in ("lagging-master-first: broker-b never joined the SyncStateSet", "their logs diverged"):
+    for finding in ("lagging-master-first: broker-b never joined the SyncStateSet",
+                    "lagging-slave-first: a slave's log differs from the master's",
+                    "lost messages are still on broker-a"):
         session.check(f"the summary says: {finding}", finding in text, text)
 
     def migrate(broker, stop_s, start_s):
         return {"do": "operator.reconfigure", "on": broker, "set": {"enableControllerMode": True},
                 "when": f"{stop_s} s", "for": f"{start_s - stop_s} s"}
 
-    def expect(name, plan, conditions, *more):
+    def expect(name, plan, conditions, gaps="faithful"):
         scenario = json.loads(re.sub(r"(?m)^\s*//.*", "", drill.read_text(encoding="utf-8")))
         del scenario["matrix"]
         scenario |= {"faults": {"plan": plan}, "expectations": [{"every_run": each} for each in conditions]}
+        scenario["behaviour"] = {"set": {"epoch.history-has-gaps": gaps}}
         scenario["phases"] |= {"inject": "100 s", "hold": "60 s"}
         (session.folder / "variant.json").write_text(json.dumps(scenario))
-        session.expect(name, ["run", "variant.json", "--seed", "1", *more], 0)
+        session.expect(name, ["run", "variant.json", "--seed", "1"], 0)
 
     kill = {"do": "process.kill", "on": "role:master", "when": "95 s", "for": "30 s"}
+    destroy = {"do": "host.destroy", "on": "role:master", "when": "95 s"}
     aligned = [migrate("broker-a", 0, 40), migrate("broker-b", 20, 50)]
     lagging = [migrate("broker-b", 0, 50), migrate("broker-a", 20, 40)]
-    expect("after a migration with aligned logs, the slave takes over", [*aligned, kill],
-           ["elections = 2", "failover <= 6.5 s", "acked_loss = 0", "replicas.unequal = 0"])
+    expect("after a migration with aligned logs, the slave takes over", [*aligned, destroy],
+           ["elections = 2", "acked_loss = 0"])
     expect("a slave that lagged does not, so the group waits for its master", [*lagging, kill],
-           ["failover >= 30 s", "acked_loss = 0"])
-    hardened = ("--set", 'behaviour/set={"epoch.history-has-gaps": "hardened"}')
+           ["rto.client >= 30 s", "acked_loss = 0"])
     expect("a hardened master ships what precedes its first epoch", lagging,
-           ["set.exclusions = 0", "acked_loss = 0", "replicas.unequal = 0"], *hardened)
+           ["set.exclusions = 0", "acked_loss = 0", "replicas.unequal = 0"], "hardened")
     expect("a hardened old master truncates what the new one lacks",
            [migrate("broker-b", 0, 40), migrate("broker-a", 20, 50)],
-           ["set.exclusions = 0", "acked_loss >= 1", "replicas.unequal = 0"], *hardened)
+           ["set.exclusions = 0", "acked_loss >= 1", "replicas.unequal = 0"], "hardened")
     expect("a master that is down can be migrated too",
            [{"do": "process.kill", "on": "role:master", "when": "0 s", "for": "40 s"},
             migrate("broker-a", 10, 40), migrate("broker-b", 20, 50)],

@@ -67,9 +67,14 @@ const reports::Election* ElectedDeployment::ending_election(const reports::RunRe
     if (election.serving_ns > fault_ns && election.serving_ns <= served_ns) last = &election;
   }
   if (last == nullptr) return nullptr;
+  const Node& winner = *cluster_.nodes.named(last->broker);
+  // If only two brokers vote, an election has to wait for both.
+  const bool needs_both =
+      winner.configuration->ha.dledger.enabled && slaves_of(cluster_.drill, winner.group) == 1;
   const auto restarted = [&](const reports::BrokerLife& life) {
-    return cluster_.nodes.broker(life.broker).name == last->broker && life.started_ns > fault_ns &&
-           life.started_ns < last->serving_ns;
+    const Node& broker = cluster_.nodes.broker(life.broker);
+    const bool needed = &broker == &winner || (needs_both && broker.group == winner.group);
+    return needed && life.started_ns > fault_ns && life.started_ns < last->serving_ns;
   };
   return std::ranges::any_of(cluster_.events.way_back().lives, restarted) ? nullptr : last;
 }
