@@ -163,8 +163,7 @@ void add_no_failover(PromiseList& list) {
       "There is no automatic failover. While the master is down, its group accepts no writes.");
 }
 
-// Sources: RouteInfoManager, PullMessageProcessor.rejectRequest, BrokerController.start and
-// EscapeBridge.
+// Sources: RouteInfoManager, BrokerController.start and EscapeBridge.
 void add_acting_slave(const Settings& settings, PromiseList& list) {
   list.add({"enableSlaveActingMaster", "brokerNotActiveTimeoutMillis"},
            "The name servers remove a broker after " +
@@ -173,11 +172,6 @@ void add_acting_slave(const Settings& settings, PromiseList& list) {
                "Consumers use the slave with the lowest brokerId in its place, but only if "
                "RocketMQ's name servers have supportActingMaster=true.");
   if (settings.is("brokerRole", "SLAVE")) {
-    if (!settings.is("slaveReadEnable", "true")) {
-      list.add(
-          {"enableSlaveActingMaster", "slaveReadEnable"},
-          "This slave refuses every pull, even as the acting master. Set slaveReadEnable=true.");
-    }
     if (!settings.is("enableRemoteEscape", "true")) {
       list.add({"enableSlaveActingMaster", "enableRemoteEscape"},
                "Delayed messages and open transactions wait until the master is back.");

@@ -15,7 +15,8 @@ def says(session, name, command, text, status, sentence):
     conf.write_text(text)
     done = session.run(*command, conf)
     output = " ".join((done.stdout + done.stderr).split())
-    session.check(name, done.returncode == status and sentence in output, f"status {done.returncode}: {output}")
+    session.check(name, done.returncode == status and sentence in output,
+                  f"status {done.returncode}: {output}")
 
 
 def drill(session):
@@ -29,7 +30,8 @@ def main_job(session):
     sync = MODE + "brokerRole=SYNC_MASTER\ninSyncReplicas=2\nflushDiskType=SYNC_FLUSH\n"
     says(session, "a promoted SYNC_MASTER without a slave takes no sends", run, sync, 0,
          "too few brokers are left for inSyncReplicas=2")
-    says(session, "unless it lowers its number of copies", ["run", "--seed", "1", "--expect", "rto <= 600 s", "--conf"],
+    says(session, "unless it lowers its number of copies",
+         ["run", "--seed", "1", "--expect", "rto <= 600 s", "--conf"],
          sync + "enableAutoInSyncReplicas=true\n", 0, "PASS")
     says(session, "remote escape makes the drill inconclusive", run, MODE + "enableRemoteEscape=true\n", 4,
          "enableRemoteEscape=true is not simulated")
@@ -40,7 +42,7 @@ def lint(session):
     for text, status, sentence in (
         (MODE, 0, "stays out of the route"),
         (MODE + "skipPreOnline=true\n", 0, "registers at once"),
-        (MODE + SLAVE, 0, "refuses every pull, even as the acting master"),
+        (MODE + SLAVE, 0, "Delayed messages and open transactions wait"),
         (MODE + "enableControllerMode=true\n", 0, "no acting master in Controller mode"),
         (dledger + "flushDiskType=SYNC_FLUSH\n", 0, "SYNC_FLUSH ASYNC_FLUSH not used"),
         (dledger + "storePathCommitLog=/data\n", 0, "writes no messages to this directory"),

@@ -62,6 +62,7 @@ std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
   bool has_pool = false;
   bool replicates_later = false;
   bool waits_for_nobody = false;
+  bool lowers_copies = false;
   int copies = 2;
   int fewest_slaves = kSlavesMax;
   for (const ConfGroup& group : cluster.groups) {
@@ -71,6 +72,7 @@ std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
     has_pool = has_pool || (later && group.master.store.has_transient_pool());
     replicates_later = replicates_later || group.master.ha.role != BrokerRole::sync_master;
     waits_for_nobody = waits_for_nobody || group.master.ha.in_sync_replicas < 2;
+    lowers_copies = lowers_copies || group.master.ha.lowers_copies();
     copies = std::max(copies, group.master.ha.in_sync_replicas);
     fewest_slaves = std::min(fewest_slaves, group.slaves);
   }
@@ -79,6 +81,7 @@ std::vector<reports::TriedChange> changes_to_try(const ConfCluster& cluster) {
   if (has_pool) flush.emplace_back("transientStorePoolEnable", "false");
   Settings flush_and_copies = flush;
   if (replicates_later) flush_and_copies.emplace_back("brokerRole", "SYNC_MASTER");
+  if (lowers_copies) flush_and_copies.emplace_back("enableAutoInSyncReplicas", "false");
   // In 4.9, a SYNC_MASTER always waits for one slave.
   if (waits_for_nobody && !is_4_9(cluster.release))
     flush_and_copies.emplace_back("inSyncReplicas", std::to_string(copies));
