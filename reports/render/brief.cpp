@@ -170,9 +170,10 @@ void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
     // A cell that has not passed gets a note of its own.
     if (run == cell->runs.end() || cell->verdict != Verdict::pass) continue;
     brief.notes.push_back(
-        {"Replica", fmt::format("{}a slave's log differs from the master's in {} (seed {}).",
-                                cell_prefix(*cell), counted(run->loss.replicas_unequal, "record"),
-                                run->seed)});
+        {"Replica",
+         fmt::format(
+             "{}a slave has diverged from its master, with {} different or unreadable (seed {}).",
+             cell_prefix(*cell), counted(run->loss.replicas_unequal, "record"), run->seed)});
     break;
   }
 }

@@ -52,7 +52,7 @@ def migration(session):
     done = session.expect("migration.json holds", ["run", drill, "--seed", "1..100" if LONG else "1..2"], 0)
     text = " ".join(done.stdout.split())
     for finding in ("lagging-master-first: broker-b never joined the SyncStateSet",
-                    "lagging-slave-first: a slave's log differs from the master's",
+                    "lagging-slave-first: a slave has diverged from its master",
                     "lost messages are still on broker-a"):
         session.check(f"the summary says: {finding}", finding in text, text)
 
@@ -193,7 +193,8 @@ def bad_input(session):
     session.expect("a broker in Controller mode needs a drill with controllers",
                    ["run", classic, "--conf", broker], 2, "has no controllers")
     session.expect("so does a migration",
-                   ["run", classic, "--set", f"faults/power-loss={reconfigure(True)}"], 2, "needs controllers")
+                   ["run", classic, "--set", f"faults/power-loss={reconfigure(True)}"], 2,
+                   "needs controllers")
     session.expect("and so do the mode's metrics", ["run", classic, "--expect", "elections = 0"], 2,
                    "/topology/controllers")
     session.expect("a controller's file alone is not a cluster",

@@ -103,7 +103,8 @@ def main_job(session):
                           "never resumed")
     session.check("a group of two is told that it has no majority",
                   "writes stop while either is down" in " ".join(done.stdout.split()), done.stdout)
-    session.check("its outages are not blamed on the election", "the election" not in done.stdout, done.stdout)
+    session.check("its outages are not blamed on the election", "the election" not in done.stdout,
+                  done.stdout)
 
 
 def lint(session):
