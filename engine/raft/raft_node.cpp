@@ -248,6 +248,13 @@ class RaftNode::Driver : private FrameServer::Handler {
     RaftMessage response = response_to(request, RaftCode::network_error);
     Result<SharedBytes> body = co_await exchange(request);
     if (tasks_.cancelled()) co_return;
+    // RocketMQ 5 reports a failed connection to a callback that DLedger does not implement
+    // (NettyRemotingClient.invokeAsync). A candidate therefore waits for a killed peer's vote.
+    if (!body && request.call == RaftCall::vote &&
+        body.error().code() != ErrorCode::connection_reset &&
+        options_.behaviour.since(RocketMqRelease::v5_3_0)) {
+      co_return;
+    }
     if (body) {
       std::optional<RaftMessage> decoded = decode_dledger_response(request, as_text(body->span()));
       if (decoded) {

@@ -46,8 +46,9 @@ std::vector<Duration> failover_times(void (RaftGroup::*fault)(RaftMember)) {
   return times;
 }
 
-// The followers time out after 4 to 6 s. The round in the old term fails at once, and the next one
-// follows after 0.3 to 1 s. The first commit takes up to 1.1 s more.
+// The followers time out after 4 to 6 s. If the refused connection is reported, as in RocketMQ 4.9,
+// the round in the old term fails at once, and the next one follows after 0.3 to 1 s. The first
+// commit takes up to 1.1 s more.
 TEST(RaftTimes, AKilledLeaderIsReplacedIn4To8Seconds) {
   const std::vector<Duration> times = failover_times(&RaftGroup::kill);
   EXPECT_GE(times.front(), Duration::ms(4300));

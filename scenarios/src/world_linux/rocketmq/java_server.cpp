@@ -48,7 +48,7 @@ std::vector<std::string> JavaServer::broker_arguments(const std::string& file) c
 }
 
 std::vector<std::string> JavaServer::name_server_arguments(const std::string& file) const {
-  write_whole_file(file, fmt::format("listenPort={}\n", port_));
+  write_whole_file(file, fmt::format("listenPort={}\nsupportActingMaster=true\n", port_));
   return {"-Xmx256m", "-XX:+UseSerialGC",
           fmt::format("-Drmq.logback.configurationFile={}/conf/logback_namesrv.xml",
                       all_.environment.directory),
