@@ -195,7 +195,7 @@ class Producer::Implementation {
     if (!done) {
       const bool cancelled = done.error().code() == ErrorCode::cancelled;
       result.attempt.detail = cancelled ? SendDetail::cancelled : SendDetail::timed_out;
-      if (!cancelled) close_after_timeout(connection, left);
+      if (!cancelled) close_after_timeout(connection, left, limit - result.attempt.invoked);
     } else if (call.state() == RequestConnection::Call::State::lost) {
       result.attempt.detail = SendDetail::connection_lost;
     } else {
@@ -212,11 +212,13 @@ class Producer::Implementation {
     return limit;
   }
 
-  // RocketMQ's client gives up the connection of a synchronous request that timed out, unless the
-  // time it had was short (clientCloseSocketIfTimeout).
-  void close_after_timeout(RequestConnection& connection, Duration had) const {
+  // RocketMQ's client closes the connection of a synchronous request that timed out, unless
+  // connecting used up most of the attempt's time (NettyRemotingClient.invokeSync).
+  void close_after_timeout(RequestConnection& connection, Duration had, Duration attempt) const {
     if (!options_.close_connection_on_timeout) return;
-    if (had > kCloseIfLeft || had > options_.send_timeout / 4) connection.disconnect();
+    const Duration timeout =
+        options_.short_attempts_keep_connection ? options_.send_timeout : attempt;
+    if (had > kCloseIfLeft || had > timeout / 4) connection.disconnect();
   }
 
   SharedBytes encode(const OutgoingMessage& message, const MessageIdText& unique_key,

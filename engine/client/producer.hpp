@@ -55,6 +55,9 @@ struct ProducerOptions {
   // A time-out ends the connection, and with it every send in flight on it, as RocketMQ's client
   // does for synchronous requests (clientCloseSocketIfTimeout).
   bool close_connection_on_timeout = true;
+  // Selects the rule of Drydock 0.1: a retry that had little time left does not close the
+  // connection.
+  bool short_attempts_keep_connection = false;
   // sendLatencyFaultEnable: brokers that were slow or failed are avoided for a while, by all sends.
   bool latency_fault_tolerance = false;
   std::int32_t default_topic_queue_nums = 4;   // What the client asks for if the topic is new.

@@ -137,6 +137,21 @@ TEST(ClientProducer, ATimeoutEndsTheConnectionForAllUnlessToldNotTo) {
   }
 }
 
+// NettyRemotingClient.invokeSync compares the time left with that of the attempt, not of the send.
+TEST(ClientProducer, AShortAttemptThatTimesOutClosesTheConnectionToo) {
+  BrokerWorld world;
+  world.start_broker();
+  Client client(world, {.attempt_timeout = Duration::ms(50), .retries = 1});
+  ASSERT_EQ(client.send_now(outgoing(1)).status, SendStatus::acked);
+  world.cut(0, 1);
+  const PendingSend first = client.send(outgoing(2));
+  world.run_for(Duration::ms(20));
+  const PendingSend second = client.send(outgoing(3));
+  world.run_for(Duration::s(10));
+  EXPECT_EQ(first->outcome->attempts.front().detail, SendDetail::timed_out);
+  EXPECT_EQ(second->outcome->attempts.front().detail, SendDetail::connection_lost);
+}
+
 TEST(ClientProducer, AKilledBrokerLosesTheConnectionAndARestartedOneTakesTheRetry) {
   BrokerWorld world;
   world.files.sync_time = Duration::ms(50);

@@ -135,6 +135,7 @@ std::unique_ptr<Producer> make_producer(Context& context, const ProducerSpec& sp
   ProducerOptions options = options_of(spec, recorder);
   if (destination.name_servers.failover == NameServerFailover::legacy) {
     options.reconnect_delay = kLegacyReconnectDelay;
+    options.short_attempts_keep_connection = true;
   }
   if (destination.broker) {
     return std::make_unique<Producer>(context, *destination.broker, options, spec.name);
