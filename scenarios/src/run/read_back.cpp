@@ -37,10 +37,12 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
 }
 
 // A broker that has lost its master never learns that the end of its log is committed. The next
-// master would dispatch these records, so they are not lost.
-void count_tail_as_queued(reports::FinalStore& store) {
-  for (auto copy = store.copies.rbegin(); copy != store.copies.rend() && !copy->in_queue; ++copy) {
-    copy->in_queue = copy->queue >= 0;
+// master would dispatch the records after the confirm offset, so they are not lost.
+void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store) {
+  for (reports::StoredCopy& copy : store.copies) {
+    if (survivor.awaits_confirmation(copy.physical_offset + copy.record_bytes)) {
+      copy.in_queue = copy.queue >= 0;
+    }
   }
 }
 
@@ -80,9 +82,9 @@ void ReadBack::judge_group(std::int32_t group) {
   const std::vector<Node*> writable = cluster_.writable(group);
   const Node* const survivor = writable.empty() ? cluster_.deployment->survivor(group) : nullptr;
   if (survivor != nullptr) {
-    store.note = "too few brokers are left to elect a master; verification reads the log of " +
-                 survivor->name;
-    without_master_.push_back(static_cast<std::size_t>(group));
+    note_ = "too few brokers are left to elect a master; verification reads the log of " +
+            survivor->name;
+    survivors_.push_back(survivor);
     judged_.push_back(survivor->index);
     judge_broker(*survivor, store);
     return;
@@ -217,7 +219,10 @@ void ReadBack::give_up_files() {
 }
 
 reports::FinalStore ReadBack::take_store() {
-  for (const std::size_t group : without_master_) count_tail_as_queued(stores_[group]);
+  for (const Node* const survivor : survivors_) {
+    count_tail_as_queued(*survivor->stats.back(),
+                         stores_[static_cast<std::size_t>(survivor->group)]);
+  }
   reports::FinalStore all;
   if (stores_.size() == 1) all = std::move(stores_.front());
   if (stores_.size() > 1) {

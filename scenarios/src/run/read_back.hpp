@@ -46,7 +46,7 @@ class ReadBack {
   std::vector<reports::FinalStore> stores_;            // By group.
   std::vector<reports::FinalStore> files_;             // By writer.
   std::map<std::size_t, reports::FinalStore> slaves_;  // By broker, if an expectation needs them.
-  std::vector<std::size_t> without_master_;            // Groups of which a survivor is read.
+  std::vector<const Node*> survivors_;  // The brokers that are read for groups without a master.
   std::vector<ProcessHandle*> judges_;
   std::vector<std::size_t> judged_;  // The masters whose stores are read.
 };
