@@ -59,7 +59,7 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
       {"indexRocksDBEnable", "true", "recovery also waits for an index in RocksDB", every_drill,
        [](const Settings& s) { return s.is("indexRocksDBEnable", "true"); }},
       {"lockInStrictMode", "true, with totalReplicas above 1",
-       "a queue lock needs a majority of the group", consumers,
+       "a queue lock needs a majority of the group", ordered_consumers,
        [](const Settings& s) {
          return s.is("lockInStrictMode", "true") && s.number("totalReplicas") > 1;
        }},

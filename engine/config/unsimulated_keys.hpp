@@ -12,7 +12,7 @@ namespace drydock {
 
 struct UnsimulatedKey {
   // What a drill must contain for the setting to affect its answer.
-  enum class Affects : std::uint8_t { every_drill, slaves, consumers };
+  enum class Affects : std::uint8_t { every_drill, slaves, consumers, ordered_consumers };
 
   std::string_view name;
   std::string_view when;    // The values that matter, for the reference page.

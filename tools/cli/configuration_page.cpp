@@ -148,7 +148,9 @@ void print_unsimulated() {
       "|\n|---|---|---|---|---|\n");
   for (const UnsimulatedKey& key : unsimulated_keys()) {
     using enum UnsimulatedKey::Affects;
-    const char* const some = key.affects == slaves ? "with a slave" : "with a consumer";
+    const char* const reader =
+        key.affects == consumers ? "with a consumer" : "with an ordered consumer";
+    const char* const some = key.affects == slaves ? "with a slave" : reader;
     const bool other = state_of(key.name) == KeyState::of_other_release;
     row({code(key.name) + (other ? " (" + releases_with_key(key.name) + ")" : ""),
          code(default_of(key.name)), std::string(key.when), std::string(key.effect),

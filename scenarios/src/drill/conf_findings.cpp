@@ -65,6 +65,8 @@ bool can_affect(const UnsimulatedKey& key, const Drill& drill) {
     case UnsimulatedKey::Affects::slaves:
       return std::ranges::count(drill.brokers, "slave", &BrokerSpec::role) > 0;
     case UnsimulatedKey::Affects::consumers: return !drill.consumers.empty();
+    case UnsimulatedKey::Affects::ordered_consumers:
+      return std::ranges::any_of(drill.consumers, &ConsumerSpec::ordered);
     case UnsimulatedKey::Affects::every_drill: break;
   }
   return true;
