@@ -100,6 +100,9 @@ struct BrokerConfiguration {
   // (NettyRemotingClient.scanAvailableNameSrv). If the broker's start overtakes the first scan, its
   // first registration goes nowhere. A drill draws this from its timing profile.
   bool loses_first_registration = false;
+  // How long a slave that was elected master takes for its first send, during which a JVM loads the
+  // classes of the send path. A drill draws this from its timing profile.
+  Duration first_send;
   // Whoever promotes a broker gives it a higher epoch than any earlier master of its group had. It
   // is used only if route.last-master-wins is hardened.
   Epoch master_epoch;

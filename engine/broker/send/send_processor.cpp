@@ -83,6 +83,13 @@ SendProcessor::SendProcessor(Context& context, const BrokerConfiguration& config
 Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
                                   RemotingCommand request,
                                   [[maybe_unused]] Semaphore::Permit slot) {
+  if (configuration_.first_send > Duration() && configuration_.ha.role != BrokerRole::slave) {
+    if (!warm_at_) warm_at_ = context_.clock.now() + configuration_.first_send;
+    if (context_.clock.now() < *warm_at_) {
+      Result<void> slept = co_await sleep_until(*warm_at_);
+      if (!slept) co_return;
+    }
+  }
   const bool slave = configuration_.ha.role == BrokerRole::slave;
   if (slave && configuration_.ha.has_acting_master()) {
     // RocketMQ passes the send on to the store, which refuses it.

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "engine/broker/common/put_safety.hpp"
 #include "engine/broker/common/worker_pool.hpp"
@@ -87,6 +88,7 @@ class SendProcessor {
   WorkerPool workers_;
   RandomStream queue_choice_;
   std::int16_t unique_key_counter_ = 0;
+  std::optional<MonotonicTime> warm_at_;  // When the time of the first send is over.
 };
 
 }  // namespace drydock

@@ -158,6 +158,11 @@ void add_standby(Cluster& cluster, const StandbySpec& spec, reports::TakeoverFac
 
 ProgramSpec broker_program(Cluster& cluster, Node& broker) {
   broker.configuration->loses_first_registration = loses_first_registration(cluster, broker);
+  // The first incarnation of the first master stands for a process that has been up for days.
+  if (broker.configuration->ha.is_elected() && (broker.incarnations > 0 || !broker.is_master())) {
+    broker.configuration->first_send =
+        draw_time(cluster.drill.timing.first_send, cluster.seed, "first-send/" + broker.name);
+  }
   if (!broker.volume.empty()) {  // It has no slaves, so a takeover need not wait to look for them.
     broker.configuration->store.behaviour.set(BehaviourSwitch::offsets_master_ignores_slaves,
                                               BehaviourValue::faithful);

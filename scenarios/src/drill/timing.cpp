@@ -49,6 +49,7 @@ std::string text_of(const TimingProfile& profile) {
   put("broker_start", profile.broker_start);
   put("broker_stop", profile.broker_stop);
   put("name_server_start", profile.name_server_start);
+  put("first_send", profile.first_send);
   put("host_boot", profile.host_boot);
   put("operator_delay", profile.operator_delay);
   if (profile.pre_touch_bytes_per_second > 0) {

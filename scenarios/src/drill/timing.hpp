@@ -20,6 +20,7 @@ struct TimingProfile {
   TimeSamples broker_start;
   TimeSamples name_server_start;
   TimeSamples broker_stop;  // From SIGTERM until the process has exited.
+  TimeSamples first_send;   // How long a newly elected master takes for its first send.
   // How fast a JVM with -XX:+AlwaysPreTouch touches its heap. If it is 0, that takes no time.
   std::int64_t pre_touch_bytes_per_second = 0;
   TimeSamples host_boot;       // From power-on until the host starts its programs.

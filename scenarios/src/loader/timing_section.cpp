@@ -17,6 +17,7 @@ constexpr const char* kDefaultTiming = R"({
     "12.17 s", "12.93 s", "17.43 s"],
   "name_server_start": ["1.47 s", "1.74 s", "1.76 s", "1.86 s", "2.1 s", "2.12 s", "2.2 s",
     "2.2 s", "2.29 s", "2.58 s"],
+  "first_send": ["60 ms", "230 ms"],
   "pre_touch": "910 MiB/s",
   "host_boot": ["30 s", "60 s"],
   "operator_delay": ["60 s", "180 s"],
@@ -25,7 +26,7 @@ constexpr const char* kDefaultTiming = R"({
 constexpr const char* kInstantTiming = R"({
   "source": "instant", "broker_start": "0 s", "broker_stop": "0 s", "name_server_start": "0 s",
   "pre_touch": "instant", "host_boot": "0 s", "operator_delay": "0 s", "timers": "fresh",
-  "first_registration_lost": "0%"
+  "first_registration_lost": "0%", "first_send": "0 s"
 })";
 constexpr std::size_t kTimeSamplesMax = 1'000;
 constexpr Duration kTimeSampleMax = Duration::s(24 * 3'600);
@@ -85,7 +86,8 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
     return;
   }
   json.allow_only({"source", "broker_start", "broker_stop", "name_server_start", "pre_touch",
-                   "host_boot", "operator_delay", "first_registration_lost", "timers"});
+                   "host_boot", "operator_delay", "first_registration_lost", "first_send",
+                   "timers"});
   json.with("timers", [&timing](const JsonAt& timers) {
     timing.fresh_timers = read_choice(timers, {"random", "fresh"}, "") == "fresh";
   });
@@ -93,6 +95,7 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
   json.read("broker_start", timing.broker_start, read_samples);
   json.read("broker_stop", timing.broker_stop, read_samples);
   json.read("name_server_start", timing.name_server_start, read_samples);
+  json.read("first_send", timing.first_send, read_samples);
   json.read("pre_touch", timing.pre_touch_bytes_per_second, read_pre_touch);
   json.read("host_boot", timing.host_boot, read_samples);
   json.read("operator_delay", timing.operator_delay, read_samples);
