@@ -75,17 +75,25 @@ OpenedDevice open_direct(const std::string& path) {
   return result;
 }
 
+Result<std::unique_ptr<BlockDevice>> device_from(Operations& operations, OpenedDevice opened) {
+  if (opened.error_number != 0) return file_error(opened.error_number);
+  SharedDescriptor descriptor = share(operations, std::move(opened.descriptor));
+  return std::make_unique<LinuxBlockDevice>(operations, std::move(descriptor), opened.info);
+}
+
 }  // namespace
+
+Result<std::unique_ptr<BlockDevice>> open_block_device_now(Operations& operations,
+                                                           const std::string& path) {
+  return device_from(operations, open_direct(path));
+}
 
 Task<Result<std::unique_ptr<BlockDevice>>> open_block_device(Operations& operations, Worker& worker,
                                                              std::string path) {
   const std::function<OpenedDevice()> work = [path] { return open_direct(path); };
   auto call = std::make_shared<Call<OpenedDevice>>(work);
   co_await operations.wait(worker, call, WaitPlace::device);
-  OpenedDevice opened = call->take();
-  if (opened.error_number != 0) co_return file_error(opened.error_number);
-  SharedDescriptor descriptor = share(operations, std::move(opened.descriptor));
-  co_return std::make_unique<LinuxBlockDevice>(operations, std::move(descriptor), opened.info);
+  co_return device_from(operations, call->take());
 }
 
 Task<Result<SharedBytes>> LinuxBlockDevice::read(Worker& worker, std::int64_t offset,

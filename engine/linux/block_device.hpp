@@ -36,5 +36,8 @@ class LinuxBlockDevice : public BlockDevice {
 // Errors: see LinuxProcess::open_device.
 Task<Result<std::unique_ptr<BlockDevice>>> open_block_device(Operations& operations, Worker& worker,
                                                              std::string path);
+// Opens it on the calling thread.
+Result<std::unique_ptr<BlockDevice>> open_block_device_now(Operations& operations,
+                                                           const std::string& path);
 
 }  // namespace drydock::on_linux

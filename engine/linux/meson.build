@@ -32,3 +32,5 @@ linux_lib = static_library('linux',
   include_directories: root_include)
 linux_dep = declare_dependency(link_with: linux_lib,
   dependencies: [runtime_dep, liburing_dep, threads_dep])
+
+subdir('nvme')

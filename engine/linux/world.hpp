@@ -38,8 +38,8 @@
 // therefore arranged so that two of ours see each other: file locks are open-file-description
 // locks, and each process may have a loopback address of its own.
 //
-// What it does not do: reservations and host control (a later issue), IPv6, TLS, detaching from
-// the terminal. Death of the whole operating-system process is the kernel's business.
+// Reservations and host control are in the folder nvme. What it does not do: IPv6, TLS, detaching
+// from the terminal. Death of the whole operating-system process is the kernel's business.
 //
 // This file: the world.
 #pragma once
