@@ -255,7 +255,8 @@ def guarded(part, *arguments):
 def parse_arguments():
     parser = argparse.ArgumentParser(prog="tools/test", description="Builds and runs the tests.")
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("--quick", action="store_true", help="g++ -O2 only, without interop and install")
+    choice.add_argument("--quick", action="store_true",
+                        help="g++ -O2 only, without interop, kernel and install")
     choice.add_argument("--suite", metavar="NAME",
                         help="run one suite (such as unit or drills), one test (such as unit-store), or"
                              " 'sanitizers'")
@@ -280,7 +281,7 @@ def builds_for(options):
     """The configurations to build and test, and whether to compare their fingerprints."""
     others = (dataclasses.replace(ASAN, without=()), *EXTRA_BUILDS) if options.long else (ASAN,)
     if options.quick:
-        return [dataclasses.replace(GCC, without=("interop", "install"))], True
+        return [dataclasses.replace(GCC, without=("interop", "kernel", "install"))], True
     if options.suite == "sanitizers":
         return [dataclasses.replace(others[0], fingerprint=False)], False
     if options.suite == "fingerprint":
