@@ -61,6 +61,7 @@ class Fit {
     result_.uses = measured_.uses();
     result_.profile.name = options_.name;
     result_.profile.title = "Measured with fio; what it does not measure as in " + base_.name;
+    result_.profile.validation = base_.validation;
     latency(Subject::read_latency, ProfileKey::read_latency, ProfileKey::read_submission);
     latency(Subject::write_latency, ProfileKey::write_latency, ProfileKey::write_submission);
     depth(CommandDirection::read, measured_.read_depths());

@@ -141,10 +141,18 @@ struct ProfileValue {
   std::int64_t at(std::int64_t disk_bytes) const;
 };
 
+// What `drydock validate device` found on the device that a profile describes.
+struct Validation {
+  std::string device;  // Its model and identifier.
+  std::string target;  // The nearest simulated implementation of reservations.
+  std::string result;  // One phrase, which names what was not tested.
+};
+
 struct Profile {
   std::string name;   // Letters, digits, - and _.
   std::string title;  // One line for people.
   std::array<std::optional<ProfileValue>, kProfileKeys> values;
+  std::optional<Validation> validation;
 
   std::optional<ProfileValue>& operator[](ProfileKey key) {
     return values[static_cast<std::size_t>(key)];

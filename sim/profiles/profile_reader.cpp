@@ -125,11 +125,21 @@ void check_together(const JsonPlace& disk, const Profile& profile) {
   }
 }
 
+Validation read_validation(const JsonPlace& place) {
+  place.allow_only({"device", "target", "result"});
+  const std::string target = place.at("target").text();
+  if (target != "spec" && target != "nvmet" && target != "spdk") {
+    place.at("target").refuse("must be one of spec, nvmet, spdk");
+  }
+  return {place.at("device").text(), target, place.at("result").text()};
+}
+
 Profile read(const JsonPlace& root) {
-  root.allow_only({"profile", "title", "disk"});
+  root.allow_only({"profile", "title", "validation", "disk"});
   Profile profile;
   profile.name = read_profile_name(root.at("profile"));
   profile.title = root.at("title").text();
+  if (root.has("validation")) profile.validation = read_validation(root.at("validation"));
   const JsonPlace disk = root.at("disk");
   std::vector<std::string_view> names;
   for (const KeyRule& rule : key_rules()) names.push_back(rule.name);

@@ -62,8 +62,14 @@ std::string text_of_points(const std::vector<LatencyPoint>& points) {
 }  // namespace
 
 std::string write_profile(const Profile& profile) {
-  std::string text = "{\n  \"profile\": " + line_of(profile.name) +
-                     ",\n  \"title\": " + line_of(profile.title) + ",\n  \"disk\": {";
+  std::string text =
+      "{\n  \"profile\": " + line_of(profile.name) + ",\n  \"title\": " + line_of(profile.title);
+  if (const auto& found = profile.validation) {
+    const Json json = {
+        {"device", found->device}, {"target", found->target}, {"result", found->result}};
+    text += ",\n  \"validation\": " + line_of(json);
+  }
+  text += ",\n  \"disk\": {";
   bool first = true;
   for (const KeyRule& rule : key_rules()) {
     const std::optional<ProfileValue>& value = profile[rule.key];

@@ -238,6 +238,26 @@ void add_thresholds(const std::vector<std::string>& conditions, scenarios::Drill
   drill.canonical = scenario.dump();
 }
 
+// Adds a note for each shared disk whose profile was written by `drydock validate device`.
+void note_validated_disks(const scenarios::Drill& drill, std::vector<std::string>& notes) {
+  for (const scenarios::SharedDiskSpec& shared : drill.shared_disks) {
+    if (!scenarios::is_profile_text(shared.disk.profile)) continue;
+    const auto profile = sim::read_profile(shared.name, shared.disk.profile);
+    if (!profile || !profile->validation) continue;
+    const auto& [device, target, result] = *profile->validation;
+    std::vector<std::string> lines(
+        1, fmt::format("Disk {} was validated on {}: {}.", shared.name, device, result));
+    if (target != shared.target) {
+      lines.push_back(fmt::format(
+          "Disk {} is simulated as {}, unlike that device; add --set topology/disks/{}/target={}.",
+          shared.name, shared.target, shared.name, target));
+    }
+    for (const std::string& line : lines) {
+      if (std::ranges::count(notes, line) == 0) notes.push_back(line);
+    }
+  }
+}
+
 scenarios::Experiment assembled(scenarios::Drill drill, const scenarios::UserConfigurations& users,
                                 const scenarios::Settings& keys,
                                 const std::vector<std::string>& thresholds) {
@@ -248,6 +268,7 @@ scenarios::Experiment assembled(scenarios::Drill drill, const scenarios::UserCon
   experiment.facts.version = kVersion;
   experiment.facts.assumed = scenarios::assumptions_of(experiment.drill);
   for (const scenarios::Cell& cell : experiment.cells) {
+    note_validated_disks(drill_of(experiment, cell), experiment.facts.notices);
     for (std::string& line : scenarios::reservation_assumptions(drill_of(experiment, cell))) {
       std::vector<std::string>& assumed = experiment.facts.assumed;
       if (std::ranges::count(assumed, line) == 0) assumed.push_back(std::move(line));
