@@ -477,6 +477,7 @@ void add_commands(CLI::App& app, Chosen& chosen) {
   add_send(app, chosen);
   add_consume(app, chosen);
   add_store(app, chosen);
+  add_validate(app, chosen);
   app.group("Learn about Drydock");
   add_list_command(app, chosen);
   add_fidelity(app, chosen);

@@ -34,6 +34,7 @@ void add_limit(CLI::App& command, std::optional<std::string>& limit);
 void add_run(CLI::App& app, Chosen& chosen);
 void add_confirm(CLI::App& app, Chosen& chosen);
 void add_search_commands(CLI::App& app, Chosen& chosen);
+void add_validate(CLI::App& app, Chosen& chosen);
 void add_list_command(CLI::App& app, Chosen& chosen);
 // Returns the subjects that `drydock list` accepts.
 std::vector<std::string> list_subject_names();

@@ -19,9 +19,10 @@ arguments_lib = static_library('cli-arguments',
   'main.cpp',
   'run_arguments.cpp',
   'search_arguments.cpp',
+  'validate_arguments.cpp',
   cpp_args: '-O0',
   dependencies: drydock_deps)
-drydock_deps += declare_dependency(link_with: arguments_lib)
+drydock_deps += [declare_dependency(link_with: arguments_lib), tools_validate_dep]
 drydock_exe = executable('drydock',
   'calibrate.cpp',
   'check.cpp',

@@ -1,0 +1,75 @@
+// The options of `drydock validate`.
+#include "tools/cli/arguments.hpp"
+#include "tools/validate/command.hpp"
+
+namespace drydock::cli {
+namespace {
+
+void add_destroy_data(CLI::App& command, bool& allowed) {
+  command.add_flag("--destroy-data", allowed,
+                   "Allow the tests to overwrite the device and to change its reservations");
+}
+
+void add_validate_device(CLI::App& parent, Chosen& chosen) {
+  CLI::App* const command =
+      parent.add_subcommand("device", "Test whether fencing can rely on a shared NVMe device");
+  const auto options = options_for(command, chosen, validate::validate_device);
+  command
+      ->add_option(
+          "--a", options->a,
+          "An empty namespace on this host, as nguid:HEX, eui64:HEX or serial:TEXT. Append "
+          ",host-id=UUID if this host has two connections to it")
+      ->type_name("DEV")
+      ->required();
+  command->add_option("--b", options->b, "The same namespace, connected as another host")
+      ->type_name("DEV")
+      ->required();
+  CLI::Option* const host =
+      command
+          ->add_option("--b-host", options->b_host,
+                       "SSH destination of the host that has --b (default: this host)")
+          ->type_name("HOST");
+  command
+      ->add_option("--b-program", options->b_program,
+                   "Shell command that runs Drydock as root on --b-host")
+      ->type_name("COMMAND")
+      ->needs(host)
+      ->capture_default_str();
+  command->add_option("--out", options->out, "Disk profile to write, unless a test fails")
+      ->type_name("FILE")
+      ->capture_default_str();
+  add_destroy_data(*command, options->destroy_data);
+  command->footer(
+      "The tests need root, overwrite 8 MiB of the device and reset its controllers. They refuse a "
+      "device that is in use or has a file system or a partition table. The output has a verdict "
+      "for each property that fencing relies on, and names the simulated target that behaves like "
+      "the device. See docs/validation.md.\n"
+      "Exit status: 0 if every property holds; 1 if one does not; 2 if the input is wrong or the "
+      "device is refused; 4 if a property could not be tested; 130 if interrupted.\n"
+      "Example: drydock validate device --a serial:S1 --b serial:S1 --b-host root@b "
+      "--destroy-data");
+}
+
+void add_validate_path(CLI::App& parent, Chosen& chosen) {
+  CLI::App* const command =
+      parent.add_subcommand("path", "For internal use: validate device runs this on --b-host");
+  const auto options = options_for(command, chosen, validate::validate_path);
+  command->add_option("device", options->device, "Identifier of an empty namespace")
+      ->type_name("DEV")
+      ->required();
+  add_destroy_data(*command, options->destroy_data);
+  command->footer(
+      "It executes the test commands on its standard input, and prints one answer for each.\n"
+      "Exit status: 0 at the end of the input; 2 if the device is refused.");
+}
+
+}  // namespace
+
+void add_validate(CLI::App& app, Chosen& chosen) {
+  CLI::App* const parent = app.add_subcommand("validate", "Test your NVMe hardware for fencing");
+  parent->require_subcommand(1);
+  add_validate_device(*parent, chosen);
+  add_validate_path(*parent, chosen);
+}
+
+}  // namespace drydock::cli
