@@ -26,7 +26,6 @@ linux_lib = static_library('linux',
   'stand_in.cpp',
   'stream.cpp',
   'thread_setup.cpp',
-  'unsupported_reservations.cpp',
   'world.cpp',
   dependencies: [runtime_dep, boost_dep, liburing_dep, threads_dep],
   include_directories: root_include)

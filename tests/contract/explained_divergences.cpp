@@ -6,9 +6,6 @@ std::span<const Divergence> explained_divergences() {
   static constexpr Divergence kExplained[] = {
       {"accept with a past deadline while a connection waits", "timed_out", "ok",
        "the simulated loopback takes time: the handshake's last segment is still on its way"},
-      {"mount a disk", "ok", "not offered",
-       "mount(2), umount(2) and BLKFLSBUF need CAP_SYS_ADMIN; engine/linux has no HostControl yet, "
-       "and its contracts are skipped"},
       {"open a path with a dot", "invalid_argument", "ok",
        "the kernel resolves it; the simulation refuses what the interface does not offer"},
       {"open a path with two dots", "invalid_argument", "ok", "as with one dot"},

@@ -1,5 +1,4 @@
-// What a node agent may do to its host's disks. Nothing on Linux offers it yet: those tests say
-// that they were skipped.
+// What a node agent may do to its host's disks. tests/kernel runs these tests on Linux.
 #include "engine/runtime/host_control.hpp"
 
 #include "tests/contract/contract.hpp"
@@ -10,27 +9,17 @@ namespace {
 
 constexpr OpenOptions kMake{.create = Create::if_missing};
 
-using Hosts = ::testing::Types<SimulatedNodes, LinuxNodes>;
-template <class Which>
 class HostControlContract : public ::testing::Test {
  protected:
-  void SetUp() override {
-    answers().note(nodes_ == nullptr ? "linux" : "simulation", "mount a disk",
-                   nodes_ == nullptr ? "not offered" : "ok");
-    if (nodes_ == nullptr) {
-      GTEST_SKIP() << "optional: engine/linux does not offer mount(2), umount(2) and BLKFLSBUF yet";
-    }
-  }
   void run(int host, Nodes::Program program) {
     EXPECT_TRUE(nodes_->run(host, std::move(program))) << "it hangs";
   }
 
  private:
-  std::unique_ptr<Nodes> nodes_ = Which::make();
+  std::unique_ptr<Nodes> nodes_ = make_nodes();
 };
-TYPED_TEST_SUITE(HostControlContract, Hosts, WorldNames);
 
-TYPED_TEST(HostControlContract, AMountedDiskShowsItsFilesAndAnUnmountedOneMoves) {
+TEST_F(HostControlContract, AMountedDiskShowsItsFilesAndAnUnmountedOneMoves) {
   this->run(0, [](Worker& worker, HostControl& control, FileSystem& files) -> Task<void> {
     const MountOptions options;
     Result<void> mounted = co_await control.mount(worker, kSharedDevice, "/data", options);
@@ -62,7 +51,7 @@ TYPED_TEST(HostControlContract, AMountedDiskShowsItsFilesAndAnUnmountedOneMoves)
   });
 }
 
-TYPED_TEST(HostControlContract, AMountedDiskIsBusy) {
+TEST_F(HostControlContract, AMountedDiskIsBusy) {
   this->run(0, [](Worker& worker, HostControl& control, FileSystem&) -> Task<void> {
     const MountOptions options;
     Result<void> mounted = co_await control.mount(worker, kSharedDevice, "/data", options);
@@ -76,7 +65,7 @@ TYPED_TEST(HostControlContract, AMountedDiskIsBusy) {
   });
 }
 
-TYPED_TEST(HostControlContract, NothingThatWasReadBeforeAPurgeIsServedAfterIt) {
+TEST_F(HostControlContract, NothingThatWasReadBeforeAPurgeIsServedAfterIt) {
   const auto read = [](Worker& worker, FileSystem& files, char expected) -> Task<void> {
     Result<std::unique_ptr<File>> device = co_await files.open(worker, kSharedDevice, kMake);
     Result<ByteChain> bytes = co_await (*device)->read_at(worker, 1 << 20, 1);
@@ -102,7 +91,7 @@ TYPED_TEST(HostControlContract, NothingThatWasReadBeforeAPurgeIsServedAfterIt) {
 }
 
 // BLKFLSBUF: the purge itself puts them over what another host has written since.
-TYPED_TEST(HostControlContract, APurgeWritesDirtyPagesFirst) {
+TEST_F(HostControlContract, APurgeWritesDirtyPagesFirst) {
   const auto write = [](Worker& worker, FileSystem& files, const char* text) -> Task<void> {
     Result<std::unique_ptr<File>> device = co_await files.open(worker, kSharedDevice, kMake);
     const SharedBytes bytes = bytes_of(text);
@@ -131,7 +120,7 @@ TYPED_TEST(HostControlContract, APurgeWritesDirtyPagesFirst) {
   });
 }
 
-TYPED_TEST(HostControlContract, AReadOnlyMountRefusesChanges) {
+TEST_F(HostControlContract, AReadOnlyMountRefusesChanges) {
   this->run(0, [](Worker& worker, HostControl& control, FileSystem& files) -> Task<void> {
     const MountOptions options{.access = MountOptions::Access::read_only};
     Result<void> mounted = co_await control.mount(worker, kSharedDevice, "/data", options);
@@ -141,7 +130,7 @@ TYPED_TEST(HostControlContract, AReadOnlyMountRefusesChanges) {
   });
 }
 
-TYPED_TEST(HostControlContract, ADeviceOfTheHostCanBeOpened) {
+TEST_F(HostControlContract, ADeviceOfTheHostCanBeOpened) {
   this->run(0, [](Worker& worker, HostControl& control, FileSystem&) -> Task<void> {
     Result<std::unique_ptr<BlockDevice>> device = control.open_device(kSharedDevice);
     const std::int64_t unit = (*device)->info().block_bytes;

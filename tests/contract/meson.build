@@ -1,4 +1,5 @@
 # The same contracts against both worlds. Its last output is what the two answer differently.
+# The Linux side of host_control.cpp and reservations.cpp needs NVMe devices, so tests/kernel runs it.
 contract_gtest_dep = dependency('gtest', main: false)
 
 contract_exe = executable('contract',
@@ -7,7 +8,6 @@ contract_exe = executable('contract',
   'explained_divergences.cpp',
   'files.cpp',
   'host_control.cpp',
-  'linux_shared_disk.cpp',
   'linux_world.cpp',
   'main.cpp',
   'names.cpp',

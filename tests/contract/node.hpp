@@ -21,14 +21,7 @@ class Nodes {
   virtual bool run(int host, Program program) = 0;
 };
 
-struct SimulatedNodes {
-  static constexpr const char* kName = "Simulation";
-  static std::unique_ptr<Nodes> make();
-};
-// mount(2), umount(2) and BLKFLSBUF need CAP_SYS_ADMIN, and engine/linux has no HostControl: null.
-struct LinuxNodes {
-  static constexpr const char* kName = "Linux";
-  static std::unique_ptr<Nodes> make() { return nullptr; }
-};
+// sim_node.cpp defines it for the simulation, and tests/kernel for Linux.
+std::unique_ptr<Nodes> make_nodes();
 
 }  // namespace drydock::contract

@@ -1,5 +1,5 @@
-// Block devices that hosts share, and NVMe reservations. Without reservations both worlds say the
-// same; a device that has them exists in the simulation only, and is asked in each preset.
+// Block devices that hosts share, and NVMe reservations. These tests run on each simulated target,
+// and in tests/kernel on the NVMe target of Linux.
 #include "tests/contract/contract.hpp"
 #include "tests/contract/shared_disk.hpp"
 
@@ -17,8 +17,6 @@ SharedBytes block_of(const BlockDevice& device, char value) {
       std::string(static_cast<std::size_t>(device.info().block_bytes), value));
 }
 
-using Disks = ::testing::Types<SimulatedDisk, LinuxFile>;
-template <class Which>
 class DiskContract : public ::testing::Test {
  protected:
   void run(int host, SharedDisk::Program program) {
@@ -26,11 +24,10 @@ class DiskContract : public ::testing::Test {
   }
 
  private:
-  std::unique_ptr<SharedDisk> disk_ = Which::make();
+  std::unique_ptr<SharedDisk> disk_ = make_disk_without_reservations();
 };
-TYPED_TEST_SUITE(DiskContract, Disks, WorldNames);
 
-TYPED_TEST(DiskContract, AnotherHostReadsWhatWasWritten) {
+TEST_F(DiskContract, AnotherHostReadsWhatWasWritten) {
   this->run(0, [](Worker& worker, BlockDevice& device, Reservations&) -> Task<void> {
     const std::int64_t unit = device.info().block_bytes;
     const SharedBytes block = block_of(device, 'a');
@@ -47,7 +44,7 @@ TYPED_TEST(DiskContract, AnotherHostReadsWhatWasWritten) {
   });
 }
 
-TYPED_TEST(DiskContract, ADeviceWithoutReservationsSupportsNoneOfTheirCommands) {
+TEST_F(DiskContract, ADeviceWithoutReservationsSupportsNoneOfTheirCommands) {
   this->run(0, [](Worker& worker, BlockDevice& device, Reservations& reservations) -> Task<void> {
     EXPECT_FALSE(device.info().reservations);
     Result<void> added = co_await reservations.register_key(worker, kA, kKeep);
@@ -112,8 +109,7 @@ class ReservationContract : public ::testing::TestWithParam<const char*> {
  private:
   std::unique_ptr<SharedDisk> disk_ = make_reserving_disk(GetParam());
 };
-INSTANTIATE_TEST_SUITE_P(Simulation, ReservationContract,
-                         ::testing::Values("spec", "nvmet", "spdk"));
+INSTANTIATE_TEST_SUITE_P(Targets, ReservationContract, ::testing::ValuesIn(reserving_targets()));
 
 TEST_P(ReservationContract, OnlyTheHolderWritesAndARestartedProcessIsTheSameHost) {
   hold();

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include "engine/runtime/block_device.hpp"
 #include "engine/runtime/context.hpp"
@@ -18,20 +19,14 @@ class SharedDisk {
   virtual ~SharedDisk() = default;
   // Runs a process of the host, 0 or 1, to its end. False if it hangs.
   virtual bool run(int host, Program program) = 0;
-  // The disk loses its power and gets it back. Simulation only.
+  // The disk loses its power and gets it back.
   virtual void power_cut() = 0;
 };
 
-struct SimulatedDisk {
-  static constexpr const char* kName = "Simulation";
-  static std::unique_ptr<SharedDisk> make();
-};
-// A file on Linux; engine/linux cannot drive a device with reservations yet.
-struct LinuxFile {
-  static constexpr const char* kName = "Linux";
-  static std::unique_ptr<SharedDisk> make();
-};
-// A disk with reservations: in the simulation only, in each of its presets.
+// sim_shared_disk.cpp defines these for the simulation, and tests/kernel for Linux.
+std::unique_ptr<SharedDisk> make_disk_without_reservations();
+// Returns the names that make_reserving_disk accepts.
+std::vector<const char*> reserving_targets();
 std::unique_ptr<SharedDisk> make_reserving_disk(std::string_view preset);
 
 }  // namespace drydock::contract

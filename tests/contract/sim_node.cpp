@@ -48,6 +48,6 @@ class SimNodes final : public Nodes {
 
 }  // namespace
 
-std::unique_ptr<Nodes> SimulatedNodes::make() { return std::make_unique<SimNodes>(); }
+std::unique_ptr<Nodes> make_nodes() { return std::make_unique<SimNodes>(); }
 
 }  // namespace drydock::contract

@@ -52,9 +52,11 @@ class SimSharedDisk final : public SharedDisk {
 
 }  // namespace
 
-std::unique_ptr<SharedDisk> SimulatedDisk::make() {
+std::unique_ptr<SharedDisk> make_disk_without_reservations() {
   return std::make_unique<SimSharedDisk>(std::nullopt);
 }
+
+std::vector<const char*> reserving_targets() { return {"spec", "nvmet", "spdk"}; }
 
 std::unique_ptr<SharedDisk> make_reserving_disk(std::string_view preset) {
   return std::make_unique<SimSharedDisk>(sim::reservations_named(preset));

@@ -1,10 +1,21 @@
 # Jobs that run on a real kernel, each in a guest of its own. run.py describes a job.
 
+# The contracts of disks and hosts on the kernel's NVMe target, and what only Linux can show.
+kernel_contract_exe = executable('kernel-contract',
+  '../contract/host_control.cpp',
+  '../contract/reservations.cpp',
+  'nvme_backend.cpp',
+  'nvme_target.cpp',
+  dependencies: [linux_nvme_dep, gtest_dep, unoptimised_dep],
+  build_by_default: false)
+
 # job: the targets that its line `# programs:` names
 kernel_jobs = {
+  'contract': [kernel_contract_exe],
 }
 # These run only with tools/test --long.
 long_kernel_jobs = {
+  'multipath': [kernel_contract_exe],
 }
 
 foreach name, programs : kernel_jobs + long_kernel_jobs

@@ -17,3 +17,9 @@ test('unit-linux',
     dependencies: [broker_dep, nameserver_dep, client_dep, linux_dep, gtest_dep, unoptimised_dep],
     build_by_default: false),
   suite: 'unit', protocol: 'gtest', timeout: 300)
+
+test('unit-nvme',
+  executable('unit-nvme', 'nvme.cpp',
+    dependencies: [linux_nvme_dep, gtest_dep, unoptimised_dep],
+    build_by_default: false),
+  suite: 'unit', protocol: 'gtest')

@@ -24,6 +24,8 @@ class NvmeNamespace {
   // Returns RESCAP: bit 0 for persistence through power loss, and bit n for reservation type n. It
   // is zero for a namespace without reservations.
   Result<std::uint8_t> reservation_capabilities() const;
+  // Returns the error Invalid Opcode for a namespace without reservations.
+  Result<void> require_reservations() const;
   // Reads Feature 81h. A 64-bit identifier fills the first half.
   Result<HostIdentifier> host_identifier() const;
 
@@ -41,8 +43,6 @@ class NvmeNamespace {
  private:
   NvmeNamespace(OwnedDescriptor descriptor, std::uint32_t id)
       : descriptor_(std::move(descriptor)), id_(id) {}
-  // Returns the error Invalid Opcode for a namespace without reservations.
-  Result<void> require_reservations() const;
 
   OwnedDescriptor descriptor_;
   std::uint32_t id_;

@@ -97,9 +97,9 @@ std::string unescaped(std::string text) {
 
 }  // namespace
 
-std::vector<NvmeDevice> list_nvme_devices(const std::string& sysfs) {
+std::vector<NvmeDevice> list_nvme_devices() {
   std::vector<NvmeDevice> devices;
-  for (const Path& folder : entries_with(Path(sysfs) / "block", "nsid")) {
+  for (const Path& folder : entries_with("/sys/block", "nsid")) {
     if (number_in(folder / "hidden") != 0) continue;  // It is one path of a multipath device.
     NvmeDevice device = describe_namespace(folder);
     devices.push_back(device);
@@ -113,11 +113,11 @@ std::vector<NvmeDevice> list_nvme_devices(const std::string& sysfs) {
   return devices;
 }
 
-std::expected<NvmeDevice, DeviceProblem> find_device(const DeviceId& id, const std::string& sysfs) {
+std::expected<NvmeDevice, DeviceProblem> find_device(const DeviceId& id) {
   const auto problem = [&id](ErrorCode code, const std::string& text) {
     return std::unexpected(DeviceProblem{code, to_string(id) + " " + text});
   };
-  std::vector<NvmeDevice> found = list_nvme_devices(sysfs);
+  std::vector<NvmeDevice> found = list_nvme_devices();
   std::erase_if(found, [&id](const NvmeDevice& device) { return !matches(id, device.id); });
   if (found.empty()) {
     return problem(ErrorCode::not_found,

@@ -36,11 +36,10 @@ struct DeviceProblem {
 };
 
 // Returns all namespaces and partitions, ordered by path.
-std::vector<NvmeDevice> list_nvme_devices(const std::string& sysfs = "/sys");
+std::vector<NvmeDevice> list_nvme_devices();
 // Returns the one device that matches. It refuses a multipath device whose paths have different
 // host identifiers, because a reservation would then cover only some of its commands.
-std::expected<NvmeDevice, DeviceProblem> find_device(const DeviceId& id,
-                                                     const std::string& sysfs = "/sys");
+std::expected<NvmeDevice, DeviceProblem> find_device(const DeviceId& id);
 
 struct MountEntry {
   std::string number;  // "MAJOR:MINOR" of the device.

@@ -15,17 +15,23 @@ struct Connection {
 };
 using SharedConnection = std::shared_ptr<const Connection>;
 
+Result<HostIdentifier> pcie_host_identifier(const NvmeNamespace& device) {
+  const Result<void> supported = device.require_reservations();
+  if (!supported) return supported.error();
+  Result<HostIdentifier> host = device.host_identifier();
+  if (host && *host == HostIdentifier())
+    return Error::from_nvme(ErrorCode::not_supported, kHostIdentifierNotInitialized);
+  return host;
+}
+
 Result<SharedConnection> connect_to(const DeviceId& id) {
   const std::expected<NvmeDevice, DeviceProblem> found = find_device(id);
   if (!found) return found.error().code;
   Result<NvmeNamespace> device = NvmeNamespace::open(*found);
   if (!device) return device.error();
   const std::optional<HostIdentifier>& known = found->id.host_identifier;
-  const Result<HostIdentifier> host =
-      known ? Result<HostIdentifier>(*known) : device->host_identifier();
+  const Result<HostIdentifier> host = known ? *known : pcie_host_identifier(*device);
   if (!host) return host.error();
-  if (*host == HostIdentifier())
-    return Error::from_nvme(ErrorCode::not_supported, kHostIdentifierNotInitialized);
   return std::make_shared<const Connection>(Connection{std::move(*device), *host});
 }
 

@@ -13,9 +13,9 @@ namespace drydock::on_linux {
 // device was disconnected, a command looks for the identifier again, so the object survives a
 // reconnect. `next_notice` reads the controller's log ten times a second.
 //
-// Errors: those of find_device; permission_denied; not_supported with the status Host Identifier
-// Not Initialized if a PCIe controller has the identifier 0, because a report could then not show
-// which registrant is this host. Only on PCIe does this call wait for the device.
+// Errors: those of find_device; permission_denied. On PCIe, this call waits for the device, and
+// returns not_supported if it has no reservations. It also does so, with the status Host Identifier
+// Not Initialized, if the identifier is 0: a report could not show which registrant is this host.
 Result<std::unique_ptr<Reservations>> open_nvme_reservations(Operations& operations,
                                                              const Clock& clock, DeviceId id);
 

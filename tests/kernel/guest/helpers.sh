@@ -30,6 +30,15 @@ expect() {
   fi
 }
 
+# gtest PROGRAM ARGUMENT...: reports each case of a GoogleTest program as a check.
+gtest() {
+  local cases
+  cases=$(mktemp)
+  # shellcheck disable=SC2016
+  expect "$1 passes" 0 'PASSED.* [1-9][0-9]* test' sh -c 'set -o pipefail; "$@" --gtest_color=no | tee "$0"' "$cases" "$@"
+  awk '/^\[ +OK \]/ { print "ok " $4 } /^\[ +(FAILED|SKIPPED) +\].* ms\)$/ { print "not ok " $4 }' "$cases" >>"$RESULTS"
+}
+
 # wait_for SECONDS COMMAND...: repeats the command until it succeeds.
 wait_for() {
   local end=$(($(date +%s) + $1))

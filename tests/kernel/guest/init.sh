@@ -21,4 +21,3 @@ echo "exit $status" >"$RESULTS"
 stty sane # Waits until the console's output is sent.
 # A reset ends QEMU. Unlike a shutdown, it does not wait for a disk that the job has left hanging.
 echo b >/proc/sysrq-trigger
-poweroff -n -f
