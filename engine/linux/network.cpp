@@ -5,6 +5,9 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -93,19 +96,18 @@ int connect_error(const OwnedDescriptor& socket) {
 
 class LinuxListener : public Listener {
  public:
-  LinuxListener(LinuxExecutor& executor, OwnedDescriptor socket, std::span<std::byte> scratch)
-      : executor_(executor),
-        socket_(std::move(socket)),
-        scratch_(scratch),
-        readiness_(executor, socket_.get()) {}
+  // Makes a stream of an accepted connection, or returns null to refuse it.
+  using Admit = std::function<std::unique_ptr<Stream>(OwnedDescriptor)>;
+
+  LinuxListener(LinuxExecutor& executor, OwnedDescriptor socket, Admit admit)
+      : socket_(std::move(socket)), admit_(std::move(admit)), readiness_(executor, socket_.get()) {}
 
   Endpoint local() const override { return local_endpoint(socket_); }
   Task<Result<std::unique_ptr<Stream>>> accept(Deadline deadline) override;
 
  private:
-  LinuxExecutor& executor_;
   OwnedDescriptor socket_;
-  std::span<std::byte> scratch_;
+  Admit admit_;
   Readiness readiness_;
 };
 
@@ -113,11 +115,12 @@ Task<Result<std::unique_ptr<Stream>>> LinuxListener::accept(Deadline deadline) {
   for (;;) {
     OwnedDescriptor socket(
         ::accept4(socket_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    // After a refusal it waits like after EAGAIN, so that refused callers cannot starve the loop.
+    const int number = socket ? EAGAIN : errno;
     if (socket) {
-      set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
-      co_return std::make_unique<LinuxStream>(executor_, std::move(socket), scratch_);
+      std::unique_ptr<Stream> stream = admit_(std::move(socket));
+      if (stream) co_return std::move(stream);
     }
-    const int number = errno;
     // A connection that failed while it was waiting here is its peer's affair. Source: accept(2).
     if (number == ECONNABORTED || number == EINTR || number == EPROTO) continue;
     if (number != EAGAIN) co_return socket_error(number);
@@ -125,6 +128,36 @@ Task<Result<std::unique_ptr<Stream>>> LinuxListener::accept(Deadline deadline) {
     Result<void> ready = co_await readable.wait(deadline);
     if (!ready) co_return ready.error();
   }
+}
+
+// A connection of a Unix socket. Both of its ends are on this host.
+class LocalStream : public LinuxStream {
+ public:
+  LocalStream(LinuxExecutor& executor, OwnedDescriptor socket, std::span<std::byte> scratch,
+              Endpoint both_ends)
+      : LinuxStream(executor, std::move(socket), scratch), both_ends_(both_ends) {}
+
+  Endpoint local() const override { return both_ends_; }
+  Endpoint peer() const override { return both_ends_; }
+
+ private:
+  Endpoint both_ends_;
+};
+
+// Returns a new Unix socket on which `attach`, which is bind or connect, has succeeded.
+Result<OwnedDescriptor> open_local_socket(const std::string& path,
+                                          int (*attach)(int, const sockaddr*, socklen_t)) {
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  if (path.size() >= sizeof address.sun_path) return socket_error(ENAMETOOLONG);
+  path.copy(address.sun_path, path.size());
+  OwnedDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  // Linux gives the file that bind creates the mode of the socket.
+  if (!socket || ::fchmod(socket.get(), S_IRUSR | S_IWUSR) != 0 ||
+      attach(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
+    return socket_error(errno);
+  }
+  return socket;
 }
 
 }  // namespace
@@ -141,7 +174,11 @@ Result<std::unique_ptr<Listener>> LinuxNetwork::listen(std::uint16_t port) {
   const Endpoint endpoint{.address = address_.value_or(INADDR_ANY), .port = port};
   if (bind_to(socket, endpoint) != 0) return socket_error(errno);
   if (::listen(socket.get(), kBacklog) != 0) return socket_error(errno);
-  return std::make_unique<LinuxListener>(executor_, std::move(socket), scratch_);
+  return std::make_unique<LinuxListener>(
+      executor_, std::move(socket), [this](OwnedDescriptor connection) {
+        set_option(connection, IPPROTO_TCP, TCP_NODELAY, 1);
+        return std::make_unique<LinuxStream>(executor_, std::move(connection), scratch_);
+      });
 }
 
 Task<Result<std::unique_ptr<Stream>>> LinuxNetwork::connect(Endpoint to, ConnectOptions options) {
@@ -165,6 +202,41 @@ Task<Result<std::unique_ptr<Stream>>> LinuxNetwork::connect(Endpoint to, Connect
   const int number = connect_error(socket);
   if (number != 0) co_return socket_error(number);
   co_return std::make_unique<LinuxStream>(executor_, std::move(socket), scratch_);
+}
+
+Result<std::unique_ptr<Listener>> LocalSocketNetwork::listen(std::uint16_t port) {
+  if (port != socket_.port) return LinuxNetwork::listen(port);
+  ::unlink(socket_.path.c_str());
+  Result<OwnedDescriptor> socket = open_local_socket(socket_.path, &::bind);
+  if (!socket) return socket.error();
+  if (::lchown(socket_.path.c_str(), socket_.owner, static_cast<gid_t>(-1)) != 0 ||
+      ::listen(socket->get(), kBacklog) != 0) {
+    return socket_error(errno);
+  }
+  return std::make_unique<LinuxListener>(
+      executor_, std::move(*socket),
+      [this](OwnedDescriptor connection) { return admit(std::move(connection)); });
+}
+
+// A Unix socket connects at once. It fails with EAGAIN if the backlog is full.
+Task<Result<std::unique_ptr<Stream>>> LocalSocketNetwork::connect(Endpoint to,
+                                                                  ConnectOptions options) {
+  const Endpoint local{address(), socket_.port};
+  if (to != local) co_return co_await LinuxNetwork::connect(to, options);
+  Result<OwnedDescriptor> socket = open_local_socket(socket_.path, &::connect);
+  if (!socket) co_return socket.error();
+  std::unique_ptr<Stream> stream = admit(std::move(*socket));
+  if (!stream) co_return ErrorCode::permission_denied;
+  co_return std::move(stream);
+}
+
+std::unique_ptr<Stream> LocalSocketNetwork::admit(OwnedDescriptor connection) {
+  ucred peer{};
+  socklen_t length = sizeof peer;
+  if (::getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &length) != 0) return nullptr;
+  if (!socket_.admits({peer.pid, peer.uid})) return nullptr;
+  return std::make_unique<LocalStream>(executor_, std::move(connection), scratch_,
+                                       Endpoint{address(), socket_.port});
 }
 
 }  // namespace drydock::on_linux

@@ -1,11 +1,14 @@
-// TCP sockets: listening, accepting, connecting.
+// TCP and Unix sockets: listening, accepting, connecting.
 #pragma once
 
 #include <array>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 
+#include "engine/linux/descriptor.hpp"
 #include "engine/linux/executor.hpp"
 #include "engine/runtime/network.hpp"
 
@@ -23,12 +26,45 @@ class LinuxNetwork : public Network {
   Task<Result<std::unique_ptr<Stream>>> connect(Endpoint to, ConnectOptions options) override;
   std::uint32_t address() const override;
 
- private:
+ protected:
   static constexpr std::size_t kReadBytesMax = 64 * 1024;  // Of one call.
 
   LinuxExecutor& executor_;
   std::optional<std::uint32_t> address_;
   std::array<std::byte, kReadBytesMax> scratch_;  // Where reads of all streams land first.
+};
+
+// The process at the other end of a Unix socket. Source: unix(7), SO_PEERCRED.
+struct PeerCredentials {
+  std::int32_t process = 0;
+  std::uint32_t user = 0;
+};
+
+struct LocalSocket {
+  std::uint16_t port = 0;  // The port that the engine uses for this socket.
+  std::string path;
+  std::uint32_t owner = 0;  // The user who may open the socket file that `listen` creates.
+  // Called at both ends, before any byte is exchanged. If it returns false, the connection is
+  // closed.
+  std::function<bool(PeerCredentials)> admits;
+};
+
+// A network in which one port of this host is a Unix socket. All other ports are TCP. `listen`
+// replaces an existing socket file, so the caller must ensure that no other process serves it.
+class LocalSocketNetwork : public LinuxNetwork {
+ public:
+  LocalSocketNetwork(LinuxExecutor& executor, std::optional<std::uint32_t> address,
+                     LocalSocket socket)
+      : LinuxNetwork(executor, address), socket_(std::move(socket)) {}
+
+  Result<std::unique_ptr<Listener>> listen(std::uint16_t port) override;
+  Task<Result<std::unique_ptr<Stream>>> connect(Endpoint to, ConnectOptions options) override;
+
+ private:
+  // Returns null if the peer is not admitted.
+  std::unique_ptr<Stream> admit(OwnedDescriptor connection);
+
+  LocalSocket socket_;
 };
 
 }  // namespace drydock::on_linux

@@ -1,8 +1,11 @@
 #include "engine/linux/processes.hpp"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -25,14 +28,19 @@ struct Spawned {
   OwnedDescriptor pidfd;
 };
 
-// Completes after exec: the C library waits for it and tells its errors.
-Spawned spawn(const ProcessSpec& spec) {
+std::vector<char*> argument_vector(const ProcessSpec& spec) {
   std::vector<char*> arguments;
   arguments.push_back(const_cast<char*>(spec.program.c_str()));
   for (const std::string& argument : spec.arguments) {
     arguments.push_back(const_cast<char*>(argument.c_str()));
   }
   arguments.push_back(nullptr);
+  return arguments;
+}
+
+// Completes after exec: the C library waits for it and tells its errors.
+Spawned spawn(const ProcessSpec& spec) {
+  const std::vector<char*> arguments = argument_vector(spec);
 
   // The threads of this program block signals; the child starts with none blocked or ignored.
   sigset_t none, all;
@@ -52,6 +60,60 @@ Spawned spawn(const ProcessSpec& spec) {
   result.pidfd = OwnedDescriptor(pidfd_open(result.pid));  // Not collected yet, so it is there.
   if (!result.pidfd) result.error_number = errno;
   return result;
+}
+
+struct flock whole_file_lock() {
+  struct flock lock{};
+  lock.l_type = F_WRLCK;
+  return lock;
+}
+
+// Runs between fork and exec, where only async-signal-safe calls are allowed. Returns an errno
+// value.
+int become_daemon(char* const* arguments, DaemonIdentity identity) {
+  const struct flock lock = whole_file_lock();
+  if (::fcntl(identity.lock, F_SETLK, &lock) != 0) return EBUSY;
+  for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
+  sigset_t none;
+  sigemptyset(&none);
+  if (::fcntl(identity.lock, F_SETFD, 0) == 0 && ::setsid() >= 0 && ::chdir("/") == 0 &&
+      ::setgroups(0, nullptr) == 0 && ::setgid(identity.group) == 0 &&
+      ::setuid(identity.user) == 0 && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+      ::sigprocmask(SIG_SETMASK, &none, nullptr) == 0) {
+    ::execv(arguments[0], arguments);
+  }
+  return errno;
+}
+
+// posix_spawn cannot change the user. The child reports its error through a pipe that exec closes.
+Spawned spawn_daemon(const ProcessSpec& spec, DaemonIdentity identity) {
+  const std::vector<char*> arguments = argument_vector(spec);
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0) return {errno};
+  const OwnedDescriptor from_child(ends[0]);
+  OwnedDescriptor to_parent(ends[1]);
+  Spawned result;
+  result.pid = ::fork();
+  if (result.pid < 0) return {errno};
+  if (result.pid == 0) {
+    const int number = become_daemon(arguments.data(), identity);
+    (void)!::write(to_parent.get(), &number, sizeof number);
+    ::_exit(1);
+  }
+  to_parent.close();
+  if (::read(from_child.get(), &result.error_number, sizeof result.error_number) > 0) {
+    ::waitpid(result.pid, nullptr, 0);
+    return result;
+  }
+  result.pidfd = OwnedDescriptor(pidfd_open(result.pid));
+  if (!result.pidfd) result.error_number = errno;
+  return result;
+}
+
+std::optional<pid_t> lock_holder(int descriptor) {
+  struct flock lock = whole_file_lock();
+  ENSURE(::fcntl(descriptor, F_GETLK, &lock) == 0);
+  return lock.l_type == F_UNLCK ? std::nullopt : std::optional(lock.l_pid);
 }
 
 }  // namespace
@@ -116,7 +178,31 @@ LinuxProcesses::LinuxProcesses(LinuxExecutor& executor, Operations& operations)
 LinuxProcesses::~LinuxProcesses() = default;
 
 Task<Result<ProcessId>> LinuxProcesses::start(ProcessSpec spec) {
-  const std::function<Spawned()> work = [spec] { return spawn(spec); };
+  return launch(std::move(spec), std::nullopt);
+}
+
+Task<Result<ProcessId>> LinuxProcesses::start_daemon(ProcessSpec spec, DaemonIdentity identity) {
+  return launch(std::move(spec), identity);
+}
+
+std::optional<ProcessId> LinuxProcesses::find_daemon(int lock) {
+  const std::optional<pid_t> holder = lock_holder(lock);
+  if (!holder) return std::nullopt;
+  const ProcessId id(static_cast<std::uint32_t>(*holder));
+  if (children_.contains(id) && !children_[id]->ended().is_set()) return id;
+  Spawned found{0, *holder, OwnedDescriptor(pidfd_open(*holder))};
+  // If it still holds the lock, its number was not reused before the pidfd was opened.
+  if (found.pidfd && lock_holder(lock) == holder) {
+    children_[id] = std::make_shared<Child>(executor_, std::move(found));
+  }
+  return id;
+}
+
+Task<Result<ProcessId>> LinuxProcesses::launch(ProcessSpec spec,
+                                               std::optional<DaemonIdentity> daemon) {
+  const std::function<Spawned()> work = [spec, daemon] {
+    return daemon ? spawn_daemon(spec, *daemon) : spawn(spec);
+  };
   auto call = std::make_shared<Call<Spawned>>(work);
   co_await operations_.wait(call);
   Spawned spawned = call->take();

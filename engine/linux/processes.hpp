@@ -3,12 +3,22 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "engine/linux/executor.hpp"
 #include "engine/linux/operations.hpp"
 #include "engine/runtime/processes.hpp"
 
 namespace drydock::on_linux {
+
+// How a daemon runs: as another user, in a session of its own, and holding a lock.
+struct DaemonIdentity {
+  std::uint32_t user = 0;
+  std::uint32_t group = 0;
+  // A descriptor of a file, open for writing. The daemon holds a POSIX lock on it until it ends.
+  // The caller must have no second descriptor of that file: closing it at exec would drop the lock.
+  int lock = -1;
+};
 
 // Ids are the kernel's process ids. A child is collected as soon as it ends, so that it leaves no
 // zombie; its status is kept until its number comes round again. Signals go through pidfds and
@@ -28,8 +38,17 @@ class LinuxProcesses : public Processes {
   Result<ProcessStatus> status(ProcessId process) override;
   Task<Result<ProcessStatus>> wait(ProcessId process, Deadline deadline) override;
 
+  // Like `start`, but the program is a path, and it cannot gain privileges. Error: busy if another
+  // process holds the lock.
+  Task<Result<ProcessId>> start_daemon(ProcessSpec spec, DaemonIdentity identity);
+  // Returns the process that holds the lock, even if another process started it. The other calls
+  // then accept its id. Its exit code is unknown, so it ends as `killed`.
+  std::optional<ProcessId> find_daemon(int lock);
+
  private:
   class Child;
+
+  Task<Result<ProcessId>> launch(ProcessSpec spec, std::optional<DaemonIdentity> daemon);
 
   Result<void> send(ProcessId process, int signal);
 
