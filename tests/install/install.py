@@ -27,6 +27,8 @@ INSTALLED = (
     "share/drydock/result.schema.json",
     "share/doc/drydock/docs/cli.md",
     "include/drydock/scenarios/world_sim/testbed.hpp",
+    "lib/systemd/system/drydock-agent.service",
+    "lib/systemd/system/drydock-prober@.service",
     "lib*/**/libdrydock.a",
     "lib*/**/pkgconfig/drydock.pc",
 )

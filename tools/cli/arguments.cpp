@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "tools/cli/commands.hpp"
+#include "tools/node/node_commands.hpp"
 #include "tools/store/dump_parts.hpp"
 #include "tools/support/output_file.hpp"
 
@@ -127,6 +128,11 @@ void add_serve_broker(CLI::App& serve, Chosen& chosen) {
                    "Serve Prometheus metrics at /metrics on this port. The address must be that of "
                    "--listen (default: no metrics)")
       ->type_name("ADDR:PORT");
+  command
+      ->add_option("--behaviour", options->behaviour,
+                   "Preset of behaviour switches, such as hardened (see drydock list behaviours)")
+      ->type_name("PRESET")
+      ->capture_default_str();
   add_drill_setup(*command, options->drill);
   command->footer(
       "When the broker is ready, it prints a line that also says what recovery truncated. SIGINT "
@@ -184,13 +190,58 @@ void add_serve_controller(CLI::App& serve, Chosen& chosen) {
       "Example: drydock serve controller -c controller.conf --store /tmp/controller");
 }
 
+void add_node_conf(CLI::App& command, std::string& file) {
+  command.add_option("--conf", file, "The node's configuration file")
+      ->type_name("FILE")
+      ->capture_default_str();
+}
+
+void add_serve_agent(CLI::App& serve, Chosen& chosen) {
+  CLI::App* const command =
+      serve.add_subcommand("agent", "Run the privileged agent of a node with shared NVMe disks");
+  const auto options = options_for<ServeAgentOptions>(command, chosen, serve_agent);
+  add_node_conf(*command, options->conf);
+  command->add_flag(
+      "--check", options->check,
+      "Check the file and its disks, print the settings with their defaults, and exit");
+  command->footer(
+      "The agent runs as root. At the request of a prober, it reserves, checks and mounts a disk "
+      "that the file lists, and starts its broker as an unprivileged user. It records every "
+      "request in an audit log. SIGINT or SIGTERM stops the agent, but not its brokers. "
+      "docs/two-nodes.md describes the file.\n"
+      "Exit status: 0 after a clean shutdown; 1 if --check finds a disk missing or unprepared; 2 "
+      "if it could not start, for example because the file is invalid.\n"
+      "Example: drydock serve agent --check");
+}
+
+void add_serve_prober(CLI::App& serve, Chosen& chosen) {
+  CLI::App* const command = serve.add_subcommand(
+      "prober", "Watch the lease on a shared NVMe disk, and take the disk over when it expires");
+  const auto options = options_for<ServeProberOptions>(command, chosen, serve_prober);
+  command->add_option("volume", options->volume, "Name of a volume in the configuration file")
+      ->type_name("VOLUME")
+      ->required();
+  add_node_conf(*command, options->conf);
+  command->add_flag("--verbose", options->verbose,
+                    "Also log the steps that repeat, such as every probe and renewal");
+  command->footer(
+      "The prober runs as the unprivileged user that the file names, and needs the node's agent. "
+      "It logs each step with its time. When it starts, and after SIGINT or SIGTERM, it stops the "
+      "volume's broker on this node and unmounts the disk.\n"
+      "Exit status: 0 after a clean shutdown; 1 if the broker could not be stopped or the disk "
+      "could not be unmounted; 2 if it could not start.\n"
+      "Example: drydock serve prober broker-a");
+}
+
 void add_serve(CLI::App& app, Chosen& chosen) {
   CLI::App* const serve = app.add_subcommand(
-      "serve", "Run a broker, a name server or a controller on real files and sockets");
+      "serve", "Run a broker or another server on real files, sockets and disks");
   serve->require_subcommand(1);
   add_serve_broker(*serve, chosen);
   add_serve_nameserver(*serve, chosen);
   add_serve_controller(*serve, chosen);
+  add_serve_agent(*serve, chosen);
+  add_serve_prober(*serve, chosen);
 }
 
 void add_namesrv(CLI::App& command, std::optional<std::string>& addresses) {

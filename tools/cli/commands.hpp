@@ -70,6 +70,7 @@ struct ServeBrokerOptions {
   std::optional<std::string> listen;   // ADDR or ADDR:PORT.
   std::optional<std::string> metrics;  // ADDR:PORT. None: no metrics.
   std::optional<std::string> drill;    // Set by `run --world linux`.
+  std::string behaviour = "rocketmq-5.3.3";
 };
 
 struct ServeNameserverOptions {

@@ -40,8 +40,16 @@ std::string absolute(const std::string& path) {
 
 // The configuration with what the command line says instead.
 BrokerConfiguration configuration_of(const ServeBrokerOptions& options, Endpoint listen) {
-  const ServedConfiguration served = read_broker_conf(options.conf, ConfUse::serve);
+  const std::optional<Behaviour> behaviour = Behaviour::preset(options.behaviour);
+  if (!behaviour) {
+    const auto names = Behaviour::preset_names();
+    throw InputError("--behaviour: " +
+                     unknown_name("preset", options.behaviour, {names.begin(), names.end()}));
+  }
+  const ServedConfiguration served =
+      read_broker_conf(options.conf, ConfUse::serve, behaviour->release());
   BrokerConfiguration configuration = served.configuration;
+  configuration.store.behaviour = *behaviour;
   if (listen.port != 0) configuration.listen_port = listen.port;
   if (options.store) {
     if (options.store->empty()) throw InputError("--store: names no directory");

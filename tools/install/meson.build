@@ -22,6 +22,8 @@ install_data('../../scenarios/schema.json', '../../reports/result.schema.json',
 install_data('../../README.md', install_dir: datadir / 'doc' / 'drydock')
 install_subdir('../../docs', install_dir: datadir / 'doc' / 'drydock')
 
+install_data('drydock-agent.service', 'drydock-prober@.service', install_dir: 'lib' / 'systemd' / 'system')
+
 subdir('library')
 
 # tools/package builds this target. The default target would include the tests if they are configured.

@@ -27,33 +27,6 @@ std::optional<Duration> read_duration_unless_never(const JsonAt& json) {
   return json.duration();
 }
 
-void read_times(const JsonAt& json, FencingSpec& fencing) {
-  json.read("interval", fencing.interval, &JsonAt::duration);
-  if (fencing.interval < Duration::ms(100) || fencing.interval > Duration::s(60)) {
-    json.at("interval").report("must be 100 ms to 60 s");
-  }
-  // Two probes may fall between two renewals of a healthy Master, so one miss says nothing.
-  const bool misses_known =
-      json.read("misses", fencing.misses, &JsonAt::count, 2, kMissesMax) || !json.has("misses");
-  fencing.recovery_misses = 3 * fencing.misses;
-  json.read("recovery_misses", fencing.recovery_misses, &JsonAt::count,
-            misses_known ? fencing.misses : 2, 3 * kMissesMax);
-  fencing.start_is_stated = json.read("start", fencing.start, &JsonAt::duration);
-  json.read("step_timeout", fencing.step_timeout, &JsonAt::duration);
-  json.read("failback", fencing.failback, read_duration_unless_never);
-  json.read("quiesce", fencing.quiesce, read_duration_unless_never);
-  if (fencing.quiesce &&
-      (*fencing.quiesce <= Duration() || *fencing.quiesce > Duration::s(3'600))) {
-    json.at("quiesce").report("must be never, or more than 0 s and at most 1 h");
-  }
-  if (fencing.step_timeout <= fencing.start) {
-    const std::string start = text_of(fencing.start);
-    json.report("step_timeout must be longer than " +
-                (fencing.start_is_stated ? "start (" + start + ")" : start) +
-                ", or no broker could start");
-  }
-}
-
 // Returns false if the fencing has no usable disk.
 bool read_fenced_disk(const JsonAt& json, const std::string& host, const Drill& drill,
                       FencingSpec& fencing) {
@@ -131,13 +104,40 @@ void refuse_foreign_disk(const JsonAt& json, const FaultSpec& fault, const Drill
 
 }  // namespace
 
+void read_fencing_times(const JsonAt& json, FencingSpec& fencing) {
+  json.read("interval", fencing.interval, &JsonAt::duration);
+  if (fencing.interval < Duration::ms(100) || fencing.interval > Duration::s(60)) {
+    json.at("interval").report("must be 100 ms to 60 s");
+  }
+  // Two probes may fall between two renewals of a healthy Master, so one miss says nothing.
+  const bool misses_known =
+      json.read("misses", fencing.misses, &JsonAt::count, 2, kMissesMax) || !json.has("misses");
+  fencing.recovery_misses = 3 * fencing.misses;
+  json.read("recovery_misses", fencing.recovery_misses, &JsonAt::count,
+            misses_known ? fencing.misses : 2, 3 * kMissesMax);
+  fencing.start_is_stated = json.read("start", fencing.start, &JsonAt::duration);
+  json.read("step_timeout", fencing.step_timeout, &JsonAt::duration);
+  json.read("failback", fencing.failback, read_duration_unless_never);
+  json.read("quiesce", fencing.quiesce, read_duration_unless_never);
+  if (fencing.quiesce &&
+      (*fencing.quiesce <= Duration() || *fencing.quiesce > Duration::s(3'600))) {
+    json.at("quiesce").report("must be never, or more than 0 s and at most 1 h");
+  }
+  if (fencing.step_timeout <= fencing.start) {
+    const std::string start = text_of(fencing.start);
+    json.report("step_timeout must be longer than " +
+                (fencing.start_is_stated ? "start (" + start + ")" : start) +
+                ", or no broker could start");
+  }
+}
+
 FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill) {
   json.allow_only({"disk", "probe_area", "interval", "misses", "recovery_misses", "step_timeout",
                    "start", "failback", "quiesce", "store_disk"});
   FencingSpec fencing;
   const bool has_disk = read_fenced_disk(json, host, drill, fencing);
   json.read("probe_area", fencing.probe_area, one_of(kLayouts));
-  read_times(json, fencing);
+  read_fencing_times(json, fencing);
   if (!has_disk) throw Abandoned();
   return fencing;
 }

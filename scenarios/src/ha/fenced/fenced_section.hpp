@@ -5,6 +5,8 @@
 
 namespace drydock::scenarios {
 
+// Reads the intervals and limits of a section. The file of a real node has the same keys.
+void read_fencing_times(const JsonAt& json, FencingSpec& fencing);
 // Reads the section of a broker on this host. The shared disks have been read.
 FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill);
 // Reads `store_disk`, if the section has it, into a broker that has its `fencing`.

@@ -1,0 +1,39 @@
+// The brokers that an agent starts and stops. A program's name is that of its volume.
+#pragma once
+
+#include <map>
+
+#include "engine/linux/descriptor.hpp"
+#include "engine/linux/processes.hpp"
+#include "engine/runtime/observer.hpp"
+#include "tools/node/node_access.hpp"
+
+namespace drydock::cli {
+
+// Opens a file in the run directory for locks, and creates it if necessary. Throws InputError.
+on_linux::OwnedDescriptor open_lock_file(const NodeConf& conf, const std::string& name);
+
+// A broker outlives its agent, as in the simulation. It holds a lock on a file in the run
+// directory, by which the next agent finds it.
+class NodeBrokers : public on_linux::LinuxProcesses {
+ public:
+  NodeBrokers(on_linux::LinuxExecutor& executor, on_linux::Operations& operations,
+              const NodeConf& conf, NodeUser user, Observer& observer);
+
+  Task<Result<ProcessId>> start(ProcessSpec spec) override;
+  // Returns the broker's process, also while it is dying.
+  std::optional<ProcessId> process_of(const std::string& volume);
+
+ private:
+  struct Broker {
+    ProcessSpec command;
+    on_linux::OwnedDescriptor lock;
+    std::optional<ProcessId> process;
+  };
+
+  NodeUser user_;
+  Observer& observer_;
+  std::map<std::string, Broker> brokers_;
+};
+
+}  // namespace drydock::cli

@@ -1,0 +1,194 @@
+#include "tools/node/node_conf.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "engine/types/behaviour.hpp"
+#include "engine/types/json_input.hpp"
+#include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/drill/word.hpp"
+#include "scenarios/src/ha/fenced/fenced_section.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::Json;
+using scenarios::JsonAt;
+
+// The cluster field of every reservation key: "DD". A disk belongs to one pair of nodes.
+constexpr std::uint16_t kKeyCluster = 0x4444;
+constexpr std::size_t kVolumesMax = 8;       // The agent looks every disk up before each step.
+constexpr std::size_t kRunDirBytesMax = 96;  // The socket's path must fit into sockaddr_un.
+
+// The message does not repeat the value, which may be a secret that was put in place of its file.
+std::string read_path(const JsonAt& json) {
+  std::string path = std::filesystem::path(json.text()).lexically_normal();
+  if (path.ends_with('/')) path.pop_back();
+  const auto is_control = [](unsigned char letter) { return letter < ' '; };
+  if (!path.starts_with('/') || std::ranges::any_of(path, is_control)) {
+    json.refuse("must be an absolute path below /");
+  }
+  return path;
+}
+
+on_linux::DeviceId read_disk_identifier(const JsonAt& json) {
+  const auto id = on_linux::parse_device_id(json.text());
+  if (!id) json.refuse(id.error());
+  if (id->partition != 0) json.refuse("must be a whole disk; remove partition=");
+  return *id;
+}
+
+// Each endpoint has the path of its value in the file.
+using UsedEndpoints = std::vector<std::pair<Endpoint, std::string>>;
+
+Endpoint read_free_endpoint(const JsonAt& json, UsedEndpoints* used) {
+  const std::optional<Endpoint> at = parse_endpoint(json.any_text());
+  if (!at) json.refuse("must be an IPv4 address and a port, such as 127.0.0.1:10911");
+  for (const auto& [other, path] : *used) {
+    const bool same_host = other.address == at->address || other.address == 0 || at->address == 0;
+    if (same_host && other.port == at->port) {
+      json.refuse("is also used by " + path + "; choose another port");
+    }
+  }
+  used->emplace_back(*at, json.path());
+  return *at;
+}
+
+class NodeReader {
+ public:
+  explicit NodeReader(NodeConf& conf) : conf_(conf) {}
+
+  void read_node(const JsonAt& json) {
+    json.allow_only({"node", "user", "run_dir", "audit_log", "agent_metrics", "volumes"});
+    json.require("node", node_, &JsonAt::count, 0, 1);
+    json.read("user", conf_.user, &JsonAt::text);
+    json.read("run_dir", conf_.run_dir, read_path);
+    if (conf_.run_dir.size() > kRunDirBytesMax) {
+      json.at("run_dir").report("is too long for the path of a Unix socket; use at most 96 bytes");
+    }
+    json.read("audit_log", conf_.audit_log, read_path);
+    json.read("agent_metrics", conf_.agent_metrics, read_free_endpoint, &endpoints_);
+    const JsonAt volumes = json.at("volumes");
+    if (volumes.keys().empty() || volumes.keys().size() > kVolumesMax) {
+      volumes.refuse("must have 1 to 8 volumes");
+    }
+    volumes.each_member(
+        [this](const std::string& name, const JsonAt& volume) { read_volume(name, volume); });
+  }
+
+ private:
+  void read_volume(const std::string& name, const JsonAt& json) {
+    const auto is_plain = [](unsigned char c) { return std::isalnum(c) || c == '-' || c == '_'; };
+    if (name.empty() || !std::ranges::all_of(name, is_plain)) {
+      json.refuse("a volume's name may have only letters, digits, - and _");
+    }
+    json.allow_only({"disk", "target", "mount", "secret_file", "broker_conf", "behaviour", "listen",
+                     "broker_metrics", "prober_metrics", "fencing"});
+    NodeVolume volume;
+    volume.name = name;
+    const bool has_disk = json.require("disk", volume.disk, read_disk_identifier);
+    json.require("target", volume.target, [](const JsonAt& target) {
+      return scenarios::read_choice(target, {"spec", "nvmet", "spdk"});
+    });
+    json.require("mount", volume.mount, read_path);
+    json.require("secret_file", volume.secret_file, read_path);
+    json.require("broker_conf", volume.broker_conf, read_path);
+    json.read("behaviour", volume.behaviour, [](const JsonAt& preset) {
+      const auto names = Behaviour::preset_names();
+      return scenarios::read_choice(preset, {names.begin(), names.end()});
+    });
+    read_addresses(json, volume);
+    read_rules(json, volume);
+    for (const NodeVolume& other : conf_.volumes) {
+      if (has_disk && volume.disk == other.disk) {
+        json.at("disk").report("is also the disk of " + other.name + "; each volume needs its own");
+      }
+      const std::string a = volume.mount + "/", b = other.mount + "/";
+      if (a != "/" && b != "/" && (a.starts_with(b) || b.starts_with(a))) {
+        json.at("mount").report("overlaps the mount of " + other.name + "; choose another path");
+      }
+    }
+    conf_.volumes.push_back(std::move(volume));
+  }
+
+  void read_addresses(const JsonAt& json, NodeVolume& volume) {
+    const bool listens = json.require("listen", volume.listen, read_free_endpoint, &endpoints_);
+    json.read("prober_metrics", volume.prober_metrics, read_free_endpoint, &endpoints_);
+    if (json.read("broker_metrics", volume.broker_metrics, read_free_endpoint, &endpoints_) &&
+        listens && volume.broker_metrics->address != volume.listen.address) {
+      json.at("broker_metrics").report("must have the same address as listen");
+    }
+  }
+
+  void read_rules(const JsonAt& json, NodeVolume& volume) const {
+    scenarios::FencingSpec spec;
+    json.with("fencing", [&spec](const JsonAt& fencing) {
+      fencing.allow_only(
+          {"interval", "misses", "recovery_misses", "step_timeout", "failback", "quiesce"});
+      scenarios::read_fencing_times(fencing, spec);
+    });
+    volume.rules = {.self = {kKeyCluster, node_},
+                    .interval = spec.interval,
+                    .misses = spec.misses,
+                    .recovery_misses = spec.recovery_misses,
+                    .step_timeout = spec.step_timeout,
+                    .failback = spec.failback,
+                    .claims_wait = volume.target != "spec",
+                    .quiesce = spec.quiesce};
+  }
+
+  NodeConf& conf_;
+  std::uint8_t node_ = 0;
+  UsedEndpoints endpoints_;
+};
+
+Json volume_json(const NodeVolume& volume) {
+  Json json = {{"disk", on_linux::to_string(volume.disk)},
+               {"target", volume.target},
+               {"mount", volume.mount},
+               {"secret_file", volume.secret_file},
+               {"broker_conf", volume.broker_conf},
+               {"behaviour", volume.behaviour},
+               {"listen", to_text(volume.listen)}};
+  if (volume.broker_metrics) json["broker_metrics"] = to_text(*volume.broker_metrics);
+  if (volume.prober_metrics) json["prober_metrics"] = to_text(*volume.prober_metrics);
+  const auto text = [](std::optional<Duration> time) {
+    return time ? scenarios::text_of(*time) : "never";
+  };
+  const FenceRules& rules = volume.rules;
+  json["fencing"] = {
+      {"interval", text(rules.interval)},         {"misses", rules.misses},
+      {"recovery_misses", rules.recovery_misses}, {"step_timeout", text(rules.step_timeout)},
+      {"failback", text(rules.failback)},         {"quiesce", text(rules.quiesce)}};
+  return json;
+}
+
+}  // namespace
+
+void NodeConf::refuse(const std::string& path, const std::string& why) const {
+  throw scenarios::InputError(single_line(source.at(path) + ": " + why));
+}
+
+NodeConf parse_node_conf(const std::string& file, const std::string& text) {
+  NodeConf conf;
+  conf.source = {file, utf8_text(text)};
+  const Json json = scenarios::parse_json(conf.source);
+  scenarios::Problems problems(conf.source);
+  const JsonAt root(problems, json);
+  root.attempt([&] { NodeReader(conf).read_node(root); });
+  problems.throw_if_any();
+  return conf;
+}
+
+std::string node_conf_text(const NodeConf& conf) {
+  Json json = {{"node", conf.volumes.front().rules.self.node},
+               {"user", conf.user},
+               {"run_dir", conf.run_dir},
+               {"audit_log", conf.audit_log}};
+  if (conf.agent_metrics) json["agent_metrics"] = to_text(*conf.agent_metrics);
+  for (const NodeVolume& volume : conf.volumes) json["volumes"][volume.name] = volume_json(volume);
+  return json.dump(2) + "\n";
+}
+
+}  // namespace drydock::cli

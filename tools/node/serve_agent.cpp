@@ -1,0 +1,145 @@
+// drydock serve agent: the privileged process that carries out the steps of a node's probers.
+#include <sys/file.h>
+#include <sys/fsuid.h>
+#include <unistd.h>
+
+#include "engine/fencing/agent.hpp"
+#include "tools/node/audit_log.hpp"
+#include "tools/node/brokers.hpp"
+#include "tools/node/node_commands.hpp"
+#include "tools/node/node_service.hpp"
+#include "tools/node/volume_control.hpp"
+#include "tools/support/broker_conf.hpp"
+#include "tools/support/input_file.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+// While it lives, root opens files with the user's rights. It has no effect for other users.
+class FileAccessAs {
+ public:
+  explicit FileAccessAs(NodeUser user) {
+    ::setfsgid(user.group);
+    ::setfsuid(user.id);
+  }
+  ~FileAccessAs() {
+    ::setfsuid(::geteuid());
+    ::setfsgid(::getegid());
+  }
+  FileAccessAs(const FileAccessAs&) = delete;
+  FileAccessAs& operator=(const FileAccessAs&) = delete;
+};
+
+// A shadow would otherwise find a mistake in this file only when it has to take over.
+void check_fenced_broker(const NodeConf& conf, const NodeVolume& volume) {
+  const RocketMqRelease release = Behaviour::preset(volume.behaviour)->release();
+  const HaConfiguration ha =
+      read_broker_conf(volume.broker_conf, ConfUse::serve, release).configuration.ha;
+  if (ha.role != BrokerRole::slave && !ha.is_elected()) return;
+  conf.refuse("/volumes/" + volume.name + "/broker_conf",
+              "a fenced broker must be a master without a controller or DLedger; change that file");
+}
+
+AgentConfiguration whitelist_of(const NodeConf& conf, NodeUser user) {
+  const FileAccessAs prober_and_broker(user);
+  AgentConfiguration agent{.port = kAgentPort};
+  for (const NodeVolume& volume : conf.volumes) {
+    const AgentSecret secret = load_secret(conf, volume);
+    // Requests name a volume by its position, which an edit of the file can change.
+    if (std::ranges::count(agent.volumes, secret, &VolumeGrant::secret) > 0) {
+      conf.refuse("/volumes/" + volume.name + "/secret_file",
+                  "another volume has the same secret; give each volume its own");
+    }
+    check_fenced_broker(conf, volume);
+    agent.volumes.push_back({.secret = secret,
+                             .self = volume.rules.self,
+                             .device = volume.name,
+                             .mount_point = volume.mount,
+                             .program = volume.name,
+                             .keeps_first_key = volume.target == "spdk"});
+  }
+  return agent;
+}
+
+int print_node_check(const NodeConf& conf) {
+  print_plain(node_conf_text(conf));
+  int status = 0;
+  for (const NodeVolume& volume : conf.volumes) {
+    const auto partition = find_lease_partition(volume);
+    if (partition) continue;
+    std::fprintf(stderr, "drydock: %s\n",
+                 printable(volume.name + ": " + partition.error()).c_str());
+    status = 1;
+  }
+  return status;
+}
+
+// The lock keeps a second agent from replacing the socket.
+on_linux::OwnedDescriptor take_run_directory(const NodeConf& conf) {
+  if (::geteuid() != 0) {
+    throw scenarios::InputError("the agent mounts disks and starts brokers; run it as root");
+  }
+  require_owned_by_root(conf.source.file);
+  make_root_directory(conf.run_dir);
+  on_linux::OwnedDescriptor lock = open_lock_file(conf, "agent.lock");
+  if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+    conf.refuse("/run_dir", "another agent uses " + conf.run_dir + "; stop that one first");
+  }
+  return lock;
+}
+
+std::string agent_metrics(const NodeConf& conf, const AuditLog& audit, NodeBrokers& brokers) {
+  const std::string node = std::to_string(conf.volumes.front().rules.self.node);
+  MetricsText text({{"node", node}});
+  audit.add_metrics(text);
+  text.family("drydock_agent_broker_running", MetricKind::gauge,
+              "1 if the volume's broker has a process on this node, 0 otherwise.");
+  for (const NodeVolume& volume : conf.volumes) {
+    text.sample(brokers.process_of(volume.name).has_value(), {{"volume", volume.name}});
+  }
+  return text.take();
+}
+
+}  // namespace
+
+int serve_agent(const ServeAgentOptions& options) {
+  const NodeConf conf = parse_node_conf(options.conf, read_file(options.conf));
+  const NodeUser user = find_node_user(conf);
+  const AgentConfiguration whitelist = whitelist_of(conf, user);
+  if (options.check) return print_node_check(conf);
+  const on_linux::OwnedDescriptor lock = take_run_directory(conf);
+
+  AuditLog audit(conf);
+  on_linux::LinuxWorld world(
+      {.seed = on_linux::draw_seed(),
+       .log_sink = [&audit](std::string_view, LogLevel level, const std::string& line) {
+         audit.log(level, line);
+       }});
+  on_linux::LinuxProcess& process = world.spawn("agent");
+  VolumeControl disks(world, process, conf, user);
+  NodeBrokers brokers(world.executor(), world.operations(), conf, user, process.observer());
+  const auto process_of = [&brokers](const std::string& name) { return brokers.process_of(name); };
+
+  NodeService service;
+  service.socket = {kAgentPort, conf.socket(), user.id,
+                    [&](on_linux::PeerCredentials caller) { return audit.admit(caller, user); }};
+  service.metrics_at = conf.agent_metrics;
+  service.metrics = [&] { return agent_metrics(conf, audit, brokers); };
+  service.program = [&](Context& context) {
+    audit.log(LogLevel::info,
+              fmt::format("started on {} for the user {}", conf.socket(), conf.user));
+    for (const NodeVolume& volume : conf.volumes) {
+      audit.log(LogLevel::info, volume.name + " is the disk " + on_linux::to_string(volume.disk));
+    }
+    return run_agent(context, whitelist, {disks, brokers, process_of});
+  };
+  run_node_service(world, process, service);
+  if (!process.context().terminate.is_set()) {
+    conf.refuse("/run_dir", "cannot listen on " + conf.socket() + "; choose another directory");
+  }
+  audit.log(LogLevel::info, "stopped; brokers and mounts are left as they are");
+  return 0;
+}
+
+}  // namespace drydock::cli

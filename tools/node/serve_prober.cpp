@@ -1,0 +1,113 @@
+// drydock serve prober: the unprivileged process that decides which node serves one volume.
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "engine/fencing/agent_link.hpp"
+#include "engine/fencing/prober.hpp"
+#include "scenarios/src/drill/units.hpp"
+#include "tools/node/lease_partition.hpp"
+#include "tools/node/node_access.hpp"
+#include "tools/node/node_commands.hpp"
+#include "tools/node/node_service.hpp"
+#include "tools/node/step_log.hpp"
+#include "tools/support/input_file.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+constexpr std::array kTearDownSteps = {FenceStep::stop_service, FenceStep::stop_process,
+                                       FenceStep::unmount};
+
+std::uint8_t volume_index(const NodeConf& conf, const std::string& name) {
+  std::vector<std::string> names;
+  for (const NodeVolume& volume : conf.volumes) {
+    if (volume.name == name) return static_cast<std::uint8_t>(names.size());
+    names.push_back(volume.name);
+  }
+  throw scenarios::InputError(conf.source.file + ": " + unknown_name("volume", name, names));
+}
+
+// A prober that is asked to stop also stops its broker and unmounts the disk. Otherwise that broker
+// would keep running without supervision after the peer has taken the disk.
+Task<void> probe_then_tear_down(Context& context, const ProberConfiguration& prober,
+                                std::unique_ptr<BlockDevice> leases, bool& torn_down) {
+  co_await run_prober(context, prober, std::move(leases));
+  AgentLink agent(context.network, prober.agent_port);
+  for (const FenceStep step : kTearDownSteps) {
+    const AgentRequest request{prober.secret, prober.volume, step, prober.rules.self};
+    const bool polite = step == FenceStep::stop_service;
+    const Duration limit = polite ? prober.rules.window() : prober.rules.step_timeout;
+    Result<FenceView> done = co_await agent.ask(request, context.clock.now() + limit);
+    torn_down = done.has_value();
+    const std::string_view outcome = done ? "done" : name_of(done.error().code());
+    context.observer.log(done ? LogLevel::info : LogLevel::warning,
+                         fmt::format("shutdown: {}: {}", name_of(step), outcome));
+  }
+}
+
+}  // namespace
+
+int serve_prober(const ServeProberOptions& options) {
+  const NodeConf conf = parse_node_conf(options.conf, read_file(options.conf));
+  const std::uint8_t index = volume_index(conf, options.volume);
+  const NodeVolume& volume = conf.volumes[index];
+  if (::geteuid() != find_node_user(conf).id) {
+    conf.refuse("/user",
+                "the agent admits only the user '" + conf.user + "'; run the prober as that user");
+  }
+  const ProberConfiguration prober{.rules = volume.rules,
+                                   .place = {.canary_file = volume.mount + "/canary"},
+                                   .broker_port = volume.listen.port,
+                                   .agent_port = kAgentPort,
+                                   .volume = index,
+                                   .secret = load_secret(conf, volume)};
+  // A second prober would stop the first one's broker. Both can open the secret's file to lock it.
+  const on_linux::OwnedDescriptor lock(::open(volume.secret_file.c_str(), O_RDONLY | O_CLOEXEC));
+  if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+    conf.refuse("/volumes/" + volume.name,
+                "a prober of this volume is running; stop that one first");
+  }
+
+  spdlog::logger logger = make_node_logger(volume.name, make_console_sink());
+  if (options.verbose) logger.set_level(spdlog::level::debug);
+  StepLog steps(logger);
+  const Clock* clock = nullptr;
+  on_linux::LinuxWorld world(
+      {.seed = on_linux::draw_seed(),
+       .log_sink = [&](std::string_view, LogLevel level,
+                       const std::string& line) { log_engine_line(logger, level, line); },
+       .event_sink = [&](std::string_view, EventName name, std::int64_t a,
+                         std::int64_t b) { steps.event(name, a, b, clock->now()); }});
+  clock = &world.clock();
+
+  bool torn_down = false;
+  NodeService service;
+  // The secret is sent only to a process of root.
+  service.socket = {.port = kAgentPort,
+                    .path = conf.socket(),
+                    .admits = [](on_linux::PeerCredentials agent) { return agent.user == 0; }};
+  if (volume.listen.address != 0) service.address = volume.listen.address;
+  service.metrics_at = volume.prober_metrics;
+  service.metrics = [&steps] { return steps.metrics(); };
+  service.program = [&](Context& context) {
+    logger.info("started as node {} with a window of {}", volume.rules.self.node,
+                scenarios::text_of(volume.rules.window()));
+    if (volume.rules.claims_wait && !volume.rules.quiesce) {
+      logger.warn("set fencing/quiesce, or an interrupted takeover may never be completed");
+    }
+    auto leases = std::make_unique<LeasePartition>(
+        world.operations(), volume.partition(kLeasePartition), context.observer);
+    return probe_then_tear_down(context, prober, std::move(leases), torn_down);
+  };
+  run_node_service(world, world.spawn("prober"), service);
+  if (torn_down) {
+    logger.info("stopped cleanly");
+    return 0;
+  }
+  logger.error("stopped, but the broker may still run; start the agent and the prober again");
+  return 1;
+}
+
+}  // namespace drydock::cli
