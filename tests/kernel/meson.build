@@ -12,6 +12,7 @@ kernel_contract_exe = executable('kernel-contract',
 # job: the targets that its line `# programs:` names
 kernel_jobs = {
   'contract': [kernel_contract_exe],
+  'two-nodes': [drydock_exe],
 }
 # These run only with tools/test --long.
 long_kernel_jobs = {

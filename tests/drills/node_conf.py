@@ -1,0 +1,123 @@
+"""Checks the configuration file of `serve agent` and `serve prober`, and their systemd units. Prints TAP.
+
+No agent is started here. tests/kernel/jobs/two-nodes.sh runs the two commands.
+"""
+
+import json
+import os
+import pwd
+import subprocess
+import sys
+from typing import Any
+
+from command_test import DRYDOCK, ROOT, Session, main
+
+SECRET = "5ec2e7f00dfacade5ec2e7f00dfacade"
+USER = pwd.getpwnam("nobody") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
+
+
+def write_secret(session: Session, name: str, text: str, mode: int = 0o600) -> str:
+    path = session.folder / name
+    path.write_text(text)
+    os.chown(path, USER.pw_uid, -1)
+    path.chmod(mode)
+    return str(path)
+
+
+def write_broker_conf(session: Session, name: str, text: str) -> str:
+    path = session.folder / name
+    path.write_text(text)
+    path.chmod(0o644)
+    return str(path)
+
+
+def valid_volume(session: Session) -> dict[str, Any]:
+    session.folder.chmod(0o755)
+    return {"disk": "serial:no-such-disk", "target": "spec", "mount": "/srv/a", "listen": "127.0.0.1:10911",
+            "secret_file": write_secret(session, "a.secret", SECRET + "\n"),
+            "broker_conf": write_broker_conf(session, "a.conf", "flushDiskType=SYNC_FLUSH\n")}
+
+
+def check_node(session: Session, volumes: dict[str, Any], **keys: Any) -> subprocess.CompletedProcess[str]:
+    node = {"node": 1, "user": USER.pw_name, "volumes": volumes, **keys}
+    (session.folder / "node.json").write_text(json.dumps(node, indent=1))
+    done: subprocess.CompletedProcess[str] = session.run("serve", "agent", "--conf", "node.json", "--check")
+    return done
+
+
+def accepted(session: Session) -> None:
+    volume = valid_volume(session)
+    done = check_node(session, {"a": volume})
+    session.check("--check reports a missing disk with status 1",
+                  done.returncode == 1 and "no-such-disk" in done.stderr, done.stderr)
+    printed = json.loads(done.stdout)["volumes"]["a"]
+    session.check("the defaults are those of docs/fencing.md",
+                  printed["fencing"] == {"interval": "1 s", "misses": 5, "recovery_misses": 15,
+                                         "step_timeout": "1 min", "failback": "never", "quiesce": "never"}
+                  and printed["behaviour"] == "hardened", done.stdout)
+    session.check("the printed file means the same", check_node(session, {"a": printed}).stdout == done.stdout)
+    session.check("the secret is not printed", SECRET[:8] not in done.stdout + done.stderr)
+    session.expect("the prober refuses an unknown volume", ["serve", "prober", "b", "--conf", "node.json"], 2,
+                   "node.json: unknown volume")
+    session.expect("the broker refuses an unknown preset",
+                   ["serve", "broker", "--conf", "a.conf", "--behaviour", "hardend"], 2, "'hardened'")
+
+
+def refused(session: Session) -> None:
+    volume = valid_volume(session)
+
+    def expect(done: subprocess.CompletedProcess[str], place: str, text: str) -> None:
+        session.check(f"{place}: {text}",
+                      done.returncode == 2 and done.stdout == "" and done.stderr.count("\n") == 1
+                      and done.stderr.startswith("drydock: node.json:") and f" {place}" in done.stderr
+                      and text in done.stderr and SECRET[:8] not in done.stderr, done.stderr)
+
+    for key, value, text in [
+        ("disk", "/dev/nvme0n1", "nguid:"),
+        ("disk", "serial:x,partition=1", "whole disk"),
+        ("target", "nvme", "spec, nvmet, spdk"),
+        ("mount", "/srv/..", "absolute path"),
+        ("listen", "broker.example:10911", "IPv4"),
+        ("prober_metrics", "0.0.0.0:10911", "also used"),
+        ("broker_metrics", "127.0.0.2:5557", "same address"),
+        ("behaviour", "hardend", "did you mean"),
+        ("fencing", {"misses": 1}, "from 2"),
+        ("fencing", {"start": "1 s"}, "unknown key"),
+        ("secret", SECRET, "unknown key"),
+        ("secret_file", SECRET, "absolute path"),
+        ("secret_file", str(session.folder / "missing"), "No such file"),
+        ("secret_file", write_secret(session, "open", SECRET, 0o644), "open to other users"),
+        ("secret_file", write_secret(session, "closed", SECRET, 0), "Permission denied"),
+        ("secret_file", write_secret(session, "short", SECRET[:-1]), "32 hexadecimal"),
+        ("broker_conf", write_broker_conf(session, "slave", "brokerRole=SLAVE\nbrokerId=1\n"), "a master"),
+    ]:
+        expect(check_node(session, {"a": {**volume, key: value}}), f"/volumes/a/{key}", text)
+
+    second = {**volume, "disk": "serial:another", "mount": "/srv/b", "listen": "127.0.0.1:10921",
+              "secret_file": write_secret(session, "b.secret", SECRET[::-1])}
+    for key, text in [("disk", "its own"), ("mount", "overlaps"), ("secret_file", "same secret")]:
+        expect(check_node(session, {"a": volume, "b": {**second, key: volume[key]}}), f"/volumes/b/{key}", text)
+    expect(check_node(session, {}), "/volumes", "1 to 8")
+    expect(check_node(session, {"../a": volume}), "/volumes", "only letters")
+    expect(check_node(session, {"a": volume}, node=2), "/node", "0 to 1")
+    expect(check_node(session, {"a": volume}, user="root"), "/user", "unprivileged")
+    expect(check_node(session, {"a": volume}, user="no-such-user"), "/user", "useradd")
+
+
+def units(session: Session) -> None:
+    def verify(old: str, new: str) -> str:
+        for unit in (ROOT / "tools" / "install").glob("*.service"):
+            text = unit.read_text().replace("ExecStart=drydock", f"ExecStart={DRYDOCK}")
+            (session.folder / unit.name).write_text(text.replace(old, new))
+        done = session.command("systemd-analyze", "verify", "--man=no", "./drydock-agent.service",
+                               "./drydock-prober@a.service")
+        lines = [line for line in done.stderr.splitlines() if "drydock-" in line or done.returncode != 0]
+        return "\n".join(lines)
+
+    complaints = verify("", "")
+    session.check("systemd-analyze accepts the units", not complaints, complaints)
+    session.check("control: it finds a misspelt key", "Usr" in verify("User=", "Usr="))
+
+
+if __name__ == "__main__":
+    sys.exit(main(accepted, refused, units))
