@@ -9,13 +9,18 @@ kernel_contract_exe = executable('kernel-contract',
   dependencies: [linux_nvme_dep, gtest_dep, unoptimised_dep],
   build_by_default: false)
 
+subdir('differential')
+
 # job: the targets that its line `# programs:` names
 kernel_jobs = {
   'contract': [kernel_contract_exe],
+  'differential': [differential_exe],
   'two-nodes': [drydock_exe],
+  'validate': [drydock_exe],
 }
 # These run only with tools/test --long.
 long_kernel_jobs = {
+  'differential-long': [differential_exe],
   'multipath': [kernel_contract_exe],
 }
 

@@ -1,0 +1,32 @@
+"""Runs a fenced drill with the profile that validate.sh has written: validate.py OUT_DIR BUILD_DIR."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+OUT, BUILD = (Path(argument).resolve() for argument in sys.argv[1:3])
+DRILL = Path(__file__).resolve().parents[3] / "scenarios" / "fenced" / "b043-warm-shadow.json"
+
+
+def report(*settings: str) -> str:
+    """Returns the summary of the drill on one line."""
+    options = [word for setting in settings for word in ("--set", f"topology/disks/d1/{setting}")]
+    done = subprocess.run([BUILD / "tools" / "cli" / "drydock", "run", DRILL, "--seed", "1", *options],
+                          capture_output=True, text=True, check=False)
+    print(done.stdout, done.stderr)
+    # The drill's expectations assume a faster disk than the guest's.
+    assert done.returncode in (0, 1)
+    return " ".join(done.stdout.split())
+
+
+def main() -> None:
+    profile = f"profile={OUT / 'device.json'}"
+    matching = report(profile, "target=nvmet")
+    assert "Disk d1 was validated on Linux" in matching and "all 7 properties hold" in matching
+    assert "unlike that device" not in matching
+    assert "add --set topology/disks/d1/target=nvmet" in report(profile)
+    assert "validated" not in report()
+
+
+if __name__ == "__main__":
+    main()

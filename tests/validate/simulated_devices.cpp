@@ -1,0 +1,105 @@
+// The tests of `drydock validate device`, on simulated devices whose behaviour is known.
+#include "sim/profiles/profile_reader.hpp"
+#include "sim/profiles/profile_writer.hpp"
+#include "tests/support/sabotaged_path.hpp"
+#include "tools/validate/simulated.hpp"
+#include "tools/validate/summary.hpp"
+
+namespace drydock::test::validate_test {
+namespace {
+
+using namespace validate;
+
+constexpr std::int64_t kSlow = 1000;
+
+Task<void> summarise(Context& context, std::vector<Path*> paths, Summary& summary,
+                     std::vector<Transcript>& cases) {
+  Session session(context, std::move(paths));
+  Findings findings = co_await check_device(session);
+  std::vector<Transcript> recorded = co_await record_cases(session);
+  std::vector<Latency> latencies = co_await measure_latencies(session);
+  summary.findings = std::move(findings);
+  summary.latencies = std::move(latencies);
+  cases = std::move(recorded);
+}
+
+Summary summary_of(const SimulatedDevice& device) {
+  Summary summary;
+  std::vector<Transcript> cases;
+  simulate(device, [&](Context& context, std::vector<Path*> paths) {
+    return summarise(context, std::move(paths), summary, cases);
+  });
+  summary.targets = compare_with_targets(cases, summary.findings.draining);
+  return summary;
+}
+
+TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
+  for (const char* target : {"spec", "nvmet", "spdk"}) {
+    const Summary summary = summary_of({*sim::reservations_named(target), kSlow});
+    const std::string text = summary_text(summary, 100);
+    EXPECT_EQ(summary.findings.worst(), Verdict::pass) << text;
+    EXPECT_EQ(summary.targets[0].target, target) << text;
+    EXPECT_TRUE(summary.targets[0].differences.empty()) << text;
+    EXPECT_FALSE(summary.targets[1].differences.empty()) << text;
+    EXPECT_TRUE(text.contains("Types 2 to 6 also")) << text;
+    EXPECT_EQ(text.contains("quiesce"), std::string_view(target) != "spec") << text;
+    EXPECT_EQ(text.contains("forgets"), std::string_view(target) == "nvmet") << text;
+    EXPECT_LE(std::ranges::count(text, '\n'), 24) << text;
+  }
+}
+
+TEST(ValidateDevice, EachCheckFindsItsDefectOnEachTarget) {
+  for (const char* target : {"spec", "nvmet", "spdk"}) {
+    SCOPED_TRACE(target);
+    simulate({*sim::reservations_named(target), kSlow}, expect_defects_found);
+  }
+}
+
+TEST(ValidateDevice, WritesThatAreTooFastToBeCaughtAreNotTested) {
+  const Summary summary = summary_of({sim::nvmet_reservations()});
+  const std::string text = summary_text(summary, 100);
+  EXPECT_EQ(summary.findings.worst(), Verdict::not_tested) << text;
+  EXPECT_TRUE(text.contains("NOT TESTED  No write lands")) << text;
+  EXPECT_TRUE(text.contains("INCONCLUSIVE: 6 of 7")) << text;
+}
+
+TEST(ValidateDevice, ADeviceThatWaitsForWritesIsNeverSimulatedAsOneThatAborts) {
+  const Summary summary = summary_of({{.started_commands = sim::StartedCommands::awaited}, kSlow});
+  EXPECT_EQ(summary.targets[0].target, "nvmet");
+  EXPECT_TRUE(summary_text(summary, 100).contains("No simulated target matches"));
+}
+
+TEST(ValidateDevice, OnlyTheTypeThatFencingUsesIsRequired) {
+  const Summary only_first = summary_of({{.types = 0x02}, kSlow});
+  EXPECT_EQ(only_first.findings.worst(), Verdict::pass);
+  EXPECT_TRUE(only_first.findings.notes[0].contains("Type 6: `A acquire 1 EAAR` returned"));
+  const Summary all_others = summary_of({{.types = 0x7c}, kSlow});
+  EXPECT_TRUE(summary_text(all_others, 100).contains("FAIL: the device violates 7 of 7"));
+}
+
+TEST(ValidateDevice, TheProfileHoldsTheMeasuredLatencyAndCanBeReadBack) {
+  const auto median_write_ns = [](std::int64_t slowdown) {
+    sim::Profile profile = measured_profile(summary_of({{}, slowdown}).latencies, 4096);
+    profile.validation = {"a device", "spdk", "a result"};
+    const sim::Profile read = sim::read_profile("file", sim::write_profile(profile)).value();
+    EXPECT_EQ(read.validation.value().target, "spdk");
+    return read.get(sim::ProfileKey::write_latency).points.at(1).ns;
+  };
+  const std::int64_t ratio = median_write_ns(100) / median_write_ns(10);
+  EXPECT_GE(ratio, 8);
+  EXPECT_LE(ratio, 12);
+}
+
+Task<void> send_malformed_commands(Context&, std::vector<Path*> paths) {
+  const std::vector<std::string> commands = split(
+      "x;read;read -1;write 1;register 99999999999999999999;acquire 1 XX;time time read 0", ';');
+  for (const std::string& command : commands) {
+    const std::string answer = co_await paths[0]->run(command);
+    EXPECT_EQ(answer, "invalid") << command;
+  }
+}
+
+TEST(ValidateDevice, AMalformedCommandIsInvalid) { simulate({}, send_malformed_commands); }
+
+}  // namespace
+}  // namespace drydock::test::validate_test
