@@ -5,6 +5,7 @@
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/configuration_line.hpp"
+#include "engine/config/promise_list.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
@@ -145,6 +146,13 @@ void check_dledger(const Settings& settings, ConfigurationResult& result) {
     add("dLegerPeers", "without a valid dLegerPeers",
         "list the members as n0-HOST:PORT;n1-HOST:PORT;n2-HOST:PORT");
   }
+  if (dledger.peers.size() == 1 || dledger.peers.size() == 2) {
+    Notes(settings.get("dLegerPeers").line, "dLegerPeers", result.notes)
+        .add(Severity::warning,
+             "a group of fewer than three brokers tolerates no failure, because its majority is "
+             "the whole group",
+             "list at least three members");
+  }
   for (const std::string& preferred : dledger.preferred_leaders) {
     if (dledger.peers.empty() || std::ranges::count(dledger.peers, preferred, &DLedgerPeer::id) > 0)
       continue;
@@ -169,6 +177,53 @@ void note_keys_that_dledger_ignores(const Settings& settings, ConfigurationResul
       "remove the line");
   add("storePathCommitLog", "DLedger mode writes no messages to this directory",
       "set storePathDLedgerCommitLog to move the log");
+  add("brokerRole", "DLedger mode ignores this key, because an election decides the roles",
+      "remove the line");
+  for (const char* const key : {"inSyncReplicas", "minInSyncReplicas", "enableAutoInSyncReplicas",
+                                "allAckInSyncStateSet"}) {
+    add(key, "DLedger mode ignores this key, because a send always waits for a majority",
+        "remove the line");
+  }
+}
+
+// Warns of values that RocketMQ accepts, but with which failover or an acting master cannot work.
+void check_replication(ConfigurationResult& result) {
+  const Settings settings(result.settings, result.configuration.release());
+  const ReplicationMode mode = replication_mode_of(settings);
+  const bool acting = mode == ReplicationMode::acting_master;
+  if (!acting && mode != ReplicationMode::controller) return;
+  // A key that has its default is reported at the line of `other`.
+  const auto warn = [&](const char* key, const char* other, std::string text, std::string remedy) {
+    const char* const place = settings.is_given(key) ? key : other;
+    Notes(settings.get(place).line, place, result.notes)
+        .add(Severity::warning, std::move(text), std::move(remedy));
+  };
+  const auto shown = [&](const char* key) { return key + ("=" + settings.get(key).value); };
+
+  const char* const interval = "brokerHeartbeatInterval";
+  const char* const timeout =
+      acting ? "brokerNotActiveTimeoutMillis" : "controllerHeartBeatTimeoutMills";
+  if (settings.number(timeout) <= settings.number(interval)) {
+    warn(timeout, interval,
+         shown(timeout) + " is not above " + shown(interval) + ", so the " +
+             (acting ? "name servers remove a healthy broker from the route"
+                     : "controllers take a healthy broker for dead"),
+         "make the time-out several times as long as the interval");
+  }
+  // CommitLog reads minInSyncReplicas only in these two cases.
+  const bool has_minimum = !acting || settings.is("enableAutoInSyncReplicas", "true");
+  if (has_minimum && settings.is_given("totalReplicas") &&
+      settings.number("minInSyncReplicas") > settings.number("totalReplicas")) {
+    warn("minInSyncReplicas", "totalReplicas",
+         shown("minInSyncReplicas") + " is above " + shown("totalReplicas") +
+             ", so a SYNC_MASTER in a group of that size refuses every send",
+         "lower minInSyncReplicas, or add slaves");
+  }
+  if (acting && settings.is("brokerRole", "SLAVE") && !settings.is("slaveReadEnable", "true")) {
+    warn("slaveReadEnable", "enableSlaveActingMaster",
+         "this slave refuses every pull, even while it acts as the master",
+         "set slaveReadEnable=true");
+  }
 }
 
 // Adds the combinations with which a RocketMQ broker does not start.
@@ -360,6 +415,7 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
     }
   }
   check_start(result);
+  check_replication(result);
   std::ranges::stable_sort(result.notes, {}, &ConfigurationNote::line);
   return result;
 }

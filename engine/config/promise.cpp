@@ -29,11 +29,14 @@ void add_reading(const Settings& settings, PromiseList& list) {
   const ReplicationMode mode = replication_mode_of(settings);
   if (mode == ReplicationMode::none) return;
   const bool enabled = settings.is("slaveReadEnable", "true");
-  list.add({"slaveReadEnable"},
-           enabled
-               ? "A consumer that lags far behind may be sent to a slave, which may have fewer "
-                 "messages than the master."
-               : "Slaves refuse every pull, so nothing can be consumed while the master is down.");
+  if (enabled) {
+    list.add({"slaveReadEnable"},
+             "A consumer that lags far behind may be sent to a slave, which may have fewer "
+             "messages than the master.");
+  } else if (mode != ReplicationMode::acting_master) {  // That mode's own guarantee names the key.
+    list.add({"slaveReadEnable"},
+             "Slaves refuse every pull, so nothing can be consumed while the master is down.");
+  }
   // S 1.2: no sync; H 9: at least once.
   list.add({"flushConsumerOffsetInterval"},
            "Consumer offsets are written every " +

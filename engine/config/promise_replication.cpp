@@ -150,10 +150,11 @@ void add_dledger(const Settings& settings, PromiseList& list) {
              "After a crash, a broker can drop committed messages from its ConsumeQueues. "
              "Consumers miss them if it becomes the master again (apache/rocketmq#9084).");
   }
+  // Only in 4.9 does a candidate learn at once that a killed peer will not vote.
+  const std::string seconds = is_4_9(settings.release()) ? "4 to 11" : "6 to 11";
   list.add({"enableDLegerCommitLog"},
-           "If the master fails, a group of three or more elects another one in 4 to 11 s. "
-           "Producers find it at "
-           "their next route poll.");
+           "If the master fails, a group of three or more elects another one in " + seconds +
+               " s. Producers find it at their next route poll.");
 }
 
 // H 1.10: somebody has to act.
@@ -169,8 +170,9 @@ void add_acting_slave(const Settings& settings, PromiseList& list) {
            "The name servers remove a broker after " +
                milliseconds(settings, "brokerNotActiveTimeoutMillis") +
                " without a heartbeat. While the master is down, its group accepts no writes. "
-               "Consumers use the slave with the lowest brokerId in its place, but only if "
-               "RocketMQ's name servers have supportActingMaster=true.");
+               "The slave with the lowest brokerId can serve consumers in its place, but only if "
+               "it has slaveReadEnable=true and RocketMQ's name servers have "
+               "supportActingMaster=true.");
   if (settings.is("brokerRole", "SLAVE")) {
     if (!settings.is("enableRemoteEscape", "true")) {
       list.add({"enableSlaveActingMaster", "enableRemoteEscape"},

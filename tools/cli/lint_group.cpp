@@ -82,6 +82,13 @@ void check_pair(const GroupMember& first, const GroupMember& second, LintProblem
         fmt::format("{} and {} differ in {}; either can be elected, so give them the same value.",
                     first.file, second.file, key));
   }
+  constexpr std::string_view kActing = "enableSlaveActingMaster";
+  if (first.settings.is(kActing, "true") != second.settings.is(kActing, "true")) {
+    problems.warnings.push_back(
+        fmt::format("{} and {} differ in {}; the mode works only if every broker of the group "
+                    "enables it.",
+                    first.file, second.file, kActing));
+  }
   for (const char* const key : {"dLegerGroup", "dLegerPeers"}) {
     if (!first.settings.is("enableDLegerCommitLog", "true")) break;
     if (first.settings.get(key).value == second.settings.get(key).value) continue;

@@ -72,6 +72,16 @@ void check_dledger_files(ConfCluster& cluster) {
   }
 }
 
+// A master that keeps dropping out of the route distorts every figure of the drill.
+void check_heartbeats(const ConfGroup& group, ConfCluster& cluster) {
+  const HaConfiguration& ha = group.master.ha;
+  if (!ha.acting.enabled || ha.acting.inactive_timeout > ha.controlled.heartbeat_interval) return;
+  cluster.warnings.push_back(
+      fmt::format("{}: brokerNotActiveTimeoutMillis is not above brokerHeartbeatInterval, so the "
+                  "name servers remove the healthy master from the route. Raise it.",
+                  group.files.master.file));
+}
+
 void check_slaves_against_master(const ConfGroup& group, ConfCluster& cluster) {
   for (const UserConfiguration& file : group.files.slaves) {
     const BrokerConfiguration slave = parsed_with(file, cluster.settings);
@@ -251,6 +261,7 @@ ConfCluster cluster_of(const UserConfigurations& all_files, const Settings& sett
   }
   if (cluster.uses_dledger()) check_dledger_files(cluster);
   for (ConfGroup& group : cluster.groups) {
+    check_heartbeats(group, cluster);
     check_slaves_against_master(group, cluster);
     add_slaves(group, cluster);
   }
