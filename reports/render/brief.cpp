@@ -178,6 +178,24 @@ void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
   }
 }
 
+// Adds the consumers' figures to the table if the drill checks how soon they get a message.
+void add_consumers(const std::vector<const CellResult*>& cells, Brief& brief) {
+  const auto checks_first_delivery = [](const CellResult* cell) {
+    return std::ranges::any_of(cell->expectations, [](const ExpectationResult& each) {
+      return each.expectation.metric == Metric::delivery_first;
+    });
+  };
+  if (std::ranges::none_of(cells, checks_first_delivery)) return;
+  brief.table.front().insert(brief.table.front().end() - 1, {"First delivery", "Redelivered"});
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    const CellSummary summary = summarise(*cells[i]);
+    const std::string again =
+        summary.lost_is_known() ? count_text(summary.deliveries.again) : "unknown";
+    brief.table[i + 1].insert(brief.table[i + 1].end() - 1,
+                              {first_delivery_in_words(*cells[i]), again});
+  }
+}
+
 void describe_drill(const DrillResult& result, Brief& brief) {
   const DrillFacts& facts = result.facts;
   const std::vector<const CellResult*> cells = by_interest(result);
@@ -215,6 +233,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   }
   add_groups(cells, brief);
   add_failovers(cells, brief);
+  add_consumers(cells, brief);
   add_cause_of_loss(result, cells, brief);
   add_diagnoses(result, brief);
   add_cause_of_outage(cells, brief);

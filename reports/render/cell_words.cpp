@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <map>
+#include <vector>
 
 #include "reports/record/numbers.hpp"
 
@@ -38,6 +40,20 @@ std::string outage_in_words(const CellSummary& summary) {
   return fmt::format("{}, {}", duration_text(down.median), duration_text(down.max));
 }
 
+std::string first_delivery_in_words(const CellResult& cell) {
+  constexpr std::int64_t kNoDelivery = std::numeric_limits<std::int64_t>::max();
+  std::vector<std::int64_t> times;
+  for (const RunResult& run : cell.runs) {
+    if (run.consumers.empty()) continue;
+    std::int64_t& slowest_ns = times.emplace_back(0);
+    for (const ConsumerFacts& consumer : run.consumers)
+      slowest_ns = std::max(slowest_ns, consumer.first_ns.value_or(kNoDelivery));
+  }
+  if (times.empty()) return "-";
+  const std::int64_t median_ns = quantile(std::move(times), 50);
+  return median_ns == kNoDelivery ? "never" : duration_text(median_ns);
+}
+
 std::string longest_stage_in_words(const CellResult& cell) {
   const CellSummary summary = summarise(cell);
   const auto run = std::ranges::find_if(cell.runs, &RunResult::fault_took_effect);
@@ -47,8 +63,11 @@ std::string longest_stage_in_words(const CellResult& cell) {
   // If an outage began long after its fault and nothing restarted, its cause is not known.
   const bool felt_later = writes_down(summary).median > 2 * summary.rto_fault.median;
   if (stage == DetailedStage::client_retry && felt_later) return "";
-  if (stage == DetailedStage::fault_duration && run->fault()->kind == "host.power-loss") {
-    return "power off (assumed)";
+  if (stage == DetailedStage::fault_duration) {
+    const std::string& kind = run->fault()->kind;
+    if (kind == "host.power-loss") return "power off (assumed)";
+    if (kind == "operator.restart" || kind == "operator.reconfigure")
+      return "planned downtime (assumed)";
   }
   return std::string(words_for(stage));
 }

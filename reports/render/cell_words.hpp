@@ -22,6 +22,10 @@ std::string loss_in_words(const CellSummary& summary);
 // "6.20 s, 7.90 s" (median and maximum), "never resumed", or "-" without a fault.
 std::string outage_in_words(const CellSummary& summary);
 
+// Returns the median time until every consumer had its first message, "never", or "-" without a
+// consumer.
+std::string first_delivery_in_words(const CellResult& cell);
+
 // Names the longest stage of the outage, such as "host boot (assumed)". Empty if there is none.
 std::string longest_stage_in_words(const CellResult& cell);
 // Returns a text such as "the step 'check' exceeded step_timeout in 2 takeover attempts", or an

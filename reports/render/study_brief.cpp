@@ -51,7 +51,7 @@ const char* no_resume_in_words(const ConfStudy& study) {
 struct Harm {
   std::vector<std::string> loses_if;  // A loss was seen, or the settings allow one.
   std::vector<std::string> stops_if;  // Writes did not resume in some group.
-  std::int64_t send_ns = 0;           // Median latency before the fault.
+  std::int64_t send_ns = 0;  // Median latency before the fault; 0 if no send succeeded then.
   bool conclusive = true;
 
   Harm(const std::vector<StudiedFault>& faults, const std::vector<CellResult>& cells) {
@@ -64,6 +64,8 @@ struct Harm {
       conclusive = conclusive && summary.runs > 0 && summary.acked > 0 &&
                    summary.open_runs + summary.harness_runs == 0;
     }
+    // A cluster that takes no send even before the fault has nothing to lose.
+    conclusive = conclusive && send_ns > 0;
   }
 
   std::pair<std::size_t, std::size_t> rank() const { return {loses_if.size(), stops_if.size()}; }
@@ -129,8 +131,9 @@ std::string change_in_words(const DrillResult& result, const ConfStudy& study,
     effect = fmt::format("no loss, but {} if {}", no_resume_in_words(study),
                          listed(harm.stops_if, " or "));
   }
-  return fmt::format("{}: {}. Median send {} -> {}{}.", listed(steps, " and "), effect,
-                     duration_text(Harm(study.faults, result.cells).send_ns),
+  const std::int64_t before_ns = Harm(study.faults, result.cells).send_ns;
+  return fmt::format("{}: {}. Median send {}{}{}.", listed(steps, " and "), effect,
+                     before_ns == 0 ? "" : duration_text(before_ns) + " -> ",
                      duration_text(harm.send_ns), longer_outage(result, change));
 }
 
@@ -140,6 +143,8 @@ std::string controllers_in_words(const DrillResult& result, const ConfStudy& stu
   const TriedChange& change = *study.with_controllers;
   const Harm harm(change.faults, change.cells);
   if (!harm.conclusive || harm.rank() != std::pair<std::size_t, std::size_t>()) return "";
+  // The user's outages are no basis for a comparison if writes were down before the fault.
+  if (Harm(study.faults, result.cells).send_ns == 0) return "";
   std::string gain;
   std::int64_t most_ns = 1'000'000'000;
   for (std::size_t i = 0; i < change.cells.size(); ++i) {
@@ -250,6 +255,10 @@ std::string best_change_in_words(const DrillResult& result) {
     return change_in_words(result, study, *best);
   }
   const Harm own(study.faults, result.cells);
+  if (own.send_ns == 0) {
+    return "No change is recommended, because no send succeeded before the faults. Check the files "
+           "with drydock lint-conf.";
+  }
   if (!own.conclusive)
     return "No change is recommended, because these settings gave no clear answer.";
   if (own.loses_if.empty() && own.stops_if.empty()) return "No change is needed for these faults.";

@@ -8,6 +8,7 @@
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/answer.hpp"
+#include "reports/render/cell_words.hpp"
 #include "reports/render/deferred.hpp"
 #include "reports/render/evidence.hpp"
 #include "reports/render/failover.hpp"
@@ -179,8 +180,8 @@ std::string counted_apart(const DrillResult& result) {
 // What consumers were given; empty if there is none. Of a drill of which no cell was read nobody
 // knows whether there is one.
 std::string deliveries_of(const DrillResult& result) {
-  std::vector<std::vector<std::string>> rows{
-      {"consumers", "delivered", "again", "undelivered/skipped", "lost afterwards"}};
+  std::vector<std::vector<std::string>> rows{{"consumers", "delivery.first", "delivered", "again",
+                                              "undelivered/skipped", "lost afterwards"}};
   std::int64_t all = 0;
   std::size_t unread_cells = 0;
   for (const CellResult& cell : result.cells) {
@@ -188,8 +189,9 @@ std::string deliveries_of(const DrillResult& result) {
     const DeliveryReport& d = s.deliveries;
     all += d.delivered + d.undelivered;
     unread_cells += s.lost_is_known() ? 0 : 1;
-    rows.push_back({cell_name(cell), store_text(s, d.delivered), store_text(s, d.again),
-                    store_text(s, d.undelivered, d.skipped), store_text(s, d.gone)});
+    rows.push_back({cell_name(cell), first_delivery_in_words(cell), store_text(s, d.delivered),
+                    store_text(s, d.again), store_text(s, d.undelivered, d.skipped),
+                    store_text(s, d.gone)});
   }
   const bool none_read = unread_cells > 0 && unread_cells == result.cells.size();
   return all == 0 && !none_read ? "" : table(rows);

@@ -193,6 +193,17 @@ class Expansion {
     return false;
   }
 
+  // Returns true if the scenario's `conf` gives some broker another value.
+  bool overrides_conf(const std::string& key, const std::string& value) const {
+    for (const BrokerSpec& broker : drill_.brokers) {
+      if (is_decided_by_master(broker, key)) continue;
+      for (const auto& [name, own] : broker.set) {
+        if (name == key && !equal_ignoring_case(trimmed(own), trimmed(value))) return true;
+      }
+    }
+    return false;
+  }
+
   // `as-in-file` may say what another value of the axis says.
   void refuse_equal_values(const Axis& axis) const {
     for (std::size_t i = 0; i < axis.values.size(); ++i) {
@@ -241,7 +252,7 @@ class Expansion {
                        " has no effect, and reports would print its secret values; remove it");
     }
     cell.settings.emplace_back(key, value);
-    if (changes_a_broker(key, value)) cell.changes[key] = value;
+    if (changes_a_broker(key, value) || overrides_conf(key, value)) cell.changes[key] = value;
   }
 
   // Finding a place scans the file, so it is done once and not for every cell.
