@@ -30,8 +30,10 @@ ControllerDecision decide_alteration(const ControllerView& view, const ReplicaGr
   const bool impossible = asked.master_epoch > known.master_epoch ||
                           asked.sync_state_set_epoch > known.sync_state_set_epoch;
   if (!known.master_id || asked.master_id != known.master_id) {
+    // A deposed master names an earlier epoch. Two masters of one epoch must not exist.
+    const bool rival = known.master_id && asked.master_epoch == known.master_epoch;
     return rejection(ResponseCode::controller_invalid_master, "the sender is not the master",
-                     impossible);
+                     impossible || rival);
   }
   if (asked.master_epoch != known.master_epoch) {
     return rejection(ResponseCode::controller_fenced_master_epoch,

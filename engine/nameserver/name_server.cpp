@@ -1,5 +1,7 @@
 #include "engine/nameserver/name_server.hpp"
 
+#include <bit>
+
 #include "engine/runtime/join.hpp"
 #include "engine/runtime/poll_grid.hpp"
 #include "engine/wire/compression.hpp"
@@ -95,12 +97,25 @@ class NameServer : private FrameServer::Handler {
       return encode_answer(request.head, ResponseCode::system_error,
                            "this name server has no room for more brokers or topics");
     }
+    // As in RocketMQ, the refused broker gets a reply that looks like success.
+    if (outcome.kind == RegisterOutcome::Kind::stale) count_stale(header.broker);
     if (outcome.added) {
       context_.observer.event(EventName::route_broker_added, header.broker.broker_id);
     }
     expect_expiry();
     return encode_command(response_head(request.head, ResponseCode::success), outcome.response, {},
                           {});
+  }
+
+  // Only the 1st, 2nd, 4th, 8th refusal and so on is logged, because a broker keeps registering.
+  void count_stale(const BrokerIdentity& broker) {
+    if (!std::has_single_bit(++stale_registrations_)) return;
+    context_.observer.log(LogLevel::warning,
+                          "refused " + std::string(broker.broker_addr) + " as broker " +
+                              std::to_string(broker.broker_id) + " of " +
+                              std::string(broker.broker_name) +
+                              ": a broker with a later epoch has registered with that id (" +
+                              std::to_string(stale_registrations_) + " refused so far)");
   }
 
   SharedBytes unregister_broker(const RemotingCommand& request) {
@@ -178,6 +193,7 @@ class NameServer : private FrameServer::Handler {
   Context& context_;
   NameServerConfiguration configuration_;
   RouteTable table_;
+  std::uint64_t stale_registrations_ = 0;
   MonotonicTime looking_at_ = kNever;
   Event earlier_;
   FrameServer server_;

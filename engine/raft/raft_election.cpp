@@ -228,7 +228,10 @@ RaftCode RaftCore::answer_heartbeat(const RaftMessage& request) {
     loop_at_ = now_ + Duration::ns(phase_ns);
     change_role(RaftRole::follower, vote_.term);
   }
-  if (leader_ != request.peer) return RaftCode::inconsistent_leader;
+  if (leader_ != request.peer) {  // The term has two leaders.
+    ++refused_;
+    return RaftCode::inconsistent_leader;
+  }
   leader_lost_at_ = now_ + exceeding(kLeaderTimeout);
   return RaftCode::success;
 }

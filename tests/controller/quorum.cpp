@@ -218,4 +218,18 @@ TEST(ControllerQuorum, ADuplicateIdentityIsRefusedAndCounted) {
   EXPECT_EQ(quorum.replicas().master_address, address_of_broker(1));
 }
 
+TEST(ControllerQuorum, ASecondMasterIsRefusedAndCounted) {
+  Quorum quorum(1);
+  const ReplicaInfo before = quorum.replicas();
+  ReplicaInfo claim = before;
+  claim.master_id = 2;
+  EXPECT_EQ(quorum.ask(alteration(claim, {2})).code, ResponseCode::controller_invalid_master);
+  EXPECT_EQ(quorum.count(EventName::peer_refused), 1u);
+  // A master of an earlier epoch has only not heard of the election yet.
+  --claim.master_epoch;
+  EXPECT_EQ(quorum.ask(alteration(claim, {2})).code, ResponseCode::controller_invalid_master);
+  EXPECT_EQ(quorum.count(EventName::peer_refused), 1u);
+  EXPECT_TRUE(quorum.replicas() == before);
+}
+
 }  // namespace drydock::test::controller_quorum_test

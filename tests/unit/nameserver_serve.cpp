@@ -44,6 +44,37 @@ TEST(NameServerServe, ABrokerRegistersAndItsTopicHasARoute) {
   EXPECT_EQ(world.count(EventName::route_broker_added), 1u);
 }
 
+// RouteInfoManager.registerBroker compares the state versions, which DLedger mode leaves at 0.
+TEST(NameServerServe, OfTwoMastersTheOneWithTheEarlierEpochIsRefusedAndCounted) {
+  std::vector<std::string> log;
+  RouteWorld world;
+  world.host(2).set_log_sink([&log](const std::string&, LogLevel level, const std::string& line) {
+    if (level == LogLevel::warning) log.push_back(line);
+  });
+  world.start_name_server(0);
+  RouteAsker asker(world, world.name_server(0));
+  const auto master_after = [&](std::string_view address, std::int64_t epoch) {
+    const RegisterBrokerHeader header{.broker = {"broker-x", address, "Trade", 0},
+                                      .ha_server_addr = address};
+    RegisterBrokerBody topics = two_topics();
+    topics.data_version.state_version = epoch;
+    const SharedBytes body = encode_register_broker_body(topics, BodyForm::json);
+    const CommandHead head = request_head(RequestCode::register_broker, 1);
+    EXPECT_EQ(code_of(asker.ask(encode_command(head, header, {}, body.span()))), 0);
+    return asker.route("orders").value().brokers.at(0).addresses.at(0);
+  };
+  const std::string_view first = "10.0.0.8:10911";
+  const std::string_view second = "10.0.0.9:10911";
+  EXPECT_EQ(master_after(first, 0), first);
+  EXPECT_EQ(master_after(second, 0), second);
+  EXPECT_EQ(master_after(first, 2), first);
+  EXPECT_TRUE(log.empty());
+  for (int attempt = 0; attempt < 5; ++attempt) EXPECT_EQ(master_after(second, 1), first);
+  ASSERT_EQ(log.size(), 3u);
+  EXPECT_TRUE(log.back().starts_with("refused 10.0.0.9:10911 as broker 0 of broker-x"));
+  EXPECT_TRUE(log.back().ends_with("(4 refused so far)"));
+}
+
 TEST(NameServerServe, ACompressedBodyIsRead) {
   RouteWorld world;
   world.start_name_server(0);

@@ -187,6 +187,21 @@ TEST(RaftCore, ImpossibleRequestsAreRefusedAndCounted) {
   EXPECT_TRUE(group.violated.empty());
 }
 
+TEST(RaftCore, ASecondLeaderOfOneTermIsRefusedAndCounted) {
+  RaftGroup group({.members = 3}, 1);
+  const RaftMember leader = settle(group);
+  const RaftMember rival = (leader + 1) % 3;
+  const RaftTerm term = group.core(leader).term();
+  for (const RaftMember member : {leader, (leader + 2) % 3}) {
+    group.inject(member, {.call = RaftCall::heartbeat, .peer = rival, .term = term});
+    EXPECT_EQ(group.core(member).refused(), 1);
+    EXPECT_EQ(group.core(member).leader(), leader);
+  }
+  group.run_for(Duration::s(10));
+  EXPECT_TRUE(group.leads(leader));
+  EXPECT_TRUE(group.violated.empty());
+}
+
 TEST(RaftCore, AnAcknowledgementOfAnEntryThatWasNotSentIsRefused) {
   RaftGroup group({.members = 3}, 1);
   const RaftMember leader = settle(group);
