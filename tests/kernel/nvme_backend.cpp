@@ -68,15 +68,24 @@ TEST(NvmeIdentity, AnIdentifierMustSelectExactlyOneDevice) {
 }
 
 // The job gives the guest this emulated disk.
-TEST(NvmeIdentity, APcieDiskIsFoundByItsEui64AndHasNoReservations) {
-  const NvmeDevice device = find_device(id_from("eui64:0025388b91025a7f")).value();
-  EXPECT_EQ(device.id.serial, "pcie-disk");
+TEST(NvmeIdentity, APcieDiskIsFoundByItsSerialNumberAndHasNoReservations) {
+  const NvmeDevice device = find_device(id_from("serial:pcie-disk")).value();
   EXPECT_EQ(device.controllers.at(0).transport, "pcie");
   on_linux::LinuxWorld world;
   on_linux::LinuxHostControl control(world, world.spawn("p"), {{"disk", device.id}});
   EXPECT_FALSE(control.open_device("disk").value()->info().reservations);
   EXPECT_EQ(code_of(control.open_reservations("disk")), ErrorCode::not_supported);
   EXPECT_EQ(code_of(control.open_device(device.path)), ErrorCode::not_found);
+}
+
+// No real device of the guest has an EUI-64: the target offers none, and Linux ignores QEMU's.
+TEST(NvmeIdentity, AnEui64IsFoundInAnImitationOfSysfs) {
+  const NvmeTarget target("mount -t tmpfs none /sys/block; mkdir /sys/block/nvme9n1");
+  target.shell("cd /sys/block/nvme9n1; echo 1 >nsid; echo '00 25 38 8b 91 02 5a 7f' >eui");
+  EXPECT_EQ(find_device(id_from("eui64:0025388b91025a7f")).value_or(NvmeDevice()).path,
+            "/dev/nvme9n1");
+  EXPECT_FALSE(find_device(id_from("eui64:0025388b91025a70")));
+  target.shell("umount /sys/block");
 }
 
 TEST(NvmeReservations, SysfsTheFeatureAndTheReportAgreeOnTheHostIdentifier) {
@@ -213,7 +222,8 @@ TEST(NvmeMultipath, PathsOfOneHostAreOneDeviceAndPathsOfTwoHostsAreRefused) {
   NvmeTarget target("make_target $T; attach $T a; connect $T a");
   EXPECT_EQ(find_device(target.id(0)).value().controllers.size(), 2U);
   EXPECT_TRUE(target.run(0, take_disk));
-  target.shell("detach $T a; dd if=/dev/zero of=" + target.path(0) + " count=1 oflag=direct");
+  target.shell("detach $T a; dd if=/dev/zero of=" + target.path(0) +
+               " bs=4096 count=1 oflag=direct");
   target.shell("connect $T b");
   const DeviceId any_host{.nguid = target.id(0).nguid};
   EXPECT_TRUE(find_device(any_host).error().message.contains("different host identifiers"));

@@ -2,7 +2,7 @@
 # The contracts of reservations and host control, and the tests of the Linux backend.
 # programs: tests/kernel/kernel-contract
 # qemu: -blockdev driver=null-co,node-name=zeros,size=16777216,read-zeroes=on
-# qemu: -device nvme,serial=pcie-disk -device nvme-ns,drive=zeros,eui64=0x0025388b91025a7f
+# qemu: -device nvme,serial=pcie-disk,drive=zeros
 
 # These are negative controls of the harness. The job ends if one of the checks passes.
 fails() { (RESULTS=/tmp/results && : >"$RESULTS" && "$@" && rm -f /run/check-failed && grep '^not ok' "$RESULTS"); }
