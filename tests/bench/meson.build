@@ -51,3 +51,9 @@ executable('bench-checkers',
   dependencies: [scenarios_workload_dep, reports_loss_dep, reports_order_dep],
   include_directories: root_include,
   build_by_default: false)
+
+executable('bench-linux-io',
+  'linux_io/main.cpp',
+  dependencies: linux_dep,
+  include_directories: root_include,
+  build_by_default: false)

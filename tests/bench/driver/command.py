@@ -1,5 +1,6 @@
 """tools/bench NAME [--peers] [--repeats N] [--core N] [--build DIR]
 tools/bench explore --against PROGRAM
+tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
 Builds the contestants (g++-12 -O2) and measures one benchmark, or all. A table goes to stderr,
@@ -9,12 +10,14 @@ failed build.
 """
 import argparse
 import json
+import shutil
 import sys
 from pathlib import Path
 
 import compare
 import cluster
 import exploration
+import linux_io
 import main_job
 import measure
 import programs
@@ -42,6 +45,8 @@ def parse(arguments):
     parser.add_argument("--repeats", type=int, default=5, help="runs per contestant (5)")
     parser.add_argument("--against", type=Path, metavar="PROGRAM",
                         help="for explore: another build of drydock to compare with")
+    parser.add_argument("--dir", type=Path,
+                        help="for linux-io: the directory to write in (default: the build folder)")
     parser.add_argument("--core", type=int, help="core to pin to (the one most idle so far)")
     parser.add_argument("--build", type=Path, default=ROOT / "build",
                         help="build folder (default: build)")
@@ -55,6 +60,7 @@ def list_benchmarks():
     print(f"{'main-job':12} CPU time of drydock run --conf docs/examples/broker.conf")
     print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
+    print(f"{'linux-io':12} synced appends through the Linux backend, as a ratio to fio")
     print(f"{'rocketmq':12} drydock serve broker against RocketMQ's own broker; has options of its own")
 
 
@@ -71,6 +77,18 @@ def built_drydock():
         raise compare.servers.Failed(failure) from failure
 
 
+def measure_linux_io(options):
+    if not shutil.which("fio"):
+        return fail("linux-io needs fio; install the package fio")
+    if options.dir and not options.dir.is_dir():
+        return fail(f"--dir {options.dir} is not a directory")
+    try:
+        program = programs.build(ROOT, options.build.resolve(), ["bench-linux-io"])["bench-linux-io"][0]
+    except programs.BuildFailed as failure:
+        return fail(failure)
+    return linux_io.measure(program, (options.dir or options.build).resolve(), options.repeats)
+
+
 def main(arguments):
     if arguments[:1] == ["rocketmq"]:
         return compare.main(arguments[1:], built_drydock)
@@ -78,13 +96,15 @@ def main(arguments):
     if options.name is None:
         list_benchmarks()
         return 0
-    if options.name not in ("all", "main-job", "cluster", "explore", *BENCHMARKS):
+    if options.name not in ("all", "main-job", "cluster", "explore", "linux-io", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all, main-job,"
-                    " cluster, explore")
+                    " cluster, explore, linux-io")
     if options.name == "explore" and not (options.against and options.against.is_file()):
         return fail("explore needs --against PROGRAM, the path of another build of drydock")
     if options.repeats < 1:
         return fail("--repeats must be at least 1")
+    if options.name == "linux-io":
+        return measure_linux_io(options)
     if options.name in ("main-job", "cluster", "explore"):
         try:
             drydock = programs.build(ROOT, options.build.resolve(), ["drydock"])["drydock"][0]
