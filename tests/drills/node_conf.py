@@ -58,7 +58,7 @@ def accepted(session: Session) -> None:
     session.check("the printed file means the same", check_node(session, {"a": printed}).stdout == done.stdout)
     session.check("the secret is not printed", SECRET[:8] not in done.stdout + done.stderr)
     session.expect("the prober refuses an unknown volume", ["serve", "prober", "b", "--conf", "node.json"], 2,
-                   "node.json: unknown volume")
+                   "node.json: there is no volume 'b'")
     session.expect("the broker refuses an unknown preset",
                    ["serve", "broker", "--conf", "a.conf", "--behaviour", "hardend"], 2, "'hardened'")
 

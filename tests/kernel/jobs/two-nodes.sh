@@ -1,6 +1,6 @@
 # shellcheck shell=dash
 # programs: tools/cli/drydock
-# tools: groupadd useradd setpriv
+# tools: groupadd install setpriv useradd
 # files: docs/two-nodes.md tools/install/drydock-agent.service tools/install/drydock-prober@.service
 # limit: 600
 #
