@@ -1,7 +1,9 @@
 #include "tools/node/audit_log.hpp"
 
 #include <fcntl.h>
+#include <spdlog/sinks/dup_filter_sink.h>
 #include <spdlog/sinks/rotating_file_sink.h>
+#include <spdlog/sinks/stdout_sinks.h>
 
 #include <filesystem>
 
@@ -13,6 +15,14 @@ namespace {
 // A volume with the default interval adds about 7 MB a day.
 constexpr std::size_t kAuditFileBytesMax = 32 << 20;
 constexpr std::size_t kOldAuditFilesMax = 7;
+// A prober repeats a failed request many times a second.
+constexpr std::chrono::seconds kRepetitionsHiddenFor{10};
+
+spdlog::sink_ptr make_console_sink() {
+  auto filter = std::make_shared<spdlog::sinks::dup_filter_sink_st>(kRepetitionsHiddenFor);
+  filter->add_sink(std::make_shared<spdlog::sinks::stderr_sink_st>());
+  return filter;
+}
 
 spdlog::sink_ptr open_audit_file(const NodeConf& conf) {
   make_root_directory(std::filesystem::path(conf.audit_log).parent_path());

@@ -1,8 +1,5 @@
 #include "tools/node/node_service.hpp"
 
-#include <spdlog/sinks/dup_filter_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
-
 #include <cstring>
 
 #include "engine/broker/admin/metrics_server.hpp"
@@ -13,8 +10,6 @@
 
 namespace drydock::cli {
 namespace {
-
-constexpr std::chrono::seconds kRepetitionsHiddenFor{10};
 
 Context with_network(const Context& c, Network& network) {
   return {c.scope,   c.clock,   c.random, network,    c.files,
@@ -39,12 +34,6 @@ spdlog::logger make_node_logger(std::string name, spdlog::sink_ptr sink) {
   logger.set_pattern("%Y-%m-%dT%H:%M:%S.%fZ %l %n: %v", spdlog::pattern_time_type::utc);
   logger.flush_on(spdlog::level::trace);
   return logger;
-}
-
-spdlog::sink_ptr make_console_sink() {
-  auto filter = std::make_shared<spdlog::sinks::dup_filter_sink_st>(kRepetitionsHiddenFor);
-  filter->add_sink(std::make_shared<spdlog::sinks::stderr_sink_st>());
-  return filter;
 }
 
 void log_engine_line(spdlog::logger& logger, LogLevel level, const std::string& line) {

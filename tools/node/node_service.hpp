@@ -14,8 +14,6 @@ namespace drydock::cli {
 
 // Returns a logger that flushes each line. A line begins with the time in UTC, to the microsecond.
 spdlog::logger make_node_logger(std::string name, spdlog::sink_ptr sink);
-// Returns a sink for the standard error stream that drops immediate repetitions of a line.
-spdlog::sink_ptr make_console_sink();
 // Passes a line of the engine on.
 void log_engine_line(spdlog::logger& logger, LogLevel level, const std::string& line);
 

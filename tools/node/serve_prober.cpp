@@ -1,5 +1,6 @@
 // drydock serve prober: the unprivileged process that decides which node serves one volume.
 #include <fcntl.h>
+#include <spdlog/sinks/stdout_sinks.h>
 #include <sys/file.h>
 #include <unistd.h>
 
@@ -70,7 +71,8 @@ int serve_prober(const ServeProberOptions& options) {
                 "a prober of this volume is running; stop that one first");
   }
 
-  spdlog::logger logger = make_node_logger(volume.name, make_console_sink());
+  spdlog::logger logger =
+      make_node_logger(volume.name, std::make_shared<spdlog::sinks::stderr_sink_st>());
   if (options.verbose) logger.set_level(spdlog::level::debug);
   StepLog steps(logger);
   const Clock* clock = nullptr;

@@ -24,7 +24,10 @@ void StepLog::step_ended(FenceStep step, StepOutcome outcome, MonotonicTime now)
   const bool repeated = std::exchange(outcomes_in_state_[index], outcome) == outcome;
   const auto level = outcome == StepOutcome::ok ? spdlog::level::info : spdlog::level::warn;
   const char* hint = "";
-  if (outcome == StepOutcome::denied) hint = "; see the agent's log";
+  if (outcome == StepOutcome::denied) {
+    hint = step == FenceStep::renew ? "; the reservation, the broker or the disk has failed"
+                                    : "; see the agent's log";
+  }
   if (outcome == StepOutcome::agent_lost) hint = "; check that the agent runs and admits this user";
   logger_.log(repeated ? spdlog::level::debug : level, "step {} {} +{} ms{}", name_of(step),
               name_of(outcome), (now - std::exchange(previous_end_, now)).count_ms(), hint);

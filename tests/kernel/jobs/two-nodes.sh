@@ -154,6 +154,10 @@ check 'a volume that is not on the list is refused' await logged b $audit 'refus
 kill -KILL $stranger
 expect 'a second agent is refused' 2 'another agent' on b drydock serve agent
 expect 'a second prober is refused' 2 'is running' on b su -s /bin/sh drydock -c 'drydock serve prober broker-a'
+expect 'the prober does not run as root' 2 'run the prober as that user' on b drydock serve prober broker-a
+expect 'the agent needs root' 2 'run it as root' on b su -s /bin/sh drydock -c 'drydock serve agent'
+install -m 666 /tmp/b/etc/drydock/node.json /tmp/open.json
+expect 'the agent refuses a file that others can change' 2 'go-w' on b drydock serve agent --conf /tmp/open.json
 check 'the broker has run through all of that' test "$(broker_of b)" = "$broker" -a -e "/proc/$broker"
 expect 'the metrics show the master' 0 'prober_state.*"Master"} 1$' metrics b 5561
 expect 'the metrics count the refusals' 0 'requests_total.*"refused"} [1-9]' metrics b 5560
@@ -161,6 +165,7 @@ expect 'the metrics count the refusals' 0 'requests_total.*"refused"} [1-9]' met
 kill -KILL "$broker"
 check 'the reconnected shadow takes over from a killed broker' await in_state a Master
 check 'it has every acknowledged message' has_everything a
+check 'the node of the killed broker becomes the shadow' await in_state b Shadow
 
 kill -KILL "$(pid_of a drydock-agent)"
 await is_gone "$(pid_of a drydock-agent)"
