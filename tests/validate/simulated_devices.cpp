@@ -1,4 +1,6 @@
 // The tests of `drydock validate device`, on simulated devices whose behaviour is known.
+#include <algorithm>
+
 #include "sim/profiles/profile_reader.hpp"
 #include "sim/profiles/profile_writer.hpp"
 #include "tests/support/sabotaged_path.hpp"
