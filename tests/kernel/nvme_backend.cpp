@@ -67,6 +67,13 @@ TEST(NvmeIdentity, AnIdentifierMustSelectExactlyOneDevice) {
     EXPECT_EQ(find_device(id_from(to_string(device.id))).value().path, device.path);
 }
 
+TEST(NvmeIdentity, ANodeOfAnotherDeviceUnderTheSameNameIsRefused) {
+  const NvmeTarget target;
+  target.shell("mv $(device_of $T b) $(device_of $T a)");
+  EXPECT_TRUE(find_device(target.id(0)).error().message.contains("another device"));
+  target.shell("rm $(device_of $T a)");
+}
+
 // The job gives the guest this emulated disk.
 TEST(NvmeIdentity, APcieDiskIsFoundByItsSerialNumberAndHasNoReservations) {
   const NvmeDevice device = find_device(id_from("serial:pcie-disk")).value();

@@ -1,6 +1,8 @@
 #include "engine/linux/nvme/devices.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 #include <algorithm>
 #include <charconv>
@@ -84,6 +86,14 @@ bool matches(const DeviceId& wanted, const DeviceId& actual) {
          same(&DeviceId::host_identifier) && wanted.partition == actual.partition;
 }
 
+// A container's /dev can have another device under the same name.
+bool is_foreign_node(const Path& node) {
+  struct stat status{};
+  if (::stat(node.c_str(), &status) != 0) return false;  // Opening it will report that.
+  return fmt::format("{}:{}", major(status.st_rdev), minor(status.st_rdev)) !=
+         attribute("/sys/class/block" / node.filename() / "dev");
+}
+
 // The kernel writes white space and backslashes in a mount point as three octal digits.
 std::string unescaped(std::string text) {
   for (auto at = text.find('\\'); at != std::string::npos && at + 3 < text.size();
@@ -133,6 +143,12 @@ std::expected<NvmeDevice, DeviceProblem> find_device(const DeviceId& id) {
     return problem(ErrorCode::invalid_argument,
                    "has paths with different host identifiers; connect all paths with the same "
                    "one, or boot with nvme_core.multipath=N");
+  }
+  for (const std::string& node : {found[0].path, found[0].namespace_path}) {
+    if (!is_foreign_node(node)) continue;
+    return problem(
+        ErrorCode::not_found,
+        "is " + node + " to the kernel, but that node is another device; use the host's /dev");
   }
   return found[0];
 }

@@ -1,4 +1,4 @@
-// The NVMe block devices of this machine. Everything here reads sysfs and procfs only, so it needs
+// The NVMe block devices of this machine. Everything here only reads metadata, so it needs
 // no privileges and never waits for a device.
 // Source: the kernel's drivers/nvme/host/sysfs.c; proc_pid_mountinfo(5).
 #pragma once
