@@ -55,7 +55,8 @@ def accepted(session: Session) -> None:
                   printed["fencing"] == {"interval": "1 s", "misses": 5, "recovery_misses": 15,
                                          "step_timeout": "1 min", "failback": "never", "quiesce": "never"}
                   and printed["behaviour"] == "hardened", done.stdout)
-    session.check("the printed file means the same", check_node(session, {"a": printed}).stdout == done.stdout)
+    again = check_node(session, {"a": printed})
+    session.check("the printed file means the same", again.stdout == done.stdout)
     session.check("the secret is not printed", SECRET[:8] not in done.stdout + done.stderr)
     session.expect("the prober refuses an unknown volume", ["serve", "prober", "b", "--conf", "node.json"], 2,
                    "node.json: there is no volume 'b'")
@@ -96,7 +97,8 @@ def refused(session: Session) -> None:
     second = {**volume, "disk": "serial:another", "mount": "/srv/b", "listen": "127.0.0.1:10921",
               "secret_file": write_secret(session, "b.secret", SECRET[::-1])}
     for key, text in [("disk", "its own"), ("mount", "overlaps"), ("secret_file", "same secret")]:
-        expect(check_node(session, {"a": volume, "b": {**second, key: volume[key]}}), f"/volumes/b/{key}", text)
+        both = {"a": volume, "b": {**second, key: volume[key]}}
+        expect(check_node(session, both), f"/volumes/b/{key}", text)
     expect(check_node(session, {}), "/volumes", "1 to 8")
     expect(check_node(session, {"../a": volume}), "/volumes", "only letters")
     expect(check_node(session, {"a": volume}, node=2), "/node", "0 to 1")
