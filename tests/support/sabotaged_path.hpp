@@ -37,6 +37,7 @@ struct DeviceDefect {
   const char* substitute;
   Task<validate::Finding> (*check)(validate::Session&);
   const char* evidence;  // A part of what the check must report.
+  validate::Verdict verdict = validate::Verdict::fail;
 };
 
 inline constexpr DeviceDefect kDeviceDefects[] = {
@@ -47,21 +48,23 @@ inline constexpr DeviceDefect kDeviceDefects[] = {
     {"abort", "preempt", check_only_writes_in_flight, "A write landed late"},
     {"purge", "", validate::check_purges, "stale data"},
     {"reconnect", "wipe", validate::check_reconnects, "`B report` returned `-`"},
+    // These remove the hazard instead of the protection.
+    {"start-writes", "", check_only_writes_in_flight, "0 of 30", validate::Verdict::not_tested},
+    {"cached-read", "read", validate::check_purges, "no harm", validate::Verdict::not_tested},
 };
 
 // Expects that each check finds its defect. The device's writes must be slow.
 inline Task<void> expect_defects_found(Context& context, std::vector<validate::Path*> paths) {
-  validate::Session sound(context, paths);
   for (const DeviceDefect& defect : kDeviceDefects) {
+    validate::Session sound(context, paths);
     co_await sound.reset();
     SabotagedPath a(*paths[0], defect.verb, defect.substitute);
     SabotagedPath b(*paths[1], defect.verb, defect.substitute);
     validate::Session session(context, {&a, &b});
     const validate::Finding finding = co_await defect.check(session);
-    EXPECT_EQ(finding.verdict, validate::Verdict::fail) << finding.property;
+    EXPECT_EQ(finding.verdict, defect.verdict) << finding.property;
     EXPECT_TRUE(finding.evidence.contains(defect.evidence)) << finding.evidence;
   }
-  co_await sound.reset();
 }
 
 }  // namespace drydock::test

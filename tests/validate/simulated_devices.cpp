@@ -1,6 +1,7 @@
 // The tests of `drydock validate device`, on simulated devices whose behaviour is known.
 #include <algorithm>
 
+#include "sim/profiles/builtin_profiles.hpp"
 #include "sim/profiles/profile_reader.hpp"
 #include "sim/profiles/profile_writer.hpp"
 #include "tests/support/sabotaged_path.hpp"
@@ -45,7 +46,7 @@ TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
     EXPECT_FALSE(summary.targets[1].differences.empty()) << text;
     EXPECT_TRUE(text.contains("Types 2 to 6 also")) << text;
     EXPECT_EQ(text.contains("quiesce"), std::string_view(target) != "spec") << text;
-    EXPECT_EQ(text.contains("forgets"), std::string_view(target) == "nvmet") << text;
+    EXPECT_EQ(text.contains("does not promise"), std::string_view(target) == "nvmet") << text;
     EXPECT_LE(std::ranges::count(text, '\n'), 24) << text;
   }
 }
@@ -57,10 +58,10 @@ TEST(ValidateDevice, EachCheckFindsItsDefectOnEachTarget) {
   }
 }
 
-TEST(ValidateDevice, WritesThatAreTooFastToBeCaughtAreNotTested) {
-  const Summary summary = summary_of({sim::nvmet_reservations()});
+TEST(ValidateDevice, OneUntestedPropertyPreventsAPass) {
+  Summary summary = summary_of({});
+  summary.findings.required[4].verdict = Verdict::not_tested;
   const std::string text = summary_text(summary, 100);
-  EXPECT_EQ(summary.findings.worst(), Verdict::not_tested) << text;
   EXPECT_TRUE(text.contains("NOT TESTED  No write lands")) << text;
   EXPECT_TRUE(text.contains("INCONCLUSIVE: 6 of 7")) << text;
 }
@@ -80,16 +81,17 @@ TEST(ValidateDevice, OnlyTheTypeThatFencingUsesIsRequired) {
 }
 
 TEST(ValidateDevice, TheProfileHoldsTheMeasuredLatencyAndCanBeReadBack) {
-  const auto median_write_ns = [](std::int64_t slowdown) {
-    sim::Profile profile = measured_profile(summary_of({{}, slowdown}).latencies, 4096);
-    profile.validation = {"a device", "spdk", "a result"};
-    const sim::Profile read = sim::read_profile("file", sim::write_profile(profile)).value();
-    EXPECT_EQ(read.validation.value().target, "spdk");
-    return read.get(sim::ProfileKey::write_latency).points.at(1).ns;
+  // The simulated device is a `local-nvme` whose writes take ten times as long.
+  const auto median_ns = [](const sim::Profile& profile, sim::ProfileKey key) {
+    return std::ranges::find(profile.get(key).points, 500'000, &sim::LatencyPoint::per_million)->ns;
   };
-  const std::int64_t ratio = median_write_ns(100) / median_write_ns(10);
-  EXPECT_GE(ratio, 8);
-  EXPECT_LE(ratio, 12);
+  sim::Profile written = measured_profile(summary_of({{}, 10}).latencies, 4096);
+  written.validation = {"a device", "spdk", "a result"};
+  const sim::Profile read = sim::read_profile("file", sim::write_profile(written)).value();
+  EXPECT_EQ(read.validation.value().target, "spdk");
+  const auto key = sim::ProfileKey::write_latency;
+  const std::int64_t expected_ns = 10 * median_ns(*sim::builtin_profile("local-nvme"), key);
+  EXPECT_LT(std::abs(median_ns(read, key) - expected_ns), expected_ns / 5);
 }
 
 Task<void> send_malformed_commands(Context&, std::vector<Path*> paths) {

@@ -62,7 +62,7 @@ Task<std::string> note_persistence(Session& session) {
   co_await session.reset();
   const std::optional<WrongAnswer> wrong =
       co_await session.expect("A register 1; A persists => yes");
-  if (wrong) co_return "The device forgets its reservation when it loses power.";
+  if (wrong) co_return "The device does not promise to keep its reservation through a power loss.";
   co_return "The device reports that it keeps its reservation through a power loss.";
 }
 
@@ -105,6 +105,7 @@ Task<CacheDamage> take_over_with_cache(Session& session, std::string before, std
                              after;
   const std::optional<WrongAnswer> wrong = co_await session.expect(script);
   const std::string clean = co_await session.run("B cached-read 1024");
+  co_await session.run("B cached-sync");  // The kernel would write a dirty page back later.
   const std::string dirty = co_await session.run("B read 0");
   co_return CacheDamage{.overwritten = dirty != "2", .stale = clean != "4", .wrong = wrong};
 }

@@ -118,6 +118,7 @@ std::optional<Task<Result<void>>> DevicePath::action(const std::string& verb,
   if (is("cached-write", 2)) {
     return device_.cached->write_at(worker_, offset_of(arguments[0]), block());
   }
+  if (is("cached-sync", 0)) return device_.cached->sync_data(worker_);
   if (is("purge", 0)) return device_.control->purge_cache(worker_, device_.name);
   if (is("start-writes", 0) && !writing_) return start_writes();
   if (is("reconnect", 0)) return device_.reconnect(worker_);

@@ -45,7 +45,7 @@ inline constexpr std::string_view kLost = "lost";
 //   generation, persists   these fields of the report
 //   wipe                   removes the reservation and all registrations
 //   write BLOCK NUMBER, read BLOCK, flush             direct I/O; `read` returns the number
-//   cached-write BLOCK NUMBER, cached-read BLOCK, purge
+//   cached-write BLOCK NUMBER, cached-read BLOCK, cached-sync, purge
 //   start-writes           keeps writes in flight in the background, until one fails
 //   finish-writes          waits for them; "aborted" if one failed without a conflict
 //   snapshot               a checksum of the blocks that those writes change

@@ -15,6 +15,7 @@ Task<std::string> Session::run(std::string line) {
   if (broken()) co_return std::string(kLost);
   Path& path = *paths_.at(static_cast<std::size_t>(line.at(0) - 'A'));
   const std::string command = line.substr(2);
+  cached_ = cached_ || command.starts_with("cached-");
   std::string answer = co_await path.run(command);
   lost_ = lost_ || answer == kLost;
   if (command == "report") co_return with_letters(answer);
@@ -25,12 +26,15 @@ Task<std::string> Session::run(std::string line) {
 
 Task<void> Session::reset() {
   co_await run("A wipe");
-  for (std::size_t i = 0; i < paths_.size(); ++i) {
+  const bool cached = std::exchange(cached_, false);
+  for (std::size_t i = 0; cached && i < paths_.size(); ++i) {
     const std::string host(1, static_cast<char>('A' + i));
     co_await run(host + " purge");
     // Linux reports a refused writeback to the next flush, which must not be one of a script.
     co_await run(host + " flush");
-    if (i < hosts_.size()) continue;
+  }
+  while (hosts_.size() < paths_.size()) {
+    const std::string host(1, static_cast<char>('A' + hosts_.size()));
     std::string identifier = co_await run(host + " host");
     hosts_.push_back(std::move(identifier));
   }

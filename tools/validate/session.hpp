@@ -51,6 +51,7 @@ class Session {
   std::vector<Path*> paths_;
   std::vector<std::string> hosts_;  // The host identifier of each path.
   std::int64_t first_generation_ = 0;
+  bool cached_ = true;  // A host may have pages of the device in its cache.
   bool lost_ = false;
 };
 

@@ -146,7 +146,8 @@ Transcript simulated_transcript(const std::vector<std::string>& lines) {
 }
 
 void control_disk(const std::string& action) {
-  ASSERT_EQ(std::system(("disk " + action).c_str()), 0) << action;
+  const std::string command = "disk " + action;
+  if (std::system(command.c_str()) != 0) throw std::runtime_error(command + " failed");
 }
 
 // A slow machine cannot cause a difference: only a command that blocks in the simulator gets a

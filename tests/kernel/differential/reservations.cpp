@@ -117,12 +117,37 @@ TEST(Reservations, AgreeOnThePageCacheOfAFencedHost) {
       scripts.push_back(fmt::format(
           "{} B cached-write 0 1; B cached-read 0; A write 0 2; A write 1024 3; {};"
           "B cached-read 1024; A write 1024 4; B abort 2 1 WE; {}; B cached-read 1024;"
-          "B read 1024; B cached-read 1024; B read 0; B write 1024 5; B cached-read 1024;"
-          "A cached-write 0 6; A purge; A read 0; A reconnect; A write 0 7; A persists; A report",
+          "B read 1024; B cached-read 1024; B cached-sync; B read 0; A cached-write 0 6; A purge;"
+          "A read 0; A reconnect; A write 0 7; A persists; A report",
           kHeldByA, before, after));
     }
   }
   expect_agreement_on(scripts);
+}
+
+// The differences that docs/validation.md lists. Each script differs in its last line.
+TEST(Reservations, DifferExactlyAsAllowed) {
+  const std::pair<std::string, std::string> allowed[] = {
+      // direct-device-skips-cache
+      {"A write 0 1; A cached-write 0 2; A read 0", "1, but on the kernel 2"},
+      {"A write 0 1; A cached-read 0; A write 0 2; A cached-read 0", "1, but on the kernel 2"},
+  };
+  for (const auto& [script, difference] : allowed) {
+    const std::vector<std::string> scripts(1, script);
+    const Recorder recorder = [&](Session& session) { return record_scripts(session, scripts); };
+    Transcripts simulated;
+    Transcripts kernel;
+    simulate({sim::nvmet_reservations()}, recording(recorder, simulated));
+    on_the_kernel(recording(recorder, kernel));
+    const std::string found = first_difference(simulated.at(0), kernel.at(0));
+    EXPECT_TRUE(found.ends_with(split(script, ';').back() + " => " + difference)) << found;
+  }
+}
+
+TEST(Reservations, AgreeOnTheSyncOfAFencedHost) {
+  expect_agreement_on({kHeldByA + "A write 0 1; B cached-write 0 2; B cached-sync; B cached-sync;"
+                                  "B cached-read 0; B read 0; B abort 2 1 WE; B cached-sync;"
+                                  "B read 0"});
 }
 
 // Draws a command. `report` is the present state, so that most commands use the host's own key.

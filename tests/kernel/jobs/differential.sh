@@ -8,7 +8,7 @@ export DEVICES MOUNT_POINT=/mnt SEEDS="${SEEDS:-20}" FILE_SEEDS="${FILE_SEEDS:-4
 
 check 'the simulated nvmet answers as the kernel does' differential --gtest_filter='Reservations.*'
 delay_writes shared 100
-check 'validate device finds a missing reservation, a plain preempt, a missing purge and four more defects' \
+check 'validate device finds a missing reservation, a plain preempt, a missing purge and other defects' \
   differential --gtest_filter='SlowDevice.*'
 
 # Nothing becomes durable unless a script asks for it, however slow the guest is.
@@ -25,7 +25,7 @@ case $1 in
   format | power-loss)
     # Whatever the unmount tries to write is lost.
     fail_io files
-    if mountpoint -q /mnt; then umount /mnt; fi
+    if grep -q ' /mnt ' /proc/mounts; then umount /mnt; fi
     delay_writes files 0
     if [ "$1" = format ]; then mkfs.ext4 -q -F -b 4096 -E nodiscard,lazy_itable_init=0 /dev/mapper/files >/dev/null; fi
     mount -t ext4 -o commit=3600 /dev/mapper/files /mnt

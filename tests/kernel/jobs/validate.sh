@@ -37,7 +37,8 @@ cat >/bin/ssh <<'END'
 exec 3<&0
 rm -f /tmp/commands && mkfifo /tmp/commands
 while read -r line; do filter "$line"; done <&3 >/tmp/commands 2>/dev/null &
-exec sh -c "$5" </tmp/commands
+sh -c "$5" </tmp/commands
+kill $! 2>/dev/null
 END
 chmod +x /bin/ssh
 filter() { echo "filter() { $1; }" >/tmp/filter; }
@@ -54,7 +55,7 @@ attach tiny a
 attach plain a
 a=$(id_of good a) b=$(id_of good b) used_a=$(id_of used a) used_b=$(id_of used b)
 
-expect 'the test for writes notices one' 99 '' harmless dd if=/dev/zero of="$(device_of good a)" count=1 oflag=direct status=none
+expect 'the test for writes notices one' 99 '' harmless dd if=/dev/zero of="$(device_of good a)" bs=4k count=1 conv=fsync status=none
 expect 'without --destroy-data, it says what it would overwrite' 2 'overwrite 8 MiB .*--destroy-data' \
   harmless drydock validate device --a "$a" --b "$b"
 refused 'the same path twice' 'are both /dev/nvme' --a "$a" --b "$a"
@@ -83,7 +84,7 @@ mkdir /mnt
 mount -o ro "$(device_of used b)" /mnt
 refused 'a mounted device' '--b: .* is mounted at /mnt' --a "$a" --b "$used_b"
 umount /mnt
-dd if=/dev/zero of="$(device_of used a)" bs=64k count=1 oflag=direct status=none
+dd if=/dev/zero of="$(device_of used a)" bs=64k count=1 conv=fsync status=none
 partition used a
 refused 'a partition table' 'has a partition table \(gpt\)' --a "$used_a" --b "$used_b"
 refused 'a partition' 'is a partition' --a "$used_a,partition=2" --b "$used_b"
