@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # The contracts of reservations and host control, and the tests of the Linux backend.
 # programs: tests/kernel/kernel-contract
+# limit: 600
 # qemu: -blockdev driver=null-co,node-name=zeros,size=16777216,read-zeroes=on
 # qemu: -device nvme,serial=pcie-disk,drive=zeros
 
