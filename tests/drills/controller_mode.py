@@ -55,6 +55,7 @@ def migration(session):
                     "lagging-slave-first: a slave has diverged from its master",
                     "lost messages are still on broker-a"):
         session.check(f"the summary says: {finding}", finding in text, text)
+    session.check("a planned restart is not called a fault", "the fault itself" not in text, text)
 
     def migrate(broker, stop_s, start_s):
         return {"do": "operator.reconfigure", "on": broker, "set": {"enableControllerMode": True},
