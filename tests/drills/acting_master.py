@@ -78,7 +78,7 @@ def lint(session):
 def lint_group(session):
     master = session.folder / "master.conf"
     master.write_text(MODE + "enableAutoInSyncReplicas=true\nminInSyncReplicas=2\n")
-    says(session, "the mode must be on in every file", ["lint-conf", master], "brokerName=orders\n" + SLAVE, 0,
+    says(session, "every file needs the mode", ["lint-conf", master], "brokerName=orders\n" + SLAVE, 0,
          "differ in enableSlaveActingMaster")
     slave = session.folder / "slave.conf"
     slave.write_text(MODE + SLAVE + "slaveReadEnable=true\n")
