@@ -21,6 +21,8 @@ class RawDevice::PageWrite final : public DiskCommand {
   PageWrite(RawDevice& device, Write write) : DiskCommand(std::move(write)), device_(device) {}
   void completed(Result<void> outcome) override {
     if (device_.dead()) return;
+    // Linux reports every failed writeback of a block device as EIO, even a reservation conflict.
+    if (!outcome) outcome = Error::from_errno(ErrorCode::io_error, 5);
     device_.cache().end_writeback(device_, offset() / kPageBytes, std::move(outcome));
   }
   void submitter_blocked() override {

@@ -85,7 +85,7 @@ TEST_F(SharedDevice, TellsWhoPurgesNothingOfWhatCouldNotBeWritten) {
   disk.fail_next(sim::DiskCommand::Kind::write, 1, conflict);
   ASSERT_TRUE(b.purge().has_value());
   EXPECT_EQ(b.read(3), '\0') << "dropped";
-  EXPECT_EQ(b->sync(kDevice).error().code(), ErrorCode::reservation_conflict);
+  EXPECT_EQ(b->sync(kDevice).error().code(), ErrorCode::io_error);
 }
 
 TEST_F(SharedDevice, IsNotServedAfterAPurgeByAReadThatWasUnderWayBefore) {
