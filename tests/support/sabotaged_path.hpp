@@ -48,14 +48,17 @@ inline constexpr DeviceDefect kDeviceDefects[] = {
     {"abort", "preempt", check_only_writes_in_flight, "A write landed late"},
     {"purge", "", validate::check_purges, "stale data"},
     {"reconnect", "wipe", validate::check_reconnects, "`B report` returned `-`"},
-    // These remove the hazard instead of the protection.
+};
+// These remove the hazard instead of the protection.
+inline constexpr DeviceDefect kMissingHazards[] = {
     {"start-writes", "", check_only_writes_in_flight, "0 of 30", validate::Verdict::not_tested},
     {"cached-read", "read", validate::check_purges, "no harm", validate::Verdict::not_tested},
 };
 
 // Expects that each check finds its defect. The device's writes must be slow.
-inline Task<void> expect_defects_found(Context& context, std::vector<validate::Path*> paths) {
-  for (const DeviceDefect& defect : kDeviceDefects) {
+inline Task<void> expect_defects_found(Context& context, std::vector<validate::Path*> paths,
+                                       std::span<const DeviceDefect> defects) {
+  for (const DeviceDefect& defect : defects) {
     validate::Session sound(context, paths);
     co_await sound.reset();
     SabotagedPath a(*paths[0], defect.verb, defect.substitute);

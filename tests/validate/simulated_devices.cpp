@@ -54,8 +54,17 @@ TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
 TEST(ValidateDevice, EachCheckFindsItsDefectOnEachTarget) {
   for (const char* target : {"spec", "nvmet", "spdk"}) {
     SCOPED_TRACE(target);
-    simulate({*sim::reservations_named(target), kSlow}, expect_defects_found);
+    simulate({*sim::reservations_named(target), kSlow},
+             [](Context& context, std::vector<Path*> paths) {
+               return expect_defects_found(context, std::move(paths), kDeviceDefects);
+             });
   }
+}
+
+TEST(ValidateDevice, AHazardThatCannotBeProvokedIsNotTested) {
+  simulate({sim::nvmet_reservations(), kSlow}, [](Context& context, std::vector<Path*> paths) {
+    return expect_defects_found(context, std::move(paths), kMissingHazards);
+  });
 }
 
 TEST(ValidateDevice, OneUntestedPropertyPreventsAPass) {

@@ -62,7 +62,8 @@ Refusal refuse_mounted(const NvmeDevice& device) {
   for (const NvmeDevice& part : on_linux::list_nvme_devices()) {
     if (part.namespace_path != device.path) continue;
     const auto mount = std::ranges::find(mounts, part.number, &on_linux::MountEntry::number);
-    if (mount != mounts.end()) return "is mounted at " + mount->mount_point + "; use an empty one";
+    if (mount != mounts.end())
+      return "is mounted at " + mount->mount_point + "; use an empty device";
   }
   return std::nullopt;
 }

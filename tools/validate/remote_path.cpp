@@ -83,7 +83,9 @@ std::string RemotePath::last_error() const {
   text.resize(count < 0 ? 0 : static_cast<std::size_t>(count));
   std::erase(text, '\r');
   const std::vector<std::string> lines = split(text, '\n');
-  return lines.empty() ? "the connection was closed" : lines.back();
+  if (lines.empty()) return "the connection was closed";
+  constexpr std::string_view kOwnPrefix = "drydock: device: ";
+  return lines.back().substr(lines.back().starts_with(kOwnPrefix) ? kOwnPrefix.size() : 0);
 }
 
 Task<void> serve_path(on_linux::Operations& operations, Context& context, Path& path) {

@@ -179,8 +179,7 @@ void expect_agreement(const std::string& script) {
   const Transcript simulated = simulated_transcript(lines);
   const Transcript kernel = kernel_transcript(lines, simulated);
   EXPECT_EQ(first_difference(simulated, kernel), "");
-  for (const Exchange& one : kernel) std::cout << one.line << " => " << one.answer << "; ";
-  std::cout << "\n";
+  std::cout << "Compared " << lines.size() << " lines.\n";
 }
 
 const std::string kDurable = "write f 0 a; fsync f;";
@@ -202,9 +201,21 @@ TEST(Ext4, AgreesOnAFailedOverwrite) {
                    "fdatasync f'; read f; power-loss; read f");
 }
 
-TEST(Ext4, AgreesOnAFailedAppend) {
-  expect_agreement(kDurable +
-                   "write f 1 b; fail; fsync f; heal; fsync f; read f; power-loss; read f");
+// The differences that docs/validation.md lists. Each script differs in its last line.
+TEST(Ext4, DiffersExactlyAsAllowed) {
+  const std::pair<std::string, std::string> allowed[] = {
+      // failed-append-keeps-size
+      {"write f 1 b; fail; fsync f; heal; fsync f; read f", "a, but on the kernel a0"},
+      // rename-flushes-later-writes
+      {"write g 0 b; rename f g; write g 1 c; sync-directory; rename g f; sync-directory",
+       "ac, but on the kernel a"},
+  };
+  for (const auto& [script, difference] : allowed) {
+    const std::vector<std::string> lines = split(kDurable + script + "; power-loss; read f", ';');
+    const Transcript simulated = simulated_transcript(lines);
+    const std::string found = first_difference(simulated, kernel_transcript(lines, simulated));
+    EXPECT_TRUE(found.ends_with("power-loss => ok; read f => " + difference)) << found;
+  }
 }
 
 TEST(Ext4, AgreesOnAFailedCommit) {
@@ -219,8 +230,9 @@ TEST(Ext4, AgreesOnWhatWaitsForAHungDisk) {
                    "read f; write g 0 e; fsync g; heal; power-loss; read f; read g");
 }
 
-// Every write appends. Whether the fsync after an overwrite commits the journal depends on whether
-// the clock has ticked since the last change of the file's time.
+// The scripts avoid two cases in which the kernel's answer depends on timing. Every write appends,
+// because the fsync after an overwrite commits the journal only if the file's time has changed. A
+// rename is surrounded by syncs, because it starts writeback in the background.
 std::string generated_script(std::uint64_t seed) {
   RandomStream random(seed, "files");
   std::string script;
@@ -228,14 +240,15 @@ std::string generated_script(std::uint64_t seed) {
     const auto file = static_cast<char>('f' + random.below(3));
     const auto other = static_cast<char>('f' + (file - 'f' + random.between(1, 2)) % 3);
     const std::string write = fmt::format("write {} end {};", file, letter);
-    const std::string commands[] = {write,
-                                    write,
-                                    write,
-                                    write + fmt::format("fsync {};", file),
-                                    write + fmt::format("fdatasync {};", file),
-                                    "sync-directory;",
-                                    fmt::format("rename {} {};", file, other),
-                                    fmt::format("remove {};", file)};
+    const std::string commands[] = {
+        write,
+        write,
+        write,
+        write + fmt::format("fsync {};", file),
+        write + fmt::format("fdatasync {};", file),
+        "sync-directory;",
+        fmt::format("fsync {0}; rename {0} {1}; sync-directory;", file, other),
+        fmt::format("remove {};", file)};
     script += commands[random.below(std::size(commands))];
     if (letter == 'm' || letter == 'z') script += "power-loss; read f; read g; read h;";
   }

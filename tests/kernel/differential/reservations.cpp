@@ -199,7 +199,11 @@ Task<Transcripts> generate(Session& session) {
 
 TEST(Reservations, AgreeOnGeneratedCommands) { expect_agreement(generate); }
 
-TEST(SlowDevice, EachCheckOfValidateDeviceFindsItsDefect) { on_the_kernel(expect_defects_found); }
+TEST(SlowDevice, EachCheckOfValidateDeviceFindsItsDefect) {
+  on_the_kernel([](Context& context, std::vector<Path*> paths) {
+    return expect_defects_found(context, std::move(paths), kDeviceDefects);
+  });
+}
 
 }  // namespace
 }  // namespace drydock::test::differential_reservations_test

@@ -160,3 +160,11 @@ delay_writes() {
   dmsetup load "$1" --table "0 $sectors delay $loop 0 0 $loop 0 $2"
   resume "$1"
 }
+# delay_writes_at TARGET MIB MILLISECONDS: delays only the writes to the MiB at this offset, and no flush.
+delay_writes_at() {
+  local sectors loop start=$(($2 * 2048)) end=$(($2 * 2048 + 2048))
+  read -r sectors loop <"/run/targets/$1/backing"
+  printf '%s\n' "0 $start linear $loop 0" "$start 2048 delay $loop $start 0 $loop $start $3 $loop $start 0" \
+    "$end $((sectors - end)) linear $loop $end" | dmsetup load "$1"
+  resume "$1"
+}

@@ -1,5 +1,6 @@
 # shellcheck shell=dash
 # programs: tests/kernel/differential/differential
+# limit: 600
 # The simulator and the kernel answer the same commands; see tests/kernel/differential.
 make_target shared 16
 for host in a b c; do attach shared "$host"; done
@@ -7,7 +8,7 @@ DEVICES="$(id_of shared a) $(id_of shared b) $(id_of shared c)"
 export DEVICES MOUNT_POINT=/mnt SEEDS="${SEEDS:-20}" FILE_SEEDS="${FILE_SEEDS:-4}"
 
 check 'the simulated nvmet answers as the kernel does' differential --gtest_filter='Reservations.*'
-delay_writes shared 100
+delay_writes_at shared 8 800
 check 'validate device finds a missing reservation, a plain preempt, a missing purge and other defects' \
   differential --gtest_filter='SlowDevice.*'
 

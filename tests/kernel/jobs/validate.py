@@ -14,7 +14,7 @@ def report(*settings: str) -> str:
     done = subprocess.run([BUILD / "tools" / "cli" / "drydock", "run", DRILL, "--seed", "1", *options],
                           capture_output=True, text=True, check=False)
     print(done.stdout, done.stderr)
-    # The drill's expectations assume a faster disk than the guest's.
+    # The measured latencies vary with the load of this machine, so the drill's verdict may too.
     assert done.returncode in (0, 1)
     return " ".join(done.stdout.split())
 

@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # programs: tools/cli/drydock
 # tools: setpriv
+# limit: 600
 # `drydock validate device` on the kernel's target. validate.py uses the profile that it writes.
 cd /tmp || exit
 
@@ -98,8 +99,8 @@ echo 'register 7' | drydock validate path --destroy-data "$b"
 refused 'a device with a registration' 'registered key 0x7' --a "$a" --b "$b"
 power_cycle good
 
-# The writes are slow enough to be caught in flight.
-delay_writes good 100
+# The background writes go to the last MiB of the area. Even a slow guest now catches them in flight.
+delay_writes_at good 8 800
 validate() { drydock validate device --a "$a" --b "$b" --destroy-data "$@"; }
 keep_output() { "$@" >"$OUT/summary.txt" && cat "$OUT/summary.txt"; }
 expect 'the target passes' 0 '^PASS: all 7' keep_output validate --out "$OUT/device.json"
