@@ -36,7 +36,8 @@ Task<Latency> measure(Session& session, const Measurement& what) {
   while (samples.size() < kSamplesMin || (samples.size() < kSamplesMax && session.now() < end)) {
     std::string line = std::string("A time ") + what.command;
     const std::size_t block = line.find('#');
-    if (block != std::string::npos) line.replace(block, 1, std::to_string(samples.size() * 37));
+    if (block != std::string::npos)
+      line.replace(block, 1, std::to_string(samples.size() * 37 % 1024));
     const std::optional<WrongAnswer> unprepared = co_await session.expect(what.preparation);
     const std::string answer = co_await session.run(line);
     const std::optional<std::int64_t> ns = number_in(answer);
