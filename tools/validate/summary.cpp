@@ -79,12 +79,9 @@ std::string summary_text(const Summary& summary, std::size_t width) {
   text += summary_line("Latency", latency_text(summary.latencies), width);
   text += summary_line("Target", target_text(summary), width);
   if (summary.profile_file) {
-    text += summary_line(
-        "Profile",
-        fmt::format("Wrote {}. Use it as the `profile` of a shared disk, with the "
-                    "`target` {}.",
-                    reports::shell_word(*summary.profile_file), summary.targets.front().target),
-        width);
+    const std::string file = reports::shell_word(*summary.profile_file);
+    text +=
+        summary_line("Profile", "Wrote " + file + ", for the `profile` of a shared disk.", width);
   }
   return text + "\n" + conclusion(summary.findings) + "\n";
 }

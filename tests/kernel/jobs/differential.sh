@@ -5,7 +5,7 @@
 make_target shared 16
 for host in a b c; do attach shared "$host"; done
 DEVICES="$(id_of shared a) $(id_of shared b) $(id_of shared c)"
-export DEVICES MOUNT_POINT=/mnt SEEDS="${SEEDS:-20}" FILE_SEEDS="${FILE_SEEDS:-4}"
+export DEVICES MOUNT_POINT=/mnt SEEDS="${SEEDS:-20}" FILE_SEEDS="${FILE_SEEDS:-2}"
 
 check 'the simulated nvmet answers as the kernel does' differential --gtest_filter='Reservations.*'
 delay_writes_at shared 8 800

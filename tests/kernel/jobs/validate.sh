@@ -46,7 +46,7 @@ filter() { echo "filter() { $1; }" >/tmp/filter; }
 # shellcheck disable=SC2016
 filter 'echo "$1"'
 
-make_target good 16
+make_target good 16 4096
 make_target used 16
 make_target tiny 8
 make_plain_target plain 16
@@ -106,8 +106,9 @@ keep_output() { "$@" >"$OUT/summary.txt" && cat "$OUT/summary.txt"; }
 expect 'the target passes' 0 '^PASS: all 7' keep_output validate --out "$OUT/device.json"
 check 'it matches nvmet' grep -q 'matches the simulated target nvmet' "$OUT/summary.txt"
 check 'all six types grant the specified access' grep -q 'Types 2 to 6 also' "$OUT/summary.txt"
-outside() { head -c 1048576 "$1" && tail -c +$((9 * 1048576 + 1)) "$1"; }
-check 'only the announced area was overwritten' cmp -n $((8 * 1048576)) /dev/zero <(outside /run/targets/good/image)
+image=/run/targets/good/image
+check 'only the announced area was overwritten' \
+  test "$({ head -c 1048576 $image && tail -c $((7 * 1048576)) $image; } | md5sum)" = "$(head -c $((8 * 1048576)) /dev/zero | md5sum)"
 
 # shellcheck disable=SC2016
 filter 'echo "${1/abort/preempt}"'
@@ -122,3 +123,11 @@ expect 'a lost connection is not blamed on the device' 2 'node-b: the connection
 filter 'case $1 in abort*) kill -TERM "$PPID" ;; esac; echo "$1"'
 expect 'a signal interrupts the tests' 130 '' validate --b-host node-b
 expect 'no registration is left after any of these runs' 2 'add --destroy-data' drydock validate device --a "$a" --b "$b"
+
+second=/sys/kernel/config/nvmet/subsystems/$(nqn_of good)/namespaces/2
+mkdir "$second"
+echo /dev/mapper/tiny >"$second/device_path"
+echo 1 >"$second/enable"
+wait_for 60 test -e "/sys/block/$(controller_of good a)n2/nsid"
+expect 'a controller with another namespace is not reset' 0 '^busy$' \
+  sh -c "echo reconnect | drydock validate path --destroy-data $a"
