@@ -19,9 +19,8 @@ std::vector<std::string> split(std::string_view text, char separator) {
 
 std::optional<std::int64_t> number_in(std::string_view text) {
   std::int64_t value = 0;
-  const char* const last = text.data() + text.size();
-  const auto [end, error] = std::from_chars(text.data(), last, value);
-  if (error != std::errc() || end != last || value < 0) return std::nullopt;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
+  if (error != std::errc() || end != text.end() || value < 0) return std::nullopt;
   return value;
 }
 
