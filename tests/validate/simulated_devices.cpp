@@ -103,6 +103,44 @@ TEST(ValidateDevice, TheProfileHoldsTheMeasuredLatencyAndCanBeReadBack) {
   EXPECT_LT(std::abs(median_ns(read, key) - expected_ns), expected_ns / 5);
 }
 
+// Reports an I/O error for the background writes of every round.
+class FailingWrites final : public Path {
+ public:
+  explicit FailingWrites(Path& path) : path_(path) {}
+  Task<std::string> run(std::string command) override {
+    std::string answer = co_await path_.run(command);
+    if (command == "finish-writes") answer = "aborted";
+    co_return answer;
+  }
+
+ private:
+  Path& path_;
+};
+
+Task<void> expect_errors_are_no_aborts(Context& context, std::vector<Path*> paths) {
+  FailingWrites a(*paths[0]);
+  Session session(context, {&a, paths[1]});
+  const Finding finding = co_await check_only_writes_in_flight(session);
+  EXPECT_EQ(finding.verdict, Verdict::not_tested) << finding.evidence;
+}
+
+TEST(ValidateDevice, WriteErrorsDoNotCountAsAborts) {
+  simulate({sim::nvmet_reservations(), kSlow}, expect_errors_are_no_aborts);
+}
+
+Task<void> expect_third_host_kept(Context& context, std::vector<Path*> paths) {
+  Session session(context, {paths[0], paths[1]});
+  co_await session.reset();
+  EXPECT_FALSE(session.broken());
+  co_await paths[2]->run("register 7");
+  co_await session.reset();
+  EXPECT_TRUE(session.other_host_seen());
+  const std::string report = co_await paths[2]->run("report");
+  EXPECT_TRUE(report.ends_with("=7")) << report;
+}
+
+TEST(ValidateDevice, AThirdHostStopsTheRunAndKeepsItsKey) { simulate({}, expect_third_host_kept); }
+
 Task<void> send_malformed_commands(Context&, std::vector<Path*> paths) {
   const std::vector<std::string> commands = split(
       "x;read;read -1;write 1;register 99999999999999999999;acquire 1 XX;time time read 0", ';');

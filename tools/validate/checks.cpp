@@ -103,10 +103,12 @@ Task<CacheDamage> take_over_with_cache(Session& session, std::string before, std
   const std::string script = kHeldByA + "B cached-write 0 1; A write 0 2; A write 1024 3;" +
                              before + "; B cached-read 1024 => 3; A write 1024 4; B abort 2 1 WE;" +
                              after;
-  const std::optional<WrongAnswer> wrong = co_await session.expect(script);
+  std::optional<WrongAnswer> wrong = co_await session.expect(script);
   const std::string clean = co_await session.run("B cached-read 1024");
   co_await session.run("B cached-sync");  // The kernel would write a dirty page back later.
   const std::string dirty = co_await session.run("B read 0");
+  if (!wrong && !number_in(clean)) wrong = {{"B cached-read 1024", clean}, "a number"};
+  if (!wrong && !number_in(dirty)) wrong = {{"B read 0", dirty}, "a number"};
   co_return CacheDamage{.overwritten = dirty != "2", .stale = clean != "4", .wrong = wrong};
 }
 
@@ -173,14 +175,20 @@ Task<Finding> check_writes_in_flight(Session& session, Draining& draining) {
   }
   const std::string plain = fmt::format(
       "After a plain preempt, a write landed late in {} of {} rounds", control.late, control.count);
-  if (control.late < kLateWritesWanted && test.aborted == 0) {
+  // A write that fails after a plain preempt, or only now and then, was probably not aborted.
+  if (control.aborted > 0) {
+    co_return Finding{property, Verdict::not_tested,
+                      "Writes failed even without an abort. Check the device and its connection."};
+  }
+  const bool aborts = test.aborted >= kLateWritesWanted;
+  if (control.late < kLateWritesWanted && !aborts) {
     co_return Finding{property, Verdict::not_tested,
                       plain +
                           ", so too few were in flight. Repeat the test while the device is "
                           "slow or busy."};
   }
-  draining = test.aborted > 0 ? Draining::aborts : Draining::waits;
-  const char* const how = test.aborted > 0 ? "aborted" : "waited for";
+  draining = aborts ? Draining::aborts : Draining::waits;
+  const char* const how = aborts ? "aborted" : "waited for";
   co_return Finding{
       property, Verdict::pass,
       fmt::format("In {} rounds, the device {} the writes in flight. {}.", test.count, how, plain)};

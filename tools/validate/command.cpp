@@ -94,6 +94,12 @@ class DeviceValidation {
     std::vector<Latency> latencies = co_await measure_latencies(session);
     // The device is released directly, because a broken session sends nothing.
     co_await a->run("finish-writes");
+    co_await session.look_for_other_hosts();
+    if (session.other_host_seen()) {
+      throw InputError(
+          "a third host registered with the device, so the test stopped and left "
+          "the registrations as they are; detach that host");
+    }
     const std::string wiped = co_await a->run("wipe");
     require_unbroken(context, session);
     if (wiped != "ok") findings.notes.push_back("The registrations could not be cleared: " + wiped);

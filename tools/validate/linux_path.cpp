@@ -82,8 +82,8 @@ Refusal refuse_reservation_state(const NvmeDevice& device) {
   if (!report) return failed(report.error());
   if (report->registrants.empty()) return std::nullopt;
   return fmt::format(
-      "has the registered key {:#x}, so a host may be using it; if none is, clear the "
-      "registrations with `nvme resv-release`",
+      "has the registered key {0:#x}, so a host may be using it; if none is, run `nvme "
+      "resv-release DEVICE --crkey={0:#x} --rrela=1` on the host that has this key",
       report->registrants.front().key.value);
 }
 

@@ -24,7 +24,22 @@ Task<std::string> Session::run(std::string line) {
   co_return std::to_string(static_cast<std::uint32_t>(*number - first_generation_));
 }
 
+Task<void> Session::look_for_other_hosts() {
+  while (hosts_.size() < paths_.size()) {
+    const std::string host(1, static_cast<char>('A' + hosts_.size()));
+    std::string identifier = co_await run(host + " host");
+    hosts_.push_back(std::move(identifier));
+  }
+  const std::string report = co_await run("A report");
+  for (const std::string& word : split(report, ' ')) {
+    // The hosts of the paths have one letter, and the others keep their identifiers.
+    const std::size_t length = word.find('=');
+    if (length != std::string::npos && length > 1) other_host_seen_ = true;
+  }
+}
+
 Task<void> Session::reset() {
+  co_await look_for_other_hosts();
   co_await run("A wipe");
   const bool cached = std::exchange(cached_, false);
   for (std::size_t i = 0; cached && i < paths_.size(); ++i) {
@@ -32,11 +47,6 @@ Task<void> Session::reset() {
     co_await run(host + " purge");
     // Linux reports a refused writeback to the next flush, which must not be one of a script.
     co_await run(host + " flush");
-  }
-  while (hosts_.size() < paths_.size()) {
-    const std::string host(1, static_cast<char>('A' + hosts_.size()));
-    std::string identifier = co_await run(host + " host");
-    hosts_.push_back(std::move(identifier));
   }
   first_generation_ = 0;
   const std::string generation = co_await run("A generation");

@@ -32,16 +32,20 @@ class Session {
   // Returns the answer to one line. A report names the hosts by their letters, in that order.
   // `generation` counts from the last reset.
   Task<std::string> run(std::string line);
-  // Removes the reservation, all registrations and all cached pages.
+  // Looks for other hosts. Then removes the reservation, all registrations and all cached pages.
   Task<void> reset();
   // Runs the script until an answer is wrong. A line without "=>" must return "ok".
   Task<std::optional<WrongAnswer>> expect(std::string script);
   // Resets the device, and records all answers to a script without "=>".
   Task<Transcript> record(std::string script);
 
-  // Returns true once a path was lost or the process was told to stop. No command is sent after
-  // that, and the results of the session mean nothing.
-  bool broken() const { return lost_ || context_.terminate.is_set(); }
+  // Breaks the session if a host without a path is registered. That host may be using the device.
+  Task<void> look_for_other_hosts();
+  bool other_host_seen() const { return other_host_seen_; }
+
+  // Returns true once a path was lost, another host was seen or the process was told to stop. No
+  // command is sent after that, and the results of the session mean nothing.
+  bool broken() const { return lost_ || other_host_seen_ || context_.terminate.is_set(); }
   MonotonicTime now() const { return context_.clock.now(); }
 
  private:
@@ -53,6 +57,7 @@ class Session {
   std::int64_t first_generation_ = 0;
   bool cached_ = true;  // A host may have pages of the device in its cache.
   bool lost_ = false;
+  bool other_host_seen_ = false;
 };
 
 }  // namespace drydock::validate
