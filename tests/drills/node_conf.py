@@ -80,6 +80,8 @@ def refused(session: Session) -> None:
         ("mount", "/srv/..", "absolute path"),
         ("listen", "broker.example:10911", "IPv4"),
         ("prober_metrics", "0.0.0.0:10911", "also used"),
+        ("prober_metrics", "127.0.0.1:10912", "also used"),
+        ("listen", "127.0.0.1:65535", "1026 to 65534"),
         ("broker_metrics", "127.0.0.2:5557", "same address"),
         ("behaviour", "hardend", "did you mean"),
         ("fencing", {"misses": 1}, "from 2"),
@@ -94,6 +96,8 @@ def refused(session: Session) -> None:
     ]:
         expect(check_node(session, {"a": {**volume, key: value}}), f"/volumes/a/{key}", text)
 
+    hidden = {**volume, "broker_conf": "/srv/a/broker.conf"}
+    expect(check_node(session, {"a": hidden}), "/volumes/a/mount", "would hide")
     second = {**volume, "disk": "serial:another", "mount": "/srv/b", "listen": "127.0.0.1:10921",
               "secret_file": write_secret(session, "b.secret", SECRET[::-1])}
     for key, text in [("disk", "its own"), ("mount", "overlaps"), ("secret_file", "same secret")]:

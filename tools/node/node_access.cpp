@@ -14,6 +14,23 @@
 #include "tools/support/input_file.hpp"
 
 namespace drydock::cli {
+namespace {
+
+// In a sticky directory, other users cannot replace an entry that belongs to root.
+void require_only_root_changes(const std::filesystem::path& path, bool may_be_sticky) {
+  struct stat status = {};
+  if (::lstat(path.c_str(), &status) != 0) {
+    throw scenarios::InputError(path.string() + ": " + std::strerror(errno));
+  }
+  const bool sticky = S_ISDIR(status.st_mode) && (status.st_mode & S_ISVTX) != 0;
+  const bool writable = !S_ISLNK(status.st_mode) && (status.st_mode & (S_IWGRP | S_IWOTH)) != 0;
+  if (status.st_uid == 0 && (!writable || (sticky && may_be_sticky))) return;
+  throw scenarios::InputError(path.string() +
+                              ": the agent trusts it, but other users can change it; use chown "
+                              "root and chmod go-w, or choose another path");
+}
+
+}  // namespace
 
 NodeUser find_node_user(const NodeConf& conf) {
   const passwd* const entry = ::getpwnam(conf.user.c_str());
@@ -58,13 +75,16 @@ AgentSecret load_secret(const NodeConf& conf, const NodeVolume& volume) {
 }
 
 void require_owned_by_root(const std::string& path) {
-  struct stat status = {};
-  if (::stat(path.c_str(), &status) != 0) {
-    throw scenarios::InputError(path + ": " + std::strerror(errno));
+  std::error_code error;
+  const std::filesystem::path resolved = std::filesystem::canonical(path, error);
+  if (error) throw scenarios::InputError(path + ": " + error.message());
+  require_only_root_changes(resolved, false);
+  // Whoever can change a directory on the way can replace the file, or a link to it.
+  for (std::filesystem::path step : {std::filesystem::absolute(path), resolved}) {
+    for (; step.has_relative_path(); step = step.parent_path()) {
+      require_only_root_changes(step, true);
+    }
   }
-  if (status.st_uid == 0 && (status.st_mode & (S_IWGRP | S_IWOTH)) == 0) return;
-  throw scenarios::InputError(
-      path + ": the agent trusts it, but other users can change it; use chown root and chmod go-w");
 }
 
 void make_root_directory(const std::string& path) {

@@ -22,7 +22,7 @@ NodeUser find_node_user(const NodeConf& conf);
 // any part of its content.
 AgentSecret load_secret(const NodeConf& conf, const NodeVolume& volume);
 
-// Refuses a file or a directory that a user other than root can change.
+// Refuses a file or a directory that a user other than root can change or replace.
 void require_owned_by_root(const std::string& path);
 // Creates a directory that every user can enter, if it is missing. Then calls
 // require_owned_by_root.

@@ -42,17 +42,32 @@ on_linux::DeviceId read_disk_identifier(const JsonAt& json) {
 // Each endpoint has the path of its value in the file.
 using UsedEndpoints = std::vector<std::pair<Endpoint, std::string>>;
 
+void reserve_endpoint(const JsonAt& json, Endpoint at, UsedEndpoints& used) {
+  for (const auto& [other, path] : used) {
+    const bool same_host = other.address == at.address || other.address == 0 || at.address == 0;
+    if (same_host && other.port == at.port) {
+      json.refuse("port " + std::to_string(at.port) + " is also used by " + path +
+                  "; choose another port");
+    }
+  }
+  used.emplace_back(at, json.path());
+}
+
 Endpoint read_free_endpoint(const JsonAt& json, UsedEndpoints* used) {
   const std::optional<Endpoint> at = parse_endpoint(json.any_text());
   if (!at) json.refuse("must be an IPv4 address and a port, such as 127.0.0.1:10911");
-  for (const auto& [other, path] : *used) {
-    const bool same_host = other.address == at->address || other.address == 0 || at->address == 0;
-    if (same_host && other.port == at->port) {
-      json.refuse("is also used by " + path + "; choose another port");
-    }
-  }
-  used->emplace_back(*at, json.path());
+  reserve_endpoint(json, *at, *used);
   return *at;
+}
+
+// A broker also listens for slaves on its port plus 1, and for VIP clients on its port minus 2.
+Endpoint read_broker_endpoint(const JsonAt& json, UsedEndpoints* used) {
+  const Endpoint at = read_free_endpoint(json, used);
+  if (at.port < 1026 || at.port > 65'534) json.refuse("must have a port from 1026 to 65534");
+  for (const int offset : {1, -2}) {
+    reserve_endpoint(json, {at.address, static_cast<std::uint16_t>(at.port + offset)}, *used);
+  }
+  return at;
 }
 
 class NodeReader {
@@ -94,6 +109,10 @@ class NodeReader {
     json.require("mount", volume.mount, read_path);
     json.require("secret_file", volume.secret_file, read_path);
     json.require("broker_conf", volume.broker_conf, read_path);
+    for (const std::string& file : {volume.secret_file, volume.broker_conf}) {
+      if (volume.mount.empty() || !file.starts_with(volume.mount + "/")) continue;
+      json.at("mount").report("would hide " + file + "; keep that file elsewhere");
+    }
     json.read("behaviour", volume.behaviour, [](const JsonAt& preset) {
       const auto names = Behaviour::preset_names();
       return scenarios::read_choice(preset, {names.begin(), names.end()});
@@ -113,7 +132,7 @@ class NodeReader {
   }
 
   void read_addresses(const JsonAt& json, NodeVolume& volume) {
-    const bool listens = json.require("listen", volume.listen, read_free_endpoint, &endpoints_);
+    const bool listens = json.require("listen", volume.listen, read_broker_endpoint, &endpoints_);
     json.read("prober_metrics", volume.prober_metrics, read_free_endpoint, &endpoints_);
     if (json.read("broker_metrics", volume.broker_metrics, read_free_endpoint, &endpoints_) &&
         listens && volume.broker_metrics->address != volume.listen.address) {

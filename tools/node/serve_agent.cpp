@@ -3,6 +3,8 @@
 #include <sys/fsuid.h>
 #include <unistd.h>
 
+#include <filesystem>
+
 #include "engine/fencing/agent.hpp"
 #include "tools/node/audit_log.hpp"
 #include "tools/node/brokers.hpp"
@@ -82,6 +84,10 @@ on_linux::OwnedDescriptor take_run_directory(const NodeConf& conf) {
   }
   require_owned_by_root(conf.source.file);
   make_root_directory(conf.run_dir);
+  for (const NodeVolume& volume : conf.volumes) {
+    // Otherwise a user could redirect the mount with a symbolic link.
+    make_root_directory(std::filesystem::path(volume.mount).parent_path());
+  }
   on_linux::OwnedDescriptor lock = open_lock_file(conf, "agent.lock");
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     conf.refuse("/run_dir", "another agent uses " + conf.run_dir + "; stop that one first");

@@ -151,7 +151,7 @@ check 'on an open socket, that user is refused despite the right secret' await l
 kill -KILL $stranger
 cp /tmp/b/etc/drydock/broker-a.secret /tmp/volume.secret
 first='"disk": "serial:x", "target": "spec", "mount": "/x", "secret_file": "/x", "broker_conf": "/x"'
-stranger 970 volume "s|\"broker-a\": {|\"first\": {$first, \"listen\": \"127.0.0.9:9\"}, &|"
+stranger 970 volume "s|\"broker-a\": {|\"first\": {$first, \"listen\": \"127.0.0.9:9009\"}, &|"
 check 'a volume that is not on the list is refused' await logged b $audit 'refused: no such volume'
 kill -KILL $stranger
 expect 'a second agent is refused' 2 'another agent' on b drydock serve agent
@@ -160,6 +160,10 @@ expect 'the prober does not run as root' 2 'run the prober as that user' on b dr
 expect 'the agent needs root' 2 'run it as root' on b su -s /bin/sh drydock -c 'drydock serve agent'
 install -m 666 /tmp/b/etc/drydock/node.json /tmp/open.json
 expect 'the agent refuses a file that others can change' 2 'go-w' on b drydock serve agent --conf /tmp/open.json
+install -d -o 970 /tmp/owned
+sed 's|/srv/broker-a|/tmp/owned/mount|' /tmp/b/etc/drydock/node.json >/tmp/redirected.json
+expect 'the agent refuses a mount point that the user can replace' 2 '/tmp/owned: .*go-w' \
+  on b drydock serve agent --conf /tmp/redirected.json
 check 'the broker has run through all of that' test "$(broker_of b)" = "$broker" -a -e "/proc/$broker"
 expect 'the metrics show the master' 0 'prober_state.*"Master"} 1$' metrics b 5561
 expect 'the metrics count the refusals' 0 'requests_total.*"refused"} [1-9]' metrics b 5560
