@@ -82,8 +82,10 @@ void ReadBack::judge_group(std::int32_t group) {
   const std::vector<Node*> writable = cluster_.writable(group);
   const Node* const survivor = writable.empty() ? cluster_.deployment->survivor(group) : nullptr;
   if (survivor != nullptr) {
-    note_ = "too few brokers are left to elect a master; verification reads the log of " +
-            survivor->name;
+    if (note_.empty()) {
+      note_ = "too few brokers are left to elect a master; verification reads the log of " +
+              survivor->name;
+    }
     survivors_.push_back(survivor);
     judged_.push_back(survivor->index);
     judge_broker(*survivor, store);
