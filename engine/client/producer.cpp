@@ -216,9 +216,11 @@ class Producer::Implementation {
   // connecting used up most of the attempt's time (NettyRemotingClient.invokeSync).
   void close_after_timeout(RequestConnection& connection, Duration had, Duration attempt) const {
     if (!options_.close_connection_on_timeout) return;
-    const Duration timeout =
-        options_.short_attempts_keep_connection ? options_.send_timeout : attempt;
-    if (had > kCloseIfLeft || had > timeout / 4) connection.disconnect();
+    // RocketMQ counts whole milliseconds, so an attempt with less than one never closes it.
+    const bool close = options_.short_attempts_keep_connection
+                           ? had > options_.send_timeout / 4
+                           : had.count_ms() > attempt.count_ms() / 4;
+    if (had > kCloseIfLeft || close) connection.disconnect();
   }
 
   SharedBytes encode(const OutgoingMessage& message, const MessageIdText& unique_key,
