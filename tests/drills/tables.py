@@ -27,13 +27,13 @@ def listed(session, title):
 
 def metrics(session):
     header = "reports/record/drill_result.hpp"
-    # These do more than measure: each waives an implicit check, or makes the run collect more data.
+    # These do more than measure: each waives an implicit check, or makes the run collect or show more data.
     steering = {"acked_loss", "corruption", "order_violations", "delivery_skipped", "effects_missing",
                 "effects_twice", "stale_reads", "foreign_writes", "properties_broken", "dual_writers",
                 "unfenced_takeovers", "interrupted_recoveries", "blind_renewals", "rto", "rto_fault",
                 "send_acked", "index_missed", "index_endless", "replicas_unequal", "group_acked_loss",
                 "retry_lost", "delayed_early", "transaction_leaked", "excused_loss", "failed_starts",
-                "shared_epochs"}
+                "shared_epochs", "delivery_first"}
     all_metrics = enumerators(header, "Metric")
     files = {each: files_naming(header, "Metric", each) for each in all_metrics if each not in steering}
     spread = {each: paths for each, paths in files.items() if len(paths) > 2}

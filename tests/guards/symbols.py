@@ -19,7 +19,7 @@ from pathlib import Path
 import guard
 import tap
 
-EXEMPT = ("engine/linux",)
+EXEMPT = ("engine/linux", "engine/linux/nvme")
 
 
 @dataclasses.dataclass(frozen=True)

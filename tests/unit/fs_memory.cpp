@@ -268,6 +268,10 @@ TEST(Simulator, StoresDistinctBlocksInLessThanAThirdMoreMemory) {
   constexpr std::int64_t kBlocks = 16 * 1024;  // 64 MiB.
   constexpr std::int64_t kStep = 256;
   FileWorld world;
+  // Take the pages that earlier tests have left in the pool, so that each new one is counted.
+  std::vector<SharedBytes> taken;
+  for (std::int64_t i = 0; i < 2 * kBlocks; ++i)
+    taken.push_back(SharedBytes::allocate(sim::kPageBytes));
   const std::size_t before = mallinfo2().uordblks;
   if (before == 0) GTEST_SKIP() << "optional: a sanitizer keeps the books of memory itself";
   for (std::int64_t block = 0; block < kBlocks; block += kStep) {
