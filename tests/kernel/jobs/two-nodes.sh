@@ -114,6 +114,7 @@ expect 'the user owns only the lease partition' 0 '^0 0 970$' \
 send a 1 1000000 >/dev/null &
 sender=$!
 await acked_at_least 100 1
+dmesg -c >/dev/null
 kill -STOP "$(pid_of a $prober)" "$(pid_of a drydock-agent)" "$(broker_of a)"
 kill $sender
 check 'the shadow takes over from a frozen master' await in_state b Master
@@ -122,10 +123,11 @@ echo '0 0 0' >/tmp/invented
 expect 'control: a message that was never stored counts as missing' 1 ' 1 missing' none_missing /tmp/invented
 check 'the new master takes messages' send_all b 2000000 20
 
-dmesg -c >/dev/null
 kill -CONT "$(broker_of a)"
 expect 'the thawed broker acknowledges nothing' 1 ': 0 acked' send_all a 3000000 4
-expect 'the disk rejects its writes' 0 "reservation conflict.*$(controller_of d1 a)n1.*WRITE" dmesg
+# The block layer's message is rate-limited. ext4 logs the same status, BLK_STS_RESV_CONFLICT, as error 6.
+disk=$(controller_of d1 a)n1
+expect 'the disk rejects its writes' 0 "reservation conflict.*$disk.*WRITE|${disk}p1.*I/O error 6 writing" dmesg
 wait $sender || true
 kill -CONT "$(pid_of a drydock-agent)" "$(pid_of a $prober)"
 check 'the thawed node demotes itself' await in_state a Shadow
