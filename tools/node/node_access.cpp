@@ -79,7 +79,7 @@ void require_owned_by_root(const std::string& path) {
   const std::filesystem::path resolved = std::filesystem::canonical(path, error);
   if (error) throw scenarios::InputError(path + ": " + error.message());
   require_only_root_changes(resolved, false);
-  // Whoever can change a directory on the way can replace the file, or a link to it.
+  // A user who can change a directory on the way can replace the file, or a link to it.
   for (std::filesystem::path step : {std::filesystem::absolute(path), resolved}) {
     for (; step.has_relative_path(); step = step.parent_path()) {
       require_only_root_changes(step, true);

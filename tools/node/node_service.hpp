@@ -19,7 +19,7 @@ void log_engine_line(spdlog::logger& logger, LogLevel level, const std::string& 
 
 struct NodeService {
   on_linux::LocalSocket socket;
-  std::optional<std::uint32_t> address;  // Of this host; the default is 127.0.0.1.
+  std::optional<std::uint32_t> address;  // This host's address (default: 127.0.0.1).
   std::optional<Endpoint> metrics_at;
   std::function<std::string()> metrics;
   // Its context has a network that contains the socket.
