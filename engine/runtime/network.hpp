@@ -175,6 +175,9 @@ class Network {
   virtual Task<Result<std::unique_ptr<Stream>>> connect(Endpoint to, ConnectOptions options) = 0;
   // The address of this host, as other hosts connect to it.
   virtual std::uint32_t address() const = 0;
+  // The memory that one server may use for requests that have arrived only in part. By default
+  // there is no limit, as in RocketMQ.
+  virtual std::size_t unfinished_bytes_max() const { return SIZE_MAX; }
 };
 
 }  // namespace drydock
