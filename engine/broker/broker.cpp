@@ -68,6 +68,7 @@ class Broker : private FrameServer::Handler,
         metrics_port_(watch.metrics_port),
         fast_port_(watch.fast_port),
         gauges_(watch.gauges),
+        before_load_(std::move(watch.before_load)),
         replication_(make_replication(context, ha_configuration(), store_)),
         worker_(context.workers.add("BrokerControllerScheduledThread1")),
         jobs_(configuration_.store.behaviour),
@@ -151,6 +152,10 @@ class Broker : private FrameServer::Handler,
     if (!groups) co_return failed("the groups can't be loaded", groups.error());
     Result<void> delays = co_await delay_file_.load(worker_);
     if (!delays) co_return failed("the delay offsets can't be loaded", delays.error());
+    if (before_load_) {
+      Result<void> ready = co_await before_load_();
+      if (!ready) co_return failed("the store can't be loaded", ready.error());
+    }
     Result<void> loaded = co_await store_.load();
     if (!loaded) co_return failed("the store can't be loaded", loaded.error());
     Result<void> deleted = co_await go_on_numbering();
@@ -528,6 +533,7 @@ class Broker : private FrameServer::Handler,
   std::uint16_t metrics_port_;
   std::uint16_t fast_port_;
   BrokerGauges* gauges_;
+  std::function<Task<Result<void>>()> before_load_;
   std::unique_ptr<Replication> replication_;
   Worker& worker_;  // Reads and writes the files below config/.
   ScheduledJobs jobs_;
@@ -581,6 +587,7 @@ Task<void> run_broker(Context& context, BrokerConfiguration configuration, Broke
   std::optional<BrokerConfiguration> next = std::move(configuration);
   while (next) {
     Broker broker(context, std::move(*next), watch);
+    watch.before_load = nullptr;
     Result<void> started = co_await broker.start();
     if (started) {
       Result<void> asked = co_await broker.serve();

@@ -1,6 +1,7 @@
 // One broker process.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "engine/broker/role_control.hpp"
@@ -44,6 +45,8 @@ struct BrokerWatch {
   BrokerGauges* gauges = nullptr;
   // A broker with tiered storage does not start without this. It outlives the process.
   ObjectStore* objects = nullptr;
+  // If set, the process awaits this once, before it loads its store. An error ends the start.
+  std::function<Task<Result<void>>()> before_load = {};
 };
 Task<void> run_broker(Context& context, BrokerConfiguration configuration, BrokerWatch watch);
 

@@ -220,7 +220,7 @@ SpaceInfo Mount::usage() const {
   const std::int64_t freed = journal_.blocks_to_be_free();
   const std::int64_t usable = std::max<std::int64_t>(available() + freed, 0);
   const std::int64_t free_blocks = xfs() ? usable : allocator_->free_blocks() + freed - reserved_;
-  return {.total_bytes = (image_.data_end() - image_.data_begin()) * kPageBytes,
+  return {.total_bytes = (image_.data_end() + image_.occupied() - image_.data_begin()) * kPageBytes,
           .free_bytes = free_blocks * kPageBytes,
           .usable_bytes = usable * kPageBytes};
 }

@@ -84,6 +84,9 @@ class Mount final : public PageBacking,
 
   PageCache& cache() { return *cache_; }
   Journal& journal() { return journal_; }
+  const VolumeImage& image() const { return image_; }
+  // Returns the path to its disk. It may be used until the mount is dead.
+  DiskPath& path() { return path_; }
   const FileSystemOptions& options() const { return options_; }
   static constexpr std::int64_t kReadPagesMax = 256;  // Of one command: 1 MiB.
   std::int64_t read_ahead_pages() const { return options_.read_ahead_bytes / kPageBytes; }

@@ -45,6 +45,8 @@ struct FileSystemOptions {
   // 0: as large as mkfs makes it on a disk of that size. With data=journal at least 144 KiB: a
   // quarter must have room for a page and what changes with it.
   std::int64_t journal_bytes = 0;
+  // This much space at the end of the volume counts as used, by files that are not simulated.
+  std::int64_t occupied_bytes = 0;
 
   // Of the mount. ext4 alone:
   Duration commit_interval = Duration::s(5);  // commit=5.

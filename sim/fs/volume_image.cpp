@@ -39,7 +39,7 @@ JournalHeader header_in(const SharedBytes& block) {
 }  // namespace
 
 VolumeImage::VolumeImage(std::int64_t disk_bytes, const FileSystemOptions& options)
-    : kind_(options.kind) {
+    : occupied_(options.occupied_bytes / kPageBytes), kind_(options.kind) {
   data_end_ = disk_bytes / kPageBytes;
   std::int64_t journal = options.journal_bytes / kPageBytes;
   if (journal == 0 && kind_ == FsKind::ext4) journal = usual_journal_blocks(data_end_);
@@ -49,6 +49,7 @@ VolumeImage::VolumeImage(std::int64_t disk_bytes, const FileSystemOptions& optio
   inodes_begin_ = bitmap_of(data_end_ - 1) + 1;
   data_begin_ =
       inodes_begin_ + std::max<std::int64_t>(1, data_end_ / kBlocksPerInode / kInodesPerBlock);
+  data_end_ -= occupied_;
   ENSURE(data_begin_ < data_end_);
 }
 

@@ -82,6 +82,8 @@ class VolumeImage : public DiskFormat {
   std::int64_t log_end() const { return log_end_; }
   std::int64_t data_begin() const { return data_begin_; }
   std::int64_t data_end() const { return data_end_; }
+  // Returns the number of blocks after `data_end` that FileSystemOptions::occupied_bytes takes.
+  std::int64_t occupied() const { return occupied_; }
 
   // The blocks of metadata that hold an inode, and the use of a data block.
   std::int64_t home_of(InodeNumber inode) const {
@@ -156,6 +158,7 @@ class VolumeImage : public DiskFormat {
   std::int64_t inodes_begin_;
   std::int64_t data_begin_;
   std::int64_t data_end_;
+  std::int64_t occupied_;
   std::int64_t log_next_;
   LogState log_;
   std::uint64_t mounts_ = 0;

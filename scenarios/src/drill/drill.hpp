@@ -100,6 +100,7 @@ struct DiskSpec {
   // After this time a link that stays down is removed. None: never.
   std::optional<Duration> link_loss_timeout = std::nullopt;
   MountSpec mount = {};
+  std::int64_t aged_bytes = 0;  // The space that an aged store takes on it.
 };
 
 // A disk that several hosts attach, as /dev/NAME. Quotas and reservations are the disk's, path,
@@ -458,6 +459,7 @@ struct BehaviourSpec {
 };
 
 class HaRules;
+struct AgedStore;
 
 struct Drill {
   Source source;
@@ -477,7 +479,8 @@ struct Drill {
   std::vector<FenceProgramSpec> fence_programs;
   BehaviourSpec behaviour;
   TimingProfile timing;
-  std::vector<TopicSpec> topics;  // Only the declared ones.
+  std::shared_ptr<const AgedStore> store;  // What each broker has stored before. Null: nothing.
+  std::vector<TopicSpec> topics;           // Only the declared ones.
   std::vector<ProducerSpec> producers;
   std::vector<ConsumerSpec> consumers;
   std::vector<WriterSpec> writers;
