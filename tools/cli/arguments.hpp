@@ -12,6 +12,7 @@
 
 #include "tools/cli/command_help.hpp"
 #include "tools/cli/experiment.hpp"
+#include "tools/remote/remote_options.hpp"
 
 namespace drydock::cli {
 
@@ -32,6 +33,9 @@ void add_experiment(CLI::App& command, ExperimentOptions& options);
 void add_cluster(CLI::App& command, ExperimentOptions& options);
 void add_jobs(CLI::App& command, std::optional<int>& jobs);
 void add_limit(CLI::App& command, std::optional<std::string>& limit);
+// Adds --on and the options that go with it, and returns --on. The shards get all other arguments
+// of the command, except for those in `local`, such as "--out". Those may change when it resumes.
+CLI::Option* add_remote(CLI::App& command, RemoteOptions& options, std::vector<std::string> local);
 void add_run(CLI::App& app, Chosen& chosen);
 void add_capacity(CLI::App& app, Chosen& chosen);
 void add_compare(CLI::App& app, Chosen& chosen);

@@ -21,6 +21,7 @@ arguments_lib = static_library('cli-arguments',
   'import_arguments.cpp',
   'list_arguments.cpp',
   'main.cpp',
+  'remote_arguments.cpp',
   'run_arguments.cpp',
   'search_arguments.cpp',
   'validate_arguments.cpp',
@@ -29,7 +30,7 @@ arguments_lib = static_library('cli-arguments',
 # This is the only command that drives the simulator itself, so the others need not parse its headers.
 capacity_lib = static_library('cli-capacity', 'capacity.cpp', dependencies: drydock_deps)
 drydock_deps += [declare_dependency(link_with: [arguments_lib, capacity_lib]), tools_cluster_file_dep, tools_compare_dep, tools_hosts_dep,
-  tools_validate_dep]
+  tools_remote_dep, tools_validate_dep]
 drydock_exe = executable('drydock',
   'calibrate.cpp',
   'check.cpp',

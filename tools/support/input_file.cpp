@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "engine/linux/descriptor.hpp"
+#include "scenarios/src/drill/digest.hpp"
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::cli {
@@ -32,7 +33,14 @@ void check_line_count(const std::string& path, const std::string& text) {
                    " lines, which is the limit; check that it is the right file");
 }
 
+std::map<std::string, std::string>& input_digests() {
+  static std::map<std::string, std::string> digests;
+  return digests;
+}
+
 }  // namespace
+
+const std::map<std::string, std::string>& files_read() { return input_digests(); }
 
 std::string read_file(const std::string& path, std::int64_t bytes_max) {
   const on_linux::OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
@@ -55,6 +63,7 @@ std::string read_file(const std::string& path, std::int64_t bytes_max) {
     if (static_cast<std::int64_t>(text.size()) > bytes_max) refuse_long(path, bytes_max);
   }
   if (bytes_max == kInputBytesMax) check_line_count(path, text);
+  input_digests()[path] = scenarios::digest(text);
   return text;
 }
 

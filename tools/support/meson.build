@@ -3,7 +3,7 @@ shipped_drills = custom_target('shipped_drills',
     '@OUTPUT@', '@DEPFILE@'],
   depfile: 'shipped_files.d',
   output: 'shipped_files.cpp')
-tools_support_deps = [config_dep, linux_dep, reports_render_dep]
+tools_support_deps = [config_dep, linux_dep, reports_render_dep, scenarios_drill_dep]
 tools_support_lib = static_library('tools-support',
   shipped_drills,
   'broker_conf.cpp',
