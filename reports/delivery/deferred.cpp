@@ -122,14 +122,14 @@ RetryReport DeferredChecker::check_retries(const History& history, const FinalSt
       dead = dead || each.record.kind == DeferredRecord::Kind::dead_letter;
       waiting = waiting || is_on_its_way(each, number);
     }
-    const SendRecord* const send = history.find(key);
+    const std::optional<SendRecord> send = history.find(key);
     if (dead) {
       ++report.dead_letters;
     } else if (failure.succeeded) {
       ++report.succeeded;
     } else if (waiting) {
       ++report.waiting;
-    } else if (send != nullptr && !has_expired(*send, store)) {
+    } else if (send && !has_expired(*send, store)) {
       ++report.lost;
     }
   }

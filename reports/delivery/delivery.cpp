@@ -35,8 +35,10 @@ bool has_expired_copy(const SendRecord& send, const StoredCopy& copy, const Fina
 template <class Wanted>
 std::size_t DeliveryChecker::find(std::uint64_t key, Wanted wanted) const {
   if (key >= latest_.size()) return kNone;
-  for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
-    if (wanted(sightings_[i])) return i;
+  for (std::size_t i = latest_[key]; i != kNone;) {
+    const Sighting seen = sightings_[i];
+    if (wanted(seen)) return i;
+    i = seen.earlier;
   }
   return kNone;
 }
@@ -63,7 +65,7 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
     return its_own(seen) && seen.queue == queue && seen.physical_offset == delivery.physical_offset;
   });
   if (same != kNone) {
-    sightings_[same].again_ns = delivery.at_ns;
+    sightings_.update(same, [&](Sighting& seen) { seen.again_ns = delivery.at_ns; });
     return;
   }
   if (key >= latest_.size()) latest_.resize(key + 1, kNone);
@@ -75,14 +77,15 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
                         .at_ns = delivery.at_ns,
                         .buffered_ns = delivery.buffered_ns,
                         .earlier = latest_[key]});
-  latest_[key] = sightings_.size() - 1;
+  ENSURE(sightings_.size() < kNone);
+  latest_[key] = static_cast<std::uint32_t>(sightings_.size() - 1);
 }
 
 std::vector<DeliveryRecord> DeliveryChecker::deliveries_of(std::uint64_t key) const {
   std::vector<DeliveryRecord> all;
   if (key >= latest_.size()) return all;
   for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
-    const Sighting& seen = sightings_[i];
+    const Sighting seen = sightings_[i];
     for (const std::int64_t at_ns : {seen.at_ns, seen.again_ns}) {
       if (at_ns < 0) continue;
       all.push_back({seen.consumer, key, seen.queue.queue_id, seen.queue_offset,
@@ -102,12 +105,12 @@ DeliveryChecker::Excuses DeliveryChecker::excuses_of(const History& history,
   Excuses excuses{.sightings = std::vector<bool>(sightings_.size())};
   for (std::uint64_t key = 1; may_be_lost && key < latest_.size(); ++key) {
     for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
-      const Sighting& seen = sightings_[i];
+      const Sighting seen = sightings_[i];
       const DeliveryRecord delivery{.physical_offset = seen.physical_offset,
                                     .at_ns = seen.at_ns,
                                     .broker_group = seen.queue.broker_group,
                                     .buffered_ns = seen.buffered_ns};
-      if (!may_be_lost(*history.find(key), delivery)) continue;
+      if (!may_be_lost(history.sends[key - 1], delivery)) continue;
       excuses.sightings[i] = true;
       excuses.reused.insert({{seen.consumer, seen.queue}, seen.queue_offset});
     }
@@ -178,20 +181,18 @@ std::int64_t DeliveryChecker::rewind_ns(const History& history, std::int64_t cal
 std::int64_t DeliveryChecker::count_gone(std::uint64_t key, const History& history,
                                          const FinalStore& store, std::int64_t judged_ns,
                                          const LogEnds& ends, const Excuses& excuses) const {
-  const SendRecord* const send = history.find(key);
-  if (send != nullptr && has_expired(*send, store)) return 0;
+  const std::optional<SendRecord> send = history.find(key);
+  if (send && has_expired(*send, store)) return 0;
   std::set<std::uint32_t> consumers;
   for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
-    const Sighting& seen = sightings_[i];
+    const Sighting seen = sightings_[i];
     const DeliveryRecord delivery{.physical_offset = seen.physical_offset,
                                   .at_ns = seen.at_ns,
                                   .broker_group = seen.queue.broker_group,
                                   .buffered_ns = seen.buffered_ns};
-    if (send != nullptr &&
-        has_expired(sent_to(delivery.broker_group, *send, history), delivery, store))
+    if (send && has_expired(sent_to(delivery.broker_group, *send, history), delivery, store))
       return 0;
-    if (send != nullptr &&
-        deletion_of_topic(*send, delivery.broker_group, history, store) != nullptr)
+    if (send && deletion_of_topic(*send, delivery.broker_group, history, store) != nullptr)
       continue;
     const auto end = ends.find(seen.queue.broker_group);
     const bool late =
@@ -206,8 +207,8 @@ bool DeliveryChecker::is_backlog(const StoredCopy& copy, ConsumerQueue where,
                                  const History& history) const {
   const auto start = starts_.find(where);
   if (start == starts_.end() || copy.queue_offset >= start->second.queue_offset) return false;
-  const SendRecord* const send = history.find(copy.key);
-  return send != nullptr && send->invoked_ns <= start->second.backlog_until_ns;
+  const std::optional<SendRecord> send = history.find(copy.key);
+  return send && send->invoked_ns <= start->second.backlog_until_ns;
 }
 
 // What lies before the furthest offset to which a consumer has come is skipped: it was put past it.
@@ -224,10 +225,9 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy, const History& h
     ++report.undelivered;
     if (excuses.cover({consumer, queue}, copy.queue_offset)) continue;
     // A promoted slave may still have a message that its master deleted. It is in `expired_unread`.
-    const SendRecord* const send = history.find(copy.key);
-    if (send != nullptr && has_expired(*send, store)) continue;
-    if (send != nullptr && has_expired_copy(sent_to(copy.group, *send, history), copy, store))
-      continue;
+    const std::optional<SendRecord> send = history.find(copy.key);
+    if (send && has_expired(*send, store)) continue;
+    if (send && has_expired_copy(sent_to(copy.group, *send, history), copy, store)) continue;
     const auto furthest = furthest_.find({consumer, queue});
     if (furthest != furthest_.end() && copy.queue_offset <= furthest->second) ++report.skipped;
   }

@@ -12,7 +12,6 @@
 // are compared only within one queue of one broker group.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <limits>
 #include <map>
@@ -24,7 +23,8 @@
 
 namespace drydock::reports {
 
-// Deliveries stream by. It keeps 64 bytes for each record that a consumer has seen, however often.
+// Deliveries stream by. It keeps one packed row for each record that a consumer has seen, however
+// often.
 class DeliveryChecker {
  public:
   struct Moments {
@@ -69,8 +69,14 @@ class DeliveryChecker {
     std::int64_t buffered_ns = 0;
     std::int64_t again_ns = -1;   // The last time that the record was delivered again, or -1.
     std::size_t earlier = kNone;  // Of the same key.
+
+    static void fields(Sighting& row, auto visit) {
+      visit(row.consumer, row.queue.broker_group, row.queue.queue_id, row.out_of_order,
+            row.queue_offset, row.physical_offset, row.at_ns, row.buffered_ns, row.again_ns,
+            row.earlier);
+    }
   };
-  static constexpr std::size_t kNone = std::numeric_limits<std::size_t>::max();
+  static constexpr std::size_t kNone = std::numeric_limits<std::uint32_t>::max();
 
   using LogEnds = std::map<std::int32_t, std::int64_t>;  // By broker group.
   using ConsumerQueue = std::pair<std::uint32_t, QueueKey>;
@@ -100,8 +106,8 @@ class DeliveryChecker {
                          const Excuses& excuses, DeliveryReport& report) const;
 
   DeliveryReport counts_;
-  std::deque<Sighting> sightings_;
-  std::vector<std::size_t> latest_;                 // By key: an index of `sightings_`.
+  PackedTable<Sighting> sightings_;
+  std::vector<std::uint32_t> latest_;               // By key: an index of `sightings_`.
   std::map<ConsumerQueue, std::int64_t> furthest_;  // The highest offset that was delivered.
   std::map<ConsumerQueue, Start> starts_;
 };

@@ -79,13 +79,13 @@ std::vector<HeldCopy> take_held(const History& history, FinalStore& store, Ended
   for (const DeferredRecord& record : store.deferred)
     records[{record.group, record.physical_offset}] = &record;
   std::vector<HeldCopy> held;
-  std::vector<StoredCopy> others;
+  PackedTable<StoredCopy> others;
   for (StoredCopy copy : store.copies) {
     const auto found = records.find({copy.group, copy.physical_offset});
     if (found != records.end()) {
       const DeferredRecord& record = *found->second;
       for (const std::int64_t half : record.ended_halves) ended.emplace(copy.group, half);
-      const bool sound = copy.intact && copy.in_queue && history.find(copy.key) != nullptr;
+      const bool sound = copy.intact && copy.in_queue && history.has(copy.key);
       if (sound) held.push_back({record, copy});
       if (record.kind != HeldKind::released) {
         if (sound || (record.kind == HeldKind::op && !copy.torn_properties)) continue;

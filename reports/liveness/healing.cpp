@@ -36,8 +36,9 @@ bool Healing::is_good(const SendRecord& send) const {
 }
 
 void Healing::follow() {
-  while (next_ < history_.sends.size() && history_.sends[next_].completed_ns >= 0) {
-    const SendRecord& send = history_.sends[next_++];
+  for (const SendRecord& send : history_.sends.from(next_)) {
+    if (send.completed_ns < 0) break;
+    ++next_;
     if (!first_offset_ && send.outcome == SendOutcome::acked) first_offset_ = send.physical_offset;
     if (const AttemptRecord* const acked = History::acked_attempt(send)) {
       first_offsets_.try_emplace(history_.group_of(*acked), send.physical_offset);

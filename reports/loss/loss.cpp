@@ -1,6 +1,7 @@
 #include "reports/loss/loss.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "engine/types/ensure.hpp"
@@ -11,9 +12,10 @@ namespace {
 
 // The copies of one key.
 struct Found {
-  std::int32_t copies = 0;             // Those that a queue leads to.
-  bool intact = false;                 // One of them is.
-  const StoredCopy* unread = nullptr;  // An intact one that is in the log alone.
+  std::uint32_t copies : 31 = 0;  // Those that a queue leads to.
+  bool intact : 1 = false;        // One of them is.
+  // The index in the store's copies of an intact one that is in the log alone, or -1.
+  std::int32_t unread = -1;
 };
 
 // By the places of their sends in the history.
@@ -21,8 +23,8 @@ using Findings = std::vector<Found>;
 
 // Its key was sent, and by this attempt. Attempts are known once the send has ended.
 bool was_sent(const StoredCopy& copy, const History& history) {
-  const SendRecord* const send = history.find(copy.key);
-  if (!copy.key_known || send == nullptr) return false;
+  const std::optional<SendRecord> send = history.find(copy.key);
+  if (!copy.key_known || !send) return false;
   if (send->attempts.empty() || copy.attempt == 0) return true;
   return std::ranges::count(send->attempts, copy.attempt, &AttemptRecord::id) > 0;
 }
@@ -32,7 +34,8 @@ void add_damage(std::string what, LossReport& report) {
   if (report.damage.size() < kDamageNamed) report.damage.push_back(std::move(what));
 }
 
-void count_copy(const FinalStore& store, const StoredCopy& copy, Found& found, LossReport& report) {
+void count_copy(const FinalStore& store, const StoredCopy& copy, std::int32_t index, Found& found,
+                LossReport& report) {
   if (copy.in_queue && ++found.copies > 1) ++report.duplicates;
   if (!copy.intact) {
     add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
@@ -41,13 +44,16 @@ void count_copy(const FinalStore& store, const StoredCopy& copy, Found& found, L
   } else if (copy.in_queue) {
     found.intact = true;
   } else {
-    found.unread = &copy;
+    found.unread = index;
   }
 }
 
 void count_copies(const History& history, const FinalStore& store, Findings& findings,
                   LossReport& report) {
+  ENSURE(std::in_range<std::int32_t>(store.copies.size()));
+  std::int32_t index = -1;
   for (const StoredCopy& copy : store.copies) {
+    ++index;
     Found* const found = was_sent(copy, history) ? &findings[copy.key - 1] : nullptr;
     if (found == nullptr && copy.torn_properties) {
       add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
@@ -56,7 +62,7 @@ void count_copies(const History& history, const FinalStore& store, Findings& fin
     } else if (found == nullptr) {
       if (!copy.key_known || copy.key < kFirstProbeKey) ++report.phantoms;
     } else {
-      count_copy(store, copy, *found, report);
+      count_copy(store, copy, index, *found, report);
     }
   }
   for (const DamagedRange& range : store.damaged) {
@@ -115,11 +121,12 @@ LostMessage lost_message(const SendRecord& send, const Found& found, const Final
   lost.acked_ns = send.completed_ns;
   lost.behind_last_flush = uncovered;
   lost.copies = fates_of(send, store, replicas, group);
-  if (found.unread == nullptr) return lost;
-  lost.in_log_at = found.unread->physical_offset;
-  lost.queue_offset = found.unread->queue_offset;
-  if (found.unread->queue >= 0) {
-    lost.queue = text_of(store.queues[static_cast<std::size_t>(found.unread->queue)]);
+  if (found.unread < 0) return lost;
+  const StoredCopy unread = store.copies[static_cast<std::size_t>(found.unread)];
+  lost.in_log_at = unread.physical_offset;
+  lost.queue_offset = unread.queue_offset;
+  if (unread.queue >= 0) {
+    lost.queue = text_of(store.queues[static_cast<std::size_t>(unread.queue)]);
   }
   return lost;
 }
@@ -149,7 +156,7 @@ bool went_with_its_topic(const SendRecord& send, const Found& found, const Histo
   const std::int32_t group = history.group_of(send);
   const TopicDeletion* const deletion = deletion_of_topic(send, group, history, store);
   if (deletion == nullptr) return false;
-  if (found.unread != nullptr) return true;
+  if (found.unread >= 0) return true;
   const auto truncated_it = [&](const MasterBegin& begin) {
     return send.completed_ns <= begin.at_ns && begin.at_ns <= deletion->ended_ns &&
            begin.end_of_log <= send.physical_offset;
@@ -168,7 +175,8 @@ void count_send(const SendRecord& send, const Found& found, const History& histo
   // After a crash, a broker moves a delayed or committed message to its queue again.
   const bool deferred = !history.producers.empty() && history.producers[send.producer].defers();
   if (!send.attempts.empty() && !deferred) {
-    report.stored_twice += std::max<std::int64_t>(found.copies - std::ssize(send.attempts), 0);
+    report.stored_twice +=
+        std::max<std::int64_t>(std::int64_t{found.copies} - std::ssize(send.attempts), 0);
   }
   switch (send.outcome) {
     case SendOutcome::acked:
@@ -177,7 +185,7 @@ void count_send(const SendRecord& send, const Found& found, const History& histo
         report.at_risk += send.completed_ns <= facts.fault_ns || !found.intact;
       }
       if (found.intact) return;
-      if (found.unread == nullptr && has_expired(send, store)) {
+      if (found.unread < 0 && has_expired(send, store)) {
         ++report.expired;
         return;
       }
@@ -221,8 +229,10 @@ LossReport check_loss(const History& history, const FinalStore& store,
   Findings findings(history.sends.size());
   count_copies(history, store, findings, report);
   for (const std::uint64_t key : store.withheld) findings.at(key - 1).intact = true;
+  std::uint64_t key = 0;
   for (const SendRecord& send : history.sends) {
-    ENSURE(history.find(send.key) == &send);
+    ++key;
+    ENSURE(send.key == key);
     count_send(send, findings[send.key - 1], history, store, replicas, history.group_of(send),
                report);
   }

@@ -305,10 +305,8 @@ void trace_copies(const History& history, const std::vector<StoreTrace>& traces,
                   const std::vector<FaultFact>& faults, std::int64_t fault_ns, LossReport& loss) {
   std::map<std::int32_t, std::vector<IndexedTrace>> by_author;
   for (LostMessage& message : loss.lost) {
-    const auto send = std::ranges::lower_bound(history.sends, message.key, {}, &SendRecord::key);
-    if (send == history.sends.end() || send->key != message.key || message.physical_offset < 0) {
-      continue;
-    }
+    const std::optional<SendRecord> send = history.find(message.key);
+    if (!send || message.physical_offset < 0) continue;
     const std::int32_t group = history.group_of(*send);
     const AttemptRecord* const acked = History::acked_attempt(*send);
     const std::int32_t author = acked == nullptr ? -1 : acked->broker;

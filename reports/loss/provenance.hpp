@@ -1,8 +1,7 @@
 // How each copy of a lost message came and went. Pure.
 //
-// A run that lost something is made again with every append and flush of every broker written down
-// (a run keeps only the latest between two faults). From these traces each lost message gets one
-// history per broker, and the fault that took its last copy.
+// A run records every append and flush of every broker. From these traces each lost message gets
+// one history per broker, and the fault that took its last copy.
 //
 //   appended   the broker's log held it: the first append of that offset since the message was
 //              sent. The broker with the earliest one took it from the client. Another one has it

@@ -143,7 +143,7 @@ bool LossWindows::cover(const SendRecord& send, const DeliveryRecord& delivery) 
 void LossWindows::excuse(LossReport& loss) const {
   loss.excused =
       static_cast<std::int64_t>(std::erase_if(loss.lost, [this](const LostMessage& lost) {
-        return lost.in_log_at < 0 && cover(*history_.find(lost.key));
+        return lost.in_log_at < 0 && cover(history_.sends[lost.key - 1]);
       }));
 }
 

@@ -11,8 +11,13 @@
 namespace drydock::reports {
 namespace {
 
-// What readers get of one producer in one queue, in the order of that queue.
-using Line = std::vector<const StoredCopy*>;
+// What readers get of one producer in one queue, as indices of the store's copies.
+struct Line {
+  std::vector<std::uint32_t> copies;
+  std::int64_t last_index = 0;  // The index in the queue of the last one.
+  std::int64_t last_offset = 0;
+  bool sorted = true;
+};
 // By producer, group of brokers and queue id.
 using Lines = std::map<std::tuple<std::uint32_t, std::int32_t, std::int32_t>, Line>;
 
@@ -20,20 +25,27 @@ std::int64_t index_in_queue(const StoredCopy& copy) {
   return copy.shifted_to < 0 ? copy.queue_offset : copy.shifted_to;
 }
 
+// Each line is in the order of its queue.
 Lines lines_of(const History& history, const FinalStore& store) {
+  const auto place = [](const StoredCopy& copy) {
+    return std::pair(index_in_queue(copy), copy.physical_offset);
+  };
   Lines lines;
+  std::uint32_t next = 0;
   for (const StoredCopy& copy : store.copies) {
-    const SendRecord* const send = history.find(copy.key);
-    if (!copy.key_known || send == nullptr || !copy.in_queue) continue;
+    const std::uint32_t index = next++;
+    const std::optional<SendRecord> send = history.find(copy.key);
+    if (!copy.key_known || !send || !copy.in_queue) continue;
     // Transactions reach the queue in the order of their commits.
     if (!history.producers.empty() && history.producers[send->producer].transactional) continue;
-    lines[{send->producer, copy.group, copy.queue_id}].push_back(&copy);
+    Line& line = lines[{send->producer, copy.group, copy.queue_id}];
+    line.copies.push_back(index);
+    if (place(copy) < std::pair(line.last_index, line.last_offset)) line.sorted = false;
+    std::tie(line.last_index, line.last_offset) = place(copy);
   }
-  const auto place = [](const StoredCopy* copy) {
-    return std::pair(index_in_queue(*copy), copy->physical_offset);
-  };
   for (auto& [name, line] : lines) {
-    if (!std::ranges::is_sorted(line, {}, place)) std::ranges::sort(line, {}, place);
+    if (line.sorted) continue;
+    std::ranges::sort(line.copies, {}, [&](std::uint32_t i) { return place(store.copies[i]); });
   }
   return lines;
 }
@@ -50,24 +62,26 @@ bool acked_in_queue(const History& history, const SendRecord& send, const Stored
 // `seen`: by key; all false before and after.
 void check_line(const History& history, const FinalStore& store, const Line& line,
                 std::vector<bool>& seen, OrderReport& report) {
-  const StoredCopy* latest = line.front();
-  for (const StoredCopy* const copy : line) {
-    if (seen[copy->key]) continue;
-    seen[copy->key] = true;
-    if (copy->key >= latest->key) {
+  StoredCopy latest = store.copies[line.copies.front()];
+  std::vector<std::uint64_t> keys;
+  for (const std::uint32_t index : line.copies) {
+    const StoredCopy copy = store.copies[index];
+    if (seen[copy.key]) continue;
+    seen[copy.key] = true;
+    keys.push_back(copy.key);
+    if (copy.key >= latest.key) {
       latest = copy;
       continue;
     }
-    const SendRecord& send = *history.find(copy->key);
-    if (latest->key <= send.invoked_by_completion || !acked_in_queue(history, send, *copy))
-      continue;
+    const SendRecord send = history.sends[copy.key - 1];
+    if (latest.key <= send.invoked_by_completion || !acked_in_queue(history, send, copy)) continue;
     // This is a duplicate, and retention has deleted the first copy.
-    if (send.physical_offset < copy->physical_offset && has_expired(send, store)) continue;
+    if (send.physical_offset < copy.physical_offset && has_expired(send, store)) continue;
     if (++report.violations > static_cast<std::int64_t>(kOrderExamplesMax)) continue;
     report.examples.push_back(
-        {copy->key, latest->key, copy->queue_id, index_in_queue(*copy), index_in_queue(*latest)});
+        {copy.key, latest.key, copy.queue_id, index_in_queue(copy), index_in_queue(latest)});
   }
-  for (const StoredCopy* const copy : line) seen[copy->key] = false;
+  for (const std::uint64_t key : keys) seen[key] = false;
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "reports/record/deferred.hpp"
+#include "reports/record/packed_table.hpp"
 
 namespace drydock::reports {
 
@@ -38,6 +39,13 @@ struct StoredCopy {
   std::int32_t group = 0;  // Of brokers, in whose log it is.
   // The index of that entry, if it is not `queue_offset`. It is -1 otherwise.
   std::int64_t shifted_to = -1;
+
+  // Lists every member for PackedTable.
+  static void fields(StoredCopy& row, auto visit) {
+    visit(row.key, row.key_known, row.intact, row.torn_properties, row.physical_offset,
+          row.record_bytes, row.body_bytes, row.attempt, row.queue_id, row.queue_offset, row.queue,
+          row.in_queue, row.group, row.shifted_to);
+  }
 
   friend bool operator==(const StoredCopy&, const StoredCopy&) = default;
 };
@@ -128,7 +136,7 @@ struct FinalStore {
   std::int64_t begin_offset = 0;
   std::int64_t end_offset = 0;
   std::vector<MasterLife> master_lives;  // Of all groups, in the order of time.
-  std::vector<StoredCopy> copies;        // In log order.
+  PackedTable<StoredCopy> copies;        // In log order.
   std::vector<DamagedRange> damaged;
   std::vector<StoredQueue> queues;
   std::vector<DamagedEntries> damaged_entries;

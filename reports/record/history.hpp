@@ -24,9 +24,12 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "reports/record/packed_table.hpp"
 
 namespace drydock::reports {
 
@@ -77,6 +80,17 @@ struct SendRecord {
   std::int64_t ended_ns(std::int64_t otherwise_ns) const {
     if (completed_ns >= 0) return completed_ns;
     return abandoned_ns >= 0 ? abandoned_ns : otherwise_ns;
+  }
+
+  // Lists every member, and those of the attempts, for PackedTable.
+  static void fields(SendRecord& row, auto visit) {
+    std::size_t count = row.attempts.size();
+    visit(row.key, row.producer, row.body_bytes, row.invoked_ns, row.completed_ns,
+          row.invoked_by_completion, row.outcome, row.physical_offset, row.abandoned_ns,
+          row.rolled_back, count);
+    row.attempts.resize(count);
+    for (auto& [id, queue, outcome, busy, broker, address, delay, timed_out, cut] : row.attempts)
+      visit(id, queue, outcome, busy, broker, address, delay, timed_out, cut);
   }
 
   friend bool operator==(const SendRecord&, const SendRecord&) = default;
@@ -164,11 +178,12 @@ struct History {
   std::vector<BrokerRecord> brokers;
   std::vector<ProducerRecord> producers;
   std::vector<ConsumerRecord> consumers;
-  std::vector<SendRecord> sends;  // In the order of their invocation.
+  PackedTable<SendRecord> sends;  // In the order of their invocation.
 
-  // Null if nobody has sent it.
-  const SendRecord* find(std::uint64_t key) const {
-    return key == kNoKey || key > sends.size() ? nullptr : &sends[key - 1];
+  bool has(std::uint64_t key) const { return key != kNoKey && key <= sends.size(); }
+  // Returns none if nobody has sent it.
+  std::optional<SendRecord> find(std::uint64_t key) const {
+    return has(key) ? std::optional(sends[key - 1]) : std::nullopt;
   }
   std::int64_t timeout_ns(const SendRecord& send) const {
     return producers.at(send.producer).timeout_ns;

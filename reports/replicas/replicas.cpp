@@ -1,6 +1,5 @@
 #include "reports/replicas/replicas.hpp"
 
-#include <span>
 #include <tuple>
 
 #include "engine/types/ensure.hpp"
@@ -8,14 +7,35 @@
 namespace drydock::reports {
 namespace {
 
-std::span<const StoredCopy> whole_within(const FinalStore& store, LogRange range) {
-  const auto end_of = [](const StoredCopy& copy) {
-    return copy.physical_offset + copy.record_bytes;
-  };
-  const auto first =
-      std::ranges::lower_bound(store.copies, range.from, {}, &StoredCopy::physical_offset);
-  return {first, std::ranges::upper_bound(first, store.copies.end(), range.to, {}, end_of)};
-}
+// Walks the records of a store that lie wholly within a range.
+class RecordsWithin {
+ public:
+  RecordsWithin(const FinalStore& store, LogRange range)
+      : copies_(store.copies),
+        range_(range),
+        next_(copies_.partition_point(
+            [range](const StoredCopy& copy) { return copy.physical_offset < range.from; })) {
+    advance();
+  }
+
+  // Where the current record begins, or the end of the range if there is none.
+  std::int64_t offset() const { return done_ ? range_.to : current_.physical_offset; }
+  const StoredCopy& current() const { return current_; }
+  void advance() {
+    done_ = next_ == copies_.size();
+    if (done_) return;
+    current_ = copies_[next_++];
+    done_ = current_.physical_offset + current_.record_bytes > range_.to;
+  }
+  bool done() const { return done_; }
+
+ private:
+  const PackedTable<StoredCopy>& copies_;
+  LogRange range_;
+  std::size_t next_;
+  StoredCopy current_;
+  bool done_ = false;
+};
 
 auto identity_of(const StoredCopy& copy) {
   return std::tuple(copy.key, copy.attempt, copy.record_bytes, copy.queue_id, copy.queue_offset);
@@ -36,23 +56,20 @@ ReplicaDifferences compare_replica(const FinalStore& master, const FinalStore& s
   ENSURE(master.read && slave.read);
   const LogRange both{std::max(master.begin_offset, slave.begin_offset),
                       std::min(master.end_offset, slave.end_offset)};
-  std::span<const StoredCopy> originals = whole_within(master, both);
-  std::span<const StoredCopy> copies = whole_within(slave, both);
-  const auto next_of = [&both](std::span<const StoredCopy> rest) {
-    return rest.empty() ? both.to : rest.front().physical_offset;
-  };
+  RecordsWithin originals(master, both);
+  RecordsWithin copies(slave, both);
   ReplicaDifferences found;
-  while (!originals.empty() || !copies.empty()) {
-    const std::int64_t at = std::min(next_of(originals), next_of(copies));
-    const bool on_master = next_of(originals) == at;
-    const bool on_slave = next_of(copies) == at;
+  while (!originals.done() || !copies.done()) {
+    const std::int64_t at = std::min(originals.offset(), copies.offset());
+    const bool on_master = originals.offset() == at;
+    const bool on_slave = copies.offset() == at;
     std::string_view what = on_master ? "lacks the record" : "has an extra record";
-    if (on_master && on_slave) what = difference_of(originals.front(), copies.front());
+    if (on_master && on_slave) what = difference_of(originals.current(), copies.current());
     if (!what.empty() && ++found.records == 1) {
       found.first = std::string(what) + " at " + std::to_string(at);
     }
-    if (on_master) originals = originals.subspan(1);
-    if (on_slave) copies = copies.subspan(1);
+    if (on_master) originals.advance();
+    if (on_slave) copies.advance();
   }
   return found;
 }

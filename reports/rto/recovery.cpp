@@ -47,15 +47,15 @@ std::int64_t error_peak_percent(const History& history, std::int64_t first_fault
   return peak;
 }
 
-// Returns the first send that the broker acknowledged and that ended after `after_ns`, or null.
-const SendRecord* first_acked_by(const History& history, std::size_t broker,
-                                 std::int64_t after_ns) {
+// Returns the first send that the broker acknowledged and that ended after `after_ns`, or none.
+std::optional<SendRecord> first_acked_by(const History& history, std::size_t broker,
+                                         std::int64_t after_ns) {
   const auto found = std::ranges::find_if(history.sends, [&](const SendRecord& send) {
     const AttemptRecord* const acked = History::acked_attempt(send);
     return acked != nullptr && acked->broker == static_cast<std::int32_t>(broker) &&
            send.invoked_ns + acked->delay_ns >= after_ns;
   });
-  return found == history.sends.end() ? nullptr : &*found;
+  return found == history.sends.end() ? std::nullopt : std::optional(*found);
 }
 
 // Returns the first master after the fault that acknowledged a send before the next one began.
@@ -72,9 +72,9 @@ std::optional<NewMaster> new_master_of(const History& history, const RunResult& 
   if (masters.empty()) return std::nullopt;
   std::ranges::stable_sort(masters, {}, [](const NewMaster& each) { return each.begin.at_ns; });
   for (std::size_t i = 0; i + 1 < masters.size(); ++i) {
-    const SendRecord* const send =
+    const std::optional<SendRecord> send =
         first_acked_by(history, masters[i].broker, masters[i].begin.at_ns);
-    if (send != nullptr && send->completed_ns <= masters[i + 1].begin.at_ns) return masters[i];
+    if (send && send->completed_ns <= masters[i + 1].begin.at_ns) return masters[i];
   }
   return masters.back();
 }
@@ -97,7 +97,7 @@ std::int64_t serving_time(const RunResult& run, const WayBack& way, const NewMas
 std::int64_t routes_time(const History& history, std::size_t broker, std::int64_t serving_ns) {
   if (serving_ns == kNotRecovered) return kNotRecovered;
   // A broker that moves between hosts has several addresses. Only the new one acknowledges.
-  const SendRecord* const served = first_acked_by(history, broker, serving_ns);
+  const std::optional<SendRecord> served = first_acked_by(history, broker, serving_ns);
   std::map<std::uint32_t, std::int64_t> first_ns;  // By producer.
   std::set<std::uint32_t> still_sending;
   for (const SendRecord& send : history.sends) {
@@ -107,9 +107,8 @@ std::int64_t routes_time(const History& history, std::size_t broker, std::int64_
         continue;
       std::int64_t& first = first_ns.try_emplace(send.producer, kNotRecovered).first->second;
       const std::int64_t sent_ns = send.invoked_ns + attempt.delay_ns;
-      const bool arrives =
-          attempt.broker == static_cast<std::int32_t>(broker) &&
-          (served == nullptr || attempt.address == served->attempts.back().address);
+      const bool arrives = attempt.broker == static_cast<std::int32_t>(broker) &&
+                           (!served || attempt.address == served->attempts.back().address);
       if (arrives && sent_ns >= serving_ns) first = std::min(first, sent_ns);
     }
   }
@@ -160,6 +159,7 @@ std::int64_t caught_up_time(DeliveryStream stream, FaultTimes faults, std::int64
 std::int64_t consumers_time(const History& history, const RunResult& run,
                             const RecoveryFacts& facts, FaultTimes faults) {
   if (history.consumers.empty() || history.sends.empty()) return -1;
+  const std::int64_t load_end_ns = history.sends.back().invoked_ns;
   std::set<std::uint64_t> lost;
   for (const LostMessage& message : run.loss.lost) lost.insert(message.key);
   std::map<std::string_view, std::int64_t> last_send_ns;  // By topic.
@@ -183,7 +183,7 @@ std::int64_t consumers_time(const History& history, const RunResult& run,
         if (first->at_ns > due_ns)
           stream.last_late_ns = std::max(stream.last_late_ns, first->at_ns);
         stream.stalled_queues.erase(queue.queue_id);
-      } else if (due_ns < history.sends.back().invoked_ns && !lost.contains(send.key)) {
+      } else if (due_ns < load_end_ns && !lost.contains(send.key)) {
         stream.stalled_queues.insert(queue.queue_id);
       }
     }

@@ -17,9 +17,9 @@ struct Served {
 };
 
 // Returns an empty name for a writer of a file, and for a history without producers.
-std::string_view topic_sent_to(const History& history, const SendRecord& send) {
-  if (send.producer >= history.producers.size()) return {};
-  return history.producers[send.producer].topic;
+std::string_view topic_sent_to(const History& history, std::uint32_t producer) {
+  if (producer >= history.producers.size()) return {};
+  return history.producers[producer].topic;
 }
 
 // Returns true if the client died before the send's time-out. Such a send shows no outage.
@@ -29,13 +29,16 @@ bool cut_short(const History& history, const SendRecord& send) {
 }
 
 // In the order of invocation.
-std::vector<Served> served_from(const History& history, std::string_view topic) {
+std::vector<Served> served_from(const History& history, std::string_view topic,
+                                std::int64_t after_ns) {
   std::vector<Served> served;
   for (const SendRecord& send : history.sends) {
-    if (send.outcome != SendOutcome::acked || topic_sent_to(history, send) != topic) continue;
+    if (send.outcome != SendOutcome::acked || send.invoked_ns <= after_ns) continue;
+    if (topic_sent_to(history, send.producer) != topic) continue;
     served.push_back({send.invoked_ns, send.completed_ns});
   }
-  std::ranges::sort(served, {}, &Served::invoked_ns);
+  if (!std::ranges::is_sorted(served, {}, &Served::invoked_ns))
+    std::ranges::sort(served, {}, &Served::invoked_ns);
   for (std::size_t i = served.size(); i-- > 1;) {
     served[i - 1].first_ack_ns = std::min(served[i - 1].first_ack_ns, served[i].first_ack_ns);
   }
@@ -60,28 +63,29 @@ bool acked_in_time(const History& history, const SendRecord& send) {
 
 ClientOutage client_outage(const History& history, std::int64_t after_ns,
                            std::optional<std::int64_t> next_fault_ns) {
-  std::vector<const SendRecord*> failed;
+  std::vector<std::pair<std::int64_t, std::uint32_t>> failed;  // The invocation and the producer.
   std::int64_t last_invoked_ns = after_ns;
   for (const SendRecord& send : history.sends) {
     last_invoked_ns = std::max(last_invoked_ns, send.invoked_ns);
     if (send.invoked_ns <= after_ns) continue;
     // What was still under way then may have failed because of that one.
     if (next_fault_ns && (send.completed_ns < 0 || send.completed_ns > *next_fault_ns)) continue;
-    if (!acked_in_time(history, send) && !cut_short(history, send)) failed.push_back(&send);
+    if (!acked_in_time(history, send) && !cut_short(history, send))
+      failed.emplace_back(send.invoked_ns, send.producer);
   }
   ClientOutage longest;
   if (failed.empty()) return longest;
-  std::ranges::stable_sort(failed, {}, &SendRecord::invoked_ns);
+  std::ranges::stable_sort(failed, {}, [](const auto& send) { return send.first; });
   std::map<std::string_view, std::vector<Served>> by_topic;
-  for (const SendRecord* const send : failed) {
-    const std::string_view topic = topic_sent_to(history, *send);
-    if (!by_topic.contains(topic)) by_topic[topic] = served_from(history, topic);
+  for (const auto& [began_ns, producer] : failed) {
+    const std::string_view topic = topic_sent_to(history, producer);
+    if (!by_topic.contains(topic)) by_topic[topic] = served_from(history, topic, after_ns);
     const std::vector<Served>& served = by_topic[topic];
-    const std::int64_t began_ns = send->invoked_ns;
     const auto next = std::ranges::upper_bound(served, began_ns, {}, &Served::invoked_ns);
     const bool ended = next != served.end();
     const std::int64_t length_ns = (ended ? next->first_ack_ns : last_invoked_ns) - began_ns;
-    if (!ended && (longest.began_ns < 0 || length_ns >= history.timeout_ns(*send))) {
+    if (!ended &&
+        (longest.began_ns < 0 || length_ns >= history.producers.at(producer).timeout_ns)) {
       return {began_ns, std::nullopt};
     }
     if (length_ns > *longest.length_ns) longest = {began_ns, length_ns};

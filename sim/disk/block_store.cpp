@@ -63,6 +63,7 @@ void BlockStore::write(std::int64_t offset, const ByteChain& bytes, BlockOrigin 
 
 SharedBytes BlockStore::whole(const SharedBytes& stored) const {
   if (stored.size() == zero_page_.size()) return stored;
+  if (PagePacker::is_packed(stored)) return packer_->unpack(stored);
   return stored.empty() ? zero_page_ : overlaid(zero_page_, 0, stored.span());
 }
 
@@ -74,6 +75,10 @@ void BlockStore::put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, 
     bytes = zero ? zero_page_ : SharedBytes::copy_of(start);
   }
   Block& entry = blocks_.at(block);
+  const auto packable = [this](const SharedBytes& content) {
+    return content.size() == zero_page_.size() && content.data() != zero_page_.data();
+  };
+  if (packer_ != nullptr && packable(bytes) && !packable(entry.bytes)) unpacked_.push_back(block);
   const std::uint64_t write = next_write_++;
   if (options_.volatile_cache) {
     undo_.push_back({write, block, std::move(entry), landing == Landing::durable});
@@ -82,6 +87,15 @@ void BlockStore::put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, 
   }
   entry.bytes = std::move(bytes);
   entry.origin = origin;
+  if (unpacked_.size() > unpacked_max_) pack_older_blocks();
+}
+
+void BlockStore::pack_older_blocks() {
+  unpacked_max_ = PagePacker::kRecentPages;
+  std::vector<SharedBytes*> pages;
+  for (; unpacked_.size() + PagePacker::kPagesAtOnce > unpacked_max_; unpacked_.pop_front())
+    pages.push_back(&blocks_.at(unpacked_.front()).bytes);
+  packer_->pack(pages);
 }
 
 void BlockStore::make_durable(std::uint64_t mark) {

@@ -45,6 +45,7 @@
 #include "engine/types/bytes.hpp"
 #include "engine/types/random_stream.hpp"
 #include "sim/disk/sparse_table.hpp"
+#include "sim/kernel/page_packer.hpp"
 
 namespace drydock::sim {
 
@@ -66,7 +67,9 @@ class BlockStore {
  public:
   enum class Landing : std::uint8_t { cached, durable };
 
-  explicit BlockStore(BlockStoreOptions options) : options_(options) {
+  // Without a packer, all blocks stay unpacked.
+  explicit BlockStore(BlockStoreOptions options, PagePacker* packer = nullptr)
+      : options_(options), packer_(packer) {
     ENSURE(options.capacity_bytes % kPageBytes == 0);
     ENSURE(options.atomic_write_bytes == 512 || options.atomic_write_bytes == kPageBytes);
   }
@@ -98,7 +101,8 @@ class BlockStore {
 
  private:
   struct Block {
-    SharedBytes bytes;  // If these are fewer than a block, the rest of the block is zero.
+    // They may be packed. Otherwise, if they are fewer than a block, the rest of the block is zero.
+    SharedBytes bytes;
     BlockOrigin origin;
   };
   struct Undo {
@@ -111,6 +115,7 @@ class BlockStore {
   // Returns all 4 KiB of a stored block.
   SharedBytes whole(const SharedBytes& stored) const;
   void put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, Landing landing);
+  void pack_older_blocks();
   void keep_one_version(std::int64_t block, std::vector<Block> versions, std::uint64_t keep,
                         bool torn, RandomStream& stream);
   SharedBytes overlaid(const SharedBytes& base, std::int64_t inside,
@@ -118,6 +123,9 @@ class BlockStore {
   SharedBytes mix(const SharedBytes& older, const SharedBytes& newer, RandomStream& stream) const;
 
   BlockStoreOptions options_;
+  PagePacker* packer_;
+  std::deque<std::int64_t> unpacked_;  // Block numbers, oldest first.
+  std::size_t unpacked_max_ = PagePacker::kPagesBeforePacking;
   SharedBytes zero_page_ = SharedBytes::zeros(static_cast<std::size_t>(kPageBytes));
   SparseTable<Block> blocks_;
   std::deque<Undo> undo_;

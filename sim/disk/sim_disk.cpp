@@ -75,7 +75,7 @@ SimDisk::SimDisk(Kernel& kernel, DiskId id, DiskOptions options)
     : kernel_(kernel),
       id_(id),
       options_(std::move(options)),
-      store_(store_options(options_)),
+      store_(store_options(options_), &kernel.page_packer()),
       reads_{
           options_.profile.read_servers,
           options_.profile.read_servers,

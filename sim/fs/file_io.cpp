@@ -92,7 +92,7 @@ void Mount::join_with_data(Inode& inode, std::int64_t page) {
 bool Mount::share_with_previous(Inode& inode, const Worker& worker, std::int64_t page,
                                 std::span<const std::byte> bytes) {
   const SharedBytes* const previous = page == 0 ? nullptr : inode.find(page - 1);
-  if (previous == nullptr || previous->empty()) return false;
+  if (previous == nullptr || previous->size() != bytes.size()) return false;
   if (std::memcmp(previous->data(), bytes.data(), bytes.size()) != 0) return false;
   const SharedBytes block = *previous;
   if (!inode.resident(page)) inode.insert(page, block);

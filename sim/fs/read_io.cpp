@@ -24,7 +24,7 @@ ByteChain Mount::try_read(Inode& inode, std::int64_t offset, std::int64_t length
       if (inode.block_of(page).written()) return {};
       bytes = &cache_->zero_page();
     }
-    chain.append(bytes->slice(read_size(inside), read_size(part)));
+    chain.append(inode.slice_of(*bytes, inside, part));
     offset += part;
     length -= part;
   }
@@ -44,7 +44,7 @@ ByteChain Mount::try_load(Inode& inode, PageFaults& faults, std::int64_t offset,
       bytes = map_cached(inode, faults, page);
       if (bytes == nullptr) return {};
     }
-    chain.append(bytes->slice(read_size(inside), read_size(part)));
+    chain.append(inode.slice_of(*bytes, inside, part));
     offset += part;
     length -= part;
     ++touched;

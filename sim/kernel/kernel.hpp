@@ -10,6 +10,7 @@
 #include "engine/runtime/timer_queue.hpp"
 #include "engine/types/random_stream.hpp"
 #include "sim/kernel/fingerprint.hpp"
+#include "sim/kernel/page_packer.hpp"
 #include "sim/kernel/triggers.hpp"
 
 namespace drydock::sim {
@@ -92,6 +93,7 @@ class Kernel : public Executor {
   Fingerprint& fingerprint() { return fingerprint_; }
   const Fingerprint& fingerprint() const { return fingerprint_; }
   Triggers& triggers() { return triggers_; }
+  PagePacker& page_packer() { return page_packer_; }
   TimerQueue& queue() { return queue_; }
 
   // An event of the engine or of the world: enters the fingerprint, may pull a trigger.
@@ -124,6 +126,7 @@ class Kernel : public Executor {
   TimerQueue queue_;
   Fingerprint fingerprint_;
   Triggers triggers_;
+  PagePacker page_packer_;
 };
 
 }  // namespace drydock::sim

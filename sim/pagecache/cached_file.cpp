@@ -32,6 +32,12 @@ void CachedFile::insert(std::int64_t page, SharedBytes bytes) {
   ENSURE(entry.empty());
   entry = std::move(bytes);
   if (domain_ != nullptr) domain_->added(*this, page);
+  cache_.packing_.inserted(*this, page);
+}
+
+SharedBytes CachedFile::own_copy(const SharedBytes& block) const {
+  return PagePacker::is_packed(block) ? cache_.kernel().page_packer().unpack(block)
+                                      : SharedBytes::copy_of(block.span());
 }
 
 template <class Words>

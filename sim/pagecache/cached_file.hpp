@@ -15,6 +15,7 @@
 //   page_faults         the same for a touched page of a mapping
 //   page_range          ranges of pages
 //   memory_domain       which pages go when memory runs out, and who waits meanwhile
+//   page_packing        when pages are packed to save the simulator's memory
 //   page_list           an LRU list as runs of pages
 //   stall               who waited where, for how long
 //   stuck_wait          how a worker waits inside the kernel
@@ -61,6 +62,7 @@
 #include "engine/types/bytes.hpp"
 #include "engine/types/wait_place.hpp"
 #include "sim/disk/sparse_table.hpp"
+#include "sim/kernel/page_packer.hpp"
 #include "sim/pagecache/error_sequence.hpp"
 #include "sim/pagecache/page_list.hpp"
 #include "sim/pagecache/page_range.hpp"
@@ -112,10 +114,18 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   CachedFile(PageCache& cache, PageBacking& backing);
   ~CachedFile();
 
-  // The page's block, null or empty if it is absent. Holders of the pointer must not wait.
+  // The page's block, null or empty if it is absent. Holders of the pointer must not wait. The
+  // block may be packed; `slice_of` returns its bytes.
   SharedBytes* find(std::int64_t page) {
     Chunk* const chunk = chunk_of(page);
     return chunk == nullptr ? nullptr : &chunk->bytes[index_of(page)];
+  }
+  SharedBytes slice_of(const SharedBytes& block, std::int64_t offset, std::int64_t length) const {
+    const auto from = static_cast<std::size_t>(offset);
+    const auto size = static_cast<std::size_t>(length);
+    if (PagePacker::is_packed(block)) [[unlikely]]
+      return own_copy(block).slice(from, size);
+    return block.slice(from, size);
   }
   bool resident(std::int64_t page) {
     const SharedBytes* const bytes = find(page);
@@ -127,8 +137,8 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   // The memory of a dirty page, for storing. Copies the page first if somebody shares it.
   std::byte* writable(std::int64_t page) {
     SharedBytes& bytes = *find(page);
-    if (!bytes.sole_holder()) [[unlikely]]
-      bytes = SharedBytes::copy_of(bytes.span());
+    if (!bytes.sole_holder() || PagePacker::is_packed(bytes)) [[unlikely]]
+      bytes = own_copy(bytes);
     return bytes.writable().data();
   }
   // As `writable`, but null unless the page is resident and dirty: the fast path of a store.
@@ -139,8 +149,8 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
     if ((chunk->dirty[index / 64] >> (index % 64) & 1) == 0) return nullptr;
     chunk->young[index / 64] |= std::uint64_t{1} << (index % 64);
     SharedBytes& bytes = chunk->bytes[index];
-    if (!bytes.sole_holder()) [[unlikely]]
-      bytes = SharedBytes::copy_of(bytes.span());
+    if (!bytes.sole_holder() || PagePacker::is_packed(bytes)) [[unlikely]]
+      bytes = own_copy(bytes);
     return bytes.writable().data();
   }
 
@@ -197,6 +207,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   };
   PageState state_of(std::int64_t page) const;
 
+  bool has_had_pages() const { return !chunks_.empty(); }
   std::int64_t dirty_pages() const { return dirty_pages_; }
   std::int64_t writeback_pages() const { return writeback_pages_; }
   // Time at which the file became dirty; redirtying does not move it.
@@ -251,6 +262,8 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
     const auto chunk = static_cast<std::size_t>(page / kChunk);
     return chunk < chunks_.size() ? chunks_[chunk].get() : nullptr;
   }
+  // Returns the bytes of a block, which may be packed, in a new block.
+  SharedBytes own_copy(const SharedBytes& block) const;
   Chunk& make_chunk(std::int64_t page);
   // The page's block goes, and what was known of it.
   void clear(Chunk& chunk, std::int64_t page);

@@ -106,8 +106,9 @@ PageCache::Started PageCache::start(CachedFile& file, PageRange range, WrittenFo
     const std::int64_t most = std::min(options_.command_bytes / kPageBytes, pages_max);
     const std::int64_t run_end = std::min(range.end, first + most);
     for (; page < run_end && file.dirty(page) && !file.under_writeback(page); ++page) {
-      snapshot.push_back(*file.find(page));
+      snapshot.push_back(file.slice_of(*file.find(page), 0, kPageBytes));
       file.clear_dirty(page);
+      packing_.written(file, page);
       file.set_writeback(page);
     }
     const std::int64_t count = page - first;
@@ -233,6 +234,7 @@ void PageCache::forget(CachedFile& file) {
   file.device().writeback_ -= writeback;
   file.unlink();
   file.registration_.unlink();
+  packing_.forget(file);
   if (file.domain_ != nullptr) std::exchange(file.domain_, nullptr)->forget(file);
 }
 

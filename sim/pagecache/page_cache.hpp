@@ -16,6 +16,7 @@
 #include "sim/pagecache/cached_file.hpp"
 #include "sim/pagecache/dirty_throttle.hpp"
 #include "sim/pagecache/page_faults.hpp"
+#include "sim/pagecache/page_packing.hpp"
 #include "sim/pagecache/stall.hpp"
 
 namespace drydock::sim {
@@ -160,6 +161,7 @@ class PageCache {
   std::optional<WrittenFor> submitter_;  // That waits where it is blocked; set while it submits.
   IntrusiveList files_;                  // CachedFile::Registration of every file.
   FaultCounters faults_;
+  PagePacking packing_{kernel_.page_packer()};
   SharedBytes zero_page_ = SharedBytes::zeros(static_cast<std::size_t>(kPageBytes));
   std::unique_ptr<MemoryDomain> memory_;
 };

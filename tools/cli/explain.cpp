@@ -138,8 +138,8 @@ int explain(const ExplainOptions& options) {
                                 " exactly; run the drill again with --out");
   }
   if (key) {
-    const reports::SendRecord* const send = recording.history.find(*key);
-    if (send == nullptr) {
+    const std::optional<reports::SendRecord> send = recording.history.find(*key);
+    if (!send) {
       throw scenarios::InputError(
           fmt::format("--message: must be 1 to {} for {}", recording.history.sends.size(), name));
     }

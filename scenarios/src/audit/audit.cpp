@@ -152,7 +152,8 @@ class Audit {
       const bool read = co_await read_message(entry);
       if (!read) co_return false;
     }
-    std::ranges::sort(store_.copies, {}, &reports::StoredCopy::physical_offset);
+    if (!into.empty())
+      std::ranges::sort(store_.copies.unpacked(), {}, &reports::StoredCopy::physical_offset);
     co_return true;
   }
 

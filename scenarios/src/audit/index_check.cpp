@@ -117,7 +117,7 @@ class IndexCheck {
 
   void look_all_up(std::span<const std::byte> file) {
     for (std::size_t i = 0; i < store_.copies.size(); ++i) {
-      const reports::StoredCopy& copy = store_.copies[i];
+      const reports::StoredCopy copy = store_.copies[i];
       if (!asked_for(copy) || found_[i]) continue;
       const std::string& topic = store_.queues[static_cast<std::size_t>(copy.queue)].topic;
       const std::uint32_t hash = index_hash(topic, std::to_string(copy.key));

@@ -1,6 +1,7 @@
 #include "scenarios/src/audit/queue_check.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 
 namespace drydock::scenarios {
@@ -34,20 +35,27 @@ class QueueCheck {
         ++missing;
         continue;
       }
-      reports::StoredCopy* const copy = copy_at(entry.physical_offset);
+      const Copy copy = copy_at(entry.physical_offset);
       const EntryFault fault = fault_of(entry, offset_of(i), copy);
       if (behind && fault != EntryFault::none) return;
       if (missing > 0) add_missing(offset_of(i) - missing, missing);
       missing = 0;
       seen.max_offset = offset_of(i) + 1;
       // A reader of this queue gets it, if need be at the wrong place.
-      if (fault == EntryFault::other_offset && !copy->in_queue) copy->shifted_to = offset_of(i);
-      if (fault == EntryFault::none || fault == EntryFault::other_offset) copy->in_queue = true;
+      if (fault == EntryFault::none || fault == EntryFault::other_offset) {
+        store_.copies.update(found_at_, [&](reports::StoredCopy& stored) {
+          if (fault == EntryFault::other_offset && !stored.in_queue)
+            stored.shifted_to = offset_of(i);
+          stored.in_queue = true;
+        });
+      }
       if (fault != EntryFault::none) add(fault, offset_of(i), why(fault, entry, copy));
     }
   }
 
  private:
+  using Copy = std::optional<reports::StoredCopy>;
+
   std::int64_t offset_of(std::size_t i) const {
     return queue_.first_offset + static_cast<std::int64_t>(i);
   }
@@ -60,25 +68,31 @@ class QueueCheck {
     return static_cast<std::size_t>(kept - queue_.entries.begin());
   }
 
-  // The message that begins there, or null.
-  reports::StoredCopy* copy_at(std::int64_t physical_offset) const {
-    const auto found = std::ranges::lower_bound(store_.copies, physical_offset, {},
-                                                &reports::StoredCopy::physical_offset);
-    if (found == store_.copies.end() || found->physical_offset != physical_offset) return nullptr;
-    return &*found;
+  // Returns the message that begins there, and leaves its index in `found_at_`. Producers take
+  // turns among the queues, so the distance to the next one is usually the same as last time.
+  Copy copy_at(std::int64_t physical_offset) {
+    const auto at = [&](std::size_t index) {
+      if (index >= store_.copies.size()) return Copy();
+      const reports::StoredCopy copy = store_.copies[index];
+      if (copy.physical_offset != physical_offset) return Copy();
+      stride_ = index - found_at_;
+      found_at_ = index;
+      return Copy(copy);
+    };
+    if (Copy expected = at(found_at_ + stride_)) return expected;
+    return at(store_.copies.partition_point(
+        [&](const reports::StoredCopy& copy) { return copy.physical_offset < physical_offset; }));
   }
 
-  EntryFault fault_of(const QueueEntry& entry, std::int64_t offset,
-                      const reports::StoredCopy* copy) const {
+  EntryFault fault_of(const QueueEntry& entry, std::int64_t offset, const Copy& copy) const {
     if (entry.physical_offset >= store_.end_offset) return EntryFault::behind_log;
-    if (copy == nullptr) return EntryFault::no_record;
+    if (!copy) return EntryFault::no_record;
     if (copy->queue != queue_.queue) return EntryFault::other_queue;
     if (copy->record_bytes != entry.record_bytes) return EntryFault::wrong_size;
     return copy->queue_offset == offset ? EntryFault::none : EntryFault::other_offset;
   }
 
-  std::string why(EntryFault fault, const QueueEntry& entry,
-                  const reports::StoredCopy* copy) const {
+  std::string why(EntryFault fault, const QueueEntry& entry, const Copy& copy) const {
     const std::string at = std::to_string(entry.physical_offset);
     switch (fault) {
       case EntryFault::behind_log: return "leads to " + at + ", where the log has ended";
@@ -122,6 +136,8 @@ class QueueCheck {
   reports::FinalStore& store_;
   EntryFault last_fault_ = EntryFault::none;
   std::int64_t last_damaged_ = -1;
+  std::size_t found_at_ = 0;
+  std::size_t stride_ = 0;
 };
 
 }  // namespace

@@ -19,6 +19,9 @@ Observer& EventLog::tap(Observer& next, std::size_t broker, bool as_master) {
 
 void EventLog::keep(Entry entry) {
   BrokerState& it = state(entry.broker);
+  const bool traced = provenance_ == Provenance::full;
+  if (traced && entry.name != EventName::store_appended)
+    it.trace.push_back({entry.name, entry.time_ns, entry.a});
   if (entry.name == EventName::store_flushed) {
     it.flushed_to = entry.a;
     origins_.flushed(entry.broker, entry.a);
@@ -44,14 +47,16 @@ void EventLog::keep(Entry entry) {
   if (entry.name == EventName::store_appended) {
     const reports::LogRange range{entry.a, entry.a + entry.b};
     origins_.appended(entry.broker, range, entry.time_ns);
-    if (provenance_ == Provenance::full) entry.author = origins_.author_of(entry.broker, range);
+    if (traced) {
+      it.trace.push_back(
+          {entry.name, entry.time_ns, entry.a, entry.b, origins_.author_of(entry.broker, range)});
+    }
   }
   auto& last = entry.name == EventName::store_appended    ? it.last_append
                : entry.name == EventName::store_committed ? it.last_commit
                                                           : it.last_flush;
   // What a fault has found stays.
-  const bool replaces =
-      provenance_ == Provenance::latest && last && entries_[*last].time_ns > latest_fault_ns_();
+  const bool replaces = last && entries_[*last].time_ns > latest_fault_ns_();
   if (replaces) {
     entries_[*last] = entry;
     return;
@@ -265,12 +270,14 @@ std::vector<reports::MasterBegin> EventLog::master_begins(std::size_t broker) co
   return states_[broker].master_begins;
 }
 
-std::vector<reports::StoreEvent> EventLog::store_events(std::size_t broker) const {
+std::vector<reports::StoreEvent> EventLog::store_events(std::size_t broker,
+                                                        std::int64_t from_offset) const {
   ENSURE(provenance_ == Provenance::full);
   using Kind = reports::StoreEvent::Kind;
   std::vector<reports::StoreEvent> events;
-  for (const Entry& entry : entries_) {
-    if (entry.broker != broker) continue;
+  if (broker >= states_.size()) return events;
+  std::int64_t appended_to = 0;
+  for (const TracedEntry& entry : states_[broker].trace) {
     reports::StoreEvent event;
     event.time_ns = entry.time_ns;
     event.to = entry.a;
@@ -278,6 +285,9 @@ std::vector<reports::StoreEvent> EventLog::store_events(std::size_t broker) cons
       event.author = entry.author;
       event.from = entry.a;
       event.to = entry.a + entry.b;
+      // An append that goes back shows where the log was truncated, so it stays.
+      const bool continues = std::exchange(appended_to, event.to) <= event.to;
+      if (continues && event.to <= from_offset) continue;
     } else if (entry.name == EventName::store_committed) {
       event.kind = Kind::committed;
     } else {

@@ -68,8 +68,9 @@ class EventLog {
   }
   Provenance provenance() const { return provenance_; }
   const reports::LogOrigins& origins() const { return origins_; }
-  // With full provenance: all that the broker told of its log.
-  std::vector<reports::StoreEvent> store_events(std::size_t broker) const;
+  // With full provenance: returns the events of the broker's log. It may leave out appends that
+  // end at or before `from_offset`.
+  std::vector<reports::StoreEvent> store_events(std::size_t broker, std::int64_t from_offset) const;
   const reports::PropertyCounts& properties() const { return properties_; }
   // For the stages of an outage.
   const reports::WayBack& way_back() const { return way_; }
@@ -94,7 +95,18 @@ class EventLog {
     std::int64_t time_ns;
     std::int64_t a;
     std::int64_t b;
+  };
+  // An entry of the full trace of one broker.
+  struct TracedEntry {
+    EventName name = EventName::store_appended;
+    std::int64_t time_ns = 0;
+    std::int64_t a = 0;
+    std::int64_t b = 0;
     std::int32_t author = -1;  // As in StoreEvent.
+
+    static void fields(TracedEntry& row, auto visit) {
+      visit(row.name, row.time_ns, row.a, row.b, row.author);
+    }
   };
   // What is known of a broker besides the lives that it has led.
   struct BrokerState {
@@ -117,6 +129,7 @@ class EventLog {
     std::vector<std::int64_t> new_slaves;        // Connected, and silent so far: their addresses.
     std::vector<std::int64_t> reporting_slaves;  // Connected, and no longer silent.
     std::int64_t metadata_copied_ns = -1;
+    reports::PackedTable<TracedEntry> trace;  // Empty without full provenance.
   };
 
   class Tap : public Observer {
@@ -152,7 +165,7 @@ class EventLog {
   Vitals& vitals_;
   Provenance provenance_;
   std::function<std::int64_t()> latest_fault_ns_;
-  std::vector<Entry> entries_;
+  std::vector<Entry> entries_;            // As with Provenance::latest.
   std::vector<std::int64_t> ends_;        // Of logs, by broker.
   std::vector<std::int64_t> serving_;     // Process ids.
   std::vector<std::int64_t> registered_;  // Process ids.

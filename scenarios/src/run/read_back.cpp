@@ -14,11 +14,11 @@ constexpr Duration kRejoinTime = Duration::s(15);
 // One store of several joins what was read of the others.
 void add(reports::FinalStore store, reports::FinalStore& all) {
   const auto queues = static_cast<std::int32_t>(all.queues.size());
-  for (reports::StoredCopy& copy : store.copies) {
+  for (reports::StoredCopy copy : store.copies) {
     if (copy.queue >= 0) copy.queue += queues;
+    all.copies.push_back(copy);
   }
   for (reports::DamagedEntries& entries : store.damaged_entries) entries.queue += queues;
-  std::ranges::move(store.copies, std::back_inserter(all.copies));
   std::ranges::move(store.damaged, std::back_inserter(all.damaged));
   std::ranges::move(store.queues, std::back_inserter(all.queues));
   std::ranges::move(store.damaged_entries, std::back_inserter(all.damaged_entries));
@@ -30,7 +30,8 @@ void add(reports::FinalStore store, reports::FinalStore& all) {
 
 // Says of everything in a store whose it is.
 void label(reports::FinalStore& store, std::int32_t group, const std::string& broker) {
-  for (reports::StoredCopy& copy : store.copies) copy.group = group;
+  for (std::size_t i = 0; i < store.copies.size(); ++i)
+    store.copies.update(i, [group](reports::StoredCopy& copy) { copy.group = group; });
   for (reports::DeferredRecord& record : store.deferred) record.group = group;
   for (reports::DamagedRange& range : store.damaged) range.group = group;
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
@@ -39,10 +40,11 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
 // A broker that has lost its master never learns that the end of its log is committed. The next
 // master would dispatch the records after the confirm offset, so they are not lost.
 void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store) {
-  for (reports::StoredCopy& copy : store.copies) {
-    if (survivor.awaits_confirmation(copy.physical_offset + copy.record_bytes)) {
-      copy.in_queue = copy.queue >= 0;
-    }
+  for (std::size_t i = 0; i < store.copies.size(); ++i) {
+    store.copies.update(i, [&survivor](reports::StoredCopy& copy) {
+      if (survivor.awaits_confirmation(copy.physical_offset + copy.record_bytes))
+        copy.in_queue = copy.queue >= 0;
+    });
   }
 }
 

@@ -278,9 +278,11 @@ reports::Health health_of(const Cluster& cluster, const reports::FinalStore& sto
   std::vector<bool> seen(history.sends.size() + 1);
   std::vector<std::int64_t> repeated_ns;
   for (const reports::StoredCopy& copy : store.copies) {
-    const reports::SendRecord* const send = history.find(copy.key);
-    if (send == nullptr || !copy.in_queue) continue;
-    if (seen[copy.key]) repeated_ns.push_back(std::max(send->completed_ns, send->invoked_ns));
+    if (!history.has(copy.key) || !copy.in_queue) continue;
+    if (seen[copy.key]) {
+      const reports::SendRecord send = history.sends[copy.key - 1];
+      repeated_ns.push_back(std::max(send.completed_ns, send.invoked_ns));
+    }
     seen[copy.key] = true;
   }
   if (!repeated_ns.empty()) health.duplicates_ns = reports::quantile(std::move(repeated_ns), 50);
@@ -316,18 +318,23 @@ std::optional<reports::LossWindows> loss_windows(const Cluster& cluster,
   return reports::LossWindows(history, store, run, std::move(promises), std::move(waiting));
 }
 
-std::vector<reports::StoreTrace> store_traces(const Cluster& cluster) {
+std::vector<reports::StoreTrace> store_traces(const Cluster& cluster,
+                                              const std::vector<reports::LostMessage>& lost) {
+  std::int64_t lowest = std::numeric_limits<std::int64_t>::max();
+  for (const reports::LostMessage& message : lost) {
+    if (message.physical_offset >= 0) lowest = std::min(lowest, message.physical_offset);
+  }
   std::vector<reports::StoreTrace> traces;
   const std::vector<BrokerSpec>& brokers = cluster.drill.brokers;
   for (std::size_t i = 0; i < brokers.size(); ++i) {
-    traces.push_back({brokers[i].name, brokers[i].host, cluster.events.store_events(i),
+    traces.push_back({brokers[i].name, brokers[i].host, cluster.events.store_events(i, lowest),
                       cluster.world.host(brokers[i].host).files_damaged(),
                       group_of(cluster.drill, i)});
   }
   const std::vector<WriterSpec>& writers = cluster.drill.writers;
   for (std::size_t i = 0; i < writers.size(); ++i) {
     traces.push_back({writers[i].name, writers[i].host,
-                      cluster.events.store_events(brokers.size() + i),
+                      cluster.events.store_events(brokers.size() + i, lowest),
                       cluster.world.host(writers[i].host).files_damaged()});
   }
   return traces;
@@ -399,8 +406,9 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     run.deliveries = cluster.recorder.deliveries().report(
         history, store, {calm_until_ns, times.judge_ns}, may_be_lost);
     run.deliveries.effects = cluster.recorder.ledger().report();
-    if (cluster.events.provenance() == Provenance::full) {
-      reports::trace_copies(history, store_traces(cluster), run.faults, fault_ns, run.loss);
+    if (cluster.events.provenance() == Provenance::full && !run.loss.lost.empty()) {
+      reports::trace_copies(history, store_traces(cluster, run.loss.lost), run.faults, fault_ns,
+                            run.loss);
     }
   }
   return run;

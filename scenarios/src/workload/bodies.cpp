@@ -3,15 +3,15 @@
 #include <bit>
 #include <cstring>
 
+#include "engine/types/body_pattern.hpp"
+
 namespace drydock::scenarios {
 namespace {
 
 static_assert(std::endian::native == std::endian::little);
 
-// Word `index` of the body: different constants of full period for key and place.
-std::uint64_t word(std::uint64_t key, std::uint64_t index) {
-  return (key + 1) * 0x9e3779b97f4a7c15 ^ (index + 1) * 0xd1b54a32d192ed03;
-}
+// Returns word `index` of the body.
+std::uint64_t word(std::uint64_t key, std::uint64_t index) { return key + (index + 1) * kBodyStep; }
 
 constexpr std::size_t kWord = sizeof(std::uint64_t);
 

@@ -5,9 +5,9 @@
 namespace drydock::scenarios {
 namespace {
 
-TransactionEnd state_at_check(const TransactionSpec& spec, const reports::SendRecord* send,
-                              std::int64_t number) {
-  if (send == nullptr) return TransactionEnd::rollback;
+TransactionEnd state_at_check(const TransactionSpec& spec,
+                              const std::optional<reports::SendRecord>& send, std::int64_t number) {
+  if (!send) return TransactionEnd::rollback;
   if (send->ended_ns(-1) < 0) return TransactionEnd::unknown;
   if (send->outcome != reports::SendOutcome::acked) return TransactionEnd::rollback;
   if (number < spec.checks && is_in_share(send->key, "unknown", spec.unknown_percent))

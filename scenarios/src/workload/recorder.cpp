@@ -48,13 +48,13 @@ std::uint32_t Recorder::consumer(const std::string& name, const std::string& top
 void Recorder::delivered(reports::DeliveryRecord delivery) {
   reports::ConsumerRecord& consumer = history_.consumers.at(delivery.consumer);
   if (consumer.first_ns < 0) consumer.first_ns = now_();
-  const reports::SendRecord* const send = history_.find(delivery.key);
-  if (send == nullptr) {
+  const std::optional<reports::SendRecord> send = history_.find(delivery.key);
+  if (!send) {
     delivery.key = reports::kNoKey;
   } else if (history_.producers.at(send->producer).defers()) {
     deferred_.delivered(delivery.key, now_());
   }
-  if (send != nullptr && send->invoked_ns < consumer.started_ns) {
+  if (send && send->invoked_ns < consumer.started_ns) {
     ++consumer.backlog;
     consumer.backlog_ns = now_();
   }
@@ -77,7 +77,7 @@ void Recorder::started_queue(std::uint32_t consumer, reports::QueueKey queue,
 
 void Recorder::book(reports::LedgerEntry entry) {
   entry.consumer = history_.first_member(entry.consumer);
-  if (history_.find(entry.key) != nullptr) ledger_.take(entry);
+  if (history_.has(entry.key)) ledger_.take(entry);
 }
 
 Duration Recorder::load_age() {
@@ -102,7 +102,10 @@ std::uint64_t Recorder::invoked(std::uint32_t producer, std::int64_t body_bytes)
 }
 
 void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
-  reports::SendRecord& send = history_.sends[key - 1];
+  history_.sends.update(key - 1, [&](reports::SendRecord& send) { complete(send, outcome); });
+}
+
+void Recorder::complete(reports::SendRecord& send, const SendOutcome& outcome) {
   for (const SendAttempt& attempt : outcome.attempts) {
     send.attempts.push_back(
         {attempt.id, attempt.queue_id, outcome_of(attempt.status),
@@ -126,11 +129,11 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
 }
 
 void Recorder::sender_ended(const std::string& name) {
-  std::vector<reports::SendRecord>& sends = history_.sends;
+  reports::PackedTable<reports::SendRecord>& sends = history_.sends;
   while (first_open_ < sends.size() && sends[first_open_].ended_ns(-1) >= 0) ++first_open_;
   for (std::size_t i = first_open_; i < sends.size(); ++i) {
     if (sends[i].ended_ns(-1) < 0 && history_.producers.at(sends[i].producer).name == name)
-      sends[i].abandoned_ns = now_();
+      sends.update(i, [this](reports::SendRecord& send) { send.abandoned_ns = now_(); });
   }
 }
 

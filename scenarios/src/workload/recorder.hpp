@@ -37,7 +37,9 @@ class Recorder {
   // A new logical send; returns its key. Keys count from 1 over all clients of the run.
   std::uint64_t invoked(std::uint32_t producer, std::int64_t body_bytes);
   void completed(std::uint64_t key, const SendOutcome& outcome);
-  void rolled_back(std::uint64_t key) { history_.sends.at(key - 1).rolled_back = true; }
+  void rolled_back(std::uint64_t key) {
+    history_.sends.update(key - 1, [](reports::SendRecord& send) { send.rolled_back = true; });
+  }
   // Records that the process of a producer or writer has ended, and its open sends with it.
   void sender_ended(const std::string& name);
 
@@ -77,6 +79,8 @@ class Recorder {
   std::int64_t now_ns() const { return now_(); }
 
  private:
+  void complete(reports::SendRecord& send, const SendOutcome& outcome);
+
   std::function<std::int64_t()> now_;
   std::function<std::int32_t(Endpoint)> broker_at_;
   reports::History history_;

@@ -18,7 +18,6 @@ reports::RunResult run_on_linux(const Experiment& experiment, const Cell& cell, 
   return run_in_directory(seed, scratch, [&](const std::string& directory) {
     LinuxDrillWorld world(experiment, cell, seed, scratch, directory,
                           has_partition(cell) ? Namespace::own : Namespace::shared);
-    // The run cannot be repeated to trace a loss, so it records everything at once.
     DrillRun run(world, experiment, cell, seed, Provenance::full);
     run_to_end(run);
     reports::RunResult result = run.result();

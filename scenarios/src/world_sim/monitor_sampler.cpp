@@ -64,7 +64,7 @@ std::size_t MonitorSampler::second_of(std::int64_t time_ns) const {
 }
 
 void MonitorSampler::poll() {
-  const std::vector<reports::SendRecord>& sends = cluster_.recorder.history().sends;
+  const reports::PackedTable<reports::SendRecord>& sends = cluster_.recorder.history().sends;
   if (sends.empty()) return;
   if (start_ns_ < 0) {
     start_ns_ = counted_ns_ = sends.front().invoked_ns;
@@ -243,7 +243,7 @@ std::optional<reports::Monitoring> MonitorSampler::finish(const reports::RunResu
   const std::size_t before_fault = second_of(*fault_ns);
   reports::Monitoring monitoring{
       static_cast<std::int64_t>(reports::baseline_seconds(before_fault))};
-  const std::vector<reports::SendRecord>& sends = cluster_.recorder.history().sends;
+  const reports::PackedTable<reports::SendRecord>& sends = cluster_.recorder.history().sends;
   for (const reports::SendRecord& send : sends) {
     if (send.outcome == reports::SendOutcome::acked || send.completed_ns < *fault_ns) continue;
     monitoring.first_failure_ns =

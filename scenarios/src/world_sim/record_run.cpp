@@ -17,7 +17,7 @@ void follow_copies(const Cluster& cluster, const reports::SendRecord& send,
   std::vector<reports::StoreTrace> traces;
   for (std::size_t i = 0; i < cluster.drill.brokers.size(); ++i) {
     const BrokerSpec& broker = cluster.drill.brokers[i];
-    traces.push_back({broker.name, broker.host, cluster.events.store_events(i),
+    traces.push_back({broker.name, broker.host, cluster.events.store_events(i, recording.offset),
                       cluster.world.host(broker.host).files_damaged(),
                       history.brokers.at(i).group});
   }
@@ -42,7 +42,7 @@ reports::RunRecording record_run(const Experiment& experiment, const Cell& cell,
   trace.catch_up();
   recording.result = run.result();
   recording.history = run.cluster().recorder.history();
-  if (const reports::SendRecord* const send = recording.history.find(key)) {
+  if (const std::optional<reports::SendRecord> send = recording.history.find(key)) {
     recording.deliveries = run.cluster().recorder.deliveries().deliveries_of(key);
     follow_copies(run.cluster(), *send, recording);
   }

@@ -38,22 +38,6 @@ std::string compare(const Experiment& experiment, const Cell& cell, std::uint64_
          ")";
 }
 
-// Runs the seed again and traces the copies of what was lost. The same run, or the harness is
-// broken: then `divergence` says so.
-void trace_losses(const Experiment& experiment, const Cell& cell, reports::RunResult& result) {
-  SimRun again(experiment, cell, result.seed, Provenance::full);
-  while (again.advance()) {
-  }
-  const reports::RunResult traced = again.result();
-  if (traced.fingerprint != result.fingerprint) {
-    result.divergence = "the run (" + result.fingerprint +
-                        ") differs when its losses are traced (" + traced.fingerprint + ")";
-    return;
-  }
-  ENSURE(traced.loss.lost.size() == result.loss.lost.size());
-  result.loss = traced.loss;
-}
-
 }  // namespace
 
 reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
@@ -61,18 +45,14 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
   reports::RunResult result;
   result.seed = seed;
   try {
-    SimRun run(experiment, cell, seed);
+    SimRun run(experiment, cell, seed, Provenance::full);
     MonitorSampler sampler(run);
     while (run.advance() && !run.judging()) sampler.tick();
     while (run.advance()) {
     }
     result = run.result();
     result.monitoring = sampler.finish(result);
-    if (!result.loss.lost.empty()) {
-      further(1);
-      trace_losses(experiment, cell, result);
-    }
-    if (result.divergence.empty() && verification == Verification::side_by_side) {
+    if (verification == Verification::side_by_side) {
       further(2);
       result.divergence = compare(experiment, cell, seed, result.fingerprint);
     }

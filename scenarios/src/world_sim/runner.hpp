@@ -18,8 +18,7 @@ using FurtherRuns = std::function<void(int count)>;
 
 // Runs it, and judges it against the cell's expectations. What goes wrong inside the simulator
 // becomes a verdict of `harness`; a failed ENSURE ends the process.
-// If something was lost, the seed is run again with full provenance, which must have the same
-// fingerprint, and the copies of what was lost are traced.
+// The copies of each lost message are traced.
 // With `side_by_side` the run is made twice more, both at the same time, and compared event by
 // event (and with the first): a difference is a verdict of `harness` that names the first event.
 // `further` is told when further runs begin, and how many at the same time.

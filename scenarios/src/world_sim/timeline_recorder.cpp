@@ -257,7 +257,7 @@ class TimelineRecorder {
   // A send counts in the step in which it ended.
   void add_sends(std::size_t steps, const reports::LossReport& loss,
                  reports::RunTimeline& timeline) const {
-    const std::vector<reports::SendRecord>& sends = cluster_.recorder.history().sends;
+    const reports::PackedTable<reports::SendRecord>& sends = cluster_.recorder.history().sends;
     if (sends.empty()) return;
     timeline.load_ns = sends.front().invoked_ns;
     std::vector<std::vector<std::int64_t>> latencies_us(steps);

@@ -35,7 +35,7 @@ void FencedDeployment::check(reports::RunResult& run) const {
   }
 
   for (const reports::LostMessage& lost : run.loss.lost) {
-    const reports::SendRecord& send = cluster_.recorder.history().sends.at(lost.key - 1);
+    const reports::SendRecord send = cluster_.recorder.history().sends[lost.key - 1];
     const reports::AttemptRecord* const attempt = reports::History::acked_attempt(send);
     if (attempt == nullptr || attempt->broker < 0) continue;
     run.fencing->lost_with_disk +=

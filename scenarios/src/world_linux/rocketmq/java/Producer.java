@@ -101,7 +101,7 @@ final class Producer implements SendMessageHook {
     private static byte[] bodyOf(long key, int size) {
         ByteBuffer words = ByteBuffer.allocate(size + Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         for (long index = 1; words.position() < size; index++) {
-            words.putLong((key + 1) * 0x9e3779b97f4a7c15L ^ index * 0xd1b54a32d192ed03L);
+            words.putLong(key + index * 0xd1b54a32d192ed03L);
         }
         return Arrays.copyOf(words.array(), size);
     }

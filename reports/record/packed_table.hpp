@@ -1,0 +1,195 @@
+// A table of records that keeps its older rows in a few bytes each.
+//
+// Neighbouring records of a run have similar times, keys and offsets. A chunk of rows therefore
+// stores the minimum of each field once, and for each row only the bytes by which it differs.
+// Nothing is lost. The newest rows stay unpacked, so a small run packs nothing.
+//
+// A row type has a static function `fields(row, visit)`. It calls `visit` with references to all
+// of its integers, booleans and enumerators, and may visit a different number of them in each row.
+#pragma once
+
+#include <cstdint>
+#include <cstring>
+#include <initializer_list>
+#include <iterator>
+#include <span>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "engine/types/ensure.hpp"
+
+namespace drydock::reports {
+
+// One chunk of rows of integers.
+class PackedRows {
+ public:
+  // `values` holds the rows one after another, and `ends` the index after each row.
+  PackedRows(std::span<const std::int64_t> values, std::span<const std::size_t> ends);
+
+  std::int64_t get(std::size_t row, std::size_t column) const {
+    const Column& it = columns_[column];
+    std::uint64_t word = 0;
+    std::memcpy(&word, bytes_.data() + row * row_bytes_ + it.offset, sizeof word);
+    return static_cast<std::int64_t>(it.minimum + (word & it.mask));
+  }
+  // Overwrites a row. Returns false, and changes nothing, if a value does not fit its column.
+  bool try_set(std::size_t row, std::span<const std::int64_t> values);
+
+ private:
+  struct Column {
+    std::uint64_t minimum = 0;
+    std::uint64_t mask = 0;  // Covers the bytes that the column has in a row.
+    std::size_t offset = 0;
+  };
+
+  std::vector<Column> columns_;
+  std::vector<std::byte> bytes_;  // Eight more than the rows need, so that `get` can read a word.
+  std::size_t row_bytes_ = 0;
+};
+
+template <class Row>
+class PackedTable {
+ public:
+  // The reference that it yields is valid until the iterator is used again or destroyed.
+  class Iterator {
+   public:
+    using value_type = Row;
+    using difference_type = std::ptrdiff_t;
+
+    Iterator(const PackedTable& table, std::size_t index) : table_(&table), index_(index) {}
+    const Row& operator*() const {
+      table_->read(index_, row_);
+      return row_;
+    }
+    Iterator& operator++() {
+      ++index_;
+      return *this;
+    }
+    void operator++(int) { ++index_; }
+    bool operator==(std::default_sentinel_t /*end*/) const { return index_ == table_->size(); }
+
+   private:
+    const PackedTable* table_;
+    std::size_t index_;
+    mutable Row row_;
+  };
+
+  PackedTable() = default;
+  PackedTable(std::initializer_list<Row> rows) : newest_(rows) {}
+
+  std::size_t size() const { return packed_rows() + newest_.size(); }
+  bool empty() const { return size() == 0; }
+  Iterator begin() const { return {*this, 0}; }
+  std::default_sentinel_t end() const { return {}; }
+  // Returns the rows from `index` on, for a loop.
+  auto from(std::size_t index) const {
+    struct Range {
+      Iterator first;
+      Iterator begin() const { return first; }
+      std::default_sentinel_t end() const { return {}; }
+    };
+    return Range{{*this, index}};
+  }
+
+  // These return a copy of the row.
+  Row operator[](std::size_t index) const {
+    Row row;
+    read(index, row);
+    return row;
+  }
+  Row front() const { return (*this)[0]; }
+  Row back() const { return (*this)[size() - 1]; }
+
+  // Returns the index of the first row for which `before` is false. The rows for which it is true
+  // must come first.
+  template <class Predicate>
+  std::size_t partition_point(Predicate before) const {
+    std::size_t low = 0;
+    Row row;
+    for (std::size_t high = size(); low < high;) {
+      const std::size_t middle = low + (high - low) / 2;
+      read(middle, row);
+      if (before(row)) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  void push_back(Row row) {
+    newest_.push_back(std::move(row));
+    if (newest_.size() < 2 * kUnpackedRows) return;
+    for (std::size_t first = 0; first < kUnpackedRows; first += kChunkRows)
+      chunks_.push_back(pack(std::span(newest_).subspan(first, kChunkRows)));
+    newest_.erase(newest_.begin(), newest_.begin() + kUnpackedRows);
+  }
+
+  // Calls `change` with a reference to the row, and keeps the result.
+  template <class Change>
+  void update(std::size_t index, Change change) {
+    if (index >= packed_rows()) return change(newest_.at(index - packed_rows()));
+    Row row = (*this)[index];
+    change(row);
+    values_.clear();
+    append_values(row);
+    PackedRows& chunk = chunks_[index / kChunkRows];
+    if (chunk.try_set(index % kChunkRows, values_)) return;
+    std::vector<Row> rows(kChunkRows);
+    for (std::size_t i = 0; i < kChunkRows; ++i) read(index - index % kChunkRows + i, rows[i]);
+    rows[index % kChunkRows] = std::move(row);
+    chunk = pack(rows);
+  }
+
+  // Unpacks all rows and returns them for arbitrary changes. This takes their full size in memory.
+  std::vector<Row>& unpacked() {
+    if (chunks_.empty()) return newest_;
+    std::vector<Row> rows(size());
+    for (std::size_t i = 0; i < rows.size(); ++i) read(i, rows[i]);
+    chunks_.clear();
+    return newest_ = std::move(rows);
+  }
+
+ private:
+  static constexpr std::size_t kChunkRows = 256;
+  static constexpr std::size_t kUnpackedRows = 64 * kChunkRows;
+
+  std::size_t packed_rows() const { return chunks_.size() * kChunkRows; }
+
+  void read(std::size_t index, Row& row) const {
+    if (index >= packed_rows()) {
+      ENSURE(index < size());
+      row = newest_[index - packed_rows()];
+      return;
+    }
+    const PackedRows& chunk = chunks_[index / kChunkRows];
+    std::size_t column = 0;
+    Row::fields(row, [&]<class... Field>(Field&... field) {
+      ((field = static_cast<Field>(chunk.get(index % kChunkRows, column++))), ...);
+    });
+  }
+
+  void append_values(Row& row) {
+    Row::fields(row, [this](const auto&... field) {
+      (values_.push_back(static_cast<std::int64_t>(field)), ...);
+    });
+  }
+
+  PackedRows pack(std::span<Row> rows) {
+    values_.clear();
+    std::vector<std::size_t> ends;
+    for (Row& row : rows) {
+      append_values(row);
+      ends.push_back(values_.size());
+    }
+    return {values_, ends};
+  }
+
+  std::vector<PackedRows> chunks_;
+  std::vector<Row> newest_;
+  std::vector<std::int64_t> values_;  // Scratch space.
+};
+
+}  // namespace drydock::reports
