@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <functional>
 
 #include "engine/types/time.hpp"
+#include "reports/record/numbers.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -16,6 +18,7 @@ using FigureValue = std::optional<std::int64_t>;
 // the scheduling delays of a real machine would decide about times that are nearly zero.
 constexpr Duration kOutageMargin = Duration::ms(100);
 constexpr Duration kStageMargin = Duration::s(1);
+constexpr std::int64_t kRecoveryErrorPercentMax = 30;
 
 struct ResponseName {
   const char* status;  // A key of RunResult::statuses.
@@ -129,6 +132,24 @@ std::optional<std::string> why_no_answer(const RunResult& run) {
 std::optional<std::int64_t> outage_ns_of(const RunResult& run) {
   if (!run.fault_took_effect() || !run.rto.fault_ns || !run.rto.client_ns) return std::nullopt;
   return std::max(*run.rto.fault_ns, *run.rto.client_ns);
+}
+
+CellAgreement compare_recoveries(std::span<const std::int64_t> real_ns,
+                                 std::span<const RunResult> simulated) {
+  ComparedFigure figure{
+      FigureKind::outage, "store_recovery", "Store recovery", {real_ns.begin(), real_ns.end()}};
+  for (const RunResult& run : simulated) {
+    const auto& stages = run.rto.stages_of_longer_outage();
+    if (why_no_answer(run) || !outage_ns_of(run) || !stages) continue;
+    figure.simulated.push_back(stages->at(static_cast<std::size_t>(DetailedStage::store_recovery)));
+  }
+  if (!figure.real.empty() && !figure.simulated.empty()) {
+    const std::int64_t real = quantile(figure.real, 50);
+    const bool close =
+        std::abs(quantile(figure.simulated, 50) - real) * 100 <= real * kRecoveryErrorPercentMax;
+    figure.agreement = close ? Agreement::agree : Agreement::disagree;
+  }
+  return {.figures = {figure}, .times = figure.agreement};
 }
 
 CellAgreement compare_runs(std::span<const RunResult> real, std::span<const RunResult> simulated) {

@@ -43,6 +43,11 @@ struct CellAgreement {
 // Leaves out the runs for which `why_no_answer` returns a reason.
 CellAgreement compare_runs(std::span<const RunResult> real, std::span<const RunResult> simulated);
 
+// Compares only the recovery of an aged store. The times agree if the simulated median is within
+// 30 % of the real one. The result has one figure.
+CellAgreement compare_recoveries(std::span<const std::int64_t> real_ns,
+                                 std::span<const RunResult> simulated);
+
 // Returns why the run cannot be compared, or nothing if it can.
 std::optional<std::string> why_no_answer(const RunResult& run);
 

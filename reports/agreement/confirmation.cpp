@@ -22,7 +22,7 @@ ConfirmationTally tally_of(const Confirmation& confirmation) {
   ConfirmationTally tally;
   for (const ConfirmedCell& cell : confirmation.cells) {
     if (cell.obstacle) continue;
-    const CellAgreement agreement = compare_runs(cell.real, cell.simulated);
+    const CellAgreement agreement = cell.agreement();
     const auto crashed = [](const RunResult& run) { return run.verdict == Verdict::harness; };
     const auto no_answer = [](const RunResult& run) { return why_no_answer(run).has_value(); };
     ++tally.reproducible;
@@ -30,8 +30,8 @@ ConfirmationTally tally_of(const Confirmation& confirmation) {
         std::ranges::any_of(cell.real, crashed) || std::ranges::any_of(cell.simulated, crashed);
     tally.other_outcomes += agreement.outcomes == Agreement::disagree;
     tally.other_times += agreement.times == Agreement::disagree;
-    tally.open +=
-        agreement.outcomes == Agreement::not_compared || std::ranges::any_of(cell.real, no_answer);
+    const Agreement needed = cell.real_recovery_ns ? agreement.times : agreement.outcomes;
+    tally.open += needed == Agreement::not_compared || std::ranges::any_of(cell.real, no_answer);
   }
   return tally;
 }

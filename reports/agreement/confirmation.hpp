@@ -17,6 +17,13 @@ struct ConfirmedCell {
   std::optional<std::string> obstacle = std::nullopt;
   std::vector<RunResult> real = {};
   std::vector<RunResult> simulated = {};
+  // Set for a cell with an aged store, in place of `real`: the time of each real recovery.
+  std::optional<std::vector<std::int64_t>> real_recovery_ns = std::nullopt;
+
+  CellAgreement agreement() const {
+    return real_recovery_ns ? compare_recoveries(*real_recovery_ns, simulated)
+                            : compare_runs(real, simulated);
+  }
 };
 
 struct Confirmation {

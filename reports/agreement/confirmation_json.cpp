@@ -30,7 +30,7 @@ nlohmann::json confirmed_run_json(const RunResult& run) {
 }
 
 nlohmann::json confirmed_cell_json(const ConfirmedCell& cell) {
-  const CellAgreement agreement = compare_runs(cell.real, cell.simulated);
+  const CellAgreement agreement = cell.agreement();
   nlohmann::json json = {{"id", cell.id},
                          {"obstacle", value_or_null(cell.obstacle)},
                          {"outcomes", name_of(agreement.outcomes)},
@@ -40,6 +40,10 @@ nlohmann::json confirmed_cell_json(const ConfirmedCell& cell) {
                          {"simulated", nlohmann::json::array()}};
   for (const ComparedFigure& figure : agreement.figures) {
     if (figure.agreement == Agreement::disagree) json["differences"].push_back(figure.name);
+  }
+  if (cell.real_recovery_ns) {
+    json["recovery"] = {{"real_ns", agreement.figures.front().real},
+                        {"simulated_ns", agreement.figures.front().simulated}};
   }
   for (const RunResult& run : cell.real) json["real"].push_back(confirmed_run_json(run));
   for (const RunResult& run : cell.simulated) json["simulated"].push_back(confirmed_run_json(run));

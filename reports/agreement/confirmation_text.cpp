@@ -63,14 +63,24 @@ std::string confirmed_cell_text(const ConfirmedCell& cell, std::size_t width) {
     return fmt::format("{}: not reproduced\n", confirmed_cell_name(cell)) +
            paragraph("", "Real runs do not support " + plain_text(*cell.obstacle) + ".", 2, width);
   }
-  const CellAgreement agreement = compare_runs(cell.real, cell.simulated);
-  Rows rows(1, {"", fmt::format("RocketMQ ({})", counted(std::ssize(cell.real), "run")),
+  const CellAgreement agreement = cell.agreement();
+  const std::int64_t real_runs =
+      cell.real_recovery_ns ? std::ssize(*cell.real_recovery_ns) : std::ssize(cell.real);
+  Rows rows(1, {"", fmt::format("RocketMQ ({})", counted(real_runs, "run")),
                 fmt::format("Simulator ({})", counted(std::ssize(cell.simulated), "run")), ""});
   for (const ComparedFigure& figure : agreement.figures) {
     if (!is_worth_showing(figure)) continue;
     rows.push_back({(figure.kind == ComparedFigure::Kind::stage ? "    " : "  ") + figure.label,
                     values_in_words(figure, figure.real), values_in_words(figure, figure.simulated),
                     figure.agreement == Agreement::disagree ? "differs" : ""});
+  }
+  if (cell.real_recovery_ns && agreement.times != Agreement::not_compared) {
+    const ComparedFigure& figure = agreement.figures.front();
+    const std::int64_t real = std::max<std::int64_t>(quantile(figure.real, 50), 1);
+    const std::int64_t simulated = quantile(figure.simulated, 50);
+    rows.push_back({"    median", values_in_words(figure, {real}),
+                    values_in_words(figure, {simulated}),
+                    fmt::format("{:+} %", (simulated - real) * 100 / real)});
   }
   return fmt::format("{}: outcomes {}, times {}\n", confirmed_cell_name(cell),
                      name_of(agreement.outcomes), name_of(agreement.times)) +

@@ -142,7 +142,7 @@ test('drydock-fenced', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: 'drills', timeout: 1200)
 
-foreach name : ['typed_input', 'fio_output', 'input_limits', 'source_agreement']
+foreach name : ['aged_stores', 'typed_input', 'fio_output', 'input_limits', 'source_agreement']
   test('drydock-' + name.replace('_', '-'), python3,
     args: files(name + '.py'),
     env: ['DRYDOCK=' + drydock_exe.full_path()],

@@ -55,5 +55,26 @@ def kill_and_restart(session):
                    ["confirm", *KILL, "--only", "simulator", "--timing", "timing.json"], 4, "JVM start")
 
 
+def aged_store(session):
+    """The command fails with status 3 unless RocketMQ recovers the store to its last record."""
+    if os.environ.get("DRYDOCK_LONG"):
+        size = ["--set", "store/log=4G"]
+    else:
+        size = ["--cell", "fault=power-loss", "--set", "store/log=20M", "--set", "store/queues=20",
+                "--set", "mappedFileSizeCommitLog=4194304", "--set", "mappedFileSizeConsumeQueue=2000",
+                "--set", "maxHashSlotNum=1000", "--set", "maxIndexNum=8000"]
+    scratch = session.folder / "tmp"
+    scratch.mkdir()
+    done = subprocess.run([DRYDOCK, "confirm", "confirm/recovery", *size, "--sim-seed", "1", "--out", "out"],
+                          cwd=session.folder, env={**os.environ, "TMPDIR": str(scratch)}, text=True,
+                          capture_output=True, check=False)
+    said = f"status {done.returncode}\n{done.stdout}{done.stderr}"
+    cells = json.loads((session.folder / "out/confirm.json").read_text())["cells"]
+    session.check("RocketMQ recovers the whole aged store, and both sides have a time",
+                  done.returncode in (0, 1) and all(len(times) == 1 and times[0] > 0 for cell in cells
+                                                    for times in cell["recovery"].values()), said)
+    session.check("the store is deleted", not processes_below(scratch) and not os.listdir(scratch))
+
+
 if __name__ == "__main__":
-    sys.exit(main(kill_and_restart))
+    sys.exit(main(kill_and_restart, aged_store))

@@ -62,6 +62,20 @@ int status_of(std::vector<reports::ConfirmedCell> cells) {
   return reports::verdict_of(finished(std::move(cells))).status;
 }
 
+TEST(Agreement, RecoveryMustBeWithinThirtyPercentOfTheRealMedian) {
+  const auto status_with = [](std::vector<std::int64_t> real_ns, std::int64_t simulated_ms) {
+    RunResult run = down_for(5'000);
+    stage_of(run, DetailedStage::store_recovery) = simulated_ms * kMs;
+    return status_of({{.simulated = {run}, .real_recovery_ns = std::move(real_ns)}});
+  };
+  const std::vector<std::int64_t> real = {9'000 * kMs, 1'000 * kMs, 100 * kMs};
+  EXPECT_EQ(status_with(real, 699), 1);
+  EXPECT_EQ(status_with(real, 700), 0);
+  EXPECT_EQ(status_with(real, 1'300), 0);
+  EXPECT_EQ(status_with(real, 1'301), 1);
+  EXPECT_EQ(status_with({}, 1'000), 4);
+}
+
 TEST(Agreement, LossIsComparedAsSomeOrNone) {
   EXPECT_EQ(differences({losing(1)}, {losing(0), losing(90)}), Names());
   EXPECT_EQ(differences({losing(0)}, {losing(0), losing(90)}), Names());

@@ -7,6 +7,7 @@
 
 #include "reports/agreement/confirmation.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/aged_store.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/confirm_subject.hpp"
 #include "tools/confirm/installation.hpp"
@@ -23,6 +24,8 @@ namespace {
 constexpr const char* kTimingDrill = "confirm/timing";
 // The estimate adds this to a simulated run, for the JVMs of the client and the first start.
 constexpr Duration kRealRunOverhead = Duration::s(15);
+// The estimate assumes that an aged store is written at this speed.
+constexpr std::int64_t kAgedBytesPerSecond = 500'000'000;
 
 void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
                                     const scenarios::Cell& cell) {
@@ -40,6 +43,7 @@ class ConfirmCommand {
         result_{subject_.experiment.facts, std::string(version_of(subject_.release))} {
     for (const CellToConfirm& chosen : subject_.cells) {
       result_.cells.push_back({chosen.cell.id, chosen.obstacle});
+      if (aged_store_of(chosen) != nullptr) result_.cells.back().real_recovery_ns.emplace();
       real_count_ += std::ssize(chosen.real_seeds);
       simulated_count_ += std::ssize(chosen.simulated_seeds);
     }
@@ -66,6 +70,10 @@ class ConfirmCommand {
   }
 
  private:
+  const scenarios::AgedStore* aged_store_of(const CellToConfirm& chosen) const {
+    return drill_of(subject_.experiment, chosen.cell).store.get();
+  }
+
   void write_result() const {
     if (!options_.out) return;
     write_file(std::filesystem::path(*options_.out) / "confirm.json",
@@ -100,8 +108,11 @@ class ConfirmCommand {
       const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
       seconds += took.count() * static_cast<double>(chosen.simulated_seeds.size()) / jobs_;
       for (const std::uint64_t seed : chosen.real_seeds) {
+        const scenarios::AgedStore* const store = aged_store_of(chosen);
         const Duration run =
-            Duration::ns(sample.virtual_ns) + fault_delay_of(seed, spread_) + kRealRunOverhead;
+            kRealRunOverhead +
+            (store != nullptr ? Duration::s(store->log_bytes / kAgedBytesPerSecond)
+                              : Duration::ns(sample.virtual_ns) + fault_delay_of(seed, spread_));
         seconds += static_cast<double>(run.count_ms()) / 1000;
       }
     }
@@ -129,8 +140,12 @@ class ConfirmCommand {
     for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
       const CellToConfirm& chosen = subject_.cells[i];
       for (const std::uint64_t seed : chosen.real_seeds) {
-        result_.cells[i].real.push_back(
-            real_->run(subject_.experiment, chosen.cell, seed, fault_delay_of(seed, spread_)));
+        if (auto& recoveries = result_.cells[i].real_recovery_ns) {
+          recoveries->push_back(real_->recover(subject_.experiment, chosen.cell).count_ns());
+        } else {
+          result_.cells[i].real.push_back(
+              real_->run(subject_.experiment, chosen.cell, seed, fault_delay_of(seed, spread_)));
+        }
         write_result();
         progress.step();
       }

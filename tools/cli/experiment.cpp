@@ -333,8 +333,15 @@ scenarios::Experiment experiment_on(const scenarios::ConfCluster& cluster,
   }
   // `cluster` already has the files of a cluster file.
   const cluster_file::ClusterFile imported = cluster_file_of(options);
-  if (options.cluster)
-    text = cluster_file::apply_cluster({.values = imported.values}, "", text).text;
+  std::vector<std::string> unused;
+  if (options.cluster) {
+    cluster_file::FittedScenario fitted =
+        cluster_file::apply_cluster({.file = imported.file, .values = imported.values}, "", text);
+    text = std::move(fitted.text);
+    std::ranges::copy_if(fitted.notices, std::back_inserter(unused), [](const std::string& line) {
+      return line.starts_with(cluster_file::kStoreWords);
+    });
+  }
   scenarios::Drill drill =
       scenarios::parse_drill(name, text, paths_with(cluster.controller, given.paths));
   scenarios::read_disk_profiles(drill, [](const std::string&, const std::string& file) {
@@ -354,7 +361,7 @@ scenarios::Experiment experiment_on(const scenarios::ConfCluster& cluster,
     facts.notices.push_back(
         fmt::format("The pod of {} is not used here; run k8s/failover to test it.", imported.file));
   }
-  if (options.cluster) add_cluster_facts(options, imported, {}, experiment);
+  if (options.cluster) add_cluster_facts(options, imported, unused, experiment);
   return experiment;
 }
 

@@ -6,6 +6,7 @@
 #include "tools/cli/calibrate.hpp"
 #include "tools/cli/conf_directory.hpp"
 #include "tools/cli/import_options.hpp"
+#include "tools/store/shape.hpp"
 #include "tools/support/input_file.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -34,8 +35,9 @@ int lint_k8s(const LintK8sOptions& options) {
 
 int import_files(const ImportOptions& options) {
   if (options.conf.empty() && options.k8s.empty() && !options.jvm && !options.sysctl &&
-      options.fio.empty()) {
-    throw scenarios::InputError("nothing to import; give --conf, --k8s, --jvm, --sysctl or --fio");
+      options.fio.empty() && !options.store) {
+    throw scenarios::InputError(
+        "nothing to import; give --conf, --k8s, --jvm, --sysctl, --fio or --store");
   }
   cluster_file::ImportSources sources{.memory = options.memory, .fio_files = options.fio};
   for (const std::string& text : options.conf) {
@@ -54,6 +56,12 @@ int import_files(const ImportOptions& options) {
   if (options.jvm) sources.jvm = scenarios::Source{*options.jvm, read_file(*options.jvm)};
   if (options.sysctl)
     sources.sysctl = scenarios::Source{*options.sysctl, read_file(*options.sysctl)};
+  if (options.store) {
+    const MeasuredShape shape = measure_shape(*options.store);
+    sources.store = shape.store;
+    sources.store_directory = *options.store;
+    sources.ignored.insert(sources.ignored.end(), shape.ignored.begin(), shape.ignored.end());
+  }
   if (options.rocketmq) sources.release = release_of(options.rocketmq);
   if (!options.fio.empty()) {
     sources.disk = calibration_of({.fio = options.fio, .base = options.base}, "imported");

@@ -64,6 +64,11 @@ void add_import(CLI::App& app, Chosen& chosen) {
                    "local-nvme)")
       ->type_name("PROFILE")
       ->needs(fio);
+  command
+      ->add_option("--store", options->store,
+                   "A broker's store directory. Drills then start from a store of its shape; see "
+                   "docs/aged-stores.md")
+      ->type_name("DIR");
   add_rocketmq(*command, options->rocketmq);
   command->add_option("--out", options->out, "File to write")->type_name("FILE")->required();
   command->footer(

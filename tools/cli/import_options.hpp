@@ -16,6 +16,7 @@ struct ImportOptions {
   std::vector<std::string> fio;
   std::optional<std::string> base;
   std::optional<std::string> rocketmq;
+  std::optional<std::string> store;
   std::string out;
 };
 

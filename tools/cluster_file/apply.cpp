@@ -6,8 +6,10 @@
 #include <ranges>
 
 #include "engine/types/json_input.hpp"
+#include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/json_at.hpp"
+#include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/loader/loader.hpp"
 #include "scenarios/src/main_job/conf_file.hpp"
 #include "scenarios/src/main_job/controller_file.hpp"
@@ -55,6 +57,7 @@ class Fitter {
   void put_machine();
   void put_disk();
   void put_release();
+  void put_store();
   void put_pod(const std::string& text);
   void put_conf(const scenarios::Settings& settings);
   FittedScenario finish() {
@@ -149,6 +152,43 @@ void Fitter::put_release() {
     return note("The release", "it has no Controller mode");
   }
   at("/rocketmq") = Json::parse(cluster_.values.at(kReleaseName));
+}
+
+bool needs_real_files(const scenarios::Drill& drill) {
+  const auto needs = [](const auto& set) {
+    return !std::ranges::all_of(set.second, scenarios::works_on_aged_store,
+                                &scenarios::FaultSpec::kind);
+  };
+  return std::ranges::any_of(drill.fault_sets, needs) ||
+         std::ranges::any_of(drill.variants,
+                             [](const auto& variant) { return needs_real_files(*variant.second); });
+}
+
+// Each disk grows by twice the size of the log, as the default disk of a scenario does.
+void Fitter::put_store() {
+  Json store = Json::object();
+  for (const auto& [name, value] : cluster_.values) {
+    if (name.starts_with("store/")) store[name.substr(name.find('/') + 1)] = Json::parse(value);
+  }
+  if (store.empty()) return;
+  if (drill_.brokers.empty()) return note(kStoreWords, "the drill has no broker");
+  if (stating("/store") > 0) return note(kStoreWords, "the drill has its own");
+  if (stating("/topology/dledger") > 0) return note(kStoreWords, "the drill uses DLedger mode");
+  if (needs_real_files(drill_)) return note(kStoreWords, "a fault of the drill needs real files");
+  const Json log = store.value("log", Json());
+  const std::int64_t log_bytes = std::min(
+      scenarios::parse_size(log.is_string() ? log.get<std::string>() : log.dump()).value_or(0),
+      scenarios::kSizeMax / 4);
+  const auto grow = [&](const std::string& path, const scenarios::DiskSpec& disk) {
+    at(path + "/size") = fmt::format("{} MiB", (disk.bytes + 2 * log_bytes) >> 20);
+  };
+  for (const scenarios::HostSpec* host : hosts_) {
+    if (host->disk) grow("/topology/hosts/" + host->name + "/disk", *host->disk);
+  }
+  for (const scenarios::SharedDiskSpec& shared : drill_.shared_disks) {
+    grow("/topology/disks/" + shared.name, shared.disk);
+  }
+  at("/store") = std::move(store);
 }
 
 // Each broker's host gets the shared disk as its own, unless the drill's faults need it to move.
@@ -266,6 +306,7 @@ FittedScenario apply_cluster(const ClusterFile& cluster, const std::string& file
   fitter.put_machine();
   fitter.put_disk();
   fitter.put_release();
+  fitter.put_store();
   fitter.put_pod(text);
   fitter.put_conf(settings);
   return fitter.finish();
@@ -296,7 +337,7 @@ std::optional<WrongValue> first_wrong_value(const ClusterFile& cluster) {
          {std::pair("/topology/hosts/broker-a-host/disk/profile", kDiskName),
           std::pair("/topology/hosts/broker-a-host", "host"),
           std::pair("/topology/brokers/broker-a/jvm", "jvm"),
-          std::pair("/topology/brokers/broker-a/pod", "pod"),
+          std::pair("/topology/brokers/broker-a/pod", "pod"), std::pair("/store", "store"),
           std::pair("/rocketmq", kReleaseName)}) {
       const std::size_t found = line.find(place);
       if (found == line.npos) continue;

@@ -10,6 +10,9 @@
 
 namespace drydock::cluster_file {
 
+// A notice about an aged store begins with these words.
+inline constexpr const char* kStoreWords = "The store";
+
 struct FittedScenario {
   std::string text;
   scenarios::UserConfigurations conf;  // One file for each broker, or none.

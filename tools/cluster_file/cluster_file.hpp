@@ -24,8 +24,8 @@ struct ClusterFile {
   std::string file;
   // The files of the brokers and controllers. Each key is on the line that it had in its source.
   scenarios::UserConfigurations conf;
-  // Values as JSON. A name is kReleaseName, kDiskName, or a path that starts with "jvm/", "pod/"
-  // or "host/" and continues as in a broker's JVM, its pod or a host of a scenario.
+  // Values as JSON. A name is kReleaseName, kDiskName, or a path that starts with "jvm/", "pod/",
+  // "host/" or "store/" and continues as in that part of a scenario.
   std::map<std::string, std::string> values;
   std::vector<std::string> warnings;  // Mistakes in the sources, which RocketMQ does not report.
 };

@@ -41,6 +41,17 @@ void add_disk(const ImportSources& sources, Findings& findings) {
   }
 }
 
+void add_store(const scenarios::AgedStore& store, const std::string& source, Findings& findings) {
+  const bool large = store.log_bytes >= (std::int64_t{1} << 30);
+  findings.values["store/log"] = {
+      large ? fmt::format("{} MiB", store.log_bytes >> 20) : fmt::format("{} B", store.log_bytes),
+      source};
+  findings.values["store/message"] = {fmt::format("{} B", store.message_bytes), source};
+  findings.values["store/queues"] = {fmt::to_string(store.queues), source};
+  findings.values["store/busy_queues"] = {fmt::to_string(store.busy_queues), source};
+  findings.values["store/rate"] = {fmt::format("{}/s", store.rate), source};
+}
+
 // The limit on direct memory only decides whether a transient pool fits, and a drill refuses a
 // limit without a pool. So the limit is kept only for a pool that exceeds the default limit.
 void check_direct_memory(const ImportSources& sources, Findings& findings) {
@@ -71,12 +82,14 @@ Findings machine_findings(const ImportSources& sources) {
   if (sources.jvm) read_jvm_flags(sources.jvm->file, sources.jvm->text, findings);
   if (sources.sysctl) read_sysctl(sources.sysctl->file, sources.sysctl->text, findings);
   if (sources.disk) add_disk(sources, findings);
+  if (sources.store) add_store(*sources.store, sources.store_directory, findings);
   if (sources.jvm) check_direct_memory(sources, findings);
   return findings;
 }
 
 Json value_json(const std::string& name, const std::string& text) {
-  if (name == kDiskName || name == "jvm/pre_touch" || name.ends_with("/failure_threshold"))
+  if (name == kDiskName || name == "jvm/pre_touch" || name.ends_with("/failure_threshold") ||
+      name.ends_with("queues"))
     return scenarios::parse_json({name, text});
   return text;
 }

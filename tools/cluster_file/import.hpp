@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "sim/profiles/fit.hpp"
 
@@ -21,6 +22,8 @@ struct ImportSources {
   std::optional<RocketMqRelease> release;
   std::optional<sim::Calibration> disk;
   std::vector<std::string> fio_files;
+  std::optional<scenarios::AgedStore> store;
+  std::string store_directory;
 };
 
 struct Imported {

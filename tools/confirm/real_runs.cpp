@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/render/json.hpp"
+#include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/support/exit_status.hpp"
@@ -17,6 +18,8 @@ using scenarios::ProcessTime;
 
 // This covers the start of the servers and the checkers.
 constexpr Duration kBeyondPhases = Duration::s(600);
+// The time limit for writing and recovering an aged store assumes this speed.
+constexpr std::int64_t kSlowestStoreBytesPerSecond = 10'000'000;
 
 scenarios::Cell with_longer_warm_up(const scenarios::Experiment& experiment, scenarios::Cell cell,
                                     Duration delay) {
@@ -75,6 +78,27 @@ reports::RunResult RealRuns::run(const scenarios::Experiment& experiment,
                           [](const scenarios::BrokerSpec& broker) { return broker.jvm.pre_touch; });
   for (const ProcessTime& time : made.times) keep(time, pre_touch);
   return std::move(made.result);
+}
+
+Duration RealRuns::recover(const scenarios::Experiment& experiment, const scenarios::Cell& cell) {
+  const std::int64_t bytes = drill_of(experiment, cell).store->disk_bytes();
+  WorkerPool pool(
+      1, kBeyondPhases + Duration::s(bytes / kSlowestStoreBytesPerSecond),
+      [&](std::uint64_t, const WorkerPool::NextParts&) -> std::string {
+        try {
+          return std::to_string(
+              scenarios::recover_on_rocketmq(experiment, cell, scratch_, install_).count_ns());
+        } catch (const std::exception& error) {
+          return std::string(": ") + error.what();
+        }
+      });
+  std::string text;
+  const auto take = [&text](std::uint64_t, const Answer& answer) {
+    text = answer.crashed ? ": " + run_of(answer, 0).note : answer.text;
+  };
+  if (!pool.run(1, take)) throw Interrupted();
+  if (text.starts_with(':')) throw std::runtime_error("the recovery on RocketMQ failed" + text);
+  return Duration::ns(std::stoll(text));
 }
 
 // An outage includes a broker's restart under load, so its first start is not a sample. Neither is

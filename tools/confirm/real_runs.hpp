@@ -21,6 +21,10 @@ class RealRuns {
   reports::RunResult run(const scenarios::Experiment& experiment, const scenarios::Cell& cell,
                          std::uint64_t seed, Duration delay);
 
+  // Returns the time that RocketMQ takes to recover the cell's aged store. Throws Interrupted, and
+  // std::runtime_error if the run fails.
+  Duration recover(const scenarios::Experiment& experiment, const scenarios::Cell& cell);
+
   // Returns the times of the runs so far, or nothing while one kind of time has no sample.
   std::optional<scenarios::TimingProfile> profile() const;
 

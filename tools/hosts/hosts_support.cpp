@@ -42,6 +42,7 @@ void check_layout(const Drill& drill) {
   if (drill.brokers.front().fencing->probe_area != scenarios::ProbeLayout::partition) {
     refuse_drill(drill, "/topology/brokers", "a probe_area other than partition");
   }
+  if (drill.store != nullptr) refuse_drill(drill, "/store", "an aged store");
   if (!drill.writers.empty()) refuse_drill(drill, "/load/writers", "bare writers");
   const auto on_node = [&drill](const auto& program) { return is_node(drill, program.host); };
   if (std::ranges::any_of(drill.name_servers, on_node) ||

@@ -1,10 +1,11 @@
-tools_store_deps = [tools_support_dep, broker_dep, scenarios_audit_dep, json_dep]
+tools_store_deps = [tools_support_dep, broker_dep, scenarios_audit_dep, scenarios_drill_dep, json_dep]
 tools_store_lib = static_library('tools-store',
   'dump_parts.cpp',
   'files.cpp',
   'index_check.cpp',
   'overlay.cpp',
   'recovery_watch.cpp',
+  'shape.cpp',
   'start.cpp',
   'start_check.cpp',
   'state.cpp',

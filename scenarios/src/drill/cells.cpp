@@ -11,6 +11,7 @@
 #include "engine/config/redaction.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/record/shell_word.hpp"
+#include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/broker_files.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/conf_key.hpp"
@@ -521,6 +522,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   report_withdrawn_switches(drill, facts);
   for (const Cell& cell : experiment.cells) {
     if (cell.variant != nullptr) report_withdrawn_switches(*cell.variant, facts);
+    report_aged_store(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
     report_ignored_master_addresses(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
   }
   facts.id = drill.id;

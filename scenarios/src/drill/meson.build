@@ -1,4 +1,5 @@
 scenarios_drill_lib = static_library('scenarios-drill',
+  'aged_store.cpp',
   'broker_files.cpp',
   'cells.cpp',
   'conf_findings.cpp',

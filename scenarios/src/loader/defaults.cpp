@@ -80,13 +80,30 @@ void place_program(Json* program, const std::string& host, Json* topology) {
   set_default(find_member(topology, "hosts"), host, Json::object());
 }
 
-void fill_disk(Json* disk, const char* profile) {
+// Returns the size of an aged store's log, or 0.
+std::int64_t aged_log_bytes(Json* store) {
+  return std::min(parse_size(member_text(store, "log")).value_or(0), kSizeMax / 4);
+}
+
+// Returns a generous limit for the recovery of an aged store. It allows for 50 MB/s, for queues of
+// the smallest messages, and for the log of a whole index file.
+Duration aged_recovery_limit(Json* store) {
+  const std::int64_t log = aged_log_bytes(store);
+  if (log == 0) return {};
+  const std::int64_t queues = std::clamp<std::int64_t>(
+      parse_rate_per_second(member_text(store, "queues")).value_or(0), 16, 1'000'000);
+  const std::int64_t bytes =
+      std::min(log / 10, queues * 18'000'000) + std::min(log, std::int64_t{20} << 30);
+  return Duration::s(bytes / 50'000'000 + queues / 100);
+}
+
+void fill_disk(Json* disk, const char* profile, std::int64_t aged_log) {
   set_default(disk, "profile", profile);
-  set_default(disk, "size", "64 GiB");
+  set_default(disk, "size", std::to_string(64 + 2 * (aged_log >> 30)) + " GiB");
   set_default(find_member(disk, "mount"), "type", "ext4");
 }
 
-ClusterShape fill_topology(Json* topology) {
+ClusterShape fill_topology(Json* topology, std::int64_t aged_log) {
   set_default(topology, "hosts", Json::object());
   Json* const hosts = find_member(topology, "hosts");
   const std::vector<NamedValue> shared_disks = children_of(find_member(topology, "disks"));
@@ -112,13 +129,13 @@ ClusterShape fill_topology(Json* topology) {
     if (hosts != nullptr && hosts->is_object()) mode->fill_defaults(*topology);
   }
   for (const auto& [name, host] : children_of(hosts)) {
-    fill_disk(find_member(host, "disk"), "local-nvme");
+    fill_disk(find_member(host, "disk"), "local-nvme", aged_log);
     set_default(find_member(host, "cpu"), "profile", "cpu-rocketmq");
     set_default(find_member(host, "dirty"), "expire", "30 s");
     set_default(find_member(host, "dirty"), "writeback", "5 s");
   }
   for (const auto& [name, disk] : shared_disks) {
-    fill_disk(disk, "cloud-essd-pl1");
+    fill_disk(disk, "cloud-essd-pl1", aged_log);
     const std::vector<NamedValue> attached = children_of(find_member(disk, "attached_to"));
     if (!attached.empty()) set_default(disk, "mounted_by", *attached.front().value);
   }
@@ -285,7 +302,8 @@ void fill_defaults(const std::string& file, Json& scenario) {
   const bool has_writers = find_member(find_member(&scenario, "load"), "writers") != nullptr;
   set_default(&scenario, "topology",
               Json::parse(has_writers ? "{}" : R"({"brokers": {"broker-a": {}}})"));
-  const ClusterShape shape = fill_topology(find_member(&scenario, "topology"));
+  const ClusterShape shape = fill_topology(find_member(&scenario, "topology"),
+                                           aged_log_bytes(find_member(&scenario, "store")));
   set_default(&scenario, "load",
               Json::parse(shape.has_brokers ? R"({"producers": {"producer": {}}})" : "{}"));
   fill_load(find_member(&scenario, "load"), find_member(&scenario, "topology"), shape);
@@ -306,7 +324,8 @@ void fill_defaults(const std::string& file, Json& scenario) {
     set_default(find_member(&scenario, "matrix"), kFaultAxis, std::move(set_names));
   }
   fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule,
-              recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")));
+              recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")) +
+                  aged_recovery_limit(find_member(&scenario, "store")));
   for (const auto& [index, expectation] : children_of(find_member(&scenario, "expectations"))) {
     expand_string(expectation, "every_run");
   }

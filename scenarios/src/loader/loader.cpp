@@ -77,11 +77,12 @@ Drill read_drill(const Source& source, const Json& json) {
   root.attempt([&] {
     root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
                      "load", "topics", "phases", "faults", "expectations", "matrix", "timing",
-                     "rocketmq", "allow"});
+                     "rocketmq", "allow", "store"});
     read_heading(root, drill);
     root.with("timing", read_timing, drill.timing);
     root.with("topology", read_topology, drill);
     set_boot_times(root, drill);
+    root.with("store", read_store, drill);
     root.with("conf", read_conf, drill);
     root.with("behaviour", read_behaviour, drill);
     root.with("rocketmq", read_release, drill);

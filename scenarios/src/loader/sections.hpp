@@ -32,6 +32,8 @@ void read_topology(const JsonAt& topology, Drill& drill);
 // Sorts the brokers, masters first and then by name, and gives each its group. The master of group
 // g is then drill.brokers[g].
 void form_groups(const JsonAt& brokers, Drill& drill);
+// The topology has been read.
+void read_store(const JsonAt& json, Drill& drill);
 void read_conf(const JsonAt& conf, Drill& drill);
 void read_behaviour(const JsonAt& behaviour, Drill& drill);
 void read_load(const JsonAt& load, Drill& drill);

@@ -29,6 +29,7 @@ void refuse_simulated(const Drill& drill, const std::string& place, std::string_
 void check_programs(const Drill& drill, Refusals& refusals) {
   if (!drill.shared_disks.empty())
     refuse_simulated(drill, "/topology/disks", "shared disks", refusals);
+  if (drill.store != nullptr) refuse_simulated(drill, "/store", "an aged store", refusals);
   if (!drill.writers.empty()) refuse_simulated(drill, "/load/writers", "bare writers", refusals);
   if (!drill.readers.empty()) refuse_simulated(drill, "/load/readers", "bare readers", refusals);
 }

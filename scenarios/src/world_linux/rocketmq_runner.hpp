@@ -64,4 +64,10 @@ void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& sc
 RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
                             const ScratchDirectory& scratch, const RocketMqInstall& install);
 
+// Writes the cell's aged store, leaves it as the cell's fault would, and returns how long
+// RocketMQ's broker takes to load and recover it. The same conditions apply as for
+// `run_on_rocketmq`. Throws std::runtime_error, also if RocketMQ does not accept the whole log.
+Duration recover_on_rocketmq(const Experiment& experiment, const Cell& cell,
+                             const ScratchDirectory& scratch, const RocketMqInstall& install);
+
 }  // namespace drydock::scenarios

@@ -16,6 +16,7 @@ namespace drydock::scenarios {
 namespace {
 
 constexpr std::int64_t kSectorBytes = 4096;
+constexpr std::int64_t kAgedPercentMax = 85;  // diskSpaceCleanForciblyRatio
 
 // The error is what to say after the place of the profile in the scenario.
 std::expected<sim::Profile, std::string> profile_of(const DiskSpec& spec) {
@@ -106,8 +107,15 @@ void refuse_too_many_files(const Drill& drill, const std::string& path, const Ho
   for (const ReaderSpec& reader : drill.readers) {
     if (reader.host == host.name && reader.follows.empty()) bytes += reader.file_bytes;
   }
-  const sim::VolumeImage image(disk.bytes, files_of(host, disk));
+  sim::FileSystemOptions empty = files_of(host, disk);
+  empty.occupied_bytes = 0;
+  const sim::VolumeImage image(disk.bytes, empty);
   const std::int64_t room = (image.data_end() - image.data_begin()) * sim::kPageBytes;
+  if (disk.aged_bytes > room / 100 * kAgedPercentMax) {
+    throw InputError(drill.source.at(path + "/size") + ": the aged store takes more than " +
+                     std::to_string(kAgedPercentMax) +
+                     "% of this disk, so RocketMQ would delete files at once; use a larger disk");
+  }
   if (bytes <= room) return;
   throw InputError(
       drill.source.at(path + "/size") + ": leaves " + sim::text_of(sim::ProfileUnit::size, room) +
@@ -196,6 +204,7 @@ sim::FileSystemOptions files_of(const HostSpec& host, const DiskSpec& disk) {
   sim::FileSystemOptions files{
       .kind = mount.type == FileSystemType::xfs ? sim::FsKind::xfs : sim::FsKind::ext4,
       .journal_bytes = mount.journal_bytes,
+      .occupied_bytes = disk.aged_bytes,
       .commit_interval = mount.commit,
       .data = mode_of(mount.data),
       .dioread_nolock = mount.dioread_nolock.value_or(kernel.dioread_nolock),

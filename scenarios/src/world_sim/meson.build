@@ -10,6 +10,7 @@ scenarios_world_sim_deps = [scenarios_run_dep, scenarios_loader_dep, scenarios_e
   reports_coverage_dep, reports_evidence_dep, faults_on_sim_dep, sim_net_dep, sim_disk_dep, sim_fs_dep]
 scenarios_world_sim_lib = static_library('scenarios-world-sim',
   embedded_modes,
+  'aged_stores.cpp',
   'cpu_of_host.cpp',
   'host_disk.cpp',
   'jvm_of_program.cpp',

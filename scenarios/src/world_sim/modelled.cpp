@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "faults/plan/catalogue.hpp"
+#include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_sim/cpu_of_host.hpp"
@@ -67,6 +68,29 @@ void add_timing(const Drill& drill, std::vector<std::string>& lines) {
   }
 }
 
+void add_aged_store(const AgedStore& store, std::vector<std::string>& lines) {
+  const RecoveryCosts& costs = store.costs;
+  lines.push_back(fmt::format(
+      "aged store: messages of {} bytes were written at {}/s ({}), evenly to {} of {} queues; a "
+      "crash finds the checkpoint at its oldest (assumed)",
+      store.message_bytes, store.rate, store.rate_is_stated ? "set by the scenario" : "assumed",
+      store.busy_queues, store.queues));
+  lines.push_back(fmt::format(
+      "aged store: recovery takes {} of CPU time, plus {} per file, {} per queue, {} per entry, {} "
+      "per record, {} per KiB, {} per dispatch and {} per KiB from the disk ({}); "
+      "checkCRCOnRecover and messageIndexEnable do not change these",
+      text_of(costs.start), text_of(costs.file), text_of(costs.queue), text_of(costs.entry),
+      text_of(costs.record), text_of(costs.kib), text_of(costs.dispatch), text_of(costs.cold_kib),
+      store.costs_are_stated ? "set by the scenario" : "measured"));
+  lines.emplace_back(
+      "aged store: retention never deletes it, and the drill's clients and checkers do not see it");
+  if (store.backlog == Duration()) return;
+  lines.push_back(fmt::format(
+      "aged store: a consumer group that is {} behind reads {} messages/s (assumed); it uses the "
+      "disk, but no pull threads, page cache or network",
+      text_of(store.backlog), store.backlog_rate));
+}
+
 }  // namespace
 
 void check_simulated(const Drill& drill) {
@@ -119,6 +143,7 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
                     " between the steps of a takeover (set by the scenario)");
   }
   add_timing(drill, lines);
+  if (drill.store != nullptr) add_aged_store(*drill.store, lines);
   for (std::string& line : jvm_assumptions(drill)) lines.push_back(std::move(line));
   if (!drill.links.empty()) {
     lines.push_back("network: the scenario sets latency, bandwidth or loss of some links");

@@ -86,9 +86,10 @@ Task<void> SimWorld::run(Spawned& spawned, Context& context) {
   Context& used =
       spec.tap ? spawned.tapped.emplace(observed_by(context, spec.tap(context.observer))) : context;
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
-    return run_broker(
-        used, *broker->configuration,
-        BrokerWatch{.stats = broker->stats, .gauges = &spawned.gauges, .objects = &objects_});
+    BrokerWatch watch{.stats = broker->stats, .gauges = &spawned.gauges, .objects = &objects_};
+    if (drill_.store == nullptr) return run_broker(used, *broker->configuration, std::move(watch));
+    return aged_.run_broker(used, hardware_.machine(spawned.process.host().name()), *spec.jvm,
+                            *broker->configuration, std::move(watch));
   }
   if (const auto* const name_server = std::get_if<NameServerConfiguration>(&spec.program)) {
     return run_name_server(used, *name_server);

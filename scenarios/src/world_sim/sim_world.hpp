@@ -3,6 +3,7 @@
 //   sim_world     the World interface on a simulated kernel
 //   sim_hardware  hosts, disks and links (sim_machine, sim_storage, sim_links)
 //   sim_object_store  the object store of tiered storage
+//   aged_stores   the recovery and the backlog of stores that exist only as a shape
 //   sim_probes    what the simulated kernel saw of each process
 //   modelled      what the simulation lacks, takes for granted and leaves out
 //   sim_run       one (drill, cell, seed) in this world
@@ -18,6 +19,7 @@
 #include "faults/on_sim/sim_handles.hpp"
 #include "faults/on_sim/sim_injector.hpp"
 #include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/world_sim/aged_stores.hpp"
 #include "scenarios/src/world_sim/sim_hardware.hpp"
 #include "scenarios/src/world_sim/sim_object_store.hpp"
 #include "scenarios/src/world_sim/sim_probes.hpp"
@@ -72,6 +74,7 @@ class SimWorld final : public World, private sim::HostListener {
   sim::Kernel kernel_;
   faults::SimTimeline timeline_{kernel_};
   SimObjectStore objects_{kernel_, drill_.object_store};
+  AgedStores aged_;
   std::map<ProcessId, Spawned> spawned_;
   SimProbes probes_;
   WorldListener* listener_ = nullptr;  // Null after `shut_down`.

@@ -139,6 +139,11 @@ Experiment load_trial(const Trial& trial) {
 }
 
 Campaign campaign_of(std::vector<Experiment> experiments, CampaignOptions options) {
+  for (const Experiment& experiment : experiments) {
+    if (experiment.drill.store == nullptr) continue;
+    throw InputError(experiment.drill.source.at("/store") +
+                     ": exploration does not support an aged store; remove it");
+  }
   return Campaign(std::move(experiments), std::move(options), has_volatile_cache);
 }
 

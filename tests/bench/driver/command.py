@@ -14,6 +14,7 @@ import shutil
 import sys
 from pathlib import Path
 
+import aged
 import compare
 import cluster
 import exploration
@@ -61,6 +62,7 @@ def list_benchmarks():
     print(f"{'all':12} all of these")
     print(f"{'main-job':12} CPU time of drydock run --conf docs/examples/broker.conf")
     print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
+    print(f"{'aged':12} CPU time and memory of a drill on an aged store of 2 TiB")
     print(f"{'report':12} size of report.html for 100 seeds of ack-matrix")
     print(f"{'quarterly':12} CPU time of drydock run quarterly, for each mode")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
@@ -100,10 +102,10 @@ def main(arguments):
     if options.name is None:
         list_benchmarks()
         return 0
-    of_drydock = ("main-job", "cluster", "report", "quarterly", "explore")
+    of_drydock = ("main-job", "cluster", "aged", "report", "quarterly", "explore")
     if options.name not in ("all", *of_drydock, "linux-io", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all, main-job,"
-                    " cluster, report, quarterly, explore, linux-io")
+                    " cluster, aged, report, quarterly, explore, linux-io")
     if options.name == "explore" and not (options.against and options.against.is_file()):
         return fail("explore needs --against PROGRAM, the path of another build of drydock")
     if options.repeats < 1:
@@ -117,6 +119,8 @@ def main(arguments):
             return fail(failure)
         if options.name == "explore":
             return exploration.measure(drydock, options.against.resolve(), options.repeats)
+        if options.name == "aged":
+            return aged.measure(drydock, ROOT, options.repeats)
         if options.name == "report":
             return page_size.measure(drydock)
         if options.name == "quarterly":

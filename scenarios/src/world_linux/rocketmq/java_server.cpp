@@ -154,6 +154,8 @@ void JavaServer::take_store_line(std::string_view line) {
   const auto directory = [&] {
     return on_linux::path_in_root(host_.root(), store.commit_log_path());
   };
+  if (line.starts_with("INFO last shutdown ") && drill_of(all_.experiment, all_.cell).store)
+    add(EventName::broker_loading);
   if (const auto rest = text_after(line, "load over, and the max phy offset = ")) {
     add(EventName::store_recovery_finished, leading_number(*rest));
     last_append_at_ = all_.clock.now();

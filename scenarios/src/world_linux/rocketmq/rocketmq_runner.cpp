@@ -2,6 +2,7 @@
 //
 //   rocketmq_runner   one run: which programs are replaced, and what is not observed
 //   rocketmq_support  what RocketMQ or this machine cannot reproduce
+//   recovery_run      one recovery of an aged store, which aged_files writes
 //   jvm               a Java process; host_sockets confines it to its host's address
 //   java_server       the name server, the controller and the broker; log_follower finds the
 //                     broker's appends, entry_follower in DLedger mode; controller_lines and

@@ -1,11 +1,15 @@
 #include <fmt/format.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <set>
 
 #include "faults/on_linux/linux_injector.hpp"
 #include "scenarios/src/cluster/actions.hpp"
+#include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
@@ -91,7 +95,7 @@ Reason why_not_hardware(const Drill& drill, Duration load_time) {
                static_cast<double>(load_time.count_ms()) / 1000;
   }
   for (const HostSpec& host : drill.hosts) {
-    if (host.memory) return "a memory limit";
+    if (host.memory && drill.store == nullptr) return "a memory limit";
     if (!host.disk) continue;
     const DiskThrottle& limit = host.disk->throttle;
     if (std::max({limit.read_bytes_per_second, limit.write_bytes_per_second, limit.reads_per_second,
@@ -101,6 +105,43 @@ Reason why_not_hardware(const Drill& drill, Duration load_time) {
     if (written > static_cast<double>(host.disk->bytes) / 2) return "a load that fills a disk";
   }
   return std::nullopt;
+}
+
+// On an aged store, a real run is one restart of a master.
+Reason why_not_recovery(const Drill& drill, const Cell& cell) {
+  using enum faults::FaultKind;
+  if (!drill.shared_disks.empty()) return "shared disks";
+  if (drill.ha->elects_masters()) return "an aged store in a mode with elections";
+  const auto restarts_master = [&drill](const FaultSpec& fault) {
+    const std::string host = host_at_start(drill, fault.on);
+    const auto broker = std::ranges::find(drill.brokers, host, &BrokerSpec::host);
+    return broker != drill.brokers.end() && broker->role == "master" &&
+           (fault.kind == process_kill || fault.kind == operator_restart ||
+            fault.kind == host_power_loss || fault.kind == host_panic);
+  };
+  if (cell.faults.size() != 1 || !restarts_master(cell.faults.front())) {
+    return "an aged store with other faults than one kill, restart, power loss or panic of a "
+           "master";
+  }
+  return why_not_behaviour(drill.behaviour);
+}
+
+Reason why_no_room(const AgedStore& store) {
+  const char* const variable = std::getenv("TMPDIR");
+  const char* const directory = variable == nullptr || *variable == '\0' ? "/tmp" : variable;
+  struct statfs space = {};
+  if (::statfs(directory, &space) != 0) return std::nullopt;  // ScratchDirectory reports this.
+  if (space.f_type == TMPFS_MAGIC) {
+    return fmt::format("{} is in memory, but an aged store needs a disk; set TMPDIR", directory);
+  }
+  // The reserve is for the index file that recovery creates, and for the blocks of small queues.
+  const std::int64_t needed = store.disk_bytes() + store.queues * 8192 + (std::int64_t{1} << 30);
+  const auto available = static_cast<std::int64_t>(space.f_bavail) * space.f_bsize;
+  if (needed <= available) return std::nullopt;
+  return fmt::format(
+      "the aged store needs {} GiB in {}, which has {} GiB free; set TMPDIR, or use --set "
+      "store/log=SIZE",
+      (needed >> 30) + 1, directory, available >> 30);
 }
 
 void use_small_heaps(Drill& drill) {
@@ -128,6 +169,10 @@ void use_small_heaps(Experiment& experiment) {
 
 std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, const Cell& cell) {
   const Drill& drill = drill_of(experiment, cell);
+  if (drill.store != nullptr) {
+    if (Reason why = why_not_recovery(drill, cell)) return why;
+    return why_not_hardware(drill, Duration());
+  }
   if (Reason why = why_not_programs(drill)) return why;
   for (const BrokerConfiguration& broker : cell.brokers) {
     if (broker.tiered.enabled) return "tiered storage";
@@ -149,6 +194,9 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
 }
 
 std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell) {
+  if (const auto& store = drill_of(experiment, cell).store) {
+    if (Reason why = why_no_room(*store)) return why;
+  }
   if (rocketmq_runs_are_isolated()) return std::nullopt;
   if (has_partition(cell)) {
     return "net.partition: " + faults::PrivateNetwork::why_unavailable().value_or("");
