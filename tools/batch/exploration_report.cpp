@@ -1,11 +1,13 @@
 #include "tools/batch/exploration_report.hpp"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "reports/coverage/coverage.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/answer.hpp"
 #include "reports/render/layout.hpp"
+#include "tools/batch/repro_file.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -91,6 +93,19 @@ std::string properties(const Coverage& coverage) {
   return reports::table_of(rows, "llr");
 }
 
+ExploredRun saved_example(const std::string& file, const nlohmann::json& group) {
+  const ReproFile repro(file, group.at("repro"));
+  const reports::ReproRun& run = repro.run(1);
+  return {
+      .drawn = {.trial = repro.trial_of(run), .drill = group.at("drill"), .cell = group.at("cell")},
+      .outcome = {.verdict = run.verdict,
+                  .signature = run.signature,
+                  .note = group.at("note"),
+                  .fingerprint = run.fingerprint,
+                  .virtual_ns = group.at("virtual_ns"),
+                  .acked = group.at("acked")}};
+}
+
 }  // namespace
 
 void ExplorationReport::take(const ExploredRun& run) {
@@ -117,6 +132,48 @@ void ExplorationReport::take(const ExploredRun& run) {
   const bool smaller =
       run.drawn.trial.plan.faults.size() < group.example.drawn.trial.plan.faults.size();
   if (++group.runs == 1 || smaller) group.example = run;
+}
+
+std::string ExplorationReport::saved() const {
+  nlohmann::json json = {{"suspended", suspended_}, {"groups", nlohmann::json::object()}};
+  for (const std::int64_t* counter : counters(*this)) json["counters"].push_back(*counter);
+  for (const auto& [signature, group] : groups_) {
+    const scenarios::DrawnTrial& drawn = group.example.drawn;
+    const scenarios::Outcome& outcome = group.example.outcome;
+    json["groups"][signature] = {{"runs", group.runs},
+                                 {"faults", drawn.trial.plan.faults.size()},
+                                 {"seed", drawn.trial.seed},
+                                 {"drill", drawn.drill},
+                                 {"cell", drawn.cell},
+                                 {"note", outcome.note},
+                                 {"virtual_ns", outcome.virtual_ns},
+                                 {"acked", outcome.acked},
+                                 {"repro", repro_text(drawn.trial, outcome)}};
+  }
+  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+}
+
+void ExplorationReport::add_saved(const std::string& file, const std::string& text) try {
+  const nlohmann::json json = nlohmann::json::parse(text);
+  std::size_t index = 0;
+  for (std::int64_t* counter : counters(*this)) {
+    *counter += json.at("counters").at(index++).get<std::int64_t>();
+  }
+  for (const auto& [guarantee, reasons] : json.at("suspended").get<decltype(suspended_)>()) {
+    for (const auto& [reason, runs] : reasons) suspended_[guarantee][reason] += runs;
+  }
+  for (const auto& [signature, other] : json.at("groups").items()) {
+    Group& group = groups_[signature];
+    const scenarios::Trial& own = group.example.drawn.trial;
+    const std::pair size(other.at("faults").get<std::size_t>(),
+                         other.at("seed").get<std::uint64_t>());
+    if (group.runs == 0 || size < std::pair(own.plan.faults.size(), own.seed)) {
+      group.example = saved_example(file, other);
+    }
+    group.runs += other.at("runs").get<std::int64_t>();
+  }
+} catch (const nlohmann::json::exception&) {
+  throw scenarios::InputError(file + ": its report is damaged; remove the file to run it again");
 }
 
 std::string ExplorationReport::failures() const {

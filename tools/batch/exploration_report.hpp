@@ -1,6 +1,7 @@
 // What an exploration came to, for people.
 #pragma once
 
+#include <array>
 #include <map>
 
 #include "tools/batch/explorer.hpp"
@@ -17,6 +18,12 @@ class ExplorationReport {
 
   void take(const ExploredRun& run);
 
+  // Returns the report as JSON, which only the same build can read.
+  std::string saved() const;
+  // Adds the runs of a saved report, as if all runs had been taken in the order of their seeds.
+  // Throws scenarios::InputError with the name `file`.
+  void add_saved(const std::string& file, const std::string& text);
+
   // Of what did not pass, by signature.
   const std::map<std::string, Group>& groups() const { return groups_; }
   // "safety/acked-loss 3, liveness/no-write 1"
@@ -28,6 +35,13 @@ class ExplorationReport {
   int exit_status() const;
 
  private:
+  // Returns pointers to all counters of `report`.
+  static auto counters(auto& report) {
+    return std::array{&report.runs_,       &report.passed_, &report.failed_, &report.unexcused_,
+                      &report.repeated_,   &report.faults_, &report.acked_,  &report.excused_,
+                      &report.virtual_ms_, &report.cpu_us_};
+  }
+
   std::int64_t runs_ = 0;
   std::int64_t passed_ = 0;
   std::int64_t failed_ = 0;

@@ -16,8 +16,7 @@ namespace {
 
 using scenarios::InputError;
 
-reports::Repro read_repro(const std::string& file) {
-  const std::string text = read_file(file, kWrittenInputBytesMax);
+reports::Repro read_repro(const std::string& file, const std::string& text) {
   // This checks the limits and names the position of a syntax error.
   const scenarios::Json json = scenarios::parse_json({file, text});
   try {
@@ -30,8 +29,11 @@ reports::Repro read_repro(const std::string& file) {
 }  // namespace
 
 ReproFile::ReproFile(const std::string& file)
+    : ReproFile(file, read_file(file, kWrittenInputBytesMax)) {}
+
+ReproFile::ReproFile(const std::string& file, const std::string& text)
     : file_(file),
-      repro_(read_repro(file)),
+      repro_(read_repro(file, text)),
       experiment_(scenarios::load_scenario(file + "#/scenario", repro_.scenario)) {
   experiment_.perturb = repro_.perturb;
   for (const reports::ReproRun& each : repro_.runs) (void)cell_of(each);

@@ -9,6 +9,8 @@ namespace drydock::cli {
 class ReproFile {
  public:
   explicit ReproFile(const std::string& file);
+  // Reads `text` instead of a file. `file` only appears in messages.
+  ReproFile(const std::string& file, const std::string& text);
   // Or else a scenario.
   static bool is_one(const std::string& file);
 

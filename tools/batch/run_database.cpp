@@ -158,6 +158,20 @@ std::int64_t RunDatabase::merge(const RunDatabase& other) {
   });
 }
 
+std::map<std::string, std::int64_t> RunDatabase::coverage() const {
+  const reports::Rows rows =
+      query("SELECT feature, CAST(total(runs) AS INTEGER) FROM coverage GROUP BY feature");
+  std::map<std::string, std::int64_t> features;
+  for (std::size_t i = 1; i < rows.size(); ++i) features[rows[i][0]] = std::stoll(rows[i][1]);
+  return features;
+}
+
+void RunDatabase::save_report(const std::string& text) {
+  query("CREATE TABLE report AS SELECT ? AS json", {text});
+}
+
+std::string RunDatabase::report() const { return query("SELECT max(json) FROM report")[1][0]; }
+
 reports::Rows RunDatabase::query(const std::string& sql,
                                  const std::vector<std::string>& values) const {
   return on_file(file_, [&] {

@@ -35,6 +35,13 @@ class RunDatabase {
   // Takes over what it lacks of another one; returns how many runs that were.
   std::int64_t merge(const RunDatabase& other);
 
+  // Returns the number of runs that had each feature, over all explorations.
+  std::map<std::string, std::int64_t> coverage() const;
+
+  // The database of a shard also has its ExplorationReport. `merge` does not copy that.
+  void save_report(const std::string& text);
+  std::string report() const;
+
   // The names of the columns, then the rows. `values` take the places of the question marks.
   reports::Rows query(const std::string& sql, const std::vector<std::string>& values = {}) const;
 

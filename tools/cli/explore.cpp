@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <filesystem>
 #include <limits>
 #include <nlohmann/json.hpp>
 
@@ -13,6 +14,7 @@
 #include "tools/batch/run_database.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/search_commands.hpp"
+#include "tools/remote/shards.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -115,17 +117,21 @@ class StopRule {
   std::optional<Clock::time_point> end_;
 };
 
+// Calls `finished` with the runs of each round, after `report` has taken them.
 void run_rounds(Explorer& explorer, const StopRule& rule, ExplorationReport& report,
-                std::optional<RunDatabase>& database, FailureFolders& folders) {
+                const std::function<void(const std::vector<ExploredRun>&)>& finished) {
   Progress progress(rule.runs());
   while (const std::int64_t left = explorer.interrupted() ? 0 : rule.runs_left(explorer)) {
     const std::vector<ExploredRun> round = explorer.next_round(left, progress);
     for (const ExploredRun& run : round) report.take(run);
-    for (const auto& [signature, group] : report.groups()) {
-      folders.save(group.example.drawn.trial, group.example.outcome);
-    }
-    if (database) database->add(round, explorer.guidance().coverage());
+    finished(round);
     progress.remark(printable(report.failures()));
+  }
+}
+
+void save_examples(const ExplorationReport& report, FailureFolders& folders) {
+  for (const auto& [signature, group] : report.groups()) {
+    folders.save(group.example.drawn.trial, group.example.outcome);
   }
 }
 
@@ -178,6 +184,120 @@ std::string finish_examples(const ExplorationReport& report, FailureFolders& fol
   return text;
 }
 
+// An exploration whose options have been checked.
+struct Exploration {
+  const ExploreOptions& options;
+  const scenarios::Campaign& campaign;
+  const TrialPool& pool;
+  std::string subject;
+  Duration shrink_for;
+};
+
+void print_heading(const Exploration& exploration) {
+  print_plain("exploring     " + exploration.subject + "\n");
+  if (!exploration.options.experiment.scenario.empty()) print_plain(kOfOwnScenario);
+}
+
+int explore_here(const Exploration& exploration) {
+  const ExploreOptions& options = exploration.options;
+  Explorer explorer(exploration.campaign, exploration.pool, seeds_of(options));
+  const StopRule rule(options);
+  check_directory(options.out);
+  const InterruptScope interrupts;
+  std::optional<RunDatabase> database;
+  if (options.store) {
+    database.emplace(*options.store, RunDatabase::Access::write)
+        .begin(exploration.subject, options.shard);
+  }
+
+  print_heading(exploration);
+  ExplorationReport report;
+  FailureFolders folders(options.out);
+  run_rounds(explorer, rule, report, [&](const std::vector<ExploredRun>& round) {
+    save_examples(report, folders);
+    if (database) database->add(round, explorer.guidance().coverage());
+  });
+  const std::string failures =
+      finish_examples(report, folders, exploration.pool, exploration.shrink_for, interrupts);
+  if (rule.on_plateau(explorer)) {
+    print_plain(fmt::format("plateau       no new coverage in the last {}\n",
+                            reports::counted(explorer.guidance().runs_without_news(), "run")));
+  }
+  print_plain(report.summary() + coverage_text(explorer.guidance().coverage()) + failures);
+  return interrupts.interrupted() ? kInterrupted : report.exit_status();
+}
+
+// Makes the runs of --shard I/N with the shard's part of --runs. It shrinks nothing.
+void explore_shard(const Exploration& exploration, const Shard& shard) {
+  ExploreOptions options = exploration.options;
+  options.shard = fmt::format("{}/{}", shard.number, shard.count);
+  if (const auto runs = StopRule(options).runs()) {
+    options.runs = (*runs - shard.number) / shard.count + 1;
+  }
+  Explorer explorer(exploration.campaign, exploration.pool, seeds_of(options));
+  RunDatabase database(shard.file, RunDatabase::Access::write);
+  database.begin(exploration.subject, options.shard);
+  ExplorationReport report;
+  run_rounds(explorer, StopRule(options), report, [&](const std::vector<ExploredRun>& round) {
+    database.add(round, explorer.guidance().coverage());
+    shard.progress(explorer.runs());
+  });
+  if (explorer.interrupted()) throw Interrupted();
+  database.save_report(report.saved());
+}
+
+// Merges the shards' databases into `store`, and adds their runs to `report`. Returns their
+// coverage.
+std::map<std::string, std::int64_t> merge_shards(const std::vector<std::string>& files,
+                                                 const std::string& store,
+                                                 ExplorationReport& report) {
+  std::map<std::string, std::int64_t> coverage;
+  std::map<std::string, std::string> saved_reports;
+  for (const std::string& file : files) {
+    try {
+      const RunDatabase shard(file, RunDatabase::Access::read);
+      saved_reports[file] = shard.report();
+      for (const auto& [feature, runs] : shard.coverage()) coverage[feature] += runs;
+    } catch (const InputError&) {
+      throw InputError(file + ": is not the database of a shard; remove it to run the shard again");
+    }
+  }
+  RunDatabase merged(store, RunDatabase::Access::write);
+  for (const std::string& file : files) merged.merge(RunDatabase(file, RunDatabase::Access::read));
+  for (const auto& [file, text] : saved_reports) report.add_saved(file, text);
+  return coverage;
+}
+
+int explore_remotely(const Exploration& exploration) {
+  const ExploreOptions& options = exploration.options;
+  const std::optional<std::int64_t> runs = StopRule(options).runs();
+  if (options.remote.collects()) {
+    check_directory(options.out);
+    if (options.store) check_output_file("--store", *options.store);
+    if (options.store && std::filesystem::exists(*options.store)) {
+      const RunDatabase readable(*options.store, RunDatabase::Access::read);
+    }
+    print_heading(exploration);
+  }
+  const auto run = [&exploration](const Shard& shard) { explore_shard(exploration, shard); };
+  const auto files = run_shards(options.remote, {runs, options.pool.jobs, "db", run});
+  if (!files) return 0;
+
+  const InterruptScope interrupts;
+  const std::string store =
+      options.store.value_or(std::filesystem::path(files->front()).replace_filename("runs.db"));
+  ExplorationReport report;
+  const auto coverage = merge_shards(*files, store, report);
+  print_plain(fmt::format("merged        {} into {}\n",
+                          reports::counted(std::ssize(*files), "shard"), path_word(store)));
+  FailureFolders folders(options.out);
+  save_examples(report, folders);
+  const std::string failures =
+      finish_examples(report, folders, exploration.pool, exploration.shrink_for, interrupts);
+  print_plain(report.summary() + coverage_text(coverage) + failures);
+  return interrupts.interrupted() ? kInterrupted : report.exit_status();
+}
+
 }  // namespace
 
 int explore(const ExploreOptions& given) {
@@ -198,27 +318,8 @@ int explore(const ExploreOptions& given) {
   const auto limits = options.unlimited ? faults::Limits::unlimited : faults::Limits::atlas;
   const scenarios::Campaign campaign =
       scenarios::campaign_of(std::move(experiments), {limits, options.preset, options.bugs});
-  Explorer explorer(campaign, pool, seeds_of(options));
-  const StopRule rule(options);
-  check_directory(options.out);
-  const InterruptScope interrupts;
-  std::optional<RunDatabase> database;
-  if (options.store) {
-    database.emplace(*options.store, RunDatabase::Access::write).begin(subject, options.shard);
-  }
-
-  print_plain("exploring     " + subject + "\n");
-  if (!options.experiment.scenario.empty()) print_plain(kOfOwnScenario);
-  ExplorationReport report;
-  FailureFolders folders(options.out);
-  run_rounds(explorer, rule, report, database, folders);
-  const std::string failures = finish_examples(report, folders, pool, shrink_for, interrupts);
-  if (rule.on_plateau(explorer)) {
-    print_plain(fmt::format("plateau       no new coverage in the last {}\n",
-                            reports::counted(explorer.guidance().runs_without_news(), "run")));
-  }
-  print_plain(report.summary() + coverage_text(explorer.guidance().coverage()) + failures);
-  return interrupts.interrupted() ? kInterrupted : report.exit_status();
+  const Exploration exploration{options, campaign, pool, subject, shrink_for};
+  return options.remote.wanted() ? explore_remotely(exploration) : explore_here(exploration);
 }
 
 }  // namespace drydock::cli

@@ -79,11 +79,13 @@ void add_explore(CLI::App& app, Chosen& chosen) {
       ->capture_default_str();
   add_shrink_for(*command, "--shrink-for", options->shrink_for);
   add_pool(*command, options->pool);
+  add_remote(*command, options->remote, {"--store", "--out", "--shrink-for"})->excludes("--shard");
   command->footer(
       "Drydock shrinks one example of each kind of failure, and saves it as repro.json and "
       "drill.json. If the directory already has a smaller example that still fails, that one is "
       "kept and the new one goes to the subdirectory latest. After an interrupt, all finished runs "
-      "are reported and saved.\n"
+      "are reported and saved. With --on, the shards divide --runs, and each has its own --for and "
+      "--plateau.\n"
       "Exit status: 0 if no run failed; 1 if a run failed; 3 after an internal error; 4 if too few "
       "runs gave an answer; 130 if interrupted.\n"
       "Example: drydock explore --mode classic --preset rocketmq-5.3.3 --runs 500");

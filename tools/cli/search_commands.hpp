@@ -14,6 +14,7 @@
 
 #include "tools/batch/pool_options.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/remote/remote_options.hpp"
 
 namespace drydock::cli {
 
@@ -32,6 +33,7 @@ struct ExploreOptions {
   std::string out = "drydock-found";
   std::string shrink_for = "60 s";
   PoolOptions pool;
+  RemoteOptions remote;
 };
 
 struct ShrinkOptions {

@@ -101,14 +101,6 @@ void write_trend_page(const RunDatabase& database, const RunsOptions& options,
   write_file(file, reports::render_trend_html(options.store, explorations, failures, more));
 }
 
-std::string coverage_in(const RunDatabase& database) {
-  const reports::Rows rows =
-      database.query("SELECT feature, CAST(total(runs) AS INTEGER) FROM coverage GROUP BY feature");
-  std::map<std::string, std::int64_t> coverage;
-  for (std::size_t i = 1; i < rows.size(); ++i) coverage[rows[i][0]] = std::stoll(rows[i][1]);
-  return coverage_text(coverage);
-}
-
 std::string repro_in(const RunDatabase& database, const RunsOptions& options) {
   const std::string run = std::to_string(*options.repro);
   const reports::Rows rows =
@@ -133,7 +125,8 @@ int runs(const RunsOptions& options) {
   } else if (options.html) {
     write_trend_page(database, options, *options.html);
   } else {
-    print_plain(options.coverage ? coverage_in(database) : table_of(database, options));
+    print_plain(options.coverage ? coverage_text(database.coverage())
+                                 : table_of(database, options));
   }
   return 0;
 }

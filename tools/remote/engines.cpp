@@ -87,6 +87,19 @@ class MemoryFile {
   on_linux::OwnedDescriptor file_;
 };
 
+// Returns the environment without the variables that would hide Drydock's jobs from squeue.
+std::vector<char*> client_environment() {
+  std::vector<char*> kept;
+  for (char** variable = environ; *variable != nullptr; ++variable) {
+    const std::string_view text = *variable;
+    const bool hides = text.starts_with("SQUEUE_") || text.starts_with("SBATCH_JOB_NAME=") ||
+                       text.starts_with("SBATCH_ARRAY_INX=");
+    if (!hides) kept.push_back(*variable);
+  }
+  kept.push_back(nullptr);
+  return kept;
+}
+
 // Runs a client and returns its standard output. If it fails, the error starts with `failure`.
 std::string run_client(Words words, const std::string& failure, const std::string& input = "") {
   const std::string program = client_path(words.front());
@@ -102,8 +115,8 @@ std::string run_client(Words words, const std::string& failure, const std::strin
   ::posix_spawn_file_actions_adddup2(&actions, out.descriptor(), STDOUT_FILENO);
   ::posix_spawn_file_actions_adddup2(&actions, errors.descriptor(), STDERR_FILENO);
   pid_t child = 0;
-  const int error =
-      ::posix_spawn(&child, program.c_str(), &actions, nullptr, pointers.data(), environ);
+  const int error = ::posix_spawn(&child, program.c_str(), &actions, nullptr, pointers.data(),
+                                  client_environment().data());
   ::posix_spawn_file_actions_destroy(&actions);
   if (error != 0) throw InputError(program + ": cannot be started: " + std::strerror(error));
   const auto deadline = std::chrono::steady_clock::now() + kClientLimit;
@@ -169,9 +182,8 @@ class SlurmEngine : public ShardEngine {
   }
 
   std::string submit(const std::set<int>& shards) const override {
-    // The name is repeated, because SBATCH_JOB_NAME would override the script.
-    const std::string id = run_client({"sbatch", "--parsable", "--job-name=" + job_.name},
-                                      "sbatch did not accept the job", job_text(shards));
+    const std::string id =
+        run_client({"sbatch", "--parsable"}, "sbatch did not accept the job", job_text(shards));
     return id.substr(0, id.find_first_of(";\n"));
   }
 

@@ -55,7 +55,8 @@ std::string WorkDirectory::job_name() const {
 
 std::string WorkDirectory::difference() const {
   std::error_code unknown;
-  if (!fs::exists(path_ + "/plan.txt", unknown)) return "";
+  if (!fs::exists(path_ + "/plan.txt", unknown))
+    return finished().empty() ? "" : "an unknown origin";
   const std::string plan = read_file(path_ + "/plan.txt");
   if (const std::string build = plan_value(plan, "build"); build != build_id()) {
     return fmt::format("another build of drydock ({:.12} and {:.12})", build, build_id());
@@ -115,6 +116,7 @@ std::string WorkDirectory::partial_result(int shard) const {
 }
 
 void WorkDirectory::publish(const std::string& partial, int shard) const {
+  if (finished().contains(shard)) return;
   const on_linux::OwnedDescriptor written(::open(partial.c_str(), O_RDONLY | O_CLOEXEC));
   if (written && ::fsync(written.get()) == 0 &&
       ::rename(partial.c_str(), result(shard).c_str()) == 0) {

@@ -43,7 +43,8 @@ class WorkDirectory {
 
   // Returns a new name under which an attempt can write its result.
   std::string partial_result(int shard) const;
-  // Makes the file durable, and renames it to the shard's result.
+  // Makes the file durable, and renames it to the shard's result, unless another attempt was
+  // faster.
   void publish(const std::string& partial, int shard) const;
   // Removes the shards' files whose name contains `part`.
   void remove_files(const std::string& part) const;
