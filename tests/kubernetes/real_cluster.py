@@ -5,6 +5,7 @@ into the user's cache. DRYDOCK_KUBERNETES_BIN can name a directory that already 
 """
 
 import contextlib
+import fcntl
 import functools
 import http.client
 import json
@@ -27,17 +28,20 @@ CONTROLLERS = ("node-lifecycle-controller,taint-eviction-controller,pod-garbage-
 
 
 def programs():
-    """Returns the directory of the three programs."""
+    """Returns the directory of the three servers and kubectl."""
     if given := os.environ.get("DRYDOCK_KUBERNETES_BIN"):
         return Path(given)
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
     prefix = cache / "drydock" / f"kubernetes-{VERSION}"
-    if not all((prefix / "bin" / name).exists() for name in ("etcd", "kube-apiserver")):
-        if shutil.which("micromamba") is None:
-            sys.exit("this test needs Kubernetes; install micromamba, or set DRYDOCK_KUBERNETES_BIN")
-        subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", prefix, "--override-channels",
-                        "--channel", "conda-forge", f"kubernetes-server={VERSION}", "etcd"],
-                       check=True, stdout=sys.stderr)
+    prefix.parent.mkdir(parents=True, exist_ok=True)
+    with open(f"{prefix}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # Two tests may start at the same time.
+        if not all((prefix / "bin" / name).exists() for name in ("etcd", "kube-apiserver", "kubectl")):
+            if shutil.which("micromamba") is None:
+                sys.exit("this test needs Kubernetes; install micromamba, or set DRYDOCK_KUBERNETES_BIN")
+            subprocess.run(["micromamba", "create", "--quiet", "--yes", "--prefix", prefix,
+                            "--override-channels", "--channel", "conda-forge", f"kubernetes-server={VERSION}",
+                            f"kubernetes-client={VERSION}", "etcd"], check=True, stdout=sys.stderr)
     return prefix / "bin"
 
 
@@ -50,8 +54,9 @@ def free_ports(count):
 class RealCluster(contextlib.ExitStack):
     """Runs the control plane inside a `with` block. Its files go into `folder`."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, controllers=CONTROLLERS):
         super().__init__()
+        self._controllers = controllers
         self._folder = folder
         self._token = secrets.token_hex()
         self._certificate = folder / "certificates" / "apiserver.crt"
@@ -82,7 +87,8 @@ class RealCluster(contextlib.ExitStack):
             "users": [{"name": "test", "user": {"token": self._token}}],
             "contexts": [{"name": "test", "context": {"cluster": "test", "user": "test"}}]}))
         self._run("kube-controller-manager", "--kubeconfig=kubeconfig", "--secure-port=0",
-                  "--leader-elect=false", f"--controllers={CONTROLLERS}", "--flex-volume-plugin-dir=plugins")
+                  "--leader-elect=false", f"--controllers={self._controllers}",
+                  "--flex-volume-plugin-dir=plugins")
 
     def call(self, method, path, body=None):
         """Returns the API server's answer, or None if the object does not exist."""
