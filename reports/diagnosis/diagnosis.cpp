@@ -182,7 +182,7 @@ std::string amount_text(Symptom symptom, std::int64_t amount) {
 
 std::vector<Diagnosis> diagnose(const RunResult& run) {
   std::vector<Diagnosis> all;
-  if (run.verdict == Verdict::harness) return all;
+  if (!run.has_figures()) return all;
   for (std::size_t i = 0; i < kSymptomNames.size(); ++i) {
     if (auto found = diagnosis_of(static_cast<Symptom>(i), run)) all.push_back(std::move(*found));
   }
@@ -192,23 +192,28 @@ std::vector<Diagnosis> diagnose(const RunResult& run) {
 std::vector<CellDiagnosis> diagnose(const DrillResult& result) {
   const auto is_own = [](const CellResult& cell) { return cell.changes.empty(); };
   const bool has_own = std::ranges::any_of(result.cells, is_own);
-  const auto rank = [](const CellDiagnosis& each) {
-    return std::pair(each.diagnosis.notable, amount_of(each.diagnosis.symptom, *each.run));
+  struct Worst {
+    std::pair<bool, std::int64_t> rank;
+    const CellResult* cell = nullptr;
+    RunList::Iterator run;
+    Diagnosis diagnosis;
   };
-  std::map<Symptom, CellDiagnosis> worst;
+  std::map<Symptom, Worst> worst;
   for (const CellResult& cell : result.cells) {
     if (has_own && !is_own(cell)) continue;
-    for (const RunResult& run : cell.runs) {
-      for (Diagnosis& diagnosis : diagnose(run)) {
-        const CellDiagnosis found{&cell, &run, std::move(diagnosis)};
-        CellDiagnosis& known = worst.try_emplace(found.diagnosis.symptom, found).first->second;
-        if (rank(found) > rank(known)) known = found;
+    for (auto run = cell.runs.begin(); run != cell.runs.end(); ++run) {
+      for (Diagnosis& diagnosis : diagnose(*run)) {
+        const std::pair rank(diagnosis.notable, amount_of(diagnosis.symptom, *run));
+        Worst& known = worst[diagnosis.symptom];
+        if (known.cell == nullptr || rank > known.rank)
+          known = {rank, &cell, run, std::move(diagnosis)};
       }
     }
   }
   std::vector<CellDiagnosis> all;
   all.reserve(worst.size());
-  for (auto& entry : worst) all.push_back(std::move(entry.second));
+  for (auto& [symptom, found] : worst)
+    all.push_back({found.cell, &found.cell->runs.keep(found.run), std::move(found.diagnosis)});
   return all;
 }
 

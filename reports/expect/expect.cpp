@@ -286,7 +286,7 @@ bool more_seeds_could_meet(const Expectation& expectation, std::int64_t total) {
          expectation.comparison == Comparison::greater_equal;
 }
 
-ExpectationResult answer(const Expectation& expectation, const std::vector<RunResult>& runs) {
+ExpectationResult answer(const Expectation& expectation, const RunList& runs) {
   ExpectationResult result;
   result.expectation = expectation;
   std::int64_t total = 0;
@@ -318,7 +318,7 @@ ExpectationResult answer(const Expectation& expectation, const std::vector<RunRe
 
 }  // namespace
 
-std::string measured_text(const Expectation& expectation, const std::vector<RunResult>& runs) {
+std::string measured_text(const Expectation& expectation, const RunList& runs) {
   std::int64_t total = 0;
   std::vector<std::optional<std::int64_t>> values;
   for (const RunResult& run : runs) {

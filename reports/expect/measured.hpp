@@ -10,6 +10,6 @@ namespace drydock::reports {
 
 // Returns the sum or the percentile that the expectation was compared with: "140", "18.2 s" or
 // "never".
-std::string measured_text(const Expectation& expectation, const std::vector<RunResult>& runs);
+std::string measured_text(const Expectation& expectation, const RunList& runs);
 
 }  // namespace drydock::reports

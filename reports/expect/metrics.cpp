@@ -1001,7 +1001,7 @@ std::string_view why_unmeasured(const Expectation& expectation, const RunResult&
 
 std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
   std::map<Metric, MetricValue> values;
-  if (run.verdict == Verdict::harness) return values;
+  if (!run.has_figures()) return values;
   for (const MetricDef* const row : kDefinitions) {
     if (row->needs_owner() || row->owner == Owner::waiter || row->metric == Metric::stage) continue;
     if (row->metric == Metric::status) continue;

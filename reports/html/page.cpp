@@ -50,7 +50,7 @@ void add_measures(const CellResult& cell, const CellSummary& summary, Json& json
   const auto add = [&](const char* name, const Spread& spread, Json (*value)(const RunResult&)) {
     Json values = Json::array();
     for (const RunResult& run : cell.runs)
-      values.push_back(run.verdict == Verdict::harness ? Json() : value(run));
+      values.push_back(run.has_figures() ? value(run) : Json());
     json["measures"][name] = {{"spread", spread_json(spread)}, {"values", values}};
   };
   add("down", writes_down(summary), [](const RunResult& run) {
@@ -169,10 +169,10 @@ Json notes_json(const std::vector<BriefNote>& notes) {
 const RunResult* worst_run(const CellResult& cell) {
   const auto worst = std::ranges::max_element(cell.runs, {}, [](const RunResult& run) {
     const bool failed = run.verdict != Verdict::pass && run.verdict != Verdict::inconclusive;
-    return std::tuple(run.verdict != Verdict::harness, failed, run.loss.lost.size(),
+    return std::tuple(run.has_figures(), failed, run.loss.lost.size(),
                       down_ns(run) < 0, down_ns(run));
   });
-  return worst == cell.runs.end() || worst->verdict == Verdict::harness ? nullptr : &*worst;
+  return worst == cell.runs.end() || !worst->has_figures() ? nullptr : &cell.runs.keep(worst);
 }
 
 std::string timeline_to_json(const RunTimeline& timeline) {

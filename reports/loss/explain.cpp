@@ -456,12 +456,12 @@ std::string explain_without_example(const LossMechanism& m) {
 
 }  // namespace
 
-LossMechanism mechanism_of(const std::vector<RunResult>& runs) {
+LossMechanism mechanism_of(const RunList& runs) {
   LossMechanism m;
   m.stopped = describe_stopped_files(runs);
   std::vector<std::int64_t> ages;
   for (const RunResult& run : runs) {
-    if (run.verdict == Verdict::harness) continue;
+    if (!run.has_figures()) continue;
     take_fault(run, m);
     if (!run.loss.read) {
       ++m.unread_runs;

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/record/run_result.hpp"
+#include "reports/record/run_list.hpp"
 
 namespace drydock::reports {
 
@@ -73,7 +73,7 @@ struct LossMechanism {
   std::string root;     // The first trouble in the cluster that loses messages, in words; or empty.
   std::string example;  // What became of the copies of the first lost message that was traced.
 };
-LossMechanism mechanism_of(const std::vector<RunResult>& runs);
+LossMechanism mechanism_of(const RunList& runs);
 
 // One sentence; says so if nothing was lost, and why not.
 std::string explain(const LossMechanism& mechanism);

@@ -34,14 +34,14 @@ std::string when(const RunResult& run, std::int64_t time_ns) {
 
 }  // namespace
 
-std::string describe_stopped_files(const std::vector<RunResult>& runs) {
+std::string describe_stopped_files(const RunList& runs) {
   struct Found {
     std::int64_t runs = 0;
     std::string first;  // When, and in which run.
   };
   std::map<std::pair<std::string, FileSystemEnd>, Found> all;
   for (const RunResult& run : runs) {
-    if (run.verdict == Verdict::harness) continue;
+    if (!run.has_figures()) continue;
     std::set<std::pair<std::string, FileSystemEnd>> counted_once;
     for (const StoppedFileSystem& stopped : run.stopped_file_systems) {
       Found& found = all[{stopped.host, stopped.how}];

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/record/run_list.hpp"
 #include "reports/record/run_result.hpp"
 
 namespace drydock::reports {
@@ -203,7 +204,7 @@ struct CellResult {
   CellId id;
   // What of the cell differs from the user's own configuration; empty in a cell as the file has it.
   std::map<std::string, std::string> changes;
-  std::vector<RunResult> runs;  // By seed.
+  RunList runs;  // By seed.
   std::vector<ExpectationResult> expectations;
   Verdict verdict = Verdict::inconclusive;
 };

@@ -525,6 +525,9 @@ std::string_view name_of(Probe probe);
 // Returns the reason that reports give for an expectation that needs this probe.
 std::string why_not_checked(Probe missing);
 
+// The signature of a run that was stopped for its memory. Its verdict is `inconclusive`.
+inline constexpr std::string_view kOutOfMemory = "inconclusive/out-of-memory";
+
 struct RunResult {
   std::uint64_t seed = 0;
   std::string fingerprint;
@@ -589,6 +592,8 @@ struct RunResult {
   }
   // Whether anything was broken, so that there is an outage to speak of.
   bool fault_took_effect() const { return fault() != nullptr && fault()->began_ns >= 0; }
+  // False if the run did not finish. Its figures are then left out of all statistics.
+  bool has_figures() const { return verdict != Verdict::harness && signature != kOutOfMemory; }
 
   friend bool operator==(const RunResult&, const RunResult&) = default;
 };

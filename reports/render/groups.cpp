@@ -14,7 +14,7 @@ std::vector<GroupSummary> summarise_groups(const CellResult& cell) {
   std::vector<GroupSummary> groups;
   std::vector<std::vector<std::int64_t>> outages;
   for (const RunResult& run : cell.runs) {
-    if (run.verdict == Verdict::harness || run.groups.empty()) continue;
+    if (!run.has_figures() || run.groups.empty()) continue;
     groups.resize(run.groups.size());
     outages.resize(run.groups.size());
     for (std::size_t i = 0; i < groups.size(); ++i) {

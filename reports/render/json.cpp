@@ -661,18 +661,40 @@ Json metrics_json(const RunResult& run) {
   return json;
 }
 
-Json json_of(const CellResult& cell) {
-  Json runs = Json::array();
+// Names that users chose may hold any bytes.
+std::string indented_json(const Json& json) {
+  return json.dump(1, ' ', false, Json::error_handler_t::replace);
+}
+
+// Writes the elements of a cell's "runs", indented as in the whole document.
+void write_runs(const CellResult& cell, const TextSink& sink) {
+  constexpr std::string_view kLineStart = "\n    ";
+  bool first = true;
   for (const RunResult& run : cell.runs) {
-    runs.push_back(json_of(run));
-    runs.back()["metrics"] = metrics_json(run);
+    Json json = json_of(run);
+    json["metrics"] = metrics_json(run);
+    std::string text(std::exchange(first, false) ? "" : ",");
+    text += kLineStart;
+    for (const char c : indented_json(json)) {
+      if (c == '\n') {
+        text += kLineStart;
+      } else {
+        text += c;
+      }
+    }
+    sink(text);
   }
+  if (!first) sink("\n   ");
+}
+
+// The array "runs" is left empty.
+Json json_of(const CellResult& cell) {
   Json expectations = Json::array();
   for (const ExpectationResult& result : cell.expectations) {
     expectations.push_back(json_of(result));
   }
   return {{"id", text_of(cell.id)},           {"values", cell.id}, {"changes", cell.changes},
-          {"verdict", name_of(cell.verdict)}, {"runs", runs},      {"expectations", expectations},
+          {"verdict", name_of(cell.verdict)}, {"runs", Json::array()},    {"expectations", expectations},
           {"quantiles", quantiles_of(cell)}};
 }
 
@@ -695,7 +717,7 @@ Json changes_tried(const DrillResult& result) {
 
 }  // namespace
 
-std::string render_json(const DrillResult& result, const std::string& scenario, bool perturb) {
+void write_json(const DrillResult& result, const std::string& scenario, bool perturb, const TextSink& sink) {
   const DrillFacts& facts = result.facts;
   Json cells = Json::array();
   for (const CellResult& cell : result.cells) cells.push_back(json_of(cell));
@@ -732,8 +754,23 @@ std::string render_json(const DrillResult& result, const std::string& scenario, 
                                   {"text", found.diagnosis.text},
                                   {"remedy", remedy_of(result, found.diagnosis)}});
   }
-  // Names that users chose may hold any bytes.
-  return whole.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
+  // Only a key can follow a line break, and "cells" is the first member that is nested so deeply.
+  constexpr std::string_view kRunsBegin = "\n   \"runs\": [";
+  const std::string outline = indented_json(whole) + "\n";
+  std::string_view rest = outline;
+  for (const CellResult& cell : result.cells) {
+    const std::size_t length = rest.find(kRunsBegin) + kRunsBegin.size();
+    sink(rest.substr(0, length));
+    rest.remove_prefix(length);
+    write_runs(cell, sink);
+  }
+  sink(rest);
+}
+
+std::string render_json(const DrillResult& result, const std::string& scenario, bool perturb) {
+  std::string text;
+  write_json(result, scenario, perturb, [&text](std::string_view part) { text += part; });
+  return text;
 }
 
 std::string run_to_json(const RunResult& run) {

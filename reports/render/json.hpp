@@ -2,7 +2,9 @@
 // Integers in ns and bytes; keys in the order of the alphabet, so equal results are equal bytes.
 #pragma once
 
+#include <functional>
 #include <string>
+#include <string_view>
 
 #include "reports/record/drill_result.hpp"
 
@@ -13,6 +15,10 @@ namespace drydock::reports {
 // run.
 std::string render_json(const DrillResult& result, const std::string& scenario = "",
                         bool perturb = false);
+// Passes the same text to `sink` in parts, and holds only one run at a time.
+using TextSink = std::function<void(std::string_view)>;
+void write_json(const DrillResult& result, const std::string& scenario, bool perturb,
+                const TextSink& sink);
 
 // One run on one line. `run_from_json(run_to_json(r)) == r`; throws on text that is no run.
 std::string run_to_json(const RunResult& run);

@@ -19,7 +19,7 @@ std::array<Spread, kDetailedStages> spreads_of_stages(const CellResult& cell, au
     std::vector<std::int64_t> sample;
     for (const RunResult& run : cell.runs) {
       const std::optional<DetailedStageTimes>& times = std::invoke(stages_of, run.rto);
-      if (times && run.verdict != Verdict::harness) sample.push_back((*times)[i]);
+      if (times && run.has_figures()) sample.push_back((*times)[i]);
     }
     spreads[i] = spread_of(sample);
   }
@@ -63,7 +63,7 @@ CellSummary summarise(const CellResult& cell) {
   std::vector<std::int64_t> latency;
   std::array<std::vector<std::int64_t>, 4> sends;
   for (const RunResult& run : cell.runs) {
-    if (run.verdict == Verdict::harness) {
+    if (!run.has_figures()) {
       ++summary.harness_runs;
       continue;
     }

@@ -28,7 +28,7 @@ struct Spread {
   std::int64_t max = 0;
 };
 
-// Over the runs that have figures: those with verdict `harness` have none.
+// Covers the runs that have figures. The others are counted in `harness_runs`.
 struct CellSummary {
   std::int64_t runs = 0;
   std::int64_t harness_runs = 0;

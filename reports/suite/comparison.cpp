@@ -56,7 +56,7 @@ std::int64_t assumed_stages(const RunResult& run) {
   return others_ns;
 }
 
-ModeFigure outage_figure(const std::vector<RunResult>& runs, std::int64_t window_ns) {
+ModeFigure outage_figure(const RunList& runs, std::int64_t window_ns) {
   std::vector<std::int64_t> outages;
   std::int64_t mostly_assumed = 0;
   // If one run recovered before the operator acted, the mode does not depend on the operator.
@@ -93,7 +93,7 @@ ModeFigure counted_figure(std::int64_t count) { return plain_figure(count, count
 
 // Returns the highest count of any run. A store that was not read makes it unknown.
 template <typename Count>
-ModeFigure highest_count(const std::vector<RunResult>& runs, Count count) {
+ModeFigure highest_count(const RunList& runs, Count count) {
   if (runs.empty()) return {};
   std::int64_t most = 0;
   for (const RunResult& run : runs) most = std::max<std::int64_t>(most, count(run.loss));
@@ -102,7 +102,7 @@ ModeFigure highest_count(const std::vector<RunResult>& runs, Count count) {
   return counted_figure(most);
 }
 
-ModeFigure loss_figure(const std::vector<RunResult>& runs) {
+ModeFigure loss_figure(const RunList& runs) {
   const auto lost = [](const LossReport& loss) { return std::ssize(loss.lost) + loss.excused; };
   ModeFigure figure = highest_count(runs, lost);
   figure.total_loss = std::ranges::any_of(runs, [&lost](const RunResult& run) {
@@ -180,8 +180,8 @@ void add_mode(const ComparedMode& mode, const DrillResult& faults, const DrillRe
   comparison.modes.push_back(mode.name);
   for (const auto& [key, label] : kComparedFaults) {
     const auto cell = std::ranges::find(faults.cells, CellId{{"fault", key}}, &CellResult::id);
-    const std::vector<RunResult> none;
-    const std::vector<RunResult>& runs = cell == faults.cells.end() ? none : cell->runs;
+    const RunList none;
+    const RunList& runs = cell == faults.cells.end() ? none : cell->runs;
     add_figure(sections[0], key, label, outage_figure(runs, mode.window_ns));
     add_figure(sections[1], key, label, loss_figure(runs));
     add_figure(sections[2], key, label,

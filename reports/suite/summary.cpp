@@ -114,13 +114,13 @@ std::string failure_in_words(const RunResult& run, const FailureCauses& causes) 
 
 // Returns the failed run that lost most, or null.
 const RunResult* worst_failure(const CellResult& cell) {
-  const RunResult* worst = nullptr;
-  if (cell.verdict == Verdict::pass || cell.verdict == Verdict::inconclusive) return worst;
-  for (const RunResult& run : cell.runs) {
-    if (run.verdict != cell.verdict) continue;
-    if (worst == nullptr || run.loss.lost.size() > worst->loss.lost.size()) worst = &run;
+  if (cell.verdict == Verdict::pass || cell.verdict == Verdict::inconclusive) return nullptr;
+  auto worst = cell.runs.end();
+  for (auto run = cell.runs.begin(); run != cell.runs.end(); ++run) {
+    if (run->verdict != cell.verdict) continue;
+    if (worst == cell.runs.end() || run->loss.lost.size() > worst->loss.lost.size()) worst = run;
   }
-  return worst;
+  return worst == cell.runs.end() ? nullptr : &cell.runs.keep(worst);
 }
 
 bool changes_master(const Figures& figures) {

@@ -60,7 +60,7 @@ namespace {
 // By process and place: of the run with most of them.
 using ManyWaits = std::map<std::pair<std::string, std::size_t>, PlaceWaits>;
 
-ManyWaits many_waits(const std::vector<RunResult>& runs) {
+ManyWaits many_waits(const RunList& runs) {
   ManyWaits all;
   for (const RunResult& run : runs) {
     std::set<std::string> names;
@@ -83,26 +83,26 @@ ManyWaits many_waits(const std::vector<RunResult>& runs) {
 
 }  // namespace
 
-std::string describe_longest(const std::vector<RunResult>& runs) {
+std::string describe_longest(const RunList& runs) {
   // By process and worker: a thread that waits may be what another one waits for.
-  std::map<std::pair<std::string, std::string>, std::pair<const RunResult*, const WaitFact*>> all;
+  std::map<std::pair<std::string, std::string>, std::pair<WaitFact, std::string>> all;
   for (const RunResult& run : runs) {
     for (const WaitFact& fact : run.waits) {
       if (fact.longest_ns < kWorthASentenceNs) continue;
       // All that stand still for one that is stuck are told of once.
       const bool stood = fact.place == WaitPlace::safepoint;
-      auto& [of_run, longest] = all[{fact.process, stood ? kOthers : fact.worker}];
-      if (longest != nullptr && fact.longest_ns <= longest->longest_ns) continue;
-      of_run = &run;
-      longest = &fact;
+      auto& [longest, began] = all[{fact.process, stood ? kOthers : fact.worker}];
+      if (fact.longest_ns <= longest.longest_ns) continue;
+      longest = fact;
+      began = when(run, fact.longest_began_ns);
     }
   }
   std::string text;
   for (const auto& [thread, found] : all) {
-    const auto& [of_run, longest] = found;
-    text += (text.empty() ? "" : "; ") + longest->process + " (" + thread.second + ") waited " +
-            duration_text(longest->longest_ns) + ", from " +
-            when(*of_run, longest->longest_began_ns) + ", for " + describe(longest->place);
+    const auto& [longest, began] = found;
+    text += (text.empty() ? "" : "; ") + longest.process + " (" + thread.second + ") waited " +
+            duration_text(longest.longest_ns) + ", from " + began + ", for " +
+            describe(longest.place);
   }
   for (const auto& [key, waits] : many_waits(runs)) {
     text += (text.empty() ? "" : "; ") + key.first + " waited " + duration_text(waits.total_ns) +
@@ -112,22 +112,18 @@ std::string describe_longest(const std::vector<RunResult>& runs) {
   return text;
 }
 
-std::string describe_oom_kills(const std::vector<RunResult>& runs) {
-  std::int64_t count = 0;
-  const RunResult* first = nullptr;
-  for (const RunResult& run : runs) {
-    if (run.oom_kills.empty()) continue;
-    ++count;
-    if (first == nullptr) first = &run;
-  }
-  if (first == nullptr) return "";
+std::string describe_oom_kills(const RunList& runs) {
+  const auto has_kill = [](const RunResult& run) { return !run.oom_kills.empty(); };
+  const auto first = std::ranges::find_if(runs, has_kill);
+  if (first == runs.end()) return "";
+  const std::int64_t count = std::ranges::count_if(runs, has_kill);
   const OomKill& kill = first->oom_kills.front();
   return "in " + counted(count, "run") + " memory ran out, and the OOM killer killed " +
          kill.process + " " + when(*first, kill.time_ns) + " (seed " + std::to_string(first->seed) +
          ")";
 }
 
-std::string describe_refused_opens(const std::vector<RunResult>& runs) {
+std::string describe_refused_opens(const RunList& runs) {
   std::map<std::string, std::pair<std::int64_t, std::int64_t>> refused;  // Runs, calls.
   for (const RunResult& run : runs) {
     for (const RefusedOpens& one : run.refused_opens) {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/record/run_result.hpp"
+#include "reports/record/run_list.hpp"
 
 namespace drydock::reports {
 
@@ -30,14 +30,14 @@ std::string describe(WaitPlace place);
 // waited 5.13 s, from 4.86 s after the fault, for the commit of a journal transaction". And what
 // each process waited for many times, if that came to a second: "w waited 10.9 s in all, up to 112
 // ms at a time, for the dirty-page throttle". Empty if there is neither.
-std::string describe_longest(const std::vector<RunResult>& runs);
+std::string describe_longest(const RunList& runs);
 
 // "in 3 runs memory ran out, and the OOM killer ended w 1.20 s after the fault (seed 1)". Empty if
 // it never did.
-std::string describe_oom_kills(const std::vector<RunResult>& runs);
+std::string describe_oom_kills(const RunList& runs);
 
 // "in 3 runs broker-a had as many files and sockets open as it may (open_files), and 12 calls that
 // needed one more failed". Empty if nobody had.
-std::string describe_refused_opens(const std::vector<RunResult>& runs);
+std::string describe_refused_opens(const RunList& runs);
 
 }  // namespace drydock::reports

@@ -15,7 +15,7 @@ SCENARIO("only one transaction carries out each order once", "[orders]") {
     reports::CellResult result = run_cell(experiment, cell.id, 10);
     CHECK(result.verdict == reports::Verdict::pass);
     // The damage fails a drill that does not expect it.
-    for (reports::RunResult& run : result.runs) reports::judge_run(run, {});
+    for (reports::RunResult& run : result.runs.edit()) reports::judge_run(run, {});
     reports::judge_cell(result, {});
     const bool safe = cell.id.at("fault") == "none" || cell.id.at("listener") == "one-transaction";
     CHECK(result.verdict == (safe ? reports::Verdict::pass : reports::Verdict::safety));

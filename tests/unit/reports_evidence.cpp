@@ -68,8 +68,8 @@ TEST(ReportsEvidence, ADiskThatDidNothingHasNoFigures) {
 CellResult cell_with(const std::string& remedy, std::int64_t p99_ns) {
   CellResult cell;
   cell.id = {{"remedy", remedy}};
-  cell.runs.resize(1);
-  cell.runs[0].sends = {
+  cell.runs.edit().resize(1);
+  cell.runs.edit()[0].sends = {
       {.producer = "", .sends = 100, .acked = 100, .p50_ns = kMs, .p99_ns = p99_ns}};
   return cell;
 }
@@ -96,9 +96,9 @@ TEST(ReportsEvidence, ARemedyIsComparedWithNoneAndAFifthLessIsBetter) {
 TEST(ReportsEvidence, ARemedyMayBeBetterInThroughputAndLoseMore) {
   DrillResult result;
   result.cells = {cell_with("a", kMs), cell_with("none", kMs)};
-  result.cells[0].runs[0].sends[0].acked = 200;
-  result.cells[0].runs[0].loss.lost.resize(2);
-  for (CellResult& cell : result.cells) cell.runs[0].loss.read = true;
+  result.cells[0].runs.edit()[0].sends[0].acked = 200;
+  result.cells[0].runs.edit()[0].loss.lost.resize(2);
+  for (CellResult& cell : result.cells) cell.runs.edit()[0].loss.read = true;
   EXPECT_EQ(
       render_remedies(result, kWide),
       "remedies, each against none, with all else equal\n"
@@ -137,7 +137,7 @@ TEST(ReportsEvidence, ADrillWithoutRemediesHasNoSuchSection) {
 
 TEST(ReportsEvidence, ItIsPrintedByHostAndBrokerAndSurvivesJson) {
   CellResult cell = cell_with("none", 100 * kMs);
-  RunResult& run = cell.runs[0];
+  RunResult& run = cell.runs.edit()[0];
   run.disks = {published_second()};
   BrokerCounts counts;
   counts.broker = "broker-a";

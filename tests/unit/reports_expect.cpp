@@ -46,7 +46,7 @@ Verdict verdict_of(RunResult run, const std::vector<Expectation>& expectations,
 CellResult judged(std::vector<RunResult> runs, const std::vector<Expectation>& expectations) {
   CellResult cell;
   for (RunResult& run : runs) judge_run(run, expectations);
-  cell.runs = std::move(runs);
+  cell.runs = RunList(std::move(runs));
   judge_cell(cell, expectations);
   return cell;
 }

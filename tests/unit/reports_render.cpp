@@ -97,20 +97,20 @@ TEST(Answer, SaysWhatWasLostWhyAndWhatHelps) {
 TEST(Answer, ShowsAnOutageThatBeginsLater) {
   DrillResult result = async_result();
   result.cells.pop_back();
-  for (RunResult& run : result.cells[0].runs) {
+  for (RunResult& run : result.cells[0].runs.edit()) {
     run.rto.fault_ns = 300'000;
     run.rto.client_ns = 6'000'000'000;
   }
   EXPECT_TRUE(answer_of(result).lost.ends_with("; writes down for 6.00 s (rto.client, median)"))
       << answer_of(result).lost;
-  for (RunResult& run : result.cells[0].runs) run.rto.client_ns.reset();
+  for (RunResult& run : result.cells[0].runs.edit()) run.rto.client_ns.reset();
   EXPECT_TRUE(answer_of(result).lost.ends_with("; writes never resumed")) << answer_of(result).lost;
 }
 
 TEST(Answer, FaultsOfWhichTheSameIsToSayShareASentence) {
   DrillResult result = async_result();
   result.cells = {cell_of("ASYNC_FLUSH", true, 0), cell_of("ASYNC_FLUSH", true, 0)};
-  for (RunResult& run : result.cells[1].runs) run.faults[0].kind = "host.panic";
+  for (RunResult& run : result.cells[1].runs.edit()) run.faults[0].kind = "host.panic";
   const std::string lost = answer_of(result).lost;
   EXPECT_TRUE(lost.starts_with("host.power-loss, host.panic: 0 of 10,000 ack")) << lost;
   EXPECT_EQ(lost.find(". "), lost.rfind(". ")) << lost;
@@ -119,8 +119,8 @@ TEST(Answer, FaultsOfWhichTheSameIsToSayShareASentence) {
 TEST(Answer, NamesTheOtherCountsOnlyIfThereIsSomething) {
   DrillResult result = async_result();
   EXPECT_EQ(answer_of(result).lost.find("also: "), std::string::npos);
-  result.cells[0].runs[0].loss.duplicates = 3;
-  result.cells[0].runs[1].order.violations = 1;
+  result.cells[0].runs.edit()[0].loss.duplicates = 3;
+  result.cells[0].runs.edit()[1].order.violations = 1;
   EXPECT_TRUE(answer_of(result).lost.ends_with("; also: 3 duplicates, 1 out of order"))
       << answer_of(result).lost;
 }
@@ -128,7 +128,7 @@ TEST(Answer, NamesTheOtherCountsOnlyIfThereIsSomething) {
 TEST(Answer, SpeaksOfNoOutageWhereNoFaultTookEffect) {
   DrillResult result = async_result();
   result.cells.pop_back();
-  for (RunResult& run : result.cells[0].runs) {
+  for (RunResult& run : result.cells[0].runs.edit()) {
     run.faults[0].began_ns = -1;
     run.rto = {};
   }
@@ -137,11 +137,11 @@ TEST(Answer, SpeaksOfNoOutageWhereNoFaultTookEffect) {
   EXPECT_EQ(summarise(result.cells[0]).rto_fault_never, 0);
   EXPECT_EQ(render_text(result, 100).find("never"), std::string::npos);
   EXPECT_EQ(render_markdown(result).find("never"), std::string::npos);
-  result.cells[0].runs[0] = run_of(1, 1, "host.power-loss");
+  result.cells[0].runs.edit()[0] = run_of(1, 1, "host.power-loss");
   EXPECT_TRUE(answer_of(result).lost.ends_with(
       "; writes down for 7.00 s (median), in 9 runs no fault took effect"))
       << answer_of(result).lost;
-  for (RunResult& run : result.cells[0].runs) run.faults.clear();
+  for (RunResult& run : result.cells[0].runs.edit()) run.faults.clear();
   EXPECT_TRUE(answer_of(result).why.starts_with("there was no fault")) << answer_of(result).why;
 }
 
@@ -165,7 +165,7 @@ TEST(Answer, TheCheapestChangeIsTheOneOfFewestKeys) {
   EXPECT_TRUE(answer_of(result).change.starts_with("brokerRole=SYNC_MASTER,flushDiskType="))
       << answer_of(result).change;
   // What gave no answer is no answer.
-  result.cells.back().runs[0].verdict = Verdict::inconclusive;
+  result.cells.back().runs.edit()[0].verdict = Verdict::inconclusive;
   EXPECT_EQ(
       answer_of(result).change,
       "not found: of 1 other setting in this matrix each loses messages too, acknowledges none, "
@@ -191,14 +191,14 @@ TEST(Answer, AnotherExperimentIsNoChange) {
 
 TEST(Answer, AChangeThatWasNotTriedUnderTheSameFaultsIsNotOffered) {
   DrillResult result = async_result();
-  for (RunResult& run : result.cells[1].runs) run.faults[0].kind = "process.kill";
+  for (RunResult& run : result.cells[1].runs.edit()) run.faults[0].kind = "process.kill";
   EXPECT_TRUE(answer_of(result).change.starts_with("not found: ")) << answer_of(result).change;
 }
 
 TEST(Answer, AChangeIsNotPraisedWithoutItsOutage) {
   DrillResult result = async_result();
   const auto outage = [&result](std::size_t cell, std::int64_t ns) {
-    for (RunResult& run : result.cells[cell].runs) run.rto.fault_ns = run.rto.client_ns = ns;
+    for (RunResult& run : result.cells[cell].runs.edit()) run.rto.fault_ns = run.rto.client_ns = ns;
     return answer_of(result).change;
   };
   constexpr std::int64_t kSecond = 1'000'000'000;
@@ -213,17 +213,17 @@ TEST(Answer, AChangeIsNotPraisedWithoutItsOutage) {
   EXPECT_EQ(outage(1, kSecond).find("writes down"), std::string::npos) << "a second at most";
   EXPECT_NE(outage(1, kSecond + kSecond / 5).find("writes down for 1.20 s"), std::string::npos);
   // Where writes stop for ever anyway nothing is longer.
-  for (RunResult& run : result.cells[0].runs) run.rto.fault_ns.reset();
+  for (RunResult& run : result.cells[0].runs.edit()) run.rto.fault_ns.reset();
   EXPECT_EQ(outage(1, 36 * kSecond).find("writes down"), std::string::npos);
 }
 
 TEST(Answer, WhoAcknowledgesNothingLosesNothingAndIsNotPraised) {
   DrillResult result = async_result();
-  for (RunResult& run : result.cells[1].runs) run.loss.acked = 0;
+  for (RunResult& run : result.cells[1].runs.edit()) run.loss.acked = 0;
   EXPECT_TRUE(answer_of(result).change.starts_with("not found: ")) << answer_of(result).change;
   EXPECT_EQ(answer_of(result).sure.find("where nothing was lost"), std::string::npos)
       << answer_of(result).sure;
-  for (RunResult& run : result.cells[0].runs) {
+  for (RunResult& run : result.cells[0].runs.edit()) {
     run.loss.acked = 0;
     run.loss.lost.clear();
   }
@@ -241,7 +241,7 @@ TEST(Answer, ARunThatGaveNoAnswerIsNotTakenForOneWithoutALoss) {
   result.cells.pop_back();
   CellResult& cell = result.cells[0];
   cell.id["fault"] = "power-loss";
-  for (RunResult& run : cell.runs) {
+  for (RunResult& run : cell.runs.edit()) {
     run = RunResult();
     run.verdict = Verdict::harness;
   }
@@ -250,7 +250,7 @@ TEST(Answer, ARunThatGaveNoAnswerIsNotTakenForOneWithoutALoss) {
   EXPECT_EQ(answer.why, "not known");
   EXPECT_EQ(answer.change, "not known: with your settings 10 runs gave no answer");
   // One of them did, and lost nothing: nine may have.
-  cell.runs[0] = run_of(1, 0, "host.power-loss");
+  cell.runs.edit()[0] = run_of(1, 0, "host.power-loss");
   answer = answer_of(result);
   EXPECT_TRUE(answer.lost.ends_with("; 9 runs gave no answer")) << answer.lost;
   EXPECT_EQ(answer.change, "not known: with your settings 9 runs gave no answer");
@@ -260,7 +260,7 @@ TEST(Answer, ARunThatGaveNoAnswerIsNotTakenForOneWithoutALoss) {
 TEST(Answer, WhatNobodyCouldReadIsNotKnownAndNotNothing) {
   DrillResult result = async_result();
   result.cells.pop_back();
-  for (RunResult& run : result.cells[0].runs) {
+  for (RunResult& run : result.cells[0].runs.edit()) {
     run.verdict = Verdict::liveness;
     run.rto.fault_ns.reset();
     run.loss = LossReport();
@@ -281,7 +281,7 @@ TEST(Answer, WhatNobodyCouldReadIsNotKnownAndNotNothing) {
   EXPECT_NE(text.find("1,200  not known"), std::string::npos) << text;
   EXPECT_EQ(run_from_json(run_to_json(result.cells[0].runs[0])), result.cells[0].runs[0]);
   // One of them is read: nine are open.
-  result.cells[0].runs[0] = run_of(1, 0, "host.power-loss");
+  result.cells[0].runs.edit()[0] = run_of(1, 0, "host.power-loss");
   answer = answer_of(result);
   EXPECT_TRUE(
       answer.lost.starts_with("host.power-loss: 0 of 1,000 acknowledged messages, in 0 of "
@@ -305,13 +305,13 @@ TEST(Text, WhatConsumersWereGivenOfAStoreThatNobodyReadIsNotKnown) {
   DrillResult result = async_result();
   EXPECT_EQ(consumers_row(render_text(result, 100), "fault="), "");
   const auto hide = [](CellResult& cell) {
-    for (RunResult& run : cell.runs) {
+    for (RunResult& run : cell.runs.edit()) {
       run.loss = LossReport();
       run.loss.read = false;
     }
   };
   hide(result.cells[0]);
-  for (RunResult& run : result.cells[1].runs) run.deliveries.delivered = 4;
+  for (RunResult& run : result.cells[1].runs.edit()) run.deliveries.delivered = 4;
   const std::string text = render_text(result, 100);
   const std::string unread = consumers_row(text, "fault=power-loss,flushDiskType=ASYNC_FLUSH");
   std::size_t open = 0;
@@ -330,7 +330,7 @@ TEST(Answer, NamesCellsOfTheSameFaultsByTheirValues) {
   result.cells[1] = cell_of("ASYNC_FLUSH", true, 0);
   result.cells[1].id["fault"] = "late";
   for (CellResult& cell : result.cells) {
-    for (RunResult& run : cell.runs) run.faults.push_back(run.faults[0]);
+    for (RunResult& run : cell.runs.edit()) run.faults.push_back(run.faults[0]);
   }
   const std::string fault = "host.power-loss and host.power-loss (fault=";
   const Answer answer = answer_of(result);
@@ -363,8 +363,8 @@ TEST(Reports, TellWhichExpectationsWereNotEvaluated) {
 
 TEST(Answer, NamesWhoHadTooManyFilesOpen) {
   DrillResult result = async_result();
-  result.cells[0].runs[0].refused_opens = {{"broker-a", 5}};
-  result.cells[0].runs[1].refused_opens = {{"broker-a", 7}};
+  result.cells[0].runs.edit()[0].refused_opens = {{"broker-a", 5}};
+  result.cells[0].runs.edit()[1].refused_opens = {{"broker-a", 7}};
   EXPECT_TRUE(
       answer_of(result).why.ends_with("; in 2 runs broker-a reached its limit of open files "
                                       "(open_files), and 12 calls failed with EMFILE"))
@@ -374,7 +374,7 @@ TEST(Answer, NamesWhoHadTooManyFilesOpen) {
 TEST(Answer, OtherDamageIsNoReasonToChangeNothing) {
   DrillResult result = async_result();
   result.cells.pop_back();
-  for (RunResult& run : result.cells[0].runs) {
+  for (RunResult& run : result.cells[0].runs.edit()) {
     run.loss.lost.clear();
     run.deliveries.skipped = 2;
   }
@@ -385,8 +385,8 @@ TEST(Answer, OtherDamageIsNoReasonToChangeNothing) {
 
 TEST(Answer, APriceHasItsDuplicates) {
   DrillResult result = async_result();
-  result.cells[1].runs[0].loss.duplicates = 7;
-  result.cells[1].runs[0].loss.unknown_stored = 5;
+  result.cells[1].runs.edit()[0].loss.duplicates = 7;
+  result.cells[1].runs.edit()[0].loss.unknown_stored = 5;
   EXPECT_NE(answer_of(result).change.find(
                 "; 7 duplicates instead of 0; 5 messages of unknown outcome are stored instead "
                 "of 0"),
@@ -396,9 +396,9 @@ TEST(Answer, APriceHasItsDuplicates) {
 
 TEST(Answer, CountsOneOfAThingAsOne) {
   DrillResult result = async_result();
-  for (CellResult& cell : result.cells) cell.runs.resize(1);
-  result.cells[0].runs[0].loss.at_risk = 1;
-  result.cells[0].runs[0].loss.lost.resize(1);
+  for (CellResult& cell : result.cells) cell.runs.edit().resize(1);
+  result.cells[0].runs.edit()[0].loss.at_risk = 1;
+  result.cells[0].runs.edit()[0].loss.lost.resize(1);
   const Answer answer = answer_of(result);
   EXPECT_TRUE(answer.sure.starts_with("simulated, 1 seed per cell")) << answer.sure;
   EXPECT_NE(answer.lost.find("in 1 of 1 run;"), std::string::npos) << answer.lost;
@@ -425,7 +425,7 @@ TEST(Markdown, HoldsTheAnswerAndARowPerCell) {
 TEST(Repro, ComesBackAsItWasWrittenAndTellsWhatIsNew) {
   DrillResult result = async_result();
   EXPECT_FALSE(repro_of(result, "{}", false));
-  RunResult& run = result.cells[0].runs[4];
+  RunResult& run = result.cells[0].runs.edit()[4];
   run.verdict = Verdict::safety;
   run.note = "lost";
   const auto repro = repro_of(result, R"({"drill":"d"})", true);
@@ -484,7 +484,7 @@ TEST(Text, ShowsWhereTheOutageWentAndWhyThereIsNoSteadyState) {
 
 TEST(Text, CountsWhatIsInTheLogAlone) {
   DrillResult result = async_result();
-  for (RunResult& run : result.cells[1].runs) {
+  for (RunResult& run : result.cells[1].runs.edit()) {
     run.loss.lost.push_back({9, 0, 0, false});
     run.loss.lost.back().in_log_at = 4'660;
   }
@@ -495,15 +495,15 @@ TEST(Text, CountsWhatIsInTheLogAlone) {
 
 TEST(Text, SaysNeverInsteadOfANumber) {
   DrillResult result = async_result();
-  for (RunResult& run : result.cells[0].runs) run.rto.fault_ns = std::nullopt;
+  for (RunResult& run : result.cells[0].runs.edit()) run.rto.fault_ns = std::nullopt;
   EXPECT_NE(render_text(result, 100).find("never"), std::string::npos);
 }
 
 TEST(Text, ShowsHowToReplayARunThatFailed) {
   DrillResult result = async_result();
   result.facts.replay = "drydock run x.json";
-  result.cells[1].runs[4].verdict = Verdict::safety;
-  result.cells[1].runs[4].note = "1 acknowledged messages lost";
+  result.cells[1].runs.edit()[4].verdict = Verdict::safety;
+  result.cells[1].runs.edit()[4].note = "1 acknowledged messages lost";
   const std::string text = render_text(result, 100);
   EXPECT_NE(text.find("drydock run x.json --seed N"), std::string::npos) << text;
   EXPECT_NE(text.find("--seed 5,"), std::string::npos) << text;
@@ -511,7 +511,7 @@ TEST(Text, ShowsHowToReplayARunThatFailed) {
 
 TEST(Text, ShowsWhereTwoRunsDiffer) {
   DrillResult result = async_result();
-  RunResult& run = result.cells[0].runs[0];
+  RunResult& run = result.cells[0].runs.edit()[0];
   run.divergence = "the runs differ at event 7\n  first   a\n  second  b\n";
   run.verdict = Verdict::harness;
   const std::string text = render_text(result, 100);
@@ -523,7 +523,7 @@ TEST(Text, ShowsWhereTwoRunsDiffer) {
 TEST(Text, ShowsWhatTakeoversTookAndBroke) {
   DrillResult result = async_result();
   EXPECT_EQ(render_text(result, 200).find("takeovers"), std::string::npos);
-  for (RunResult& run : result.cells[1].runs) {
+  for (RunResult& run : result.cells[1].runs.edit()) {
     run.ownership = {.stale_reads = 2, .foreign_writes = 30};
     run.takeovers = {{.standby = "s",
                       .disk = "d1",
@@ -574,7 +574,7 @@ TEST(Json, ARunSurvivesTheWayThereAndBack) {
 
 TEST(Json, TheWholeHasCellsRunsAndQuantiles) {
   DrillResult result = async_result();
-  for (RunResult& run : result.cells[0].runs) run.rto.client_ns.reset();
+  for (RunResult& run : result.cells[0].runs.edit()) run.rto.client_ns.reset();
   const std::string json = render_json(result);
   EXPECT_NE(json.find("\"id\": \"fault=power-loss,flushDiskType=SYNC_FLUSH\""), std::string::npos);
   EXPECT_NE(json.find("\"rto_client_never\": 10"), std::string::npos);
@@ -584,10 +584,10 @@ TEST(Json, TheWholeHasCellsRunsAndQuantiles) {
 
 TEST(Junit, CountsFailuresErrorsAndSkipped) {
   DrillResult result = async_result();
-  result.cells[0].runs[0].verdict = Verdict::safety;
-  result.cells[0].runs[0].note = "a < b";
-  result.cells[0].runs[1].verdict = Verdict::harness;
-  result.cells[0].runs[2].verdict = Verdict::inconclusive;
+  result.cells[0].runs.edit()[0].verdict = Verdict::safety;
+  result.cells[0].runs.edit()[0].note = "a < b";
+  result.cells[0].runs.edit()[1].verdict = Verdict::harness;
+  result.cells[0].runs.edit()[2].verdict = Verdict::inconclusive;
   const std::string xml = render_junit(result);
   EXPECT_NE(xml.find("tests=\"10\" failures=\"1\" errors=\"1\" skipped=\"1\""), std::string::npos)
       << xml;

@@ -114,9 +114,7 @@ reports::Colour colour_of_output() {
   return ::isatty(STDOUT_FILENO) == 1 && !refused ? reports::Colour::on : reports::Colour::off;
 }
 
-std::string report_of(const RunOptions& options, const scenarios::Experiment& experiment,
-                      const reports::DrillResult& result, const reports::Brief& brief) {
-  if (options.json) return reports::render_json(result, experiment.effective, experiment.perturb);
+std::string report_of(const RunOptions& options, const reports::DrillResult& result, const reports::Brief& brief) {
   if (options.quiet) return reports::render_verdict(brief, colour_of_output());
   std::string details;
   if (options.verbose) details += reports::render_text(result, terminal_width());
@@ -227,7 +225,11 @@ int run(const RunOptions& given) {
   reports::DrillResult result;
   const reports::Brief brief = run_drill(drill, result);
   print_hidden_warnings(options, brief);
-  print(report_of(options, drill.experiment, result, brief));
+  if (options.json) {
+    reports::write_json(result, drill.experiment.effective, drill.experiment.perturb, print);
+  } else {
+    print(report_of(options, result, brief));
+  }
   return brief.status;
 }
 

@@ -2,10 +2,9 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
-
 #include "reports/expect/expect.hpp"
 #include "reports/render/json.hpp"
+#include "tools/batch/run_spool.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/worker_pool.hpp"
 #include "tools/support/progress.hpp"
@@ -37,18 +36,19 @@ Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& opt
       });
 
   Batch batch{.result = unfinished_result(experiment)};
+  RunSpool spool(cell_count);
   std::uint64_t finished = 0;
   Progress progress(run_count);
   progress.remark(options.remark);
   batch.interrupted = !pool.run(run_count, [&](std::uint64_t number, const Answer& answer) {
-    batch.result.cells[number % cell_count].runs.push_back(run_of(answer, seed_of(number)));
+    spool.add(number % cell_count, run_of(answer, seed_of(number)));
     ++finished;
     progress.step();
   });
 
   for (std::size_t i = 0; i < cell_count; ++i) {
     reports::CellResult& cell = batch.result.cells[i];
-    std::ranges::sort(cell.runs, {}, &reports::RunResult::seed);
+    cell.runs = spool.take(i);
     reports::judge_cell(cell, experiment.cells[i].expectations);
     if (batch.interrupted && cell.verdict == reports::Verdict::pass) {
       cell.verdict = reports::Verdict::inconclusive;

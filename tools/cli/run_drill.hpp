@@ -28,8 +28,8 @@ void refuse_ignored_values(const reports::DrillFacts& facts);
 // Runs the drill into `result` and writes its files. The summary refers to `result`.
 reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result);
 
-// Returns what `run` prints for one drill.
-std::string report_of(const RunOptions& options, const scenarios::Experiment& experiment,
+// Returns what `run` prints for one drill, without --json.
+std::string report_of(const RunOptions& options,
                       const reports::DrillResult& result, const reports::Brief& brief);
 
 // With --quiet and --json, prints the summary's warnings to standard error.

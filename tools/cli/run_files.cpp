@@ -63,8 +63,9 @@ void write_run_files(const RunOptions& options, const scenarios::Experiment& exp
   if (!options.out) return;
   const std::filesystem::path out(*options.out);
   write_file(out / kJunitFile, reports::render_junit(result));
-  write_file(out / kResultFile,
-             reports::render_json(result, experiment.effective, experiment.perturb));
+  write_file_in_parts(out / kResultFile, [&](const reports::TextSink& sink) {
+    reports::write_json(result, experiment.effective, experiment.perturb, sink);
+  });
   write_file(out / kSummaryFile, reports::render_markdown(result));
   if (const auto repro = reports::repro_of(result, experiment.effective, experiment.perturb)) {
     write_file(out / kReproFile, reports::render_repro(*repro));

@@ -142,7 +142,7 @@ int run_suite(const RunOptions& options, const std::vector<std::string>& drills)
     reports::take_reason(brief, suite.report.drills[i]);
     suite.report.interrupted = brief.status == kInterrupted;
     if (options.json || (!options.verbose && !options.evidence)) continue;
-    print(report_of(drill->options, drill->experiment, result, brief) + "\n");
+    print(report_of(drill->options, result, brief) + "\n");
   }
   const reports::SuiteSummary summary = reports::summary_of(suite.report);
   write_suite_files(options, suite.report, summary);

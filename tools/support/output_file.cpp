@@ -28,14 +28,14 @@ constexpr mode_t kNewFileMode = 0666;  // The umask reduces it.
   throw InputError(fmt::format("{}: cannot be written: {}", path, std::strerror(error)));
 }
 
-// Returns false, with errno set, if not all of `text` was written.
-bool write_whole(int descriptor, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t written = ::write(descriptor, text.data(), text.size());
-    if (written < 0 && errno != EINTR) return false;
-    if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
-  }
-  return true;
+void write_parts(const std::string& path, int descriptor, const TextProducer& produce) {
+  produce([&](std::string_view text) {
+    while (!text.empty()) {
+      const ssize_t written = ::write(descriptor, text.data(), text.size());
+      if (written < 0 && errno != EINTR) refuse_unwritable(path, errno);
+      if (written > 0) text.remove_prefix(static_cast<std::size_t>(written));
+    }
+  });
 }
 
 // Delays the signals that end a command, so that they cannot leave a temporary file behind.
@@ -76,13 +76,14 @@ bool is_standard_output(const struct stat& file) {
          output.st_ino == file.st_ino;
 }
 
-void write_in_place(const std::string& path, const std::string& text) {
+void write_in_place(const std::string& path, const TextProducer& produce) {
   const OwnedDescriptor file(::open(path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC));
-  if (!file || !write_whole(file.get(), text)) refuse_unwritable(path, errno);
+  if (!file) refuse_unwritable(path, errno);
+  write_parts(path, file.get(), produce);
 }
 
 // `old` is the status of the file that is replaced, or null if there is none.
-void replace_atomically(const std::string& path, const fs::path& target, const std::string& text,
+void replace_atomically(const std::string& path, const fs::path& target, const TextProducer& produce,
                         const struct stat* old) {
   const DelayedSignals delayed;
   const fs::path directory = directory_of_file(target);
@@ -96,11 +97,13 @@ void replace_atomically(const std::string& path, const fs::path& target, const s
     file = OwnedDescriptor(descriptor);
   }
   if (old != nullptr) ::fchmod(file.get(), old->st_mode & ACCESSPERMS);
-  if (!write_whole(file.get(), text) || ::fsync(file.get()) != 0 ||
-      ::rename(temporary.c_str(), target.c_str()) != 0) {
-    const int error = errno;
+  try {
+    write_parts(path, file.get(), produce);
+    if (::fsync(file.get()) != 0 || ::rename(temporary.c_str(), target.c_str()) != 0)
+      refuse_unwritable(path, errno);
+  } catch (...) {
     ::unlink(temporary.c_str());
-    refuse_unwritable(path, error);
+    throw;
   }
   // This makes the new name durable. Some file systems cannot sync a directory and return EINVAL.
   const OwnedDescriptor parent(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -113,21 +116,25 @@ void check_out_is_named(const std::string& path) {
 
 }  // namespace
 
-void print(const std::string& text) {
+void print(std::string_view text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);
 }
 
 void write_file(const std::string& path, const std::string& text) {
+  write_file_in_parts(path, [&text](const auto& sink) { sink(text); });
+}
+
+void write_file_in_parts(const std::string& path, const TextProducer& produce) {
   const fs::path target = link_target(path);
   struct stat old = {};
-  if (::stat(path.c_str(), &old) != 0) return replace_atomically(path, target, text, nullptr);
-  if (is_standard_output(old)) return print(text);
+  if (::stat(path.c_str(), &old) != 0) return replace_atomically(path, target, produce, nullptr);
+  if (is_standard_output(old)) return produce(print);
   // The target of a link such as /dev/fd/3 may have been deleted.
   const bool replaceable = S_ISREG(old.st_mode) && ::access(target.c_str(), F_OK) == 0 &&
                            ::access(directory_of_file(target).c_str(), W_OK) == 0;
-  if (!replaceable) return write_in_place(path, text);
-  replace_atomically(path, target, text, &old);
+  if (!replaceable) return write_in_place(path, produce);
+  replace_atomically(path, target, produce, &old);
 }
 
 void write_new_file(const std::string& path, const std::string& text) {
@@ -139,7 +146,7 @@ void write_new_file(const std::string& path, const std::string& text) {
     throw InputError(path + ": already exists; choose another name, or remove it first");
   }
   try {
-    replace_atomically(path, path, text, nullptr);
+    replace_atomically(path, path, [&text](const auto& sink) { sink(text); }, nullptr);
   } catch (const InputError&) {
     ::unlink(path.c_str());
     throw;

@@ -46,7 +46,7 @@ inline constexpr const char* kPercentForm = "a whole number from 0% to 100%";
 SeedRange parse_seed_range(std::string_view text, const std::string& what);
 // More seeds than this in one invocation is a mistake, or a job for several invocations.
 inline constexpr std::uint64_t kSeedsMax = 1'000'000;
-// The limit on cells times seeds. The result of every run stays in memory until the report.
+// The limit on cells times seeds. The reports need a few figures of every run in memory.
 inline constexpr std::uint64_t kRunsMax = 1'000'000;
 // Throws InputError if `cells` cells with these seeds make more than kRunsMax runs.
 void refuse_too_many_runs(std::size_t cells, SeedRange seeds);
