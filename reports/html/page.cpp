@@ -169,8 +169,8 @@ Json notes_json(const std::vector<BriefNote>& notes) {
 const RunResult* worst_run(const CellResult& cell) {
   const auto worst = std::ranges::max_element(cell.runs, {}, [](const RunResult& run) {
     const bool failed = run.verdict != Verdict::pass && run.verdict != Verdict::inconclusive;
-    return std::tuple(run.has_figures(), failed, run.loss.lost.size(),
-                      down_ns(run) < 0, down_ns(run));
+    return std::tuple(run.has_figures(), failed, run.loss.lost.size(), down_ns(run) < 0,
+                      down_ns(run));
   });
   return worst == cell.runs.end() || !worst->has_figures() ? nullptr : &cell.runs.keep(worst);
 }

@@ -693,8 +693,9 @@ Json json_of(const CellResult& cell) {
   for (const ExpectationResult& result : cell.expectations) {
     expectations.push_back(json_of(result));
   }
-  return {{"id", text_of(cell.id)},           {"values", cell.id}, {"changes", cell.changes},
-          {"verdict", name_of(cell.verdict)}, {"runs", Json::array()},    {"expectations", expectations},
+  return {{"id", text_of(cell.id)},         {"values", cell.id},
+          {"changes", cell.changes},        {"verdict", name_of(cell.verdict)},
+          {"runs", Json::array()},          {"expectations", expectations},
           {"quantiles", quantiles_of(cell)}};
 }
 
@@ -717,7 +718,8 @@ Json changes_tried(const DrillResult& result) {
 
 }  // namespace
 
-void write_json(const DrillResult& result, const std::string& scenario, bool perturb, const TextSink& sink) {
+void write_json(const DrillResult& result, const std::string& scenario, bool perturb,
+                const TextSink& sink) {
   const DrillFacts& facts = result.facts;
   Json cells = Json::array();
   for (const CellResult& cell : result.cells) cells.push_back(json_of(cell));

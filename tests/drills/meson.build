@@ -151,7 +151,7 @@ foreach name : ['aged_stores', 'typed_input', 'fio_output', 'input_limits', 'sou
 endforeach
 
 foreach name : ['stages', 'diagnosis', 'workloads', 'more_faults', 'store_verify', 'node_conf', 'hosts_file', 'cluster_file',
-                'manifests', 'playbooks', 'monitoring', 'capacity', 'tuning_claims']
+                'manifests', 'playbooks', 'monitoring', 'capacity', 'tuning_claims', 'memory']
   test('drydock-' + name.replace('_', '-'), python3,
     args: files(name + '.py'),
     env: ['DRYDOCK=' + drydock_exe.full_path()],

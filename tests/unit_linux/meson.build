@@ -23,3 +23,9 @@ test('unit-nvme',
     dependencies: [linux_nvme_dep, gtest_dep, unoptimised_dep],
     build_by_default: false),
   suite: 'unit', protocol: 'gtest')
+
+test('unit-batch',
+  executable('unit-batch', 'batch.cpp',
+    dependencies: [tools_batch_dep, gtest_dep, unoptimised_dep],
+    build_by_default: false),
+  suite: 'unit', protocol: 'gtest', timeout: 300)

@@ -9,6 +9,7 @@
 #include "reports/render/brief.hpp"
 #include "scenarios/src/explore/remedies.hpp"
 #include "scenarios/world_sim/testbed.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/batch/runs.hpp"
 
 namespace drydock::cli {
@@ -18,7 +19,7 @@ using reports::RunResult;
 using reports::Symptom;
 
 // Returns none if the scenario does not accept the change, such as a pool without the memory for
-// it.
+// it, or if the run exceeds --max-memory.
 std::optional<RunResult> run_changed(const scenarios::Trial& trial,
                                      const scenarios::Remedies& remedies,
                                      const std::optional<std::string>& limit) {
@@ -26,6 +27,8 @@ std::optional<RunResult> run_changed(const scenarios::Trial& trial,
     const scenarios::Experiment changed = scenarios::load_trial(with_remedies(trial, remedies));
     return run_each(changed, {{&changed.cells.front(), trial.seed}}, 1, limit).front();
   } catch (const scenarios::InputError&) {
+    return std::nullopt;
+  } catch (const OutOfMemory&) {
     return std::nullopt;
   }
 }

@@ -219,6 +219,7 @@ int ExplorationReport::exit_status() const {
     if (group.example.outcome.verdict == reports::Verdict::harness) return kInternalError;
   }
   if (failed_ > 0) return kDamageFound;
+  if (groups_.contains(std::string(reports::kOutOfMemory))) return kInconclusive;
   return passed_ > 0 && acked_ > 0 && unexcused_ * 100 <= runs_ ? 0 : kInconclusive;
 }
 

@@ -11,6 +11,7 @@ constexpr std::int64_t kRepeatEvery = 10;
 
 void compare(scenarios::Outcome& first, const scenarios::Outcome& again) {
   if (first.fingerprint == again.fingerprint && first.signature == again.signature) return;
+  if (first.signature == reports::kOutOfMemory || again.signature == reports::kOutOfMemory) return;
   first.verdict = reports::Verdict::harness;
   first.signature = "harness/nondeterminism";
   first.note = "two runs with the same seed differ (" + first.fingerprint + ", " +

@@ -1,8 +1,9 @@
 // Converts a struct to bytes and back, for use within one process.
 //
 // The reports read every run many times, and parsing JSON each time would take longer than the run.
-// The members of a struct are found by the compiler, so a new member needs no change here. The bytes
-// depend on the build and are not validated: never store them, and never accept them from outside.
+// The members of a struct are found by the compiler, so a new member needs no change here. The
+// bytes depend on the build and are not validated: never store them, and never accept them from
+// outside.
 #pragma once
 
 #include <cstddef>

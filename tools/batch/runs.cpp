@@ -8,6 +8,7 @@
 #include "reports/render/json.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/world_sim/runner.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/progress.hpp"
 
@@ -63,6 +64,10 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
   reports::RunResult run;
   run.seed = seed;
   reports::give_up(run, answer.text, answer.cause);
+  if (answer.out_of_memory()) {
+    run.verdict = reports::Verdict::inconclusive;
+    run.signature = reports::kOutOfMemory;
+  }
   return run;
 }
 
@@ -78,6 +83,7 @@ std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment
   std::vector<reports::RunResult> results(wanted.size());
   Progress progress(wanted.size());
   const bool finished = pool.run(wanted.size(), [&](std::uint64_t number, const Answer& answer) {
+    if (answer.out_of_memory()) throw OutOfMemory(answer.text);
     results[number] = run_of(answer, wanted[number].seed);
     progress.step();
   });

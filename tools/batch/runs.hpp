@@ -25,14 +25,15 @@ Duration duration_of(const std::string& option, const std::string& text);
 // time; more than an hour is announced on the standard error stream.
 Duration limit_of(const std::optional<std::string>& limit, const scenarios::Phases& phases);
 
-// What came of a run. One that gave no answer has the verdict `harness`.
+// Returns the result of a run. One that crashed or hung has the verdict `harness`, and one that ran
+// out of memory is inconclusive.
 reports::RunResult run_of(const Answer& answer, std::uint64_t seed);
 
 struct WantedRun {
   const scenarios::Cell* cell = nullptr;
   std::uint64_t seed = 0;
 };
-// Judged, in the same order. `limit`: see `limit_of`. Throws Interrupted.
+// Judged, in the same order. `limit`: see `limit_of`. Throws Interrupted and OutOfMemory.
 std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
                                          const std::vector<WantedRun>& wanted, int jobs,
                                          const std::optional<std::string>& limit);

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/record/numbers.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/support/progress.hpp"
@@ -76,12 +77,18 @@ std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
   Finished finished = run_until_interrupted(count, work, done);
   if (finished.interrupted) throw Interrupted();
   std::vector<Outcome> outcomes;
-  for (std::optional<Outcome>& outcome : finished.outcomes) outcomes.push_back(std::move(*outcome));
+  for (std::optional<Outcome>& outcome : finished.outcomes) {
+    if (outcome->signature == reports::kOutOfMemory) throw OutOfMemory(outcome->note);
+    outcomes.push_back(std::move(*outcome));
+  }
   return outcomes;
 }
 
 Outcome TrialPool::run(const Trial& trial) const {
-  return run(1, [&trial](std::size_t) { return scenarios::run_trial(trial); }).front();
+  const auto work = [&trial](std::size_t) { return scenarios::run_trial(trial); };
+  Finished finished = run_until_interrupted(1, work, [] {});
+  if (finished.interrupted) throw Interrupted();
+  return std::move(*finished.outcomes.front());
 }
 
 scenarios::Shrunk TrialPool::shrink(const Trial& trial, Duration cpu,
@@ -89,9 +96,12 @@ scenarios::Shrunk TrialPool::shrink(const Trial& trial, Duration cpu,
   const Duration end = cpu_used() + cpu;
   Progress progress(std::nullopt);
   scenarios::ShrinkMeans means = scenarios::shrink_means();
+  std::optional<Outcome> too_large;
   means.run = [&](const Trial& step) {
     progress.step();
-    return run(step);
+    Outcome outcome = run(step);
+    if (outcome.signature == reports::kOutOfMemory) too_large = outcome;
+    return outcome;
   };
   means.may_go_on = [end] { return cpu_used() < end; };
   means.stepped = [&](const Trial& step, const Outcome& outcome) {
@@ -99,12 +109,19 @@ scenarios::Shrunk TrialPool::shrink(const Trial& trial, Duration cpu,
     if (directory) save_failure(*directory, step, outcome);
   };
   scenarios::Shrunk shrunk = scenarios::shrink(trial, means);
+  // A run that is close to the memory limit may finish only once. That is not nondeterminism.
+  if (too_large && shrunk.end == scenarios::ShrinkEnd::flaky) {
+    shrunk.outcome = std::move(*too_large);
+    shrunk.end = scenarios::ShrinkEnd::no_failure;
+  }
   if (shrunk.outcome.failed()) means.stepped(shrunk.trial, shrunk.outcome);
   return shrunk;
 }
 
 std::string text_of(const scenarios::Shrunk& shrunk, const Trial& first) {
   using enum scenarios::ShrinkEnd;
+  if (shrunk.outcome.signature == reports::kOutOfMemory)
+    return "not shrunk: " + shrunk.outcome.note;
   if (shrunk.end == flaky) return "not shrunk: two runs with the same seed differ";
   if (shrunk.end == no_failure) return "not shrunk: the run does not fail";
   return "shrunk from " + reports::counted(std::ssize(first.plan.faults), "fault") + " to " +

@@ -14,7 +14,8 @@ class TrialPool {
   explicit TrialPool(const PoolOptions& options);
 
   // `work` is called in a worker for each number below `count`; `done` here, as outcomes come.
-  // Returns them by their numbers.
+  // Returns them by their numbers. Throws OutOfMemory if one of them was stopped for its memory;
+  // the other functions return an inconclusive outcome then.
   using Work = std::function<scenarios::Outcome(std::size_t number)>;
   std::vector<scenarios::Outcome> run(
       std::size_t count, const Work& work, const std::function<void()>& done = [] {}) const;

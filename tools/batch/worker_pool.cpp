@@ -11,14 +11,22 @@
 #include <csignal>
 #include <cstdio>
 #include <cstring>
+#include <fstream>
+#include <new>
 #include <stdexcept>
 
 #include "scenarios/src/drill/units.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
 namespace {
+
+// A worker ends with this exit status if an allocation fails.
+constexpr int kAllocationFailed = 86;
+// After workers were killed for their memory, one more is allowed after each of this many answers.
+constexpr std::uint64_t kAnswersPerWorker = 4;
 
 // All of `bytes`, or false if the other end is gone.
 bool write_all(int descriptor, const char* bytes, std::size_t length) {
@@ -101,6 +109,9 @@ void WorkerPool::serve(int in, int out) {
   // The terminal sends its interrupt to everybody; the parent alone decides what it means.
   std::signal(SIGINT, SIG_IGN);
   std::signal(SIGTERM, SIG_DFL);
+  std::set_new_handler([] { ::_exit(kAllocationFailed); });
+  // If other programs take the memory, the OOM killer should choose a worker and not its parent.
+  std::ofstream("/proc/self/oom_score_adj") << 1000;
   for (const Worker& other : workers_) {
     if (other.to >= 0) ::close(other.to);
     if (other.from >= 0) ::close(other.from);
@@ -143,17 +154,32 @@ WorkerPool::Worker WorkerPool::start() {
   worker.to = to[1];
   worker.from = from[0];
   worker.errors = errors;
+  worker.inherited = anonymous_memory(parent);
   return worker;
 }
 
-void WorkerPool::give(Worker& worker) {
-  worker.busy = next_ < count_;
-  if (!worker.busy) return;
-  worker.number = next_++;
-  worker.parts = 1;
-  worker.since = std::chrono::steady_clock::now();
-  // A worker that died meanwhile is noticed when its answer is read.
-  (void)write_all(worker.to, reinterpret_cast<const char*>(&worker.number), sizeof(worker.number));
+std::size_t WorkerPool::busy_count() const {
+  return static_cast<std::size_t>(std::ranges::count_if(workers_, &Worker::busy));
+}
+
+void WorkerPool::give_work() {
+  std::size_t busy = busy_count();
+  for (Worker& worker : workers_) {
+    if (worker.busy) continue;
+    if (busy >= allowed_ || (repeats_.empty() && next_ == count_)) {
+      if (worker.pid >= 0) bury(worker);
+      continue;
+    }
+    if (worker.pid < 0) worker = start();
+    ++busy;
+    worker.busy = true;
+    worker.number = repeats_.empty() ? next_++ : repeats_.extract(repeats_.begin()).value();
+    worker.parts = 1;
+    worker.since = std::chrono::steady_clock::now();
+    // A worker that died meanwhile is noticed when its answer is read.
+    (void)write_all(worker.to, reinterpret_cast<const char*>(&worker.number),
+                    sizeof(worker.number));
+  }
 }
 
 Answer WorkerPool::bury(Worker& worker) {
@@ -181,27 +207,56 @@ std::optional<Answer> WorkerPool::take(Worker& worker) {
     }
     answer.text.resize(heading.length);
     if (!read_all(worker.from, answer.text.data(), heading.length)) break;
+    worker.busy = worker.fresh = false;
     // It gave its answer just before it was killed.
-    if (worker.out_of_time) replace(worker);
+    if (worker.out_of_time) bury(worker);
     return answer;
   }
-  answer.crashed = true;
-  if (worker.out_of_time) {
-    const Duration had = limit_ * static_cast<std::int64_t>(worker.parts);
+  const Worker ended = worker;
+  answer = bury(worker);
+  if (ended.out_of_time) {
+    const Duration had = limit_ * static_cast<std::int64_t>(ended.parts);
     answer.text =
         "stopped after " + scenarios::text_of(had) + " of real time; --limit raises this limit";
     answer.cause = "time-limit";
-    replace(worker);
-  } else {
-    answer = bury(worker);
-    worker = start();
+  } else if (answer.cause == "exit-status-" + std::to_string(kAllocationFailed)) {
+    return repeat_or_give_up(ended, false, refused_memory_text());
+  } else if (answer.cause == "signal-9" && oom_kill_count() > oom_kills_) {
+    return repeat_or_give_up(ended, true, oom_killed_text());
   }
   return answer;
 }
 
-void WorkerPool::replace(Worker& worker) {
-  bury(worker);
-  worker = start();
+std::optional<Answer> WorkerPool::repeat_or_give_up(const Worker& worker, bool others_matter,
+                                                    std::string why) {
+  const std::size_t others = busy_count();
+  if (others_matter) allowed_ = std::max<std::size_t>(others, 1);
+  if (worker.fresh && (others == 0 || !others_matter))
+    return Answer{true, std::move(why), "out-of-memory"};
+  repeats_.insert(worker.number);
+  return std::nullopt;
+}
+
+void WorkerPool::limit_memory(const Done& done) {
+  std::int64_t room = max_memory() - anonymous_memory(::getpid());
+  std::vector<std::pair<std::int64_t, Worker*>> sizes;
+  for (Worker& worker : workers_) {
+    if (!worker.busy || worker.out_of_time) continue;
+    const std::int64_t own = anonymous_memory(worker.pid) - worker.inherited;
+    room -= sizes.emplace_back(std::max<std::int64_t>(own, 0), &worker).first;
+  }
+  next_look_ = std::chrono::steady_clock::now() +
+               std::chrono::milliseconds(memory_check_interval_ms(room, allowed_));
+  std::ranges::sort(sizes);
+  for (const auto& [size, worker] : sizes) {
+    if (room >= 0) break;
+    room += size;
+    const Worker ended = *worker;
+    ::kill(ended.pid, SIGKILL);
+    bury(*worker);
+    if (const auto answer = repeat_or_give_up(ended, true, over_limit_text()))
+      done(ended.number, *answer);
+  }
 }
 
 void WorkerPool::end_stuck_workers() {
@@ -220,17 +275,19 @@ bool WorkerPool::run(std::uint64_t count, const Done& done) {
   const IgnoredBrokenPipes broken_pipes;
   count_ = count;
   next_ = 0;
-  const std::uint64_t needed = std::min<std::uint64_t>(jobs_, count);
-  while (workers_.size() < needed) workers_.push_back(start());
-  for (Worker& worker : workers_) give(worker);
-  std::uint64_t answered = 0;
+  repeats_.clear();
+  allowed_ = std::min<std::uint64_t>(jobs_, count);
+  oom_kills_ = oom_kill_count();
+  next_look_ = {};
+  workers_.resize(allowed_);
   std::vector<pollfd> polled(workers_.size());
-  while (answered < count) {
+  for (give_work(); busy_count() > 0; give_work()) {
     for (std::size_t i = 0; i < workers_.size(); ++i) {
       polled[i] = {workers_[i].busy ? workers_[i].from : -1, POLLIN, 0};
     }
-    constexpr int kLookMs = 1000;
-    const int ready = ::poll(polled.data(), polled.size(), kLookMs);
+    const auto now = std::chrono::steady_clock::now();
+    const auto wait = std::chrono::ceil<std::chrono::milliseconds>(std::max(next_look_, now) - now);
+    const int ready = ::poll(polled.data(), polled.size(), static_cast<int>(wait.count()));
     if (interrupts.interrupted()) return stop(), false;
     if (ready < 0 && errno != EINTR) fail_system_call("poll");
     for (std::size_t i = 0; i < workers_.size(); ++i) {
@@ -238,10 +295,11 @@ bool WorkerPool::run(std::uint64_t count, const Done& done) {
       const std::uint64_t number = workers_[i].number;
       const std::optional<Answer> answer = take(workers_[i]);
       if (!answer) continue;
-      give(workers_[i]);
-      ++answered;
+      if (++answers_ % kAnswersPerWorker == 0) allowed_ = std::min(allowed_ + 1, workers_.size());
+      give_work();
       done(number, *answer);
     }
+    if (std::chrono::steady_clock::now() >= next_look_) limit_memory(done);
     end_stuck_workers();  // After their answers: one that has come is no longer stuck.
   }
   stop();
@@ -250,6 +308,7 @@ bool WorkerPool::run(std::uint64_t count, const Done& done) {
 
 void WorkerPool::stop() {
   for (Worker& worker : workers_) {
+    if (worker.pid < 0) continue;
     // An idle worker ends when its pipe does; a busy one has nothing left that anybody wants.
     if (worker.busy) ::kill(worker.pid, SIGKILL);
     bury(worker);

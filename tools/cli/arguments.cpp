@@ -1,4 +1,5 @@
 #include "tools/cli/arguments.hpp"
+#include "tools/batch/memory_limit.hpp"
 
 #include <memory>
 
@@ -523,6 +524,16 @@ void add_jobs(CLI::App& command, std::optional<int>& jobs) {
   command.add_option("-j,--jobs", jobs, "Number of worker processes (default: one per core)");
 }
 
+void add_max_memory(CLI::App& command) {
+  command
+      .add_option_function<std::string>(
+          "--max-memory", set_max_memory,
+          "Memory for all jobs together, such as 4GiB. Fewer jobs run while it is short, and "
+          "a run that exceeds it alone is stopped as inconclusive (default: 90% of what "
+          "the machine or its cgroup has available)")
+      ->type_name("SIZE");
+}
+
 void add_limit(CLI::App& command, std::optional<std::string>& limit) {
   command
       .add_option("--limit", limit,
@@ -530,6 +541,7 @@ void add_limit(CLI::App& command, std::optional<std::string>& limit) {
                   "verify it or to trace a loss, each repetition gets this time (default: 10 min, "
                   "or the simulated duration of the phases if that is longer)")
       ->type_name("DURATION");
+  add_max_memory(command);
 }
 
 void add_commands(CLI::App& app, Chosen& chosen) {

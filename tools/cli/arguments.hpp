@@ -32,6 +32,8 @@ void add_rocketmq(CLI::App& command, std::optional<std::string>& version);
 void add_experiment(CLI::App& command, ExperimentOptions& options);
 void add_cluster(CLI::App& command, ExperimentOptions& options);
 void add_jobs(CLI::App& command, std::optional<int>& jobs);
+void add_max_memory(CLI::App& command);
+// Adds --limit and --max-memory.
 void add_limit(CLI::App& command, std::optional<std::string>& limit);
 // Adds --on and the options that go with it, and returns --on. The shards get all other arguments
 // of the command, except for those in `local`, such as "--out". Those may change when it resumes.

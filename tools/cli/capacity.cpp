@@ -1,4 +1,5 @@
 #include "tools/cli/capacity.hpp"
+#include "tools/batch/memory_limit.hpp"
 
 #include <fmt/format.h>
 
@@ -226,6 +227,9 @@ class CapacitySearch {
     Answer answer;
     if (!pool.run(1, [&answer](std::uint64_t, const Answer& given) { answer = given; }))
       throw Interrupted();
+    if (answer.out_of_memory())
+      throw OutOfMemory(fmt::format("the trial of {} is too large; try a lower --max-rate: {}",
+                                    what, answer.text));
     if (answer.crashed) {
       throw std::runtime_error(fmt::format(
           "the trial of {} did not finish; try a lower --max-rate: {}", what, answer.text));

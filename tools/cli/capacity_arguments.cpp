@@ -51,6 +51,7 @@ void add_capacity(CLI::App& app, Chosen& chosen) {
       ->check(CLI::Range(100, 1'000'000).description(""));
   command->add_option("--seed", options->seed, "Seed of every trial (default: 1)");
   command->add_flag("--verbose", options->verbose, "Print every trial before the summary");
+  add_max_memory(*command);
   command->footer(
       "A rate passes if every send gets SEND_OK and the p99 is within the bound. A steady rate "
       "also "

@@ -39,6 +39,7 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
       ->type_name("SIDE")
       ->check(CLI::IsMember({"rocketmq", "simulator"}).description(""));
   add_jobs(*command, options->jobs);
+  add_max_memory(*command);
   command
       ->add_option("--rocketmq-home", options->rocketmq_home,
                    "An unpacked binary distribution of RocketMQ (default: download the jars with "

@@ -1,4 +1,5 @@
 #include "tools/cli/explain.hpp"
+#include "tools/batch/memory_limit.hpp"
 
 #include <fmt/format.h>
 
@@ -131,8 +132,10 @@ int explain(const ExplainOptions& options) {
                                       [](const auto& each) { return reports::text_of(each.id); });
   if (cell == listed.experiment.cells.end())
     throw scenarios::InputError(file + ": its scenario has no cell " + run.cell);
+  std::optional<MemoryWatch> memory(std::in_place);
   const reports::RunRecording recording =
       scenarios::record_run(listed.experiment, *cell, run.seed, key.value_or(reports::kNoKey));
+  memory.reset();
   if (recording.result.fingerprint != run.fingerprint) {
     throw scenarios::InputError(file + ": this version of Drydock does not repeat " + name +
                                 " exactly; run the drill again with --out");

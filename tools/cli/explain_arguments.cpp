@@ -21,6 +21,7 @@ void add_explain(CLI::App& app, Chosen& chosen) {
   command->add_option("--seed", options->seed, "Seed of the run (default: any)")->type_name("N");
   command->add_option("--cell", options->cell, "Cell of the run, such as fault=kill (default: any)")
       ->type_name("CELL");
+  add_max_memory(*command);
   command->footer(
       "Among the runs that match, Drydock repeats the first that lost the message, or else the "
       "first that lost any message, or else the first.\n"

@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "scenarios/src/drill/drill.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/support/output_file.hpp"
@@ -89,6 +90,11 @@ int main(int argc, char** argv) {
     return drydock::cli::kInterrupted;
   } catch (const InputError& error) {
     return report_error(drydock::cli::kInputWrong, error.what());
+  } catch (const drydock::cli::OutOfMemory& error) {
+    return report_error(drydock::cli::kInconclusive, error.what());
+  } catch (const std::bad_alloc&) {
+    return report_error(drydock::cli::kInputWrong,
+                        "out of memory; raise ulimit -v, or use a smaller input or fewer seeds");
   } catch (const std::exception& error) {
     return report_error(drydock::cli::kInternalError, error.what());
   }

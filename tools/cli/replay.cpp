@@ -6,6 +6,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
@@ -131,6 +132,7 @@ bool watch(const scenarios::Trial& trial, const ReplayOptions& options) {
     }
     return event.name != until.event || --until.occurrence > 0;
   };
+  const MemoryWatch memory;
   const scenarios::Standstill still = scenarios::watch_trial(trial, watcher);
   print_at(still.time_ns, "STOP", still.over ? "the run is over" : "at " + *options.until);
   print_brokers(still.cluster);

@@ -114,7 +114,8 @@ reports::Colour colour_of_output() {
   return ::isatty(STDOUT_FILENO) == 1 && !refused ? reports::Colour::on : reports::Colour::off;
 }
 
-std::string report_of(const RunOptions& options, const reports::DrillResult& result, const reports::Brief& brief) {
+std::string report_of(const RunOptions& options, const reports::DrillResult& result,
+                      const reports::Brief& brief) {
   if (options.quiet) return reports::render_verdict(brief, colour_of_output());
   std::string details;
   if (options.verbose) details += reports::render_text(result, terminal_width());

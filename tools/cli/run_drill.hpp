@@ -29,8 +29,8 @@ void refuse_ignored_values(const reports::DrillFacts& facts);
 reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result);
 
 // Returns what `run` prints for one drill, without --json.
-std::string report_of(const RunOptions& options,
-                      const reports::DrillResult& result, const reports::Brief& brief);
+std::string report_of(const RunOptions& options, const reports::DrillResult& result,
+                      const reports::Brief& brief);
 
 // With --quiet and --json, prints the summary's warnings to standard error.
 void print_hidden_warnings(const RunOptions& options, const reports::Brief& brief);

@@ -3,6 +3,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
 #include "tools/batch/explorer.hpp"
+#include "tools/batch/memory_limit.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/search_commands.hpp"
 #include "tools/support/output_file.hpp"
@@ -23,6 +24,7 @@ struct Hunt {
 // it.
 bool is_due_to_bug(scenarios::Trial sound, const scenarios::Outcome& outcome,
                    const TrialPool& pool) {
+  if (outcome.signature == reports::kOutOfMemory) throw OutOfMemory(outcome.note);
   if (!outcome.failed() || outcome.verdict == reports::Verdict::harness) return false;
   sound.scenario.erase("/behaviour/bugs");
   return pool.run(sound).verdict == reports::Verdict::pass;

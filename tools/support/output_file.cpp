@@ -83,8 +83,8 @@ void write_in_place(const std::string& path, const TextProducer& produce) {
 }
 
 // `old` is the status of the file that is replaced, or null if there is none.
-void replace_atomically(const std::string& path, const fs::path& target, const TextProducer& produce,
-                        const struct stat* old) {
+void replace_atomically(const std::string& path, const fs::path& target,
+                        const TextProducer& produce, const struct stat* old) {
   const DelayedSignals delayed;
   const fs::path directory = directory_of_file(target);
   fs::path temporary;
