@@ -1,7 +1,8 @@
-# `explore --on`. The tests with real engines mostly wait. The last one needs micromamba.
+# `explore --on` and `run --on`. The tests with real engines mostly wait. The last one needs micromamba.
 foreach script, suites : {
   'mocked': ['drills'],
   'slurm': ['interop'],
+  'run_on': ['interop'],
   'kubernetes_job': ['interop', 'long'],
 }
   test('remote-' + script.replace('_', '-'), python3,

@@ -35,13 +35,12 @@
 namespace drydock::cli {
 namespace {
 
-// Simulates the changes that could improve on the cluster, with the same seeds. Returns false if
-// the user interrupted.
-bool try_changes(const RunOptions& options, const scenarios::ConfCluster& cluster,
-                 BatchOptions batch_options, reports::ConfStudy& study) {
-  ExperimentOptions without_thresholds = options.experiment;
-  without_thresholds.expect.clear();
-  batch_options.verification = scenarios::Verification::none;
+struct ChangesToTry {
+  std::vector<reports::TriedChange> changes;
+  bool moves = false;  // If set, the last change moves the cluster to Controller mode.
+};
+
+ChangesToTry changes_for(const RunOptions& options, const scenarios::ConfCluster& cluster) {
   std::vector<reports::TriedChange> changes = scenarios::changes_to_try(cluster);
   // A fault that the user has changed, such as the promotion, may not exist in Controller mode.
   const bool has_paths = std::ranges::any_of(options.experiment.set, [](const std::string& text) {
@@ -50,16 +49,33 @@ bool try_changes(const RunOptions& options, const scenarios::ConfCluster& cluste
   const auto move = scenarios::move_to_controllers(cluster);
   const bool moves = move && !has_paths && options.experiment.timing != "legacy";
   if (moves) changes.push_back(*move);
-  for (reports::TriedChange& change : changes) {
-    scenarios::Experiment experiment = main_job_experiment(
-        without_thresholds, scenarios::with_change(cluster, change.settings, change.slaves_min));
-    experiment.perturb = options.perturb;
-    batch_options.remark =
-        fmt::format("trying change {} of {}", study.changes.size() + 1, changes.size());
-    Batch batch = run_batch(experiment, batch_options);
+  return {std::move(changes), moves};
+}
+
+PlannedBatch batch_with_change(const LoadedDrill& drill, const reports::TriedChange& change) {
+  ExperimentOptions without_thresholds = drill.options.experiment;
+  without_thresholds.expect.clear();
+  PlannedBatch batch{main_job_experiment(without_thresholds,
+                                         scenarios::with_change(*drill.cluster, change.settings,
+                                                                change.slaves_min)),
+                     drill.batch_options};
+  batch.experiment.perturb = drill.options.perturb;
+  batch.options.verification = scenarios::Verification::none;
+  return batch;
+}
+
+// Simulates the changes that could improve on the cluster, with the same seeds. Returns false if
+// the user interrupted.
+bool try_changes(const LoadedDrill& drill, reports::ConfStudy& study) {
+  auto [changes, moves] = changes_for(drill.options, *drill.cluster);
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    PlannedBatch planned = batch_with_change(drill, changes[i]);
+    planned.options.number += i + 1;
+    planned.options.remark = fmt::format("trying change {} of {}", i + 1, changes.size());
+    Batch batch = run_batch(planned.experiment, planned.options);
     if (batch.interrupted) return false;
-    change.cells = std::move(batch.result.cells);
-    study.changes.push_back(std::move(change));
+    changes[i].cells = std::move(batch.result.cells);
+    study.changes.push_back(std::move(changes[i]));
   }
   if (moves) {
     study.with_controllers = std::move(study.changes.back());
@@ -168,6 +184,14 @@ LoadedDrill load_drill(const RunOptions& options,
   return {options, std::move(cluster), std::move(experiment), hosts_file, batch_options, causes};
 }
 
+std::vector<PlannedBatch> batches_of(const LoadedDrill& drill) {
+  std::vector<PlannedBatch> batches{{drill.experiment, drill.batch_options}};
+  if (!drill.cluster) return batches;
+  for (const reports::TriedChange& change : changes_for(drill.options, *drill.cluster).changes)
+    batches.push_back(batch_with_change(drill, change));
+  return batches;
+}
+
 reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result) {
   const auto& [options, cluster, experiment, hosts_file, batch_options, causes] = drill;
   const bool on_linux = options.world == "linux";
@@ -179,7 +203,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result)
     const auto study =
         std::make_shared<reports::ConfStudy>(scenarios::study_of(*cluster, experiment.drill));
     if (!interrupted && (anything_acked(result) || has_stray_slave(*cluster))) {
-      interrupted = !try_changes(options, *cluster, batch_options, *study);
+      interrupted = !try_changes(drill, *study);
       if (interrupted)
         result.facts.notices.emplace_back("The search for a change was interrupted.");
     }
@@ -217,12 +241,15 @@ int run(const RunOptions& given) {
   }
   if (!drills.empty()) return run_suite(options, drills);
 
-  const LoadedDrill drill = load_drill(options);
-  check_run_files(options);
+  LoadedDrill drill = load_drill(options);
+  const bool reports_here = options.remote.collects();
+  if (reports_here) check_run_files(options);
   scenarios::refuse_too_many_runs(drill.experiment.cells.size(), drill.batch_options.seeds);
   const InterruptScope interrupts;
-  invalidate_run_files(options, drill.experiment);
+  if (reports_here) invalidate_run_files(options, drill.experiment);
   if (options.strict) refuse_ignored_values(drill.experiment.facts);
+  if (options.remote.wanted()) run_in_shards(options, {&drill});
+  if (!reports_here) return 0;
   reports::DrillResult result;
   const reports::Brief brief = run_drill(drill, result);
   print_hidden_warnings(options, brief);

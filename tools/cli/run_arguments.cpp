@@ -70,6 +70,8 @@ void add_run(CLI::App& app, Chosen& chosen) {
                    "repro.json there")
       ->type_name("DIR");
   command->add_option("--junit", options->junit, "Write junit.xml to this file")->type_name("FILE");
+  add_remote(*command, options->remote,
+             {"--out", "--junit", "--json", "--quiet", "--verbose", "--strict"});
   command->footer(
       "Without a scenario, run builds the cluster that the --conf files describe. It kills the\n"
       "master, cuts its power and destroys its host. Then it searches for the best change.\n"

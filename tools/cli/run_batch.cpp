@@ -19,32 +19,45 @@ reports::DrillResult unfinished_result(const scenarios::Experiment& experiment) 
   return result;
 }
 
-Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& options) {
-  // Runs are numbered seed by seed, so an interrupted batch has runs of every cell.
-  const std::size_t cell_count = experiment.cells.size();
-  const std::uint64_t run_count = options.seeds.count() * cell_count;
-  const auto seed_of = [&](std::uint64_t number) {
-    return options.seeds.first + number / cell_count;
-  };
+bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& options,
+               std::uint64_t count, const std::function<CellAndSeed(std::uint64_t)>& run_at,
+               const RunSink& sink) {
   WorkerPool pool(
       options.jobs, options.limit, [&](std::uint64_t number, const WorkerPool::NextParts& next) {
-        const scenarios::Cell& cell = experiment.cells[number % cell_count];
-        const std::uint64_t seed = seed_of(number);
+        const auto [index, seed] = run_at(number);
+        const scenarios::Cell& cell = experiment.cells[index];
         return reports::run_to_json(
             options.run ? options.run(cell, seed)
                         : scenarios::run_one(experiment, cell, seed, options.verification, next));
       });
+  Progress progress(count);
+  progress.remark(options.remark);
+  return pool.run(count, [&](std::uint64_t number, const Answer& answer) {
+    const auto [cell, seed] = run_at(number);
+    sink(cell, run_of(answer, seed));
+    progress.step();
+  });
+}
 
+Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& options) {
+  const std::size_t cell_count = experiment.cells.size();
+  const std::uint64_t run_count = options.seeds.count() * cell_count;
+  // Runs are numbered seed by seed, so an interrupted batch has runs of every cell.
+  const auto run_at = [&](std::uint64_t number) {
+    return CellAndSeed{number % cell_count, options.seeds.first + number / cell_count};
+  };
   Batch batch{.result = unfinished_result(experiment)};
   RunSpool spool(cell_count);
   std::uint64_t finished = 0;
-  Progress progress(run_count);
-  progress.remark(options.remark);
-  batch.interrupted = !pool.run(run_count, [&](std::uint64_t number, const Answer& answer) {
-    spool.add(number % cell_count, run_of(answer, seed_of(number)));
+  const RunSink keep = [&](std::size_t cell, const reports::RunResult& run) {
+    spool.add(cell, run);
     ++finished;
-    progress.step();
-  });
+  };
+  if (options.collect) {
+    options.collect(options.number, keep);
+  } else {
+    batch.interrupted = !make_runs(experiment, options, run_count, run_at, keep);
+  }
 
   for (std::size_t i = 0; i < cell_count; ++i) {
     reports::CellResult& cell = batch.result.cells[i];

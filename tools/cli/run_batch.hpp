@@ -10,6 +10,9 @@
 
 namespace drydock::cli {
 
+// Takes a finished run and the index of its cell.
+using RunSink = std::function<void(std::size_t cell, const reports::RunResult& run)>;
+
 struct BatchOptions {
   scenarios::SeedRange seeds;
   int jobs = 1;
@@ -18,6 +21,9 @@ struct BatchOptions {
   std::string remark = {};  // Shown on the progress line.
   // If set, this makes each run in place of the simulator.
   std::function<reports::RunResult(const scenarios::Cell&, std::uint64_t seed)> run = {};
+  // If set, shards have made the runs. It passes those of the batch with `number` to the sink.
+  std::function<void(std::size_t number, const RunSink&)> collect = {};
+  std::size_t number = 0;
 };
 
 struct Batch {
@@ -26,6 +32,16 @@ struct Batch {
 };
 
 Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& options);
+
+struct CellAndSeed {
+  std::size_t cell = 0;
+  std::uint64_t seed = 0;
+};
+// Makes the runs that `run_at` returns for the numbers below `count`, and passes each to `sink`.
+// Returns false if the user interrupted.
+bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& options,
+               std::uint64_t count, const std::function<CellAndSeed(std::uint64_t)>& run_at,
+               const RunSink& sink);
 
 // Returns a result without runs, in which every cell is inconclusive.
 reports::DrillResult unfinished_result(const scenarios::Experiment& experiment);

@@ -25,6 +25,18 @@ LoadedDrill load_drill(const RunOptions& options,
 // Implements --strict. Throws scenarios::InputError.
 void refuse_ignored_values(const reports::DrillFacts& facts);
 
+struct PlannedBatch {
+  scenarios::Experiment experiment;
+  BatchOptions options;
+};
+// Returns every batch that run_drill may need, in its order: the drill, and then each change that
+// the main job tries.
+std::vector<PlannedBatch> batches_of(const LoadedDrill& drill);
+
+// Implements --on for all drills of a command. If it has waited for the shards, run_drill then
+// takes their runs. See run_shards for --dry-run, for a shard's own process and for errors.
+void run_in_shards(const RunOptions& options, const std::vector<LoadedDrill*>& drills);
+
 // Runs the drill into `result` and writes its files. The summary refers to `result`.
 reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result);
 

@@ -50,6 +50,8 @@ void check_linux_options(const RunOptions& options) {
         fmt::format("{} cannot be used with --world linux, because {}", option, reason));
   };
   refuse_if(options.verify, "--verify", "real runs are not deterministic");
+  refuse_if(options.remote.wanted(), "--on",
+            "only simulated runs give the same result on every machine");
   refuse_if(options.perturb, "--perturb", "the kernel decides the order of events");
   refuse_if(options.evidence, "--evidence", "only the simulator has disk counters");
   refuse_if(options.jobs.value_or(1) > 1, "--jobs above 1", "runs would delay each other");

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "tools/cli/experiment.hpp"
+#include "tools/remote/remote_options.hpp"
 
 namespace drydock::cli {
 
@@ -26,6 +27,7 @@ struct RunOptions {
   bool json = false;
   std::optional<std::string> out;
   std::optional<std::string> junit;
+  RemoteOptions remote;
 };
 
 // Returns the exit status. Throws scenarios::InputError.

@@ -113,27 +113,38 @@ std::string suite_report(const RunOptions& options, const reports::Suite& suite,
   return text + reports::render_brief(brief, terminal_width(), colour_of_output(), SIZE_MAX);
 }
 
-}  // namespace
-
-int run_suite(const RunOptions& options, const std::vector<std::string>& drills) {
-  LoadedSuite suite = load_suite(options, drills);
-  check_run_files(options);
-  for (const std::optional<LoadedDrill>& drill : suite.drills) {
-    if (drill) check_run_files(drill->options);
-  }
-
-  const InterruptScope interrupts;
+void invalidate_suite_files(const RunOptions& options, const LoadedSuite& suite) {
   write_suite_files(without_streams(options), suite.report, reports::summary_of(suite.report));
-  for (std::size_t i = 0; i < drills.size(); ++i) {
+  for (std::size_t i = 0; i < suite.drills.size(); ++i) {
     if (const std::optional<LoadedDrill>& drill = suite.drills[i]) {
       invalidate_run_files(drill->options, drill->experiment);
     } else {
       remove_run_files(options_of_member(options, suite.report.drills[i]));
     }
   }
-  for (const std::optional<LoadedDrill>& drill : suite.drills) {
-    if (drill && options.strict) refuse_ignored_values(drill->experiment.facts);
+}
+
+}  // namespace
+
+int run_suite(const RunOptions& options, const std::vector<std::string>& drills) {
+  LoadedSuite suite = load_suite(options, drills);
+  std::vector<LoadedDrill*> applying;
+  for (std::optional<LoadedDrill>& drill : suite.drills) {
+    if (drill) applying.push_back(&*drill);
   }
+  const bool reports_here = options.remote.collects();
+  if (reports_here) {
+    check_run_files(options);
+    for (const LoadedDrill* drill : applying) check_run_files(drill->options);
+  }
+
+  const InterruptScope interrupts;
+  if (reports_here) invalidate_suite_files(options, suite);
+  for (const LoadedDrill* drill : applying) {
+    if (options.strict) refuse_ignored_values(drill->experiment.facts);
+  }
+  if (options.remote.wanted()) run_in_shards(options, applying);
+  if (!reports_here) return 0;
   for (std::size_t i = 0; i < drills.size() && !suite.report.interrupted; ++i) {
     const std::optional<LoadedDrill>& drill = suite.drills[i];
     if (!drill) continue;
