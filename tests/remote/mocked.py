@@ -64,6 +64,9 @@ def own_files(session):
     session.check("a finished exploration is reported again without a cluster, and no run is added twice",
                   again.returncode == first.returncode and "merged        4 shards" in again.stdout
                   and recorded(session.folder / "runs.db") == expected, again.stderr)
+    session.check("only the repeated command says that its results are from earlier",
+                  "with 4 of 4 shards from earlier" in again.stderr and "from earlier" not in first.stderr,
+                  again.stderr)
     work, = (session.folder / "drydock-shards").iterdir()
     conf.write_text("flushDiskType=ASYNC_FLUSH\n")
     refused(session, "shards of an earlier broker.conf are refused", [*arguments, "--work", work],
@@ -113,6 +116,12 @@ def lost_for_good(session):
     session.check("it has submitted only the missing shard", submissions(session) == ["1,2,3", "2", "2", "2"])
     (session.folder / "work/shard-3.db").write_bytes(kept["shard-3.db"][:5000])
     refused(session, "a damaged shard is named", SMALL, "shard-3.db: .*remove it", env=NO_CLIENTS)
+    # The fourth page of 4 KiB belongs to the table of runs, which only the merge reads.
+    (session.folder / "work/shard-3.db").write_bytes(
+        kept["shard-3.db"][:3 * 4096] + bytes(4096) + kept["shard-3.db"][4 * 4096:])
+    refused(session, "a shard with damaged runs is named", [*SMALL, "--store", "new.db"],
+            "shard-3.db: .*remove it", env=NO_CLIENTS)
+    session.check("no shard is merged then", not (session.folder / "new.db").exists())
     (session.folder / "work/plan.txt").unlink()
     refused(session, "shards without their plan are refused", SMALL, "unknown origin", env=NO_CLIENTS)
 
@@ -162,10 +171,13 @@ def dry_run(session):
             ([*slurm, "--image", "x"], "only to --on kubernetes"),
             ([*slurm, "--engine-option=--time=1\nid"], "line break"),
             ([*slurm, "--engine-option=--job-name=x"], "would not find"),
+            ([*slurm, "--engine-option=-p short"], "'-p short' has a space"),
+            ([*slurm, "--engine-option=--test-only"], "leave out --test-only"),
             ([*slurm, "--as-shard", "1,2:2"], "selects no shard"),
             ([*slurm, "power-loss", "--conf", "/dev/stdin"], "cannot read a pipe"),
             (["explore", "--on", "kubernetes"], "give --image"),
             (["explore", "--on", "kubernetes", "--image", "x", "--volume", "x:none"], "--volume x:none"),
+            (["explore", "--on", "kubernetes", "--image", "x", "--volume", "/mnt"], "start with the name"),
             (["explore", *KUBERNETES, "--work", "../elsewhere"], "elsewhere: is outside"),
             (["explore", Path(__file__).resolve().parents[2] / "scenarios/power-loss.json", *KUBERNETES],
              "power-loss.json: is outside")):

@@ -256,10 +256,16 @@ std::map<std::string, std::int64_t> merge_shards(const std::vector<std::string>&
   for (const std::string& file : files) {
     try {
       const RunDatabase shard(file, RunDatabase::Access::read);
+      if (shard.query("PRAGMA quick_check(1)").back().front() != "ok") {
+        throw InputError(file + ": fails SQLite's integrity check");
+      }
       saved_reports[file] = shard.report();
       for (const auto& [feature, runs] : shard.coverage()) coverage[feature] += runs;
-    } catch (const InputError&) {
-      throw InputError(file + ": is not the database of a shard; remove it to run the shard again");
+    } catch (const InputError& error) {
+      // The cause is kept, because a locked or unreadable file may be intact. The remedy differs.
+      const std::string_view message = error.what();
+      throw InputError(fmt::format("{}; if it is damaged, remove it to run the shard again",
+                                   message.substr(0, message.find("; ", file.size()))));
     }
   }
   RunDatabase merged(store, RunDatabase::Access::write);

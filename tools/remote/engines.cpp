@@ -87,13 +87,14 @@ class MemoryFile {
   on_linux::OwnedDescriptor file_;
 };
 
-// Returns the environment without the variables that would hide Drydock's jobs from squeue.
+// Returns the environment without the variables that would hide Drydock's jobs from squeue, or
+// would keep sbatch from returning.
 std::vector<char*> client_environment() {
   std::vector<char*> kept;
   for (char** variable = environ; *variable != nullptr; ++variable) {
     const std::string_view text = *variable;
     const bool hides = text.starts_with("SQUEUE_") || text.starts_with("SBATCH_JOB_NAME=") ||
-                       text.starts_with("SBATCH_ARRAY_INX=");
+                       text.starts_with("SBATCH_ARRAY_INX=") || text.starts_with("SBATCH_WAIT=");
     if (!hides) kept.push_back(*variable);
   }
   kept.push_back(nullptr);
@@ -147,15 +148,22 @@ class SlurmEngine : public ShardEngine {
     }
     // The names of the logs are patterns, in which Slurm interprets these characters.
     if (job_.work.find_first_of("%\\\"\n\r") != std::string::npos) {
-      throw InputError(
-          "--work: Slurm cannot write logs to a path with %, \\, \" or a line break; choose "
-          "another directory");
+      throw InputError(fmt::format(
+          "--work: Slurm cannot write logs to {}, because it has %, \\, \" or a line break; give "
+          "--work another directory",
+          shell_word(job_.work)));
     }
     for (const std::string& option : options_) {
       if (!option.starts_with('-') || option.find_first_of("\"\\\n\r") != std::string::npos) {
         throw InputError(
             "--engine-option: must be an option of sbatch, such as --time=60, without \", \\ or a "
             "line break");
+      }
+      if (option == "--test-only" || option == "--wait" || option == "-W") {
+        throw InputError(
+            fmt::format("--engine-option: Drydock must submit the shards and wait for them itself; "
+                        "leave out {}",
+                        option));
       }
       for (const char* own : {"--job-name", "-J", "--array", "-a", "--clusters", "-M"}) {
         if (!option.starts_with(own)) continue;
@@ -237,6 +245,12 @@ class KubernetesEngine : public ShardEngine {
       throw InputError(
           "--on kubernetes: give --image with this build of drydock, and --volume with a shared "
           "PersistentVolumeClaim; see docs/many-machines.md");
+    }
+    if (claim_.contains('/')) {
+      throw InputError(
+          fmt::format("--volume {}: must start with the name of a PersistentVolumeClaim, as in "
+                      "shared:/mnt/shared",
+                      volume));
     }
     std::error_code error;
     mount_ = fs::canonical(colon == std::string::npos ? "." : volume.substr(colon + 1), error);
@@ -408,6 +422,13 @@ class KubernetesEngine : public ShardEngine {
 }  // namespace
 
 std::unique_ptr<ShardEngine> shard_engine(const RemoteOptions& options, const ShardJob& job) {
+  for (const std::string& option : options.engine_options) {
+    // The client would get "-p short" as one word, and look for the partition " short".
+    if (!option.starts_with('-') || option.find(' ') >= option.find('=')) continue;
+    throw InputError(fmt::format(
+        "--engine-option: {} has a space; write each option as --engine-option=--NAME=VALUE",
+        shell_word(option)));
+  }
   if (options.engine == "slurm") return std::make_unique<SlurmEngine>(options, job);
   return std::make_unique<KubernetesEngine>(options, job);
 }

@@ -114,6 +114,12 @@ class ShardCollector {
       : directory_(directory), engine_(engine), count_(count), retries_(retries), runs_(runs) {}
 
   void collect() {
+    // Without this line, old results could be taken for new ones.
+    if (const std::size_t kept = directory_.finished().size(); kept > 0) {
+      display_.say("resumed",
+                   fmt::format("with {} of {} from earlier; to start again, remove {}", kept,
+                               reports::counted(count_, "shard"), path_word(directory_.path())));
+    }
     try {
       while (!poll()) pause();
     } catch (const InputError&) {
