@@ -31,8 +31,13 @@ PackedRows::PackedRows(std::span<const std::int64_t> values, std::span<const std
   }
   bytes_.resize(ends.size() * row_bytes_ + sizeof(std::uint64_t));
   for (std::size_t row = 0; row < ends.size(); ++row) {
-    const bool fits = try_set(row, row_at(row));
-    ENSURE(fits);
+    const std::span<const std::int64_t> fields = row_at(row);
+    std::byte* const bytes = bytes_.data() + row * row_bytes_;
+    // Each word has zeros after its column's bytes, and the next one overwrites them.
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      const std::uint64_t word = static_cast<std::uint64_t>(fields[i]) - columns_[i].minimum;
+      std::memcpy(bytes + columns_[i].offset, &word, sizeof word);
+    }
   }
 }
 

@@ -23,28 +23,42 @@ namespace drydock::reports {
 
 // One chunk of rows of integers.
 class PackedRows {
- public:
-  // `values` holds the rows one after another, and `ends` the index after each row.
-  PackedRows(std::span<const std::int64_t> values, std::span<const std::size_t> ends);
-
-  std::int64_t get(std::size_t row, std::size_t column) const {
-    const Column& it = columns_[column];
-    std::uint64_t word = 0;
-    std::memcpy(&word, bytes_.data() + row * row_bytes_ + it.offset, sizeof word);
-    return static_cast<std::int64_t>(it.minimum + (word & it.mask));
-  }
-  // Overwrites a row. Returns false, and changes nothing, if a value does not fit its column.
-  bool try_set(std::size_t row, std::span<const std::int64_t> values);
-
- private:
   struct Column {
     std::uint64_t minimum = 0;
     std::uint64_t mask = 0;  // Covers the bytes that the column has in a row.
     std::size_t offset = 0;
   };
 
+ public:
+  // Assigns the values of one row, in order, to the fields that it is called with.
+  struct Reader {
+    const Column* column;
+    const std::byte* row;
+
+    template <class... Field>
+    [[gnu::always_inline]] void operator()(Field&... field) {
+      ((field = static_cast<Field>(next())), ...);
+    }
+    [[gnu::always_inline]] std::int64_t next() {
+      const Column& it = *column++;
+      std::uint64_t word = 0;
+      std::memcpy(&word, row + it.offset, sizeof word);
+      return static_cast<std::int64_t>(it.minimum + (word & it.mask));
+    }
+  };
+
+  // `values` holds the rows one after another, and `ends` the index after each row.
+  PackedRows(std::span<const std::int64_t> values, std::span<const std::size_t> ends);
+
+  Reader reader(std::size_t row) const {
+    return {columns_.data(), bytes_.data() + row * row_bytes_};
+  }
+  // Overwrites a row. Returns false, and changes nothing, if a value does not fit its column.
+  bool try_set(std::size_t row, std::span<const std::int64_t> values);
+
+ private:
   std::vector<Column> columns_;
-  std::vector<std::byte> bytes_;  // Eight more than the rows need, so that `get` can read a word.
+  std::vector<std::byte> bytes_;  // Eight more than the rows need, so that words can be read.
   std::size_t row_bytes_ = 0;
 };
 
@@ -164,16 +178,12 @@ class PackedTable {
       row = newest_[index - packed_rows()];
       return;
     }
-    const PackedRows& chunk = chunks_[index / kChunkRows];
-    std::size_t column = 0;
-    Row::fields(row, [&]<class... Field>(Field&... field) {
-      ((field = static_cast<Field>(chunk.get(index % kChunkRows, column++))), ...);
-    });
+    Row::fields(row, chunks_[index / kChunkRows].reader(index % kChunkRows));
   }
 
   void append_values(Row& row) {
     Row::fields(row, [this](const auto&... field) {
-      (values_.push_back(static_cast<std::int64_t>(field)), ...);
+      values_.insert(values_.end(), {static_cast<std::int64_t>(field)...});
     });
   }
 

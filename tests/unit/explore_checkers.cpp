@@ -110,7 +110,7 @@ TEST_F(Healed, SoAreRefusalsUnlessThereWereAsManyBefore) {
 }
 
 TEST_F(Healed, AProducerThatWasNeverServedWellStillNeedsOneGoodSend) {
-  for (SendRecord& send : history.sends) send.outcome = SendOutcome::failed;
+  for (SendRecord& send : history.sends.unpacked()) send.outcome = SendOutcome::failed;
   Healing healing = heal();
   add_sends(history, 16, 5, SendOutcome::failed);
   EXPECT_EQ(missing(healing), "speed");
@@ -143,7 +143,7 @@ TEST_F(Healed, OneProducerThatIsServedDoesNotSpeakForAnother) {
   add_sends(history, 16, 5);
   EXPECT_EQ(missing(healing), "answer");
   add_sends(history, 1, 5);
-  history.sends.back().producer = 1;
+  history.sends.unpacked().back().producer = 1;
   EXPECT_EQ(missing(healing), "");
 }
 
@@ -179,9 +179,9 @@ class Replicas : public testing::Test {
 };
 
 TEST_F(Replicas, MayBeginAndEndElsewhere) {
-  master.copies.erase(master.copies.begin());
+  master.copies.unpacked().erase(master.copies.unpacked().begin());
   master.begin_offset = 100;
-  slave.copies.resize(3);
+  slave.copies.unpacked().resize(3);
   slave.end_offset = 399;
   EXPECT_EQ(compare_replica(master, slave).records, 0);
   slave.end_offset = 400;
@@ -189,13 +189,13 @@ TEST_F(Replicas, MayBeginAndEndElsewhere) {
 }
 
 TEST_F(Replicas, DifferInRecordsBytesOrQueues) {
-  slave.copies[4].key = 9;
+  slave.copies.unpacked()[4].key = 9;
   EXPECT_EQ(first(), "has a different record at 400");
-  slave.copies[3].intact = false;
+  slave.copies.unpacked()[3].intact = false;
   EXPECT_EQ(first(), "has different bytes in the record at 300");
-  slave.copies[2].in_queue = false;
+  slave.copies.unpacked()[2].in_queue = false;
   EXPECT_EQ(first(), "has no ConsumeQueue entry for the record at 200");
-  master.copies.erase(master.copies.begin() + 1);
+  master.copies.unpacked().erase(master.copies.unpacked().begin() + 1);
   EXPECT_EQ(first(), "has an extra record at 100");
   EXPECT_EQ(compare_replica(master, slave).records, 4);
 }

@@ -76,8 +76,8 @@ TEST_F(DeferredMessages, ADelayedMessageInAStalledLevelIsLost) {
 
 TEST_F(DeferredMessages, AMessageThatWasRolledBackMustNotReachItsQueue) {
   history.producers[0].transactional = true;
-  history.sends[0].rolled_back = true;
-  history.sends[1].rolled_back = true;
+  history.sends.unpacked()[0].rolled_back = true;
+  history.sends.unpacked()[1].rolled_back = true;
   add_all(Kind::half);
   add(Kind::released, 2);
   EXPECT_EQ(check().transactions, (TransactionReport{.rolled_back = 2, .leaked = 1, .waiting = 1}));

@@ -75,7 +75,7 @@ TEST_F(Deliveries, ASecondDeliveryToTheSameConsumerIsOneAgain) {
 TEST_F(Deliveries, AMessageThatNoReaderFindsAnyMoreIsGone) {
   deliver(1);
   deliver(9);
-  store.copies[0].in_queue = false;
+  store.copies.unpacked()[0].in_queue = false;
   // Behind what was cut stands something else, which the consumer has passed.
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 2, .skipped = 4, .gone = 2, .undelivered = 4}));
 }
@@ -88,13 +88,13 @@ TEST_F(Deliveries, AMessageThatHasExpiredIsNotGone) {
   send.physical_offset = 0;
   send.completed_ns = 1;
   history.sends.push_back(send);
-  store.copies.erase(store.copies.begin());
+  store.copies.unpacked().erase(store.copies.unpacked().begin());
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5, .gone = 1}));
   store.master_lives = {{.wrote = {0, 500}, .expired = {{0, 100}}}};
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5}));
   // Its producer had no answer: where it lay, the consumer alone was told.
-  history.sends[0].outcome = SendOutcome::unknown;
-  history.sends[0].physical_offset = -1;
+  history.sends.unpacked()[0].outcome = SendOutcome::unknown;
+  history.sends.unpacked()[0].physical_offset = -1;
   deliveries[0].physical_offset = 0;
   EXPECT_EQ(check(), (DeliveryReport{.delivered = 5}));
   // A recovery had cut it, and what has expired got its offset afterwards.
@@ -109,13 +109,13 @@ TEST_F(Deliveries, AnUnansweredSendIsSkippedUnlessItsMasterDeletedItsRecord) {
   send.outcome = SendOutcome::unknown;
   send.attempts = {{.broker = 0}};
   history.sends.push_back(send);
-  store.copies[0].physical_offset = 100;
+  store.copies.unpacked()[0].physical_offset = 100;
   store.master_lives = {{.broker = 0, .wrote = {0, 500}, .expired = {{0, 100}}}};
   EXPECT_EQ(check().skipped, 1);
   store.master_lives[0].expired = {{0, 200}};
   EXPECT_EQ(check().skipped, 0);
   // The next master stored the retry at the same offset, and kept it.
-  history.sends[0].attempts.push_back({.broker = 1});
+  history.sends.unpacked()[0].attempts.push_back({.broker = 1});
   store.master_lives.push_back({.broker = 1, .wrote = {0, 500}});
   EXPECT_EQ(check().skipped, 1);
 }
@@ -143,7 +143,7 @@ TEST_F(Deliveries, MessagesWithoutAKeyOfOursAreNotOneMessage) {
 
 TEST_F(Deliveries, WhatAConsumerGotInOneQueueSaysNothingOfAnother) {
   store.queues.push_back({"t", 1, 0, 1});
-  StoredCopy other = store.copies[0];
+  StoredCopy other = store.copies.unpacked()[0];
   other.key = 6;
   other.queue = 1;
   store.copies.push_back(other);

@@ -73,10 +73,10 @@ TEST(Latency, TellsProducersApart) {
 TEST(Latency, CountsRefusalsPerAttempt) {
   History history = two_producers();
   history.sends = {send(0, 100, 110, SendOutcome::acked)};
-  history.sends[0].attempts = {{1, 0, SendOutcome::failed, true},
-                               {2, 0, SendOutcome::failed, true},
-                               {3, 0, SendOutcome::failed, false},
-                               {4, 0, SendOutcome::acked, false}};
+  history.sends.unpacked()[0].attempts = {{1, 0, SendOutcome::failed, true},
+                                          {2, 0, SendOutcome::failed, true},
+                                          {3, 0, SendOutcome::failed, false},
+                                          {4, 0, SendOutcome::acked, false}};
   EXPECT_EQ(measure_sends(history, kBegin, kEnd).at(0).busy, 2);
 }
 
@@ -85,11 +85,12 @@ TEST(Latency, CountsWhatEachBrokerDid) {
   history.brokers = {{"x", 0}, {"y", 1}};
   history.sends = {send(0, 100, 110, SendOutcome::acked), send(1, 100, 110, SendOutcome::acked),
                    send(0, kEnd, kEnd + 1, SendOutcome::acked)};
-  history.sends[0].attempts = {{1, 0, SendOutcome::failed, true, 0},
-                               {2, 0, SendOutcome::unknown, false, -1},
-                               {3, 0, SendOutcome::acked, false, 1}};
-  history.sends[1].attempts = {{1, 0, SendOutcome::acked, false, 0}};
-  history.sends[2].attempts = {{4, 0, SendOutcome::acked, false, 0}};  // Behind the load's end.
+  history.sends.unpacked()[0].attempts = {{1, 0, SendOutcome::failed, true, 0},
+                                          {2, 0, SendOutcome::unknown, false, -1},
+                                          {3, 0, SendOutcome::acked, false, 1}};
+  history.sends.unpacked()[1].attempts = {{1, 0, SendOutcome::acked, false, 0}};
+  history.sends.unpacked()[2].attempts = {
+      {4, 0, SendOutcome::acked, false, 0}};  // Behind the load's end.
   RunResult run;
   run.brokers = {{.broker = "x"}, {.broker = "y"}};
   count_by_broker(history, kBegin, kEnd, run.brokers);

@@ -69,10 +69,10 @@ class LossChecker : public testing::Test {
 TEST_F(LossChecker, TellsALossOfWhatWasFlushedFromOneInsideTheWindow) {
   store.master_lives = {life_of(0, 0)};
   store.master_lives[0].flushed = {{0, 3 * kRecord}};
-  store.copies.resize(3);
+  store.copies.unpacked().resize(3);
   EXPECT_EQ(check().lost.size(), 2u);
   EXPECT_EQ(check().lost_flushed, 0);
-  store.copies.resize(1);
+  store.copies.unpacked().resize(1);
   EXPECT_EQ(check_loss(history, store, {{.read = true}}).lost_flushed, 2);
   store.master_lives[0].flushed = {{0, 3 * kRecord - 1}};
   EXPECT_EQ(check_loss(history, store, {{.read = false}}).lost_flushed, 1)
@@ -82,8 +82,8 @@ TEST_F(LossChecker, TellsALossOfWhatWasFlushedFromOneInsideTheWindow) {
 TEST_F(LossChecker, ADuplicateThatNoRetryExplainsIsStoredTwice) {
   store.copies.push_back(copy_of(2));
   EXPECT_EQ(check().stored_twice, 1);
-  history.sends[1].attempts.push_back({9, 0, SendOutcome::acked});
-  store.copies.back().attempt = 9;
+  history.sends.unpacked()[1].attempts.push_back({9, 0, SendOutcome::acked});
+  store.copies.unpacked().back().attempt = 9;
   EXPECT_EQ(check().duplicates, 1);
   EXPECT_EQ(check().stored_twice, 0);
 }
@@ -97,8 +97,8 @@ TEST_F(LossChecker, FindsNothingWhereNothingIsWrong) {
 
 TEST_F(LossChecker, OfAStoreThatNobodyReadTheAnswersOfTheClientsAreAllThatIsKnown) {
   store = FinalStore();
-  history.sends[0].outcome = SendOutcome::failed;
-  history.sends[1].outcome = SendOutcome::unknown;
+  history.sends.unpacked()[0].outcome = SendOutcome::failed;
+  history.sends.unpacked()[1].outcome = SendOutcome::unknown;
   LossReport expected;
   expected.read = false;
   expected.acked = 3;
@@ -107,7 +107,7 @@ TEST_F(LossChecker, OfAStoreThatNobodyReadTheAnswersOfTheClientsAreAllThatIsKnow
 }
 
 TEST_F(LossChecker, NamesAnAcknowledgedMessageThatIsGone) {
-  store.copies.erase(store.copies.begin() + 3);
+  store.copies.unpacked().erase(store.copies.unpacked().begin() + 3);
   const LossReport report = check();
   ASSERT_EQ(report.lost.size(), 1u);
   EXPECT_EQ(report.lost[0].key, 4u);
@@ -118,7 +118,7 @@ TEST_F(LossChecker, NamesAnAcknowledgedMessageThatIsGone) {
 
 TEST_F(LossChecker, WhatWentWithAnOldFileHasExpiredAndIsNotLost) {
   store.master_lives = {life_of(0, 1)};
-  std::erase_if(store.copies, [](const StoredCopy& copy) { return copy.key <= 2; });
+  std::erase_if(store.copies.unpacked(), [](const StoredCopy& copy) { return copy.key <= 2; });
   const LossReport report = check();
   EXPECT_EQ(report.expired, 1) << "of two that are gone the one in front of the log's begin";
   EXPECT_EQ(report.lost.size(), 1u);
@@ -130,8 +130,9 @@ TEST_F(LossChecker, WhatOneLogHasDeletedIsNotGoneFromTheOther) {
   store.logs = {"broker-a", "broker-b"};
   store.master_lives = {life_of(0, 5), life_of(1, 0)};
   const auto acked_by = [this](std::uint64_t key, std::int32_t broker) {
-    history.sends[key - 1].attempts = {{key, 0, SendOutcome::acked, false, broker}};
-    std::erase_if(store.copies, [key](const StoredCopy& copy) { return copy.key == key; });
+    history.sends.unpacked()[key - 1].attempts = {{key, 0, SendOutcome::acked, false, broker}};
+    std::erase_if(store.copies.unpacked(),
+                  [key](const StoredCopy& copy) { return copy.key == key; });
   };
   acked_by(1, 0);
   acked_by(2, 1);
@@ -160,13 +161,13 @@ TEST_F(LossChecker, WhatOneLogHasDeletedIsNotGoneFromTheOther) {
 
 TEST_F(LossChecker, AnAnswerThatDidNotSayWhereDoesNotExpire) {
   store.master_lives = {life_of(0, 1)};
-  history.sends[0].physical_offset = -1;
-  std::erase_if(store.copies, [](const StoredCopy& copy) { return copy.key == 1; });
+  history.sends.unpacked()[0].physical_offset = -1;
+  std::erase_if(store.copies.unpacked(), [](const StoredCopy& copy) { return copy.key == 1; });
   EXPECT_EQ(check().lost.size(), 1u);
 }
 
 TEST_F(LossChecker, AMessageInTheLogIsLostIfItsQueueDoesNotLeadToIt) {
-  store.copies[3].in_queue = false;
+  store.copies.unpacked()[3].in_queue = false;
   const LossReport report = check();
   ASSERT_EQ(report.lost.size(), 1u);
   EXPECT_EQ(report.lost_in_log(), 1);
@@ -175,7 +176,7 @@ TEST_F(LossChecker, AMessageInTheLogIsLostIfItsQueueDoesNotLeadToIt) {
 }
 
 TEST_F(LossChecker, AnotherCopyInTheQueueIsEnough) {
-  store.copies[3].in_queue = false;
+  store.copies.unpacked()[3].in_queue = false;
   store.copies.push_back(copy_of(4));
   const LossReport report = check();
   EXPECT_TRUE(report.lost.empty());
@@ -183,10 +184,10 @@ TEST_F(LossChecker, AnotherCopyInTheQueueIsEnough) {
 }
 
 TEST_F(LossChecker, OnlyWhatAQueueLeadsToIsThere) {
-  history.sends[0].outcome = SendOutcome::unknown;
-  history.sends[1].outcome = SendOutcome::failed;
-  store.copies[0].in_queue = false;
-  store.copies[1].in_queue = false;
+  history.sends.unpacked()[0].outcome = SendOutcome::unknown;
+  history.sends.unpacked()[1].outcome = SendOutcome::failed;
+  store.copies.unpacked()[0].in_queue = false;
+  store.copies.unpacked()[1].in_queue = false;
   const LossReport report = check();
   EXPECT_EQ(report.unknown_absent, 1);
   EXPECT_EQ(report.unknown_stored, 0);
@@ -194,8 +195,8 @@ TEST_F(LossChecker, OnlyWhatAQueueLeadsToIsThere) {
 }
 
 TEST_F(LossChecker, ABrokenCopyInTheLogAloneIsCorruptAndNotCalledThere) {
-  store.copies[3].in_queue = false;
-  store.copies[3].intact = false;
+  store.copies.unpacked()[3].in_queue = false;
+  store.copies.unpacked()[3].intact = false;
   const LossReport report = check();
   EXPECT_EQ(report.corrupt, 1);
   ASSERT_EQ(report.lost.size(), 1u);
@@ -203,7 +204,8 @@ TEST_F(LossChecker, ABrokenCopyInTheLogAloneIsCorruptAndNotCalledThere) {
 }
 
 TEST_F(LossChecker, TellsLossesBehindTheLastFlushFromOthers) {
-  store.copies.erase(store.copies.begin() + 2, store.copies.begin() + 4);  // Keys 3 and 4.
+  store.copies.unpacked().erase(store.copies.unpacked().begin() + 2,
+                                store.copies.unpacked().begin() + 4);  // Keys 3 and 4.
   const LossReport report = check();
   ASSERT_EQ(report.lost.size(), 2u);
   EXPECT_FALSE(report.lost[0].behind_last_flush);
@@ -211,9 +213,9 @@ TEST_F(LossChecker, TellsLossesBehindTheLastFlushFromOthers) {
 }
 
 TEST_F(LossChecker, DoesNotCountAnUnknownSendAsLost) {
-  history.sends[1].outcome = SendOutcome::unknown;
-  history.sends[2].outcome = SendOutcome::unknown;
-  store.copies.erase(store.copies.begin() + 1);
+  history.sends.unpacked()[1].outcome = SendOutcome::unknown;
+  history.sends.unpacked()[2].outcome = SendOutcome::unknown;
+  store.copies.unpacked().erase(store.copies.unpacked().begin() + 1);
   const LossReport report = check();
   EXPECT_TRUE(report.lost.empty());
   EXPECT_EQ(report.unknown_absent, 1);
@@ -221,9 +223,9 @@ TEST_F(LossChecker, DoesNotCountAnUnknownSendAsLost) {
 }
 
 TEST_F(LossChecker, CountsARefusedSendThatIsStored) {
-  history.sends[0].outcome = SendOutcome::failed;
-  history.sends[1].outcome = SendOutcome::failed;
-  store.copies.erase(store.copies.begin());
+  history.sends.unpacked()[0].outcome = SendOutcome::failed;
+  history.sends.unpacked()[1].outcome = SendOutcome::failed;
+  store.copies.unpacked().erase(store.copies.unpacked().begin());
   const LossReport report = check();
   EXPECT_EQ(report.failed, 2);
   EXPECT_EQ(report.failed_stored, 1);
@@ -238,9 +240,10 @@ TEST_F(LossChecker, CountsASecondCopyAsADuplicateAndNoPhantom) {
 
 // The first attempt met silence, its retry was acknowledged; both are there.
 TEST_F(LossChecker, AnUnansweredAttemptBesideItsRetryIsADuplicateAndNoPhantom) {
-  history.sends[1].attempts = {{100, 0, SendOutcome::unknown}, {2, 0, SendOutcome::acked}};
+  history.sends.unpacked()[1].attempts = {{100, 0, SendOutcome::unknown},
+                                          {2, 0, SendOutcome::acked}};
   store.copies.push_back(copy_of(2));
-  store.copies.back().attempt = 100;
+  store.copies.unpacked().back().attempt = 100;
   LossReport expected;
   expected.acked = 5;
   expected.at_risk = 2;
@@ -250,7 +253,7 @@ TEST_F(LossChecker, AnUnansweredAttemptBesideItsRetryIsADuplicateAndNoPhantom) {
 
 TEST_F(LossChecker, AnAttemptThatNobodyMadeIsAPhantom) {
   store.copies.push_back(copy_of(2));
-  store.copies.back().attempt = 77;
+  store.copies.unpacked().back().attempt = 77;
   const LossReport report = check();
   EXPECT_EQ(report.phantoms, 1);
   EXPECT_EQ(report.duplicates, 0);
@@ -258,17 +261,17 @@ TEST_F(LossChecker, AnAttemptThatNobodyMadeIsAPhantom) {
 
 TEST_F(LossChecker, AnAttemptOfASendThatNeverEndedIsNoPhantom) {
   history.sends.push_back(send_of(6, SendOutcome::unknown));
-  history.sends.back().completed_ns = -1;
-  history.sends.back().attempts.clear();
+  history.sends.unpacked().back().completed_ns = -1;
+  history.sends.unpacked().back().attempts.clear();
   store.copies.push_back(copy_of(6));
-  store.copies.back().attempt = 77;
+  store.copies.unpacked().back().attempt = 77;
   const LossReport report = check();
   EXPECT_EQ(report.phantoms, 0);
   EXPECT_EQ(report.unknown_stored, 1);
 }
 
 TEST_F(LossChecker, TakesAMessageWithOtherBytesAsCorruptAndAsLost) {
-  store.copies[2].intact = false;
+  store.copies.unpacked()[2].intact = false;
   const LossReport report = check();
   EXPECT_EQ(report.corrupt, 1);
   ASSERT_EQ(report.lost.size(), 1u);
@@ -284,7 +287,7 @@ TEST_F(LossChecker, CountsADamagedRangeAsCorrupt) {
 }
 
 TEST_F(LossChecker, CountsDamagedEntriesAsCorruptAndNamesTheFirstFindings) {
-  store.copies[2].intact = false;
+  store.copies.unpacked()[2].intact = false;
   store.damaged_entries.push_back({0, 4, 1, "is missing"});
   store.damaged_entries.push_back({0, 7, 20, "leads to 5, where no record begins"});
   LossReport report = check();
@@ -323,15 +326,15 @@ TEST_F(LossChecker, ARecordWithTornPropertiesIsDamageAndNoPhantom) {
 
 TEST_F(LossChecker, SendsThatNeverCompletedAreUnknown) {
   history.sends.push_back(send_of(6, SendOutcome::unknown));
-  history.sends.back().completed_ns = -1;
+  history.sends.unpacked().back().completed_ns = -1;
   EXPECT_EQ(check().unknown_absent, 1);
 }
 
 TEST_F(LossChecker, AnOffsetThatIsGivenOutAgainAfterTheFaultIsNotAtRisk) {
   history.sends.push_back(send_of(6, SendOutcome::acked));
-  history.sends.back().invoked_ns = 70;
-  history.sends.back().completed_ns = 75;
-  history.sends.back().physical_offset = 4 * kRecord;
+  history.sends.unpacked().back().invoked_ns = 70;
+  history.sends.unpacked().back().completed_ns = 75;
+  history.sends.unpacked().back().physical_offset = 4 * kRecord;
   const LossReport report = check();
   EXPECT_EQ(report.at_risk, 2);
   ASSERT_EQ(report.lost.size(), 1u);
@@ -339,7 +342,8 @@ TEST_F(LossChecker, AnOffsetThatIsGivenOutAgainAfterTheFaultIsNotAtRisk) {
 }
 
 TEST_F(LossChecker, TellsWhatBecameOfEachCopyOfALostMessage) {
-  store.copies.erase(store.copies.begin() + 1, store.copies.end());  // Keys 2 to 5.
+  store.copies.unpacked().erase(store.copies.unpacked().begin() + 1,
+                                store.copies.unpacked().end());  // Keys 2 to 5.
   StoreFacts behind = facts;
   behind.appended_to = 2 * kRecord;
   behind.flushed_to = kRecord;
@@ -357,7 +361,8 @@ TEST_F(LossChecker, TellsWhatBecameOfEachCopyOfALostMessage) {
 }
 
 TEST_F(LossChecker, TellsWhatWasInTheTransientPoolOnly) {
-  store.copies.erase(store.copies.begin() + 2, store.copies.end());  // Keys 3 to 5.
+  store.copies.unpacked().erase(store.copies.unpacked().begin() + 2,
+                                store.copies.unpacked().end());  // Keys 3 to 5.
   facts.appended_to = 5 * kRecord;
   facts.committed_to = 4 * kRecord;
   const LossReport report = check();

@@ -26,7 +26,7 @@ class OrderChecker : public testing::Test {
     }
     store.read = true;
   }
-  SendRecord& send(std::uint64_t key) { return history.sends[key - 1]; }
+  SendRecord& send(std::uint64_t key) { return history.sends.unpacked()[key - 1]; }
   // Another copy at the end of the queue.
   void place(std::uint64_t key) {
     StoredCopy copy;
@@ -40,7 +40,7 @@ class OrderChecker : public testing::Test {
     store.copies.push_back(copy);
   }
   void swap(std::uint64_t a, std::uint64_t b) {
-    std::swap(store.copies[a - 1].key, store.copies[b - 1].key);
+    std::swap(store.copies.unpacked()[a - 1].key, store.copies.unpacked()[b - 1].key);
   }
   OrderReport check() const { return check_order(history, store); }
 
@@ -62,7 +62,7 @@ TEST_F(OrderChecker, ALateDuplicateStaysADuplicateAfterTheFirstCopyHasExpired) {
   send(1).physical_offset = 0;
   send(1).attempts[0].broker = 0;
   place(1);
-  store.copies.erase(store.copies.begin());
+  store.copies.unpacked().erase(store.copies.unpacked().begin());
   store.master_lives = {{.last_append_ns = 100, .wrote = {0, 700}}};
   EXPECT_EQ(check().violations, 1);
   store.master_lives[0].expired = {{0, 100}};
@@ -96,20 +96,20 @@ TEST_F(OrderChecker, SeesAnUnansweredSendBeforeAnEarlierOne) {
 TEST_F(OrderChecker, TakesTheFirstCopyOfADuplicate) {
   place(2);  // At the end, behind 3 to 6.
   EXPECT_EQ(check().violations, 0);
-  store.copies[1].key_known = false;  // Without its first copy it comes late.
+  store.copies.unpacked()[1].key_known = false;  // Without its first copy it comes late.
   EXPECT_EQ(check().violations, 1);
 }
 
 TEST_F(OrderChecker, LooksAtWhatReadersGet) {
   swap(2, 3);
-  store.copies[2].in_queue = false;
+  store.copies.unpacked()[2].in_queue = false;
   EXPECT_EQ(check().violations, 0);
 }
 
 TEST_F(OrderChecker, QueuesHaveNoOrderAmongEachOther) {
   swap(2, 3);
   send(2).attempts[0].queue_id = 4;
-  store.copies[2].queue_id = 4;
+  store.copies.unpacked()[2].queue_id = 4;
   EXPECT_EQ(check().violations, 0);
 }
 
@@ -125,7 +125,7 @@ TEST_F(OrderChecker, ASendHasAPlaceInEachQueueThatHoldsIt) {
   swap(2, 3);
   send(2).attempts.insert(send(2).attempts.begin(), {20, 1, SendOutcome::unknown});
   place(2);
-  store.copies.back().queue_id = 1;  // Before queue 3.
+  store.copies.unpacked().back().queue_id = 1;  // Before queue 3.
   EXPECT_EQ(check().violations, 1);
 }
 
@@ -136,12 +136,12 @@ TEST_F(OrderChecker, ProducersHaveNoOrderAmongEachOther) {
 }
 
 TEST_F(OrderChecker, WhatIsLostBreaksNoOrder) {
-  store.copies.erase(store.copies.begin() + 1);
+  store.copies.unpacked().erase(store.copies.unpacked().begin() + 1);
   EXPECT_EQ(check().violations, 0);
 }
 
 TEST_F(OrderChecker, GoesByThePlaceInTheQueueNotInTheLog) {
-  std::swap(store.copies[1].queue_offset, store.copies[2].queue_offset);
+  std::swap(store.copies.unpacked()[1].queue_offset, store.copies.unpacked()[2].queue_offset);
   EXPECT_EQ(check().violations, 1);
 }
 
@@ -152,9 +152,9 @@ TEST_F(OrderChecker, KeepsAFewExamples) {
     send(key).invoked_by_completion = key;
     place(key);
   }
-  std::reverse(store.copies.begin(), store.copies.end());
+  std::reverse(store.copies.unpacked().begin(), store.copies.unpacked().end());
   for (std::size_t i = 0; i < store.copies.size(); ++i) {
-    store.copies[i].queue_offset = static_cast<std::int64_t>(i);
+    store.copies.unpacked()[i].queue_offset = static_cast<std::int64_t>(i);
   }
   const OrderReport report = check();
   EXPECT_EQ(report.violations, 59);
@@ -163,12 +163,12 @@ TEST_F(OrderChecker, KeepsAFewExamples) {
 
 // Queues of one number on two brokers are two queues.
 TEST_F(OrderChecker, QueuesOfTwoBrokersHaveNoOrderBetweenThem) {
-  std::swap(store.copies[2].queue_offset, store.copies[3].queue_offset);
+  std::swap(store.copies.unpacked()[2].queue_offset, store.copies.unpacked()[3].queue_offset);
   ASSERT_GT(check_order(history, store).violations, 0);
   history.brokers = {{"a", 0}, {"b", 1}};
   for (const std::uint64_t key : {1, 2, 3, 5, 6}) send(key).attempts[0].broker = 0;
   send(4).attempts[0].broker = 1;
-  store.copies[3].group = 1;
+  store.copies.unpacked()[3].group = 1;
   EXPECT_EQ(check_order(history, store).violations, 0);
 }
 

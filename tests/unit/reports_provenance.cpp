@@ -25,9 +25,9 @@ constexpr StoreEvent committed(std::int64_t time_ns, std::int64_t to) {
 
 LostMessage trace(const std::vector<StoreTrace>& traces, const std::vector<FaultFact>& faults) {
   History history;
-  history.sends.resize(1);
-  history.sends[0].key = 1;
-  history.sends[0].invoked_ns = 100;
+  history.sends.unpacked().resize(1);
+  history.sends.unpacked()[0].key = 1;
+  history.sends.unpacked()[0].invoked_ns = 100;
   LossReport loss;
   loss.lost.push_back({1, 1'000, 120, true, {}});
   trace_copies(history, traces, faults, 200, loss);
@@ -195,9 +195,9 @@ TEST(Provenance, IsToldInWords) {
 LossReport followed(const std::vector<StoreTrace>& traces, std::vector<CopyFate> by_offset,
                     bool behind) {
   History history;
-  history.sends.resize(1);
-  history.sends[0].key = 1;
-  history.sends[0].invoked_ns = 100;
+  history.sends.unpacked().resize(1);
+  history.sends.unpacked()[0].key = 1;
+  history.sends.unpacked()[0].invoked_ns = 100;
   LossReport loss;
   loss.at_risk = 5;
   loss.lost.push_back({1, 1'000, 120, behind, std::move(by_offset)});

@@ -136,7 +136,7 @@ History steady_load(std::int64_t seconds, std::int64_t outage_begin, std::int64_
   for (std::int64_t due = 0; due < seconds * kSecond; due += kSecond / 100) {
     const bool answered = due < outage_begin || due >= outage_end;
     history.sends.push_back(answered ? acked(due, due + 1'000'000) : unknown(due, -1));
-    history.sends.back().key = history.sends.size();
+    history.sends.unpacked().back().key = history.sends.size();
   }
   return history;
 }
@@ -155,7 +155,7 @@ TEST(Steady, IsReachedWithTheFirstSendOfTheFirstGoodWindow) {
 // Every second send is one broker's, whose sends stay without an answer for 4 s.
 TEST(Steady, OfOneBrokerIsThatOfWhatItAcknowledges) {
   History history = steady_load(30, 0, 0);
-  for (SendRecord& send : history.sends) {
+  for (SendRecord& send : history.sends.unpacked()) {
     const auto broker = static_cast<std::int32_t>(send.key % 2);
     const bool lost =
         broker == 1 && send.invoked_ns >= 10 * kSecond && send.invoked_ns < 14 * kSecond;
@@ -170,7 +170,7 @@ TEST(Steady, OfOneBrokerIsThatOfWhatItAcknowledges) {
       << "it never had any";
   EXPECT_EQ(steady_at_broker(history, 1, 0, 10 * kSecond, {10 * kSecond, 17 * kSecond}),
             kSteadyUntold);
-  history.sends.resize(1'200);
+  history.sends.unpacked().resize(1'200);
   EXPECT_EQ(steady_at_broker(history, 1, 0, 10 * kSecond, window), kNeverSteady);
 }
 
@@ -194,7 +194,7 @@ TEST(Steady, IsZeroIfTheRateNeverSank) {
 TEST(Steady, ADipInsideTheWindowPutsItOff) {
   // Back at 12 s for three seconds, then gone again until 17 s.
   History history = steady_load(40, 10 * kSecond, 12 * kSecond);
-  for (SendRecord& send : history.sends) {
+  for (SendRecord& send : history.sends.unpacked()) {
     if (send.invoked_ns < 15 * kSecond || send.invoked_ns >= 17 * kSecond) continue;
     send.outcome = SendOutcome::failed;
   }
@@ -205,7 +205,7 @@ TEST(Steady, WhatIsCaughtUpInOneSecondDoesNotStandForOthers) {
   // What was due in ten seconds without an answer is acknowledged at 20 s, all at once.
   History history = steady_load(40, 10 * kSecond, 20 * kSecond);
   history.producers = {{"p", 60 * kSecond}};
-  for (SendRecord& send : history.sends) {
+  for (SendRecord& send : history.sends.unpacked()) {
     if (send.outcome != SendOutcome::unknown) continue;
     send.outcome = SendOutcome::acked;
     send.completed_ns = 20 * kSecond;
@@ -216,7 +216,7 @@ TEST(Steady, WhatIsCaughtUpInOneSecondDoesNotStandForOthers) {
 TEST(Steady, NinetyEightPercentAreNotEnough) {
   History history = steady_load(40, 0, 0);
   for (std::size_t i = 1'000; i < history.sends.size(); ++i) {
-    if (i % 50 == 0) history.sends[i].outcome = SendOutcome::failed;
+    if (i % 50 == 0) history.sends.unpacked()[i].outcome = SendOutcome::failed;
   }
   const RtoReport report = steady_report(history, 10 * kSecond, 40 * kSecond);
   EXPECT_EQ(report.steady, Steady::not_reached);
@@ -225,7 +225,7 @@ TEST(Steady, NinetyEightPercentAreNotEnough) {
 
 TEST(Steady, AnAckBeyondItsTimeOutDoesNotCount) {
   History history = steady_load(40, 0, 0);
-  for (SendRecord& send : history.sends) {
+  for (SendRecord& send : history.sends.unpacked()) {
     if (send.invoked_ns >= 10 * kSecond) send.completed_ns = send.invoked_ns + 4 * kSecond;
   }
   EXPECT_EQ(steady_report(history, 10 * kSecond, 40 * kSecond).steady, Steady::not_reached);

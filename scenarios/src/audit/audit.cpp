@@ -21,6 +21,19 @@ constexpr Duration kLookInterval = Duration::ms(100);
 // More than a record of the default maxMessageSize.
 constexpr std::int64_t kPieceBytes = 5 << 20;
 
+// Returns the copies in log order. Those before `middle` are in that order, and so are the others.
+reports::PackedTable<reports::StoredCopy> merged(
+    const reports::PackedTable<reports::StoredCopy>& copies, std::size_t middle) {
+  reports::PackedTable<reports::StoredCopy> all;
+  for (std::size_t left = 0, right = middle; all.size() < copies.size();) {
+    const bool takes_left =
+        right == copies.size() ||
+        (left < middle && copies[left].physical_offset <= copies[right].physical_offset);
+    all.push_back(copies[takes_left ? left++ : right++]);
+  }
+  return all;
+}
+
 class Audit {
  public:
   Audit(Context& context, AuditRequest request, reports::FinalStore& store)
@@ -146,14 +159,14 @@ class Audit {
           });
     }
     std::ranges::sort(into, {}, &QueueEntry::physical_offset);
+    const std::size_t walked = store_.copies.size();
     std::int64_t last = -1;
     for (const QueueEntry& entry : into) {
       if (std::exchange(last, entry.physical_offset) == entry.physical_offset) continue;
       const bool read = co_await read_message(entry);
       if (!read) co_return false;
     }
-    if (!into.empty())
-      std::ranges::sort(store_.copies.unpacked(), {}, &reports::StoredCopy::physical_offset);
+    if (store_.copies.size() > walked) store_.copies = merged(store_.copies, walked);
     co_return true;
   }
 

@@ -28,7 +28,7 @@ class QueueCheck {
     seen.min_offset = seen.max_offset = offset_of(begin);
     std::int64_t missing = 0;
     for (std::size_t i = begin; i < queue_.entries.size(); ++i) {
-      const QueueEntry& entry = queue_.entries[i];
+      const QueueEntry entry = queue_.entries[i];
       const bool behind = offset_of(i) >= end_in_log_;
       if (!entry.present()) {
         if (behind) return;
@@ -61,11 +61,13 @@ class QueueCheck {
   }
 
   std::size_t first_kept() const {
-    const auto kept = std::ranges::find_if(queue_.entries, [this](const QueueEntry& entry) {
+    std::size_t kept = 0;
+    for (const QueueEntry& entry : queue_.entries) {
       const bool expired = entry.present() && entry.physical_offset < store_.begin_offset;
-      return !expired && !entry.filler();
-    });
-    return static_cast<std::size_t>(kept - queue_.entries.begin());
+      if (!expired && !entry.filler()) break;
+      ++kept;
+    }
+    return kept;
   }
 
   // Returns the message that begins there, and leaves its index in `found_at_`. Producers take

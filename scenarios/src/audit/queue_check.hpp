@@ -21,7 +21,7 @@ namespace drydock::scenarios {
 struct QueueEntries {
   std::int32_t queue = 0;         // An index of FinalStore::queues.
   std::int64_t first_offset = 0;  // Queue offset of entries[0].
-  std::vector<QueueEntry> entries;
+  reports::PackedTable<QueueEntry> entries;
 };
 
 // For each queue of the store, one behind the largest queue offset that a record of the log has; 0

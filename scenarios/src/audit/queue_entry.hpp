@@ -13,6 +13,8 @@ struct QueueEntry {
   std::int64_t physical_offset = 0;
   std::int32_t record_bytes = 0;  // Of the whole record.
 
+  static void fields(QueueEntry& row, auto visit) { visit(row.physical_offset, row.record_bytes); }
+
   // False for the zeros of a file that is made in advance.
   bool present() const { return physical_offset >= 0 && record_bytes > 0; }
   // In front of a queue that begins in the middle of its first file.

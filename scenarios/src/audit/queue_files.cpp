@@ -77,7 +77,7 @@ class QueueReader {
       if (ended(queue)) break;
       // What is missing between the files is missing in the queue.
       const std::int64_t in_front = begin / kQueueEntryBytes - queue.first_offset;
-      queue.entries.resize(static_cast<std::size_t>(in_front));
+      while (std::ssize(queue.entries) < in_front) queue.entries.push_back({});
       const bool read = co_await read_file(path + "/" + file.name, queue);
       if (!read) co_return false;
       next = begin + request_.file_bytes;

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from main_job import cpu_seconds
 
-TARGET_SPEED = 300.0
+TARGET_SPEED = 500.0
 TARGET_MIB = 128.0
 
 

@@ -1,0 +1,85 @@
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <limits>
+
+#include "engine/types/random_stream.hpp"
+#include "reports/record/final_store.hpp"
+#include "reports/record/history.hpp"
+
+namespace drydock::test::reports_packed_table_test {
+namespace {
+
+using reports::PackedTable;
+using reports::SendOutcome;
+using reports::SendRecord;
+using reports::StoredCopy;
+
+// A table packs its first rows when it has 32,768.
+constexpr std::uint64_t kRows = 40'000;
+
+// Most values are small, and a few need all eight bytes of a column.
+std::int64_t any_number(RandomStream& stream) {
+  if (stream.chance(1, 2'000)) return std::numeric_limits<std::int64_t>::min();
+  if (stream.chance(1, 2'000)) return std::numeric_limits<std::int64_t>::max();
+  return stream.between(-1, stream.chance(1, 200) ? 100'000 : 100);
+}
+
+SendRecord any_send(std::uint64_t key, RandomStream& stream) {
+  const auto small = [&stream] { return static_cast<std::int32_t>(any_number(stream)); };
+  SendRecord send{key,
+                  static_cast<std::uint32_t>(small()),
+                  any_number(stream),
+                  {},
+                  any_number(stream),
+                  any_number(stream),
+                  static_cast<std::uint64_t>(any_number(stream)),
+                  static_cast<SendOutcome>(stream.below(3)),
+                  any_number(stream),
+                  any_number(stream),
+                  stream.chance(1, 2)};
+  for (std::uint64_t n = stream.chance(1, 300) ? 5 : stream.below(3); n > 0; --n) {
+    send.attempts.push_back({key + n, small(), static_cast<SendOutcome>(stream.below(3)),
+                             stream.chance(1, 2), small(), static_cast<std::uint32_t>(small()),
+                             any_number(stream), stream.chance(1, 2), stream.chance(1, 2)});
+  }
+  return send;
+}
+
+TEST(PackedTable, HoldsTheSameSendsAsAVectorAfterAppendsAndUpdates) {
+  RandomStream stream(1, "sends");
+  PackedTable<SendRecord> table;
+  std::vector<SendRecord> expected;
+  for (std::uint64_t key = 1; key <= kRows; ++key) {
+    expected.push_back(any_send(key, stream));
+    table.push_back(expected.back());
+    if (key % 20 != 0) continue;
+    const std::size_t index = stream.below(key);
+    expected[index] = any_send(index + 1, stream);
+    table.update(index, [&](SendRecord& send) { send = expected[index]; });
+  }
+  ASSERT_EQ(table.size(), kRows);
+  std::size_t index = 0;
+  for (const SendRecord& send : table) ASSERT_EQ(send, expected.at(index++)) << index;
+  EXPECT_EQ(index, kRows);
+  EXPECT_EQ(table.partition_point([](const SendRecord& send) { return send.key < 700; }), 699U);
+  EXPECT_TRUE(table.unpacked() == expected);
+}
+
+TEST(PackedTable, KeepsEveryMemberOfAStoredCopy) {
+  // The structured binding fails to compile when a member is added, which `fields` must then list.
+  StoredCopy copy;
+  auto& [key, known, intact, torn, offset, bytes, body, attempt, queue_id, queue_offset, queue,
+         in_queue, group, shifted_to] = copy;
+  key = attempt = 5;
+  known = intact = torn = in_queue = true;
+  offset = bytes = body = queue_offset = shifted_to = 6;
+  queue_id = queue = group = 7;
+  PackedTable<StoredCopy> table{copy};
+  for (std::uint64_t i = 1; i < kRows; ++i) table.push_back({});
+  EXPECT_EQ(table[0], copy);
+  EXPECT_EQ(table[1], StoredCopy());
+}
+
+}  // namespace
+}  // namespace drydock::test::reports_packed_table_test
