@@ -91,7 +91,7 @@ test('drydock-consume', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: 'drills', timeout: 600)
 
-foreach script : ['broker_groups', 'explain', 'getting_started', 'main_job', 'quarterly', 'safe_outputs', 'stored_formats', 'tables',
+foreach script : ['large_run', 'broker_groups', 'explain', 'getting_started', 'main_job', 'quarterly', 'safe_outputs', 'stored_formats', 'tables',
                   'timing', 'topics', 'consumer_groups', 'releases', 'controller_mode', 'dledger_mode', 'acting_master',
                   'kubernetes', 'ha_timelines', 'shared_fs', 'compare_ha', 'tiered']
   test('drydock-' + script.replace('_', '-'), python3,

@@ -1,5 +1,6 @@
 """tools/bench NAME [--peers] [--repeats N] [--core N] [--build DIR]
 tools/bench explore --against PROGRAM
+tools/bench production [--long]
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
@@ -22,6 +23,7 @@ import linux_io
 import main_job
 import measure
 import page_size
+import production
 import programs
 import quarterly_time
 import report
@@ -48,6 +50,7 @@ def parse(arguments):
     parser.add_argument("--repeats", type=int, default=5, help="runs per contestant (5)")
     parser.add_argument("--against", type=Path, metavar="PROGRAM",
                         help="for explore: another build of drydock to compare with")
+    parser.add_argument("--long", action="store_true", help="for production: also ten times the duration")
     parser.add_argument("--dir", type=Path,
                         help="for linux-io: the directory to write in (default: the build folder)")
     parser.add_argument("--core", type=int, help="core to pin to (the one most idle so far)")
@@ -63,6 +66,7 @@ def list_benchmarks():
     print(f"{'main-job':12} CPU time of drydock run --conf docs/examples/broker.conf")
     print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
     print(f"{'aged':12} CPU time and memory of a drill on an aged store of 2 TiB")
+    print(f"{'production':12} CPU time and memory of a drill at 80,000 messages a second")
     print(f"{'report':12} size of report.html for 100 seeds of ack-matrix")
     print(f"{'quarterly':12} CPU time of drydock run quarterly, for each mode")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
@@ -102,10 +106,10 @@ def main(arguments):
     if options.name is None:
         list_benchmarks()
         return 0
-    of_drydock = ("main-job", "cluster", "aged", "report", "quarterly", "explore")
+    of_drydock = ("main-job", "cluster", "aged", "production", "report", "quarterly", "explore")
     if options.name not in ("all", *of_drydock, "linux-io", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all, main-job,"
-                    " cluster, aged, report, quarterly, explore, linux-io")
+                    " cluster, aged, production, report, quarterly, explore, linux-io")
     if options.name == "explore" and not (options.against and options.against.is_file()):
         return fail("explore needs --against PROGRAM, the path of another build of drydock")
     if options.repeats < 1:
@@ -121,6 +125,8 @@ def main(arguments):
             return exploration.measure(drydock, options.against.resolve(), options.repeats)
         if options.name == "aged":
             return aged.measure(drydock, ROOT, options.repeats)
+        if options.name == "production":
+            return production.measure(drydock, ROOT, options.long)
         if options.name == "report":
             return page_size.measure(drydock)
         if options.name == "quarterly":

@@ -14,7 +14,8 @@ TARGET_LONG_MIB = 3072.0
 
 def cost(drydock: Path, root: Path, *options: str) -> tuple[float, float]:
     """Runs the drill once. Returns its CPU seconds, and the resident MiB of its largest process."""
-    command = [str(drydock), "run", "tests/bench/production.json", "--jobs", "1", "--limit", "2h", *options]
+    command = [str(drydock), "run", "tests/bench/production.json", "--jobs", "1", "--quiet",
+               "--limit", "2h", *options]
     with subprocess.Popen(command, cwd=root, stdout=sys.stderr) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
