@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -20,6 +21,7 @@ namespace {
 
 constexpr std::uint32_t kLoopback = INADDR_LOOPBACK;
 constexpr int kBacklog = 128;
+constexpr Duration kDescriptorWarningEvery = Duration::s(10);
 
 // A descriptor's readiness as events that coroutines wait for.
 class Readiness : private ReadinessListener {
@@ -99,13 +101,17 @@ class LinuxListener : public Listener {
   // Makes a stream of an accepted connection, or returns null to refuse it.
   using Admit = std::function<std::unique_ptr<Stream>(OwnedDescriptor)>;
 
-  LinuxListener(LinuxExecutor& executor, OwnedDescriptor socket, Admit admit)
-      : socket_(std::move(socket)), admit_(std::move(admit)), readiness_(executor, socket_.get()) {}
+  LinuxListener(LinuxNetwork& network, LinuxExecutor& executor, OwnedDescriptor socket, Admit admit)
+      : network_(network),
+        socket_(std::move(socket)),
+        admit_(std::move(admit)),
+        readiness_(executor, socket_.get()) {}
 
   Endpoint local() const override { return local_endpoint(socket_); }
   Task<Result<std::unique_ptr<Stream>>> accept(Deadline deadline) override;
 
  private:
+  LinuxNetwork& network_;
   OwnedDescriptor socket_;
   Admit admit_;
   Readiness readiness_;
@@ -123,7 +129,7 @@ Task<Result<std::unique_ptr<Stream>>> LinuxListener::accept(Deadline deadline) {
     }
     // A connection that failed while it was waiting here is its peer's affair. Source: accept(2).
     if (number == ECONNABORTED || number == EINTR || number == EPROTO) continue;
-    if (number != EAGAIN) co_return socket_error(number);
+    if (number != EAGAIN) co_return network_.report_failure("accept", number);
     Event& readable = readiness_.next_readable();
     Result<void> ready = co_await readable.wait(deadline);
     if (!ready) co_return ready.error();
@@ -162,8 +168,25 @@ Result<OwnedDescriptor> open_local_socket(const std::string& path,
 
 }  // namespace
 
-LinuxNetwork::LinuxNetwork(LinuxExecutor& executor, std::optional<std::uint32_t> address)
-    : executor_(executor), address_(address) {}
+LinuxNetwork::LinuxNetwork(LinuxExecutor& executor, std::optional<std::uint32_t> address,
+                           Observer* observer)
+    : executor_(executor), address_(address), observer_(observer) {}
+
+Error LinuxNetwork::report_failure(const char* action, int number) {
+  const Error error = socket_error(number);
+  if (error.code() != ErrorCode::too_many_open_files || observer_ == nullptr) return error;
+  const MonotonicTime now = executor_.now();
+  if (now < next_warning_) return error;
+  next_warning_ = now + kDescriptorWarningEvery;
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  const std::string why =
+      number == ENFILE ? "the system has no free file descriptor; raise fs.file-max"
+                       : "all " + std::to_string(limit.rlim_cur) +
+                             " file descriptors are in use; close idle clients or raise ulimit -n";
+  observer_->log(LogLevel::warning, std::string("cannot ") + action + " connections: " + why);
+  return error;
+}
 
 std::uint32_t LinuxNetwork::address() const { return address_.value_or(kLoopback); }
 
@@ -175,7 +198,7 @@ Result<std::unique_ptr<Listener>> LinuxNetwork::listen(std::uint16_t port) {
   if (bind_to(socket, endpoint) != 0) return socket_error(errno);
   if (::listen(socket.get(), kBacklog) != 0) return socket_error(errno);
   return std::make_unique<LinuxListener>(
-      executor_, std::move(socket), [this](OwnedDescriptor connection) {
+      *this, executor_, std::move(socket), [this](OwnedDescriptor connection) {
         set_option(connection, IPPROTO_TCP, TCP_NODELAY, 1);
         return std::make_unique<LinuxStream>(executor_, std::move(connection), scratch_);
       });
@@ -183,7 +206,7 @@ Result<std::unique_ptr<Listener>> LinuxNetwork::listen(std::uint16_t port) {
 
 Task<Result<std::unique_ptr<Stream>>> LinuxNetwork::connect(Endpoint to, ConnectOptions options) {
   OwnedDescriptor socket = open_socket();
-  if (!socket) co_return socket_error(errno);
+  if (!socket) co_return report_failure("open", errno);
   set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
   set_keep_alive(socket, options.keep_alive);
   if (address_) {
@@ -214,7 +237,7 @@ Result<std::unique_ptr<Listener>> LocalSocketNetwork::listen(std::uint16_t port)
     return socket_error(errno);
   }
   return std::make_unique<LinuxListener>(
-      executor_, std::move(*socket),
+      *this, executor_, std::move(*socket),
       [this](OwnedDescriptor connection) { return admit(std::move(connection)); });
 }
 

@@ -11,6 +11,7 @@
 #include "engine/linux/descriptor.hpp"
 #include "engine/linux/executor.hpp"
 #include "engine/runtime/network.hpp"
+#include "engine/runtime/observer.hpp"
 
 namespace drydock::on_linux {
 
@@ -19,12 +20,19 @@ namespace drydock::on_linux {
 // connections of its former life are in TIME_WAIT.
 class LinuxNetwork : public Network {
  public:
-  // `address`: see LinuxProcessOptions.
-  LinuxNetwork(LinuxExecutor& executor, std::optional<std::uint32_t> address);
+  // `address`: see LinuxProcessOptions. `observer`, if not null, gets a warning when descriptors
+  // run out.
+  LinuxNetwork(LinuxExecutor& executor, std::optional<std::uint32_t> address, Observer* observer);
 
   Result<std::unique_ptr<Listener>> listen(std::uint16_t port) override;
   Task<Result<std::unique_ptr<Stream>>> connect(Endpoint to, ConnectOptions options) override;
   std::uint32_t address() const override;
+  // This is room for 64 messages of RocketMQ's default maxMessageSize.
+  std::size_t unfinished_bytes_max() const override { return std::size_t{256} << 20; }
+
+  // Returns the error for an errno value of accept(2) or socket(2). If descriptors have run out, it
+  // also logs a warning, at most once in 10 s.
+  Error report_failure(const char* action, int number);
 
  protected:
   static constexpr std::size_t kReadBytesMax = 64 * 1024;  // Of one call.
@@ -32,6 +40,10 @@ class LinuxNetwork : public Network {
   LinuxExecutor& executor_;
   std::optional<std::uint32_t> address_;
   std::array<std::byte, kReadBytesMax> scratch_;  // Where reads of all streams land first.
+
+ private:
+  Observer* observer_;
+  MonotonicTime next_warning_;
 };
 
 // The process at the other end of a Unix socket. Source: unix(7), SO_PEERCRED.
@@ -55,7 +67,7 @@ class LocalSocketNetwork : public LinuxNetwork {
  public:
   LocalSocketNetwork(LinuxExecutor& executor, std::optional<std::uint32_t> address,
                      LocalSocket socket)
-      : LinuxNetwork(executor, address), socket_(std::move(socket)) {}
+      : LinuxNetwork(executor, address, nullptr), socket_(std::move(socket)) {}
 
   Result<std::unique_ptr<Listener>> listen(std::uint16_t port) override;
   Task<Result<std::unique_ptr<Stream>>> connect(Endpoint to, ConnectOptions options) override;

@@ -44,13 +44,20 @@ Task<void> FrameServer::serve(std::shared_ptr<ServerConnection> connection) {
   TaskScope writer(connections_);
   writer.spawn(connection->write_responses());
   FrameDecoder decoder;
-  for (;;) {
+  UnfinishedFrames::Account account(unfinished_, *connection, decoder);
+  while (!account.closed()) {
     Result<ByteChain> bytes = co_await connection->read();
-    if (!bytes) break;
+    if (!bytes || account.closed()) break;
+    const std::size_t bytes_read = bytes->size();
     decoder.feed(std::move(*bytes));
     const bool go_on = co_await handle_commands(connection, decoder);
     if (!go_on) break;
+    account.charge(bytes_read);
+    if (!account.must_wait()) continue;
+    Result<void> waited = co_await account.wait();
+    if (!waited) break;
   }
+  account.close();
   connection->note_end();
   if (!connections_.cancelled()) handler_.connection_ended(*connection);
   writer.cancel();

@@ -7,6 +7,7 @@
 #include "engine/runtime/context.hpp"
 #include "engine/wire/remoting_frame.hpp"
 #include "engine/wire/server_connection.hpp"
+#include "engine/wire/unfinished_frames.hpp"
 
 namespace drydock {
 
@@ -27,6 +28,7 @@ class FrameServer {
   FrameServer(Context& context, Handler& handler)
       : context_(context),
         handler_(handler),
+        unfinished_(context),
         requests_(context.scope),
         connections_(context.scope),
         acceptor_(context.scope) {}
@@ -56,6 +58,7 @@ class FrameServer {
   Handler& handler_;
   std::uint64_t accepted_ = 0;
   Semaphore in_progress_{kRequestsInProgressMax};
+  UnfinishedFrames unfinished_;
   // In this order: a connection that goes away leaves its requests in progress.
   TaskScope requests_;
   TaskScope connections_;

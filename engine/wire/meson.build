@@ -30,6 +30,7 @@ wire_lib = static_library('wire',
   'tag_expression.cpp',
   'topic_admin.cpp',
   'topic_route.cpp',
+  'unfinished_frames.cpp',
   dependencies: [runtime_dep, json_dep, dependency('zlib'), dependency('libdeflate')],
   include_directories: root_include)
 wire_dep = declare_dependency(link_with: wire_lib,

@@ -39,6 +39,9 @@ class ServerConnection {
   // Sends what is queued until the connection ends. Spawned once, beside the reader.
   Task<void> write_responses();
 
+  // Resets the stream, so that the reader and the writer fail. It must not be closed yet.
+  void abort() { stream_->reset(); }
+
   // Closes the stream; the task that writes has ended.
   void close();
 

@@ -85,6 +85,12 @@ test('drydock-serve', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: 'drills', timeout: 600)
 
+test('drydock-serve-pressure', python3,
+  args: files('serve_pressure.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: 'drills', timeout: 600)
+
 test('drydock-consume', python3,
   args: files('consume.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

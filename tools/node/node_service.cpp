@@ -46,8 +46,8 @@ void log_engine_line(spdlog::logger& logger, LogLevel level, const std::string& 
 void run_node_service(on_linux::LinuxWorld& world, on_linux::LinuxProcess& process,
                       const NodeService& service) {
   on_linux::LocalSocketNetwork network(world.executor(), service.address, service.socket);
-  on_linux::LinuxNetwork metrics_network(world.executor(),
-                                         service.metrics_at.value_or(Endpoint()).address);
+  on_linux::LinuxNetwork metrics_network(
+      world.executor(), service.metrics_at.value_or(Endpoint()).address, &process.observer());
   Context context = with_network(process.context(), network, service.chaos);
   Context metrics_context = with_network(process.context(), metrics_network);
   Result<void> listening;
