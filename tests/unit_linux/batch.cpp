@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <csignal>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -20,11 +21,18 @@ namespace {
 
 constexpr std::int64_t kMiB = 1 << 20;
 
-// The memory is mapped directly, so that a sanitizer adds nothing to it. It is never freed.
-void occupy(std::int64_t mebibytes) {
+// The memory is mapped directly, so that a sanitizer adds nothing to it.
+void* occupy(std::int64_t mebibytes) {
   const auto bytes = static_cast<std::size_t>(mebibytes * kMiB);
-  std::memset(::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0), 1,
-              bytes);
+  void* const memory =
+      ::mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return std::memset(memory, 1, bytes);
+}
+
+// Returns counters that the workers share with the test.
+std::atomic<int>* shared_counters() {
+  return static_cast<std::atomic<int>*>(
+      ::mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0));
 }
 
 // Gives the workers 64 MiB together, and counts how often the work on each number starts.
@@ -44,21 +52,18 @@ class MemoryLimit : public testing::Test {
     return all;
   }
 
-  std::atomic<int>* const attempts = static_cast<std::atomic<int>*>(
-      ::mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0));
+  std::atomic<int>* const attempts = shared_counters();
 };
 
 TEST_F(MemoryLimit, WorkThatFitsOnlyAloneIsRepeatedAlone) {
-  const auto all = answers(2, 2, [this](std::uint64_t number, int attempt) {
-    occupy(40);
-    // The first attempts cannot finish until one of them has been killed.
-    const std::int64_t parent = ::getppid();
-    const auto workers = [parent] {
-      std::ifstream file("/proc/" + std::to_string(parent) + "/task/" + std::to_string(parent) +
-                         "/children");
-      return std::distance(std::istream_iterator<int>(file), std::istream_iterator<int>());
-    };
-    while (attempt == 1 && (attempts[1 - number] == 0 || workers() > 1)) ::sched_yield();
+  std::atomic<int>* const pids = shared_counters();
+  const auto all = answers(2, 2, [pids](std::uint64_t number, int attempt) {
+    if (attempt == 1) pids[number] = ::getpid();
+    void* const memory = occupy(40);
+    // A first attempt cannot finish until the other one has been killed.
+    const std::atomic<int>& other = pids[1 - number];
+    while (attempt == 1 && (other == 0 || ::kill(other, 0) == 0)) ::sched_yield();
+    ::munmap(memory, 40 * kMiB);
   });
   EXPECT_EQ(all, (decltype(all){{0, "done"}, {1, "done"}}));
   EXPECT_EQ(attempts[0] + attempts[1], 3);
@@ -109,10 +114,11 @@ TEST(AvailableMemory, IsTheLeastRoomOfTheMachineAndOfEveryEnclosingCgroup) {
 reports::RunResult varied_run(std::uint64_t seed) {
   const auto number = static_cast<std::int64_t>(seed * 7 % 11);
   reports::RunResult run{.seed = seed, .verdict = reports::Verdict::safety};
+  run.fingerprint.assign(20'000, 'f');
   run.note = "the note of seed " + std::to_string(seed);
   run.faults.push_back({"host.power-loss", "h", 1'000'000'000, 2'000'000'000});
   run.loss.acked = 1'000;
-  run.loss.lost.resize(100 + seed % 7, {.key = seed, .copies = {reports::CopyFate::flushed}});
+  run.loss.lost.resize(seed % 7, {.key = seed, .copies = {reports::CopyFate::flushed}});
   run.rto.fault_ns = run.rto.client_ns = (number + 1) * 1'000'000'000;
   run.waits.push_back({"b", "flush", WaitPlace::writeback, 1, 0, *run.rto.fault_ns, number});
   run.oom_kills.push_back({"b", number});
