@@ -6,7 +6,7 @@
 //   stopped_files   file systems that stopped themselves, in words
 //   provenance   how each copy of a lost message came and went
 //
-// This file: the checker. Pure; one pass over the store and one over the sends, with 16 bytes for
+// This file: the checker. Pure; one pass over the store and one over the sends, with 8 bytes for
 // each of these.
 #pragma once
 

@@ -121,7 +121,7 @@ enum class CopyFate : std::uint8_t {
 };
 std::string_view name_of(CopyFate fate);
 
-// How a copy ended, as told by a run that was made again to trace it.
+// How a copy ended, according to the trace of its broker.
 enum class CopyEnd : std::uint8_t {
   not_received,
   kept,             // It did not end.

@@ -72,7 +72,7 @@ ByteChain RawDevice::try_read(std::int64_t offset, std::int64_t length) {
     audit_read(offset / kPageBytes, *bytes);
     const std::int64_t inside = offset % kPageBytes;
     const std::int64_t part = std::min(length, kPageBytes - inside);
-    chain.append(bytes->slice(raw_size(inside), raw_size(part)));
+    chain.append(slice_of(*bytes, inside, part));
     offset += part;
     length -= part;
   }
@@ -83,7 +83,7 @@ void RawDevice::audit_read(std::int64_t page, const SharedBytes& bytes) {
   if (!path_.disk().owned_by(path_) || dirty(page) || under_writeback(page)) return;
   const SharedBytes media = path_.disk().store().read(page * kPageBytes, kPageBytes).flatten();
   if (bytes.span().data() == media.span().data()) return;
-  if (std::ranges::equal(bytes.span(), media.span())) return;
+  if (std::ranges::equal(slice_of(bytes, 0, kPageBytes).span(), media.span())) return;
   path_.disk().ownership().read_stale(page);
 }
 
@@ -98,7 +98,7 @@ SharedBytes RawDevice::read_block(std::int64_t block) {
   const SharedBytes* const cached = find(block);
   if (cached == nullptr || cached->empty()) return MediaLog(path_.disk().store()).read_block(block);
   audit_read(block, *cached);
-  return *cached;
+  return slice_of(*cached, 0, kPageBytes);
 }
 
 Task<Result<ByteChain>> RawDevice::read(Worker& worker, std::int64_t offset, std::int64_t length) {

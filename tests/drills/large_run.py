@@ -50,5 +50,15 @@ def old_losses_are_found(session: Session) -> None:
                   [message["key"] for message in lost] == list(range(1, RATE * SECONDS + 1)), str(lost[:2]))
 
 
+def cached_device(session: Session) -> None:
+    """The standby reads 80 MiB of a shared disk, so the oldest pages of its cache of it are packed."""
+    done = session.run("run", "storage/stale-cache", "--seed", 1, "--jobs", 1,
+                       "--cell", "standby=read-ahead",
+                       "--set", "load/standbys/b-standby/reads/size=80 MiB",
+                       "--set", "load/standbys/b-standby/reads/rate=1000 MB/s")
+    session.check("stale reads are still found without a purge, and only then", done.returncode == 0,
+                  done.stdout + done.stderr)
+
+
 if __name__ == "__main__":
-    sys.exit(main(nothing_is_lost, old_losses_are_found))
+    sys.exit(main(nothing_is_lost, old_losses_are_found, cached_device))

@@ -65,7 +65,7 @@ TEST(FenceCheckers, GhostAcksComeFromTheNodeThatHasLostTheDisk) {
   History sends;
   const auto add = [&sends](std::int64_t at, std::uint32_t address, std::int32_t broker,
                             SendOutcome outcome) {
-    SendRecord& send = sends.sends.emplace_back();
+    SendRecord& send = sends.sends.unpacked().emplace_back();
     send.key = sends.sends.size();
     send.completed_ns = at;
     send.physical_offset = 100 * std::ssize(sends.sends);

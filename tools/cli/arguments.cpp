@@ -538,7 +538,7 @@ void add_limit(CLI::App& command, std::optional<std::string>& limit) {
   command
       .add_option("--limit", limit,
                   "Real time after which a run is stopped as hung. When Drydock repeats a seed to "
-                  "verify it or to trace a loss, each repetition gets this time (default: 10 min, "
+                  "verify it, each repetition gets this time (default: 10 min, "
                   "or the simulated duration of the phases if that is longer)")
       ->type_name("DURATION");
   add_max_memory(command);
