@@ -15,14 +15,14 @@ constexpr std::int64_t kAgedMessageBytesMax = std::int64_t{4} << 20;
 constexpr std::int64_t kAgedQueuesByDefault = 16;
 
 // docs/aged-stores.md says how these were measured.
-constexpr RecoveryCosts kMeasuredRecoveryCosts{.start = Duration::ms(100),
-                                               .file = Duration::us(100),
-                                               .queue = Duration::us(100),
-                                               .entry = Duration::ns(5),
-                                               .record = Duration::ns(500),
-                                               .kib = Duration::ns(200),
-                                               .dispatch = Duration::ns(500),
-                                               .cold_kib = Duration::ns(100)};
+constexpr RecoveryCosts kMeasuredRecoveryCosts{.start = Duration::ms(540),
+                                               .file = Duration::us(150),
+                                               .queue = Duration(),
+                                               .entry = Duration::ns(7),
+                                               .record = Duration::ns(800),
+                                               .kib = Duration::ns(1'300),
+                                               .dispatch = Duration::ns(6'870),
+                                               .cold_kib = Duration::ns(340)};
 
 void read_recovery_costs(const JsonAt& json, RecoveryCosts& costs) {
   json.allow_only({"start", "file", "queue", "entry", "record", "kib", "dispatch", "cold_kib"});

@@ -131,6 +131,8 @@ class AgedStores::Incarnation {
 
   // The steps are those of DefaultMessageStore.load.
   Task<Result<void>> recover(StopKind last_stop) {
+    // An operator may have made the files too small for the records.
+    if (layout_.messages() < shape_.queues) co_return ErrorCode::invalid_argument;
     const bool remounted = kept_->mount.lock() != mount_;
     if (remounted) kept_->cached_ppm = 0;
     Result<void> opened = co_await open_files(remounted);
