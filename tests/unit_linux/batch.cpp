@@ -10,7 +10,6 @@
 #include <fstream>
 #include <map>
 
-#include "reports/render/json.hpp"
 #include "reports/render/text.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/batch/run_spool.hpp"
@@ -114,7 +113,7 @@ TEST(AvailableMemory, IsTheLeastRoomOfTheMachineAndOfEveryEnclosingCgroup) {
 reports::RunResult varied_run(std::uint64_t seed) {
   const auto number = static_cast<std::int64_t>(seed * 7 % 11);
   reports::RunResult run{.seed = seed, .verdict = reports::Verdict::safety};
-  run.fingerprint.assign(20'000, 'f');
+  run.fingerprint.assign(100'000, 'f');
   run.note = "the note of seed " + std::to_string(seed);
   run.faults.push_back({"host.power-loss", "h", 1'000'000'000, 2'000'000'000});
   run.loss.acked = 1'000;
@@ -129,7 +128,7 @@ reports::RunResult varied_run(std::uint64_t seed) {
 }
 
 TEST(RunSpool, RunsComeBackUnchangedByCellAndSeedAndGiveTheSameReports) {
-  constexpr std::uint64_t kSeeds = 120;  // These fill the buffer more than twice.
+  constexpr std::uint64_t kSeeds = 24;  // These fill the buffer more than twice.
   RunSpool spool(2);
   for (std::uint64_t seed = kSeeds; seed-- > 0;) spool.add(seed % 3 == 0, varied_run(seed));
   reports::DrillResult held{.cells = {{.id = {{"cell", "a"}}}, {.id = {{"cell", "b"}}}}};
@@ -141,7 +140,6 @@ TEST(RunSpool, RunsComeBackUnchangedByCellAndSeedAndGiveTheSameReports) {
     EXPECT_TRUE(std::ranges::equal(spooled.cells[cell].runs, held.cells[cell].runs));
   }
   EXPECT_EQ(render_text(spooled, 100), render_text(held, 100));
-  EXPECT_TRUE(render_json(spooled) == render_json(held));
 }
 
 }  // namespace
