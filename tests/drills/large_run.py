@@ -1,7 +1,9 @@
 """Runs that are large enough for the simulator to pack old pages and the checkers' records."""
 
 import json
+import re
 import sys
+from pathlib import Path
 from typing import Any
 
 from command_test import Session, main
@@ -52,10 +54,15 @@ def old_losses_are_found(session: Session) -> None:
 
 def cached_device(session: Session) -> None:
     """The standby reads 80 MiB of a shared disk, so the oldest pages of its cache of it are packed."""
-    done = session.run("run", "storage/stale-cache", "--seed", 1, "--jobs", 1,
-                       "--cell", "standby=read-ahead",
-                       "--set", "load/standbys/b-standby/reads/size=80 MiB",
-                       "--set", "load/standbys/b-standby/reads/rate=1000 MB/s")
+    source = Path(__file__).resolve().parents[2] / "scenarios/storage/stale-cache.json"
+    drill = json.loads(re.sub(r"(?m)^\s*//.*$", "", source.read_text()))
+    drill["load"]["standbys"]["b-standby"]["reads"] |= {"size": "80 MiB", "rate": "1000 MB/s"}
+    drill["matrix"] = {"purge": {name: drill["matrix"]["purge"][name] for name in ("two", "none")}}
+    drill["expectations"] = [{"cells": {"purge": "two"}, "every_run": "stale_reads = 0"},
+                             {"cells": {"purge": "none"}, "every_run": "stale_reads > 0"},
+                             {"cells": {"purge": "none"}, "every_run": "acked_loss > 0"}]
+    (session.folder / "d.json").write_text(json.dumps(drill))
+    done = session.run("run", "d.json", "--seed", 1, "--jobs", 1, "--quiet")
     session.check("stale reads are still found without a purge, and only then", done.returncode == 0,
                   done.stdout + done.stderr)
 
