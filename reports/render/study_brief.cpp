@@ -275,11 +275,14 @@ std::string best_change_in_words(const DrillResult& result) {
     return change_in_words(result, study, *best);
   }
   const Harm own(study.faults, result.cells);
-  if (own.send_ns == 0) {
+  const auto has_figures = [](const CellResult& cell) {
+    return std::ranges::any_of(cell.runs, &RunResult::has_figures);
+  };
+  if (own.send_ns == 0 && std::ranges::any_of(result.cells, has_figures)) {
     return "No change is recommended, because no send succeeded before the faults. Check the files "
            "with drydock lint-conf.";
   }
-  if (!own.conclusive)
+  if (!own.conclusive || own.send_ns == 0)
     return "No change is recommended, because these settings gave no clear answer.";
   if (own.loses_if.empty() && own.stops_if.empty()) return "No change is needed for these faults.";
   if (study.changes.empty()) return "No change of flushDiskType or of the replicas was tried.";

@@ -82,6 +82,13 @@ def recovery(session):
     session.check("a hung disk stalls recovery", seconds > scanned_bytes / 100e6 + 19, str(seconds))
 
 
+def short_phases(session):
+    heal = {"at_most": "5 s", "until": "writes-resume", "then": "1 s"}
+    scenario = drill(costs={"start": "100 s"}, phases={"hold": "1 s", "heal": heal})
+    seconds = recovery_s(session, written(session, scenario))
+    session.check("a run waits for a recovery that outlasts its phases", 100 <= seconds < 101, str(seconds))
+
+
 def shared_disks(session):
     for mode, section in (("fenced", {"fencing": {"disk": "d"}}), ("k8s-pv", {"pod": {"volume": "d"}})):
         scenario = drill(costs={"start": "7 s"}, store={"log": "8 MiB"}, topology={
@@ -158,4 +165,4 @@ def imported(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(recovery, shared_disks, disk_use, refusals, imported))
+    sys.exit(main(recovery, short_phases, shared_disks, disk_use, refusals, imported))

@@ -53,6 +53,12 @@ def stopped_runs(session):
         session.check(f"{' '.join(map(str, command))} gives no answer, and shrinks nothing",
                       done.returncode == 4 and STOPPED in words(done) and "shrunk from" not in done.stdout,
                       f"status {done.returncode}\n{words(done)[:2000]}")
+    (session.folder / "b.conf").write_text("brokerName=a\n")
+    done = session.run("run", "--conf", "b.conf", "--seed", 1, *LIMIT,
+                       "--set", "load/producers/producer/rate=100000/s")
+    session.check("the main job blames the memory, not the configuration",
+                  done.returncode == 4 and STOPPED in words(done) and "no send succeeded" not in words(done),
+                  words(done))
     for size in ("4", "1MiB", "lots"):
         session.expect(f"--max-memory {size} is refused", [*SMALL, "--max-memory", size], 2, "at least 16MiB")
 

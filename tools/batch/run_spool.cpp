@@ -54,8 +54,11 @@ class RunSpool::File {
     buffer_.clear();
   }
 
+  // The file's space is given back, because the reports may need it.
   void keep_in_memory(const std::string& directory, int error) {
     failed_ = true;
+    buffer_.insert(0, read_stored({.offset = 0, .length = std::exchange(written_, 0)}));
+    descriptor_ = on_linux::OwnedDescriptor();
     fmt::print(stderr,
                "drydock: WARNING: results stay in memory, because {} cannot be written: {}; set "
                "TMPDIR to another directory\n",

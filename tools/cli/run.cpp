@@ -64,16 +64,26 @@ PlannedBatch batch_with_change(const LoadedDrill& drill, const reports::TriedCha
   return batch;
 }
 
-// Simulates the changes that could improve on the cluster, with the same seeds. Returns false if
-// the user interrupted.
-bool try_changes(const LoadedDrill& drill, reports::ConfStudy& study) {
+enum class Search : std::uint8_t { finished, interrupted, out_of_memory };
+
+bool ran_out_of_memory(const reports::DrillResult& result) {
+  return std::ranges::any_of(result.cells, [](const reports::CellResult& cell) {
+    return std::ranges::any_of(cell.runs, [](const reports::RunResult& run) {
+      return run.signature == reports::kOutOfMemory;
+    });
+  });
+}
+
+// Simulates the changes that could improve on the cluster, with the same seeds.
+Search try_changes(const LoadedDrill& drill, reports::ConfStudy& study) {
   auto [changes, moves] = changes_for(drill.options, *drill.cluster);
   for (std::size_t i = 0; i < changes.size(); ++i) {
     PlannedBatch planned = batch_with_change(drill, changes[i]);
     planned.options.number += i + 1;
     planned.options.remark = fmt::format("trying change {} of {}", i + 1, changes.size());
     Batch batch = run_batch(planned.experiment, planned.options);
-    if (batch.interrupted) return false;
+    if (batch.interrupted) return Search::interrupted;
+    if (ran_out_of_memory(batch.result)) return Search::out_of_memory;
     changes[i].cells = std::move(batch.result.cells);
     study.changes.push_back(std::move(changes[i]));
   }
@@ -81,7 +91,7 @@ bool try_changes(const LoadedDrill& drill, reports::ConfStudy& study) {
     study.with_controllers = std::move(study.changes.back());
     study.changes.pop_back();
   }
-  return true;
+  return Search::finished;
 }
 
 bool anything_acked(const reports::DrillResult& result) {
@@ -199,11 +209,15 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result)
                          : run_batch(experiment, batch_options);
   result = std::move(batch.result);
   bool interrupted = batch.interrupted;
+  Search search = Search::finished;
   if (cluster) {
     const auto study =
         std::make_shared<reports::ConfStudy>(scenarios::study_of(*cluster, experiment.drill));
     if (!interrupted && (anything_acked(result) || has_stray_slave(*cluster))) {
-      interrupted = !try_changes(drill, *study);
+      search = try_changes(drill, *study);
+      interrupted = search == Search::interrupted;
+      if (search == Search::out_of_memory)
+        result.facts.notices.emplace_back("The search for a change ran out of memory.");
       if (interrupted)
         result.facts.notices.emplace_back("The search for a change was interrupted.");
     }
@@ -219,6 +233,10 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result)
 
   reports::Brief brief = reports::brief_of(result);
   if (causes) reports::add_quarterly_notes(result, *causes, brief);
+  if (search == Search::out_of_memory && brief.status == 0) {
+    brief.status = kInconclusive;
+    brief.verdict = "the search for a change ran out of memory; raise --max-memory.";
+  }
   reports::Timelines timelines;
   if (options.out && !on_linux && !interrupted)
     interrupted = !record_timelines(experiment, batch_options, brief, timelines);
@@ -246,10 +264,12 @@ int run(const RunOptions& given) {
   if (reports_here) check_run_files(options);
   scenarios::refuse_too_many_runs(drill.experiment.cells.size(), drill.batch_options.seeds);
   const InterruptScope interrupts;
-  if (reports_here) invalidate_run_files(options, drill.experiment);
+  // An engine may refuse the job, and then earlier results must still be there.
+  if (!options.remote.wanted()) invalidate_run_files(options, drill.experiment);
   if (options.strict) refuse_ignored_values(drill.experiment.facts);
   if (options.remote.wanted()) run_in_shards(options, {&drill});
   if (!reports_here) return 0;
+  if (options.remote.wanted()) invalidate_run_files(options, drill.experiment);
   reports::DrillResult result;
   const reports::Brief brief = run_drill(drill, result);
   print_hidden_warnings(options, brief);

@@ -139,12 +139,13 @@ int run_suite(const RunOptions& options, const std::vector<std::string>& drills)
   }
 
   const InterruptScope interrupts;
-  if (reports_here) invalidate_suite_files(options, suite);
+  if (!options.remote.wanted()) invalidate_suite_files(options, suite);
   for (const LoadedDrill* drill : applying) {
     if (options.strict) refuse_ignored_values(drill->experiment.facts);
   }
   if (options.remote.wanted()) run_in_shards(options, applying);
   if (!reports_here) return 0;
+  if (options.remote.wanted()) invalidate_suite_files(options, suite);
   for (std::size_t i = 0; i < drills.size() && !suite.report.interrupted; ++i) {
     const std::optional<LoadedDrill>& drill = suite.drills[i];
     if (!drill) continue;

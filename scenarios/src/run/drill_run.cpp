@@ -26,6 +26,19 @@ bool finds_more_to_heal(const Drill& drill) {
          std::ranges::any_of(drill.consumers, &ConsumerSpec::rebalances);
 }
 
+// The phase `heal` is extended by at most this time for the recovery of aged stores.
+constexpr Duration kAgedRecoveryMax = Duration::s(std::int64_t{6} * 3600);
+
+// Returns true if a broker with an aged store is still recovering it, or has finished so recently
+// that clients and slaves may not have noticed.
+bool recovers_aged_store(const Cluster& cluster, std::int64_t now_ns) {
+  if (cluster.drill.store == nullptr) return false;
+  return std::ranges::any_of(cluster.events.way_back().lives, [&](const reports::BrokerLife& life) {
+    if (life.exited_ns >= 0 || !cluster.nodes.broker(life.broker).alive()) return false;
+    return life.serving_ns < 0 || now_ns < life.serving_ns + kAfterRestart.count_ns();
+  });
+}
+
 }  // namespace
 
 DrillRun::DrillRun(World& world, const Experiment& experiment, const Cell& cell, std::uint64_t seed,
@@ -88,6 +101,14 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
 }
 
 bool DrillRun::wait_for_restarts() {
+  const std::int64_t now_ns = timeline_.now_ns();
+  if (!ending_early_ && recovers_aged_store(cluster_, now_ns) &&
+      now_ns < times_.heal_ns + kAgedRecoveryMax.count_ns() &&
+      !(cluster_.brokers_serving() && healing_->healed())) {
+    waiting_for_restarts_ = true;
+    phase_end_ns_ = now_ns + kAfterRestart.count_ns();
+    return true;
+  }
   const std::optional<std::int64_t> started_ns = cluster_.supervisor.restarts_end_ns();
   if (ending_early_ || waiting_for_restarts_ || !started_ns) return false;
   const std::int64_t end_ns = *started_ns + kAfterRestart.count_ns();
