@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 #include <malloc.h>
 
+#include <deque>
+
 #include "engine/runtime/sync.hpp"
 #include "engine/types/random_stream.hpp"
 #include "sim/pagecache/memory_domain.hpp"
@@ -269,11 +271,15 @@ TEST(Simulator, StoresDistinctBlocksInLessThanAThirdMoreMemory) {
   constexpr std::int64_t kStep = 256;
   FileWorld world;
   // Take the pages that earlier tests have left in the pool, so that each new one is counted.
-  std::vector<SharedBytes> taken;
-  for (std::int64_t i = 0; i < 2 * kBlocks; ++i)
-    taken.push_back(SharedBytes::allocate(sim::kPageBytes));
-  const std::size_t before = mallinfo2().uordblks;
-  if (before == 0) GTEST_SKIP() << "optional: a sanitizer keeps the books of memory itself";
+  if (mallinfo2().uordblks == 0)
+    GTEST_SKIP() << "optional: a sanitizer keeps the books of memory itself";
+  std::deque<SharedBytes> taken;
+  std::size_t before = 0;
+  do {
+    before = mallinfo2().uordblks;
+    for (int i = 0; i < 1024; ++i) taken.push_back(SharedBytes::allocate(sim::kPageBytes));
+  } while (mallinfo2().uordblks < before + 512 * sim::kPageBytes);
+  before = mallinfo2().uordblks;
   for (std::int64_t block = 0; block < kBlocks; block += kStep) {
     std::string bytes;
     for (std::int64_t i = 0; i < kStep; ++i) {
