@@ -43,7 +43,7 @@ class PagePacker {
 
  private:
   struct Known {
-    std::array<std::uint64_t, 2> hash{};  // Of the unpacked bytes.
+    std::array<std::uint64_t, 2> hash{};  // It covers the unpacked bytes.
     SharedBytes packed;
   };
   struct Pending {
