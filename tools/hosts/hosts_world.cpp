@@ -139,8 +139,14 @@ void HostsWorld::run_slice(std::int64_t limit_ns) {
       timeline_.next_ns(std::min(limit_ns, timeline_.now_ns() + kSessionSlice.count_ns()));
   runtime_->executor().run_until([this] { return timeline_.has_posted(); },
                                  timeline_.monotonic(end_ns));
+  // When a producer has ended, the appends of all its messages must be known. An acknowledgement
+  // can arrive before the node's report of the append, because they use different connections.
+  const bool client_ends = std::ranges::any_of(
+      clients_, [](const auto& client) { return client.alive() && client.ending(); });
   for (auto& [name, each] : hosts_) {
-    if (each.is_node()) each.deliver();
+    if (!each.is_node()) continue;
+    if (client_ends) each.await_reports();
+    each.deliver();
   }
   // The listener may add clients.
   for (std::size_t i = 0, count = clients_.size(); i < count; ++i) {

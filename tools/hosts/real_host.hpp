@@ -57,6 +57,10 @@ class RealHost final : public scenarios::HostHandle {
   // The agent starts a broker. `launch` then tells the cluster, which calls `spawn`.
   void on_broker_start(std::function<void()> launch) { launch_broker_ = std::move(launch); }
   faults::ProcessHandle& spawn(const std::string& role, ProcessId id, scenarios::ProgramSpec spec);
+  // Waits until everything that the node's processes have reported so far has arrived.
+  void await_reports() {
+    if (powered()) session_->call({{"do", "ping"}});
+  }
   // Passes on what the node has reported. Events get the time of their arrival.
   void deliver();
   // Returns true while the broker may have messages that are not in its queues yet.

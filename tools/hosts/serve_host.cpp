@@ -67,14 +67,17 @@ class NodeSession {
       watched.push_back({STDIN_FILENO, POLLIN, 0});
       std::fflush(stdout);
       ::poll(watched.data(), watched.size(), 1'000);
+      const bool has_input = watched.back().revents != 0;
+      if (has_input) {
+        std::array<char, 4096> bytes = {};
+        const ssize_t count = ::read(STDIN_FILENO, bytes.data(), bytes.size());
+        if (count <= 0) return;
+        input.append(bytes.data(), static_cast<std::size_t>(count));
+      }
+      // A reply follows everything that the processes reported before its request was sent.
       if (processes_) std::ranges::for_each(processes_->notices(), say);
-      if (watched.back().revents == 0) continue;
-      std::array<char, 4096> bytes = {};
-      const ssize_t count = ::read(STDIN_FILENO, bytes.data(), bytes.size());
-      if (count <= 0) return;
-      input.append(bytes.data(), static_cast<std::size_t>(count));
       for (std::string line; take_line(input, line);) answer(line);
-      heard = Clock::now();
+      if (has_input) heard = Clock::now();
     }
   }
 
