@@ -1,5 +1,5 @@
 """tools/bench NAME [--peers] [--repeats N] [--core N] [--build DIR]
-tools/bench explore --against PROGRAM
+tools/bench explore|classic --against PROGRAM
 tools/bench production [--long]
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
@@ -16,6 +16,7 @@ import sys
 from pathlib import Path
 
 import aged
+import classic
 import compare
 import cluster
 import exploration
@@ -49,7 +50,7 @@ def parse(arguments):
     parser.add_argument("--peers", action="store_true", help="also ns-3, SystemC and SimGrid")
     parser.add_argument("--repeats", type=int, default=5, help="runs per contestant (5)")
     parser.add_argument("--against", type=Path, metavar="PROGRAM",
-                        help="for explore: another build of drydock to compare with")
+                        help="for explore and classic: another build of drydock to compare with")
     parser.add_argument("--long", action="store_true", help="for production: also ten times the duration")
     parser.add_argument("--dir", type=Path,
                         help="for linux-io: the directory to write in (default: the build folder)")
@@ -70,6 +71,7 @@ def list_benchmarks():
     print(f"{'report':12} size of report.html for 100 seeds of ack-matrix")
     print(f"{'quarterly':12} CPU time of drydock run quarterly, for each mode")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
+    print(f"{'classic':12} explored runs per CPU hour, as a ratio to a build of commit 9c03889 (--against)")
     print(f"{'linux-io':12} synced appends through the Linux backend, as a ratio to fio")
     print(f"{'rocketmq':12} drydock serve broker against RocketMQ's own broker; has options of its own")
 
@@ -106,12 +108,12 @@ def main(arguments):
     if options.name is None:
         list_benchmarks()
         return 0
-    of_drydock = ("main-job", "cluster", "aged", "production", "report", "quarterly", "explore")
+    of_drydock = ("main-job", "cluster", "aged", "production", "report", "quarterly", "explore", "classic")
     if options.name not in ("all", *of_drydock, "linux-io", *BENCHMARKS):
-        return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all, main-job,"
-                    " cluster, aged, production, report, quarterly, explore, linux-io")
-    if options.name == "explore" and not (options.against and options.against.is_file()):
-        return fail("explore needs --against PROGRAM, the path of another build of drydock")
+        return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all,"
+                    f" {', '.join(of_drydock)}, linux-io")
+    if options.name in ("explore", "classic") and not (options.against and options.against.is_file()):
+        return fail(f"{options.name} needs --against PROGRAM, the path of another build of drydock")
     if options.repeats < 1:
         return fail("--repeats must be at least 1")
     if options.name == "linux-io":
@@ -123,6 +125,8 @@ def main(arguments):
             return fail(failure)
         if options.name == "explore":
             return exploration.measure(drydock, options.against.resolve(), options.repeats)
+        if options.name == "classic":
+            return classic.measure(drydock, options.against.resolve(), ROOT, options.repeats)
         if options.name == "aged":
             return aged.measure(drydock, ROOT, options.repeats)
         if options.name == "production":
