@@ -1,6 +1,8 @@
 #include "engine/store/clean_pages.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cstring>
 #include <vector>
 
 #include "engine/store/mapped_file_queue.hpp"
@@ -8,6 +10,7 @@
 namespace drydock {
 
 Task<Result<void>> rewrite_cached_pages(Worker& worker, MappedFile& file) {
+  static constexpr std::array<std::byte, kPageBytes> kZeroPage{};
   // All are found before any is touched: read-ahead would keep bringing further ones.
   std::vector<std::int64_t> cached;
   for (std::int64_t at = 0; at < file.size(); at += kPageBytes) {
@@ -20,7 +23,7 @@ Task<Result<void>> rewrite_cached_pages(Worker& worker, MappedFile& file) {
     if (!loaded) co_return loaded.error();
     SharedBytes page = loaded->flatten();
     // A store into a hole would need a block.
-    if (std::ranges::count(page.span(), std::byte()) == length) continue;
+    if (std::memcmp(page.data(), kZeroPage.data(), page.size()) == 0) continue;
     Result<void> stored = co_await file.store(worker, at, std::move(page));
     if (!stored) co_return stored;
     dirty = true;

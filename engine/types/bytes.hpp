@@ -25,16 +25,16 @@ class SharedBytes {
  public:
   SharedBytes() = default;
   SharedBytes(const SharedBytes& other)
-      : block_(other.block_), data_(other.data_), size_(other.size_) {
-    if (block_ != nullptr) ++block_->references;
+      : data_(other.data_), offset_(other.offset_), size_(other.size_) {
+    if (data_ != nullptr) ++block().references;
   }
   SharedBytes(SharedBytes&& other) noexcept
-      : block_(std::exchange(other.block_, nullptr)),
-        data_(std::exchange(other.data_, nullptr)),
+      : data_(std::exchange(other.data_, nullptr)),
+        offset_(std::exchange(other.offset_, 0)),
         size_(std::exchange(other.size_, 0)) {}
   SharedBytes& operator=(SharedBytes other) noexcept {
-    std::swap(block_, other.block_);
     std::swap(data_, other.data_);
+    std::swap(offset_, other.offset_);
     std::swap(size_, other.size_);
     return *this;
   }
@@ -51,14 +51,15 @@ class SharedBytes {
   }
 
   // A fresh block of `size` bytes with unspecified content, to be filled through `writable()`
-  // before the first copy is made.
+  // before the first copy is made. `size` must be less than 4 GiB.
   static SharedBytes allocate(std::size_t size) {
     SharedBytes result;
     if (size == 0) return result;
+    ENSURE(size <= UINT32_MAX);
     void* memory = pool_allocate(sizeof(Block) + size);
-    result.block_ = new (memory) Block{1, size};
+    new (memory) Block{1, size};
     result.data_ = static_cast<std::byte*>(memory) + sizeof(Block);
-    result.size_ = size;
+    result.size_ = static_cast<std::uint32_t>(size);
     return result;
   }
   static SharedBytes zeros(std::size_t size) {
@@ -69,10 +70,10 @@ class SharedBytes {
 
   // The bytes, for filling. Only while this is the only holder of the block.
   std::span<std::byte> writable() {
-    ENSURE(block_ == nullptr || block_->references == 1);
+    ENSURE(data_ == nullptr || block().references == 1);
     return {data_, size_};
   }
-  bool sole_holder() const { return block_ != nullptr && block_->references == 1; }
+  bool sole_holder() const { return data_ != nullptr && block().references == 1; }
 
   std::span<const std::byte> span() const { return {data_, size_}; }
   const std::byte* data() const { return data_; }
@@ -85,7 +86,8 @@ class SharedBytes {
     ENSURE(length <= size_ - offset);
     SharedBytes part(*this);
     part.data_ += offset;
-    part.size_ = length;
+    part.offset_ += static_cast<std::uint32_t>(offset);
+    part.size_ = static_cast<std::uint32_t>(length);
     return part;
   }
 
@@ -95,15 +97,16 @@ class SharedBytes {
     std::size_t bytes;
   };
 
+  Block& block() const { return *reinterpret_cast<Block*>(data_ - offset_ - sizeof(Block)); }
   void release() noexcept {
-    if (block_ == nullptr || --block_->references > 0) return;
-    pool_free(block_, sizeof(Block) + block_->bytes);
-    block_ = nullptr;
+    if (data_ == nullptr || --block().references > 0) return;
+    pool_free(&block(), sizeof(Block) + block().bytes);
   }
 
-  Block* block_ = nullptr;
-  std::byte* data_ = nullptr;
-  std::size_t size_ = 0;
+  // The simulator keeps one slice for each cached page and each disk block, so a slice is small.
+  std::byte* data_ = nullptr;  // Null if there is no block.
+  std::uint32_t offset_ = 0;   // The position of `data_` in the block's bytes.
+  std::uint32_t size_ = 0;
 };
 
 // Bytes in several pieces, as a read returns them. Pieces are never empty.
@@ -123,7 +126,7 @@ class ByteChain {
   void append(SharedBytes piece) {
     if (piece.empty()) return;
     size_ += piece.size();
-    if (pieces_.capacity() == 0) pieces_.reserve(2);  // Two fit into the pool's smallest class.
+    if (pieces_.capacity() == 0) pieces_.reserve(4);  // Four fit into the pool's smallest class.
     pieces_.push_back(std::move(piece));
   }
   void append(ByteChain other) {

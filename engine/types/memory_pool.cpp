@@ -64,6 +64,7 @@ void* pool_allocate(std::size_t size) {
   if (node == nullptr) [[unlikely]]
     node = refill(index);
   pool.free[index] = node->next;
+  __builtin_prefetch(node->next, 1);
   return node;
 }
 

@@ -44,6 +44,8 @@ std::uint32_t take_code_point(std::string_view& text) {
 
 std::int32_t java_string_hash(std::string_view utf8, std::int32_t front) {
   auto hash = static_cast<std::uint32_t>(front);
+  for (; !utf8.empty() && static_cast<unsigned char>(utf8.front()) < 0x80; utf8.remove_prefix(1))
+    hash = 31 * hash + static_cast<unsigned char>(utf8.front());
   while (!utf8.empty()) {
     const std::uint32_t point = take_code_point(utf8);
     if (point > 0xffff) {

@@ -40,10 +40,11 @@ bool PropertyReader::next(Property& property) {
 
 std::string_view find_property(std::string_view text, std::string_view name) {
   std::string_view value;
-  PropertyReader reader(text);
-  Property property;
-  while (reader.next(property)) {
-    if (property.name == name) value = property.value;
+  while (text.size() > name.size()) {
+    const std::size_t end = std::min(text.find(kPropertyEnd), text.size());
+    if (end > name.size() + 1 && text[name.size()] == kNameEnd && text.starts_with(name))
+      value = text.substr(name.size() + 1, end - name.size() - 1);
+    text.remove_prefix(std::min(end + 1, text.size()));
   }
   return value;
 }

@@ -12,6 +12,7 @@
 // are compared only within one queue of one broker group.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <limits>
 #include <map>
@@ -107,7 +108,7 @@ class DeliveryChecker {
 
   DeliveryReport counts_;
   PackedTable<Sighting> sightings_;
-  std::vector<std::uint32_t> latest_;               // By key: an index of `sightings_`.
+  std::deque<std::uint32_t> latest_;                // By key: an index of `sightings_`.
   std::map<ConsumerQueue, std::int64_t> furthest_;  // The highest offset that was delivered.
   std::map<ConsumerQueue, Start> starts_;
 };

@@ -38,8 +38,8 @@ std::vector<SendsReport> measure_sends(const History& history, std::int64_t begi
   }
   std::vector<SendsReport> reports;
   for (Sample& sample : samples) {
-    sample.report.p50_ns = quantile(sample.times, 50);
-    sample.report.p99_ns = quantile(sample.times, 99);
+    sample.report.p50_ns = quantile_in_place(sample.times, 50);
+    sample.report.p99_ns = quantile_in_place(sample.times, 99);
     reports.push_back(std::move(sample.report));
   }
   return reports;

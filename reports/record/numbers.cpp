@@ -39,6 +39,10 @@ std::string duration_text(std::int64_t ns) {
 }
 
 std::int64_t quantile(std::vector<std::int64_t> sample, std::int64_t percent) {
+  return quantile_in_place(sample, percent);
+}
+
+std::int64_t quantile_in_place(std::vector<std::int64_t>& sample, std::int64_t percent) {
   if (sample.empty()) return 0;
   const auto size = static_cast<std::int64_t>(sample.size());
   const std::int64_t rank = std::max<std::int64_t>(1, (size * percent + 99) / 100);

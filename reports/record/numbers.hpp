@@ -15,5 +15,7 @@ std::string counted(std::int64_t count, const std::string& noun);
 std::string duration_text(std::int64_t ns);
 // The nearest-rank quantile; 0 gives the smallest, 100 the largest, and an empty sample 0.
 std::int64_t quantile(std::vector<std::int64_t> sample, std::int64_t percent);
+// Returns the same quantile without copying the sample, and reorders the sample.
+std::int64_t quantile_in_place(std::vector<std::int64_t>& sample, std::int64_t percent);
 
 }  // namespace drydock::reports

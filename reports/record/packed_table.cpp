@@ -7,56 +7,78 @@ namespace drydock::reports {
 
 static_assert(std::endian::native == std::endian::little);
 
+PackedRows::Column PackedRows::column_for(std::span<const std::int64_t> values, bool in_every_row) {
+  const auto with_step = [values](std::int32_t step) {
+    Column column{.step = step};
+    std::int64_t lowest = INT64_MAX;
+    std::int64_t highest = INT64_MIN;
+    for (std::size_t row = 0; row < values.size(); ++row) {
+      const auto above =
+          static_cast<std::int64_t>(static_cast<std::uint64_t>(values[row]) - column.line_at(row));
+      lowest = std::min(lowest, above);
+      highest = std::max(highest, above);
+    }
+    column.base = static_cast<std::uint64_t>(lowest);
+    column.bits = static_cast<std::uint8_t>(
+        std::bit_width(static_cast<std::uint64_t>(highest) - column.base));
+    return column;
+  };
+  const Column flat = with_step(0);
+  if (!in_every_row || flat.bits == 0 || flat.bits >= 32) return flat;
+  const auto step = (values.back() - values.front()) / (std::ssize(values) - 1);
+  if (step == 0 || !std::in_range<std::int32_t>(step)) return flat;
+  const Column sloped = with_step(static_cast<std::int32_t>(step));
+  return sloped.bits < flat.bits ? sloped : flat;
+}
+
 PackedRows::PackedRows(std::span<const std::int64_t> values, std::span<const std::size_t> ends) {
   const auto row_at = [&](std::size_t row) {
     const std::size_t begin = row == 0 ? 0 : ends[row - 1];
     return values.subspan(begin, ends[row] - begin);
   };
-  std::vector<std::pair<std::int64_t, std::int64_t>> bounds;
-  for (std::size_t row = 0; row < ends.size(); ++row) {
-    const std::span<const std::int64_t> fields = row_at(row);
-    for (std::size_t i = 0; i < fields.size(); ++i) {
-      if (i == bounds.size()) bounds.emplace_back(fields[i], fields[i]);
-      bounds[i] = {std::min(bounds[i].first, fields[i]), std::max(bounds[i].second, fields[i])};
+  std::size_t widest = 0;
+  for (std::size_t row = 0; row < ends.size(); ++row) widest = std::max(widest, row_at(row).size());
+  columns_.reserve(widest);
+  std::vector<std::int64_t> of_column(ends.size());
+  std::size_t row_bits = 0;
+  for (std::size_t i = 0; i < widest; ++i) {
+    std::size_t count = 0;
+    for (std::size_t row = 0, begin = 0; row < ends.size(); begin = ends[row++]) {
+      if (begin + i < ends[row]) of_column[count++] = values[begin + i];
     }
+    Column column = column_for(std::span(of_column).first(count), count == ends.size());
+    if (row_bits % 8 + column.bits > 64) row_bits += 8 - row_bits % 8;
+    column.first_bit = static_cast<std::uint32_t>(row_bits);
+    ENSURE(column.first_bit == row_bits);
+    row_bits += column.bits;
+    columns_.push_back(column);
   }
-  columns_.reserve(bounds.size());
-  for (const auto& [lowest, highest] : bounds) {
-    const auto minimum = static_cast<std::uint64_t>(lowest);
-    const auto bits = std::bit_width(static_cast<std::uint64_t>(highest) - minimum);
-    const std::size_t bytes = (static_cast<std::size_t>(bits) + 7) / 8;
-    const std::uint64_t mask = bytes == 0 ? 0 : ~std::uint64_t{0} >> (64 - 8 * bytes);
-    columns_.push_back({minimum, mask, row_bytes_});
-    row_bytes_ += bytes;
-  }
+  row_bytes_ = (row_bits + 7) / 8;
   bytes_.resize(ends.size() * row_bytes_ + sizeof(std::uint64_t));
-  for (std::size_t row = 0; row < ends.size(); ++row) {
-    const std::span<const std::int64_t> fields = row_at(row);
-    std::byte* const bytes = bytes_.data() + row * row_bytes_;
-    // Each word has zeros after its column's bytes, and the next one overwrites them.
-    for (std::size_t i = 0; i < fields.size(); ++i) {
-      const std::uint64_t word = static_cast<std::uint64_t>(fields[i]) - columns_[i].minimum;
-      std::memcpy(bytes + columns_[i].offset, &word, sizeof word);
-    }
+  for (std::size_t row = 0; row < ends.size(); ++row) set(row, row_at(row));
+}
+
+void PackedRows::set(std::size_t row, std::span<const std::int64_t> values) {
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const Column& column = columns_[i];
+    if (column.bits == 0) continue;
+    std::byte* const at = bytes_.data() + row * row_bytes_ + column.first_bit / 8;
+    const std::uint64_t above = static_cast<std::uint64_t>(values[i]) - column.line_at(row);
+    const std::uint32_t shift = column.first_bit % 8;
+    std::uint64_t word = 0;
+    std::memcpy(&word, at, sizeof word);
+    word = (word & ~(column.mask() << shift)) | above << shift;
+    std::memcpy(at, &word, sizeof word);
   }
 }
 
 bool PackedRows::try_set(std::size_t row, std::span<const std::int64_t> values) {
   if (values.size() > columns_.size()) return false;
-  const auto difference = [&](std::size_t i) {
-    return static_cast<std::uint64_t>(values[i]) - columns_[i].minimum;
-  };
   for (std::size_t i = 0; i < values.size(); ++i) {
-    if (difference(i) > columns_[i].mask) return false;
+    const Column& column = columns_[i];
+    if (static_cast<std::uint64_t>(values[i]) - column.line_at(row) > column.mask()) return false;
   }
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    if (columns_[i].mask == 0) continue;
-    std::byte* const at = bytes_.data() + row * row_bytes_ + columns_[i].offset;
-    std::uint64_t word = 0;
-    std::memcpy(&word, at, sizeof word);
-    word = (word & ~columns_[i].mask) | difference(i);
-    std::memcpy(at, &word, sizeof word);
-  }
+  set(row, values);
   return true;
 }
 

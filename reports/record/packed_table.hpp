@@ -1,8 +1,8 @@
 // A table of records that keeps its older rows in a few bytes each.
 //
 // Neighbouring records of a run have similar times, keys and offsets. A chunk of rows therefore
-// stores the minimum of each field once, and for each row only the bytes by which it differs.
-// Nothing is lost. The newest rows stay unpacked, so a small run packs nothing.
+// stores a straight line for each field, and for each row only the bits by which it is above that
+// line. Nothing is lost. The newest rows stay unpacked, so a small run packs nothing.
 //
 // A row type has a static function `fields(row, visit)`. It calls `visit` with references to all
 // of its integers, booleans and enumerators, and may visit a different number of them in each row.
@@ -23,17 +23,25 @@ namespace drydock::reports {
 
 // One chunk of rows of integers.
 class PackedRows {
+  // The value in a row is base + row * step + the column's bits in that row, modulo 2^64.
   struct Column {
-    std::uint64_t minimum = 0;
-    std::uint64_t mask = 0;  // Covers the bytes that the column has in a row.
-    std::size_t offset = 0;
+    std::uint64_t base = 0;
+    std::int32_t step = 0;
+    std::uint32_t first_bit : 24 = 0;
+    std::uint32_t bits : 8 = 0;  // They lie within the eight bytes from first_bit / 8.
+
+    std::uint64_t line_at(std::size_t row) const {
+      return base + row * static_cast<std::uint64_t>(step);
+    }
+    std::uint64_t mask() const { return (std::uint64_t{bits < 64} << (bits % 64)) - 1; }
   };
 
  public:
   // Assigns the values of one row, in order, to the fields that it is called with.
   struct Reader {
     const Column* column;
-    const std::byte* row;
+    const std::byte* bytes;
+    std::size_t row;
 
     template <class... Field>
     [[gnu::always_inline]] void operator()(Field&... field) {
@@ -42,8 +50,11 @@ class PackedRows {
     [[gnu::always_inline]] std::int64_t next() {
       const Column& it = *column++;
       std::uint64_t word = 0;
-      std::memcpy(&word, row + it.offset, sizeof word);
-      return static_cast<std::int64_t>(it.minimum + (word & it.mask));
+      if (it.bits != 0) {
+        std::memcpy(&word, bytes + it.first_bit / 8, sizeof word);
+        word = (word >> (it.first_bit % 8)) & it.mask();
+      }
+      return static_cast<std::int64_t>(it.line_at(row) + word);
     }
   };
 
@@ -51,12 +62,17 @@ class PackedRows {
   PackedRows(std::span<const std::int64_t> values, std::span<const std::size_t> ends);
 
   Reader reader(std::size_t row) const {
-    return {columns_.data(), bytes_.data() + row * row_bytes_};
+    return {columns_.data(), bytes_.data() + row * row_bytes_, row};
   }
   // Overwrites a row. Returns false, and changes nothing, if a value does not fit its column.
   bool try_set(std::size_t row, std::span<const std::int64_t> values);
 
  private:
+  // Chooses the line and the width for the values of a column. It has a slope only if every row has
+  // the column.
+  static Column column_for(std::span<const std::int64_t> values, bool in_every_row);
+  void set(std::size_t row, std::span<const std::int64_t> values);
+
   std::vector<Column> columns_;
   std::vector<std::byte> bytes_;  // Eight more than the rows need, so that words can be read.
   std::size_t row_bytes_ = 0;

@@ -1,6 +1,7 @@
 #include "reports/rto/recovery.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <limits>
 #include <map>
 #include <set>
@@ -131,7 +132,7 @@ LayerTimes layers_of(const History& history, const RunResult& run, const Recover
 
 // What one consumer group got from one broker group.
 struct DeliveryStream {
-  std::vector<std::int64_t> times_ns;  // The first delivery of each message.
+  std::deque<std::int64_t> times_ns;  // The first delivery of each message.
   std::int64_t last_late_ns = -1;
   std::set<std::int32_t> stalled_queues;  // Their newest messages were not delivered.
 };
@@ -139,7 +140,7 @@ struct DeliveryStream {
 // Returns the end of the last pause or the time of the last late delivery, or -1.
 std::int64_t caught_up_time(DeliveryStream stream, FaultTimes faults, std::int64_t last_send_ns) {
   if (!stream.stalled_queues.empty()) return kNotRecovered;
-  std::vector<std::int64_t>& times = stream.times_ns;
+  std::deque<std::int64_t>& times = stream.times_ns;
   if (times.empty()) return -1;
   std::ranges::sort(times);
   std::int64_t pause_max_ns = kRecoverySecondNs;

@@ -117,6 +117,7 @@ BaselineReport measure_baseline(const History& history, std::int64_t begin_ns,
   BaselineReport report;
   report.window_ns = std::clamp<std::int64_t>(end_ns - begin_ns, 0, kSteadySlots * kSteadySlotNs);
   std::vector<std::int64_t> latencies;
+  latencies.reserve(history.sends.size());
   for (const SendRecord& send : history.sends) {
     const bool inside = send.invoked_ns >= begin_ns && send.completed_ns < end_ns;
     if (send.outcome != SendOutcome::acked || !inside) continue;
@@ -125,8 +126,8 @@ BaselineReport measure_baseline(const History& history, std::int64_t begin_ns,
         send.completed_ns >= end_ns - report.window_ns && acked_in_time(history, send);
   }
   report.acked = static_cast<std::int64_t>(latencies.size());
-  report.latency_p50_ns = quantile(latencies, 50);
-  report.latency_p99_ns = quantile(latencies, 99);
+  report.latency_p50_ns = quantile_in_place(latencies, 50);
+  report.latency_p99_ns = quantile_in_place(latencies, 99);
   return report;
 }
 

@@ -63,7 +63,7 @@ void BlockStore::write(std::int64_t offset, const ByteChain& bytes, BlockOrigin 
 
 SharedBytes BlockStore::whole(const SharedBytes& stored) const {
   if (stored.size() == zero_page_.size()) return stored;
-  if (PagePacker::is_packed(stored)) return packer_->unpack(stored);
+  if (PagePacker::is_packed(stored)) return packer_->unpack_for_storing(stored);
   return stored.empty() ? zero_page_ : overlaid(zero_page_, 0, stored.span());
 }
 

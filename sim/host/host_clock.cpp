@@ -17,9 +17,13 @@ std::int64_t within_range(Wide ns) {
 }  // namespace
 
 std::int64_t HostClock::to_host(std::int64_t virtual_ns) const {
-  const Wide elapsed = virtual_ns - virtual_origin_ns_;
-  if (drift_ppb_ == 0) return within_range(host_origin_ns_ + elapsed);
-  return within_range(host_origin_ns_ + elapsed * (kBillion + drift_ppb_) / kBillion);
+  const std::int64_t elapsed = virtual_ns - virtual_origin_ns_;
+  const Wide undrifted = Wide{host_origin_ns_} + elapsed;
+  if (drift_ppb_ == 0) return within_range(undrifted);
+  // This gives the same result as the last line without a 128-bit division, which is slow.
+  if (std::int64_t gain = 0; elapsed >= 0 && !__builtin_mul_overflow(elapsed, drift_ppb_, &gain))
+    return within_range(undrifted + gain / kBillion - (gain % kBillion < 0 ? 1 : 0));
+  return within_range(host_origin_ns_ + Wide{elapsed} * (kBillion + drift_ppb_) / kBillion);
 }
 
 std::int64_t HostClock::to_virtual(std::int64_t host_ns) const {

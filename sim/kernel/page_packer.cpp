@@ -79,10 +79,15 @@ void restore_bodies(const std::byte* stripped, std::span<std::byte> page) {
     stripped += 2 * kLengthSize + literal;
     if (words == 0) continue;
     auto word = load_from<std::uint64_t>(at - kWordSize);
-    for (std::size_t i = 0; i < words; ++i, at += kWordSize) {
-      word += kBodyStep;
-      std::memcpy(at, &word, kWordSize);
-    }
+    using Pair [[gnu::vector_size(2 * kWordSize)]] = std::uint64_t;
+    Pair pair = {word + kBodyStep, word + 2 * kBodyStep};
+#pragma GCC unroll 4
+    for (std::size_t i = 0; i < words / 2; ++i, at += sizeof pair, pair += 2 * kBodyStep)
+      std::memcpy(at, &pair, sizeof pair);
+    if (words % 2 == 0) continue;
+    word = pair[0];
+    std::memcpy(at, &word, kWordSize);
+    at += kWordSize;
   }
 }
 
@@ -181,7 +186,11 @@ SharedBytes PagePacker::unpack(const SharedBytes& page) {
   const auto start = load_from<std::uint16_t>(stripped.data() + stripped.size() - from_end);
   SharedBytes bytes = SharedBytes::allocate(kPageSize);
   restore_bodies(stripped.data() + start, bytes.writable());
-  // The page is probably on its way to a disk, a cache or a slave, which will pack it again.
+  return bytes;
+}
+
+SharedBytes PagePacker::unpack_for_storing(const SharedBytes& page) {
+  SharedBytes bytes = unpack(page);
   const std::array<std::uint64_t, 2> hash = hash_of_page(bytes);
   known_at(hash) = {hash, page};
   return bytes;

@@ -40,6 +40,8 @@ class PagePacker {
   void pack(std::span<SharedBytes* const> pages);
   // Returns the bytes of a packed page, in a block of their own.
   SharedBytes unpack(const SharedBytes& page);
+  // Unpacks a page that goes to a disk or a cache. When it is packed there, it shares `page`.
+  SharedBytes unpack_for_storing(const SharedBytes& page);
 
  private:
   struct Known {

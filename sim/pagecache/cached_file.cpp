@@ -40,6 +40,12 @@ SharedBytes CachedFile::own_copy(const SharedBytes& block) const {
                                       : SharedBytes::copy_of(block.span());
 }
 
+SharedBytes CachedFile::bytes_to_write(std::int64_t page) {
+  const SharedBytes& block = *find(page);
+  if (!PagePacker::is_packed(block)) return block;
+  return cache_.kernel().page_packer().unpack_for_storing(block);
+}
+
 template <class Words>
 std::int64_t CachedFile::first_set(const Words& words, std::int64_t from) {
   auto word = static_cast<std::size_t>(from / 64);

@@ -127,6 +127,8 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
       return own_copy(block).slice(from, size);
     return block.slice(from, size);
   }
+  // Returns all bytes of a resident page, for its writeback.
+  SharedBytes bytes_to_write(std::int64_t page);
   bool resident(std::int64_t page) {
     const SharedBytes* const bytes = find(page);
     return bytes != nullptr && !bytes->empty();

@@ -106,7 +106,7 @@ PageCache::Started PageCache::start(CachedFile& file, PageRange range, WrittenFo
     const std::int64_t most = std::min(options_.command_bytes / kPageBytes, pages_max);
     const std::int64_t run_end = std::min(range.end, first + most);
     for (; page < run_end && file.dirty(page) && !file.under_writeback(page); ++page) {
-      snapshot.push_back(file.slice_of(*file.find(page), 0, kPageBytes));
+      snapshot.push_back(file.bytes_to_write(page));
       file.clear_dirty(page);
       packing_.written(file, page);
       file.set_writeback(page);

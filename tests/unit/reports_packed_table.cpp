@@ -66,6 +66,25 @@ TEST(PackedTable, HoldsTheSameSendsAsAVectorAfterAppendsAndUpdates) {
   EXPECT_TRUE(table.unpacked() == expected);
 }
 
+TEST(PackedTable, HoldsRisingAndFallingColumnsAfterSmallAndLargeUpdates) {
+  RandomStream stream(1, "slopes");
+  PackedTable<StoredCopy> table;
+  std::vector<StoredCopy> expected(kRows);
+  for (std::int64_t row = 0; StoredCopy & copy : expected) {
+    copy.physical_offset = 1'200 * row + stream.between(0, 99);
+    copy.queue_offset = -77 * row + stream.between(0, 9);
+    table.push_back(copy);
+    ++row;
+  }
+  for (std::size_t row = 0; row < 4'000; row += 7) {
+    const std::int64_t change = row < 2'000 ? stream.between(-3, 3) : stream.between(-9'000, 9'000);
+    expected[row].physical_offset += change;
+    expected[row].queue_offset += change;
+    table.update(row, [&](StoredCopy& copy) { copy = expected[row]; });
+  }
+  EXPECT_TRUE(table.unpacked() == expected);
+}
+
 TEST(PackedTable, KeepsEveryMemberOfAStoredCopy) {
   // The structured binding fails to compile when a member is added, which `fields` must then list.
   StoredCopy copy;

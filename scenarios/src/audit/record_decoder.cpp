@@ -166,9 +166,8 @@ std::string_view property(std::string_view properties, std::string_view name) {
     const std::size_t end = std::min(properties.find('\x02'), properties.size());
     const std::string_view piece = properties.substr(0, end);
     properties.remove_prefix(std::min(end + 1, properties.size()));
-    const std::size_t middle = piece.find('\x01');
-    if (middle != std::string_view::npos && piece.substr(0, middle) == name) {
-      found = piece.substr(middle + 1);
+    if (piece.size() > name.size() && piece[name.size()] == '\x01' && piece.starts_with(name)) {
+      found = piece.substr(name.size() + 1);
     }
   }
   return found;
