@@ -18,31 +18,8 @@ struct Found {
   std::int32_t unread = -1;
 };
 
-// The copies of every key. Few runs have unread copies, so these get memory only when there is one.
-class Findings {
- public:
-  explicit Findings(std::size_t sends) : read_(sends) {}
-
-  Found of(std::uint64_t key) const {
-    const Read read = read_.at(key - 1);
-    return {read.copies, read.intact != 0, unread_.empty() ? -1 : unread_[key - 1]};
-  }
-  void set(std::uint64_t key, Found found) {
-    read_.at(key - 1) = {found.copies, found.intact};
-    if (found.unread < 0) return;
-    unread_.resize(read_.size(), -1);
-    unread_[key - 1] = found.unread;
-  }
-
- private:
-  struct Read {
-    std::uint32_t copies : 31 = 0;
-    std::uint32_t intact : 1 = 0;
-  };
-
-  std::vector<Read> read_;
-  std::vector<std::int32_t> unread_;
-};
+// By the places of their sends in the history.
+using Findings = std::vector<Found>;
 
 // Its key was sent, and by this attempt. Attempts are known once the send has ended.
 bool was_sent(const StoredCopy& copy, const History& history) {
@@ -77,17 +54,15 @@ void count_copies(const History& history, const FinalStore& store, Findings& fin
   std::int32_t index = -1;
   for (const StoredCopy& copy : store.copies) {
     ++index;
-    const bool sent = was_sent(copy, history);
-    if (!sent && copy.torn_properties) {
+    Found* const found = was_sent(copy, history) ? &findings[copy.key - 1] : nullptr;
+    if (found == nullptr && copy.torn_properties) {
       add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
                      ": a record has torn properties, which the body checksum does not cover",
                  report);
-    } else if (!sent) {
+    } else if (found == nullptr) {
       if (!copy.key_known || copy.key < kFirstProbeKey) ++report.phantoms;
     } else {
-      Found found = findings.of(copy.key);
-      count_copy(store, copy, index, found, report);
-      findings.set(copy.key, found);
+      count_copy(store, copy, index, *found, report);
     }
   }
   for (const DamagedRange& range : store.damaged) {
@@ -253,16 +228,12 @@ LossReport check_loss(const History& history, const FinalStore& store,
   report.index_endless = store.index_endless;
   Findings findings(history.sends.size());
   count_copies(history, store, findings, report);
-  for (const std::uint64_t key : store.withheld) {
-    Found found = findings.of(key);
-    found.intact = true;
-    findings.set(key, found);
-  }
+  for (const std::uint64_t key : store.withheld) findings.at(key - 1).intact = true;
   std::uint64_t key = 0;
   for (const SendRecord& send : history.sends) {
     ++key;
     ENSURE(send.key == key);
-    count_send(send, findings.of(send.key), history, store, replicas, history.group_of(send),
+    count_send(send, findings[send.key - 1], history, store, replicas, history.group_of(send),
                report);
   }
   return report;
