@@ -10,7 +10,7 @@
 namespace drydock::reports {
 namespace {
 
-constexpr std::int64_t kEndless = std::numeric_limits<std::int64_t>::max();
+constexpr std::int64_t kNoRecovery = std::numeric_limits<std::int64_t>::max();
 constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 
 struct ComparedFault {
@@ -29,9 +29,10 @@ constexpr ComparedFault kComparedFaults[] = {{"process-kill", "process kill"},
 // count as never.
 std::int64_t outage_within(const RunResult& run, std::int64_t window_ns) {
   const RtoReport& rto = run.rto;
-  if (!rto.fault_ns || !rto.client_ns) return kEndless;
+  if (!rto.fault_ns || !rto.client_ns) return kNoRecovery;
   const std::int64_t outage_ns = std::max(*rto.fault_ns, *rto.client_ns);
-  return std::max(outage_ns, rto.steady_ns.value_or(kEndless)) < window_ns ? outage_ns : kEndless;
+  return std::max(outage_ns, rto.steady_ns.value_or(kNoRecovery)) < window_ns ? outage_ns
+                                                                              : kNoRecovery;
 }
 
 // Returns how long the operator, who injects the later faults, took to act. It is 0 if writes had
@@ -68,12 +69,12 @@ ModeFigure outage_figure(const RunList& runs, std::int64_t window_ns) {
     const std::int64_t outage_ns = outages.emplace_back(outage_within(run, window_ns));
     const std::int64_t assumed_ns =
         assumed_stages(run) + (needs_operator ? operator_wait(run, outage_ns) : 0);
-    if (outage_ns != kEndless && 2 * assumed_ns > outage_ns) ++mostly_assumed;
+    if (outage_ns != kNoRecovery && 2 * assumed_ns > outage_ns) ++mostly_assumed;
   }
   if (outages.empty()) return {};
   const auto at = [&outages](std::int64_t percent) {
     const std::int64_t ns = quantile(outages, percent);
-    return ns == kEndless ? std::nullopt : std::optional(ns);
+    return ns == kNoRecovery ? std::nullopt : std::optional(ns);
   };
   const auto seconds = [](std::optional<std::int64_t> ns) {
     return ns ? std::to_string((*ns + kNsPerSecond / 2) / kNsPerSecond) : "never";

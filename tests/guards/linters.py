@@ -72,10 +72,22 @@ def _run(root, rule, command, paths):
     return found
 
 
+def _grouped(paths, key):
+    groups = {}
+    for path in paths:
+        groups.setdefault(key(path), []).append(path)
+    return list(groups.values())
+
+
+def _translation_unit(path):
+    """Each top-level folder is one unit for clang-tidy. The fuzzers are programs with the same entry point."""
+    return path if path.startswith("tests/fuzz/") else path.split("/")[0]
+
+
 def _clang_tidy(root, paths):
     """Lints the files as one translation unit, because the headers that they share take most of the time.
 
-    Files that do not compile together, such as two programs, are linted one by one.
+    Files that do not compile together, such as two programs, are linted by folder, and then one by one.
     """
     with tempfile.NamedTemporaryFile("w", prefix="drydock-lint-", suffix=".cpp") as unit:
         unit.write("".join(f'#include "{path}"\n' for path in paths))
@@ -84,7 +96,10 @@ def _clang_tidy(root, paths):
                    "--", *_CPP_FLAGS]
         found = _run(root, "clang-tidy", command, paths)
     if len(paths) > 1 and any(_COMPILE_ERROR in finding.message for finding in found):
-        return [finding for path in paths for finding in _clang_tidy(root, [path])]
+        parts = _grouped(paths, os.path.dirname)
+        if len(parts) == 1:
+            parts = [[path] for path in paths]
+        return [finding for part in parts for finding in _clang_tidy(root, part)]
     return [finding for finding in found if _COMPILE_ERROR in finding.message
             or (finding.path in paths and not finding.message.startswith("note:"))]
 
@@ -108,14 +123,17 @@ _LINTERS = {"c++": (_clang_tidy,), "python": (_ruff, _mypy), "shell": (_shellche
 
 
 def lint(root, paths):
-    """Returns the findings in those of `paths` that are not released. Each linter runs once per folder."""
-    batches = {}
+    """Returns the findings in those of `paths` that are not released."""
+    files = {}
     for path in sorted(set(paths) - set(released_files.read(root))):
         for linter in _LINTERS.get(_language(root, path), ()):
             if linter is not _mypy or not path.startswith("tests/"):
-                batches.setdefault((linter, os.path.dirname(path)), []).append(path)
+                files.setdefault(linter, []).append(path)
+    batches = [(linter, batch) for linter, its_files in files.items()
+               for batch in _grouped(its_files, _translation_unit if linter is _clang_tidy else os.path.dirname)]
+    batches.sort(key=lambda job: -len(job[1]))  # The largest start first.
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
-        jobs = [pool.submit(linter, root, batch) for (linter, _), batch in batches.items()]
+        jobs = [pool.submit(linter, root, batch) for linter, batch in batches]
     return [finding for job in jobs for finding in job.result()]
 
 
@@ -137,6 +155,8 @@ SELF_TESTS = (
     Plant("a finding in a header that nothing includes", "clang-tidy", {"sim/a.hpp": _BAD_CPP}),
     Plant("a finding in one of two programs", "clang-tidy",
           {"tools/a.cpp": _MAIN, "tools/b.cpp": _BAD_CPP + _MAIN}),
+    Plant("a finding in one of two folders with the same name in them", "clang-tidy",
+          {"tools/a/a.cpp": _MAIN, "tools/b/b.cpp": _BAD_CPP + _MAIN}),
     Plant("C++ that does not compile", "clang-tidy", {"sim/a.cpp": '#include "missing.hpp"\n'}),
     Plant("an unused import in a test", "ruff", {"tests/a.py": "import os\n"}),
     Plant("a Python script without an extension", "ruff", {"tests/a": "#!/usr/bin/env python3\nimport os\n"}),
