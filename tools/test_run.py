@@ -39,7 +39,7 @@ class Configuration:
 
 
 # The project's default options, in the directory that tools/quickstart uses too.
-GCC = Configuration("g++ -O2", "build", "g++-12", (), None)
+GCC = Configuration("g++ -O2", "build", "g++-12", (), None, patience=2)
 # The coverage counters guide libFuzzer.
 ASAN = Configuration(
     "clang++ -O1 sanitized", "build/test-asan", "clang++-19",

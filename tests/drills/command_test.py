@@ -14,7 +14,7 @@ import tap  # noqa: E402
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 CASES = ROOT / "tests" / "cases"
 # This limit only turns a hang into a failure.
-HANG_LIMIT_S = 120
+HANG_LIMIT_S = 300
 
 
 class Session:

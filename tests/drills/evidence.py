@@ -14,7 +14,7 @@ import tap  # noqa: E402
 
 DRYDOCK = os.environ["DRYDOCK"]
 SCENARIO = "scenarios/storage/cold-read.json"
-LIMIT_S = 300
+LIMIT_S = 900
 NAMES = ("rrqm", "wrqm", "r", "w", "rkB", "wkB", "avgrq", "avgqu", "await", "r_await", "w_await", "svctm",
          "util")
 

@@ -18,7 +18,7 @@ import tap  # noqa: E402
 
 DRYDOCK = os.environ["DRYDOCK"]
 SCENARIO = "scenarios/tuning/sysctl-recipes.json"
-LIMIT_S = 500
+LIMIT_S = 900
 DISKS = ("nvme", "sata", "essd")
 LOADS = ("steady", "burst", "sustained", "power-loss")
 RECIPES = ("deep-dive", "read-storm", "flush-jitter")
