@@ -62,6 +62,7 @@ class PropertyReader {
 };
 
 // The value of a property, the last one if it occurs twice; empty if it does not occur.
+// `name` must not be empty or contain a separator (0x01, 0x02).
 std::string_view find_property(std::string_view text, std::string_view name);
 
 inline std::size_t property_bytes(const Property& property) {

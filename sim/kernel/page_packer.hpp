@@ -40,7 +40,7 @@ class PagePacker {
   void pack(std::span<SharedBytes* const> pages);
   // Returns the bytes of a packed page, in a block of their own.
   SharedBytes unpack(const SharedBytes& page);
-  // Unpacks a page that goes to a disk or a cache. When it is packed there, it shares `page`.
+  // Like `unpack`, and records the page's hash, so that packing the same bytes reuses `page`.
   SharedBytes unpack_for_storing(const SharedBytes& page);
 
  private:

@@ -70,7 +70,7 @@ struct WholeMessages {
 WholeMessages whole_messages(std::span<const std::byte> bytes);
 
 // The value of a property in RocketMQ's encoding (name 0x01 value 0x02 ...), or empty. The last one
-// of several counts.
+// of several counts. `name` must not be empty or contain a separator.
 std::string_view property(std::string_view properties, std::string_view name);
 
 }  // namespace drydock::scenarios
