@@ -80,7 +80,7 @@ def _grouped(paths, key):
 
 
 def _translation_unit(path):
-    """Each top-level folder is one unit for clang-tidy. The fuzzers are programs with the same entry point."""
+    """Each top-level folder is one unit for clang-tidy. The fuzzers all have the same entry point."""
     return path if path.startswith("tests/fuzz/") else path.split("/")[0]
 
 
@@ -129,8 +129,10 @@ def lint(root, paths):
         for linter in _LINTERS.get(_language(root, path), ()):
             if linter is not _mypy or not path.startswith("tests/"):
                 files.setdefault(linter, []).append(path)
-    batches = [(linter, batch) for linter, its_files in files.items()
-               for batch in _grouped(its_files, _translation_unit if linter is _clang_tidy else os.path.dirname)]
+    batches = []
+    for linter, its_files in files.items():
+        key = _translation_unit if linter is _clang_tidy else os.path.dirname
+        batches += [(linter, batch) for batch in _grouped(its_files, key)]
     batches.sort(key=lambda job: -len(job[1]))  # The largest start first.
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         jobs = [pool.submit(linter, root, batch) for linter, batch in batches]
