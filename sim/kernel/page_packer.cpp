@@ -113,8 +113,14 @@ void PagePacker::FreeCodec::operator()(libdeflate_decompressor* decompressor) co
   libdeflate_free_decompressor(decompressor);
 }
 
+// A hash selects a pair of entries, of which the first was used last. A new hash replaces the other
+// one, and its entry has no packed form yet.
 PagePacker::Known& PagePacker::known_at(const std::array<std::uint64_t, 2>& hash) {
-  return known_[hash[0] % kKnownPages];
+  const std::size_t pair = hash[0] % (kKnownPages / 2) * 2;
+  Known& first = known_[pair];
+  if (first.hash != hash) std::swap(first, known_[pair + 1]);
+  if (first.hash != hash) first = {hash, {}};
+  return first;
 }
 
 void PagePacker::pack(std::span<SharedBytes* const> pages) {
@@ -127,7 +133,7 @@ void PagePacker::pack(std::span<SharedBytes* const> pages) {
   for (SharedBytes* const page : pages) {
     if (page->size() != kPageSize) continue;
     const std::array<std::uint64_t, 2> hash = hash_of_page(*page);
-    if (const Known& known = known_at(hash); known.hash == hash && !known.packed.empty()) {
+    if (const Known& known = known_at(hash); !known.packed.empty()) {
       *page = known.packed;
       continue;
     }
@@ -156,7 +162,7 @@ void PagePacker::finish_batch() {
   std::memcpy(bytes + kBatchPagesMax + sizeof header, compressed_.data(), size);
   for (std::size_t i = 0; i < pending_.size(); ++i) {
     *pending_[i].page = batch.slice(i, 1);
-    known_at(pending_[i].hash) = {pending_[i].hash, batch.slice(i, 1)};
+    known_at(pending_[i].hash).packed = batch.slice(i, 1);
   }
   pending_.clear();
   starts_.clear();
@@ -191,8 +197,7 @@ SharedBytes PagePacker::unpack(const SharedBytes& page) {
 
 SharedBytes PagePacker::unpack_for_storing(const SharedBytes& page) {
   SharedBytes bytes = unpack(page);
-  const std::array<std::uint64_t, 2> hash = hash_of_page(bytes);
-  known_at(hash) = {hash, page};
+  known_at(hash_of_page(bytes)).packed = page;
   return bytes;
 }
 

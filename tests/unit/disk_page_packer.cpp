@@ -68,6 +68,17 @@ TEST(PagePacker, BodiesTakeAlmostNoMemoryAndEqualPagesNone) {
   EXPECT_EQ(second.back().data(), first.back().data());
 }
 
+// A slave's copy of a page is packed some thousand pages after the master's.
+TEST(PagePacker, RecognisesAlmostAllPagesAfterManyOthers) {
+  PagePacker packer;
+  const SharedBytes log = any_log(PagePacker::kPagesBeforePacking, 0, 50'000);
+  const std::vector<SharedBytes> first = packed_pages(packer, log);
+  const std::vector<SharedBytes> second = packed_pages(packer, log);
+  std::size_t missed = 0;
+  for (std::size_t i = 0; i < first.size(); ++i) missed += first[i].data() != second[i].data();
+  EXPECT_LT(missed, first.size() / 50);
+}
+
 TEST(PagePacker, ADiskKeepsItsBytesInLessMemoryAndAllowsPartialWritesToPackedBlocks) {
   constexpr std::int64_t kLogBytes = 256 * kPage;
   constexpr std::int64_t kCopies = 80;  // Together more than kPagesBeforePacking.
