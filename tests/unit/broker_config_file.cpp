@@ -133,6 +133,28 @@ TEST(BrokerConfigFile, LaterReleasesLoseNothingThatWasSaved) {
   }
 }
 
+Task<void> load_huge_backup(Context& context, const StoreConfiguration& store, Loaded& loaded) {
+  const std::string folder = store.store_path_root + "/config";
+  const std::string path = folder + "/number.json.bak";
+  Worker& worker = context.workers.add("writer");
+  const OpenOptions options{.create = Create::if_missing};
+  Result<void> made = co_await context.files.create_directories(worker, folder);
+  Result<std::unique_ptr<File>> huge = co_await context.files.open(worker, path, options);
+  if (!made || !huge) co_return;
+  Result<void> grown = co_await (*huge)->truncate(worker, std::int64_t{1} << 32);
+  if (grown) co_await load(context, store, loaded);
+}
+
+TEST(BrokerConfigFile, AFileOf4GiBIsRefused) {
+  DiskWorld world;
+  Loaded loaded;
+  world.start(
+      [&](Context& context) { return load_huge_backup(context, world.configuration, loaded); });
+  world.run_for(Duration::s(1));
+  ASSERT_TRUE(loaded.result && !loaded.result->has_value());
+  EXPECT_EQ(loaded.result->error().code(), ErrorCode::invalid_argument);
+}
+
 TEST(BrokerConfigFile, AKilledProcessLosesNothingThatWasSaved) {
   for (const BehaviourValue value : {BehaviourValue::faithful, BehaviourValue::hardened}) {
     DiskWorld world;

@@ -63,6 +63,10 @@ Task<Result<SharedBytes>> ConfigFile::whole(Worker& worker, std::string path) {
   const Result<std::int64_t> size = (*file)->size();
   if (!size) co_return size.error();
   if (*size == 0) co_return SharedBytes();
+  if (*size > UINT32_MAX) {
+    context_.observer.log(LogLevel::warning, path + " is too large: the limit is 4 GiB");
+    co_return Error(ErrorCode::invalid_argument);
+  }
   Result<ByteChain> bytes = co_await (*file)->read_at(worker, 0, *size);
   if (!bytes) co_return bytes.error();
   co_return bytes->flatten();
