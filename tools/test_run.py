@@ -1,6 +1,7 @@
 """What tools/test does, once the packages are there. See there."""
 
 import argparse
+import contextlib
 import dataclasses
 import json
 import os
@@ -10,6 +11,7 @@ import subprocess
 import sys
 import time
 import traceback
+from collections.abc import Iterator
 from pathlib import Path
 
 import test_count
@@ -96,6 +98,44 @@ def is_built(configuration, files):
     return done.returncode == 0 and "no work to do" in done.stdout
 
 
+def selection(configuration: Configuration) -> tuple[dict, dict[str, list[str]], list[str]]:
+    """Returns the tests of a configured build, the files that each one needs, and all goals for ninja."""
+    build = configuration.build
+    tests = {name: test for name, test in test_count.known_tests(build).items()
+             if (configuration.suites is None or {name, *test.suites} & set(configuration.suites))
+             and not set(test.suites) & set(configuration.without)}
+    files = files_of_targets(build)
+    depends = {entry["name"]: [file for target in entry["depends"] for file in files[target]]
+               for entry in json.loads((build / "meson-info" / "intro-tests.json").read_text())}
+    fingerprint = [FINGERPRINT] if configuration.fingerprint else []
+    goals = sorted({file for name in tests for file in depends[name]} | set(fingerprint))
+    return tests, depends, ["all", *goals] if configuration.suites is None else goals
+
+
+@contextlib.contextmanager
+def building_ahead(configuration: Configuration | None) -> Iterator[None]:
+    """Builds a configuration at the lowest priority, to use the time in which tests only wait.
+
+    The result is ignored. The configuration's own turn completes the build and reports its errors.
+    """
+    if configuration is None or configure(configuration):
+        yield
+        return
+    _, _, goals = selection(configuration)
+    with subprocess.Popen(["nice", "-n", "19", "ninja", "-C", configuration.shown, "-j", "1", *goals],
+                          stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                          stderr=subprocess.DEVNULL) as ninja:
+        try:
+            yield
+        finally:
+            ninja.terminate()
+
+
+def run_in_turn(configuration: Configuration, following: Configuration | None) -> Count:
+    with building_ahead(following):
+        return run_configuration(configuration)
+
+
 def run_configuration(configuration):
     """Builds and runs what belongs to a configuration."""
     heading(f"{configuration.name}: configure")
@@ -108,18 +148,8 @@ def run_configuration(configuration):
         return Count(failures=[Failure(configuration.name, problem, again)])
 
     known = test_count.known_tests(build)
-    tests = {name: test for name, test in known.items()
-             if (configuration.suites is None or {name, *test.suites} & set(configuration.suites))
-             and not set(test.suites) & set(configuration.without)}
-    files = files_of_targets(build)
-    depends = {entry["name"]: [file for target in entry["depends"] for file in files[target]]
-               for entry in json.loads((build / "meson-info" / "intro-tests.json").read_text())}
-    fingerprint = [FINGERPRINT] if configuration.fingerprint else []
-
+    tests, depends, goals = selection(configuration)
     heading(f"{configuration.name}: build")
-    goals = sorted({file for name in tests for file in depends[name]} | set(fingerprint))
-    if configuration.suites is None:
-        goals = ["all", *goals]
     total = Count()
     for name, test in known.items():
         if not set(test.suites) & KINDS:
@@ -302,12 +332,12 @@ def main():
         os.environ["DRYDOCK_LONG"] = "1"
     builds, compare = builds_for(options)
     total = Count()
-    for configuration in builds:
-        if options.long:
-            configuration = dataclasses.replace(configuration, patience=configuration.patience * 4)
-        elif options.suite != "long":
-            configuration = dataclasses.replace(configuration, without=(*configuration.without, "long"))
-        total.add(guarded(run_configuration, configuration))
+    if options.long:
+        builds = [dataclasses.replace(each, patience=each.patience * 4) for each in builds]
+    elif options.suite != "long":
+        builds = [dataclasses.replace(each, without=(*each.without, "long")) for each in builds]
+    for configuration, following in zip(builds, [*builds[1:], None], strict=True):
+        total.add(guarded(run_in_turn, configuration, following))
     if compare:
         total.add(guarded(compare_fingerprints, builds[1:]))
         total.add(guarded(compare_replays, builds[1:]))
