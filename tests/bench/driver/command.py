@@ -1,6 +1,7 @@
 """tools/bench NAME [--peers] [--repeats N] [--core N] [--build DIR]
 tools/bench explore|classic --against PROGRAM
 tools/bench production [--long]
+tools/bench incidents
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
@@ -20,6 +21,7 @@ import classic
 import compare
 import cluster
 import exploration
+import incidents
 import linux_io
 import main_job
 import measure
@@ -68,6 +70,7 @@ def list_benchmarks():
     print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
     print(f"{'aged':12} CPU time and memory of a drill on an aged store of 2 TiB")
     print(f"{'production':12} CPU time and memory of a drill at 80,000 messages a second")
+    print(f"{'incidents':12} CPU time and memory of two published incidents at their real scale")
     print(f"{'report':12} size of report.html for 100 seeds of ack-matrix")
     print(f"{'quarterly':12} CPU time of drydock run quarterly, for each mode")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
@@ -108,7 +111,8 @@ def main(arguments):
     if options.name is None:
         list_benchmarks()
         return 0
-    of_drydock = ("main-job", "cluster", "aged", "production", "report", "quarterly", "explore", "classic")
+    of_drydock = ("main-job", "cluster", "aged", "production", "incidents", "report", "quarterly",
+                  "explore", "classic")
     if options.name not in ("all", *of_drydock, "linux-io", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all,"
                     f" {', '.join(of_drydock)}, linux-io")
@@ -131,6 +135,8 @@ def main(arguments):
             return aged.measure(drydock, ROOT, options.repeats)
         if options.name == "production":
             return production.measure(drydock, ROOT, options.long)
+        if options.name == "incidents":
+            return incidents.measure(drydock, ROOT)
         if options.name == "report":
             return page_size.measure(drydock)
         if options.name == "quarterly":

@@ -6,16 +6,16 @@ import subprocess
 import sys
 from pathlib import Path
 
+DRILL = "tests/bench/production.json"
 TARGET_CPU_S = 60.0
 TARGET_MIB = 1024.0
 TARGET_LONG_CPU_RATIO = 11.0
 TARGET_LONG_MIB = 3072.0
 
 
-def cost(drydock: Path, root: Path, *options: str) -> tuple[float, float]:
-    """Runs the drill once. Returns its CPU seconds, and the resident MiB of its largest process."""
-    command = [str(drydock), "run", "tests/bench/production.json", "--jobs", "1", "--quiet",
-               "--limit", "2h", *options]
+def cost(drydock: Path, root: Path, *arguments: str) -> tuple[float, float]:
+    """Runs a drill once. Returns its CPU seconds, and the resident MiB of its largest process."""
+    command = [str(drydock), "run", *arguments, "--jobs", "1", "--quiet", "--limit", "2h"]
     with subprocess.Popen(command, cwd=root, stdout=sys.stderr) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if status != 0:
@@ -23,18 +23,19 @@ def cost(drydock: Path, root: Path, *options: str) -> tuple[float, float]:
     return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
 
 
-def show(name: str, value: float, unit: str, target: float) -> None:
+def show(name: str, value: float, unit: str, target: float | None) -> None:
+    met = None if target is None else round(target / value, 4)
     print(json.dumps({"name": name, "value": round(value, 1), "unit": unit, "target": target,
-                      "better": "lower", "met": round(target / value, 4), "repeats": 1}), flush=True)
+                      "better": "lower", "met": met, "repeats": 1}), flush=True)
 
 
 def measure(drydock: Path, root: Path, long: bool) -> int:
     """Prints one JSON line for each target, and returns the exit status."""
-    seconds, mib = cost(drydock, root)
+    seconds, mib = cost(drydock, root, DRILL)
     show("production", seconds, "CPU s", TARGET_CPU_S)
     show("production-memory", mib, "MiB", TARGET_MIB)
     if long:
-        long_seconds, long_mib = cost(drydock, root, "--set", "phases/warm=597 s")
+        long_seconds, long_mib = cost(drydock, root, DRILL, "--set", "phases/warm=597 s")
         show("production-long", long_seconds / seconds, "times the CPU time", TARGET_LONG_CPU_RATIO)
         show("production-long-memory", long_mib, "MiB", TARGET_LONG_MIB)
     return 0

@@ -1,0 +1,33 @@
+"""tools/bench incidents: two published incidents at their real scale, with their CPU time and memory."""
+
+import json
+from pathlib import Path
+
+import production
+
+# The late consumers start when the log is about 10 % larger than the page cache.
+_BACKLOG_MS = 3_900_000
+
+
+def _unscaled_cold_reads() -> list[str]:
+    """Returns the arguments that undo the scaling of the drill cold-read-storm, without its remedies."""
+    changes: dict[str, object] = {"matrix/remedy": {"none": {}}, "phases/warm": f"{_BACKLOG_MS} ms",
+                                  "phases/judge": "7200 s"}
+    for host, broker in (("broker-host", "broker-a"), ("slave-host", "broker-a-slave")):
+        changes[f"topology/hosts/{host}/memory"] = {"size": "48 GiB"}
+        changes[f"topology/brokers/{broker}/jvm"] = {"heap": "8 GiB", "allocation": "64 MiB/s"}
+        changes[f"conf/{broker}"] = {"pullMessageThreadPoolNums": 16}
+    for i in range(8):
+        changes[f"load/consumers/behind-{i + 1}/after"] = f"{_BACKLOG_MS + 500 * i} ms"
+    return [word for path, value in changes.items() for word in ("--set", f"{path}={json.dumps(value)}")]
+
+
+def measure(drydock: Path, root: Path) -> int:
+    """Prints two JSON lines for each incident, and returns the exit status."""
+    for name, arguments in (
+            ("dirty-throttle", ["tests/bench/dirty-throttle.json"]),
+            ("cold-read-storm", ["incidents/cold-read-storm", *_unscaled_cold_reads()])):
+        seconds, mib = production.cost(drydock, root, *arguments)
+        production.show(name, seconds, "CPU s", None)
+        production.show(f"{name}-memory", mib, "MiB", None)
+    return 0
