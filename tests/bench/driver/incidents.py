@@ -5,7 +5,7 @@ from pathlib import Path
 
 import production
 
-# The late consumers start when the log is about 10 % larger than the page cache.
+# The late consumers start when the log has 46 GiB, which is more than the page cache holds.
 _BACKLOG_MS = 3_900_000
 
 
@@ -23,11 +23,11 @@ def _unscaled_cold_reads() -> list[str]:
 
 
 def measure(drydock: Path, root: Path) -> int:
-    """Prints two JSON lines for each incident, and returns the exit status."""
+    """Prints the verdict and two JSON lines for each incident. A failed expectation is a result too."""
     for name, arguments in (
             ("dirty-throttle", ["tests/bench/dirty-throttle.json"]),
             ("cold-read-storm", ["incidents/cold-read-storm", *_unscaled_cold_reads()])):
-        seconds, mib = production.cost(drydock, root, *arguments)
+        seconds, mib = production.cost(drydock, root, *arguments, may_fail=True)
         production.show(name, seconds, "CPU s", None)
         production.show(f"{name}-memory", mib, "MiB", None)
     return 0

@@ -13,12 +13,12 @@ TARGET_LONG_CPU_RATIO = 11.0
 TARGET_LONG_MIB = 3072.0
 
 
-def cost(drydock: Path, root: Path, *arguments: str) -> tuple[float, float]:
+def cost(drydock: Path, root: Path, *arguments: str, may_fail: bool = False) -> tuple[float, float]:
     """Runs a drill once. Returns its CPU seconds, and the resident MiB of its largest process."""
     command = [str(drydock), "run", *arguments, "--jobs", "1", "--quiet", "--limit", "2h"]
     with subprocess.Popen(command, cwd=root, stdout=sys.stderr) as process:
         _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
+    if os.waitstatus_to_exitcode(status) not in ((0, 1) if may_fail else (0,)):
         sys.exit("tools/bench: the drill did not pass; no result")
     return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
 
