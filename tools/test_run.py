@@ -7,6 +7,7 @@ import json
 import os
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import time
@@ -131,13 +132,8 @@ def building_ahead(configuration: Configuration | None) -> Iterator[None]:
             ninja.terminate()
 
 
-def run_in_turn(configuration: Configuration, following: Configuration | None) -> Count:
-    with building_ahead(following):
-        return run_configuration(configuration)
-
-
-def run_configuration(configuration):
-    """Builds and runs what belongs to a configuration."""
+def run_configuration(configuration, following=None):
+    """Builds and runs what belongs to a configuration. The following one is built during the tests."""
     heading(f"{configuration.name}: configure")
     build = configuration.build
     again = shlex.join(["env", f"CXX={configuration.compiler}", "tools/configure", configuration.shown,
@@ -170,9 +166,10 @@ def run_configuration(configuration):
     if tests:
         heading(f"{configuration.name}: run {len(tests)} tests")
         test_count.forget_results(build, tests)
-        run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
-             "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
-             "--timeout-multiplier", str(configuration.patience), *tests])
+        with building_ahead(following):
+            run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
+                 "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
+                 "--timeout-multiplier", str(configuration.patience), *tests])
         counted = test_count.count(build, tests, configuration.shown)
         for failure in counted.failures:
             failure.what += f" ({configuration.name})"
@@ -325,6 +322,7 @@ def builds_for(options):
 def main():
     options = parse_arguments()
     os.chdir(ROOT)
+    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))  # Ends the child processes too.
     if options.suite and (problem := unknown_suite(options.suite)):
         print(problem, file=sys.stderr)
         return 2
@@ -337,7 +335,7 @@ def main():
     elif options.suite != "long":
         builds = [dataclasses.replace(each, without=(*each.without, "long")) for each in builds]
     for configuration, following in zip(builds, [*builds[1:], None], strict=True):
-        total.add(guarded(run_in_turn, configuration, following))
+        total.add(guarded(run_configuration, configuration, following))
     if compare:
         total.add(guarded(compare_fingerprints, builds[1:]))
         total.add(guarded(compare_replays, builds[1:]))

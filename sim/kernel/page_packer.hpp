@@ -65,7 +65,7 @@ class PagePacker {
   void finish_batch();
   const std::vector<std::byte>& open(const SharedBytes& page);
 
-  std::vector<Known> known_;  // A direct-mapped cache, allocated by the first `pack`.
+  std::vector<Known> known_;  // A two-way cache, allocated by the first `pack`.
   // The batch that is being built: its pages, and their bytes without bodies.
   std::vector<Pending> pending_;
   std::vector<std::uint16_t> starts_;

@@ -133,9 +133,9 @@ TEST(BrokerConfigFile, LaterReleasesLoseNothingThatWasSaved) {
   }
 }
 
-Task<void> load_huge_backup(Context& context, const StoreConfiguration& store, Loaded& loaded) {
+Task<void> load_huge_file(Context& context, const StoreConfiguration& store, Loaded& loaded) {
   const std::string folder = store.store_path_root + "/config";
-  const std::string path = folder + "/number.json.bak";
+  const std::string path = folder + "/number.json";
   Worker& worker = context.workers.add("writer");
   const OpenOptions options{.create = Create::if_missing};
   Result<void> made = co_await context.files.create_directories(worker, folder);
@@ -149,10 +149,10 @@ TEST(BrokerConfigFile, AFileOf4GiBIsRefused) {
   DiskWorld world;
   Loaded loaded;
   world.start(
-      [&](Context& context) { return load_huge_backup(context, world.configuration, loaded); });
+      [&](Context& context) { return load_huge_file(context, world.configuration, loaded); });
   world.run_for(Duration::s(1));
   ASSERT_TRUE(loaded.result && !loaded.result->has_value());
-  EXPECT_EQ(loaded.result->error().code(), ErrorCode::invalid_argument);
+  EXPECT_EQ(loaded.result->error().code(), ErrorCode::not_supported);
 }
 
 TEST(BrokerConfigFile, AKilledProcessLosesNothingThatWasSaved) {

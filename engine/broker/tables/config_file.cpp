@@ -27,6 +27,8 @@ Task<Result<void>> ConfigFile::load(Worker& worker) {
     co_await repair(worker);
     co_return Result<void>();
   }
+  // A file that is too large could not be copied to the backup, so every save would fail.
+  if (!own && own.error().code() == ErrorCode::not_supported) co_return own.error();
   Result<Found> backup = co_await take(worker, backup_path());
   if (backup && *backup == Found::taken) co_await repair(worker);
   if (backup && *backup != Found::refused) co_return Result<void>();
@@ -64,8 +66,9 @@ Task<Result<SharedBytes>> ConfigFile::whole(Worker& worker, std::string path) {
   if (!size) co_return size.error();
   if (*size == 0) co_return SharedBytes();
   if (*size > UINT32_MAX) {
-    context_.observer.log(LogLevel::warning, path + " is too large: the limit is 4 GiB");
-    co_return Error(ErrorCode::invalid_argument);
+    context_.observer.log(LogLevel::error,
+                          path + " must be smaller than 4 GiB; remove it or restore a backup");
+    co_return Error(ErrorCode::not_supported);
   }
   Result<ByteChain> bytes = co_await (*file)->read_at(worker, 0, *size);
   if (!bytes) co_return bytes.error();

@@ -32,7 +32,7 @@ class ConfigFile {
         content_(content) {}
 
   // Error: invalid_argument if X is of no use and X.bak is not of its kind; else what reading X.bak
-  // gave. The log says which file.
+  // gave. A file of 4 GiB or more gives not_supported. The log says which file.
   Task<Result<void>> load(Worker& worker);
 
   // The content has changed since it was read or written, or the latest write has failed.

@@ -22,12 +22,15 @@ def _unscaled_cold_reads() -> list[str]:
     return [word for path, value in changes.items() for word in ("--set", f"{path}={json.dumps(value)}")]
 
 
+def _show_cost(name: str, seconds: float, mib: float) -> None:
+    production.show(name, seconds, "CPU s", None)
+    production.show(f"{name}-memory", mib, "MiB", None)
+
+
 def measure(drydock: Path, root: Path) -> int:
-    """Prints the verdict and two JSON lines for each incident. A failed expectation is a result too."""
-    for name, arguments in (
-            ("dirty-throttle", ["tests/bench/dirty-throttle.json"]),
-            ("cold-read-storm", ["incidents/cold-read-storm", *_unscaled_cold_reads()])):
-        seconds, mib = production.cost(drydock, root, *arguments, may_fail=True)
-        production.show(name, seconds, "CPU s", None)
-        production.show(f"{name}-memory", mib, "MiB", None)
+    """Prints each drill's summary and two JSON lines with its cost, and returns the exit status."""
+    _show_cost("dirty-throttle", *production.cost(drydock, root, "tests/bench/dirty-throttle.json"))
+    # Three expectations of this drill fail at real scale; see docs/large-drills.md.
+    _show_cost("cold-read-storm", *production.cost(drydock, root, "incidents/cold-read-storm", "--evidence",
+                                                   *_unscaled_cold_reads(), may_fail=True))
     return 0

@@ -15,7 +15,7 @@ TARGET_LONG_MIB = 3072.0
 
 def cost(drydock: Path, root: Path, *arguments: str, may_fail: bool = False) -> tuple[float, float]:
     """Runs a drill once. Returns its CPU seconds, and the resident MiB of its largest process."""
-    command = [str(drydock), "run", *arguments, "--jobs", "1", "--quiet", "--limit", "2h"]
+    command = [str(drydock), "run", *arguments, "--jobs", "1", "--limit", "2h"]
     with subprocess.Popen(command, cwd=root, stdout=sys.stderr) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if os.waitstatus_to_exitcode(status) not in ((0, 1) if may_fail else (0,)):
@@ -31,11 +31,11 @@ def show(name: str, value: float, unit: str, target: float | None) -> None:
 
 def measure(drydock: Path, root: Path, long: bool) -> int:
     """Prints one JSON line for each target, and returns the exit status."""
-    seconds, mib = cost(drydock, root, DRILL)
+    seconds, mib = cost(drydock, root, DRILL, "--quiet")
     show("production", seconds, "CPU s", TARGET_CPU_S)
     show("production-memory", mib, "MiB", TARGET_MIB)
     if long:
-        long_seconds, long_mib = cost(drydock, root, DRILL, "--set", "phases/warm=597 s")
+        long_seconds, long_mib = cost(drydock, root, DRILL, "--quiet", "--set", "phases/warm=597 s")
         show("production-long", long_seconds / seconds, "times the CPU time", TARGET_LONG_CPU_RATIO)
         show("production-long-memory", long_mib, "MiB", TARGET_LONG_MIB)
     return 0
