@@ -46,6 +46,7 @@ class Test:
     protocol: str
     suites: tuple
     command: tuple
+    alone: bool = False  # It needs an otherwise idle machine.
 
     @property
     def optional(self):
@@ -60,7 +61,8 @@ def known_tests(build):
         if entry["name"] in tests:
             raise ValueError(f"two tests are called '{entry['name']}': their results would overwrite"
                              " each other; rename one")
-        tests[entry["name"]] = Test(entry["name"], entry["protocol"], suites, tuple(entry["cmd"]))
+        tests[entry["name"]] = Test(entry["name"], entry["protocol"], suites, tuple(entry["cmd"]),
+                                    alone=not entry["is_parallel"])
     return tests
 
 

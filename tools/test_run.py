@@ -132,6 +132,18 @@ def building_ahead(configuration: Configuration | None) -> Iterator[None]:
             ninja.terminate()
 
 
+def run_tests(configuration: Configuration, tests: dict) -> Count:
+    heading(f"{configuration.name}: run {len(tests)} tests")
+    test_count.forget_results(configuration.build, tests)
+    run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
+         "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
+         "--timeout-multiplier", str(configuration.patience), *tests])
+    counted = test_count.count(configuration.build, tests, configuration.shown)
+    for failure in counted.failures:
+        failure.what += f" ({configuration.name})"
+    return counted
+
+
 def run_configuration(configuration, following=None):
     """Builds and runs what belongs to a configuration. The following one is built during the tests."""
     heading(f"{configuration.name}: configure")
@@ -164,16 +176,13 @@ def run_configuration(configuration, following=None):
                 del tests[name]
 
     if tests:
-        heading(f"{configuration.name}: run {len(tests)} tests")
-        test_count.forget_results(build, tests)
-        with building_ahead(following):
-            run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
-                 "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
-                 "--timeout-multiplier", str(configuration.patience), *tests])
-        counted = test_count.count(build, tests, configuration.shown)
-        for failure in counted.failures:
-            failure.what += f" ({configuration.name})"
-        total.add(counted)
+        alone = {name: test for name, test in tests.items() if test.alone}
+        others = {name: test for name, test in tests.items() if not test.alone}
+        if alone:
+            total.add(run_tests(configuration, alone))
+        if others:
+            with building_ahead(following):
+                total.add(run_tests(configuration, others))
     elif configuration.suites != ():
         say(f"NOT RUN: {configuration.name} HAS NO TESTS")
         total.failures.append(Failure(configuration.name, "NOT RUN: it has no tests", again))
