@@ -62,7 +62,7 @@ def known_tests(build):
             raise ValueError(f"two tests are called '{entry['name']}': their results would overwrite"
                              " each other; rename one")
         tests[entry["name"]] = Test(entry["name"], entry["protocol"], suites, tuple(entry["cmd"]),
-                                    alone=not entry["is_parallel"])
+                                    alone=not entry.get("is_parallel", True))
     return tests
 
 
