@@ -123,8 +123,10 @@ def building_ahead(configuration: Configuration | None) -> Iterator[None]:
         yield
         return
     _, _, goals = selection(configuration)
-    with subprocess.Popen(["nice", "-n", "19", "ninja", "-C", configuration.shown, "-j", "1", *goals],
-                          stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+    # Every test has its own session, and Linux may share the CPU by session. See "autogroup" in sched(7).
+    lowered = ["sh", "-c", 'echo 19 >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
+    with subprocess.Popen([*lowered, "ninja", "-C", configuration.shown, "-j", "1", *goals],
+                          start_new_session=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                           stderr=subprocess.DEVNULL) as ninja:
         try:
             yield
