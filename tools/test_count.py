@@ -46,7 +46,6 @@ class Test:
     protocol: str
     suites: tuple
     command: tuple
-    alone: bool = False  # It needs an otherwise idle machine.
 
     @property
     def optional(self):
@@ -61,8 +60,7 @@ def known_tests(build):
         if entry["name"] in tests:
             raise ValueError(f"two tests are called '{entry['name']}': their results would overwrite"
                              " each other; rename one")
-        tests[entry["name"]] = Test(entry["name"], entry["protocol"], suites, tuple(entry["cmd"]),
-                                    alone=not entry.get("is_parallel", True))
+        tests[entry["name"]] = Test(entry["name"], entry["protocol"], suites, tuple(entry["cmd"]))
     return tests
 
 

@@ -1,18 +1,15 @@
 """What tools/test does, once the packages are there. See there."""
 
 import argparse
-import contextlib
 import dataclasses
 import json
 import os
 import shlex
 import shutil
-import signal
 import subprocess
 import sys
 import time
 import traceback
-from collections.abc import Iterator
 from pathlib import Path
 
 import test_count
@@ -99,55 +96,8 @@ def is_built(configuration, files):
     return done.returncode == 0 and "no work to do" in done.stdout
 
 
-def selection(configuration: Configuration) -> tuple[dict, dict[str, list[str]], list[str]]:
-    """Returns the tests of a configured build, the files that each one needs, and all goals for ninja."""
-    build = configuration.build
-    tests = {name: test for name, test in test_count.known_tests(build).items()
-             if (configuration.suites is None or {name, *test.suites} & set(configuration.suites))
-             and not set(test.suites) & set(configuration.without)}
-    files = files_of_targets(build)
-    depends = {entry["name"]: [file for target in entry["depends"] for file in files[target]]
-               for entry in json.loads((build / "meson-info" / "intro-tests.json").read_text())}
-    fingerprint = [FINGERPRINT] if configuration.fingerprint else []
-    goals = sorted({file for name in tests for file in depends[name]} | set(fingerprint))
-    return tests, depends, ["all", *goals] if configuration.suites is None else goals
-
-
-@contextlib.contextmanager
-def building_ahead(configuration: Configuration | None) -> Iterator[None]:
-    """Builds a configuration at the lowest priority, to use the time in which tests only wait.
-
-    The result is ignored. The configuration's own turn completes the build and reports its errors.
-    """
-    if configuration is None or configure(configuration):
-        yield
-        return
-    _, _, goals = selection(configuration)
-    # Every test has its own session, and Linux may share the CPU by session. See "autogroup" in sched(7).
-    lowered = ["sh", "-c", 'echo 19 >/proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
-    with subprocess.Popen([*lowered, "ninja", "-C", configuration.shown, "-j", "1", *goals],
-                          start_new_session=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                          stderr=subprocess.DEVNULL) as ninja:
-        try:
-            yield
-        finally:
-            ninja.terminate()
-
-
-def run_tests(configuration: Configuration, tests: dict) -> Count:
-    heading(f"{configuration.name}: run {len(tests)} tests")
-    test_count.forget_results(configuration.build, tests)
-    run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
-         "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
-         "--timeout-multiplier", str(configuration.patience), *tests])
-    counted = test_count.count(configuration.build, tests, configuration.shown)
-    for failure in counted.failures:
-        failure.what += f" ({configuration.name})"
-    return counted
-
-
-def run_configuration(configuration, following=None):
-    """Builds and runs what belongs to a configuration. The following one is built during the tests."""
+def run_configuration(configuration):
+    """Builds and runs what belongs to a configuration."""
     heading(f"{configuration.name}: configure")
     build = configuration.build
     again = shlex.join(["env", f"CXX={configuration.compiler}", "tools/configure", configuration.shown,
@@ -158,8 +108,18 @@ def run_configuration(configuration, following=None):
         return Count(failures=[Failure(configuration.name, problem, again)])
 
     known = test_count.known_tests(build)
-    tests, depends, goals = selection(configuration)
+    tests = {name: test for name, test in known.items()
+             if (configuration.suites is None or {name, *test.suites} & set(configuration.suites))
+             and not set(test.suites) & set(configuration.without)}
+    files = files_of_targets(build)
+    depends = {entry["name"]: [file for target in entry["depends"] for file in files[target]]
+               for entry in json.loads((build / "meson-info" / "intro-tests.json").read_text())}
+    fingerprint = [FINGERPRINT] if configuration.fingerprint else []
+
     heading(f"{configuration.name}: build")
+    goals = sorted({file for name in tests for file in depends[name]} | set(fingerprint))
+    if configuration.suites is None:
+        goals = ["all", *goals]
     total = Count()
     for name, test in known.items():
         if not set(test.suites) & KINDS:
@@ -178,13 +138,15 @@ def run_configuration(configuration, following=None):
                 del tests[name]
 
     if tests:
-        alone = {name: test for name, test in tests.items() if test.alone}
-        others = {name: test for name, test in tests.items() if not test.alone}
-        if alone:
-            total.add(run_tests(configuration, alone))
-        if others:
-            with building_ahead(following):
-                total.add(run_tests(configuration, others))
+        heading(f"{configuration.name}: run {len(tests)} tests")
+        test_count.forget_results(build, tests)
+        run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
+             "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
+             "--timeout-multiplier", str(configuration.patience), *tests])
+        counted = test_count.count(build, tests, configuration.shown)
+        for failure in counted.failures:
+            failure.what += f" ({configuration.name})"
+        total.add(counted)
     elif configuration.suites != ():
         say(f"NOT RUN: {configuration.name} HAS NO TESTS")
         total.failures.append(Failure(configuration.name, "NOT RUN: it has no tests", again))
@@ -333,7 +295,6 @@ def builds_for(options):
 def main():
     options = parse_arguments()
     os.chdir(ROOT)
-    signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))  # Ends the child processes too.
     if options.suite and (problem := unknown_suite(options.suite)):
         print(problem, file=sys.stderr)
         return 2
@@ -341,12 +302,12 @@ def main():
         os.environ["DRYDOCK_LONG"] = "1"
     builds, compare = builds_for(options)
     total = Count()
-    if options.long:
-        builds = [dataclasses.replace(each, patience=each.patience * 4) for each in builds]
-    elif options.suite != "long":
-        builds = [dataclasses.replace(each, without=(*each.without, "long")) for each in builds]
-    for configuration, following in zip(builds, [*builds[1:], None], strict=True):
-        total.add(guarded(run_configuration, configuration, following))
+    for configuration in builds:
+        if options.long:
+            configuration = dataclasses.replace(configuration, patience=configuration.patience * 4)
+        elif options.suite != "long":
+            configuration = dataclasses.replace(configuration, without=(*configuration.without, "long"))
+        total.add(guarded(run_configuration, configuration))
     if compare:
         total.add(guarded(compare_fingerprints, builds[1:]))
         total.add(guarded(compare_replays, builds[1:]))
