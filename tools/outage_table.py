@@ -1,4 +1,4 @@
-"""Checks simulated outages against real ones, and prints the tables of docs/fidelity.md.
+"""Checks simulated outages against real ones, and prints the tables of docs/evidence/fidelity.md.
 
     python3 tools/outage_table.py CONFIRM_JSON...
 

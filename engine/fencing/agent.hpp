@@ -1,5 +1,5 @@
 // engine/fencing lets a second host take a broker's disk over, without a second copy of its data.
-// docs/fencing.md tells why each step is there.
+// docs/reference/fencing.md tells why each step is there.
 //
 //   key, lease, transitions, machine   the decisions; pure
 //   lease_block, probe_area            the lease on the disk, and the proof that goes before it

@@ -1,5 +1,5 @@
-// DLedger's file formats. docs/raft.md describes them. Sources: DLedgerEntryCoder, MemberState,
-// DLedgerMmapFileStore.
+// DLedger's file formats. docs/internals/raft.md describes them. Sources: DLedgerEntryCoder,
+// MemberState, DLedgerMmapFileStore.
 #pragma once
 
 #include <optional>

@@ -1,4 +1,4 @@
-// engine/raft is DLedger 0.3.1.2, the Raft library of RocketMQ. docs/raft.md describes
+// engine/raft is DLedger 0.3.1.2, the Raft library of RocketMQ. docs/internals/raft.md describes
 // the design, the formats and the differences from DLedger.
 //
 // This file: one member of a group, with its log in files and its peers on the network.

@@ -1,6 +1,6 @@
 // Prepares the text of a user's JSON file for the parser. The parser recurses and has no limits of
-// its own, so every reader of user files scans the text here first. docs/limits.md lists the
-// limits.
+// its own, so every reader of user files scans the text here first. docs/reference/limits.md lists
+// the limits.
 #pragma once
 
 #include <cstddef>

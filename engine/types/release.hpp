@@ -1,4 +1,5 @@
-// The releases of RocketMQ that Drydock can simulate. docs/releases.md says how they differ.
+// The releases of RocketMQ that Drydock can simulate. docs/reference/releases.md says how they
+// differ.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The atlas of arenas with volumes; docs/fencing.md gives the reasons at length.
+// The atlas of arenas with volumes; docs/reference/fencing.md gives the reasons at length.
 #pragma once
 
 #include "faults/nemesis/atlas.hpp"

@@ -1,5 +1,5 @@
 // Decides whether runs on real RocketMQ agree with simulated runs of the same cell. The rules are
-// described in docs/confirm.md.
+// described in docs/guide/confirm.md.
 #pragma once
 
 #include <cstdint>

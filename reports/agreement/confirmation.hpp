@@ -42,7 +42,7 @@ ConfirmationVerdict verdict_of(const Confirmation& confirmation);
 
 // Returns the report for a terminal with `width` columns.
 std::string confirmation_text(const Confirmation& confirmation, std::size_t width);
-// Returns the content of confirm.json, which is described in docs/confirm.md.
+// Returns the content of confirm.json, which is described in docs/guide/confirm.md.
 std::string confirmation_json(const Confirmation& confirmation);
 
 }  // namespace drydock::reports

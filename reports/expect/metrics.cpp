@@ -233,9 +233,10 @@ constexpr MetricDef kMessages[] = {
      .needs = kStore},
     {.metric = Metric::excused_loss,
      .name = "excused_loss",
-     .description = "Lost messages inside a [window](exploration.md#excused-losses) that the "
-                    "configuration leaves open. If a drill allows or names this metric, they are "
-                    "not part of `acked_loss`.",
+     .description =
+         "Lost messages inside a [window](../guide/exploration.md#excused-losses) that the "
+         "configuration leaves open. If a drill allows or names this metric, they are "
+         "not part of `acked_loss`.",
      .value = field<&RunResult::loss, &LossReport::excused>,
      .needs = kStore | kExpectation,
      .probe = Probe::engine_events},

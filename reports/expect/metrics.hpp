@@ -1,8 +1,8 @@
 // The table of metrics. The loader, the verdicts, result.json, `drydock list metrics` and
-// docs/metrics.md are derived from it.
+// docs/reference/metrics.md are derived from it.
 //
 // To add a metric, add an enumerator to Metric (reports/record/drill_result.hpp) and a row to
-// metrics.cpp. Then run `drydock list metrics > docs/metrics.md`.
+// metrics.cpp. Then run `drydock list metrics > docs/reference/metrics.md`.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// How a cluster and its clients recovered from the last fault of a run. docs/quarterly.md defines
-// each figure.
+// How a cluster and its clients recovered from the last fault of a run. docs/guide/quarterly.md
+// defines each figure.
 #pragma once
 
 #include <cstdint>

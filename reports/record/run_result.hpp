@@ -478,7 +478,7 @@ struct FencingReport {
   friend bool operator==(const FencingReport&, const FencingReport&) = default;
 };
 
-// An event of the simulated Kubernetes cluster. docs/kubernetes.md lists the reasons.
+// An event of the simulated Kubernetes cluster. docs/reference/kubernetes.md lists the reasons.
 struct KubernetesEvent {
   std::int64_t time_ns = 0;
   std::string reason;  // "NodeNotReady"

@@ -1,5 +1,5 @@
 // The simulation as a library: what `drydock explore` is made of, for tests of your own. This is
-// the one header to include; docs/library.md has two examples.
+// the one header to include; docs/guide/library.md has two examples.
 //
 //   const Campaign campaign = campaign_of({mode_named("classic")});
 //   const Outcome outcome = run_trial(campaign.draw(seed).trial);

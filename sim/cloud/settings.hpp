@@ -1,8 +1,8 @@
 // Pure: the settings of a Kubernetes cluster.
 //
 // sim/cloud models how Kubernetes runs StatefulSets with one replica and one ReadWriteOnce volume.
-// It only decides; scenarios/src/ha/k8s carries the decisions out. docs/kubernetes.md gives the
-// source of each timer.
+// It only decides; scenarios/src/ha/k8s carries the decisions out. docs/reference/kubernetes.md
+// gives the source of each timer.
 //
 //   settings       timers, probes and pods
 //   api            what the kubelets and the control plane exchange, and their events

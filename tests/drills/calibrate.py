@@ -186,10 +186,10 @@ def calibration(report, folder):
 
 
 def example(report, folder):
-    """The command in docs/calibrate.md prints what is shown below it, but for what `...` stands for."""
-    text = (ROOT / "docs" / "calibrate.md").read_text()
+    """The command in docs/reference/calibrate.md prints what is shown below it, but for what `...` stands for."""
+    text = (ROOT / "docs/reference/calibrate.md").read_text()
     found = re.search(r"`drydock (calibrate [^`]*)`[^`]*`\.\.\.`[^`]*```\n(.*?)```", text, re.DOTALL)
-    report.check("docs/calibrate.md has an example", found is not None)
+    report.check("docs/reference/calibrate.md has an example", found is not None)
     if found is None:
         return
     (folder / "sim").symlink_to(ROOT / "sim")

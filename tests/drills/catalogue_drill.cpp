@@ -193,7 +193,7 @@ bool shows(FaultKind kind, Trial& trial) {
 }
 
 SCENARIO("every example fires, and has an effect that is absent without it", "[catalogue]") {
-  const std::string page = read("docs/faults.md");
+  const std::string page = read("docs/reference/faults.md");
   const std::string schema = read("scenarios/schema.json");
   for (const faults::KindEntry& entry : faults::catalogue()) {
     if (entry.subject == faults::Subject::volume) continue;  // See fenced.py.

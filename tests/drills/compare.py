@@ -1,4 +1,4 @@
-"""drydock compare, the messages in junit.xml, and the examples in docs/ci.md. Prints TAP.
+"""drydock compare, the messages in junit.xml, and the examples in docs/guide/ci.md. Prints TAP.
 
 DRYDOCK=build/tools/cli/drydock python3 tests/drills/compare.py [PART ...]
 """
@@ -296,7 +296,7 @@ def junit_messages(session: Session) -> None:
 
 
 def documented_script(session: Session) -> None:
-    page = (ROOT / "docs/ci.md").read_text()
+    page = (ROOT / "docs/guide/ci.md").read_text()
     script = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)[0].replace("drydock run", "drydock run --seed 1")
     for folder in ("base/conf", "conf"):
         (session.folder / folder).mkdir(parents=True)

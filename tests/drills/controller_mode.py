@@ -40,9 +40,9 @@ def failover(session):
 
 
 def drills(session):
-    page = (ROOT / "docs/controller.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/controller.md").read_text(encoding="utf-8")
     for path in sorted(DRILLS.rglob("*.json")):
-        session.check(f"docs/controller.md names {path.stem}", f"{path.stem}`" in page)
+        session.check(f"docs/reference/controller.md names {path.stem}", f"{path.stem}`" in page)
         if path.stem not in ("failover", "migration"):
             session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..2"])], 0)
     done = session.expect("a consumer skips messages after an unclean election",

@@ -26,9 +26,9 @@ def failover(session):
 
 
 def drills(session):
-    page = (ROOT / "docs/dledger.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/dledger.md").read_text(encoding="utf-8")
     for path in sorted(DRILLS.rglob("*.json")):
-        session.check(f"docs/dledger.md names {path.stem}", f"{path.stem}`" in page)
+        session.check(f"docs/reference/dledger.md names {path.stem}", f"{path.stem}`" in page)
         if path.stem != "failover":
             session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..3"])], 0)
     session.expect("a seed repeats bit for bit", ["run", SHORT_DRILL, "--seed", "1", "--verify"], 0)

@@ -67,7 +67,7 @@ def agree(line, use):
 
 
 def check_remedies(report, runs):
-    """Checks each remedy's figures as multiples of those without a remedy; see docs/tiered-storage.md."""
+    """Checks each remedy's figures as multiples of those without a remedy; see docs/reference/tiered-storage.md."""
     def figures(run_):
         rates = [one["backlog_per_s"] for one in run_["consumers"] if one["consumer"].startswith("behind")]
         reads = {disk["host"]: disk["reads"] for disk in run_["disks"]}
@@ -126,7 +126,7 @@ def main():
                                r".* -> ", text, re.M)
                      for name in REMEDIES), text)
     verdicts = dict(re.findall(r"^  remedy=(\S+): (.*)$", text, re.M))
-    report.check("the incident: the verdicts are those of docs/tuning-claims.md",
+    report.check("the incident: the verdicts are those of docs/evidence/tuning-claims.md",
                  [name for name in REMEDIES if verdicts.get(name) != "better"] == ["min-free"], str(verdicts))
     check_remedies(report, {name.removeprefix("remedy="): cell["runs"][0] for name, cell in cells.items()})
     return report.finish()

@@ -103,8 +103,8 @@ def kept(drydock):
 
 
 def listed_windows():
-    """Returns the switches and the evidence that docs/loss-windows.md gives for each drill."""
-    page = (ROOT / "docs/loss-windows.md").read_text()
+    """Returns the switches and the evidence that docs/reference/loss-windows.md gives for each drill."""
+    page = (ROOT / "docs/reference/loss-windows.md").read_text()
     rows = re.findall(r"^\|[^|]+\|[^|]+\|([^|]+)\| `([\w-]+)` \| (reproduced|source only) \|$", page, re.M)
     return {name: (re.findall(r"switch `([a-z.-]+)`", closer), evidence) for closer, name, evidence in rows}
 
@@ -166,7 +166,7 @@ def other_windows(drydock, closed):
 def documented_switches(mode):
     """Returns the switches of the store's windows and of the rows of the mode's page that name a drill."""
     drills = {path.stem for path in (ROOT / "scenarios" / mode / "windows").glob("*.json")}
-    page = (ROOT / f"docs/{mode}.md").read_text()
+    page = (ROOT / f"docs/reference/{mode}.md").read_text()
     rows = re.findall(r"^\| `([\w-]+)` \|[^|]+\| `([a-z]+\.[a-z-]+)` \|$", page, re.M)
     own = {switch for name, switch in rows if name in drills}
     # The pages name these switches outside of their tables of drills.

@@ -15,7 +15,7 @@ import tap  # noqa: E402
 
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 DATA = ROOT / "sim" / "profiles" / "calibration"
-# Those that docs/fidelity.md explains as misses. The list only gets shorter.
+# Those that docs/evidence/fidelity.md explains as misses. The list only gets shorter.
 OUTSIDE = {"A3", "A9", "A23"}
 # These compare the model with itself or with its own input.
 SELF_CHECKS = {"A15", "A21", "A24"}
@@ -49,12 +49,12 @@ def totals(report, folder):
                 all(one["inside"] == all(row["inside"] for row in one["rows"])
                     for one in experiments.values()))
     report.check("progress goes to the standard error stream", "A24, 24 of 24" in done.stderr)
-    doc = (ROOT / "docs" / "fidelity.md").read_text()
-    report.check("docs/fidelity.md gives the score", score in doc)
-    report.check("docs/fidelity.md explains each that is outside",
+    doc = (ROOT / "docs/evidence/fidelity.md").read_text()
+    report.check("docs/evidence/fidelity.md gives the score", score in doc)
+    report.check("docs/evidence/fidelity.md explains each that is outside",
                 all(re.search(rf"^\| {name} \| .* \| no \|", doc, re.MULTILINE)
                     and re.search(rf"^#### {name}\b", doc, re.MULTILINE) for name in OUTSIDE))
-    report.check("docs/fidelity.md calls the others inside",
+    report.check("docs/evidence/fidelity.md calls the others inside",
                 all(re.search(rf"^\| {name} \| .* \| yes \|", doc, re.MULTILINE)
                     for name in experiments if name not in OUTSIDE))
 

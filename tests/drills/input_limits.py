@@ -1,4 +1,4 @@
-"""The limits of docs/limits.md, under a memory cap of 1 GiB: input beyond a limit gets one line and exit
+"""The limits of docs/reference/limits.md, under a memory cap of 1 GiB: input beyond a limit gets one line and exit
 status 2, and input at the limit does not crash. Prints TAP:
 
     DRYDOCK=build/tools/cli/drydock python3 tests/drills/input_limits.py
@@ -19,7 +19,7 @@ import tap  # noqa: E402
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 FIO = json.loads((ROOT / "tests" / "cases" / "fio" / "ok.json").read_text())
 MIB = 1 << 20
-DOCUMENTED = (ROOT / "docs" / "limits.md").read_text()
+DOCUMENTED = (ROOT / "docs/reference/limits.md").read_text()
 
 
 def capped(folder, *arguments):

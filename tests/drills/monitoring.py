@@ -81,9 +81,9 @@ def causes(session):
     backlog = runs["consumer-paused"]["monitoring"]["metrics"]["consumer backlog"]
     session.check("without a failed send, there is no lead", backlog["lead_ns"] is None, str(backlog))
 
-    page = (ROOT / "docs/monitoring.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/monitoring.md").read_text(encoding="utf-8")
     rows = set(re.findall(r"^\| `([^`]+)` \| (?:broker|storage|replication|business) ", page, re.M))
-    session.check("docs/monitoring.md has every metric", rows == set(result["monitors"]),
+    session.check("docs/reference/monitoring.md has every metric", rows == set(result["monitors"]),
                   str(rows ^ set(result["monitors"])))
     modelled = {name for name, monitor in result["monitors"].items() if "not_modelled" not in monitor}
     session.check("every modelled metric has a value",

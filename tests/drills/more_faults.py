@@ -36,7 +36,8 @@ def runs(session, what, drill, *options, seeds="1"):
 def drills(session):
     for path in sorted((ROOT / "scenarios" / "faults").glob("*.json")):
         session.expect(f"{path.name} holds", ["run", path, "--seed", "1"], 0)
-        session.check("docs/faults.md names it", path.name in (ROOT / "docs" / "faults.md").read_text())
+        session.check("docs/reference/faults.md names it",
+                      path.name in (ROOT / "docs/reference/faults.md").read_text())
 
 
 def crash_points(session):

@@ -20,7 +20,7 @@ from pathlib import Path
 from serve import ADDRESSES, DRYDOCK, LIMIT_S, drydock, memory_kb, tap, wait_until, write_conf
 
 MIB = 1 << 20
-UNFINISHED_MAX = 256 * MIB  # docs/linux.md
+UNFINISHED_MAX = 256 * MIB  # docs/reference/linux.md
 STALLED_BYTES = 15 * MIB
 STALLED_CLIENTS = 100 if os.environ.get("DRYDOCK_LONG") else 32
 WARNING_EVERY_S = 10

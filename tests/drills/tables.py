@@ -40,9 +40,9 @@ def metrics(session):
     session.check("a metric is named in 2 source files", len(files) > 40 and not spread, str(spread))
 
     page = session.run("list", "metrics").stdout
-    session.check("docs/metrics.md is current",
-                  page == (ROOT / "docs/metrics.md").read_text(encoding="utf-8"),
-                  "run: drydock list metrics > docs/metrics.md")
+    session.check("docs/reference/metrics.md is current",
+                  page == (ROOT / "docs/reference/metrics.md").read_text(encoding="utf-8"),
+                  "run: drydock list metrics > docs/reference/metrics.md")
     rows = dict(re.findall(r"^\| `([\w.]+)` \| [^|]+ \| [^|]+ \| ([^|]*)\|", page, re.M))
     names = listed(session, "quantities for expectations")
     session.check("the page and `drydock list` have every metric",
@@ -89,10 +89,10 @@ def fault_kinds(session):
                   if not re.search(rf'json\.(read|require)\("{name}"', table)
                   or f'json["{name}"]' not in table]
     session.check("every member is both read and printed", not incomplete, str(incomplete))
-    page = (ROOT / "docs/faults.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/reference/faults.md").read_text(encoding="utf-8")
     names = listed(session, "faults")
     undocumented = [name for name in names if f"`{name}`" not in page]
-    session.check("docs/faults.md has every kind", len(names) == len(kinds) and not undocumented,
+    session.check("docs/reference/faults.md has every kind", len(names) == len(kinds) and not undocumented,
                   str(undocumented))
 
 

@@ -85,7 +85,7 @@ def main():
     report.check("where the disk is outrun dirty_ratio 40 takes more and loses more", not wrong, "\n".join(wrong))
     wrong = [recipe for recipe in RECIPES
              if figures_of(done.stdout, f"disk=essd,load=burst,remedy={recipe}")[0] != "worse"]
-    report.check("as docs/tuning-claims.md says, no recipe smooths a burst on the slowest disk", not wrong, str(wrong))
+    report.check("as docs/evidence/tuning-claims.md says, no recipe smooths a burst on the slowest disk", not wrong, str(wrong))
     for place, value in (("memory/swappiness", "1"), ("dirty/swappiness", "1"), ("memory/zone_reclaim", "0")):
         refused = drydock("run", SCENARIO, "--set", f"topology/hosts/broker-host/{place}={value}")
         report.check(f"what is not modelled is refused: {place}",

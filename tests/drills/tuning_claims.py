@@ -1,4 +1,4 @@
-"""Every command of docs/tuning-claims.md passes, and every rule there has a verdict.
+"""Every command of docs/evidence/tuning-claims.md passes, and every rule there has a verdict.
 
 The expectations of the drills state the verdicts. Other tests of the gate run the older drills, so those
 are only loaded here, unless DRYDOCK_LONG is set.
@@ -11,7 +11,7 @@ import sys
 
 from command_test import ROOT, main
 
-PAGE = (ROOT / "docs/tuning-claims.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs/evidence/tuning-claims.md").read_text(encoding="utf-8")
 ONLY_RUN_HERE = ("tuning/broker-keys", "tuning/message-size", "tuning/redundancy",
                  "storage/cold-flow-control")
 VERDICTS = ("Holds", "Partly", "No effect", "Does not hold", "Not modelled")

@@ -25,7 +25,7 @@ INSTALLED = (
     "share/zsh/*/_drydock",
     "share/drydock/scenario.schema.json",
     "share/drydock/result.schema.json",
-    "share/doc/drydock/docs/cli.md",
+    "share/doc/drydock/docs/reference/cli.md",
     "include/drydock/scenarios/world_sim/testbed.hpp",
     "lib/systemd/system/drydock-agent.service",
     "lib/systemd/system/drydock-prober@.service",
@@ -63,11 +63,11 @@ def check_installation(report, kind, prefix, conf):
 
 
 def check_library(report, prefix, folder):
-    page = (prefix / "share/doc/drydock/docs/library.md").read_text()
+    page = (prefix / "share/doc/drydock/docs/guide/library.md").read_text()
     examples = re.findall(r"^```cpp\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
     (folder / "my_test.cpp").write_text("\n".join(examples))
     command = re.search(r"^g\+\+ .*pkg-config.*", page, re.MULTILINE)[0]
-    step(report, "the examples of docs/library.md compile with the command on that page",
+    step(report, "the examples of docs/guide/library.md compile with the command on that page",
          ["sh", "-c", command], folder, PKG_CONFIG_PATH=str(next(prefix.rglob("drydock.pc")).parent))
     output = step(report, "the examples run", ["./my_test"], folder, RC_PARAMS="seed=1 max_success=5")
     report.check("both examples pass", "[  PASSED  ] 2 tests" in output, output)

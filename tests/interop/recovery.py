@@ -17,7 +17,7 @@ from driver import Driver, DriverError, difference, recovered_by_drydock, tap
 
 SEEDS = 24 * 15  # Every kind of damage of damage.py on every store; more seeds begin again, with
                  # other places and other damage on top.
-FOUND = (918, 2770)  # Once were disagreements: docs/compatibility.md.
+FOUND = (918, 2770)  # Once were disagreements: docs/evidence/compatibility.md.
 SEEDS_OF_A_JVM = 300  # RocketMQ does not close all files of a store: then descriptors run out.
 KINDS = ("single", "batch", "long-topic", "ipv6", "transaction")
 
@@ -66,7 +66,7 @@ def sees_a_difference(report, jvm, stores, folder, conf):
 
 
 def without_impossible_queues(report):
-    """A queue with a negative id, from a damaged record, is none here: docs/divergence-rocketmq.md."""
+    """A queue with a negative id, from a damaged record, is none here: docs/reference/divergence-rocketmq.md."""
     return {**report, "queues": [queue for queue in report["queues"] if queue["queue"] >= 0]}
 
 

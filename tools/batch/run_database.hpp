@@ -1,5 +1,5 @@
 // runs.db: explorations, their runs and their coverage, in SQLite. The tables are described in
-// docs/exploration.md. Everything here throws scenarios::InputError with the file's name, and
+// docs/guide/exploration.md. Everything here throws scenarios::InputError with the file's name, and
 // leaves the file as it was before the call.
 #pragma once
 

@@ -83,7 +83,7 @@ void add_fidelity(CLI::App& app, Chosen& chosen) {
       ->type_name("DIR");
   command->footer(
       "Each line shows whether a statistic is within its tolerance, the simulated value, the "
-      "measured value and the tolerance. docs/fidelity.md explains the differences.\n"
+      "measured value and the tolerance. docs/evidence/fidelity.md explains the differences.\n"
       "Exit status: 0 if at most two experiments are outside their tolerance (with --only, none); "
       "1 if more are; 2 if the input is wrong.\n"
       "Example: drydock fidelity --only A1,A10");
@@ -217,7 +217,7 @@ void add_serve_agent(CLI::App& serve, Chosen& chosen) {
       "The agent runs as root. At the request of a prober, it reserves, checks and mounts a disk "
       "that the file lists, and starts its broker as an unprivileged user. It records every "
       "request in an audit log. SIGINT or SIGTERM stops the agent, but not its brokers. "
-      "docs/two-nodes.md describes the file.\n"
+      "docs/reference/two-nodes.md describes the file.\n"
       "Exit status: 0 after a clean shutdown; 1 if --check finds a disk missing or unprepared; 2 "
       "if it could not start, for example because the file is invalid.\n"
       "Example: drydock serve agent --check");

@@ -295,7 +295,7 @@ int capacity(const CapacityOptions& options) {
         note("Assumed",
              "There are no consumers and no faults, and the store is empty. Only sends and "
              "dispatch take CPU time. These are the model's limits, so confirm them with a load "
-             "test. See docs/capacity.md.");
+             "test. See docs/guide/capacity.md.");
   }
   print(reports::plain_lines(text));
   return status;

@@ -56,7 +56,7 @@ void add_capacity(CLI::App& app, Chosen& chosen) {
       "A rate passes if every send gets SEND_OK and the p99 is within the bound. A steady rate "
       "also "
       "needs every broker of a group to flush each message within 3 s, so that no backlog grows. "
-      "See docs/capacity.md.\n"
+      "See docs/guide/capacity.md.\n"
       "Exit status: 0 if both rates were found; 1 if even 100 sends per second fail; 2 bad input; "
       "3 "
       "internal error; 4 if a setting is not simulated; 130 interrupted.\n"

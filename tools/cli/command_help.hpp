@@ -1,5 +1,6 @@
 // A description of the commands and their options. It is derived from the definitions that parse
-// the command line. --help, docs/cli.md, the man page and the completions are all written from it.
+// the command line. --help, docs/reference/cli.md, the man page and the completions are all written
+// from it.
 #pragma once
 
 #include <string>

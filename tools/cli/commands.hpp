@@ -25,8 +25,8 @@
 //   store_query   which messages a store's index has for a key
 //   store_diff    what two stores hold that the other does not
 //   arguments     which options each command has, and their help
-//   describe_command, command_help, completions  --help, docs/cli.md, man page and completions
-//   served_port   where a command serves, and where it connects to
+//   describe_command, command_help, completions  --help, docs/reference/cli.md, man page and
+//   completions served_port   where a command serves, and where it connects to
 #pragma once
 
 #include <cstdint>
@@ -144,9 +144,9 @@ int list_bugs();
 int list_configuration();
 int list_drills();
 int list_faults();
-// The steps of a takeover and their transitions, as docs/fencing.md has them.
+// The steps of a takeover and their transitions, as docs/reference/fencing.md has them.
 int list_fencing();
-// Prints docs/metrics.md.
+// Prints docs/reference/metrics.md.
 int list_metrics();
 int serve_broker(const ServeBrokerOptions& options);
 int serve_nameserver(const ServeNameserverOptions& options);

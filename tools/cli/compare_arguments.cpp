@@ -32,7 +32,7 @@ void add_compare(CLI::App& app, Chosen& chosen) {
   command->footer(
       "Runs are paired by cell and seed. A gate fails if its limit is exceeded and a statistical "
       "test shows that this is not chance. A loss in a cell that had none always fails. Use about "
-      "20 seeds. See docs/ci.md.\n"
+      "20 seeds. See docs/guide/ci.md.\n"
       "Exit status: 0 if no regression is shown; 1 if there is one; 2 if the results cannot be "
       "compared; 4 if there are too few seeds to tell, or values are missing.\n"
       "Example: drydock compare base new --gate 'rto.fault.p99 <= +10%'");

@@ -1,5 +1,5 @@
 // drydock list configuration: every key of RocketMQ 5.3.3's broker.conf, and what becomes of it
-// here, as the page docs/configuration.md.
+// here, as the page docs/reference/configuration.md.
 #include <algorithm>
 #include <cstdio>
 #include <string>

@@ -23,7 +23,7 @@ void add_lint_k8s(CLI::App& app, Chosen& chosen) {
   command->add_flag("--strict", options->strict, "Exit with status 2 if there is a warning");
   command->footer(
       "It checks probes, the grace period, the store's volume, broker ids and anti-affinity. A "
-      "warning names a drill that shows the effect. See docs/manifests.md.\n"
+      "warning names a drill that shows the effect. See docs/reference/manifests.md.\n"
       "Exit status: 0 if the manifest was checked; 2 if it cannot be read or has no broker.\n"
       "Example: helm template mq ./chart | drydock lint-k8s -");
 }
@@ -39,7 +39,7 @@ void add_import(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--k8s", options->k8s,
                    "Kubernetes manifests with the brokers and their ConfigMaps, or - for standard "
-                   "input; see docs/manifests.md")
+                   "input; see docs/reference/manifests.md")
       ->type_name("FILE...");
   command
       ->add_option(
@@ -67,13 +67,13 @@ void add_import(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--store", options->store,
                    "A broker's store directory. Drills then start from a store of its shape; see "
-                   "docs/aged-stores.md")
+                   "docs/reference/aged-stores.md")
       ->type_name("DIR");
   add_rocketmq(*command, options->rocketmq);
   command->add_option("--out", options->out, "File to write")->type_name("FILE")->required();
   command->footer(
       "The file records the source of each value, and what was ignored. It has no passwords. See "
-      "docs/import.md.\n"
+      "docs/guide/import.md.\n"
       "Exit status: 0 if the file was written; 2 if an input cannot be read or simulated.\n"
       "Example:\n"
       "  drydock import --conf conf --jvm jvm.txt --sysctl sysctl.txt --memory 64G --out my.json\n"

@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::string_view kStarterDrill =
     R"(// A drill describes a cluster, a load, some faults and what you expect. The format is JSON with
-// comments, and docs/scenarios.md describes every key.
+// comments, and docs/reference/scenarios.md describes every key.
 //
 //   drydock check FILE                     reports mistakes in this file
 //   drydock run FILE                       runs it

@@ -1,4 +1,4 @@
-// drydock list metrics: prints docs/metrics.md from the table of metrics.
+// drydock list metrics: prints docs/reference/metrics.md from the table of metrics.
 #include <fmt/format.h>
 
 #include <string>

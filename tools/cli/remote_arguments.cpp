@@ -39,7 +39,7 @@ CLI::Option* add_remote(CLI::App& command, RemoteOptions& options, std::vector<s
       command
           .add_option("--on", options.engine,
                       "Run in shards on slurm or kubernetes, and merge the results. Repeat the "
-                      "command to resume; see docs/many-machines.md")
+                      "command to resume; see docs/reference/many-machines.md")
           ->type_name("ENGINE")
           ->check(CLI::IsMember({"slurm", "kubernetes"}).description(""));
   const std::vector<CLI::Option*> others = {

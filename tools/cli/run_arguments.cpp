@@ -40,7 +40,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
       command
           ->add_option("--hosts", options->hosts,
                        "With --world linux, run a fenced drill on the hosts and the NVMe disk that "
-                       "this file names; see docs/real-hosts.md")
+                       "this file names; see docs/reference/real-hosts.md")
           ->type_name("FILE");
   command
       ->add_flag("--destroy-data", options->destroy_data,
@@ -76,9 +76,10 @@ void add_run(CLI::App& app, Chosen& chosen) {
       "Without a scenario, run builds the cluster that the --conf files describe. It kills the\n"
       "master, cuts its power and destroys its host. Then it searches for the best change.\n"
       "That run fails only if the configuration breaks its own guarantee, or an --expect.\n"
-      "quarterly runs seven drills on that cluster; see docs/quarterly.md. Several drills get one\n"
+      "quarterly runs seven drills on that cluster; see docs/guide/quarterly.md. Several drills "
+      "get one\n"
       "combined report, and with --out each also gets a directory of its own.\n"
-      "compare-ha runs the same faults in all HA modes; see docs/compare-ha.md.\n"
+      "compare-ha runs the same faults in all HA modes; see docs/guide/compare-ha.md.\n"
       "Exit status: 0 pass; 1 fail; 2 bad input; 3 internal error; 4 inconclusive; 130 "
       "interrupted.\n"
       "Examples: drydock run --conf broker.conf\n"

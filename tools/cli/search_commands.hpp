@@ -1,4 +1,4 @@
-// The commands that look for failures and explain them; docs/exploration.md.
+// The commands that look for failures and explain them; docs/guide/exploration.md.
 //
 //   explore       runs with drawn faults
 //   shrink        makes a repro.json smaller

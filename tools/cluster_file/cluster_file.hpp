@@ -1,4 +1,4 @@
-// tools/cluster_file describes a user's cluster in one file, which docs/import.md explains.
+// tools/cluster_file describes a user's cluster in one file, which docs/guide/import.md explains.
 //
 //   jvm_flags, sysctl  read the output of the tools that operators have
 //   manifest           reads Kubernetes manifests

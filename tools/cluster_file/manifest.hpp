@@ -1,4 +1,5 @@
-// Finds RocketMQ's brokers in Kubernetes manifests. docs/manifests.md describes what is read.
+// Finds RocketMQ's brokers in Kubernetes manifests. docs/reference/manifests.md describes what is
+// read.
 //
 //   yaml_tree        the syntax
 //   manifest         the workloads, their probes and their volumes

@@ -14,7 +14,7 @@
 namespace drydock::cluster_file {
 namespace {
 
-// The longest measured clean shutdown is 17.4 s; see broker_stop in docs/timing.md.
+// The longest measured clean shutdown is 17.4 s; see broker_stop in docs/reference/timing.md.
 constexpr std::int64_t kShutdownSeconds = 18;
 // This is a rule of thumb. A recovery depends on the size of the store and on the disk.
 constexpr std::int64_t kRecoverySeconds = 300;

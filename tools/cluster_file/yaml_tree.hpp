@@ -1,5 +1,6 @@
 // Reads YAML into a tree that knows its lines. Aliases and merge keys are resolved, and the tree
-// has the limits of docs/limits.md, so its readers need no protection against cycles or size.
+// has the limits of docs/reference/limits.md, so its readers need no protection against cycles or
+// size.
 #pragma once
 
 #include <cstdint>

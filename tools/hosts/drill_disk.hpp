@@ -22,7 +22,8 @@ class DrillDisk {
   const std::string& id() const { return id_; }
   // Only reads. It throws unless the disk is empty and unused, and has room for the store.
   void check(std::int64_t store_bytes) const;
-  // Calls `check`, and then makes the partitions and the file system of docs/two-nodes.md.
+  // Calls `check`, and then makes the partitions and the file system of
+  // docs/reference/two-nodes.md.
   void prepare(std::int64_t store_bytes) const;
   // If the disk has the label, clears its reservations and erases its partition table.
   void erase() const;

@@ -1,5 +1,6 @@
-// tools/hosts runs a fenced drill on real hosts. docs/real-hosts.md is its guide. A *node* is a
-// host that has the shared disk. Clients and name servers run inside the drill's own process.
+// tools/hosts runs a fenced drill on real hosts. docs/reference/real-hosts.md is its guide. A
+// *node* is a host that has the shared disk. Clients and name servers run inside the drill's own
+// process.
 //
 // Where the drill runs:
 //   hosts_file      the file of --hosts

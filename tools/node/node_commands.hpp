@@ -1,4 +1,4 @@
-// tools/node runs engine/fencing on a Linux host. docs/two-nodes.md is its guide.
+// tools/node runs engine/fencing on a Linux host. docs/reference/two-nodes.md is its guide.
 //
 //   serve_agent, serve_prober   the two commands
 //   node_conf                   the configuration file that both read

@@ -244,7 +244,7 @@ class KubernetesEngine : public ShardEngine {
     if (image_.empty() || claim_.empty()) {
       throw InputError(
           "--on kubernetes: give --image with this build of drydock, and --volume with a shared "
-          "PersistentVolumeClaim; see docs/many-machines.md");
+          "PersistentVolumeClaim; see docs/reference/many-machines.md");
     }
     if (claim_.contains('/')) {
       throw InputError(

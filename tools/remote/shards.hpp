@@ -1,4 +1,4 @@
-// Runs a command in shards on Slurm or Kubernetes; see docs/many-machines.md.
+// Runs a command in shards on Slurm or Kubernetes; see docs/reference/many-machines.md.
 //
 // Every shard is the user's own command line with the extra option --as-shard. So the process that
 // the user started and each shard load the same inputs, and then all call run_shards:

@@ -1,4 +1,5 @@
-// Tiered storage, after RocketMQ's TieredMessageStore. docs/tiered-storage.md has the rules.
+// Tiered storage, after RocketMQ's TieredMessageStore. docs/reference/tiered-storage.md has the
+// rules.
 //
 // Masters and slaves upload each queue in batches, and never take an upload back. A file below
 // config/ names the store's objects, so they stay with the store when it moves to another host, and

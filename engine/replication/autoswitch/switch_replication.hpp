@@ -1,4 +1,5 @@
-// RocketMQ's Controller mode behind the Replication interface. docs/controller.md describes it.
+// RocketMQ's Controller mode behind the Replication interface. docs/reference/controller.md
+// describes it.
 //
 //   replicas_manager   gets an id and a role from the controller, through controller_client
 //   switch_master      ships the log over one switch_link per slave, and owns the sync_state_set

@@ -1,4 +1,4 @@
-// RocketMQ's DLedger mode behind the Replication interface. docs/dledger.md describes it.
+// RocketMQ's DLedger mode behind the Replication interface. docs/reference/dledger.md describes it.
 //
 // The brokers of a group are the members of a Raft group, and the CommitLog is their Raft log
 // (entry_log). This file makes the leader the master, and tells puts and dispatch what is

@@ -1,5 +1,5 @@
 // An aged store: what each broker of a drill has stored before the drill begins. It is a shape and
-// has no bytes. docs/aged-stores.md describes the model.
+// has no bytes. docs/reference/aged-stores.md describes the model.
 //
 // All messages have one size, and were written at one rate. Each idle queue has one of the first
 // messages, and the busy queues take turns for the rest. Each message has one key in the index.

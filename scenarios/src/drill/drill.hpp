@@ -6,12 +6,12 @@
 //   workload   the producer program, and the bodies that it sends
 //   audit      reads a CommitLog and its consume queues with decoders of its own
 //   explore    generates drills, and makes one that fails smaller
-//   the rest   runs one (drill, cell, seed) in a world; see docs/architecture.md
+//   the rest   runs one (drill, cell, seed) in a world; see docs/internals/architecture.md
 //
 // Only what exists is accepted. A field, fault or unit that this version does not implement is
 // refused by name, because a drill that silently skips what it asks for proves nothing.
 //
-// This file: the drill as data. The format is described in docs/scenarios.md.
+// This file: the drill as data. The format is described in docs/reference/scenarios.md.
 #pragma once
 
 #include <any>
@@ -198,8 +198,8 @@ enum class ProbeLayout : std::uint8_t {
   file,       // In a file, whose blocks both hosts were told when it was made.
 };
 
-// A broker on a shared disk, with a shadow on the other host that attaches it: docs/fencing.md. The
-// defaults are assumed (reference on HA timelines, section 8).
+// A broker on a shared disk, with a shadow on the other host that attaches it:
+// docs/reference/fencing.md. The defaults are assumed (reference on HA timelines, section 8).
 struct FencingSpec {
   std::string disk;
   std::string shadow_host;

@@ -1,4 +1,4 @@
-// The optional parts of producers and consumers. docs/scenarios.md describes their keys.
+// The optional parts of producers and consumers. docs/reference/scenarios.md describes their keys.
 #pragma once
 
 #include <cstdint>

@@ -27,7 +27,8 @@ class ScenarioText {
   // No effect if nothing is there.
   void erase(const std::string& place);
 
-  // As people write it: sections in the order of docs/scenarios.md, a line for each fault.
+  // As people write it: sections in the order of docs/reference/scenarios.md, a line for each
+  // fault.
   std::string readable() const;
 
  private:

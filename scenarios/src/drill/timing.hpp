@@ -1,5 +1,5 @@
 // A timing profile: how long it takes to start and to stop RocketMQ's processes. The file format is
-// described in docs/timing.md.
+// described in docs/reference/timing.md.
 #pragma once
 
 #include <string>

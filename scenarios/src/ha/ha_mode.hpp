@@ -1,5 +1,5 @@
 // An HA mode: how the brokers of a group keep their messages and fail over. Each mode has its own
-// folder and one line in modes.txt. docs/architecture.md describes how to add one.
+// folder and one line in modes.txt. docs/internals/architecture.md describes how to add one.
 #pragma once
 
 #include <memory>

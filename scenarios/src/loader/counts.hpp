@@ -1,5 +1,5 @@
-// The limits on how many hosts, programs, faults and cells a scenario has. docs/limits.md lists
-// them.
+// The limits on how many hosts, programs, faults and cells a scenario has. docs/reference/limits.md
+// lists them.
 #pragma once
 
 #include "scenarios/src/drill/json_at.hpp"

@@ -3,7 +3,7 @@
 // version does not implement. The result is a Drill, or an InputError with one line for each
 // error in the file.
 //
-// The format is described in docs/scenarios.md; this folder is its only reader.
+// The format is described in docs/reference/scenarios.md; this folder is its only reader.
 #pragma once
 
 #include <string>

@@ -14,7 +14,7 @@ constexpr std::int64_t kAgedLogBytesMax = std::int64_t{256} << 40;
 constexpr std::int64_t kAgedMessageBytesMax = std::int64_t{4} << 20;
 constexpr std::int64_t kAgedQueuesByDefault = 16;
 
-// docs/aged-stores.md says how these were measured.
+// docs/reference/aged-stores.md says how these were measured.
 constexpr RecoveryCosts kMeasuredRecoveryCosts{.start = Duration::ms(540),
                                                .file = Duration::us(150),
                                                .queue = Duration(),

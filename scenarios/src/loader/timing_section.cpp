@@ -8,7 +8,7 @@
 namespace drydock::scenarios {
 namespace {
 
-// docs/timing.md says how these were measured. The last three are assumed.
+// docs/reference/timing.md says how these were measured. The last three are assumed.
 constexpr const char* kDefaultTiming = R"({
   "source": "measured with RocketMQ 5.3.3 and OpenJDK 17 on two cores",
   "broker_start": ["3.4 s", "3.5 s", "3.61 s", "3.95 s", "4.48 s", "4.67 s", "4.82 s", "4.83 s",

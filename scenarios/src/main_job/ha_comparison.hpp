@@ -1,5 +1,5 @@
 // The drills of `drydock run compare-ha`. Each HA mode has one with seven faults, and one that
-// measures the steady state. docs/compare-ha.md describes the clusters and the faults.
+// measures the steady state. docs/guide/compare-ha.md describes the clusters and the faults.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // The seven drills of `drydock run quarterly`. They are written for the user's own cluster, so they
-// are not files. docs/quarterly.md describes each one and the protection that it tests.
+// are not files. docs/guide/quarterly.md describes each one and the protection that it tests.
 #pragma once
 
 #include <string>

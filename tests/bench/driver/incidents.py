@@ -30,7 +30,7 @@ def _show_cost(name: str, seconds: float, mib: float) -> None:
 def measure(drydock: Path, root: Path) -> int:
     """Prints each drill's summary and two JSON lines with its cost, and returns the exit status."""
     _show_cost("dirty-throttle", *production.cost(drydock, root, "tests/bench/dirty-throttle.json"))
-    # Three expectations of this drill fail at real scale; see docs/large-drills.md.
+    # Three expectations of this drill fail at real scale; see docs/evidence/large-drills.md.
     _show_cost("cold-read-storm", *production.cost(drydock, root, "incidents/cold-read-storm", "--evidence",
                                                    *_unscaled_cold_reads(), may_fail=True))
     return 0

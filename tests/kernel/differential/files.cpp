@@ -201,7 +201,7 @@ TEST(Ext4, AgreesOnAFailedOverwrite) {
                    "fdatasync f'; read f; power-loss; read f");
 }
 
-// The differences that docs/validation.md lists. Each script differs in its last line.
+// The differences that docs/reference/validation.md lists. Each script differs in its last line.
 TEST(Ext4, DiffersExactlyAsAllowed) {
   const std::pair<std::string, std::string> allowed[] = {
       // failed-append-keeps-size

@@ -1,10 +1,10 @@
 # shellcheck shell=dash
 # programs: tools/cli/drydock
 # tools: groupadd install setpriv useradd
-# files: docs/two-nodes.md tools/install/drydock-agent.service tools/install/drydock-prober@.service
+# files: docs/reference/two-nodes.md tools/install/drydock-agent.service tools/install/drydock-prober@.service
 # limit: 600
 #
-# Sets up two nodes with the commands of docs/two-nodes.md, and moves the broker between them. Each node
+# Sets up two nodes with the commands of docs/reference/two-nodes.md, and moves the broker between them. Each node
 # has its own connection to the disk, address and mount namespace.
 
 address_of() { if [ "$1" = a ]; then echo 127.0.0.2; else echo 127.0.0.3; fi; }
@@ -28,7 +28,7 @@ make_node() {
 # guide NODE HEADING: runs the commands below that heading.
 guide() {
   awk -v heading="## $2" '/^## / { here = $0 == heading } /^```/ { code = here && /sh$/; next } code' \
-    /src/docs/two-nodes.md >"/tmp/$1/commands"
+    /src/docs/reference/two-nodes.md >"/tmp/$1/commands"
   test -s "/tmp/$1/commands" &&
     on "$1" env NODE="$(echo "$1" | tr ab 01)" ADDRESS="$(address_of "$1")" DEVICE="$(device_of d1 "$1")" \
       DISK="$(id_of d1 "$1")" sh -eu "/tmp/$1/commands"

@@ -1,4 +1,4 @@
-# The library for users' own tests (docs/library.md), with its headers and its pkg-config file.
+# The library for users' own tests (docs/guide/library.md), with its headers and its pkg-config file.
 
 # This library has no sources of its own. Because it is installed, meson copies the objects of the
 # internal libraries that it depends on into its archive, so nothing is compiled twice.

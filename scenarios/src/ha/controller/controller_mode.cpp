@@ -1,5 +1,5 @@
 // RocketMQ's Controller mode: a quorum of controllers elects each group's master among the members
-// of its SyncStateSet. docs/controller.md describes it.
+// of its SyncStateSet. docs/reference/controller.md describes it.
 #include <fmt/format.h>
 
 #include <algorithm>

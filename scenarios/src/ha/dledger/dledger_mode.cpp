@@ -1,5 +1,5 @@
 // RocketMQ's DLedger mode: the brokers of a group replicate their CommitLog with Raft, and the
-// leader is the master. docs/dledger.md describes it.
+// leader is the master. docs/reference/dledger.md describes it.
 #include <fmt/format.h>
 
 #include <set>

@@ -1,5 +1,5 @@
 // Fenced brokers: each store is on a shared disk, which a shadow on a second host takes over with
-// NVMe reservations. docs/fencing.md describes the protocol.
+// NVMe reservations. docs/reference/fencing.md describes the protocol.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 // The mode k8s-pv: each broker is the only pod of a StatefulSet, and Kubernetes moves it to another
-// node together with its persistent volume. docs/kubernetes.md describes it.
+// node together with its persistent volume. docs/reference/kubernetes.md describes it.
 #include <fmt/format.h>
 
 #include "reports/expect/metrics.hpp"

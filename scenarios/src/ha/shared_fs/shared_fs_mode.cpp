@@ -1,5 +1,5 @@
 // The mode shared-fs: the store is on a network file system, and the host that holds a lock there
-// runs the broker. docs/shared-storage.md describes it.
+// runs the broker. docs/reference/shared-storage.md describes it.
 #include <fmt/format.h>
 
 #include "scenarios/src/drill/units.hpp"
