@@ -352,10 +352,6 @@ Task<Result<RaftIndex>> RaftNode::append(SharedBytes body, Deadline deadline) {
   return driver_->append({std::move(body)}, deadline);
 }
 
-Task<Result<RaftIndex>> RaftNode::append_all(std::vector<SharedBytes> bodies, Deadline deadline) {
-  return driver_->append(std::move(bodies), deadline);
-}
-
 Result<RaftIndex> RaftNode::propose(std::span<const SharedBytes> bodies) {
   return driver_->propose(bodies);
 }

@@ -76,10 +76,6 @@ class RaftNode {
   // committed: outcome_unknown, if the deadline passed, the caller was cancelled or the node lost
   // its leadership.
   Task<Result<RaftIndex>> append(SharedBytes body, Deadline deadline);
-  // Appends at least one entry at consecutive indexes, and returns the last index once that entry
-  // is committed and applied. The errors are those of `append`. After outcome_unknown, any prefix
-  // of the entries may be committed.
-  Task<Result<RaftIndex>> append_all(std::vector<SharedBytes> bodies, Deadline deadline);
   // Appends the entries without waiting. Errors: read_only and busy, as for `append`.
   Result<RaftIndex> propose(std::span<const SharedBytes> bodies);
 

@@ -145,7 +145,6 @@ void StoreStats::put_ended(MonotonicTime began, MonotonicTime now) {
   minute_.add(ms);
   fine_.add(ms);
   all_put_times_.add(ms);
-  all_fine_put_times_.add(ms);
 }
 
 void StoreStats::got(MonotonicTime began, MonotonicTime now, std::int64_t messages) {

@@ -96,7 +96,6 @@ class StoreStats {
   // A get was answered with so many messages.
   void got(MonotonicTime began, MonotonicTime now, std::int64_t messages);
 
-  std::int64_t boot_ms() const { return boot_ms_; }
   const Sample& totals() const { return totals_; }
   std::int64_t put_size_total() const { return put_size_total_; }
   std::int64_t put_failed_times() const { return put_failed_times_; }
@@ -104,7 +103,6 @@ class StoreStats {
   std::int64_t get_time_max_ms() const { return get_time_max_ms_; }
   // Since the start, which RocketMQ keeps of no bucket.
   const PutTimes& all_put_times() const { return all_put_times_; }
-  const FinePutTimes& all_fine_put_times() const { return all_fine_put_times_; }
   // RocketMQ has the present value alone, as pageCacheLockTimeMills and dispatchBehindBytes: these
   // are the largest that it would ever have had.
   Duration lock_time_max() const { return lock_time_max_; }
@@ -118,10 +116,6 @@ class StoreStats {
 
   // Takes the samples that are due. What follows speaks of the last one.
   void catch_up(MonotonicTime now);
-  // The last minute that is over; none before the first.
-  const std::optional<PutTimes>& last_minute() const { return last_minute_; }
-  // Of the last minute that is over.
-  const FinePutTimes& last_fine_put_times() const { return last_fine_; }
 
   // The entries of RocketMQ's table at `now`, by its keys and in its texts.
   using Entries = std::vector<std::pair<std::string, std::string>>;
@@ -149,7 +143,6 @@ class StoreStats {
   bool dispatching_ = false;
   std::optional<std::int64_t> confirmed_to_;
   PutTimes all_put_times_;
-  FinePutTimes all_fine_put_times_;
   PutTimes minute_;
   FinePutTimes fine_;
   std::optional<PutTimes> last_minute_;

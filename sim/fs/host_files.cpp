@@ -89,13 +89,6 @@ void HostFiles::attach_disk(SimDisk& disk, const std::string& device) {
   begin(*attached, device);
 }
 
-void HostFiles::detach_disk(const std::string& device) {
-  const auto entry = attachments_.find(device);
-  ENSURE(entry != attachments_.end());
-  end(*entry->second, device);
-  attachments_.erase(entry);
-}
-
 std::shared_ptr<Attachment> HostFiles::find(const std::string& device) const {
   const auto entry = attachments_.find(device);
   return entry == attachments_.end() ? nullptr : entry->second;

@@ -37,8 +37,6 @@ class HostFiles : public HostListener {
 
   // The disk appears as `device` ("/dev/d1"), where it can be opened and mounted.
   void attach_disk(SimDisk& disk, const std::string& device);
-  // It goes away, whatever is mounted there.
-  void detach_disk(const std::string& device);
   // mkfs, at no cost in time.
   static void make_file_system(SimDisk& disk, const FileSystemOptions& options);
 

@@ -212,8 +212,6 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   bool has_had_pages() const { return !chunks_.empty(); }
   std::int64_t dirty_pages() const { return dirty_pages_; }
   std::int64_t writeback_pages() const { return writeback_pages_; }
-  // Time at which the file became dirty; redirtying does not move it.
-  std::int64_t dirtied_at() const { return dirtied_at_; }
 
   // The number of the writeback that was started last.
   std::uint64_t last_started() const { return started_; }

@@ -51,8 +51,6 @@ class PageList {
     if (--run.count == 0) runs_.pop_front();
     return place;
   }
-  // Leaves out the whole oldest entry: its file is gone.
-  void skip_old() { runs_.pop_front(); }
 
   // Drops what `valid(place)` denies. Worth its time when most entries are stale.
   template <class Valid>

@@ -104,8 +104,6 @@ class ThrottleLaw {
   explicit ThrottleLaw(std::int64_t hz);
 
   std::int64_t hz() const { return hz_; }
-  // Rounded up, as the kernel's own conversion is.
-  Jiffies jiffies_of_ms(std::int64_t ms) const { return (ms * hz_ + 999) / 1000; }
 
   // About 1/8 of the time that the device needs for what it has, at most 200 ms.
   Jiffies max_pause(std::int64_t device_dirty, std::int64_t average_bandwidth) const;

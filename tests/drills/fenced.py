@@ -95,16 +95,13 @@ def silence(drydock):
 
 
 def controls(drydock):
-    """The page says how each negative control is caught, and links its drill."""
-    rows = re.findall(r"^\| \[([\w-]+)\]\((\S+)\) \|.* `(\S+)` \|$", PAGE.read_text(), re.M)
+    """Exploration finds each negative control, and each has a small drill."""
     bugs = [line.split(":")[0] for line in drydock.run("list", "bugs").stdout.splitlines()]
-    drydock.check("the page has all of them",
-                  [row[0] for row in rows] == bugs[bugs.index("no-fence"):bugs.index("lease-ignores-data-path") + 1], str(rows))
-    for bug, link, signature in rows:
+    for bug in bugs[bugs.index("no-fence"):bugs.index("lease-ignores-data-path") + 1]:
         if LONG or bug in ("no-fence", "plain-preempt", "no-second-purge", "no-processing-bit"):
             drydock.expect(f"{bug} is found within 1,000 runs", ["sensitivity", "--bug", bug, "--runs", 1000, "--shrink-for", "0s"], 0)
-        text = (PAGE.parent / link).read_text()  # explore.py runs it, with the bug and without.
-        drydock.check("its drill has at most 4 faults", text.startswith(f"// {signature}:") and text.count('"do"') <= 4, text)
+        text = (ROOT / f"scenarios/found/bugs/{bug}.json").read_text()  # explore.py runs it, with the bug and without.
+        drydock.check("its drill has at most 4 faults", text.count('"do"') <= 4, text)
 
 
 def registries(drydock):

@@ -1,5 +1,5 @@
-"""The limits of docs/reference/limits.md, under a memory cap of 1 GiB: input beyond a limit gets one line and exit
-status 2, and input at the limit does not crash. Prints TAP:
+"""The limits of docs/reference/limits.md, under a memory cap of 1 GiB: input beyond a limit gets one line and
+exit status 2, and input at the limit does not crash. Prints TAP:
 
     DRYDOCK=build/tools/cli/drydock python3 tests/drills/input_limits.py
 """

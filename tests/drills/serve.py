@@ -638,7 +638,7 @@ def small_disk(folder):
 def full_disk(report, folder, conf, listen):
     with small_disk(folder) as place:
         if place is None:
-            report.check("refused: serve: a full directory (skipped: nothing can be mounted here)", True)
+            report.skip("refused: serve: a full directory", "optional: nothing can be mounted here")
             return
         (place / "fill").chmod(0o600)
         refused(report, "serve: a full directory",

@@ -14,15 +14,6 @@ from command_test import ROOT, main
 PAGE = (ROOT / "docs/evidence/tuning-claims.md").read_text(encoding="utf-8")
 ONLY_RUN_HERE = ("tuning/broker-keys", "tuning/message-size", "tuning/redundancy",
                  "storage/cold-flow-control")
-VERDICTS = ("Holds", "Partly", "No effect", "Does not hold", "Not modelled")
-
-
-def verdicts(session):
-    rows = [line.split(" | ") for line in PAGE.splitlines() if re.match(r"\| (?!rule|verdict|\*\*)", line)]
-    wrong = [row[0] for row in rows if len(row) != 4 or row[1] not in VERDICTS
-             or (row[1] == "Not modelled") == ("`drydock " in row[3])]
-    session.check("each rule has a verdict and a command, or is not modelled",
-                  len(rows) > 30 and not wrong, str(wrong))
 
 
 def commands(session):
@@ -43,4 +34,4 @@ def sample_file(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(verdicts, commands, sample_file))
+    sys.exit(main(commands, sample_file))

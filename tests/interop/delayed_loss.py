@@ -1,8 +1,8 @@
 """Apache RocketMQ loses acknowledged delayed messages in a failover, in spite of two synchronous copies.
 
-This is the loss window `internal.writes-not-awaited` of docs/reference/loss-windows.md. No drill can show it, because
-a drill's load has no delayed messages. The test waits about a minute for a slave's first copy of the delay
-offsets, so it runs only with DRYDOCK_LONG=1. Prints TAP.
+This is the loss window `internal.writes-not-awaited` of docs/reference/loss-windows.md. No drill can show
+it, because a drill's load has no delayed messages. The test waits about a minute for a slave's first copy of
+the delay offsets, so it runs only with DRYDOCK_LONG=1. Prints TAP.
 """
 
 import os

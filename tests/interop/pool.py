@@ -62,7 +62,7 @@ def written_by_drydock(report, jvm, folder, address, buffers):
     drydock("send", "--to", f"{address}:10911", "--topic", "pooled", "--count", COUNT, "--acked", acked,
             "--body-size", "900B")
     stored = len(acked_keys(acked))
-    units = settled_units(store)
+    units = dispatched_units(store, stored)
     served.kill()
     what = f"Drydock with a pool of {buffers}, killed"
     report.check(f"{what}: all that was acknowledged was seen",
@@ -71,18 +71,15 @@ def written_by_drydock(report, jvm, folder, address, buffers):
     agree(report, jvm, what, store, conf, stored)
 
 
-def settled_units(store):
-    """How many units the queues of a running broker have, once there are no more for 2 s."""
+def dispatched_units(store, expected):
+    """Waits until the queues of a running broker have the expected number of entries, and returns their number."""
     def units():
         files = [path for path in (store / "consumequeue").rglob("*") if path.is_file()]
         content = b"".join(path.read_bytes() for path in files)
         return sum(any(content[at + 8:at + 12]) for at in range(0, len(content), 20))
-    seen, since = units(), time.monotonic()
-    while time.monotonic() - since < 2:
+    hang_limit = time.monotonic() + 300
+    while (seen := units()) < expected and time.monotonic() < hang_limit:
         time.sleep(0.05)
-        now = units()
-        if now != seen:
-            seen, since = now, time.monotonic()
     return seen
 
 

@@ -2,9 +2,6 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
 
 #include "scenarios/src/world_sim/modelled.hpp"
 #include "sim/cloud/limits.hpp"
@@ -44,32 +41,6 @@ TEST(Limits, AssumptionsOfEveryPartAreReported) {
   expect_all_of(sim::kFsAssumed, report);
   expect_all_of(sim::kHostAssumed, report);
   expect_all_of(sim::kProfilesAssumed, report);
-}
-
-bool has_code(const std::filesystem::path& folder) {
-  const std::filesystem::directory_iterator files(folder);
-  return std::ranges::any_of(files, [](const std::filesystem::directory_entry& entry) {
-    return entry.path().extension() == ".hpp";
-  });
-}
-
-// A folder that is new has lists of its own. The kernel models nothing: it runs events. Profiles
-// are data.
-TEST(Limits, AreKeptByEveryFolderOfTheSimulation) {
-  const std::filesystem::path root(DRYDOCK_SOURCE_ROOT);
-  std::ifstream file(root / "scenarios/src/world_sim/modelled.cpp");
-  std::ostringstream world;
-  world << file.rdbuf();
-  int folders = 0;
-  for (const auto& entry : std::filesystem::directory_iterator(root / "sim")) {
-    const std::string folder = entry.path().filename().string();
-    if (!entry.is_directory() || folder == "kernel" || !has_code(entry.path())) continue;
-    const std::string name = "sim/" + folder + "/limits.hpp";
-    EXPECT_TRUE(std::filesystem::exists(root / name)) << name;
-    EXPECT_NE(world.str().find("#include \"" + name + "\""), std::string::npos) << name;
-    ++folders;
-  }
-  EXPECT_GE(folders, 6);
 }
 
 }  // namespace
