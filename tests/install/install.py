@@ -1,8 +1,8 @@
-"""Installs a clone of the repository, packages it, and uses both results. Prints TAP.
+"""Installs a build, packages it, and uses the results. Prints TAP.
 
-    python3 tests/install/install.py
+    python3 tests/install/install.py BUILD_DIR
 
-The clone contains only what is committed. Its build takes the objects from ccache.
+With DRYDOCK_LONG=1 it installs a new build of a clone instead, which contains only what is committed.
 """
 
 import contextlib
@@ -16,6 +16,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
+import sizes  # noqa: E402
 import tap  # noqa: E402
 
 INSTALLED = (
@@ -55,7 +56,7 @@ def check_installation(report, kind, prefix, conf):
     drydock = prefix / "bin" / "drydock"
     with tempfile.TemporaryDirectory() as empty:
         summary = step(report, f"{kind}: run --conf works in an empty directory",
-                       [drydock, "run", "--conf", conf], empty)
+                       [drydock, "run", "--conf", conf, "--seed", "1"], empty)
         report.check(f"{kind}: the summary ends with the verdict PASS",
                      any("PASS" in line for line in summary.splitlines()[-5:]), summary)
         step(report, f"{kind}: a shipped drill finds its disk profile",
@@ -84,7 +85,24 @@ def check_package(report, package, unpacked):
     report.check("its pkg-config file points to /usr", description.startswith("prefix=/usr\n"), description)
 
 
-def install_and_use(report, folder):
+def unpack_archive(report, folder, target):
+    """Unpacks the archive that tools/package has put into `folder`."""
+    target.mkdir()
+    archive, = folder.glob("drydock-*.tar.gz")
+    step(report, "the archive unpacks", ["tar", "-xf", archive, "--strip-components=1"], target)
+
+
+def check_archive(report, folder):
+    prefix = folder / "archive"
+    unpack_archive(report, folder, prefix)
+    listed = step(report, "ldd reads its program", ["ldd", "bin/drydock"], prefix)
+    outside = {name for name, path in re.findall(r"(\S+) => (\S+)", listed)
+               if not path.startswith(str(prefix))}
+    report.check("it takes only glibc from the machine", outside == {"libc.so.6", "libm.so.6"}, listed)
+    step(report, "it runs a drill", ["bin/drydock", "run", "power-loss", "--seed", "1"], prefix)
+
+
+def install_and_use(report, build, folder):
     clone, prefix, unpacked = folder / "clone", folder / "prefix", folder / "unpacked"
     step(report, "the repository is cloned", ["git", "clone", "--depth=1", ROOT.as_uri(), clone], folder)
     # With this compiler, which tools/configure also uses, checkouts share their ccache entries.
@@ -98,8 +116,20 @@ def install_and_use(report, folder):
                  "\n".join(unwanted))
     if unwanted:
         return
-    step(report, "meson install works", ["meson", "install", "-C", "build"], clone)
-    package = step(report, "tools/package works", ["tools/package", "--out", folder], clone).strip()
+    commands = (clone / "build/compile_commands.json").read_text()
+    report.check("warnings are not errors there", "-Werror" not in commands)
+    if sizes.LONG:
+        build = clone / "build"
+        step(report, "meson install works", ["meson", "install", "-C", build], clone)
+    else:
+        step(report, "meson install works",
+             ["meson", "install", "-C", build, "--no-rebuild", "--destdir", folder / "staged"], clone)
+        (folder / "staged/usr/local").rename(prefix)
+        description = next(prefix.rglob("drydock.pc"))
+        description.write_text(description.read_text().replace("prefix=/usr/local", f"prefix={prefix}"))
+    package = step(report, "tools/package works", ["tools/package", "--build", build, "--out", folder],
+                   ROOT).strip()
+    check_archive(report, folder)
     check_package(report, package, unpacked)
 
     # The installed files must work without the clone.
@@ -113,7 +143,7 @@ def install_and_use(report, folder):
 def main():
     report = tap.Report()
     with tempfile.TemporaryDirectory() as folder, contextlib.suppress(StepFailed):
-        install_and_use(report, Path(folder))
+        install_and_use(report, Path(sys.argv[1]).resolve(), Path(folder))
     return report.finish()
 
 

@@ -1,5 +1,11 @@
-# Clones the repository, installs it, builds the Debian package and uses both as a user would.
+# Installs and packages the build, and uses the results as a user would.
 test('install', python3,
-  args: files('install.py'),
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'install', timeout: 1800)
+  args: [files('install.py'), meson.project_build_root()],
+  depends: installable,
+  protocol: 'tap', suite: 'install', timeout: 900)
+
+test('install-debian-13', python3,
+  args: [files('debian_13.py'), meson.project_build_root()],
+  depends: installable,
+  is_parallel: false,
+  protocol: 'tap', suite: ['install', 'long'], timeout: 3600)

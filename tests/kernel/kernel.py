@@ -66,7 +66,7 @@ class Kernel:
         return ordered
 
 
-def _mirror() -> str:
+def debian_mirror() -> str:
     """Returns the address from which this machine gets Debian's main archive."""
     targets = output_of("apt-get", "indextargets", "--no-release-info", "--format",
                         "$(RELEASE) $(COMPONENT) $(REPO_URI)", "Created-By: Packages")
@@ -79,7 +79,7 @@ def _mirror() -> str:
 def _download(work: Path) -> None:
     """Unpacks the newest kernel's packages into work/files."""
     (work / "lists/partial").mkdir(parents=True)
-    (work / "sources.list").write_text(f"deb [arch=amd64 signed-by={KEYRING}] {_mirror()} {SUITE} main\n")
+    (work / "sources.list").write_text(f"deb [arch=amd64 signed-by={KEYRING}] {debian_mirror()} {SUITE} main\n")
     # The machine's hooks would act on the machine's own lists and caches.
     (work / "apt.conf").write_text(f"""
         #clear APT::Update;
