@@ -1,4 +1,4 @@
-"""Runs clang-tidy, ruff, mypy and shellcheck on every file that is not in released_files.txt.
+"""Runs ruff, mypy and shellcheck on every file that is not in released_files.txt.
 
     python3 tests/guards/linters.py            all new files, then the planted violations; prints TAP
     python3 tests/guards/linters.py FILE...    only these files; prints the findings
@@ -11,7 +11,6 @@ import os
 import re
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 import guard
@@ -20,33 +19,24 @@ from guard import Plant, Violation
 
 RULES = {
     "released-list": "every file in released_files.txt exists",
-    "clang-tidy": "new C++ files pass clang-tidy 19",
     "ruff": "new Python files pass ruff",
     "mypy": "new Python files outside tests/ pass mypy --strict",
     "shellcheck": "new shell scripts pass shellcheck",
 }
 
-_SETTINGS = Path(__file__).resolve().parent / "lint"
-# The build is a unity build, so compile_commands.json has no flags for a single file.
-_MACROS = ("DRYDOCK_VERSION", "DRYDOCK_COMPILER", "DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES")
-_CPP_FLAGS = ("-std=c++2b", "-w", "-I.", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
-              *(f'-D{name}="text"' for name in _MACROS))
-_COMPILE_ERROR = "[clang-diagnostic-error]"
+SETTINGS = Path(__file__).resolve().parent / "lint"
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "drydock"
 _FINDING = re.compile(r"^([^\s:][^:\n]*):(\d+):(?:\d+:)? (.+)$", re.MULTILINE)
 
 
 def _ruff_program():
     """Returns the path at which tools/install-packages installs the pinned ruff."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    name = (_SETTINGS / "requirements.txt").read_text().strip().replace("==", "-")
-    return cache / "drydock" / name / "bin" / "ruff"
+    name = (SETTINGS / "requirements.txt").read_text().strip().replace("==", "-")
+    return CACHE / name / "bin" / "ruff"
 
 
 def _language(root, path):
-    """Returns "c++", "python", "shell" or None, from the extension or else from the first line."""
-    if path.endswith(guard.CPP_SUFFIXES):
-        # The programs in this folder are wrong on purpose.
-        return None if path.startswith("tests/compiler/refused/") else "c++"
+    """Returns "python", "shell" or None, from the extension or else from the first line."""
     with (root / path).open("rb") as file:
         first_line = file.readline(200)
     if path.endswith(".py") or re.match(rb"#!.*\bpython", first_line):
@@ -56,7 +46,7 @@ def _language(root, path):
     return None
 
 
-def _run(root, rule, command, paths):
+def run(root, rule, command, paths):
     """Runs a linter and returns its findings. A linter that is missing or crashes is a finding too."""
     try:
         done = subprocess.run(command, cwd=root, stdin=subprocess.DEVNULL, capture_output=True, text=True,
@@ -72,54 +62,29 @@ def _run(root, rule, command, paths):
     return found
 
 
-def _grouped(paths, key):
+def grouped(paths, key):
     groups = {}
     for path in paths:
         groups.setdefault(key(path), []).append(path)
     return list(groups.values())
 
 
-def _translation_unit(path):
-    """Each top-level folder is one unit for clang-tidy. The fuzzers all have the same entry point."""
-    return path if path.startswith("tests/fuzz/") else path.split("/")[0]
-
-
-def _clang_tidy(root, paths):
-    """Lints the files as one translation unit, because the headers that they share take most of the time.
-
-    Files that do not compile together, such as two programs, are linted by folder, and then one by one.
-    """
-    with tempfile.NamedTemporaryFile("w", prefix="drydock-lint-", suffix=".cpp") as unit:
-        unit.write("".join(f'#include "{path}"\n' for path in paths))
-        unit.flush()
-        command = ["clang-tidy-19", "--quiet", f"--config-file={_SETTINGS / 'clang-tidy.yaml'}", unit.name,
-                   "--", *_CPP_FLAGS]
-        found = _run(root, "clang-tidy", command, paths)
-    if len(paths) > 1 and any(_COMPILE_ERROR in finding.message for finding in found):
-        parts = _grouped(paths, os.path.dirname)
-        if len(parts) == 1:
-            parts = [[path] for path in paths]
-        return [finding for part in parts for finding in _clang_tidy(root, part)]
-    return [finding for finding in found if _COMPILE_ERROR in finding.message
-            or (finding.path in paths and not finding.message.startswith("note:"))]
-
-
 def _ruff(root, paths):
-    return _run(root, "ruff", [_ruff_program(), "check", "--no-cache", "--output-format=concise",
-                               f"--config={_SETTINGS / 'ruff.toml'}", "--", *paths], paths)
+    return run(root, "ruff", [_ruff_program(), "check", "--no-cache", "--output-format=concise",
+                              f"--config={SETTINGS / 'ruff.toml'}", "--", *paths], paths)
 
 
 def _mypy(root, paths):
-    return _run(root, "mypy", ["mypy", f"--config-file={_SETTINGS / 'mypy.ini'}",
-                               f"--cache-dir={os.devnull}", "--", *paths], paths)
+    return run(root, "mypy", ["mypy", f"--config-file={SETTINGS / 'mypy.ini'}",
+                              f"--cache-dir={os.devnull}", "--", *paths], paths)
 
 
 def _shellcheck(root, paths):
-    return _run(root, "shellcheck",
-                ["shellcheck", "--norc", "--external-sources", "--format=gcc", "--", *paths], paths)
+    return run(root, "shellcheck",
+               ["shellcheck", "--norc", "--external-sources", "--format=gcc", "--", *paths], paths)
 
 
-_LINTERS = {"c++": (_clang_tidy,), "python": (_ruff, _mypy), "shell": (_shellcheck,)}
+_LINTERS = {"python": (_ruff, _mypy), "shell": (_shellcheck,)}
 
 
 def lint(root, paths):
@@ -129,11 +94,8 @@ def lint(root, paths):
         for linter in _LINTERS.get(_language(root, path), ()):
             if linter is not _mypy or not path.startswith("tests/"):
                 files.setdefault(linter, []).append(path)
-    batches = []
-    for linter, its_files in files.items():
-        key = _translation_unit if linter is _clang_tidy else os.path.dirname
-        batches += [(linter, batch) for batch in _grouped(its_files, key)]
-    batches.sort(key=lambda job: -len(job[1]))  # The largest start first.
+    batches = [(linter, batch) for linter, its_files in files.items()
+               for batch in grouped(its_files, os.path.dirname)]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         jobs = [pool.submit(linter, root, batch) for linter, batch in batches]
     return [finding for job in jobs for finding in job.result()]
@@ -146,33 +108,20 @@ def check(root):
     return stale + lint(root, guard.project_files(root))
 
 
-_BAD_CPP = "inline double half(int n) { return 1.0 * (n / 2); }\n"
-_MAIN = "int main() { return 0; }\n"
 _UNTYPED = "def twice(n):\n    return 2 * n\n"
 _BAD_SHELL = "#!/usr/bin/env bash\nls $1\n"
 
 SELF_TESTS = (
     Plant("a listed file that does not exist", "released-list", {released_files.LIST: "sim/gone.cpp\n"}),
-    Plant("an integer division in a test", "clang-tidy", {"tests/unit/a.cpp": _BAD_CPP}),
-    Plant("a finding in a header that nothing includes", "clang-tidy", {"sim/a.hpp": _BAD_CPP}),
-    Plant("a finding in one of two programs", "clang-tidy",
-          {"tools/a.cpp": _MAIN, "tools/b.cpp": _BAD_CPP + _MAIN}),
-    Plant("a finding in one of two folders that both define main", "clang-tidy",
-          {"tools/a/a.cpp": _MAIN, "tools/b/b.cpp": _BAD_CPP + _MAIN}),
-    Plant("C++ that does not compile", "clang-tidy", {"sim/a.cpp": '#include "missing.hpp"\n'}),
     Plant("an unused import in a test", "ruff", {"tests/a.py": "import os\n"}),
     Plant("a Python script without an extension", "ruff", {"tests/a": "#!/usr/bin/env python3\nimport os\n"}),
     Plant("a function without annotations", "mypy", {"tools/a.py": _UNTYPED}),
     Plant("an unquoted variable in a script without an extension", "shellcheck", {"tools/a": _BAD_SHELL}),
     Plant("an unquoted variable in a test", "shellcheck", {"tests/a.sh": _BAD_SHELL}),
-    Plant("two programs in two folders", None, {"tools/a/a.cpp": _MAIN, "tools/b/b.cpp": _MAIN}),
-    Plant("two programs in one folder", None, {"tools/a.cpp": _MAIN, "tools/b.cpp": _MAIN}),
     Plant("a test without annotations", None, {"tests/a.py": _UNTYPED}),
     Plant("a zsh script", None, {"tools/a": "#!/bin/zsh\nls $1\n"}),
     Plant("new files that use released files with findings", None, {
-        released_files.LIST: "sim/old.hpp\ntools/old\ntools/old.py\n",
-        "sim/old.hpp": _BAD_CPP,
-        "sim/new.cpp": '#include "sim/old.hpp"\ndouble one() { return half(2); }\n',
+        released_files.LIST: "tools/old\ntools/old.py\n",
         "tools/old": _BAD_SHELL,
         "tools/new": '#!/usr/bin/env bash\nsource tools/old\nls "$1"\n',
         "tools/old.py": "import os\n" + _UNTYPED,
@@ -181,14 +130,14 @@ SELF_TESTS = (
 )
 
 
-def main():
+def main(rules, check, self_tests, lint):
     names = sys.argv[1:]
     if not names or names[0].startswith("-"):
-        return guard.run(RULES, check, SELF_TESTS)
+        return guard.run(rules, check, self_tests)
     root = Path(__file__).resolve().parents[2]
     for name in names:
         if not Path(name).is_file():
-            print(f"linters.py: {name} is not a file", file=sys.stderr)
+            print(f"{sys.argv[0]}: {name} is not a file", file=sys.stderr)
             return 2
     found = lint(root, [os.path.relpath(Path(name).resolve(), root) for name in names])
     for finding in found:
@@ -197,4 +146,4 @@ def main():
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(RULES, check, SELF_TESTS, lint))

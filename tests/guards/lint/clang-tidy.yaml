@@ -33,6 +33,7 @@ Checks:
   - bugprone-terminating-continue
   - bugprone-throw-keyword-missing
   - bugprone-too-small-loop-variable
+  - bugprone-unchecked-optional-access
   - bugprone-undefined-memory-manipulation
   - bugprone-unhandled-self-assignment
   - bugprone-unused-local-non-trivial-variable
@@ -50,5 +51,5 @@ Checks:
   - performance-unnecessary-value-param
 CheckOptions:
   performance-move-const-arg.CheckTriviallyCopyableMove: false
-# linters.py drops the findings in released headers.
+# clang_tidy.py drops the findings in released headers.
 HeaderFilterRegex: '.*'
