@@ -1,5 +1,5 @@
-# Drydock: one engine, two worlds (virtual time, Linux). Each second-level folder is one static
-# library; tests/guards checks who includes whom and what the engine's archives call.
+# Drydock: one engine, two worlds (virtual time, Linux). tests/guards checks who includes whom and
+# what the engine's archives call.
 project('drydock', 'cpp',
   version: '0.1.0',
   license: 'Apache-2.0',
@@ -10,9 +10,8 @@ project('drydock', 'cpp',
     # Parsing headers and instantiating their templates dominates the build, so each target is one
     # translation unit. File-local names must therefore be unique within a target.
     'unity=on',
-    'unity_size=100',
-    'warning_level=3',
-    'werror=true',
+    'unity_size=200',
+    'warning_level=0', # tests/native.ini turns the warnings on, and makes them errors.
     'b_ndebug=false',
     'b_lundef=false',
   ])
@@ -20,11 +19,12 @@ project('drydock', 'cpp',
 compiler = meson.get_compiler('cpp')
 # Meson 1.0 knows no name for C++23.
 add_project_arguments('-std=c++2b', language: 'cpp')
+if get_option('warning_level') == '3'
+  add_project_arguments(compiler.get_supported_arguments(
+    '-Wshadow=local', '-Wnon-virtual-dtor', '-Woverloaded-virtual', '-Wimplicit-fallthrough'), language: 'cpp')
+endif
 add_project_arguments(compiler.get_supported_arguments([
-  '-Wshadow=local',
-  '-Wnon-virtual-dtor',
-  '-Woverloaded-virtual',
-  '-Wimplicit-fallthrough',
+  '-Wno-overlength-strings', # embedded files
   '-Wno-missing-field-initializers',
   '-Wno-restrict', # g++ 12 (bug 105329) on std::string concatenation
   '-Wno-maybe-uninitialized', # g++ 12 on std::expected inside coroutine frames
@@ -46,17 +46,71 @@ endif
 # Unity files include sources by absolute path; keep that path out of __FILE__.
 add_project_arguments('-fmacro-prefix-map=' + meson.project_source_root() + '/=', language: 'cpp')
 
-fmt_dep = dependency('fmt')
-pugixml_dep = dependency('pugixml')
-
 root_include = include_directories('.')
+# The installed library needs only these.
+simulator_deps = [
+  declare_dependency(include_directories: root_include),
+  dependency('fmt'),
+  dependency('libdeflate'),
+  dependency('libxxhash').partial_dependency(compile_args: true, includes: true),
+  dependency('nlohmann_json'),
+  dependency('zlib'),
+]
+system_deps = simulator_deps + [
+  dependency('blkid'),
+  dependency('boost', version: '>= 1.81'),
+  dependency('liburing', version: '>= 2.3'),
+  # Debian 12's libnvme.pc requires development packages that libnvme-dev does not depend on.
+  compiler.find_library('nvme', has_headers: 'libnvme.h'),
+  dependency('pugixml'),
+  dependency('spdlog'),
+  compiler.find_library('SQLiteCpp'),
+  dependency('sqlite3'),
+  dependency('threads'),
+  dependency('yaml-cpp'),
+]
 
+# Each unit is one static library. A folder adds its files to the list UNIT_sources.
+# These units reach the world only through engine/runtime.
+sealed_units = ['engine_store', 'engine_replication', 'engine_broker', 'sim']
+# These make up the installed library.
+simulator_units = ['run', 'drill'] + sealed_units + ['faults', 'checker']
+hot_units = simulator_units + ['linux', 'render', 'batch']
+# These mostly wait, or run once per command. Optimising them fully would only slow the build.
+cold_units = ['real_world', 'command', 'fidelity', 'embedded']
+cold_args = compiler.get_id() == 'gcc' and get_option('optimization') == '2' ? ['-Og'] : []
+
+foreach unit : hot_units + cold_units
+  set_variable(unit + '_sources', [])
+endforeach
 subdir('engine')
 subdir('sim')
 subdir('faults')
 subdir('reports')
 subdir('scenarios/src')
 subdir('tools')
+
+# The registry is a library of its own, so that a test can link another one.
+registry_lib = static_library('ha_registry', ha_registry, dependencies: simulator_deps)
+sealed_libs = []
+simulator_libs = []
+hot_libs = []
+cold_libs = []
+foreach unit : hot_units + cold_units
+  lib = static_library(unit, get_variable(unit + '_sources'),
+    dependencies: unit in simulator_units ? simulator_deps : system_deps,
+    cpp_args: (unit in cold_units ? cold_args : []) + (unit == 'batch' ? version_args : []))
+  sealed_libs += unit in sealed_units ? lib : []
+  simulator_libs += unit in simulator_units ? lib : []
+  hot_libs += unit in hot_units ? lib : []
+  cold_libs += unit in cold_units ? lib : []
+endforeach
+# The linker keeps the first copy of an inline function that it sees. A program whose speed matters
+# therefore has its own code in a library, and says `link_whole: hot_libs + ITS_LIBRARY`.
+product_dep = declare_dependency(link_with: hot_libs + cold_libs + registry_lib, dependencies: system_deps)
+
+subdir('tools/cli')
+subdir('tools/install')
 # Before version 1.7, `meson install` builds every test that is defined. So a plain `meson setup`
 # defines none; see tests/native.ini.
 if meson.get_external_property('tests', false, native: true)

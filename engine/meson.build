@@ -1,5 +1,3 @@
-engine_archives = []
-
 subdir('types')
 subdir('runtime')
 subdir('wire')

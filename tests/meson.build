@@ -4,8 +4,6 @@
 python3 = import('python').find_installation('python3')
 # For sources of tests that spend their time in the libraries, which stay optimised. Optimising the
 # assertions doubles the time of g++, and triples that of clang with sanitizers.
-# The linker keeps the first copy of an inline function that it sees. An unoptimised test program
-# therefore lists drydock_lib before its own code, or the simulator would run three times slower.
 unoptimised_dep = declare_dependency(compile_args: '-O0')
 source_root_dep = declare_dependency(
   compile_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()))
@@ -13,9 +11,6 @@ source_root_dep = declare_dependency(
 subdir('guards')
 subdir('compiler')
 subdir('unit')
-subdir('controller')
-subdir('compare')
-subdir('validate')
 subdir('property')
 subdir('fingerprint')
 subdir('contract')

@@ -12,12 +12,14 @@ import time
 import traceback
 from pathlib import Path
 
+import test_cost
 import test_count
 from test_count import Count, Failure
 
 ROOT = Path(__file__).resolve().parents[1]
 FINGERPRINT = "tests/fingerprint/drydock-fingerprint"
 JOBS = os.cpu_count() or 1
+COSTS = test_cost.Costs()
 KINDS = {"unit", "contract", "property", "drills", "golden", "guards", "compiler", "fingerprint",
          "interop", "fuzz", "kernel", "bench", "lint", "install"}
 
@@ -39,14 +41,18 @@ class Configuration:
 
 
 # The project's default options, in the directory that tools/quickstart uses too.
-GCC = Configuration("g++ -O2", "build", "g++-12", (), None, patience=2)
+GCC = Configuration("g++ -O2", "build", "g++-12", (), None)
+# The checks that read only the sources. They run first, so that their findings come within a minute.
+SOURCES = dataclasses.replace(GCC, name="sources", suites=("sources",), fingerprint=False)
 # The coverage counters guide libFuzzer.
-ASAN = Configuration(
-    "clang++ -O1 sanitized", "build/test-asan", "clang++-19",
-    ("-Doptimization=1", "-Db_sanitize=address,undefined",
-     "-Dcpp_args=-gline-tables-only -fno-omit-frame-pointer -fno-sanitize-recover=undefined"
-     " -fsanitize-coverage=inline-8bit-counters,pc-table"),
-    ("unit", "contract", "property", "fuzz"), patience=4, without=("large",))
+SANITIZE = ("-Db_sanitize=address,undefined",
+            "-Dcpp_args=-gline-tables-only -fno-omit-frame-pointer -fno-sanitize-recover=undefined"
+            " -fsanitize-coverage=inline-8bit-counters,pc-table")
+# The gate's sanitized runs are so short that optimising would cost more time than it saves.
+ASAN = Configuration("clang++ -O0 sanitized", "build/test-asan", "clang++-19", ("-Doptimization=0", *SANITIZE),
+                     ("contract", "fuzz"), patience=2)
+LONG_ASAN = Configuration("clang++ -O1 sanitized", "build/test-asan-O1", "clang++-19",
+                          ("-Doptimization=1", *SANITIZE), ("unit", "contract", "property", "fuzz"), patience=4)
 # Only with --long. The second one also proves that every source file compiles by itself.
 EXTRA_BUILDS = (
     Configuration("clang++ -O2", "build/fp-clang-O2", "clang++-19", (), ()),
@@ -96,6 +102,17 @@ def is_built(configuration, files):
     return done.returncode == 0 and "no work to do" in done.stdout
 
 
+def build_goals(configuration, goals):
+    """Returns whether all of the goals could be built."""
+    before = test_cost.build_log(configuration.build)
+    with COSTS.step(f"{configuration.name}: build"):
+        # Huge pages save the compilers most of their page faults.
+        status = run(["ninja", "-C", configuration.shown, "-k", "0", "-j", str(JOBS), *goals],
+                     env={"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ})
+    COSTS.add_targets(test_cost.build_log(configuration.build) - before)
+    return status == 0
+
+
 def run_configuration(configuration):
     """Builds and runs what belongs to a configuration."""
     heading(f"{configuration.name}: configure")
@@ -126,7 +143,7 @@ def run_configuration(configuration):
             total.failures.append(Failure(
                 name, "its suite names no kind of test, so the sanitizers would never see it",
                 f"add suite: 'unit' (or {', '.join(sorted(KINDS - {'unit'}))}) to its meson.build"))
-    if goals and run(["ninja", "-C", configuration.shown, "-k", "0", "-j", str(JOBS), *goals]) != 0:
+    if goals and not build_goals(configuration, goals):
         say(f"NOT ALL OF {configuration.name} COULD BE BUILT")
         replay = shlex.join(["ninja", "-C", configuration.shown])
         total.failures.append(Failure(f"build with {configuration.name}", "a target can't be built",
@@ -140,9 +157,11 @@ def run_configuration(configuration):
     if tests:
         heading(f"{configuration.name}: run {len(tests)} tests")
         test_count.forget_results(build, tests)
-        run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
-             "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
-             "--timeout-multiplier", str(configuration.patience), *tests])
+        with COSTS.step(f"{configuration.name}: tests"):
+            run(["meson", "test", "-C", configuration.shown, "--no-rebuild", "--print-errorlogs",
+                 "--num-processes", str(JOBS + 1),  # Some tests mostly wait.
+                 "--wrapper", test_cost.WRAPPER, "--timeout-multiplier", str(configuration.patience), *tests])
+        COSTS.add_tests(build, {name: test.suites for name, test in tests.items()})
         counted = test_count.count(build, tests, configuration.shown)
         for failure in counted.failures:
             failure.what += f" ({configuration.name})"
@@ -190,7 +209,7 @@ def compare_fingerprints(others):
     reference, problem = fingerprints(GCC)
     reference_is = f"{GCC.shown}/{FINGERPRINT}"
     ways = [(f"{GCC.name} with --jobs 4", GCC, ("--jobs", "4"))]
-    ways += [(configuration.name, configuration, ()) for configuration in others]
+    ways += [(configuration.name, configuration, ("--jobs", str(JOBS))) for configuration in others]
     if problem:
         say(f"NOT RUN: NO FINGERPRINTS TO COMPARE WITH: {problem}")
         total.failures.append(Failure(f"fingerprints of {GCC.name}", problem, reference_is))
@@ -257,9 +276,9 @@ def parse_arguments():
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--quick", action="store_true",
                         help="g++ -O2 only, without interop, kernel and install")
-    choice.add_argument("--suite", metavar="NAME",
+    choice.add_argument("--suite", metavar="NAME", action="append", default=[],
                         help="run one suite (such as unit or drills), one test (such as unit-store), or"
-                             " 'sanitizers'")
+                             " 'sanitizers'; may be repeated")
     parser.add_argument("--long", action="store_true",
                         help="use the large sizes, and compare fingerprints with two more builds")
     return parser.parse_args()
@@ -279,23 +298,25 @@ def unknown_suite(name):
 
 def builds_for(options):
     """The configurations to build and test, and whether to compare their fingerprints."""
-    others = (dataclasses.replace(ASAN, without=()), *EXTRA_BUILDS) if options.long else (ASAN,)
+    sanitized, *extra = (LONG_ASAN, *EXTRA_BUILDS) if options.long else (ASAN,)
     if options.quick:
-        return [dataclasses.replace(GCC, without=("interop", "kernel", "install"))], True
-    if options.suite == "sanitizers":
-        return [dataclasses.replace(others[0], fingerprint=False)], False
-    if options.suite == "fingerprint":
-        return [dataclasses.replace(GCC, suites=("fingerprint",)),
-                *(dataclasses.replace(other, suites=()) for other in others)], True
-    if options.suite:
-        return [dataclasses.replace(GCC, suites=(options.suite,), fingerprint=False)], False
-    return [GCC, *others], True
+        return [SOURCES, dataclasses.replace(GCC, without=("sources", "interop", "kernel", "install"))], True
+    if not options.suite:
+        return [SOURCES, dataclasses.replace(GCC, without=("sources",)), sanitized, *extra], True
+    compare = "fingerprint" in options.suite
+    suites = tuple(name for name in options.suite if name != "sanitizers")
+    builds = [dataclasses.replace(GCC, suites=suites, fingerprint=compare)] if suites else []
+    if "sanitizers" in options.suite:
+        builds.append(dataclasses.replace(sanitized, fingerprint=compare))
+    elif compare:
+        builds.append(dataclasses.replace(sanitized, suites=()))
+    return builds + (extra if compare else []), compare
 
 
 def main():
     options = parse_arguments()
     os.chdir(ROOT)
-    if options.suite and (problem := unknown_suite(options.suite)):
+    if problem := next(filter(None, map(unknown_suite, options.suite)), None):
         print(problem, file=sys.stderr)
         return 2
     if options.long:
@@ -305,13 +326,17 @@ def main():
     for configuration in builds:
         if options.long:
             configuration = dataclasses.replace(configuration, patience=configuration.patience * 4)
-        elif options.suite != "long":
+        elif "long" not in options.suite:
             configuration = dataclasses.replace(configuration, without=(*configuration.without, "long"))
         total.add(guarded(run_configuration, configuration))
     if compare:
-        total.add(guarded(compare_fingerprints, builds[1:]))
-        total.add(guarded(compare_replays, builds[1:]))
+        others = [configuration for configuration in builds if configuration.build != GCC.build]
+        with COSTS.step("fingerprints of all builds"):
+            total.add(guarded(compare_fingerprints, others))
+            total.add(guarded(compare_replays, others))
 
+    heading("time")
+    say(COSTS.table())
     if total.not_run:
         heading("NOT RUN")
         for line in total.not_run:

@@ -18,7 +18,7 @@ constexpr Duration kUnregisterTimeout = Duration::s(3);
 constexpr Duration kMembersTimeout = Duration::s(3);
 constexpr Duration kHeartbeatSendTimeout = Duration::s(1);  // sendHeartbeatTimeoutMillis
 // A name server that is away is asked again when the next registration is due, not before.
-constexpr RequestConnectionOptions kConnectionOptions{.connect_timeout = Duration::s(3)};
+constexpr RequestConnectionOptions kRegistrationConnection{.connect_timeout = Duration::s(3)};
 
 }  // namespace
 
@@ -37,7 +37,7 @@ Registration::Registration(Context& context, const BrokerConfiguration& configur
   ha_address_ = to_text({ha_host, configuration.ha_port()});
   for (const Endpoint name_server : configuration.name_servers) {
     name_servers_.push_back(
-        std::make_unique<RequestConnection>(context, name_server, kConnectionOptions));
+        std::make_unique<RequestConnection>(context, name_server, kRegistrationConnection));
   }
 }
 

@@ -1,4 +1,4 @@
-client_lib = static_library('client',
+engine_broker_sources += files(
   'name_server_client.cpp',
   'producer.cpp',
   'pull_consumer.cpp',
@@ -13,7 +13,4 @@ client_lib = static_library('client',
   'send_outcome.cpp',
   'slow_brokers.cpp',
   'transaction_client.cpp',
-  dependencies: wire_dep,
-  include_directories: root_include)
-client_dep = declare_dependency(link_with: client_lib, dependencies: wire_dep)
-engine_archives += client_lib
+)

@@ -8,7 +8,7 @@ namespace drydock {
 namespace {
 
 constexpr Duration kRequestTimeout = Duration::s(3);
-constexpr Duration kPause = Duration::ms(100);
+constexpr Duration kSweepPause = Duration::ms(100);
 
 class Sweep {
  public:
@@ -64,7 +64,7 @@ class Sweep {
       const Error error = moved ? Error(ErrorCode::io_error) : moved.error();
       if (context_.clock.now() >= patience) co_return error;
       if (!broker) co_await source_.refresh(options_.topic);
-      Result<void> slept = co_await sleep_for(context_.clock, kPause);
+      Result<void> slept = co_await sleep_for(context_.clock, kSweepPause);
       if (!slept) co_return slept.error();
     }
     co_return place.next;

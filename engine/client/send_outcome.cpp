@@ -43,12 +43,12 @@ std::string_view name_of(SendDetail detail) {
 
 namespace {
 
-struct Meaning {
+struct SendMeaning {
   SendStatus status;
   SendDetail detail;
 };
 
-Meaning meaning_of(std::int32_t code) {
+SendMeaning meaning_of(std::int32_t code) {
   using enum SendDetail;
   switch (static_cast<ResponseCode>(code)) {
     case ResponseCode::success: return {SendStatus::acked, none};
@@ -77,7 +77,7 @@ bool carries_message_id(std::int32_t code) {
 
 void read_response(const RemotingCommand& response, AttemptResult& result) {
   const std::int32_t code = response.head.code;
-  const Meaning meaning = meaning_of(code);
+  const SendMeaning meaning = meaning_of(code);
   result.attempt.response_code = code;
   result.attempt.status = meaning.status;
   result.attempt.detail = meaning.detail;

@@ -1,4 +1,4 @@
-config_lib = static_library('config',
+engine_broker_sources += files(
   'configuration.cpp',
   'configuration_keys.cpp',
   'configuration_line.cpp',
@@ -16,7 +16,4 @@ config_lib = static_library('config',
   'settings.cpp',
   'unsimulated_keys.cpp',
   'utf8.cpp',
-  dependencies: replication_dep,
-  include_directories: root_include)
-config_dep = declare_dependency(link_with: config_lib, dependencies: replication_dep)
-engine_archives += config_lib
+)

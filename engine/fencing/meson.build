@@ -1,4 +1,4 @@
-fencing_lib = static_library('fencing',
+engine_replication_sources += files(
   'agent.cpp',
   'agent_link.cpp',
   'agent_protocol.cpp',
@@ -9,7 +9,4 @@ fencing_lib = static_library('fencing',
   'probe_area.cpp',
   'prober.cpp',
   'transitions.cpp',
-  dependencies: wire_dep,
-  include_directories: root_include)
-fencing_dep = declare_dependency(link_with: fencing_lib, dependencies: wire_dep)
-engine_archives += fencing_lib
+)

@@ -1,8 +1,4 @@
-boost_dep = dependency('boost', version: '>= 1.81')
-liburing_dep = dependency('liburing', version: '>= 2.3')
-threads_dep = dependency('threads')
-
-linux_lib = static_library('linux',
+linux_sources += files(
   'block_device.cpp',
   'clock.cpp',
   'descriptor.cpp',
@@ -27,9 +23,6 @@ linux_lib = static_library('linux',
   'stream.cpp',
   'thread_setup.cpp',
   'world.cpp',
-  dependencies: [runtime_dep, boost_dep, liburing_dep, threads_dep],
-  include_directories: root_include)
-linux_dep = declare_dependency(link_with: linux_lib,
-  dependencies: [runtime_dep, liburing_dep, threads_dep])
+)
 
 subdir('nvme')

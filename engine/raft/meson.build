@@ -1,4 +1,4 @@
-raft_lib = static_library('raft',
+engine_replication_sources += files(
   'dledger_formats.cpp',
   'dledger_wire.cpp',
   'raft_core.cpp',
@@ -8,7 +8,4 @@ raft_lib = static_library('raft',
   'raft_replication.cpp',
   'raft_state_files.cpp',
   'raft_transfer.cpp',
-  dependencies: wire_dep,
-  include_directories: root_include)
-raft_dep = declare_dependency(link_with: raft_lib, dependencies: wire_dep)
-engine_archives += raft_lib
+)

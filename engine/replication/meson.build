@@ -1,5 +1,4 @@
-replication_lib = static_library('replication',
-  'registry.cpp',
+engine_replication_sources += files(
   'autoswitch/controller_client.cpp',
   'autoswitch/epochs.cpp',
   'autoswitch/replica_files.cpp',
@@ -17,7 +16,5 @@ replication_lib = static_library('replication',
   'classic/ha_slave.cpp',
   'dledger/dledger_replication.cpp',
   'dledger/entry_log.cpp',
-  dependencies: [controller_protocol_dep, raft_dep, store_dep, fmt_dep],
-  include_directories: root_include)
-replication_dep = declare_dependency(link_with: replication_lib, dependencies: [controller_protocol_dep, raft_dep, store_dep])
-engine_archives += replication_lib
+  'registry.cpp',
+)

@@ -1,4 +1,4 @@
-store_lib = static_library('store',
+engine_store_sources += files(
   'abort_file.cpp',
   'batch_encoder.cpp',
   'checkpoint.cpp',
@@ -35,7 +35,4 @@ store_lib = static_library('store',
   'store_role.cpp',
   'store_stats.cpp',
   'transient_store_pool.cpp',
-  dependencies: [wire_dep, fmt_dep],
-  include_directories: root_include)
-store_dep = declare_dependency(link_with: store_lib, dependencies: wire_dep)
-engine_archives += store_lib
+)

@@ -1,4 +1,4 @@
-types_lib = static_library('types',
+engine_store_sources += files(
   'behaviour.cpp',
   'bytes.cpp',
   'ensure.cpp',
@@ -13,6 +13,4 @@ types_lib = static_library('types',
   'seeded_bugs.cpp',
   'wait_place.cpp',
   'written_quantity.cpp',
-  include_directories: root_include)
-types_dep = declare_dependency(link_with: types_lib, include_directories: root_include)
-engine_archives += types_lib
+)

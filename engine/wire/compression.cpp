@@ -9,7 +9,7 @@ namespace drydock {
 
 namespace {
 
-constexpr std::size_t kStepBytes = 64 * 1024;
+constexpr std::size_t kInflateStepBytes = 64 * 1024;
 
 const Bytef* as_zlib(std::span<const std::byte> bytes) {
   return reinterpret_cast<const Bytef*>(bytes.data());
@@ -40,7 +40,7 @@ std::optional<std::string> inflate_bytes(std::span<const std::byte> bytes, std::
   int state = Z_OK;
   while (state == Z_OK) {
     const std::size_t filled = out.size();
-    const std::size_t room = std::min(kStepBytes, bytes_max - filled + 1);
+    const std::size_t room = std::min(kInflateStepBytes, bytes_max - filled + 1);
     out.resize(filled + room);
     stream.next_out = reinterpret_cast<Bytef*>(out.data() + filled);
     stream.avail_out = static_cast<uInt>(room);

@@ -1,5 +1,4 @@
-json_dep = dependency('nlohmann_json')
-wire_lib = static_library('wire',
+engine_store_sources += files(
   'compression.cpp',
   'consumer_group.cpp',
   'consumer_offset.cpp',
@@ -31,8 +30,4 @@ wire_lib = static_library('wire',
   'topic_admin.cpp',
   'topic_route.cpp',
   'unfinished_frames.cpp',
-  dependencies: [runtime_dep, json_dep, dependency('zlib'), dependency('libdeflate')],
-  include_directories: root_include)
-wire_dep = declare_dependency(link_with: wire_lib,
-  dependencies: [runtime_dep, json_dep, dependency('zlib'), dependency('libdeflate')])
-engine_archives += wire_lib
+)

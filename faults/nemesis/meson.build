@@ -1,4 +1,4 @@
-faults_nemesis_lib = static_library('faults-nemesis',
+faults_sources += files(
   'atlas.cpp',
   'controller_episodes.cpp',
   'drawing.cpp',
@@ -9,6 +9,4 @@ faults_nemesis_lib = static_library('faults-nemesis',
   'nemesis.cpp',
   'pod_episodes.cpp',
   'raft_episodes.cpp',
-  dependencies: faults_plan_dep,
-  include_directories: root_include)
-faults_nemesis_dep = declare_dependency(link_with: faults_nemesis_lib, dependencies: faults_plan_dep)
+)

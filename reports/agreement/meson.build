@@ -1,8 +1,6 @@
-reports_agreement_lib = static_library('reports-agreement',
+render_sources += files(
   'agreement.cpp',
   'confirmation.cpp',
   'confirmation_json.cpp',
   'confirmation_text.cpp',
-  dependencies: [reports_render_dep, json_dep],
-  include_directories: root_include)
-reports_agreement_dep = declare_dependency(link_with: reports_agreement_lib, dependencies: reports_render_dep)
+)

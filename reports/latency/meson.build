@@ -1,6 +1,3 @@
-reports_latency_lib = static_library('reports-latency',
+checker_sources += files(
   'latency.cpp',
-  dependencies: reports_record_dep,
-  include_directories: root_include)
-reports_latency_dep = declare_dependency(link_with: reports_latency_lib,
-  dependencies: reports_record_dep)
+)

@@ -19,7 +19,7 @@ struct Found {
 };
 
 // By the places of their sends in the history.
-using Findings = std::vector<Found>;
+using FoundList = std::vector<Found>;
 
 // Its key was sent, and by this attempt. Attempts are known once the send has ended.
 bool was_sent(const StoredCopy& copy, const History& history) {
@@ -48,7 +48,7 @@ void count_copy(const FinalStore& store, const StoredCopy& copy, std::int32_t in
   }
 }
 
-void count_copies(const History& history, const FinalStore& store, Findings& findings,
+void count_copies(const History& history, const FinalStore& store, FoundList& findings,
                   LossReport& report) {
   ENSURE(std::in_range<std::int32_t>(store.copies.size()));
   std::int32_t index = -1;
@@ -226,7 +226,7 @@ LossReport check_loss(const History& history, const FinalStore& store,
   LossReport report;
   report.index_missed = store.index_missed;
   report.index_endless = store.index_endless;
-  Findings findings(history.sends.size());
+  FoundList findings(history.sends.size());
   count_copies(history, store, findings, report);
   for (const std::uint64_t key : store.withheld) findings.at(key - 1).intact = true;
   std::uint64_t key = 0;

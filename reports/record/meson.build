@@ -1,4 +1,4 @@
-reports_record_lib = static_library('reports-record',
+checker_sources += files(
   'detailed_stage.cpp',
   'expiry.cpp',
   'log_origins.cpp',
@@ -7,6 +7,4 @@ reports_record_lib = static_library('reports-record',
   'packed_table.cpp',
   'shell_word.cpp',
   'trace.cpp',
-  dependencies: [types_dep, fmt_dep],
-  include_directories: root_include)
-reports_record_dep = declare_dependency(link_with: reports_record_lib, dependencies: [types_dep, fmt_dep])
+)

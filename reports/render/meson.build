@@ -1,16 +1,15 @@
-json_dep = dependency('nlohmann_json')
-reports_render_lib = static_library('reports-render',
+render_sources += files(
   'answer.cpp',
   'brief.cpp',
   'brief_layout.cpp',
   'cell_words.cpp',
+  'chrome_trace.cpp',
   'deferred.cpp',
   'evidence.cpp',
   'failover.cpp',
   'fencing.cpp',
   'groups.cpp',
   'health_json.cpp',
-  'chrome_trace.cpp',
   'json.cpp',
   'junit.cpp',
   'layout.cpp',
@@ -22,6 +21,4 @@ reports_render_lib = static_library('reports-render',
   'study_brief.cpp',
   'summary.cpp',
   'text.cpp',
-  dependencies: [reports_diagnosis_dep, reports_evidence_dep, reports_expect_dep, reports_fencing_dep, reports_latency_dep, reports_loss_dep, reports_waits_dep, json_dep, fmt_dep, pugixml_dep],
-  include_directories: root_include)
-reports_render_dep = declare_dependency(link_with: reports_render_lib, dependencies: [reports_diagnosis_dep, reports_evidence_dep, reports_expect_dep, reports_fencing_dep, reports_latency_dep, reports_loss_dep, reports_waits_dep, fmt_dep, pugixml_dep])
+)

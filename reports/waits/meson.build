@@ -1,5 +1,3 @@
-reports_waits_lib = static_library('reports-waits',
+checker_sources += files(
   'waits.cpp',
-  dependencies: reports_record_dep,
-  include_directories: root_include)
-reports_waits_dep = declare_dependency(link_with: reports_waits_lib, dependencies: reports_record_dep)
+)

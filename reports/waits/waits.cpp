@@ -16,7 +16,7 @@ constexpr std::int64_t kWorthCountingNs = 50'000'000;
 
 const std::string kOthers = "its threads";
 
-std::string when(const RunResult& run, std::int64_t began_ns) {
+std::string wait_moment(const RunResult& run, std::int64_t began_ns) {
   if (!run.fault_took_effect()) return duration_text(began_ns) + " after the start of the run";
   const std::int64_t after = began_ns - run.fault()->began_ns;
   if (after >= 0) return duration_text(after) + " after the fault";
@@ -94,7 +94,7 @@ std::string describe_longest(const RunList& runs) {
       auto& [longest, began] = all[{fact.process, stood ? kOthers : fact.worker}];
       if (fact.longest_ns <= longest.longest_ns) continue;
       longest = fact;
-      began = when(run, fact.longest_began_ns);
+      began = wait_moment(run, fact.longest_began_ns);
     }
   }
   std::string text;
@@ -119,8 +119,8 @@ std::string describe_oom_kills(const RunList& runs) {
   const std::int64_t count = std::ranges::count_if(runs, has_kill);
   const OomKill& kill = first->oom_kills.front();
   return "in " + counted(count, "run") + " memory ran out, and the OOM killer killed " +
-         kill.process + " " + when(*first, kill.time_ns) + " (seed " + std::to_string(first->seed) +
-         ")";
+         kill.process + " " + wait_moment(*first, kill.time_ns) + " (seed " +
+         std::to_string(first->seed) + ")";
 }
 
 std::string describe_refused_opens(const RunList& runs) {

@@ -1,4 +1,4 @@
-sim_disk_lib = static_library('sim-disk',
+sim_sources += files(
   'block_queue.cpp',
   'block_store.cpp',
   'compiled_profile.cpp',
@@ -17,6 +17,4 @@ sim_disk_lib = static_library('sim-disk',
   'throttle_line.cpp',
   'token_bucket.cpp',
   'writeback_throttle.cpp',
-  dependencies: [sim_host_dep, sim_profiles_dep],
-  include_directories: root_include)
-sim_disk_dep = declare_dependency(link_with: sim_disk_lib, dependencies: [sim_host_dep, sim_profiles_dep])
+)

@@ -8,7 +8,7 @@
 namespace drydock::sim {
 namespace {
 
-std::size_t to_size(std::int64_t value) { return static_cast<std::size_t>(value); }
+std::size_t as_size(std::int64_t value) { return static_cast<std::size_t>(value); }
 
 }  // namespace
 
@@ -84,11 +84,11 @@ void Mount::submit_direct(Inode& inode, std::int64_t offset, const SharedBytes& 
     const std::int64_t inside = (offset + done) % kPageBytes;
     const BlockRef block = inode.block_of(page);
     std::int64_t part = std::min(length - done, kPageBytes - inside);
-    SharedBytes payload = bytes.slice(to_size(done), to_size(part));
+    SharedBytes payload = bytes.slice(as_size(done), as_size(part));
     DirectWriteCommand::Write write{.offset = block.block() * kPageBytes + inside};
     PageRange pages{page, page + 1};
     if (part < kPageBytes && !block.written()) {
-      SharedBytes whole = SharedBytes::zeros(to_size(kPageBytes));
+      SharedBytes whole = SharedBytes::zeros(as_size(kPageBytes));
       std::memcpy(whole.writable().data() + inside, payload.data(), payload.size());
       payload = std::move(whole);
       write.offset = block.block() * kPageBytes;
@@ -99,7 +99,7 @@ void Mount::submit_direct(Inode& inode, std::int64_t offset, const SharedBytes& 
         part += kPageBytes;
         ++pages.end;
       }
-      payload = bytes.slice(to_size(done), to_size(part));
+      payload = bytes.slice(as_size(done), as_size(part));
     }
     write.bytes = ByteChain(std::move(payload));
     ++direct->remaining;
@@ -128,7 +128,7 @@ Task<Result<ByteChain>> Mount::read_direct(InodeHandle& handle, Worker& worker, 
     const BlockRef block = inode.block_of(page);
     if (!block.written()) {
       const std::int64_t part = std::min(rest, kPageBytes - inside);
-      chain.append(cache_->zero_page().slice(0, to_size(part)));
+      chain.append(cache_->zero_page().slice(0, as_size(part)));
       continue;
     }
     std::int64_t pages = 1;
@@ -144,7 +144,7 @@ Task<Result<ByteChain>> Mount::read_direct(InodeHandle& handle, Worker& worker, 
     if (!read) co_return read.error();
     const SharedBytes flat = read->flatten();
     const std::int64_t part = std::min(rest, pages * kPageBytes - inside);
-    chain.append(flat.slice(to_size(inside), to_size(part)));
+    chain.append(flat.slice(as_size(inside), as_size(part)));
   }
   co_return chain;
 }

@@ -1,4 +1,4 @@
-sim_fs_lib = static_library('sim-fs',
+sim_sources += files(
   'allocation.cpp',
   'block_allocator.cpp',
   'checkpoint.cpp',
@@ -17,6 +17,4 @@ sim_fs_lib = static_library('sim-fs',
   'sync.cpp',
   'volume_image.cpp',
   'writeback.cpp',
-  dependencies: sim_pagecache_dep,
-  include_directories: root_include)
-sim_fs_dep = declare_dependency(link_with: sim_fs_lib, dependencies: sim_pagecache_dep)
+)

@@ -9,8 +9,6 @@
 namespace drydock::sim {
 namespace {
 
-using Kind = MetadataOp::Kind;
-
 constexpr std::size_t kNameMax = 255;  // Bytes: NAME_MAX of ext4 and XFS.
 
 // The names of an absolute path; empty for the root. Refuses what is not of that form.
@@ -145,13 +143,13 @@ Task<Result<void>> Mount::read_inodes(Worker& worker, std::string path) {
 Inode& Mount::make(Location& location, bool is_directory) {
   const InodeNumber number = live_.next_inode();
   Transaction& transaction = journal_.running();
-  MetadataOp made{.kind = Kind::make, .is_directory = is_directory, .inode = number};
+  MetadataOp made{.kind = MetadataOp::Kind::make, .is_directory = is_directory, .inode = number};
   live_.apply(made, transaction.freed);
   transaction.ops.push_back(std::move(made));
   location.found = &inode(number);
   join(*location.found, Need::data, transaction);
   if (is_directory) take_own_blocks(*location.found, transaction);
-  record_names(*location.directory, {.kind = Kind::link,
+  record_names(*location.directory, {.kind = MetadataOp::Kind::link,
                                      .inode = location.directory->number,
                                      .target = number,
                                      .name = location.name});
@@ -245,13 +243,15 @@ Task<Result<void>> Mount::rename(Worker& worker, std::string from_path, std::str
   Inode* const replaced = to->found;
   if (replaced == &moved) co_return Result<void>();
   if (replaced != nullptr) {
-    record_names(*to->directory,
-                 {.kind = Kind::unlink, .inode = to->directory->number, .name = to->name});
+    record_names(
+        *to->directory,
+        {.kind = MetadataOp::Kind::unlink, .inode = to->directory->number, .name = to->name});
     touch(*replaced);
   }
-  record_names(*from->directory,
-               {.kind = Kind::unlink, .inode = from->directory->number, .name = from->name});
-  record_names(*to->directory, {.kind = Kind::link,
+  record_names(
+      *from->directory,
+      {.kind = MetadataOp::Kind::unlink, .inode = from->directory->number, .name = from->name});
+  record_names(*to->directory, {.kind = MetadataOp::Kind::link,
                                 .inode = to->directory->number,
                                 .target = moved.number,
                                 .name = to->name});
@@ -278,9 +278,9 @@ Task<Result<void>> Mount::remove(Worker& worker, std::string path) {
   if (location->found == nullptr) co_return ErrorCode::not_found;
   Inode& removed = *location->found;
   if (!removed.record.entries.empty()) co_return ErrorCode::not_empty;
-  record_names(
-      *location->directory,
-      {.kind = Kind::unlink, .inode = location->directory->number, .name = location->name});
+  record_names(*location->directory, {.kind = MetadataOp::Kind::unlink,
+                                      .inode = location->directory->number,
+                                      .name = location->name});
   touch(removed);
   if (delays_ == nullptr || delays_->unlink == Duration() || removed.record.is_directory) {
     free_if_unused(removed);

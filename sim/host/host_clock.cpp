@@ -7,7 +7,7 @@ namespace drydock::sim {
 namespace {
 
 __extension__ using Wide = __int128;
-constexpr std::int64_t kBillion = 1'000'000'000;
+constexpr std::int64_t kPartsPerBillion = 1'000'000'000;
 
 // Times beyond the range of 64 bits are "never": a deadline may lie there, the present does not.
 std::int64_t within_range(Wide ns) {
@@ -22,8 +22,10 @@ std::int64_t HostClock::to_host(std::int64_t virtual_ns) const {
   if (drift_ppb_ == 0) return within_range(undrifted);
   // This gives the same result as the last line without a 128-bit division, which is slow.
   if (std::int64_t gain = 0; elapsed >= 0 && !__builtin_mul_overflow(elapsed, drift_ppb_, &gain))
-    return within_range(undrifted + gain / kBillion - (gain % kBillion < 0 ? 1 : 0));
-  return within_range(host_origin_ns_ + Wide{elapsed} * (kBillion + drift_ppb_) / kBillion);
+    return within_range(undrifted + gain / kPartsPerBillion -
+                        (gain % kPartsPerBillion < 0 ? 1 : 0));
+  return within_range(host_origin_ns_ +
+                      Wide{elapsed} * (kPartsPerBillion + drift_ppb_) / kPartsPerBillion);
 }
 
 std::int64_t HostClock::to_virtual(std::int64_t host_ns) const {
@@ -31,13 +33,13 @@ std::int64_t HostClock::to_virtual(std::int64_t host_ns) const {
   if (host_ns == kNever.count_ns()) return host_ns;
   const Wide elapsed = host_ns - host_origin_ns_;
   if (drift_ppb_ == 0) return within_range(virtual_origin_ns_ + elapsed);
-  const Wide rate = kBillion + drift_ppb_;
-  const Wide virtual_elapsed = (elapsed * kBillion + rate - 1) / rate;
+  const Wide rate = kPartsPerBillion + drift_ppb_;
+  const Wide virtual_elapsed = (elapsed * kPartsPerBillion + rate - 1) / rate;
   return within_range(virtual_origin_ns_ + virtual_elapsed);
 }
 
 void HostClock::set_drift(std::int64_t parts_per_billion) {
-  ENSURE(parts_per_billion > -kBillion / 2);
+  ENSURE(parts_per_billion > -kPartsPerBillion / 2);
   // Host times of armed timers, by the old rate. Timers of now or earlier are due either way.
   struct Armed {
     Wakeup* wakeup;

@@ -9,12 +9,12 @@
 namespace drydock::sim {
 namespace {
 
-constexpr std::int64_t kPage = 4096;
+constexpr std::int64_t kMemoryPage = 4096;
 constexpr std::int64_t kKiB = 1024;
 
-std::int64_t pages_for(std::int64_t bytes) { return (bytes + kPage - 1) / kPage; }
+std::int64_t pages_for(std::int64_t bytes) { return (bytes + kMemoryPage - 1) / kMemoryPage; }
 
-std::int64_t square_root(std::int64_t value) {
+std::int64_t floor_square_root(std::int64_t value) {
   std::int64_t root = 0;
   for (std::int64_t bit = std::int64_t{1} << 31; bit > 0; bit /= 2) {
     if ((root + bit) * (root + bit) <= value) root += bit;
@@ -25,7 +25,7 @@ std::int64_t square_root(std::int64_t value) {
 }  // namespace
 
 std::int64_t default_min_free_bytes(std::int64_t ram_bytes, const KernelProfile& kernel) {
-  const std::int64_t kib = square_root(16 * (ram_bytes / kKiB));
+  const std::int64_t kib = floor_square_root(16 * (ram_bytes / kKiB));
   return std::clamp<std::int64_t>(kib, 128, kernel.min_free_max_kib) * kKiB;
 }
 
@@ -33,8 +33,9 @@ Watermarks watermarks_of(const MemoryOptions& options) {
   const std::int64_t min_free = options.min_free_bytes > 0
                                     ? options.min_free_bytes
                                     : default_min_free_bytes(options.bytes, options.kernel);
-  const std::int64_t min = min_free / kPage;
-  const std::int64_t scaled = options.bytes / kPage * options.watermark_scale_per_10000 / 10'000;
+  const std::int64_t min = min_free / kMemoryPage;
+  const std::int64_t scaled =
+      options.bytes / kMemoryPage * options.watermark_scale_per_10000 / 10'000;
   const std::int64_t gap = options.kernel.watermarks_by_size ? std::max(min / 4, scaled) : min / 4;
   return {.min = min, .low = min + gap, .high = min + 2 * gap};
 }
@@ -43,10 +44,10 @@ HostMemory::HostMemory(Host& host, MemoryOptions options)
     : host_(host),
       options_(options),
       watermarks_(watermarks_of(options)),
-      total_(options.bytes / kPage),
+      total_(options.bytes / kMemoryPage),
       kernel_(pages_for(options.kernel_bytes)),
-      group_limit_(options.group_limit_bytes / kPage),
-      swap_(options.swap_bytes / kPage) {
+      group_limit_(options.group_limit_bytes / kMemoryPage),
+      swap_(options.swap_bytes / kMemoryPage) {
   ENSURE(total_ - kernel_ > watermarks_.high);
 }
 
@@ -89,14 +90,14 @@ void HostMemory::give_back(SimProcess& process, std::int64_t bytes) {
 bool HostMemory::lock(SimProcess& process, std::int64_t bytes) {
   Share& share = share_of(process);
   const std::int64_t pages = pages_for(bytes);
-  if (pages > options_.locked_bytes_max / kPage - share.locked) return false;
+  if (pages > options_.locked_bytes_max / kMemoryPage - share.locked) return false;
   // What is swapped comes back.
   const std::int64_t absent = std::max<std::int64_t>(share.locked + pages - share.anonymous, 0);
   const std::int64_t returning = std::min(absent, share.swapped);
   share.swapped -= returning;
   swapped_ -= returning;
   share.locked += pages;  // Before the rest: it is others that make room for what comes back.
-  charge(process, returning * kPage);
+  charge(process, returning * kMemoryPage);
   share.locked = std::min(share.locked, share.anonymous);
   return true;
 }
@@ -141,7 +142,7 @@ void HostMemory::out_of_memory(Scope scope) {
   const std::string whose = scope == Scope::host ? "" : " cgroup";
   host_.log(victim_->name(), LogLevel::error,
             "Memory" + whose + " out of memory: killed process, " +
-                std::to_string((worst->anonymous + worst->swapped) * kPage / kKiB) +
+                std::to_string((worst->anonymous + worst->swapped) * kMemoryPage / kKiB) +
                 " KiB of its own");
   host_.out_of_memory(*victim_);
   if (options_.kernel.victims_give_up_at_once) release(*worst);

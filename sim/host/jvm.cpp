@@ -9,7 +9,7 @@ namespace drydock::sim {
 namespace {
 
 __extension__ using Wide = __int128;
-constexpr std::int64_t kNsPerSecond = 1'000'000'000;
+constexpr std::int64_t kOneSecondNs = 1'000'000'000;
 
 // The heap is touched in pieces of a region. Source: -XX:G1HeapRegionSize=16m, bin/runbroker.sh.
 constexpr std::int64_t kRegionBytes = 16 << 20;
@@ -20,7 +20,7 @@ constexpr std::int64_t kPerfDataBytes = 32 << 10;
 
 // How long allocating `bytes` takes, rounded up; the rate is more than 0.
 Duration time_for(std::int64_t bytes, std::int64_t per_second) {
-  const Wide ns = (static_cast<Wide>(bytes) * kNsPerSecond + per_second - 1) / per_second;
+  const Wide ns = (static_cast<Wide>(bytes) * kOneSecondNs + per_second - 1) / per_second;
   return Duration::ns(static_cast<std::int64_t>(ns));
 }
 
@@ -132,7 +132,7 @@ void Jvm::comes_back(Worker& worker) {
 void Jvm::allocate(Duration time) {
   running_since_ = running_since_ + time;
   const Wide bytes =
-      static_cast<Wide>(time.count_ns()) * options_.allocated_per_second / kNsPerSecond;
+      static_cast<Wide>(time.count_ns()) * options_.allocated_per_second / kOneSecondNs;
   eden_used_ = static_cast<std::int64_t>(std::min<Wide>(eden_used_ + bytes, options_.young_bytes));
   const std::int64_t regions = eden_used_ / kRegionBytes + 1;
   touch(std::min(regions * kRegionBytes, options_.young_bytes));

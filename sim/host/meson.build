@@ -1,4 +1,4 @@
-sim_host_lib = static_library('sim-host',
+sim_sources += files(
   'cores.cpp',
   'host.cpp',
   'host_clock.cpp',
@@ -9,6 +9,4 @@ sim_host_lib = static_library('sim-host',
   'process.cpp',
   'processes.cpp',
   'services.cpp',
-  dependencies: sim_kernel_dep,
-  include_directories: root_include)
-sim_host_dep = declare_dependency(link_with: sim_host_lib, dependencies: sim_kernel_dep)
+)

@@ -1,4 +1,4 @@
-sim_net_lib = static_library('sim-net',
+sim_sources += files(
   'connection.cpp',
   'handshake.cpp',
   'host_stack.cpp',
@@ -10,6 +10,4 @@ sim_net_lib = static_library('sim-net',
   'sender.cpp',
   'socket.cpp',
   'stream.cpp',
-  dependencies: sim_host_dep,
-  include_directories: root_include)
-sim_net_dep = declare_dependency(link_with: sim_net_lib, dependencies: sim_host_dep)
+)

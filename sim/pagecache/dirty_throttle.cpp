@@ -5,7 +5,7 @@
 namespace drydock::sim {
 namespace {
 
-constexpr std::int64_t kBillion = 1'000'000'000;
+constexpr std::int64_t kSecondNs = 1'000'000'000;
 // The kernel's timer wheel: sleeps shorter than this are exact to the tick, longer ones to eight.
 constexpr Jiffies kFineSleep = 63;
 constexpr Jiffies kCoarseTick = 8;
@@ -24,8 +24,8 @@ DirtyThrottle::DirtyThrottle(Kernel& kernel, DirtyDomain& domain, const KernelPr
       law_(profile.hz),
       sleeps_round_up_(profile.sleeps_round_up),
       cpus_(cpus),
-      tick_ns_(kBillion / profile.hz) {
-  ENSURE(kBillion % profile.hz == 0);
+      tick_ns_(kSecondNs / profile.hz) {
+  ENSURE(kSecondNs % profile.hz == 0);
   ENSURE(cpus > 0);
 }
 

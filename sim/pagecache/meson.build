@@ -1,4 +1,4 @@
-sim_pagecache_lib = static_library('sim-pagecache',
+sim_sources += files(
   'bandwidth_estimate.cpp',
   'cached_file.cpp',
   'completion_share.cpp',
@@ -10,6 +10,4 @@ sim_pagecache_lib = static_library('sim-pagecache',
   'read_ahead.cpp',
   'throttle_law.cpp',
   'writeback_device.cpp',
-  dependencies: sim_disk_dep,
-  include_directories: root_include)
-sim_pagecache_dep = declare_dependency(link_with: sim_pagecache_lib, dependencies: sim_disk_dep)
+)

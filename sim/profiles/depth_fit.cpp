@@ -8,13 +8,13 @@
 namespace drydock::sim {
 namespace {
 
-constexpr double kBillion = 1e9;
+constexpr double kRealBillion = 1e9;
 // The deepest queue has to make commands wait: so much longer than alone.
 constexpr double kSaturated = 1.5;
 // Two runs of one depth differ by so much.
 constexpr double kNoise = 0.02;
 
-double time_ns(const DepthPoint& point) { return point.depth * kBillion / point.iops; }
+double time_ns(const DepthPoint& point) { return point.depth * kRealBillion / point.iops; }
 
 double model_ns(double alone_ns, double turn_ns, int depth) {
   return std::max(alone_ns, turn_ns * depth);
@@ -54,7 +54,7 @@ double turn_of(const std::vector<DepthPoint>& points, double alone_ns) {
 
 DepthLimits limits_of(double alone_ns, double turn_ns) {
   return {.servers = std::max<std::int64_t>(std::llround(alone_ns / turn_ns), 1),
-          .max_iops = std::max<std::int64_t>(std::llround(kBillion / turn_ns), 1)};
+          .max_iops = std::max<std::int64_t>(std::llround(kRealBillion / turn_ns), 1)};
 }
 
 }  // namespace
@@ -77,7 +77,7 @@ DepthFit fit_depth(const std::vector<DepthPoint>& points, double served_ns,
     if (point.iops < most * (1 - kNoise)) fit.fallen.push_back(point.depth);
     most = std::max(most, point.iops);
   }
-  const double reached_ns = std::min(turn_ns, kBillion / most);
+  const double reached_ns = std::min(turn_ns, kRealBillion / most);
   fit.reached = limits_of(alone_ns, reached_ns);
   const auto needed = static_cast<std::int64_t>(std::ceil(served_ns / reached_ns * (1 - kNoise)));
   fit.reached.servers = std::max(fit.reached.servers, needed);

@@ -21,7 +21,7 @@ constexpr std::int64_t kWorstPercent = 25;
 constexpr std::int64_t kMegabyte = 1'000'000;
 // An O_DSYNC write that takes less than so many per cent of a write is one write.
 constexpr std::int64_t kOneWritePercent = 150;
-constexpr double kNsPerSecond = 1e9;
+constexpr double kRealNsPerSecond = 1e9;
 constexpr double kRatioMax = 1e9;  // What is larger does not matter.
 
 const FioDirection& moved_by(const FioJob& job) {
@@ -133,7 +133,7 @@ class Fit {
     if (job == nullptr) return;
     const FioDirection& moved = moved_by(*job);
     set_table(*job, moved.completion, 0, table, std::string(name_of(subject)));
-    const double overhead = kNsPerSecond / moved.iops - moved.completion.mean_ns;
+    const double overhead = kRealNsPerSecond / moved.iops - moved.completion.mean_ns;
     set(submission, std::llround(std::max(overhead, 0.0)),
         "fio " + job->name + ": time between two commands, less clat");
   }
@@ -218,7 +218,7 @@ class Fit {
       FitTable table{.title = direction + " time of the simulated disk, by queue depth"};
       for (const DepthPoint& point : run.points) {
         table.rows.push_back({"depth " + std::to_string(point.depth), *model_ns++,
-                              std::llround(point.depth * kNsPerSecond / point.iops), false});
+                              std::llround(point.depth * kRealNsPerSecond / point.iops), false});
       }
       flag_far_off(table, direction);
       result_.tables.push_back(std::move(table));
@@ -238,7 +238,7 @@ class Fit {
     const FioJob* const sixteen = measured_.find(medium);
     if (four == nullptr || sixteen == nullptr) return;
     const double more =
-        kNsPerSecond / moved_by(*sixteen).iops - kNsPerSecond / moved_by(*four).iops;
+        kRealNsPerSecond / moved_by(*sixteen).iops - kRealNsPerSecond / moved_by(*four).iops;
     const std::string name(rule_of(key).name);
     if (more <= 0) return flag(name + ": not fitted, because 16 KiB is not slower than 4 KiB");
     set(key, std::llround(more / 12),

@@ -21,9 +21,8 @@ sim_profiles_embedded_cpu = custom_target('embedded_cpu_files',
   input: files('cpu-drydock.json', 'cpu-rocketmq.json'),
   depend_files: embed,
   output: 'embedded_cpu_files.cpp')
-sim_profiles_lib = static_library('sim-profiles',
-  sim_profiles_embedded,
-  sim_profiles_embedded_cpu,
+sim_sources += [sim_profiles_embedded, sim_profiles_embedded_cpu]
+sim_sources += files(
   'builtin_profiles.cpp',
   'cpu_profile.cpp',
   'depth_fit.cpp',
@@ -40,9 +39,7 @@ sim_profiles_lib = static_library('sim-profiles',
   'profile_writer.cpp',
   'quantity.cpp',
   'stamped.cpp',
-  dependencies: [sim_kernel_dep, json_dep, fmt_dep],
-  include_directories: root_include)
-sim_profiles_dep = declare_dependency(link_with: sim_profiles_lib, dependencies: sim_kernel_dep)
+)
 
 # Measurements of real disks and kernels: what drydock fidelity compares the models with.
 fidelity_measurements = files(

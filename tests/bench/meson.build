@@ -12,8 +12,7 @@ executable('bench-bare-heap',
 
 executable('bench-queues',
   'queues/main.cpp',
-  dependencies: runtime_dep,
-  include_directories: root_include,
+  dependencies: product_dep,
   build_by_default: false)
 
 executable('bench-kernel',
@@ -23,37 +22,36 @@ executable('bench-kernel',
   'kernel/raft_hb.cpp',
   'kernel/raft_stream.cpp',
   'kernel/timers_only.cpp',
-  dependencies: sim_net_dep,
-  include_directories: root_include,
+  dependencies: product_dep,
   build_by_default: false)
 
 executable('bench-storage',
   'storage/main.cpp',
-  dependencies: sim_fs_dep,
-  include_directories: root_include,
+  dependencies: product_dep,
   build_by_default: false)
 
 executable('bench-store',
   'store/main.cpp',
-  dependencies: [store_dep, sim_fs_dep],
-  include_directories: root_include,
+  dependencies: product_dep,
   build_by_default: false)
 
 executable('bench-stack',
   'stack/main.cpp',
   cpp_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-  dependencies: [scenarios_world_sim_dep, json_dep],
-  include_directories: root_include,
+  dependencies: product_dep,
   build_by_default: false)
 
 executable('bench-checkers',
   'checkers/main.cpp',
-  dependencies: [scenarios_workload_dep, reports_loss_dep, reports_order_dep],
-  include_directories: root_include,
+  dependencies: product_dep,
   build_by_default: false)
 
 executable('bench-linux-io',
   'linux_io/main.cpp',
-  dependencies: linux_dep,
-  include_directories: root_include,
+  dependencies: product_dep,
+  build_by_default: false)
+
+executable('bench-fidelity',
+  '../../tools/fidelity/bench.cpp',
+  dependencies: product_dep,
   build_by_default: false)

@@ -17,7 +17,7 @@ contract_exe = executable('contract',
   'sim_node.cpp',
   'sim_shared_disk.cpp',
   'sim_world.cpp',
-  dependencies: [sim_net_dep, sim_fs_dep, linux_dep, contract_gtest_dep, unoptimised_dep],
+  dependencies: [product_dep, contract_gtest_dep, unoptimised_dep],
   build_by_default: false)
 
 test('contract', contract_exe, suite: 'contract', protocol: 'gtest', timeout: 300)

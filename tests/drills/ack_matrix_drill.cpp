@@ -1,7 +1,7 @@
 // scenarios/ack-matrix.json shows what SEND_OK is worth: what a process leaves behind, what a host
 // does, and what only another host has. The table follows from the mechanism (HA reference, 1.6 and
 // 1.4; storage reference, 7.2).
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "tests/drills/drill_file.hpp"
 

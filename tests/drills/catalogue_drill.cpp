@@ -1,6 +1,6 @@
 // The catalogue of faults on a whole cluster: every example is read, printed, read again, and run,
 // and does what its kind says. Then selectors, triggers, overlaps, and what is refused.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"
@@ -322,7 +322,8 @@ SCENARIO("faults of any kinds may overlap in any order", "[catalogue]") {
 
 SCENARIO("what could have no effect is refused", "[catalogue]") {
   const auto refused = [](FaultKind kind, const char* patch, const char* why) {
-    CHECK_THROWS_WITH(cluster_with(Faults(1, example(kind, patch))), Catch::Contains(why));
+    CHECK_THROWS_WITH(cluster_with(Faults(1, example(kind, patch))),
+                      Catch::Matchers::ContainsSubstring(why));
   };
   refused(FaultKind::host_pause, R"({"on": "label:zone=c"})", "has the label zone=c");
   refused(FaultKind::disk_wipe, R"({"on": "label:zone=b"})", "has no disk");

@@ -1,8 +1,8 @@
 // What reports say of the copies of a lost message, against a search of everything that the disks
 // hold: the accounting goes by offsets and flushes, the search by bytes.
 #include <array>
-#include <catch2/catch.hpp>
 #include <set>
+#include "tests/drills/catch.hpp"
 
 #include "engine/wire/big_endian.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"

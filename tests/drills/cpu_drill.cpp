@@ -1,5 +1,5 @@
 // A host whose broker's work takes time: how many sends a second it then takes.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "scenarios/src/world_sim/cpu_of_host.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"

@@ -2,7 +2,7 @@
 // not where the report's cause is switched on: by a mistake that is planted, a behaviour of
 // RocketMQ, or a setting of its own. All cells of all of them, with the expectations that the files
 // have.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include <filesystem>
 #include <set>
@@ -67,11 +67,13 @@ SCENARIO("a mistake may be planted in some cells, and the report says so", "[inc
     CHECK_FALSE(bugs.has(SeededBug::dispatch_skips_tail));
   }
   CHECK_THAT(experiment.facts.behaviour,
-             Catch::Contains("IN SOME CELLS WITH THE SEEDED BUG recovery-appends-behind-hole"));
+             Catch::Matchers::ContainsSubstring(
+                 "IN SOME CELLS WITH THE SEEDED BUG recovery-appends-behind-hole"));
   const auto unknown = [](Json& json) {
     json["matrix"]["cause"]["planted"]["behaviour/bugs"] = {"recovery-appends-behind-holes"};
   };
-  CHECK_THROWS_WITH(load(file, "", unknown), Catch::Contains("recovery-appends-behind-hole'?"));
+  CHECK_THROWS_WITH(load(file, "", unknown),
+                    Catch::Matchers::ContainsSubstring("recovery-appends-behind-hole'?"));
 }
 
 }  // namespace

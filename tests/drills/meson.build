@@ -1,7 +1,14 @@
 # Drills as stories (Catch2), and the command from outside.
 catch2_dep = dependency('catch2')
-catch_main_lib = static_library('catch-main', 'catch_main.cpp',
-  dependencies: [catch2_dep, unoptimised_dep], build_by_default: false)
+if catch2_dep.version().version_compare('>= 3')
+  catch2_dep = dependency('catch2-with-main')
+  catch_main_lib = []
+  catch_args = []
+else
+  catch_main_lib = static_library('catch-main', 'catch_main.cpp',
+    dependencies: [catch2_dep, unoptimised_dep], build_by_default: false)
+  catch_args = ['--warn', 'NoTests'] # Version 3 fails by default if no test matches.
+endif
 
 drill_stories = [
   'ack_matrix_drill',
@@ -26,80 +33,73 @@ foreach name : drill_stories
   drill_sources += name + '.cpp'
 endforeach
 drills_lib = static_library('drills', drill_sources,
-  dependencies: [scenarios_world_sim_dep, json_dep, catch2_dep, source_root_dep, unoptimised_dep],
+  dependencies: [product_dep, catch2_dep, source_root_dep, unoptimised_dep],
   build_by_default: false)
 drills_exe = executable('drills',
-  link_whole: [drydock_lib, drills_lib, catch_main_lib],
+  link_whole: [hot_libs, drills_lib, catch_main_lib],
   build_by_default: false)
 foreach name : drill_stories
   test('drill-' + name.replace('_drill', '').replace('_', '-'), drills_exe,
-    args: ['--warn', 'NoTests', '--filenames-as-tags', '[#' + name + ']'],
-    suite: 'drills', timeout: 600)
+    args: catch_args + ['--filenames-as-tags', '[#' + name + ']'],
+    suite: ['drills', 'stories'], timeout: 600)
 endforeach
 
-test('drydock-command', python3,
-  args: files('command_line.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-calibrate', python3,
-  args: files('calibrate.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-fidelity', python3,
-  args: files('fidelity.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-cluster-setup', python3,
-  args: files('cluster_setup.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-evidence', python3,
-  args: files('evidence.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-broker-conf', python3,
-  args: files('broker_conf.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-tuning', python3,
-  args: files('tuning.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-serve', python3,
-  args: files('serve.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-serve-pressure', python3,
-  args: files('serve_pressure.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-test('drydock-consume', python3,
-  args: files('consume.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
-foreach script : ['large_run', 'broker_groups', 'explain', 'getting_started', 'main_job', 'quarterly', 'safe_outputs', 'stored_formats', 'tables',
-                  'timing', 'topics', 'consumer_groups', 'releases', 'controller_mode', 'dledger_mode', 'acting_master',
-                  'kubernetes', 'ha_timelines', 'shared_fs', 'compare_ha', 'tiered']
+foreach script : [
+  'acting_master',
+  'aged_stores',
+  'broker_conf',
+  'broker_groups',
+  'calibrate',
+  'capacity',
+  'cluster_file',
+  'cluster_setup',
+  'command_line',
+  'compare',
+  'compare_ha',
+  'confirm',
+  'consume',
+  'consumer_groups',
+  'controller_mode',
+  'diagnosis',
+  'dledger_mode',
+  'evidence',
+  'explain',
+  'fenced',
+  'fidelity',
+  'fio_output',
+  'getting_started',
+  'ha_timelines',
+  'hosts_file',
+  'input_limits',
+  'kubernetes',
+  'large_run',
+  'linux_world',
+  'main_job',
+  'manifests',
+  'memory',
+  'monitoring',
+  'more_faults',
+  'node_conf',
+  'playbooks',
+  'quarterly',
+  'releases',
+  'safe_outputs',
+  'serve',
+  'serve_pressure',
+  'shared_fs',
+  'source_agreement',
+  'stages',
+  'store_verify',
+  'stored_formats',
+  'tables',
+  'tiered',
+  'timing',
+  'topics',
+  'tuning',
+  'tuning_claims',
+  'typed_input',
+  'workloads',
+]
   test('drydock-' + script.replace('_', '-'), python3,
     args: files(script + '.py'),
     env: ['DRYDOCK=' + drydock_exe.full_path()],
@@ -107,23 +107,11 @@ foreach script : ['large_run', 'broker_groups', 'explain', 'getting_started', 'm
     protocol: 'tap', suite: 'drills', timeout: 600)
 endforeach
 
-test('drydock-confirm', python3,
-  args: files('confirm.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
-
 test('drydock-host-sockets', python3,
   args: files('host_sockets.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path(), 'HOST_SOCKETS=' + host_sockets.full_path()],
   depends: host_sockets,
   protocol: 'tap', suite: 'drills', timeout: 120)
-
-test('drydock-linux-world', python3,
-  args: files('linux_world.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 600)
 
 # The linker takes the first definition of each function, which is that of the edited file.
 edited_exe = executable('drydock-edited',
@@ -131,9 +119,9 @@ edited_exe = executable('drydock-edited',
     command: [python3, '@INPUT@', '@OUTPUT@'],
     input: files('edit_engine.py', '../../engine/store/message_store.cpp'),
     output: 'edited_store.cpp'),
-  objects: drydock_exe.extract_all_objects(recursive: false),
+  link_whole: hot_libs + cli_lib,
   link_args: '-Wl,--allow-multiple-definition',
-  dependencies: [drydock_deps, unoptimised_dep],
+  dependencies: [product_dep, unoptimised_dep],
   build_by_default: false)
 
 test('drydock-explore', python3,
@@ -141,28 +129,5 @@ test('drydock-explore', python3,
   env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_EDITED=' + edited_exe.full_path()],
   depends: [drydock_exe, edited_exe],
   protocol: 'tap', suite: 'drills', timeout: 1200)
-
-test('drydock-fenced', python3,
-  args: files('fenced.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path()],
-  depends: drydock_exe,
-  protocol: 'tap', suite: 'drills', timeout: 1200)
-
-foreach name : ['aged_stores', 'typed_input', 'fio_output', 'input_limits', 'source_agreement']
-  test('drydock-' + name.replace('_', '-'), python3,
-    args: files(name + '.py'),
-    env: ['DRYDOCK=' + drydock_exe.full_path()],
-    depends: drydock_exe,
-    protocol: 'tap', suite: 'drills', timeout: 600)
-endforeach
-
-foreach name : ['stages', 'diagnosis', 'workloads', 'more_faults', 'store_verify', 'node_conf', 'hosts_file', 'cluster_file',
-                'manifests', 'playbooks', 'monitoring', 'capacity', 'tuning_claims', 'memory']
-  test('drydock-' + name.replace('_', '-'), python3,
-    args: files(name + '.py'),
-    env: ['DRYDOCK=' + drydock_exe.full_path()],
-    depends: drydock_exe,
-    protocol: 'tap', suite: 'drills', timeout: 1200)
-endforeach
 
 subdir('toy_mode')

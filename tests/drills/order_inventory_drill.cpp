@@ -1,5 +1,5 @@
 // scenarios/order-inventory.json: orders are lost or doubled while no message is.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "tests/drills/drill_file.hpp"
 
@@ -24,7 +24,8 @@ SCENARIO("only one transaction carries out each order once", "[orders]") {
 
 SCENARIO("without an inventory nothing can be expected of orders", "[orders]") {
   const auto plain = [](Json& json) { json["load"]["consumers"]["inventory"].erase("inventory"); };
-  CHECK_THROWS_WITH(load(kDrill, "", plain), Catch::Contains("add an inventory to a consumer"));
+  CHECK_THROWS_WITH(load(kDrill, "", plain),
+                    Catch::Matchers::ContainsSubstring("add an inventory to a consumer"));
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // scenarios/partition.json: a master that no longer reaches its slave (HA reference, 7.6), and cuts
 // of other kinds.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "tests/drills/drill_file.hpp"
 

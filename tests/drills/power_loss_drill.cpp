@@ -1,7 +1,7 @@
 // scenarios/power-loss.json shows what RocketMQ's flush types promise, from the mechanism: what the
 // page cache holds survives a process and not its host. And each expectation can fail: seeded bugs
 // turn it.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "engine/types/memory_pool.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"

@@ -1,7 +1,7 @@
 // What has a name can happen: each event, crash point and buggify site of the registries occurs in
 // a drill. A name that nothing reaches any more fails here.
 // Those of fencing take another topology: fenced.py.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include <array>
 #include <map>

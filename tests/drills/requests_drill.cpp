@@ -1,6 +1,6 @@
 // Incidents that take requests which the clients of a scenario do not send: a broker in virtual
 // time, and a client that speaks bytes.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "engine/broker/deferred/transactions.hpp"
 #include "engine/wire/topic_admin.hpp"
@@ -176,7 +176,7 @@ SCENARIO("B031: transactions end while their halves are in the transient pool", 
     }
     THEN("an answer that takes longer than the interval brings each one, one check late") {
       producer.answer_checks(all_checks, Duration::s(1));
-      CHECK_THAT(numbers_in(producer.world, "orders"), Catch::UnorderedEquals(committed));
+      CHECK_THAT(numbers_in(producer.world, "orders"), Catch::Matchers::UnorderedEquals(committed));
     }
   }
 }

@@ -1,6 +1,6 @@
 // Each planted mistake makes a drill fail, for a reason that tells what is wrong, and without the
 // mistake the same drill finds nothing in the same seeds.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "engine/types/seeded_bugs.hpp"
 #include "tests/drills/drill_file.hpp"
@@ -175,7 +175,7 @@ SCENARIO("every seeded bug is found, and the reason names it", "[seeded-bugs]") 
       }
       INFO("seed " << seed);
       REQUIRE(found.verdict == hunt.verdict);
-      CHECK_THAT(found.note, Catch::Contains(hunt.reason));
+      CHECK_THAT(found.note, Catch::Matchers::ContainsSubstring(hunt.reason));
 
       const Cell sound(hunt, "");
       for (std::uint64_t again = 1; again <= std::max(seed, kSoundSeeds); ++again) {

@@ -1,5 +1,5 @@
 // Drills with several of what others have one of: faults, producers, files of the user, masters.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include <set>
 
@@ -380,8 +380,9 @@ SCENARIO("one of two masters loses what it alone had", "[several]") {
   CHECK(lost > 0);
   const std::string why = reports::explain(reports::mechanism_of(result.runs));
   INFO(why);
-  CHECK_THAT(why, Catch::Contains("host.power-loss discards the dirty pages of the page cache"));
-  CHECK_THAT(why, !Catch::Contains("not of the master"));
+  CHECK_THAT(why, Catch::Matchers::ContainsSubstring(
+                      "host.power-loss discards the dirty pages of the page cache"));
+  CHECK_THAT(why, !Catch::Matchers::ContainsSubstring("not of the master"));
   for (const reports::RunResult& run : run_two_masters("power", "SYNC_FLUSH", 3).runs) {
     CHECK(run.loss.lost.empty());
   }
@@ -392,7 +393,8 @@ SCENARIO("a destroyed master without a slave loses everything that it acknowledg
   CHECK(run.loss.read);
   CHECK(run.loss.lost.size() > 0);
   CHECK(std::ssize(run.loss.lost) < run.loss.acked);  // The other master keeps its share.
-  CHECK_THAT(run.note, Catch::Contains("the messages of broker-b was destroyed"));
+  CHECK_THAT(run.note,
+             Catch::Matchers::ContainsSubstring("the messages of broker-b was destroyed"));
 }
 
 }  // namespace

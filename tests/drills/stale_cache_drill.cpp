@@ -1,7 +1,7 @@
 // A standby takes a shared disk over, and its page cache of the device knows it already. Each purge
 // of a takeover covers one hazard; reference on reservations, section 16, and design, section 5: I1
 // and I2.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "reports/loss/explain.hpp"
 #include "tests/drills/drill_file.hpp"
@@ -181,12 +181,13 @@ SCENARIO("a shared disk is one that outlives a host", "[stale-cache]") {
   const auto disk = [](const char* key, const char* value) {
     return [=](Json& json) { json["topology"]["disks"]["shared"][key] = value; };
   };
-  CHECK_THROWS_WITH(
-      load_bare(disk("profile", "local-nvme")),
-      Catch::Contains("/topology/disks/shared/profile: a shared disk cannot be a local disk"));
+  CHECK_THROWS_WITH(load_bare(disk("profile", "local-nvme")),
+                    Catch::Matchers::ContainsSubstring(
+                        "/topology/disks/shared/profile: a shared disk cannot be a local disk"));
   CHECK_THROWS_WITH(load_bare(disk("size", "268435457 B")),
-                    Catch::Contains("/topology/disks/shared/size: must be at least 1 MiB and a "
-                                    "multiple of 4 KiB"));
+                    Catch::Matchers::ContainsSubstring(
+                        "/topology/disks/shared/size: must be at least 1 MiB and a "
+                        "multiple of 4 KiB"));
 }
 
 }  // namespace

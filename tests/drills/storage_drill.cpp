@@ -1,6 +1,6 @@
 // Bare writers on files: what kernel and disk do to them, and by which wait.
-#include <catch2/catch.hpp>
 #include <tuple>
+#include "tests/drills/catch.hpp"
 
 #include "reports/expect/metrics.hpp"
 #include "reports/loss/explain.hpp"

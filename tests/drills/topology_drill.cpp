@@ -1,5 +1,5 @@
 // What a scenario says of its hosts, links and phases takes effect.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "tests/drills/drill_file.hpp"
 
@@ -61,10 +61,11 @@ SCENARIO("a host has memory for its broker, or is refused", "[topology]") {
     CHECK(each.baseline.latency_p50_ns > 0);
   }
   // RocketMQ's script gives a broker 8 GiB.
-  CHECK_THROWS_WITH(power_loss("", with("4 GiB", "")),
-                    Catch::Matchers::Contains("/topology/hosts/broker-host/memory: must be more "
-                                              "than 8 GiB of broker-a (its heap), 16576 KiB that "
-                                              "the kernel keeps free and 16 MiB of page cache"));
+  CHECK_THROWS_WITH(
+      power_loss("", with("4 GiB", "")),
+      Catch::Matchers::ContainsSubstring("/topology/hosts/broker-host/memory: must be more "
+                                         "than 8 GiB of broker-a (its heap), 16576 KiB that "
+                                         "the kernel keeps free and 16 MiB of page cache"));
 }
 
 SCENARIO("a phase ends with what it waits for", "[topology]") {

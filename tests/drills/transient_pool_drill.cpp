@@ -1,7 +1,7 @@
 // scenarios/incidents/transient-pool.json shows what the transient pool costs: what is in it goes
 // with the process. That it is the pool which loses, and no other part, shows in the cell without
 // it, and in what the report says of the loss.
-#include <catch2/catch.hpp>
+#include "tests/drills/catch.hpp"
 
 #include "reports/loss/explain.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"

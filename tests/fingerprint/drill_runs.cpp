@@ -9,8 +9,7 @@
 namespace drydock::fingerprint {
 
 scenarios::Experiment load_drill(const DrillFile& drill) {
-  return drills::load("scenarios/" + std::string(drill.name) + ".json",
-                      drills::read("docs/examples/broker.conf"));
+  return drills::load(std::string(drill.name) + ".json", drills::read("docs/examples/broker.conf"));
 }
 
 std::unique_ptr<sim::Verifiable> make_drill_run(const scenarios::Experiment& experiment,

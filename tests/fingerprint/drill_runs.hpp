@@ -9,12 +9,16 @@
 
 namespace drydock::fingerprint {
 
-// The drills of scenarios/ with docs/examples/broker.conf.
+// A drill that runs with docs/examples/broker.conf.
 struct DrillFile {
-  const char* name;
-  std::uint64_t seeds;  // Of each cell.
+  const char* name;  // The path, without ".json".
+  // The number of seeds of each cell, in the gate and in tools/test --long.
+  std::uint64_t seeds;
+  std::uint64_t long_seeds;
 };
-inline constexpr DrillFile kDrillFiles[] = {{"power-loss", 3}, {"ack-matrix", 1}};
+inline constexpr DrillFile kDrillFiles[] = {{"scenarios/power-loss", 1, 3},
+                                            {"scenarios/ack-matrix", 0, 1},
+                                            {"tests/fingerprint/aged-store", 1, 3}};
 
 scenarios::Experiment load_drill(const DrillFile& drill);
 

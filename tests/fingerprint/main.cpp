@@ -32,6 +32,8 @@ struct Workload {
 
 std::vector<Workload> workloads() {
   constexpr Duration kMail = Duration::ms(400);  // It is the busiest.
+  const char* const size = std::getenv("DRYDOCK_LONG");
+  const bool is_long = size != nullptr && std::string_view(size) == "1";
   std::vector<Workload> all;
   const auto add = [&all](const char* name, auto make, CrowdOptions options) {
     all.push_back({name, [make, options] { return make(options); }, {}});
@@ -46,7 +48,7 @@ std::vector<Workload> workloads() {
   for (const DrillFile& file : kDrillFiles) {
     const auto drill = std::make_shared<const scenarios::Experiment>(load_drill(file));
     for (std::size_t cell = 0; cell < drill->cells.size(); ++cell) {
-      for (std::uint64_t seed = 1; seed <= file.seeds; ++seed) {
+      for (std::uint64_t seed = 1; seed <= (is_long ? file.long_seeds : file.seeds); ++seed) {
         const std::string number = std::to_string(cell + 1) + "-" + std::to_string(seed);
         all.push_back({file.name + ("-" + number),
                        [drill, cell, seed] { return make_drill_run(*drill, cell, seed); },
@@ -55,13 +57,14 @@ std::vector<Workload> workloads() {
     }
   }
   // What a repro.json holds: every build draws the same drills, and runs them alike.
-  const scenarios::Campaign campaign = scenarios::campaign_of({scenarios::mode_named("classic")});
-  for (std::uint64_t seed = 1; seed <= 16; ++seed) {
-    const auto drill =
-        std::make_shared<const scenarios::Experiment>(load_trial(campaign.draw(seed).trial));
-    all.push_back({"explored-" + std::to_string(seed),
-                   [drill, seed] { return make_drill_run(*drill, 0, seed); },
-                   {}});
+  for (const std::string& mode : scenarios::mode_names()) {
+    const scenarios::Campaign campaign = scenarios::campaign_of({scenarios::mode_named(mode)});
+    for (std::uint64_t seed = 1; seed <= (is_long ? 16 : 2); ++seed) {
+      const auto drill =
+          std::make_shared<const scenarios::Experiment>(load_trial(campaign.draw(seed).trial));
+      all.push_back({mode + "-" + std::to_string(seed),
+                     [drill, seed] { return make_drill_run(*drill, 0, seed); }, summary_of});
+    }
   }
   return all;
 }

@@ -6,8 +6,7 @@
 #include "tests/fuzz/fuzzer.hpp"
 #include "tests/support/agent_world.hpp"
 
-namespace drydock::fuzz {
-namespace {
+namespace drydock::fuzz::agent_subject {
 
 using test::AgentWorld;
 
@@ -49,8 +48,6 @@ void decode(std::span<const std::byte> bytes) {
   }
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   std::string all_steps;
   for (std::size_t step = 0; step < kFenceSteps; ++step) {
@@ -63,11 +60,12 @@ std::vector<std::string> seeds() {
           text_of(encode_lease({AgentWorld::kKey, 5}).span().first(kLeaseBytes))};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
-  fuzz::decode(fuzz::bytes_of(data, size));
-  fuzz::serve(std::string(fuzz::text_of(data, size)));
+int try_input(const std::uint8_t* data, std::size_t size) {
+  decode(bytes_of(data, size));
+  serve(std::string(text_of(data, size)));
   return 0;
 }
+
+const Subject kSubject("agent", seeds, try_input);
+
+}  // namespace drydock::fuzz::agent_subject

@@ -6,8 +6,7 @@
 #include "tests/fuzz/fuzzer.hpp"
 #include "tests/support/raw_client.hpp"
 
-namespace drydock::fuzz {
-namespace {
+namespace drydock::fuzz::broker_subject {
 
 SharedBytes request_of(std::string_view line) {
   std::string_view fields = take_until(line, '\t');
@@ -27,8 +26,6 @@ void ensure_it_serves(test::BrokerWorld& world) {
     ENSURE(answers[0].is(ResponseCode::success));
   }
 }
-
-}  // namespace
 
 std::vector<std::string> seeds() {
   const std::string fields = " a=P b=T c=TBW102 d=4 e=0 f=0 g=1700000000000 h=0 j=0 l=3";
@@ -63,23 +60,24 @@ std::vector<std::string> seeds() {
       "41\t" + locks + "\n42\t" + locks + "\n38 consumerGroup=G\n35 clientID=c consumerGroup=G"};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   BrokerConfiguration configuration = test::small_broker();
   configuration.store.mapped_file_size_commit_log = 16 * 1024;
   test::BrokerWorld world(configuration);
   sim::SimProcess& broker = world.start_broker();
   test::RawClient stranger(world);
-  for (std::string_view rest = fuzz::text_of(data, size); !rest.empty();) {
-    stranger.send(fuzz::request_of(fuzz::take_until(rest, '\n')));
+  for (std::string_view rest = text_of(data, size); !rest.empty();) {
+    stranger.send(request_of(take_until(rest, '\n')));
     (void)stranger.responses_within(Duration::ms(20));
   }
-  fuzz::ensure_it_serves(world);
+  ensure_it_serves(world);
   broker.kill();
   world.run_for(Duration::s(1));
   world.start_broker();
-  fuzz::ensure_it_serves(world);
+  ensure_it_serves(world);
   return 0;
 }
+
+const Subject kSubject("broker", seeds, try_input);
+
+}  // namespace drydock::fuzz::broker_subject

@@ -11,14 +11,13 @@
 #include "engine/wire/send_back.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::clients_subject {
 
 // Of each of the readers below.
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   return {
-      fuzz::text_of(
-          encode_heartbeat("c", {.producer_group = "P", .consumer_group = "G", .topics = {"T"}})
-              .span()),
+      text_of(encode_heartbeat("c", {.producer_group = "P", .consumer_group = "G", .topics = {"T"}})
+                  .span()),
       R"({"clientId":"c","consumerGroup":"G","mqSet":[{"brokerName":"b","queueId":0,"topic":"T"}]})",
       R"({"consumerIdList":["c1","c2"]})",
       R"({"lockOKMQSet":[{"brokerName":"b","queueId":0,"topic":"T"}]})",
@@ -29,10 +28,7 @@ std::vector<std::string> fuzz::seeds() {
       "17,18,19,"};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::span<const std::byte> bytes(reinterpret_cast<const std::byte*>(data), size);
   const std::string_view text = as_text(bytes);
   (void)decode_heartbeat(bytes);
@@ -64,3 +60,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   (void)edit_properties(text, {}, {});
   return 0;
 }
+
+const Subject kSubject("clients", seeds, try_input);
+
+}  // namespace drydock::fuzz::clients_subject

@@ -5,7 +5,7 @@
 #include "tools/cluster_file/apply.hpp"
 #include "tools/cluster_file/import.hpp"
 
-namespace drydock::fuzz {
+namespace drydock::fuzz::cluster_file_subject {
 
 std::vector<std::string> seeds() {
   return {
@@ -18,11 +18,8 @@ std::vector<std::string> seeds() {
               "conf":[{"file":"a","values":{"brokerName":{"value":"a","line":2}}}]})"};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
-  const scenarios::Source input{"input", std::string(fuzz::text_of(data, size))};
+int try_input(const std::uint8_t* data, std::size_t size) {
+  const scenarios::Source input{"input", std::string(text_of(data, size))};
   for (const cluster_file::ImportSources& sources :
        {cluster_file::ImportSources{.jvm = input},
         cluster_file::ImportSources{.sysctl = input, .memory = "64G"}}) {
@@ -44,3 +41,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("cluster_file", seeds, try_input);
+
+}  // namespace drydock::fuzz::cluster_file_subject

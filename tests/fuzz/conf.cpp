@@ -5,9 +5,9 @@
 #include "engine/config/dledger_peers.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::conf_subject {
 
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   return {
       "brokerName=broker-a\nlistenPort=10911\nflushDiskType=SYNC_FLUSH\n# a comment\n"
       "brokerRole : SLAVE\nmapedFileSizeCommitLog=1\nnamesrvAddr=10.0.0.1:9876;10.0.0.2:9876\n",
@@ -17,13 +17,14 @@ std::vector<std::string> fuzz::seeds() {
       "inSyncReplicas = 2 \nmessageDelayLevel=1s 5s\n"};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   const ConfigurationResult result = parse_broker_configuration(text);
   for (const ConfigurationNote& note : result.notes) ENSURE(!describe(note).empty());
   for (const DLedgerPeer& peer : parse_dledger_peers(text)) ENSURE(peer.endpoint.port > 0);
   return 0;
 }
+
+const Subject kSubject("conf", seeds, try_input);
+
+}  // namespace drydock::fuzz::conf_subject

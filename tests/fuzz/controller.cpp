@@ -5,9 +5,7 @@
 #include "tests/controller/requests.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
-
-namespace {
+namespace drydock::fuzz::controller_subject {
 
 constexpr RequestCode kCodes[] = {RequestCode::broker_heartbeat,
                                   RequestCode::controller_alter_sync_state_set,
@@ -76,8 +74,6 @@ void read_conf(std::string_view text) {
   ENSURE(std::ranges::count(configuration.peers, configuration.self_id, &ControllerPeer::id) == 1);
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const ControllerEvent event{ControllerEvent::Type::alter_sync_state_set, "a", "", 0, "", "", {1}};
   std::vector<std::string> all = {
@@ -97,18 +93,19 @@ std::vector<std::string> seeds() {
   return all;
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
-  const std::span<const std::byte> bytes = fuzz::bytes_of(data + 1, size - 1);
+  const std::span<const std::byte> bytes = bytes_of(data + 1, size - 1);
   if (data[0] % 3 == 0) {  // '0' is a multiple of 3.
-    fuzz::read_command(bytes);
+    read_command(bytes);
   } else if (data[0] % 3 == 2) {
-    fuzz::read_conf(as_text(bytes));
+    read_conf(as_text(bytes));
   } else if (const std::optional<ControllerEvent> event = decode_controller_event(bytes)) {
-    fuzz::SmallController().table.apply(*event);
+    SmallController().table.apply(*event);
   }
   return 0;
 }
+
+const Subject kSubject("controller", seeds, try_input);
+
+}  // namespace drydock::fuzz::controller_subject

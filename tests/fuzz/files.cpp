@@ -16,9 +16,7 @@
 #include "engine/wire/register_broker.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
-
-namespace {
+namespace drydock::fuzz::files_subject {
 
 template <class Content>
 void read_and_write(Content first, Content second, std::string_view text) {
@@ -60,8 +58,6 @@ void read_properties(std::string_view text) {
   ENSURE(find_property(text_of(rewrite_properties(text, added).span()), "A") == "1");
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const CheckpointFields fields{.physical_ms = 1'700'000'000'000, .confirm_offset = 4096};
   const ConsumeQueueUnit unit{PhysicalOffset(4660), 133, 2'598'919};
@@ -80,26 +76,27 @@ std::vector<std::string> seeds() {
   return made;
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
-  const std::string_view text = fuzz::text_of(data + 1, size - 1);
-  const std::span<const std::byte> bytes = fuzz::bytes_of(data + 1, size - 1);
+  const std::string_view text = text_of(data + 1, size - 1);
+  const std::span<const std::byte> bytes = bytes_of(data + 1, size - 1);
   switch (data[0] % 8) {  // '0' is divided by 8 without a rest.
     case 0:
       (void)decode_topic_table(text);
       (void)read_ordered_json(text, JsonLimits());
-      fuzz::read_and_write(fuzz::no_topics(), fuzz::no_topics(), text);
+      read_and_write(no_topics(), no_topics(), text);
       break;
-    case 1: fuzz::read_and_write(ConsumerOffsets(), ConsumerOffsets(), text); break;
-    case 2: fuzz::read_and_write(DelayOffsets(), DelayOffsets(), text); break;
-    case 3: fuzz::read_and_write(SubscriptionGroups(true), SubscriptionGroups(true), text); break;
-    case 4: fuzz::decode_checkpoint_fields(bytes); break;
-    case 5: fuzz::decode_units(bytes); break;
-    case 6: fuzz::read_properties(text); break;
-    default: fuzz::read_and_write(DeletedTopics(), DeletedTopics(), text);
+    case 1: read_and_write(ConsumerOffsets(), ConsumerOffsets(), text); break;
+    case 2: read_and_write(DelayOffsets(), DelayOffsets(), text); break;
+    case 3: read_and_write(SubscriptionGroups(true), SubscriptionGroups(true), text); break;
+    case 4: decode_checkpoint_fields(bytes); break;
+    case 5: decode_units(bytes); break;
+    case 6: read_properties(text); break;
+    default: read_and_write(DeletedTopics(), DeletedTopics(), text);
   }
   return 0;
 }
+
+const Subject kSubject("files", seeds, try_input);
+
+}  // namespace drydock::fuzz::files_subject

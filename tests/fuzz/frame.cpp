@@ -7,14 +7,13 @@
 #include "engine/wire/remoting_frame.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::frame_subject {
 
-std::vector<std::string> fuzz::seeds() {
-  const std::string binary =
-      fuzz::text_of(encode_command(request_head(RequestCode::heart_beat, 7), NoFields(), "remark",
-                                   as_byte_span("body"))
-                        .span());
-  const std::string json = fuzz::text_of(
+std::vector<std::string> seeds() {
+  const std::string binary = text_of(encode_command(request_head(RequestCode::heart_beat, 7),
+                                                    NoFields(), "remark", as_byte_span("body"))
+                                         .span());
+  const std::string json = text_of(
       json_frame(R"({"code":10,"extFields":{"k":"v"},"flag":0,"language":"JAVA","opaque":7,)"
                  R"("serializeTypeCurrentRPC":"JSON","version":479})",
                  0)
@@ -22,10 +21,7 @@ std::vector<std::string> fuzz::seeds() {
   return {"\x03" + binary, "\x10" + json + binary, "\x20" + binary + json};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::span<const std::byte> bytes(reinterpret_cast<const std::byte*>(data), size);
   // The first byte says where the stream is cut.
   const std::size_t cut = size == 0 ? 0 : data[0] % (size + 1);
@@ -41,3 +37,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size > 5) (void)decode_command(SharedBytes::copy_of(bytes.subspan(5)), alone);
   return 0;
 }
+
+const Subject kSubject("frame", seeds, try_input);
+
+}  // namespace drydock::fuzz::frame_subject

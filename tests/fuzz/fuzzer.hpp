@@ -1,8 +1,7 @@
-// What every program of tests/fuzz has: a function that takes bytes, and bytes that its subject
-// accepts, from which others are made.
+// The subjects of the fuzz program. Its first argument, --subject=NAME, selects one.
 //
-// Each is linked twice over: by libFuzzer with clang (libfuzzer_seeds.cpp), and with any compiler
-// by a main function that tries a fixed set of mutations of the seeds (mutations_main.cpp).
+// With clang the driver is libFuzzer (libfuzzer_seeds.cpp). With g++ it is a main function that
+// tries a fixed set of mutations of the seeds (mutations_main.cpp).
 #pragma once
 
 #include <cstddef>
@@ -12,10 +11,9 @@
 #include <string_view>
 #include <vector>
 
-namespace drydock::fuzz {
+#include "tests/fuzz/subject.hpp"
 
-// What the subject accepts, or nearly; made by hand or by our encoders. Not empty.
-std::vector<std::string> seeds();
+namespace drydock::fuzz {
 
 inline std::span<const std::byte> bytes_of(const std::uint8_t* data, std::size_t size) {
   return {reinterpret_cast<const std::byte*>(data), size};

@@ -9,8 +9,7 @@
 #include "tests/fuzz/field_text.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
-namespace {
+namespace drydock::fuzz::headers_subject {
 
 using Bytes = std::span<const std::byte>;
 
@@ -54,8 +53,6 @@ void read_fields(Bytes bytes) {
   (void)decode_master_ha_address(bytes);
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const std::string pull =
       "consumerGroup=G topic=T queueId=0 queueOffset=0 maxMsgNums=32 sysFlag=7 commitOffset=1 "
@@ -76,11 +73,12 @@ std::vector<std::string> seeds() {
           "haServerAddr=10.0.0.2:10912 masterAddr=10.0.0.2:10911"};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock::fuzz;
+int try_input(const std::uint8_t* data, std::size_t size) {
   read_fields(bytes_of(data, size));
   read_fields(encoded(FieldText{text_of(data, size)}).span());
   return 0;
 }
+
+const Subject kSubject("headers", seeds, try_input);
+
+}  // namespace drydock::fuzz::headers_subject

@@ -4,16 +4,17 @@
 #include "tests/fuzz/fuzzer.hpp"
 #include "tools/hosts/hosts_file.hpp"
 
-std::vector<std::string> drydock::fuzz::seeds() {
+namespace drydock::fuzz::hosts_subject {
+
+std::vector<std::string> seeds() {
   return {R"({"hosts": {"a": {"at": "root@node-a", "address": "10.0.0.1", "program": "sudo drydock",
       "disks": {"d1": "eui64:0123456789abcdef"}, "power_off": "off", "power_on": "on"},
       "client": {"at": "local", "address": "10.0.0.9"}}})"};
 }
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   try {
-    const std::string text(fuzz::text_of(data, size));
+    const std::string text(text_of(data, size));
     for (const auto& [name, host] : hosts::parse_hosts_file("hosts.json", text).hosts) {
       ENSURE(!host.ssh.starts_with('-'));
       ENSURE(host.ssh.find_first_of(" \n;&|$`'\"\\()<>*?") == std::string::npos);
@@ -23,3 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("hosts", seeds, try_input);
+
+}  // namespace drydock::fuzz::hosts_subject

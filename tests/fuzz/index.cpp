@@ -9,21 +9,18 @@
 #include "scenarios/src/audit/index_check.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::index_subject {
 
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   constexpr IndexSizes kSizes{.slots = 4, .entries = 16};
   std::vector<std::byte> file(static_cast<std::size_t>(kSizes.file_bytes()));
   for (std::int32_t hash = 0; hash < 9; ++hash) {
     (void)put_index_key(file, kSizes, hash, PhysicalOffset(100 * hash), 1'700'000'000'000);
   }
-  return {std::string(file.size(), '\0'), fuzz::text_of(file)};
+  return {std::string(file.size(), '\0'), text_of(file)};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::span<const std::byte> bytes(reinterpret_cast<const std::byte*>(data), size);
   constexpr IndexSizes kSizes{.slots = 4, .entries = 16};
   ENSURE(scenarios::index_entries_used(bytes, kSizes.entries) <= kSizes.entries);
@@ -41,3 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("index", seeds, try_input);
+
+}  // namespace drydock::fuzz::index_subject

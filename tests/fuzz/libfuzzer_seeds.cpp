@@ -11,6 +11,8 @@
 
 namespace {
 
+const drydock::fuzz::Subject* subject = nullptr;
+
 std::string& directory() {
   static std::string path;
   return path;
@@ -26,6 +28,7 @@ void remove_directory() {
 // libFuzzer reads its arguments after this. The first directory among them is where it writes what
 // it finds: ours, if the caller names none. A caller who names a file wants that file alone.
 extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
+  subject = &drydock::fuzz::Subject::selected(*argc, *argv);
   static std::vector<char*> arguments(*argv, *argv + *argc);
   for (const char* const argument : arguments) {
     const bool is_file = argument != arguments.front() && argument[0] != '-' &&
@@ -36,7 +39,7 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
   if (::mkdtemp(directory().data()) == nullptr) return 0;
   std::atexit(remove_directory);
   std::size_t number = 0;
-  for (const std::string& seed : drydock::fuzz::seeds()) {
+  for (const std::string& seed : subject->seeds()) {
     std::ofstream(directory() + "/seed-" + std::to_string(++number), std::ios::binary) << seed;
   }
   arguments.push_back(directory().data());
@@ -44,4 +47,8 @@ extern "C" int LLVMFuzzerInitialize(int* argc, char*** argv) {
   arguments.push_back(nullptr);
   *argv = arguments.data();
   return 0;
+}
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  return subject->try_input(data, size);
 }

@@ -5,9 +5,7 @@
 #include "engine/types/ensure.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
-
-namespace {
+namespace drydock::fuzz::links_subject {
 
 ByteChain chain(std::span<const std::byte> bytes) { return ByteChain(SharedBytes::copy_of(bytes)); }
 
@@ -43,8 +41,6 @@ void read_reports(std::span<const std::byte> bytes, std::size_t cut) {
   ENSURE(text_of(encode_ha_report(*last).span()) == text_of(newest));
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const std::string beat = text_of(encode_ha_header(PhysicalOffset(4096), 0).span());
   const std::string frame = text_of(encode_ha_header(PhysicalOffset(4096), 5).span()) + "bytes";
@@ -54,17 +50,18 @@ std::vector<std::string> seeds() {
       "\x01" + text_of(encode_lineage({{7, PhysicalOffset()}, {9, PhysicalOffset(50)}}).span())};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
-  const std::span<const std::byte> bytes = fuzz::bytes_of(data + 1, size - 1);
+  const std::span<const std::byte> bytes = bytes_of(data + 1, size - 1);
   const std::size_t cut = data[0] % size;  // At most all of the rest.
-  fuzz::read_frames(bytes, cut);
-  fuzz::read_reports(bytes, cut);
+  read_frames(bytes, cut);
+  read_reports(bytes, cut);
   if (const std::optional<Lineage> lineage = decode_lineage(bytes)) {
-    ENSURE(fuzz::text_of(encode_lineage(*lineage).span()) == fuzz::text_of(bytes));
+    ENSURE(text_of(encode_lineage(*lineage).span()) == text_of(bytes));
   }
   return 0;
 }
+
+const Subject kSubject("links", seeds, try_input);
+
+}  // namespace drydock::fuzz::links_subject

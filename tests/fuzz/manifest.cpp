@@ -7,7 +7,7 @@
 #include "tools/cluster_file/cluster_file.hpp"
 #include "tools/cluster_file/import.hpp"
 
-namespace drydock::fuzz {
+namespace drydock::fuzz::manifest_subject {
 
 std::vector<std::string> seeds() {
   return {R"(kind: ConfigMap
@@ -37,11 +37,8 @@ spec:
  {"containers": [{"image": "rocketmq:4.9.4", "ports": [{"containerPort": 10911}]}]}}}}]})"};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
-  const scenarios::Source input{"input", std::string(fuzz::text_of(data, size))};
+int try_input(const std::uint8_t* data, std::size_t size) {
+  const scenarios::Source input{"input", std::string(text_of(data, size))};
   try {
     const cluster_file::Manifest manifest = cluster_file::parse_manifest({input});
     ENSURE(!lint_report(manifest, lint_manifest(manifest), 100).empty());
@@ -60,3 +57,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ENSURE(cluster_file::read_cluster_file("written", text).values.contains("pod/volume"));
   return 0;
 }
+
+const Subject kSubject("manifest", seeds, try_input);
+
+}  // namespace drydock::fuzz::manifest_subject

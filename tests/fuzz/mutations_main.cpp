@@ -1,4 +1,4 @@
-// Tries a fixed number of inputs: PROGRAM COUNT. Tells which one ends it, if one does.
+// Tries a fixed number of inputs: PROGRAM --subject=NAME COUNT. Reports the input that crashes it.
 #include <unistd.h>
 
 #include <csignal>
@@ -7,8 +7,6 @@
 
 #include "tests/fuzz/fuzzer.hpp"
 #include "tests/fuzz/mutations.hpp"
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
 
 namespace {
 
@@ -27,13 +25,14 @@ void tell_input(int signal) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const unsigned long count = argc > 1 ? std::strtoul(argv[1], nullptr, 10) : 20'000;
+  const auto& subject = drydock::fuzz::Subject::selected(argc, argv);
+  const unsigned long count = argc > 2 ? std::strtoul(argv[2], nullptr, 10) : 20'000;
   for (const int signal : {SIGABRT, SIGALRM, SIGSEGV, SIGFPE}) std::signal(signal, tell_input);
-  drydock::fuzz::Mutations mutations(drydock::fuzz::seeds());
+  drydock::fuzz::Mutations mutations(subject.seeds());
   for (; input_number < count; ++input_number) {
     const std::string input = mutations.next();
     ::alarm(kPatienceS);
-    (void)LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(input.data()), input.size());
+    (void)subject.try_input(reinterpret_cast<const std::uint8_t*>(input.data()), input.size());
   }
   std::fprintf(stderr, "%lu inputs\n", count);
   return 0;

@@ -5,7 +5,9 @@
 #include "sim/disk/reservation_report.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-std::vector<std::string> drydock::fuzz::seeds() {
+namespace drydock::fuzz::nvme_subject {
+
+std::vector<std::string> seeds() {
   std::string report(192, '\1');
   report[5] = 2;
   report[6] = 0;
@@ -14,16 +16,19 @@ std::vector<std::string> drydock::fuzz::seeds() {
           "serial:vol1,namespace=2,host-nqn=nqn.2026-01.test:a", report};
 }
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   using namespace on_linux;
-  const auto id = parse_device_id(fuzz::text_of(data, size));
+  const auto id = parse_device_id(text_of(data, size));
   ENSURE(id ? parse_device_id(to_string(*id)) == id : !id.error().contains('\n'));
 
-  const std::span<const std::byte> bytes = fuzz::bytes_of(data, size);
+  const std::span<const std::byte> bytes = bytes_of(data, size);
   const auto wide = decode_reservation_status(bytes, HostIdentifierBits::bits_128);
   if (wide) ENSURE(*wide == sim::decode_report(bytes));
   const auto narrow = decode_reservation_status(bytes, HostIdentifierBits::bits_64);
   if (narrow) ENSURE(24 * (1 + narrow->registrants.size()) <= size);
   return 0;
 }
+
+const Subject kSubject("nvme", seeds, try_input);
+
+}  // namespace drydock::fuzz::nvme_subject

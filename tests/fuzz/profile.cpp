@@ -10,18 +10,14 @@
 #include "sim/profiles/profile_writer.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace {
+namespace drydock::fuzz::profile_subject {
 
 void expect_one_line(const std::string& refusal) {
   ENSURE(refusal.starts_with("f.json:"));
   ENSURE(!refusal.contains('\n'));
 }
 
-}  // namespace
-
-namespace drydock {
-
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   return {
       sim::write_profile(*sim::builtin_profile("local-nvme")),
       R"({"fio version":"fio-3.33","jobs":[{"jobname":"r","job options":{"rw":"randread",)"
@@ -29,10 +25,7 @@ std::vector<std::string> fuzz::seeds() {
       R"("total_ios":1000,"clat_ns":{"min":1,"max":9,"mean":5.0,"percentile":{"50.000000":5}}}}]})"};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   const auto profile = sim::read_profile("f.json", text);
   if (profile) {
@@ -49,3 +42,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("profile", seeds, try_input);
+
+}  // namespace drydock::fuzz::profile_subject

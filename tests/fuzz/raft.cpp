@@ -6,9 +6,7 @@
 #include "tests/fuzz/fuzzer.hpp"
 #include "tests/support/raft_group.hpp"
 
-namespace drydock::fuzz {
-
-namespace {
+namespace drydock::fuzz::raft_subject {
 
 RaftNames names_of(RaftMember self) { return {"g", {"n0", "n1"}, self}; }
 
@@ -57,8 +55,6 @@ void deliver_line(test::RaftGroup& group, std::string_view line) {
   }
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const RaftEntry entry{
       .index = 1, .term = 1, .position = 49, .body = SharedBytes::copy_of("body")};
@@ -82,12 +78,9 @@ std::vector<std::string> seeds() {
   return all;
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
-  std::string_view text = fuzz::text_of(data, size);
-  fuzz::read_files(text);
+int try_input(const std::uint8_t* data, std::size_t size) {
+  std::string_view text = text_of(data, size);
+  read_files(text);
   test::RaftGroup group(
       {.members = 2, .behaviour = size % 2 == 0 ? Behaviour() : test::hardened_raft()}, 1);
   ENSURE(group.run_until([&] { return group.leader() != kNoMember; }, Duration::s(30)));
@@ -95,9 +88,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   group.run_for(Duration::ms(size % 3 == 0 ? 0 : 600));
   while (!text.empty()) {
     const std::string_view line = text.substr(0, text.find('\n'));
-    fuzz::deliver_line(group, line);
+    deliver_line(group, line);
     text.remove_prefix(std::min(line.size() + 1, text.size()));
   }
   group.run_for(Duration::s(1));
   return 0;
 }
+
+const Subject kSubject("raft", seeds, try_input);
+
+}  // namespace drydock::fuzz::raft_subject

@@ -10,15 +10,15 @@
 #include "scenarios/src/audit/record_decoder.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::record_subject {
 
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   const RecordContent content{.body = as_byte_span("body"),
                               .topic = as_byte_span("T"),
                               .properties = as_byte_span("KEYS\x01k\x02")};
   SharedBytes record = encode_record(content);
   place_record(record.writable(), {QueueOffset(3), PhysicalOffset(0), 1'700'000'000'000});
-  const std::string one = fuzz::text_of(record.span());
+  const std::string one = text_of(record.span());
   RecordContent covered = content;
   covered.property_crc = PropertyCrc::appended;
   SharedBytes whole = encode_record(covered);
@@ -32,15 +32,12 @@ std::vector<std::string> fuzz::seeds() {
           second,
           std::string("\0\0\0\1\0\0\0", 7) + static_cast<char>(48 + one.size()) +
               std::string(40, '\0') + one,  // Inside a DLedger entry.
-          one + fuzz::text_of(encode_blank(100)),
-          fuzz::text_of(whole.span()),
-          fuzz::text_of(deflate_bytes(record.span()).span())};
+          one + text_of(encode_blank(100)),
+          text_of(whole.span()),
+          text_of(deflate_bytes(record.span()).span())};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::span<const std::byte> bytes(reinterpret_cast<const std::byte*>(data), size);
   for (const ContentCheck content_check :
        {ContentCheck::lengths_only, ContentCheck::body_crc, ContentCheck::property_crc}) {
@@ -67,3 +64,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (std::ssize(bytes) >= scenarios::kQueueEntryBytes) (void)scenarios::decode_queue_entry(bytes);
   return 0;
 }
+
+const Subject kSubject("record", seeds, try_input);
+
+}  // namespace drydock::fuzz::record_subject

@@ -6,7 +6,7 @@
 #include "reports/render/repro.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
+namespace drydock::fuzz::repro_subject {
 
 std::vector<std::string> seeds() {
   const reports::Repro repro{.version = "0.1.0",
@@ -18,12 +18,9 @@ std::vector<std::string> seeds() {
   return {reports::render_repro(repro)};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   try {
-    const reports::Repro repro = reports::parse_repro(std::string(fuzz::text_of(data, size)));
+    const reports::Repro repro = reports::parse_repro(std::string(text_of(data, size)));
     const std::string once = reports::render_repro(repro);
     ENSURE(reports::render_repro(reports::parse_repro(once)) == once);
   } catch (const std::runtime_error& refusal) {
@@ -33,3 +30,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("repro", seeds, try_input);
+
+}  // namespace drydock::fuzz::repro_subject

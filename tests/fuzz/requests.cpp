@@ -7,9 +7,9 @@
 #include "engine/wire/send_message.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::requests_subject {
 
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   std::string batch;
   append_to_batch(batch, {.flag = 1, .body = as_byte_span("hi")});
   append_to_batch(batch, {.body = as_byte_span("ho"), .properties = as_byte_span("TAGS\x01t\x02")});
@@ -19,10 +19,6 @@ std::vector<std::string> fuzz::seeds() {
       25);
   return {batch, fields};
 }
-
-}  // namespace drydock
-
-namespace drydock {
 
 // What is a batch becomes records that are good, each of the size that was told.
 static void make_records(std::span<const std::byte> bytes, PropertyCrc crc) {
@@ -46,10 +42,7 @@ static void make_records(std::span<const std::byte> bytes, PropertyCrc crc) {
   ENSURE(rest.empty());
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::span<const std::byte> bytes(reinterpret_cast<const std::byte*>(data), size);
   SendMessageHeader send;
   (void)decode_send_message_header(bytes, send);
@@ -64,3 +57,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const PropertyCrc crc : {PropertyCrc::none, PropertyCrc::appended}) make_records(bytes, crc);
   return 0;
 }
+
+const Subject kSubject("requests", seeds, try_input);
+
+}  // namespace drydock::fuzz::requests_subject

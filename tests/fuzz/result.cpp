@@ -4,7 +4,7 @@
 #include "tests/fuzz/fuzzer.hpp"
 #include "tools/compare/report.hpp"
 
-namespace drydock::fuzz {
+namespace drydock::fuzz::result_subject {
 
 std::vector<std::string> seeds() {
   return {R"({"format":"drydock-result-1","drydock":"1","drill":"d","behaviour":"b","replay":"r",
@@ -16,15 +16,12 @@ std::vector<std::string> seeds() {
       {"seed":2,"metrics":{"acked_loss":0,"rto":null,"rto.fault":null}}]}]})"};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   static const std::vector<compare::Gate> kGates = compare::gates_with_defaults({});
-  static const compare::StoredResult kBase = compare::read_result("base", fuzz::seeds().front());
+  static const compare::StoredResult kBase = compare::read_result("base", seeds().front());
   try {
     const compare::StoredResult next =
-        compare::read_result("new", std::string(fuzz::text_of(data, size)));
+        compare::read_result("new", std::string(text_of(data, size)));
     const compare::Comparison comparison = compare::comparison_of(kBase, next, kGates);
     ENSURE(!compare::summary_report(comparison, 100).empty());
     ENSURE(!compare::markdown_report(comparison).empty());
@@ -36,3 +33,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("result", seeds, try_input);
+
+}  // namespace drydock::fuzz::result_subject

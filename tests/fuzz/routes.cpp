@@ -5,9 +5,7 @@
 #include "engine/wire/topic_route.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
-
-namespace {
+namespace drydock::fuzz::routes_subject {
 
 void read_route(std::span<const std::byte> bytes) {
   const std::optional<TopicRoute> route = decode_topic_route(bytes);
@@ -39,8 +37,6 @@ void read_registration(std::span<const std::byte> bytes, BodyForm form) {
   ENSURE(text_of(encode_register_broker_body(*again, form).span()) == text_of(once.span()));
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const BrokerData broker{
       .broker_name = "b", .cluster = "c", .addresses = {{0, "10.0.0.2:10911"}, {1, "10.0.0.3:1"}}};
@@ -54,17 +50,18 @@ std::vector<std::string> seeds() {
           "3" + text_of(encode_register_broker_body(body, BodyForm::compressed).span())};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
-  const std::span<const std::byte> bytes = fuzz::bytes_of(data + 1, size - 1);
+  const std::span<const std::byte> bytes = bytes_of(data + 1, size - 1);
   switch (data[0] % 4) {  // '0' is divided by 4 without a rest.
-    case 0: fuzz::read_route(bytes); break;
-    case 1: fuzz::read_clusters(bytes); break;
-    case 2: fuzz::read_registration(bytes, BodyForm::json); break;
-    default: fuzz::read_registration(bytes, BodyForm::compressed);
+    case 0: read_route(bytes); break;
+    case 1: read_clusters(bytes); break;
+    case 2: read_registration(bytes, BodyForm::json); break;
+    default: read_registration(bytes, BodyForm::compressed);
   }
   return 0;
 }
+
+const Subject kSubject("routes", seeds, try_input);
+
+}  // namespace drydock::fuzz::routes_subject

@@ -5,9 +5,9 @@
 #include "scenarios/src/loader/loader.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock {
+namespace drydock::fuzz::scenario_subject {
 
-std::vector<std::string> fuzz::seeds() {
+std::vector<std::string> seeds() {
   return {
       R"({"drill":"d","topology":{"hosts":{"h":{"disk":{"profile":"local-nvme","size":"8 GiB"}}},)"
       R"("brokers":{"b":{"host":"h"}}},"load":{"producers":{"p":{"rate":"50/s","body":"1 KiB"}}},)"
@@ -16,10 +16,7 @@ std::vector<std::string> fuzz::seeds() {
       "{ // a comment\n  \"drill\": \"d\" }"};
 }
 
-}  // namespace drydock
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   try {
     (void)scenarios::parse_drill("f.json", text);
@@ -28,3 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("scenario", seeds, try_input);
+
+}  // namespace drydock::fuzz::scenario_subject

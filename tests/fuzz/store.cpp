@@ -18,9 +18,7 @@
 #include "tools/cli/commands.hpp"
 #include "tools/store/dump_parts.hpp"
 
-namespace drydock::fuzz {
-
-namespace {
+namespace drydock::fuzz::store_subject {
 
 namespace fs = std::filesystem;
 
@@ -389,8 +387,6 @@ class Bench {
   Files stores_[4];
 };
 
-}  // namespace
-
 // Each starts with the store, whether the configuration is known, and how many changes there are.
 std::vector<std::string> seeds() {
   std::vector<std::string> made;
@@ -404,10 +400,12 @@ std::vector<std::string> seeds() {
   return made;
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  static drydock::fuzz::Bench bench;
-  bench.run(drydock::fuzz::Choices(data, size));
+int try_input(const std::uint8_t* data, std::size_t size) {
+  static Bench bench;
+  bench.run(Choices(data, size));
   return 0;
 }
+
+const Subject kSubject("store", seeds, try_input);
+
+}  // namespace drydock::fuzz::store_subject

@@ -4,8 +4,7 @@
 #include "engine/types/ensure.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-namespace drydock::fuzz {
-namespace {
+namespace drydock::fuzz::switching_subject {
 
 ByteChain chain_of(std::span<const std::byte> bytes) {
   return ByteChain(SharedBytes::copy_of(bytes));
@@ -42,8 +41,6 @@ void read_in_two_parts(std::span<const std::byte> bytes, std::size_t cut,
   }
 }
 
-}  // namespace
-
 std::vector<std::string> seeds() {
   const Epochs epochs = {{1, PhysicalOffset()}, {4, PhysicalOffset(900)}};
   const LogTransfer transfer{PhysicalOffset(950), epochs.back(), PhysicalOffset(940)};
@@ -56,15 +53,12 @@ std::vector<std::string> seeds() {
           "\x01" + encode_identity({"cluster", "broker-a", 2, "10.0.0.2:10911;17"})};
 }
 
-}  // namespace drydock::fuzz
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
+int try_input(const std::uint8_t* data, std::size_t size) {
   if (size == 0) return 0;
-  const std::span<const std::byte> bytes = fuzz::bytes_of(data + 1, size - 1);
-  fuzz::read_in_two_parts(bytes, data[0] % size, fuzz::read_slave_frame);
-  fuzz::read_in_two_parts(bytes, data[0] % size, fuzz::read_master_frame);
-  const std::string text = fuzz::text_of(bytes);
+  const std::span<const std::byte> bytes = bytes_of(data + 1, size - 1);
+  read_in_two_parts(bytes, data[0] % size, read_slave_frame);
+  read_in_two_parts(bytes, data[0] % size, read_master_frame);
+  const std::string text = text_of(bytes);
   if (const auto epochs = decode_epoch_file(text)) {
     ENSURE(decode_epoch_file(encode_epoch_file(*epochs)) == epochs);
   }
@@ -73,3 +67,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   return 0;
 }
+
+const Subject kSubject("switching", seeds, try_input);
+
+}  // namespace drydock::fuzz::switching_subject

@@ -9,7 +9,9 @@
 #include "engine/wire/tag_expression.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
-std::vector<std::string> drydock::fuzz::seeds() {
+namespace drydock::fuzz::texts_subject {
+
+std::vector<std::string> seeds() {
   return {"0A00000200002A9F0000000000001000",
           "TagA || TagB||c",
           "*",
@@ -21,9 +23,8 @@ std::vector<std::string> drydock::fuzz::seeds() {
           "HEAD / HTTP/1.0\r\n\r\n"};
 }
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace drydock;
-  const std::string_view text = fuzz::text_of(data, size);
+int try_input(const std::uint8_t* data, std::size_t size) {
+  const std::string_view text = text_of(data, size);
   if (const auto id = decode_offset_message_id(text)) {
     const auto again = decode_offset_message_id(view_of(encode_offset_message_id(*id)));
     ENSURE(again.has_value());
@@ -45,3 +46,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (front != HttpRequest::incomplete) ENSURE(front == whole);
   return 0;
 }
+
+const Subject kSubject("texts", seeds, try_input);
+
+}  // namespace drydock::fuzz::texts_subject

@@ -5,14 +5,14 @@ foreach name : ['banned_calls', 'coroutine_lint', 'counting', 'formatting', 'fuz
   test('guard ' + name, python3,
     args: files(name + '.py'),
     protocol: 'tap',
-    suite: 'guards',
+    suite: ['guards', 'sources'],
     timeout: 600)
 endforeach
 
 # The committed table of properties is what its generator writes.
 test('guard property-table', python3,
   args: [meson.project_source_root() / 'tools' / 'conf_table' / 'generate.py', '--check'],
-  suite: 'guards')
+  suite: ['guards', 'sources'])
 
 test('guard headers', python3,
   args: files('headers.py'),
@@ -20,17 +20,9 @@ test('guard headers', python3,
   suite: 'guards',
   timeout: 900)
 
-# The simulation's folders name their libraries sim_NAME_lib; symbols.py asks meson for all of them and
-# fails for any that isn't built.
-checked_archives = engine_archives
-foreach name : ['kernel', 'net', 'disk', 'pagecache', 'fs', 'host', 'cloud', 'profiles']
-  if is_variable('sim_' + name + '_lib')
-    checked_archives += get_variable('sim_' + name + '_lib')
-  endif
-endforeach
 test('guard symbols', python3,
-  args: [files('symbols.py'), '--build', meson.project_build_root()],
-  depends: checked_archives,
+  args: [files('symbols.py'), '--build', meson.project_build_root(), sealed_libs],
+  depends: sealed_libs,
   protocol: 'tap',
   suite: 'guards',
   timeout: 600)
@@ -38,11 +30,18 @@ test('guard symbols', python3,
 test('guard linters', python3,
   args: files('linters.py'),
   protocol: 'tap',
+  suite: ['lint', 'sources'],
+  timeout: 600)
+
+test('guard clang-tidy', python3,
+  args: files('clang_tidy.py'),
+  priority: 2, # It takes the longest.
+  protocol: 'tap',
   suite: 'lint',
-  timeout: 3600)
+  timeout: 1800)
 
 test('guard typescript', python3,
   args: files('typescript.py'),
   protocol: 'tap',
-  suite: 'lint',
+  suite: ['lint', 'sources'],
   timeout: 600)

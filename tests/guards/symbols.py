@@ -19,7 +19,7 @@ from pathlib import Path
 import guard
 import tap
 
-EXEMPT = ("engine/linux", "engine/linux/nvme")
+EXEMPT = "engine/linux/"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -124,37 +124,21 @@ def uses(archive, shown):
     return [Use(shown, *use) for use in sorted(found, key=lambda use: use[:2])]
 
 
-def archives(build, root):
-    """{folder: archive} of the static libraries of engine and sim, by what meson knows."""
-    known = {}
-    for target in json.loads((build / "meson-info" / "intro-targets.json").read_text()):
-        folder = str(Path(target["defined_in"]).parent.relative_to(root))
-        if target["type"] == "static library" and folder.split("/")[0] in ("engine", "sim") \
-                and folder not in EXEMPT:
-            known.setdefault(folder, []).append(Path(target["filename"][0]))
-    return known
-
-
-def folders_with_sources(root):
-    return sorted({"/".join(path.split("/")[:2])
-                   for path in guard.cpp_sources(root, ("engine", "sim"))
-                   if path.endswith(".cpp")} - set(EXEMPT))
-
-
-def check(report, build, root):
-    known = archives(build, root)
-    for folder in folders_with_sources(root):
-        report.check(f"{folder} is an archive of its own", folder in known,
-                     f"no static_library is defined in {folder}/meson.build: nobody would check what"
-                     " its code calls")
-    found = []
-    for folder, files in sorted(known.items()):
-        for archive in files:
-            if archive.exists():
-                found += uses(archive, f"{folder}/{archive.name}")
-            else:
-                report.check(f"{folder}/{archive.name} is built", False,
-                             f"NOT CHECKED: {archive} IS NOT BUILT; run: ninja -C {build}")
+def check(report, build, root, archives):
+    targets = json.loads((build / "meson-info" / "intro-targets.json").read_text())
+    compiled = set()
+    for target in targets:
+        if Path(target["filename"][0]) in archives:
+            for unit in target["target_sources"]:
+                compiled.update(unit.get("sources", ()))
+                for generated in unit.get("generated_sources", ()):  # Unity files.
+                    compiled.update(re.findall(r"#include<(.+)>", Path(generated).read_text()))
+    compiled = {Path(path).resolve() for path in compiled}
+    unchecked = [path for path in guard.cpp_sources(root, ("engine", "sim"))
+                 if path.endswith(".cpp") and not path.startswith(EXEMPT) and root / path not in compiled]
+    report.check("every source of the engine and the simulation is in a checked archive", not unchecked,
+                 f"add these to one of the sealed units of meson.build: {unchecked}")
+    found = [use for archive in archives for use in uses(archive, archive.name)]
     for rule in RULES:
         mine = [use for use in found if use.rule is rule]
         report.check(f"no {rule.name} outside the seam", not mine, "\n".join(map(str, mine)))
@@ -236,10 +220,11 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--root", type=Path, default=Path(__file__).resolve().parents[2])
     parser.add_argument("--build", type=Path, required=True, help="meson's build directory")
+    parser.add_argument("archives", type=Path, nargs="+")
     options = parser.parse_args()
     build = options.build.resolve()
     report = tap.Report()
-    check(report, build, options.root.resolve())
+    check(report, build, options.root.resolve(), [path.resolve() for path in options.archives])
     self_test(report, build / "tests" / "guards" / "plants")
     return report.finish()
 

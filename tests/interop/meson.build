@@ -16,9 +16,9 @@ interop_driver = custom_target('interop-driver',
   command: [python3, '@INPUT0@', '@OUTDIR@/driver', '@OUTPUT@'],
   build_by_default: false)
 
-interop_frames = executable('interop-frames', 'frames.cpp', dependencies: [wire_dep, unoptimised_dep],
+interop_frames = executable('interop-frames', 'frames.cpp', dependencies: [product_dep, unoptimised_dep],
   build_by_default: false)
-interop_index = executable('interop-index', 'index.cpp', dependencies: [store_dep, unoptimised_dep],
+interop_index = executable('interop-index', 'index.cpp', dependencies: [product_dep, unoptimised_dep],
   build_by_default: false)
 
 interop_env = [

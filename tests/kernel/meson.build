@@ -6,7 +6,7 @@ kernel_contract_exe = executable('kernel-contract',
   '../contract/reservations.cpp',
   'nvme_backend.cpp',
   'nvme_target.cpp',
-  dependencies: [linux_nvme_dep, gtest_dep, unoptimised_dep],
+  dependencies: [product_dep, gtest_dep, unoptimised_dep],
   build_by_default: false)
 
 subdir('differential')

@@ -12,17 +12,17 @@ property_lib = static_library('property',
   'page_laws.cpp',
   'plan_laws.cpp',
   'prober_laws.cpp',
+  'raft_laws.cpp',
   'recovery_laws.cpp',
   'reservation_laws.cpp',
   'scope_laws.cpp',
   'store_laws.cpp',
   'stream_laws.cpp',
   '../support/file_model.cpp',
-  dependencies: [scenarios_world_sim_dep, json_dep, gtest_dep, rapidcheck_dep, source_root_dep,
-    unoptimised_dep],
+  dependencies: [product_dep, gtest_dep, rapidcheck_dep, source_root_dep, unoptimised_dep],
   build_by_default: false)
 
-property_exe = executable('property', link_whole: [drydock_lib, property_lib], build_by_default: false)
+property_exe = executable('property', link_whole: [hot_libs, property_lib], build_by_default: false)
 
 # name: [GoogleTest filter, RapidCheck parameters, number of cases in tools/test --long]
 property_groups = {
@@ -38,6 +38,7 @@ property_groups = {
   'plans': ['PlanLaws*', 'seed=20261130', 50],
   'controller': ['ControllerLaws.*', 'seed=20261226', 400],
   'dledger': ['DLedgerLaws.*', 'seed=20261226', 200],
+  'raft': ['RaftLaws.*', 'seed=20261226 max_size=200', 3000],
   'broker': ['BrokerLaws.*', 'seed=20261130 max_size=60', 60],
 }
 # The last group takes every property that no other group names, so that none is left out.
@@ -54,13 +55,4 @@ foreach name, group : property_groups
       suite: suffix == '' ? ['property'] : ['property', 'long'], protocol: 'gtest', timeout: 600,
       env: {'RC_PARAMS': '@0@ max_success=@1@'.format(group[1], cases)})
   endforeach
-endforeach
-
-property_raft = executable('property-raft', 'raft_laws.cpp',
-  dependencies: [raft_dep, gtest_dep, rapidcheck_dep, unoptimised_dep],
-  build_by_default: false)
-foreach suffix, cases : {'': 100, '-long': 3000}
-  test('property-raft' + suffix, property_raft,
-    suite: suffix == '' ? ['property'] : ['property', 'long'], protocol: 'gtest', timeout: 600,
-    env: {'RC_PARAMS': 'seed=20261226 max_size=200 max_success=@0@'.format(cases)})
 endforeach

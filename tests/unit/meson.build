@@ -3,7 +3,6 @@ gtest_dep = dependency('gtest', main: true)
 
 unit_tests = {
   'core': {
-    'dependencies': [sim_fs_dep],
     'sources': [
       'kernel_fingerprint.cpp',
       'kernel_kernel.cpp',
@@ -26,8 +25,6 @@ unit_tests = {
     ],
   },
   'sim': {
-    'large': 'Calibrate.*:Parallelism.*',
-    'dependencies': [sim_fs_dep, sim_net_dep, json_dep, unoptimised_dep],
     'sources': [
       'disk_block_device.cpp',
       'disk_block_queue.cpp',
@@ -84,7 +81,6 @@ unit_tests = {
     ],
   },
   'store': {
-    'dependencies': [store_dep, sim_fs_dep, sim_net_dep, unoptimised_dep],
     'sources': [
       'store_batch.cpp',
       'store_consume_queue.cpp',
@@ -122,14 +118,12 @@ unit_tests = {
     ],
   },
   'broker': {
-    'large': 'BrokerTopics.AChangeThatWouldMakeTheFileTooLarge*:BrokerTopicAdmin.StatisticsThatNoFrameHolds*',
-    'dependencies': [broker_dep, client_dep, nameserver_dep, fencing_dep, reports_fencing_dep, sim_fs_dep, sim_net_dep,
-      unoptimised_dep],
     'sources': [
       'behaviour_broker.cpp',
       'behaviour_gaps.cpp',
       'behaviour_replication.cpp',
       'behaviour_store.cpp',
+      'broker_acting_master.cpp',
       'broker_client_groups.cpp',
       'broker_cold.cpp',
       'broker_config_file.cpp',
@@ -170,12 +164,28 @@ unit_tests = {
       'replication_ha_frames.cpp',
     ],
   },
-  'confirm': {
-    'dependencies': [tools_confirm_dep, unoptimised_dep],
-    'sources': ['reports_agreement.cpp'],
+  'raft': {
+    'sources': [
+      '../controller/conf.cpp',
+      '../controller/decisions.cpp',
+      '../controller/protocol.cpp',
+      '../controller/quorum.cpp',
+      'raft_core.cpp',
+      'raft_formats.cpp',
+      'raft_node.cpp',
+      'raft_transcripts.cpp',
+    ],
+  },
+  'tools': {
+    'sources': [
+      '../compare/gates.cpp',
+      '../unit_linux/batch.cpp',
+      '../unit_linux/nvme.cpp',
+      '../validate/simulated_devices.cpp',
+      'reports_agreement.cpp',
+    ],
   },
   'drills': {
-    'dependencies': [scenarios_world_sim_dep, reports_render_dep, json_dep, unoptimised_dep],
     'sources': [
       'explore_checkers.cpp',
       'explore_nemesis.cpp',
@@ -218,26 +228,8 @@ unit_tests = {
 foreach name, parts : unit_tests
   tests_lib = static_library('unit-' + name, parts['sources'],
     cpp_args: '-DDRYDOCK_EXAMPLES="' + meson.project_source_root() / 'docs/examples"',
-    dependencies: [parts['dependencies'], gtest_dep, source_root_dep],
+    dependencies: [product_dep, gtest_dep, source_root_dep, name == 'core' ? [] : unoptimised_dep],
     build_by_default: false)
-  program = executable('unit-' + name, link_whole: [drydock_lib, tests_lib], build_by_default: false)
-  test('unit-' + name, program,
-    args: 'large' in parts ? ['--gtest_filter=-' + parts['large']] : [],
-    suite: 'unit', protocol: 'gtest', timeout: 600)
-  # The gate runs these with g++ only. With sanitizers they take minutes, so that is left to --long.
-  if 'large' in parts
-    test('unit-' + name + '-large', program,
-      args: '--gtest_filter=' + parts['large'],
-      suite: ['unit', 'large'], protocol: 'gtest', timeout: 600)
-  endif
+  program = executable('unit-' + name, link_whole: [hot_libs, tests_lib], build_by_default: false)
+  test('unit-' + name, program, suite: 'unit', protocol: 'gtest', timeout: 600)
 endforeach
-
-# These tests link only the libraries that they use.
-unit_raft = executable('unit-raft', 'raft_core.cpp', 'raft_formats.cpp', 'raft_node.cpp', 'raft_transcripts.cpp',
-  dependencies: [raft_dep, sim_fs_dep, sim_net_dep, gtest_dep, source_root_dep, unoptimised_dep],
-  build_by_default: false)
-test('unit-raft', unit_raft, suite: 'unit', protocol: 'gtest', timeout: 600)
-unit_acting = executable('unit-acting', 'broker_acting_master.cpp',
-  dependencies: [broker_dep, client_dep, nameserver_dep, sim_fs_dep, sim_net_dep, gtest_dep, unoptimised_dep],
-  build_by_default: false)
-test('unit-acting', unit_acting, suite: 'unit', protocol: 'gtest', timeout: 600)

@@ -1,6 +1,4 @@
-sqlite_deps = [compiler.find_library('SQLiteCpp'), dependency('sqlite3')]
-tools_batch_deps = [tools_support_dep, scenarios_world_sim_dep, json_dep, sqlite_deps]
-tools_batch_lib = static_library('tools-batch',
+batch_sources += files(
   'advice.cpp',
   'exploration_report.cpp',
   'explorer.cpp',
@@ -12,6 +10,4 @@ tools_batch_lib = static_library('tools-batch',
   'runs.cpp',
   'trial_pool.cpp',
   'worker_pool.cpp',
-  dependencies: tools_batch_deps,
-  include_directories: root_include)
-tools_batch_dep = declare_dependency(link_with: tools_batch_lib, dependencies: tools_batch_deps)
+)

@@ -4,8 +4,8 @@ fidelity_embedded = custom_target('calibration_files',
   input: fidelity_measurements,
   depend_files: embed,
   output: 'calibration_files.cpp')
-fidelity_lib = static_library('fidelity',
-  fidelity_embedded,
+embedded_sources += fidelity_embedded
+fidelity_sources += files(
   'a01_throttle_replay.cpp',
   'a02_writer_rates.cpp',
   'a03_writer_stalls.cpp',
@@ -44,15 +44,4 @@ fidelity_lib = static_library('fidelity',
   'storage_world.cpp',
   'throttle_trace.cpp',
   'throttled_run.cpp',
-  cpp_args: '-Wno-overlength-strings',  # The measurements.
-  dependencies: [scenarios_drill_dep, sim_fs_dep, sim_net_dep],
-  include_directories: root_include)
-fidelity_dep = declare_dependency(link_with: fidelity_lib,
-  dependencies: [scenarios_drill_dep, sim_fs_dep, sim_net_dep])
-
-# Not part of the tests, nor of the default build: tools/bench runs it.
-executable('bench-fidelity',
-  'bench.cpp',
-  dependencies: fidelity_dep,
-  include_directories: root_include,
-  build_by_default: false)
+)

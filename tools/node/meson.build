@@ -1,6 +1,4 @@
-tools_node_deps = [tools_support_dep, linux_nvme_dep, fencing_dep, broker_dep, scenarios_ha_dep, json_dep,
-  dependency('spdlog')]
-tools_node_lib = static_library('tools-node',
+real_world_sources += files(
   'audit_log.cpp',
   'brokers.cpp',
   'lease_partition.cpp',
@@ -11,8 +9,4 @@ tools_node_lib = static_library('tools-node',
   'serve_prober.cpp',
   'step_log.cpp',
   'volume_control.cpp',
-  # These processes take a few steps a second, so optimising them would only slow the build.
-  cpp_args: '-O0',
-  dependencies: tools_node_deps,
-  include_directories: root_include)
-tools_node_dep = declare_dependency(link_with: tools_node_lib, dependencies: tools_node_deps)
+)

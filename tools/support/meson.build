@@ -3,9 +3,8 @@ shipped_drills = custom_target('shipped_drills',
     '@OUTPUT@', '@DEPFILE@'],
   depfile: 'shipped_files.d',
   output: 'shipped_files.cpp')
-tools_support_deps = [config_dep, linux_dep, reports_render_dep, scenarios_drill_dep]
-tools_support_lib = static_library('tools-support',
-  shipped_drills,
+embedded_sources += shipped_drills
+batch_sources += files(
   'broker_conf.cpp',
   'drill_list.cpp',
   'input_file.cpp',
@@ -16,10 +15,8 @@ tools_support_lib = static_library('tools-support',
   'shipped_drills.cpp',
   'terminal.cpp',
   'version.cpp',
-  cpp_args: [
-    '-DDRYDOCK_VERSION="' + meson.project_version() + '"',
-    '-DDRYDOCK_COMPILER="' + compiler.get_id() + ' ' + compiler.version() + '"',
-  ],
-  dependencies: tools_support_deps,
-  include_directories: root_include)
-tools_support_dep = declare_dependency(link_with: tools_support_lib, dependencies: tools_support_deps)
+)
+version_args = [
+  '-DDRYDOCK_VERSION="' + meson.project_version() + '"',
+  '-DDRYDOCK_COMPILER="' + compiler.get_id() + ' ' + compiler.version() + '"',
+]

@@ -1,6 +1,4 @@
-tools_validate_deps = [tools_support_dep, linux_nvme_dep, sim_fs_dep, sim_profiles_dep,
-  dependency('blkid')]
-tools_validate_lib = static_library('tools-validate',
+real_world_sources += files(
   'checks.cpp',
   'command.cpp',
   'device_path.cpp',
@@ -12,7 +10,4 @@ tools_validate_lib = static_library('tools-validate',
   'session.cpp',
   'simulated.cpp',
   'summary.cpp',
-  dependencies: tools_validate_deps,
-  include_directories: root_include)
-tools_validate_dep = declare_dependency(link_with: tools_validate_lib,
-  dependencies: tools_validate_deps)
+)

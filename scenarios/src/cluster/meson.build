@@ -1,6 +1,4 @@
-scenarios_cluster_deps = [broker_dep, nameserver_dep, faults_schedule_dep, reports_liveness_dep,
-  reports_loss_dep, reports_rto_dep, scenarios_workload_dep]
-scenarios_cluster_lib = static_library('scenarios-cluster',
+run_sources += files(
   'actions.cpp',
   'cluster.cpp',
   'elected_deployment.cpp',
@@ -11,7 +9,4 @@ scenarios_cluster_lib = static_library('scenarios-cluster',
   'selectors.cpp',
   'supervisor.cpp',
   'vitals.cpp',
-  dependencies: scenarios_cluster_deps,
-  include_directories: root_include)
-scenarios_cluster_dep = declare_dependency(link_with: scenarios_cluster_lib,
-  dependencies: scenarios_cluster_deps)
+)

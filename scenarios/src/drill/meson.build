@@ -1,4 +1,4 @@
-scenarios_drill_lib = static_library('scenarios-drill',
+drill_sources += files(
   'aged_store.cpp',
   'broker_files.cpp',
   'cells.cpp',
@@ -19,7 +19,4 @@ scenarios_drill_lib = static_library('scenarios-drill',
   'scenario_text.cpp',
   'timing.cpp',
   'units.cpp',
-  dependencies: [config_dep, faults_plan_dep, reports_expect_dep, json_dep, xxhash_dep],
-  include_directories: root_include)
-scenarios_drill_dep = declare_dependency(link_with: scenarios_drill_lib,
-  dependencies: [config_dep, faults_plan_dep, reports_expect_dep])
+)

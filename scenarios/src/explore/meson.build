@@ -1,4 +1,4 @@
-scenarios_explore_lib = static_library('scenarios-explore',
+drill_sources += files(
   'campaign.cpp',
   'guidance.cpp',
   'moves.cpp',
@@ -6,7 +6,4 @@ scenarios_explore_lib = static_library('scenarios-explore',
   'shrink.cpp',
   'symptom_remedies.cpp',
   'trial.cpp',
-  dependencies: [scenarios_ha_dep, faults_nemesis_dep, json_dep],
-  include_directories: root_include)
-scenarios_explore_dep = declare_dependency(link_with: scenarios_explore_lib,
-  dependencies: [scenarios_ha_dep, faults_nemesis_dep])
+)

@@ -11,10 +11,10 @@ def registry(names: list[str]) -> str:
     declarations = "".join(f"const HaMode& {name}_mode();\n" for name in names)
     entries = ", ".join(f"&{name}_mode()" for name in names)
     return f"""#include <array>
-
-#include "scenarios/src/ha/registry.hpp"
+#include <span>
 
 namespace drydock::scenarios {{
+class HaMode;
 {declarations}
 std::span<const HaMode* const> ha_modes() {{
   static const std::array<const HaMode*, {len(names)}> modes = {{{entries}}};

@@ -1,4 +1,4 @@
-scenarios_loader_lib = static_library('scenarios-loader',
+drill_sources += files(
   'broker_groups.cpp',
   'cluster_sections.cpp',
   'counts.cpp',
@@ -19,7 +19,4 @@ scenarios_loader_lib = static_library('scenarios-loader',
   'too_late.cpp',
   'topics_section.cpp',
   'topology_section.cpp',
-  dependencies: [scenarios_ha_dep, json_dep],
-  include_directories: root_include)
-scenarios_loader_dep = declare_dependency(link_with: scenarios_loader_lib,
-  dependencies: scenarios_ha_dep)
+)

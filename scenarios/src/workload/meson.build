@@ -1,4 +1,4 @@
-scenarios_workload_lib = static_library('scenarios-workload',
+run_sources += files(
   'admin_programs.cpp',
   'bodies.cpp',
   'consumer_program.cpp',
@@ -15,7 +15,4 @@ scenarios_workload_lib = static_library('scenarios-workload',
   'standby_program.cpp',
   'stray_programs.cpp',
   'writer_program.cpp',
-  dependencies: [reports_delivery_dep, client_dep, scenarios_drill_dep],
-  include_directories: root_include)
-scenarios_workload_dep = declare_dependency(link_with: scenarios_workload_lib,
-  dependencies: [reports_delivery_dep, client_dep, scenarios_drill_dep])
+)

@@ -12,7 +12,7 @@ namespace {
 static_assert(std::endian::native == std::endian::little);
 constexpr std::size_t kKeyBytes = sizeof(std::uint64_t);
 // What is read at once.
-constexpr std::int64_t kPieceBytes = 1 << 20;
+constexpr std::int64_t kRecordPieceBytes = 1 << 20;
 
 void find_in_piece(std::span<const std::byte> bytes, std::int64_t begin, std::size_t record_bytes,
                    std::vector<FoundRecord>& found) {
@@ -46,7 +46,7 @@ Task<Result<std::vector<FoundRecord>>> find_records(Context& context, Worker& wo
   Result<std::unique_ptr<File>> opened = co_await context.files.open(worker, file.path, options);
   if (!opened && opened.error().code() == ErrorCode::not_found) co_return found;
   if (!opened) co_return opened.error();
-  const std::int64_t records = std::max<std::int64_t>(1, kPieceBytes / file.record_bytes);
+  const std::int64_t records = std::max<std::int64_t>(1, kRecordPieceBytes / file.record_bytes);
   const std::int64_t piece = records * file.record_bytes;
   for (std::int64_t at = 0;; at += piece) {
     Result<ByteChain> bytes = co_await (*opened)->read_at(worker, at, piece);

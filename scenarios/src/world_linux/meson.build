@@ -6,9 +6,8 @@ embedded_for_rocketmq = custom_target('embedded_for_rocketmq',
   input: [host_sockets, 'rocketmq/java/Client.java', 'rocketmq/java/Consumer.java',
     'rocketmq/java/FixedRoute.java', 'rocketmq/java/Producer.java'],
   output: 'embedded_for_rocketmq.cpp')
-scenarios_world_linux_deps = [scenarios_run_dep, controller_dep, faults_on_linux_dep, json_dep]
-scenarios_world_linux_lib = static_library('scenarios-world-linux',
-  embedded_for_rocketmq,
+embedded_sources += embedded_for_rocketmq
+real_world_sources += files(
   'channel.cpp',
   'drill_server.cpp',
   'linux_drill_world.cpp',
@@ -30,7 +29,4 @@ scenarios_world_linux_lib = static_library('scenarios-world-linux',
   'serve_program.cpp',
   'server_launch.cpp',
   'server_processes.cpp',
-  dependencies: scenarios_world_linux_deps,
-  include_directories: root_include)
-scenarios_world_linux_dep = declare_dependency(link_with: scenarios_world_linux_lib,
-  dependencies: scenarios_world_linux_deps)
+)

@@ -11,7 +11,7 @@ namespace drydock::scenarios {
 namespace {
 
 // Linux's base slice with 8 cores (kernel/sched/fair.c).
-constexpr Duration kSlice = Duration::ms(3);
+constexpr Duration kCpuSlice = Duration::ms(3);
 
 // The error is what to say after the place of the profile in the scenario.
 std::expected<sim::CpuProfile, std::string> profile_of(const CpuSpec& cpu) {
@@ -47,7 +47,7 @@ void check_cpu(const Drill& drill, const HostSpec& host) {
 void set_cores(const CpuSpec& cpu, sim::HostOptions& options) {
   options.cores = cpu.cores;
   options.cpu_priced = true;
-  options.cpu_slice = kSlice;
+  options.cpu_slice = kCpuSlice;
 }
 
 CpuPrices cpu_prices(const CpuSpec& cpu) {

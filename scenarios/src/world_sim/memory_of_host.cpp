@@ -5,7 +5,7 @@
 namespace drydock::scenarios {
 namespace {
 
-constexpr std::int64_t kPageBytes = 4096;
+constexpr std::int64_t kMemoryPageBytes = 4096;
 
 std::string text_of_size(std::int64_t bytes) { return sim::text_of(sim::ProfileUnit::size, bytes); }
 
@@ -32,7 +32,7 @@ void check_memory(const Drill& drill, const HostSpec& host) {
   for (const WriterSpec& writer : drill.writers) {
     if (writer.host == host.name && writer.jvm) take(*writer.jvm, writer.name);
   }
-  const std::int64_t reserve = sim::watermarks_of(options).high * kPageBytes;
+  const std::int64_t reserve = sim::watermarks_of(options).high * kMemoryPageBytes;
   if (options.bytes < heap + reserve + kCacheBytesMin) {
     throw InputError(drill.source.at(path) + ": must be more than " + whose +
                      text_of_size(reserve) + " that the kernel keeps free and " +

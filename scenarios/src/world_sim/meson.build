@@ -6,10 +6,8 @@ embedded_modes = custom_target('embedded_modes',
     '../../modes/k8s-pv.json', '../../modes/shared-fs.json', '../../modes/tiered.json'),
   depend_files: embed,
   output: 'embedded_modes.cpp')
-scenarios_world_sim_deps = [scenarios_run_dep, scenarios_loader_dep, scenarios_explore_dep,
-  reports_coverage_dep, reports_evidence_dep, faults_on_sim_dep, sim_net_dep, sim_disk_dep, sim_fs_dep]
-scenarios_world_sim_lib = static_library('scenarios-world-sim',
-  embedded_modes,
+run_sources += embedded_modes
+run_sources += files(
   'aged_stores.cpp',
   'cpu_of_host.cpp',
   'host_disk.cpp',
@@ -30,7 +28,4 @@ scenarios_world_sim_lib = static_library('scenarios-world-sim',
   'testbed.cpp',
   'timeline_recorder.cpp',
   'trace_reader.cpp',
-  dependencies: scenarios_world_sim_deps,
-  include_directories: root_include)
-scenarios_world_sim_dep = declare_dependency(link_with: scenarios_world_sim_lib,
-  dependencies: scenarios_world_sim_deps)
+)

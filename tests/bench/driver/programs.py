@@ -36,7 +36,7 @@ def build(root: Path, folder: Path, names):
 
 def folder_of(name):
     """Below the top of sources and builds alike. Nothing includes tools: those programs lie there."""
-    return {"bench-fidelity": "tools/fidelity", "drydock": "tools/cli"}.get(name, "tests/bench")
+    return "tools/cli" if name == "drydock" else "tests/bench"
 
 
 def build_ours(root, folder, names, log):

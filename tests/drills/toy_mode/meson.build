@@ -3,9 +3,8 @@
 drydock_with_toy = executable('drydock-with-toy',
   'toy_mode.cpp',
   custom_target('toy_registry', command: write_ha_registry + ha_modes + ['toy'], output: 'toy_registry.cpp'),
-  objects: drydock_exe.extract_all_objects(recursive: false),
-  dependencies: drydock_deps,
-  include_directories: root_include,
+  link_whole: hot_libs + cli_lib,
+  dependencies: [product_dep, unoptimised_dep],
   build_by_default: false)
 
 test('drydock-toy-mode', python3,

@@ -1,5 +1,5 @@
 differential_exe = executable('differential',
   'files.cpp',
   'reservations.cpp',
-  dependencies: [tools_validate_dep, gtest_dep, unoptimised_dep],
+  dependencies: [product_dep, gtest_dep, unoptimised_dep],
   build_by_default: false)

@@ -1,1 +1,1 @@
-ha_sources += files('classic_mode.cpp')
+run_sources += files('classic_mode.cpp')

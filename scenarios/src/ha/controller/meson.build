@@ -1,7 +1,6 @@
-ha_sources += files(
+run_sources += files(
   'controlled_deployment.cpp',
   'controller_mode.cpp',
   'controller_section.cpp',
   'election_log.cpp',
 )
-scenarios_ha_deps += [controller_dep]

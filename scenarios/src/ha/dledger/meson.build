@@ -1,4 +1,4 @@
-ha_sources += files(
+run_sources += files(
   'dledger_deployment.cpp',
   'dledger_mode.cpp',
 )

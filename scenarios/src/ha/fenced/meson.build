@@ -1,4 +1,4 @@
-ha_sources += files(
+run_sources += files(
   'fence_witness.cpp',
   'fenced_checks.cpp',
   'fenced_deployment.cpp',
@@ -8,4 +8,3 @@ ha_sources += files(
   'volume_faults.cpp',
   'volume_programs.cpp',
 )
-scenarios_ha_deps += [fencing_dep, reports_fencing_dep]

@@ -20,7 +20,7 @@ constexpr std::int64_t kCommitBytes = 3 * kJournalBlockBytes;
 // From that of a queue up to the mount point.
 constexpr std::int64_t kDirectoriesOfQueue = 5;
 // Recovery goes back so far behind the checkpoint (storage reference, 5.1).
-constexpr Duration kCheckpointMargin = Duration::s(3);
+constexpr Duration kRecoveryMargin = Duration::s(3);
 
 // What one broker gets of all producers.
 struct Load {
@@ -61,8 +61,7 @@ std::int64_t bytes_to_scan(const Load& load, const StoreConfiguration& store) {
   const Duration period = std::max(
       always ? store.flush_interval_consume_queue : store.flush_consume_queue_thorough_interval,
       Duration::ms(1));
-  const Duration checkpoint =
-      std::max(period * (load.age / period) - kCheckpointMargin, Duration());
+  const Duration checkpoint = std::max(period * (load.age / period) - kRecoveryMargin, Duration());
   const std::int64_t file = store.mapped_file_size_commit_log;
   return within(load.age, load.bytes_per_s) - within(checkpoint, load.bytes_per_s) / file * file;
 }

@@ -1,4 +1,4 @@
-ha_sources += files(
+run_sources += files(
   'k8s_deployment.cpp',
   'k8s_faults.cpp',
   'k8s_mode.cpp',
@@ -6,4 +6,3 @@ ha_sources += files(
   'kubelet.cpp',
   'pod_stages.cpp',
 )
-scenarios_ha_deps += [sim_cloud_dep]

@@ -1,4 +1,4 @@
-ha_sources += files(
+run_sources += files(
   'file_service.cpp',
   'lock_client.cpp',
   'lock_table.cpp',
