@@ -1,7 +1,7 @@
 # Drydock: one engine, two worlds (virtual time, Linux). tests/guards checks who includes whom and
 # what the engine's archives call.
 project('drydock', 'cpp',
-  version: '0.1.0',
+  version: '0.3.0',
   license: 'Apache-2.0',
   meson_version: '>= 1.0.0',
   default_options: [
@@ -95,11 +95,11 @@ registry_lib = static_library('ha_registry', ha_registry, dependencies: simulato
 sealed_libs = []
 simulator_libs = []
 hot_libs = []
-cold_libs = []
+cold_libs = [version_lib]
 foreach unit : hot_units + cold_units
   lib = static_library(unit, get_variable(unit + '_sources'),
     dependencies: unit in simulator_units ? simulator_deps : system_deps,
-    cpp_args: (unit in cold_units ? cold_args : []) + (unit == 'batch' ? version_args : []))
+    cpp_args: unit in cold_units ? cold_args : [])
   sealed_libs += unit in sealed_units ? lib : []
   simulator_libs += unit in simulator_units ? lib : []
   hot_libs += unit in hot_units ? lib : []

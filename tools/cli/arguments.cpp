@@ -460,7 +460,7 @@ void add_store(CLI::App& app, Chosen& chosen) {
 }
 
 void add_version(CLI::App& app, Chosen& chosen) {
-  constexpr const char* kHelp = "Print the version and the compiler of this build";
+  constexpr const char* kHelp = "Print the version, the commit and the compiler of this build";
   app.set_version_flag("--version", version_text(), kHelp);
   app.add_subcommand("version", kHelp)->callback([&chosen] {
     chosen = [] {

@@ -16,7 +16,14 @@ batch_sources += files(
   'terminal.cpp',
   'version.cpp',
 )
-version_args = [
+# This is a library of its own, so that a new commit recompiles nothing else. --git-dir keeps git from
+# reporting another repository into which the sources were unpacked.
+build_facts = vcs_tag(
+  command: ['git', '--git-dir=' + meson.project_source_root() / '.git', 'rev-parse', '--short=8', 'HEAD'],
+  fallback: 'unknown',
+  input: 'build_facts.cpp.in',
+  output: 'build_facts.cpp')
+version_lib = static_library('version', build_facts, include_directories: root_include, cpp_args: [
   '-DDRYDOCK_VERSION="' + meson.project_version() + '"',
   '-DDRYDOCK_COMPILER="' + compiler.get_id() + ' ' + compiler.version() + '"',
-]
+])

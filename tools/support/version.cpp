@@ -46,10 +46,6 @@ std::string find_build_id() {
 
 }  // namespace
 
-const char* const kVersion = DRYDOCK_VERSION;
-
-std::string version_text() { return "drydock " DRYDOCK_VERSION " (" DRYDOCK_COMPILER ")"; }
-
 const std::string& build_id() {
   static const std::string id = find_build_id();
   return id;
