@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "engine/types/file_format.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/render/deferred.hpp"
@@ -723,7 +724,7 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
   const DrillFacts& facts = result.facts;
   Json cells = Json::array();
   for (const CellResult& cell : result.cells) cells.push_back(json_of(cell));
-  Json whole = {{"format", "drydock-result-1"},
+  Json whole = {{"format", kResultFormat},
                 {"drydock", facts.version},
                 {"drill", facts.id},
                 {"title", facts.title},

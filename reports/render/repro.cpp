@@ -3,13 +3,14 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
+#include "engine/types/file_format.hpp"
+
 namespace drydock::reports {
 namespace {
 
 using Json = nlohmann::json;
 
 constexpr const char* kFormat = "drydock-repro-2";
-constexpr const char* kFormatFamily = "drydock-repro-";
 
 Verdict verdict_named(const std::string& name) {
   for (const Verdict verdict : {Verdict::pass, Verdict::safety, Verdict::slo, Verdict::liveness,
@@ -37,11 +38,8 @@ std::string reason_of(const Json::exception& error) {
 
 void check_format(const Json& format) {
   if (format == kFormat) return;
-  if (format.is_string() && format.get<std::string>().starts_with(kFormatFamily)) {
-    throw std::runtime_error("/format: is " + format.dump() + ", and this drydock reads " +
-                             kFormat +
-                             "; save its /scenario as a file and run that with drydock run --out");
-  }
+  if (format.is_string() && is_same_file_kind(format.get<std::string>(), kFormat))
+    throw std::runtime_error(unknown_format_text(format.get<std::string>(), kFormat));
   throw std::runtime_error(std::string("is not a repro.json, because its format is not ") +
                            kFormat);
 }

@@ -1,5 +1,6 @@
 #include "sim/profiles/profile_reader.hpp"
 
+#include "engine/types/file_format.hpp"
 #include "sim/kernel/quantile_table.hpp"
 #include "sim/profiles/json_place.hpp"
 #include "sim/profiles/quantity.hpp"
@@ -135,7 +136,8 @@ Validation read_validation(const JsonPlace& place) {
 }
 
 Profile read(const JsonPlace& root) {
-  root.allow_only({"profile", "title", "validation", "disk"});
+  check_stated_format(root, kDiskProfileFormat);
+  root.allow_only({"format", "profile", "title", "validation", "disk"});
   Profile profile;
   profile.name = read_profile_name(root.at("profile"));
   profile.title = root.at("title").text();

@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "engine/types/file_format.hpp"
 #include "sim/profiles/quantity.hpp"
 
 namespace drydock::sim {
@@ -62,8 +63,9 @@ std::string text_of_points(const std::vector<LatencyPoint>& points) {
 }  // namespace
 
 std::string write_profile(const Profile& profile) {
-  std::string text =
-      "{\n  \"profile\": " + line_of(profile.name) + ",\n  \"title\": " + line_of(profile.title);
+  std::string text = "{\n  \"format\": " + line_of(kDiskProfileFormat) +
+                     ",\n  \"profile\": " + line_of(profile.name) +
+                     ",\n  \"title\": " + line_of(profile.title);
   if (const auto& found = profile.validation) {
     const Json json = {
         {"device", found->device}, {"target", found->target}, {"result", found->result}};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "engine/types/file_format.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/json_at.hpp"
 #include "scenarios/world_sim/testbed.hpp"
@@ -42,7 +43,11 @@ ReproFile::ReproFile(const std::string& file, const std::string& text)
 bool ReproFile::is_one(const std::string& file) {
   std::error_code unknown;
   if (!std::filesystem::is_regular_file(file, unknown)) return false;  // A pipe is read once.
-  return scenarios::parse_json({file, read_file(file, kWrittenInputBytesMax)}).contains("format");
+  const scenarios::Json json =
+      scenarios::parse_json({file, read_file(file, kWrittenInputBytesMax)});
+  const auto format = json.find("format");
+  return format != json.end() && format->is_string() &&
+         !is_same_file_kind(format->get<std::string>(), kDrillFormat);
 }
 
 const reports::ReproRun& ReproFile::run(std::int64_t number) const {
@@ -77,7 +82,9 @@ void save_failure(const std::string& directory, const scenarios::Trial& trial,
   write_file(directory + "/repro.json", repro_text(trial, outcome));
   const std::string heading = "// " + printable(outcome.signature + ": " + outcome.note) + "\n" +
                               (trial.perturb ? "// Run it with --perturb.\n" : "");
-  write_file(directory + "/drill.json", heading + trial.drill().readable());
+  scenarios::ScenarioText drill = trial.drill();
+  drill.set("/format", kDrillFormat);
+  write_file(directory + "/drill.json", heading + drill.readable());
 }
 
 std::string fault_lines(const scenarios::Trial& trial) {

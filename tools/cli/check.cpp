@@ -1,7 +1,9 @@
 #include <fmt/format.h>
 
 #include <cstdio>
+#include <nlohmann/json.hpp>
 
+#include "engine/types/file_format.hpp"
 #include "reports/record/numbers.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/support/terminal.hpp"
@@ -12,7 +14,9 @@ int check(const ExperimentOptions& options) {
   const scenarios::Experiment experiment =
       options.scenario.empty() ? main_job_experiment(options, main_job_cluster(options))
                                : experiment_of(options);
-  std::fputs(experiment.effective.c_str(), stdout);
+  nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
+  scenario["format"] = kDrillFormat;
+  std::puts(scenario.dump(2).c_str());
   const reports::DrillFacts& facts = experiment.facts;
   const auto print = [](const char* label, const std::vector<std::string>& lines) {
     for (const std::string& line : lines)

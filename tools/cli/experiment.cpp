@@ -12,6 +12,7 @@
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/loader/loader.hpp"
 #include "scenarios/src/loader/timing_section.hpp"
+#include "scenarios/src/loader/versions.hpp"
 #include "scenarios/src/main_job/drill.hpp"
 #include "scenarios/src/main_job/ha_comparison.hpp"
 #include "scenarios/src/main_job/quarterly.hpp"
@@ -402,6 +403,12 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options,
   std::vector<std::string> notices;
   const scenarios::UserConfigurations users =
       fitted.conf.empty() ? configurations_of(options, drill, given.keys, notices) : fitted.conf;
+  if (scenarios::is_failure_of_first_release(scenario.text())) {
+    notices.push_back(fmt::format("The first release recorded this failure. {}",
+                                  drill.timing.legacy
+                                      ? "It runs with --timing legacy."
+                                      : "Use --timing legacy to run it as recorded."));
+  }
   std::ranges::move(unused_times(options, drill), std::back_inserter(notices));
   scenarios::Experiment experiment = assembled(std::move(drill), users, given.keys, options.expect);
   experiment.facts.notices.insert(experiment.facts.notices.end(), notices.begin(), notices.end());

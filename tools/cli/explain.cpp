@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "engine/types/file_format.hpp"
 #include "reports/loss/message_life.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/chrome_trace.hpp"
@@ -59,8 +60,11 @@ ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
 ListedRuns runs_of_file(const std::string& file) {
   try {
     const auto json = nlohmann::json::parse(read_file(file, kExplainedBytesMax));
-    if (json.at("format") == "drydock-result-1") return runs_of_result(file, json);
-    if (json.at("format") == "drydock-suite-1") {
+    const std::string format = json.at("format");
+    if (format == kResultFormat) return runs_of_result(file, json);
+    if (is_same_file_kind(format, kResultFormat))
+      throw scenarios::InputError(file + ": " + unknown_format_text(format, kResultFormat));
+    if (format == "drydock-suite-1") {
       throw scenarios::InputError(
           file + ": combines several drills; name the result.json in the directory of one drill");
     }

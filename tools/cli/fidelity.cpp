@@ -122,7 +122,8 @@ nlohmann::ordered_json json_of(const std::vector<ExperimentOutcome>& outcomes,
                            {"scored", outcome.experiment->scored()},
                            {"rows", std::move(rows)}});
   }
-  return {{"version", kVersion},
+  return {{"format", "drydock-fidelity-1"},
+          {"version", kVersion},
           {"inside", score.inside},
           {"inside_by_words", score.inside},
           {"of", score.of},

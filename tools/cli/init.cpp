@@ -16,6 +16,7 @@ constexpr std::string_view kStarterDrill =
 //   drydock run FILE                       runs it
 //   drydock run FILE --conf broker.conf    runs it with your broker settings
 {
+  "format": "drydock-drill-1",
   "drill": "my-drill",
   "title": "One broker is killed or loses power under load",
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/json_at.hpp"
 #include "tools/cluster_file/apply.hpp"
@@ -97,7 +98,7 @@ void read_values(const JsonAt& values, ClusterFile& cluster) {
 ClusterFile read_cluster_file(const std::string& file, const std::string& text) {
   const scenarios::Source source{file, utf8_text(text)};
   const scenarios::Json json = scenarios::parse_json(source);
-  if (!json.is_object() || json.value("format", scenarios::Json()) != kClusterFormat) {
+  if (!json.is_object() || !json.value("format", scenarios::Json()).is_string()) {
     throw scenarios::InputError(
         fmt::format("{}: is not a cluster file of the format {}; make one with `drydock import`",
                     file, kClusterFormat));
@@ -106,6 +107,7 @@ ClusterFile read_cluster_file(const std::string& file, const std::string& text) 
   scenarios::Problems problems(source);
   const JsonAt root(problems, json);
   root.attempt([&] {
+    check_stated_format(root, kClusterFormat);
     root.allow_only({"format", "values", "conf", "warnings", "ignored"});
     root.with("values", read_values, cluster);
     root.with("conf", [&cluster](const JsonAt& conf) {

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/render/json.hpp"
@@ -77,9 +78,10 @@ StoredResult result_from(const std::string& file, const json& whole) {
   const std::string format = whole.is_object() ? whole.value("format", "") : "";
   if (format == "drydock-suite-1")
     throw std::runtime_error("it combines several drills, each of which has its own subdirectory");
-  if (format != "drydock-result-1") {
-    throw std::runtime_error(format.empty() ? "it has no format" : "its format is " + format);
-  }
+  if (format.empty()) throw std::runtime_error("it has no format");
+  if (format != kResultFormat)
+    throw scenarios::InputError(
+        single_line(file + ": " + unknown_format_text(format, kResultFormat)));
   const json main_settings = {{"behaviour", whole.at("behaviour")},
                               {"conf", {{"", whole.at("configuration")}}}};
   StoredResult result{.file = file,
@@ -111,6 +113,8 @@ StoredResult read_result(const std::string& file, const std::string& text) {
   std::string reason;
   try {
     return result_from(file, json::parse(utf8_text(text)));
+  } catch (const scenarios::InputError&) {
+    throw;
   } catch (const json::parse_error& error) {
     reason = fmt::format("invalid JSON at byte {}", error.byte);
   } catch (const json::exception& error) {

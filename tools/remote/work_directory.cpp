@@ -73,7 +73,8 @@ void WorkDirectory::create() const {
   if (error) throw InputError(fmt::format("--work: cannot create {}: {}", path_, error.message()));
   if (fs::exists(path_ + "/plan.txt", error)) return;
   write_file(path_ + "/plan.txt",
-             fmt::format("build {}\ncommand {}\ninputs {}\n", build_id(), command_, inputs_));
+             fmt::format("format drydock-shards-1\nbuild {}\ncommand {}\ninputs {}\n", build_id(),
+                         command_, inputs_));
 }
 
 void WorkDirectory::lock() {

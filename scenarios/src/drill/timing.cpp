@@ -4,6 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "engine/types/file_format.hpp"
 #include "engine/types/random_stream.hpp"
 
 namespace drydock::scenarios {
@@ -42,7 +43,7 @@ std::string range_text(const TimeSamples& samples) {
 }
 
 std::string text_of(const TimingProfile& profile) {
-  nlohmann::ordered_json json = {{"source", profile.source}};
+  nlohmann::ordered_json json = {{"format", kTimingFormat}, {"source", profile.source}};
   const auto put = [&json](const char* key, const TimeSamples& samples) {
     for (const Duration sample : samples) json[key].push_back(seconds_text(sample, 3));
   };

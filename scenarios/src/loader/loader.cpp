@@ -7,6 +7,7 @@
 #include <set>
 
 #include "engine/types/behaviour.hpp"
+#include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -15,6 +16,7 @@
 #include "scenarios/src/loader/path_settings.hpp"
 #include "scenarios/src/loader/sections.hpp"
 #include "scenarios/src/loader/timing_section.hpp"
+#include "scenarios/src/loader/versions.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -205,10 +207,13 @@ void read_variants_of(const Json& base, Drill& drill) {
 Drill parse_drill(const std::string& file, const std::string& text,
                   const std::vector<PathSetting>& set) {
   const Source source{file, utf8_text(text), set};
-  Json json = parse_json(source);
+  Json json = parse_versioned(source, kDrillFormat);
   // --set phases/warm=5s must also work if the file has no phases.
   if (json.is_object()) {
     json.emplace("phases", Json::object());
+    const auto sets_timing = [](const PathSetting& each) { return lies_in(each.path, "timing"); };
+    if (is_failure_of_first_release(text) && std::ranges::none_of(set, sets_timing))
+      json["timing"] = "legacy";
     open_timing(json);
   }
   Drill drill = read_with(source, set, json);

@@ -17,6 +17,7 @@ drill_sources += files(
   'store_section.cpp',
   'timing_section.cpp',
   'too_late.cpp',
+  'versions.cpp',
   'topics_section.cpp',
   'topology_section.cpp',
 )

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/word.hpp"
+#include "scenarios/src/loader/versions.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -91,9 +93,10 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
     timing.fresh_timers = true;
     return;
   }
-  json.allow_only({"source", "broker_start", "broker_stop", "name_server_start", "pre_touch",
-                   "host_boot", "operator_delay", "first_registration_lost", "first_send",
-                   "full_check", "timers"});
+  check_stated_format(json, kTimingFormat);  // A profile can be pasted into a scenario.
+  json.allow_only({"format", "source", "broker_start", "broker_stop", "name_server_start",
+                   "pre_touch", "host_boot", "operator_delay", "first_registration_lost",
+                   "first_send", "full_check", "timers"});
   json.with("timers", [&timing](const JsonAt& timers) {
     timing.fresh_timers = read_choice(timers, {"random", "fresh"}, "") == "fresh";
   });
@@ -111,7 +114,7 @@ void read_timing(const JsonAt& json, TimingProfile& timing) {
 
 std::vector<PathSetting> timing_settings(const std::string& file, const std::string& text) {
   const Source source{file, utf8_text(text)};
-  const Json json = parse_json(source);
+  const Json json = parse_versioned(source, kTimingFormat);
   Problems problems(source);
   const JsonAt root(problems, json);
   root.attempt([&root] {
