@@ -217,7 +217,7 @@ async function combinedReport(): Promise<void> {
 function badTrendInput(): void {
   const database = read("runs.db");
   for (const [cause, ...words] of [
-    ["is the database itself", "runs.db", "--html", "./runs.db"],
+    ["is not earlier output", "runs.db", "--html", "./runs.db"],
     ["cannot be written", "runs.db", "--html", "no/such/new.html"],
     ["not a database", "trend.html", "--html", "new.html"],
     ["there is no column", "runs.db", "--html", "new.html", "--where", "colour=red"],

@@ -86,8 +86,8 @@ def refusals(report, folder):
         (["calibrate", "--script", "--journal"], "remove --journal"),
         (["calibrate", "--fio", READ, "--journal", *to],
          "--journal has no effect, because no job writes 4 KiB with fsync=1"),
-        (["calibrate", "--fio", READ, "--out", READ], "fio_randread_4k_qd1.json is also an input of --fio"),
-        (["calibrate", "--fio", READ, "--out", ROOT / READ], "is also an input of --fio"),
+        (["calibrate", "--fio", READ, "--out", READ], "fio_randread_4k_qd1.json is also an input"),
+        (["calibrate", "--fio", READ, "--out", ROOT / READ], "is also an input"),
         (["calibrate", "--fio", READ, *to, *to], "--out: At Most 1 required"),
     ]
     for arguments, wanted in cases:

@@ -237,7 +237,8 @@ def bad_input(session: Session) -> None:
         )
     ]
     cases += [
-        (["base", "--junit", "base/result.json"], "already uses"),
+        (["base", "--junit", "base/result.json"], "is also an input"),
+        (["base", "--junit", "./c.md"], "already uses"),
         (["base", "--junit", "no/c.xml"], "cannot be written"),
     ]
     for arguments, text in cases:

@@ -78,7 +78,7 @@ def bad_input(session):
                             (["out", "--message", 0], "--message: must be 1 to"),
                             (["out", "--seed", 9], "has no such run"),
                             (["out", "--cell", "nothing"], "--cell"),
-                            (["out", "--trace-out", "out/result.json"], "the result itself"),
+                            (["out", "--trace-out", "out/result.json"], "is also an input"),
                             (["other.json", "--trace-out", "trace.json"], "does not repeat seed"),
                             (["old.json"], "does not contain its scenario"),
                             (["half.json"], "not a complete result.json")]:

@@ -104,7 +104,8 @@ def printed_commands(session):
 def atomic_files(session):
     target, link = session.folder / "kept" / "junit.xml", session.folder / "link.xml"
     target.parent.mkdir()
-    target.write_text("old")
+    old = (CASES / "formats/repro.json").read_text()
+    target.write_text(old)
     target.chmod(0o600)
     link.symlink_to("kept/junit.xml")
 
@@ -118,8 +119,9 @@ def atomic_files(session):
     session.expect("also through a link", ["shrink", f"{FOUND}/repro.json", "--for", "0s", "--out", "."], 2,
                    "repro.json: cannot be written: File too large", preexec_fn=limit_file_size)
     left = sorted(path.name for folder in (session.folder, target.parent) for path in folder.iterdir())
-    session.check("it leaves the old content and no other file", target.read_text() == "old"
+    session.check("it leaves the old content and no other file", target.read_text() == old
                   and left == ["drydock-found", "junit.xml", "kept", "link.xml", "repro.json"], str(left))
+    target.write_text("")
     session.run(*ONE_RUN, "--junit", link)
     session.check("a write through a link keeps the link and the permissions",
                   link.is_symlink() and "<testsuites" in target.read_text()

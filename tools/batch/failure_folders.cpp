@@ -43,6 +43,7 @@ void FailureFolders::save(const scenarios::Trial& trial, const scenarios::Outcom
     if (std::filesystem::exists(example.folder + "/repro.json", unknown)) {
       example.folder += "/latest";
     }
+    while (!why_failure_cannot_be_saved(example.folder).empty()) example.folder += "/latest";
   } else if (example.seed == trial.seed) {
     return;
   }
@@ -53,7 +54,9 @@ void FailureFolders::save(const scenarios::Trial& trial, const scenarios::Outcom
 void FailureFolders::keep_smaller(const scenarios::Shrunk& example, const TrialPool& pool) {
   const std::string own = best(example.outcome.signature);
   std::string& folder = examples_.at(example.outcome.signature).folder;
-  if (folder == own || is_better_example(own + "/repro.json", example, pool)) return;
+  if (folder == own || !why_failure_cannot_be_saved(own).empty() ||
+      is_better_example(own + "/repro.json", example, pool))
+    return;
   save_failure(own, example.trial, example.outcome);
   std::error_code ignored;
   for (const char* name : {"/repro.json", "/drill.json", ""}) {

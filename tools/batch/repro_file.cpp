@@ -76,8 +76,18 @@ std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& 
   return scenarios::ScenarioText(reports::render_repro(repro)).readable();
 }
 
+std::string why_failure_cannot_be_saved(const std::string& directory) {
+  const std::string drill = directory + "/drill.json";
+  std::string why = why_not_replaceable(drill, OutputKind::failing_drill);
+  // The repro.json of a saved failure may be the input, because that is how `shrink` resumes.
+  if (!why.empty() || is_earlier_output(drill, OutputKind::failing_drill)) return why;
+  return why_not_replaceable(directory + "/repro.json", OutputKind::repro);
+}
+
 void save_failure(const std::string& directory, const scenarios::Trial& trial,
                   const scenarios::Outcome& outcome) {
+  if (const std::string why = why_failure_cannot_be_saved(directory); !why.empty())
+    throw InputError("--out: " + why);
   make_directory(directory);
   write_file(directory + "/repro.json", repro_text(trial, outcome));
   const std::string heading = "// " + printable(outcome.signature + ": " + outcome.note) + "\n" +

@@ -32,6 +32,8 @@ std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& 
 // Writes repro.json, and drill.json: the same run as a scenario, to be kept as a regression test.
 void save_failure(const std::string& directory, const scenarios::Trial& trial,
                   const scenarios::Outcome& outcome);
+// Returns why save_failure would refuse to replace the files there, or an empty string.
+std::string why_failure_cannot_be_saved(const std::string& directory);
 
 // An indented line for each, as a scenario has them.
 std::string fault_lines(const scenarios::Trial& trial);

@@ -87,17 +87,6 @@ std::string name_of_file(const std::string& path) {
   return name;
 }
 
-// The profile would take the place of what it is made of.
-void refuse_out_as_input(const CalibrateOptions& options) {
-  for (const std::string& file : options.fio) {
-    std::error_code none_there;
-    if (file != *options.out && !std::filesystem::equivalent(file, *options.out, none_there))
-      continue;
-    throw InputError("--out: " + printable(*options.out) +
-                     " is also an input of --fio; choose another file");
-  }
-}
-
 void refuse_journal_without_fsync(const std::vector<sim::FioJob>& jobs) {
   for (const sim::FioJob& job : jobs) {
     if (job.sync == sim::FioSync::fsync && job.block_bytes == 4 << 10) return;
@@ -191,9 +180,9 @@ int calibrate(const CalibrateOptions& options) {
         "--fio is missing; pass fio's JSON output, or use --script to get a script that measures a "
         "disk");
   if (!options.out) throw InputError("--out is missing; name the profile file to write");
-  refuse_out_as_input(options);
   const std::string base_name = base_of(options.base.value_or("local-nvme")).name;
   const sim::Calibration calibration = calibration_of(options, name_of_file(*options.out));
+  check_output_file("--out", *options.out, OutputKind::disk_profile);
   write_file(*options.out, sim::write_profile(calibration.profile));
   print_calibration(calibration, base_name);
   return 0;

@@ -50,7 +50,10 @@ class ConfirmCommand {
   }
 
   int execute() {
-    if (options_.out) make_directory(*options_.out);
+    if (options_.out) {
+      make_directory(*options_.out);
+      check_output_file("--out", *options_.out + "/confirm.json", OutputKind::confirmation);
+    }
     write_result();  // An older result must not be taken for that of this command.
     prepare_real_runs();
     const InterruptScope interrupts;
@@ -63,7 +66,7 @@ class ConfirmCommand {
     } catch (const Interrupted&) {
       result_.finished = false;
     }
-    write_result();
+    defer_write_error([this] { write_result(); });
     print_plain(reports::confirmation_text(result_, terminal_width()));
     if (options_.save_profile && result_.finished) save_profile();
     return reports::verdict_of(result_).status;
@@ -83,7 +86,7 @@ class ConfirmCommand {
   // Everything that can be wrong with the environment is found here, before the long part.
   void prepare_real_runs() {
     if (options_.save_profile) {
-      check_output_file("--save-profile", *options_.save_profile);
+      check_output_file("--save-profile", *options_.save_profile, OutputKind::timing_profile);
       timing_drill_ = experiment_of({.scenario = kTimingDrill, .rocketmq = result_.rocketmq});
       scenarios::use_small_heaps(*timing_drill_);
       refuse_what_this_machine_lacks(*timing_drill_, timing_drill_->cells.front());
@@ -146,7 +149,7 @@ class ConfirmCommand {
           result_.cells[i].real.push_back(
               real_->run(subject_.experiment, chosen.cell, seed, fault_delay_of(seed, spread_)));
         }
-        write_result();
+        defer_write_error([this] { write_result(); });
         progress.step();
       }
     }

@@ -116,12 +116,8 @@ int explain(const ExplainOptions& options) {
   std::error_code unknown;
   const bool is_folder = std::filesystem::is_directory(options.result, unknown);
   const std::string file = options.result + (is_folder ? "/result.json" : "");
-  if (options.trace_out) {
-    check_output_file("--trace-out", *options.trace_out);
-    if (std::filesystem::equivalent(file, *options.trace_out, unknown))
-      throw scenarios::InputError("--trace-out: this is the result itself; name another file");
-  }
   const ListedRuns listed = runs_of_file(file);
+  if (options.trace_out) check_output_file("--trace-out", *options.trace_out, OutputKind::trace);
   const ListedRun& run = choose_run(listed.runs, options);
   const std::string name =
       fmt::format("seed {}{}{}", run.seed, run.cell.empty() ? "" : ", ", run.cell);

@@ -279,7 +279,7 @@ int explore_remotely(const Exploration& exploration) {
   const std::optional<std::int64_t> runs = StopRule(options).runs();
   if (options.remote.collects()) {
     check_directory(options.out);
-    if (options.store) check_output_file("--store", *options.store);
+    if (options.store) check_output_file("--store", *options.store, OutputKind::database);
     if (options.store && std::filesystem::exists(*options.store)) {
       const RunDatabase readable(*options.store, RunDatabase::Access::read);
     }

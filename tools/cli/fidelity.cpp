@@ -11,6 +11,7 @@
 #include "scenarios/src/drill/drill.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/fidelity/experiment.hpp"
+#include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -130,15 +131,6 @@ nlohmann::ordered_json json_of(const std::vector<ExperimentOutcome>& outcomes,
           {"experiments", std::move(experiments)}};
 }
 
-void write_json(const std::string& path, const nlohmann::ordered_json& json) {
-  const std::string text = json.dump(2) + "\n";
-  std::FILE* const file = std::fopen(path.c_str(), "wb");
-  if (file == nullptr) throw InputError("--json: " + path + ": cannot be written");
-  const bool written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
-  const bool closed = std::fclose(file) == 0;
-  if (!written || !closed) throw InputError("--json: " + path + ": cannot be written");
-}
-
 }  // namespace
 
 int fidelity(const FidelityOptions& options) {
@@ -150,6 +142,7 @@ int fidelity(const FidelityOptions& options) {
         " has no file that these experiments read; see sim/profiles/calibration for the names");
   };
   if (options.data && !measured.replaced()) refuse_vain_data();
+  if (options.json) check_output_file("--json", *options.json, OutputKind::fidelity);
   std::vector<ExperimentOutcome> outcomes;
   for (const Experiment* const experiment : experiments) {
     show_progress(*experiment, outcomes.size() + 1, experiments.size());
@@ -169,7 +162,7 @@ int fidelity(const FidelityOptions& options) {
   if (score.of > 0) {
     fmt::print("{} of {} measurements are inside their tolerances\n", score.inside, score.of);
   }
-  if (options.json) write_json(*options.json, json_of(outcomes, score));
+  if (options.json) write_file(*options.json, json_of(outcomes, score).dump(2) + "\n");
   const std::size_t misses = outcomes.size() - score.inside - checks.inside;
   // Of some of them, all have to be.
   return misses <= (options.only ? 0 : kMissesMax) ? 0 : kDamageFound;

@@ -1,8 +1,6 @@
 // drydock import and drydock lint-k8s: they collect an operator's files for tools/cluster_file.
 #include "tools/cluster_file/import.hpp"
 
-#include <filesystem>
-
 #include "tools/cli/calibrate.hpp"
 #include "tools/cli/conf_directory.hpp"
 #include "tools/cli/import_options.hpp"
@@ -67,16 +65,7 @@ int import_files(const ImportOptions& options) {
     sources.disk = calibration_of({.fio = options.fio, .base = options.base}, "imported");
   }
 
-  std::vector<std::string> inputs = options.fio;
-  inputs.insert(inputs.end(), {options.jvm.value_or(""), options.sysctl.value_or("")});
-  inputs.insert(inputs.end(), options.k8s.begin(), options.k8s.end());
-  for (const scenarios::UserConfiguration& file : sources.conf) inputs.push_back(file.file);
-  for (const std::string& input : inputs) {
-    if (std::error_code unknown; std::filesystem::equivalent(input, options.out, unknown)) {
-      throw scenarios::InputError("--out: " + options.out +
-                                  " is also an input; choose another file");
-    }
-  }
+  check_output_file("--out", options.out, OutputKind::cluster);
   const cluster_file::Imported imported = cluster_file::import_cluster(sources, terminal_width());
   write_file(options.out, imported.file_text);
   const char* before_cluster = imported.single_pods ? "k8s/failover " : "";

@@ -13,6 +13,7 @@
 #include "tools/batch/memory_limit.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/cli/earlier_verdicts.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -48,10 +49,18 @@ int run_command(CLI::App& app, const std::function<int()>& chosen, int argc, cha
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
+    drydock::cli::remove_earlier_verdicts(command);
     throw InputError(fmt::format("{}; see `{} --help`", drydock::cli::printable(error.what()),
                                  drydock::cli::command_path(command)));
   }
-  return chosen();
+  try {
+    const int status = chosen();
+    drydock::cli::throw_deferred_write_error();
+    return status;
+  } catch (...) {
+    drydock::cli::remove_earlier_verdicts(command);
+    throw;
+  }
 }
 
 // Whoever reads the answer must not take a part of it for the whole.

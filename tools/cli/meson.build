@@ -14,6 +14,7 @@ cli_sources = files(
   'confirm_subject.cpp',
   'consume.cpp',
   'describe_command.cpp',
+  'earlier_verdicts.cpp',
   'experiment.cpp',
   'explain.cpp',
   'explain_arguments.cpp',

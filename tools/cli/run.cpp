@@ -229,7 +229,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result)
       interrupted = true;
     }
   }
-  write_run_files(options, experiment, result);
+  defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
 
   reports::Brief brief = reports::brief_of(result);
   if (causes) reports::add_quarterly_notes(result, *causes, brief);
@@ -244,7 +244,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result)
     brief.status = kInterrupted;
     brief.verdict = "the results above are those of the runs that had finished.";
   }
-  write_page(options, result, brief, timelines);
+  defer_write_error([&] { write_page(drill.options, result, brief, timelines); });
   return brief;
 }
 
@@ -264,12 +264,10 @@ int run(const RunOptions& given) {
   if (reports_here) check_run_files(options);
   scenarios::refuse_too_many_runs(drill.experiment.cells.size(), drill.batch_options.seeds);
   const InterruptScope interrupts;
-  // An engine may refuse the job, and then earlier results must still be there.
-  if (!options.remote.wanted()) invalidate_run_files(options, drill.experiment);
+  if (reports_here) invalidate_run_files(options, drill.experiment);
   if (options.strict) refuse_ignored_values(drill.experiment.facts);
   if (options.remote.wanted()) run_in_shards(options, {&drill});
   if (!reports_here) return 0;
-  if (options.remote.wanted()) invalidate_run_files(options, drill.experiment);
   reports::DrillResult result;
   const reports::Brief brief = run_drill(drill, result);
   print_hidden_warnings(options, brief);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
+#include <nlohmann/json.hpp>
 
 #include "reports/html/page.hpp"
 #include "reports/render/json.hpp"
@@ -28,16 +30,40 @@ constexpr const char* kPageFile = "report.html";
 // Each timeline costs one more run, and some 40 kB of the page. report.ts names this number.
 constexpr std::size_t kTimelinesMax = 24;
 
+constexpr std::pair<const char*, OutputKind> kReportFiles[] = {{kResultFile, OutputKind::result},
+                                                               {kJunitFile, OutputKind::junit},
+                                                               {kSummaryFile, OutputKind::markdown},
+                                                               {kPageFile, OutputKind::page}};
+
+// Returns the names of the subdirectories that a combined result.json lists.
+std::vector<std::string> folders_listed_in(const std::string& file) {
+  constexpr std::uintmax_t kCombinedBytesMax = 16 << 20;  // Only a single drill's result is larger.
+  std::error_code unknown;
+  if (!is_earlier_output(file, OutputKind::result) ||
+      std::filesystem::file_size(file, unknown) > kCombinedBytesMax)
+    return {};
+  const auto json = nlohmann::json::parse(std::ifstream(file), nullptr, false);
+  if (!json.contains("drills")) return {};
+  std::vector<std::string> folders;
+  for (const nlohmann::json& drill : json.at("drills")) {
+    const auto result = drill.find("result");
+    if (result == drill.end() || !result->is_string()) continue;
+    const std::string path = *result;
+    folders.push_back(path.substr(0, path.find_first_of("./")));
+  }
+  return folders;
+}
+
 }  // namespace
 
 void check_run_files(const RunOptions& options) {
   if (options.out) {
     make_directory(*options.out);
-    for (const char* name : {kResultFile, kJunitFile, kSummaryFile, kReproFile, kPageFile}) {
-      check_output_file("--out", std::filesystem::path(*options.out) / name);
-    }
+    const std::filesystem::path out(*options.out);
+    for (const auto& [name, kind] : kReportFiles) check_output_file("--out", out / name, kind);
+    check_output_file("--out", out / kReproFile, OutputKind::repro);
   }
-  if (options.junit) check_output_file("--junit", *options.junit);
+  if (options.junit) check_output_file("--junit", *options.junit, OutputKind::junit);
 }
 
 RunOptions without_streams(RunOptions options) {
@@ -110,11 +136,20 @@ void write_page(const RunOptions& options, const reports::DrillResult& result,
              reports::render_html(result, brief, timelines));
 }
 
+void remove_earlier_reports(const std::string& directory) {
+  const std::filesystem::path out(directory);
+  std::vector<std::string> folders = folders_listed_in(out / kResultFile);
+  folders.emplace_back(".");
+  for (const std::string& folder : folders) {
+    for (const auto& [name, kind] : kReportFiles) remove_earlier_output(out / folder / name, kind);
+  }
+}
+
 void remove_run_files(const RunOptions& options) {
   std::error_code ignored;
   if (!options.out || !std::filesystem::is_directory(*options.out, ignored)) return;
-  for (const char* name : {kResultFile, kJunitFile, kSummaryFile, kReproFile, kPageFile})
-    std::filesystem::remove(std::filesystem::path(*options.out) / name, ignored);
+  remove_earlier_reports(*options.out);
+  remove_earlier_output(std::filesystem::path(*options.out) / kReproFile, OutputKind::repro);
   if (std::filesystem::is_empty(*options.out, ignored))
     std::filesystem::remove(*options.out, ignored);
 }

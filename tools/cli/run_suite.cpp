@@ -139,13 +139,12 @@ int run_suite(const RunOptions& options, const std::vector<std::string>& drills)
   }
 
   const InterruptScope interrupts;
-  if (!options.remote.wanted()) invalidate_suite_files(options, suite);
+  if (reports_here) invalidate_suite_files(options, suite);
   for (const LoadedDrill* drill : applying) {
     if (options.strict) refuse_ignored_values(drill->experiment.facts);
   }
   if (options.remote.wanted()) run_in_shards(options, applying);
   if (!reports_here) return 0;
-  if (options.remote.wanted()) invalidate_suite_files(options, suite);
   for (std::size_t i = 0; i < drills.size() && !suite.report.interrupted; ++i) {
     const std::optional<LoadedDrill>& drill = suite.drills[i];
     if (!drill) continue;
@@ -157,7 +156,7 @@ int run_suite(const RunOptions& options, const std::vector<std::string>& drills)
     print(report_of(drill->options, result, brief) + "\n");
   }
   const reports::SuiteSummary summary = reports::summary_of(suite.report);
-  write_suite_files(options, suite.report, summary);
+  defer_write_error([&] { write_suite_files(options, suite.report, summary); });
   print_hidden_warnings(options, summary.brief);
   print(suite_report(options, suite.report, summary));
   return summary.brief.status;

@@ -82,10 +82,7 @@ std::string table_of(const RunDatabase& database, const RunsOptions& options) {
 
 void write_trend_page(const RunDatabase& database, const RunsOptions& options,
                       const std::string& file) {
-  std::error_code unknown;
-  if (std::filesystem::equivalent(options.store, file, unknown))
-    throw InputError("--html: " + file + " is the database itself; name another file");
-  check_output_file("--html", file);
+  check_output_file("--html", file, OutputKind::page);
   const Choice choice = choice_of(options);
   reports::Rows explorations =
       database.query("SELECT " + trend_columns() + ", sum(lost) AS lost, max(rto_ns) AS rto_ns" +

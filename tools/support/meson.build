@@ -11,6 +11,7 @@ batch_sources += files(
   'interrupts.cpp',
   'linux_program.cpp',
   'output_file.cpp',
+  'output_kind.cpp',
   'progress.cpp',
   'shipped_drills.cpp',
   'terminal.cpp',

@@ -11,9 +11,12 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <map>
+#include <set>
 
 #include "engine/linux/descriptor.hpp"
 #include "scenarios/src/drill/drill.hpp"
+#include "tools/support/input_file.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -110,6 +113,42 @@ void replace_atomically(const std::string& path, const fs::path& target,
   if (parent && ::fsync(parent.get()) != 0 && errno != EINVAL) refuse_unwritable(path, errno);
 }
 
+void replace_or_overwrite(const std::string& path, const TextProducer& produce) {
+  const fs::path target = link_target(path);
+  struct stat old = {};
+  if (::stat(path.c_str(), &old) != 0) return replace_atomically(path, target, produce, nullptr);
+  if (is_standard_output(old)) return produce(print);
+  // The target of a link such as /dev/fd/3 may have been deleted.
+  const bool replaceable = S_ISREG(old.st_mode) && ::access(target.c_str(), F_OK) == 0 &&
+                           ::access(directory_of_file(target).c_str(), W_OK) == 0;
+  if (!replaceable) return write_in_place(path, produce);
+  replace_atomically(path, target, produce, &old);
+}
+
+// What this command has done with its output files. The paths are those of resolved_path.
+struct CommandOutputs {
+  std::map<fs::path, OutputKind> checked;
+  std::set<fs::path> written;
+  std::string deferred_error;
+};
+
+CommandOutputs& command_outputs() {
+  static CommandOutputs outputs;
+  return outputs;
+}
+
+fs::path resolved_path(const std::string& file) {
+  std::error_code unknown;
+  return fs::weakly_canonical(fs::absolute(file, unknown), unknown);
+}
+
+// Returns true for a pipe, a terminal or standard output, where a write replaces nothing.
+bool is_output_stream(const std::string& file) {
+  struct stat status = {};
+  return ::stat(file.c_str(), &status) == 0 &&
+         (S_ISFIFO(status.st_mode) || S_ISCHR(status.st_mode) || is_standard_output(status));
+}
+
 void check_out_is_named(const std::string& path) {
   if (path.empty()) throw InputError("--out: the directory name is empty");
 }
@@ -126,15 +165,8 @@ void write_file(const std::string& path, const std::string& text) {
 }
 
 void write_file_in_parts(const std::string& path, const TextProducer& produce) {
-  const fs::path target = link_target(path);
-  struct stat old = {};
-  if (::stat(path.c_str(), &old) != 0) return replace_atomically(path, target, produce, nullptr);
-  if (is_standard_output(old)) return produce(print);
-  // The target of a link such as /dev/fd/3 may have been deleted.
-  const bool replaceable = S_ISREG(old.st_mode) && ::access(target.c_str(), F_OK) == 0 &&
-                           ::access(directory_of_file(target).c_str(), W_OK) == 0;
-  if (!replaceable) return write_in_place(path, produce);
-  replace_atomically(path, target, produce, &old);
+  replace_or_overwrite(path, produce);
+  command_outputs().written.insert(resolved_path(path));
 }
 
 void write_new_file(const std::string& path, const std::string& text) {
@@ -153,19 +185,62 @@ void write_new_file(const std::string& path, const std::string& text) {
   }
 }
 
-void check_output_file(const char* option, const std::string& file) {
+std::string why_not_replaceable(const std::string& file, OutputKind kind) {
+  std::error_code unknown;
+  if (fs::is_block_file(file, unknown)) return file + " is a block device; name a file";
+  if (!fs::is_regular_file(file, unknown)) return "";
+  for (const auto& [input, digest] : files_read()) {
+    if (fs::equivalent(input, file, unknown))
+      return file + " is also an input; choose another name";
+  }
+  if (fs::is_empty(file, unknown) || is_output_stream(file) || is_earlier_output(file, kind))
+    return "";
+  return file +
+         " exists and is not earlier output of this kind; choose another name, or remove it first";
+}
+
+void check_output_file(const char* option, const std::string& file, OutputKind kind) {
   if (file.empty()) throw InputError(fmt::format("{}: names no file", option));
   std::error_code unknown;
   if (fs::is_directory(file, unknown)) {
     throw InputError(fmt::format("{}: {}: is a directory", option, file));
   }
+  if (const std::string why = why_not_replaceable(file, kind); !why.empty())
+    throw InputError(fmt::format("{}: {}", option, why));
   // Opening and closing a pipe would end its reader.
-  if (fs::is_other(file, unknown)) return;
+  if (is_output_stream(file)) return;
+  if (command_outputs().checked.try_emplace(resolved_path(file), kind).first->second != kind) {
+    throw InputError(
+        fmt::format("{}: this command already uses {}; choose another name", option, file));
+  }
   const bool was_there = fs::exists(fs::symlink_status(file, unknown));
   if (!std::ofstream(file, std::ios::binary | std::ios::app)) {
     throw InputError(fmt::format("{}: {}: cannot be written", option, file));
   }
   if (!was_there) fs::remove(file, unknown);
+}
+
+void remove_earlier_output(const std::string& file, OutputKind kind) {
+  const fs::path target = resolved_path(file);
+  if (command_outputs().written.contains(target) || is_output_stream(file)) return;
+  if (!is_earlier_output(file, kind) || !why_not_replaceable(file, kind).empty()) return;
+  std::error_code ignored;
+  // A file in a read-only directory can only be emptied.
+  if (!fs::remove(target, ignored)) fs::resize_file(target, 0, ignored);
+}
+
+void defer_write_error(const std::function<void()>& write) {
+  try {
+    write();
+  } catch (const InputError& error) {
+    std::string& first = command_outputs().deferred_error;
+    if (first.empty()) first = error.what();
+  }
+}
+
+void throw_deferred_write_error() {
+  const std::string& error = command_outputs().deferred_error;
+  if (!error.empty()) throw InputError(error);
 }
 
 void make_directory(const std::string& path) {

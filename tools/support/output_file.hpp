@@ -1,9 +1,11 @@
-// The files that commands write. Every function except `print` throws scenarios::InputError.
+// The files that commands write. A check or a write that fails throws scenarios::InputError.
 #pragma once
 
 #include <functional>
 #include <string>
 #include <string_view>
+
+#include "tools/support/output_kind.hpp"
 
 namespace drydock::cli {
 
@@ -20,8 +22,20 @@ using TextProducer = std::function<void(const std::function<void(std::string_vie
 void write_file_in_parts(const std::string& path, const TextProducer& produce);
 // Like write_file, but fails if anything exists at `path`.
 void write_new_file(const std::string& path, const std::string& text);
-// Checks that the file which `option` names can be written, without changing it.
-void check_output_file(const char* option, const std::string& file);
+
+// Returns why output of this kind must not replace the file, or an empty string if it may. It must
+// not replace a file that read_file has read, nor any content but earlier output of the same kind.
+std::string why_not_replaceable(const std::string& file, OutputKind kind);
+// Checks that the file which `option` names can be written, may be replaced, and is not another
+// output of this command. The file is unchanged. Call it after the inputs have been read.
+void check_output_file(const char* option, const std::string& file, OutputKind kind);
+// Removes the file if it is output of this kind from an earlier command. Errors are ignored.
+void remove_earlier_output(const std::string& file, OutputKind kind);
+
+// Calls `write`, and keeps its error for throw_deferred_write_error, which `main` calls last. A
+// command can then still print its verdict when the disk is full.
+void defer_write_error(const std::function<void()>& write);
+void throw_deferred_write_error();
 
 // Creates the directory that --out names, with its parents.
 void make_directory(const std::string& path);

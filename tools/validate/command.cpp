@@ -57,17 +57,14 @@ class DeviceValidation {
       throw InputError("--a and --b are both " + a_.path +
                        "; connect the device a second time as another host, or use --b-host");
     }
-    cli::check_output_file("--out", options.out);
-    if (std::error_code ignored; std::filesystem::is_block_file(options.out, ignored)) {
-      throw InputError("--out: " + options.out + " is a block device; name a file");
-    }
+    cli::check_output_file("--out", options.out, cli::OutputKind::disk_profile);
     require_consent(options.destroy_data, a_);
   }
 
   int run() {
     linux_.run([this](Context& context) { return test(context); });
     const Verdict verdict = summary_.findings.worst();
-    if (verdict != Verdict::fail) write_profile();
+    if (verdict != Verdict::fail) cli::defer_write_error([this] { write_profile(); });
     cli::print_plain(summary_text(summary_, cli::terminal_width()));
     if (verdict == Verdict::pass) return 0;
     return verdict == Verdict::fail ? cli::kDamageFound : cli::kInconclusive;
