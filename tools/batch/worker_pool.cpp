@@ -108,6 +108,7 @@ void end_with_parent(pid_t parent) {
 void WorkerPool::serve(int in, int out) {
   // The terminal sends its interrupt to everybody; the parent alone decides what it means.
   std::signal(SIGINT, SIG_IGN);
+  std::signal(SIGHUP, SIG_IGN);
   std::signal(SIGTERM, SIG_DFL);
   std::set_new_handler([] { ::_exit(kAllocationFailed); });
   // If other programs take the memory, the OOM killer should choose a worker and not its parent.

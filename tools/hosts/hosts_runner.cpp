@@ -1,6 +1,5 @@
 #include "tools/hosts/hosts_runner.hpp"
 
-#include <csignal>
 #include <filesystem>
 
 #include "scenarios/src/run/drill_run.hpp"
@@ -17,11 +16,7 @@ HostsRunner::HostsRunner(const scenarios::Experiment& experiment, const HostsFil
     : experiment_(experiment),
       file_(file),
       scratch_(scratch),
-      label_(first_line_of("/proc/sys/kernel/random/uuid")) {
-  // A closed terminal must not prevent the cleanup, so it counts as an interrupt.
-  const auto terminate = [](int) { std::raise(SIGTERM); };
-  if (std::signal(SIGHUP, terminate) == SIG_IGN) std::signal(SIGHUP, SIG_IGN);
-}
+      label_(first_line_of("/proc/sys/kernel/random/uuid")) {}
 
 HostsRunner::~HostsRunner() {
   if (!cleaned_) clean_up();

@@ -3,6 +3,8 @@
 #include <atomic>
 #include <csignal>
 
+#include "tools/support/interrupts.hpp"
+
 namespace drydock::cli {
 namespace {
 
@@ -15,7 +17,7 @@ void on_signal(int number) {
   if (on_linux::LinuxWorld* const world = world_to_stop) world->stop();
 }
 
-// The handlers, while it lives. Each works once (SA_RESETHAND).
+// The handlers, while it lives. Those of SIGINT and SIGTERM work once (SA_RESETHAND).
 class StopSignals {
  public:
   explicit StopSignals(on_linux::LinuxWorld& world) {
@@ -26,6 +28,8 @@ class StopSignals {
     action.sa_flags = SA_RESETHAND;
     sigaction(SIGINT, &action, nullptr);
     sigaction(SIGTERM, &action, nullptr);
+    action.sa_flags = 0;  // When a terminal closes, both the shell and the kernel send SIGHUP.
+    handle_hangup(action);
   }
   ~StopSignals() { world_to_stop = nullptr; }
   StopSignals(const StopSignals&) = delete;
