@@ -1,6 +1,7 @@
 // The options of tools/remote, which `explore` and `run` share.
 #include <algorithm>
 
+#include "scenarios/src/drill/effective.hpp"
 #include "tools/cli/arguments.hpp"
 
 namespace drydock::cli {
@@ -8,6 +9,15 @@ namespace {
 
 // Slurm's default MaxArraySize allows task numbers up to this.
 constexpr int kShardsMax = 1'000;
+
+// Other users of a cluster can read its jobs. A secret has no effect on a run, so the shards do not
+// need it.
+std::string setting_without_secrets(const std::string& setting) {
+  const std::size_t equals = setting.find('=');
+  if (equals == std::string::npos) return setting;
+  const std::string name = setting.substr(0, equals);
+  return name + "=" + scenarios::redacted_setting(name, setting.substr(equals + 1));
+}
 
 // Returns the parsed command line in a fixed order and spelling, without the options in `local`.
 std::vector<std::string> shard_arguments(const CLI::App& command,
@@ -22,6 +32,8 @@ std::vector<std::string> shard_arguments(const CLI::App& command,
         words.push_back(value.starts_with('-') ? "./" + value : value);
       } else if (value.empty()) {
         options.insert(options.end(), {name, value});
+      } else if (name == "--set") {
+        options.push_back(name + "=" + setting_without_secrets(value));
       } else {
         const bool plain_flag = option->get_expected_max() == 0 && value == "true";
         options.push_back(plain_flag ? name : name + "=" + value);

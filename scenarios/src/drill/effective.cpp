@@ -3,16 +3,18 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/config/redaction.hpp"
+#include "engine/types/json_input.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
 // Replaces the values of secret keys at any depth. Returns true if there were any.
-bool redact_secrets(nlohmann::json& json) {
-  if (!json.is_object()) return false;
+template <class AnyJson>
+bool redact_secrets(AnyJson& json) {
+  if (!json.is_structured()) return false;
   bool found = false;
   for (auto member = json.begin(); member != json.end(); ++member) {
-    const bool secret = is_secret_key(member.key());
+    const bool secret = json.is_object() && is_secret_key(member.key());
     if (secret) *member = kRedacted;
     if (secret || redact_secrets(*member)) found = true;
   }
@@ -38,8 +40,10 @@ std::string effective_scenario(const Drill& drill, const std::vector<BrokerFile>
 
 std::string redacted_setting(const std::string& name, const std::string& value) {
   if (is_secret_key(name.substr(name.rfind('/') + 1))) return std::string(kRedacted);
-  if (name != "conf" && !name.starts_with("conf/")) return value;
-  nlohmann::json json = nlohmann::json::parse(value, nullptr, false);
+  // Like the loader, this accepts comments and trailing commas, and keeps the order of members.
+  std::string text = value;
+  if (!scan_json(text).excess.empty()) return value;
+  auto json = nlohmann::ordered_json::parse(text, nullptr, false, true);
   return redact_secrets(json) ? json.dump() : value;
 }
 
