@@ -459,6 +459,24 @@ void add_store(CLI::App& app, Chosen& chosen) {
   add_store_diff(*store, chosen);
 }
 
+// CLI11 reads "010" as an octal number. This makes it ten for every integer option of `command` and
+// of the commands below it.
+void read_integers_as_decimal(CLI::App& command) {
+  for (CLI::Option* const option : command.get_options()) {
+    const std::string type = option->get_type_name();
+    if (!type.starts_with("INT") && !type.starts_with("UINT") && type != "N" && type != "KEY")
+      continue;
+    option->transform([](std::string text) {
+      const std::size_t first = text.find_first_not_of(" +-");
+      while (first < text.size() && text[first] == '0' && text[first + 1] >= '0' &&
+             text[first + 1] <= '9')
+        text.erase(first, 1);
+      return text;
+    });
+  }
+  for (CLI::App* const child : command.get_subcommands({})) read_integers_as_decimal(*child);
+}
+
 void add_version(CLI::App& app, Chosen& chosen) {
   constexpr const char* kHelp = "Print the version, the commit and the compiler of this build";
   app.set_version_flag("--version", version_text(), kHelp);
@@ -576,6 +594,7 @@ void add_commands(CLI::App& app, Chosen& chosen) {
   add_list_command(app, chosen);
   add_fidelity(app, chosen);
   add_version(app, chosen);
+  read_integers_as_decimal(app);
 
   // The footer is set last, or the commands would inherit it too.
   app.footer(

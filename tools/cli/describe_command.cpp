@@ -15,14 +15,15 @@
 namespace drydock::cli {
 namespace {
 
-// The placeholder is the option's type_name. CLI11 appends its validators after a colon.
+// The placeholder is the option's type_name. It can contain a colon, as in ADDR:PORT. CLI11 appends
+// the description of a validator after a colon too, so give none to an option with a type_name.
 std::string placeholder_of(const CLI::Option& option) {
   if (option.get_expected_max() == 0) return "";
   if (!option.get_option_text().empty()) return option.get_option_text();
   const std::string type = option.get_type_name();
   std::string name = type.substr(0, type.find(':'));
   if (name == "INT" || name == "UINT") return "N";
-  if (name != "TEXT") return name;
+  if (name != "TEXT") return type;
   name = option.get_single_name();
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::toupper(c); });
   return name;
