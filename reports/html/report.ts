@@ -39,7 +39,9 @@ function firstCell(cells: Cell[]): number {
 
 function whyNoTimeline(report: Report): string {
   if (report.world !== "sim") return "Only a run in the simulator has a timeline.";
-  return "This row has no timeline. Only the first 24 rows get one, and only if the run is not interrupted.";
+  const recorded = report.cells.filter((cell) => cell.timeline).length;
+  const fact = recorded === 0 ? "No timelines were recorded." : "This row has no timeline.";
+  return `${fact} --timelines or DRYDOCK_TIMELINES sets how many rows get one. An interrupted run has none.`;
 }
 
 function runLabel(cell: Cell, seed: string): string {

@@ -239,7 +239,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result)
   }
   reports::Timelines timelines;
   if (options.out && !on_linux && !interrupted)
-    interrupted = !record_timelines(experiment, batch_options, brief, timelines);
+    interrupted = !record_timelines(experiment, batch_options, brief, options.timelines, timelines);
   if (interrupted) {
     brief.status = kInterrupted;
     brief.verdict = "the results above are those of the runs that had finished.";

@@ -69,9 +69,17 @@ void add_run(CLI::App& app, Chosen& chosen) {
                    "Write report.html, result.json, junit.xml, summary.md and, if a run fails, "
                    "repro.json there")
       ->type_name("DIR");
+  command
+      ->add_option(
+          "--timelines", options->timelines,
+          "Maximum number of cells that --out repeats to record a timeline for report.html, or 0 "
+          "for none. The environment variable DRYDOCK_TIMELINES also sets it")
+      ->envname("DRYDOCK_TIMELINES")
+      ->check(CLI::Range(0, 1'000'000))
+      ->capture_default_str();
   command->add_option("--junit", options->junit, "Write junit.xml to this file")->type_name("FILE");
   add_remote(*command, options->remote,
-             {"--out", "--junit", "--json", "--quiet", "--verbose", "--strict"});
+             {"--out", "--timelines", "--junit", "--json", "--quiet", "--verbose", "--strict"});
   command->footer(
       "Without a scenario, run builds the cluster that the --conf files describe. It kills the\n"
       "master, cuts its power and destroys its host. Then it searches for the best change.\n"

@@ -27,9 +27,6 @@ constexpr const char* kSummaryFile = "summary.md";
 constexpr const char* kReproFile = "repro.json";
 constexpr const char* kPageFile = "report.html";
 
-// Each timeline costs one more run, and some 40 kB of the page. report.ts names this number.
-constexpr std::size_t kTimelinesMax = 24;
-
 constexpr std::pair<const char*, OutputKind> kReportFiles[] = {{kResultFile, OutputKind::result},
                                                                {kJunitFile, OutputKind::junit},
                                                                {kSummaryFile, OutputKind::markdown},
@@ -102,10 +99,11 @@ void write_run_files(const RunOptions& options, const scenarios::Experiment& exp
 }
 
 bool record_timelines(const scenarios::Experiment& experiment, const BatchOptions& options,
-                      const reports::Brief& brief, reports::Timelines& timelines) {
+                      const reports::Brief& brief, int cells_max, reports::Timelines& timelines) {
   std::vector<const reports::CellResult*> cells;
   for (const reports::CellResult* const cell : brief.cells) {
-    if (cells.size() < kTimelinesMax && reports::worst_run(*cell) != nullptr) cells.push_back(cell);
+    if (std::ssize(cells) < cells_max && reports::worst_run(*cell) != nullptr)
+      cells.push_back(cell);
   }
   if (cells.empty()) return true;
   const auto record = [&](std::uint64_t number, const WorkerPool::NextParts& next) {

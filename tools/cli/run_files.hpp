@@ -28,7 +28,7 @@ void write_run_files(const RunOptions& options, const scenarios::Experiment& exp
 // Repeats the worst run of the first cells of `brief` in the simulator, to record its timeline.
 // Returns false if the user interrupted.
 bool record_timelines(const scenarios::Experiment& experiment, const BatchOptions& options,
-                      const reports::Brief& brief, reports::Timelines& timelines);
+                      const reports::Brief& brief, int cells_max, reports::Timelines& timelines);
 
 // Replaces report.html atomically. It does nothing without --out.
 void write_page(const RunOptions& options, const reports::DrillResult& result,

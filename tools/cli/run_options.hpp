@@ -27,6 +27,7 @@ struct RunOptions {
   bool json = false;
   std::optional<std::string> out;
   std::optional<std::string> junit;
+  int timelines = 24;  // Each costs one more run, and some 40 kB of report.html.
   RemoteOptions remote;
 };
 
