@@ -20,7 +20,8 @@ void add_compare(CLI::App& app, Chosen& chosen) {
       ->add_option("--gate", options->gates,
                    "Limit on the change of a metric in each cell, such as 'rto.fault.p99 <= +10%', "
                    "'rto <= +5s' or 'send.acked >= -5%'. Can be repeated (default: +10% for the "
-                   "median of rto, for acked_loss and for other damage)")
+                   "medians of rto and of each group's outage, for the share of failed sends, for "
+                   "acked_loss and for other damage)")
       ->type_name("EXPR")
       ->allow_extra_args(false);
   command->add_option("--markdown", options->markdown, "Write the comparison as Markdown")
@@ -34,7 +35,8 @@ void add_compare(CLI::App& app, Chosen& chosen) {
       "test shows that this is not chance. A loss in a cell that had none always fails. Use about "
       "20 seeds. See docs/guide/ci.md.\n"
       "Exit status: 0 if no regression is shown; 1 if there is one; 2 if the results cannot be "
-      "compared; 4 if there are too few seeds to tell, or values are missing.\n"
+      "compared; 4 if there are too few seeds to tell, values are missing, or NEW is "
+      "inconclusive.\n"
       "Example: drydock compare base new --gate 'rto.fault.p99 <= +10%'");
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
 #include "engine/types/json_input.hpp"
 #include "reports/record/detailed_stage.hpp"
@@ -86,9 +87,13 @@ std::optional<GateResult> measure(const CommonCell& cell, const Gate& gate) {
   for (const auto& [seed, base_run, next_run] : cell.runs) {
     const auto before = base_run->find(gate.metric);
     const auto after = next_run->find(gate.metric);
-    const bool in_base = before != base_run->end();
-    const bool in_next = after != next_run->end();
+    bool in_base = before != base_run->end();
+    bool in_next = after != next_run->end();
     recorded = recorded || in_base || in_next;
+    // A run without an answer can prove damage, but nothing else.
+    if (base_run->contains(kNoAnswer) && !gate.is_damage) in_base = false;
+    if (in_base && in_next && next_run->contains(kNoAnswer))
+      in_next = gate.is_damage && after->second >= before->second;
     above_zero = above_zero || (in_base && before->second > 0) || (in_next && after->second > 0);
     if (in_base && !in_next) ++result.unmeasured;
     if (!in_base || !in_next) continue;
@@ -104,7 +109,8 @@ std::optional<GateResult> measure(const CommonCell& cell, const Gate& gate) {
     worst = pairs.back().next - pairs.back().base;
     result.worst_seed = seed;
   }
-  const bool only_if_found = gate.is_default && gate.is_damage && gate.metric != "acked_loss";
+  const bool only_if_found =
+      gate.is_secondary || (gate.is_default && gate.is_damage && gate.metric != "acked_loss");
   if (!recorded || (only_if_found && !above_zero)) return std::nullopt;
   result.seeds = std::ssize(pairs);
   if (pairs.empty()) return result;
@@ -122,10 +128,55 @@ Outcome outcome_of(const GateResult& result, double risk) {
   if (result.is_new_damage() || (exceeded && result.test.p <= risk)) return Outcome::regression;
   // A store that NEW could not read may hide a loss.
   if (result.gate.metric == "acked_loss" && result.unmeasured > 0) return Outcome::not_measured;
-  if (result.worse + result.better == 0) return Outcome::ok;
+  if (result.worse + result.better == 0 || (result.gate.is_secondary && !exceeded))
+    return Outcome::ok;
   if (std::exp2(-static_cast<double>(result.seeds)) > risk) return Outcome::too_few_seeds;
   if (!exceeded) return Outcome::ok;
   return result.test.p_min > risk ? Outcome::too_few_seeds : Outcome::chance;
+}
+
+// Decides either the secondary gates or the others. Returns the fewest seeds that their tests need.
+std::int64_t decide_outcomes(std::vector<GateResult>& results, bool secondary) {
+  // A gate whose values are all equal cannot raise an alarm, so it needs no share of the risk.
+  const auto tests = std::ranges::count_if(results, [secondary](const GateResult& result) {
+    return result.gate.is_secondary == secondary && result.worse + result.better > 0;
+  });
+  const double risk = kFalseAlarmRisk / std::max(1.0, static_cast<double>(tests));
+  for (GateResult& result : results) {
+    if (result.gate.is_secondary == secondary) result.outcome = outcome_of(result, risk);
+  }
+  return static_cast<std::int64_t>(std::ceil(-std::log2(risk)));
+}
+
+// Replaces the default gate on group.outage with one for each group of the cell. Otherwise the
+// group with the longest outage would hide the others.
+std::vector<Gate> gates_for(const CommonCell& cell, const std::vector<Gate>& gates) {
+  std::vector<Gate> expanded;
+  for (const Gate& gate : gates) {
+    if (!gate.is_default || gate.metric != kGroupOutage) {
+      expanded.push_back(gate);
+      continue;
+    }
+    const std::string prefix = gate.metric + "[";
+    std::set<std::string> seen;
+    for (const CommonCell::Runs& runs : cell.runs) {
+      for (const auto& [metric, value] : *runs.next) {
+        if (!metric.starts_with(prefix) || !seen.insert(metric).second) continue;
+        expanded.push_back(gate);
+        expanded.back().metric = metric;
+        expanded.back().text.replace(0, gate.metric.size(), metric);
+      }
+    }
+  }
+  return expanded;
+}
+
+std::int64_t runs_without_answer(const StoredResult& result) {
+  std::int64_t count = 0;
+  for (const StoredCell& cell : result.cells) {
+    for (const auto& [seed, values] : cell.runs) count += values.contains(kNoAnswer) ? 1 : 0;
+  }
+  return count;
 }
 
 // Returns a text such as "JVM start, 13.1 s -> 17.0 s", or an empty string if no stage grew.
@@ -164,6 +215,10 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
     notes.push_back(fmt::format("Loss is not compared in {} whose store BASE could not read.",
                                 reports::counted(unread, "run")));
   }
+  if (const std::int64_t open = runs_without_answer(base); open > 0) {
+    notes.push_back(fmt::format("BASE gave no answer in {}, so only damage is compared there.",
+                                reports::counted(open, "run")));
+  }
   const auto failed = std::ranges::count_if(next.cells, [](const StoredCell& cell) {
     return cell.verdict != "pass" && cell.verdict != "inconclusive";
   });
@@ -187,6 +242,12 @@ std::string what_is_missing(const StoredResult& base, const StoredResult& next,
     if (cell.runs.empty() || std::ranges::count(cells, cell.id, &CommonCell::id) > 0) continue;
     return fmt::format("NEW lacks the runs of cell {}; use the same matrix and seeds.", cell.id);
   }
+  if (const std::int64_t open = runs_without_answer(next); open > 0) {
+    return fmt::format("NEW gave no answer in {}; its own report says why.",
+                       reports::counted(open, "run"));
+  }
+  if (std::ranges::count(next.cells, "inconclusive", &StoredCell::verdict) > 0)
+    return "NEW is inconclusive; its own report says why.";
   return "";
 }
 
@@ -212,11 +273,16 @@ Comparison comparison_of(const StoredResult& base, const StoredResult& next,
                         .unsimulated = next.unsimulated,
                         .incomplete = what_is_missing(base, next, cells)};
   std::vector<GateResult>& results = comparison.results;
+  std::set<std::string> uncompared;
   for (const CommonCell& cell : cells) {
     comparison.seeds = std::max<std::int64_t>(comparison.seeds, std::ssize(cell.runs));
-    for (const Gate& gate : gates) {
+    for (const Gate& gate : gates_for(cell, gates)) {
       std::optional<GateResult> result = measure(cell, gate);
       if (!result) continue;
+      if (gate.is_secondary && result->seeds == 0) {
+        uncompared.insert(gate.metric);
+        continue;
+      }
       if (gate.metric == "rto" || gate.metric == "rto.fault")
         result->grown_stage = grown_stage(cell);
       results.push_back(std::move(*result));
@@ -230,14 +296,16 @@ Comparison comparison_of(const StoredResult& base, const StoredResult& next,
         gate.text, gate.metric));
   }
   if (results.empty()) refuse_pair(base, next, "no run has measured a loss or an outage");
+  if (!uncompared.empty()) {
+    comparison.notes.push_back(
+        fmt::format("Only one result has values for {}, so they are not compared.",
+                    fmt::join(uncompared, ", ")));
+  }
 
-  // A gate whose values are all equal cannot raise an alarm, so it needs no share of the risk.
-  const auto tests = std::ranges::count_if(
-      results, [](const GateResult& result) { return result.worse + result.better > 0; });
-  const double risk = kFalseAlarmRisk / std::max(1.0, static_cast<double>(tests));
-  comparison.seeds_needed = static_cast<std::int64_t>(std::ceil(-std::log2(risk)));
-  for (GateResult& result : results) result.outcome = outcome_of(result, risk);
+  const std::int64_t primary_seeds = decide_outcomes(results, /*secondary=*/false);
+  const std::int64_t secondary_seeds = decide_outcomes(results, /*secondary=*/true);
   std::ranges::stable_sort(results, {}, &GateResult::outcome);
+  comparison.seeds_needed = results.front().gate.is_secondary ? secondary_seeds : primary_seeds;
   return comparison;
 }
 

@@ -3,6 +3,10 @@
 // A gate fails if its limit is exceeded and the paired test shows that NEW is worse. The tests
 // share a 5% risk of a false alarm equally (Bonferroni's correction). Damage in a cell that had
 // none fails without a test, because one lost message proves that messages can be lost.
+//
+// The secondary gates share another 5%, so that the number of broker groups does not change how
+// many seeds the other gates need. If one result lacks the metric of a secondary gate, that is only
+// noted.
 #pragma once
 
 #include <cstdint>

@@ -27,7 +27,7 @@ std::vector<std::string> damage_names() {
 
 // Returns whether the metric is a time, or nothing if there is no such metric.
 std::optional<bool> is_time_metric(const std::string& name) {
-  if (name == kNeverResumed) return false;
+  if (name == kNeverResumed || name == kFailedShare) return false;
   for (const std::string_view stage : reports::stage_names()) {
     if (name == fmt::format("stage.{}", stage)) return true;
   }
@@ -56,7 +56,10 @@ std::optional<double> allowance_of(const Gate& gate, std::string_view amount) {
 }  // namespace
 
 double Gate::figure_of(std::vector<double> values) const {
-  if (!percentile) return std::accumulate(values.begin(), values.end(), 0.0);
+  if (!percentile) {
+    const double sum = std::accumulate(values.begin(), values.end(), 0.0);
+    return metric == kFailedShare ? sum / static_cast<double>(values.size()) : sum;
+  }
   std::ranges::sort(values);
   return values[(values.size() * static_cast<std::size_t>(*percentile) + 99) / 100 - 1];
 }
@@ -64,7 +67,7 @@ double Gate::figure_of(std::vector<double> values) const {
 bool Gate::exceeded(double base, double next) const {
   if (base == kEndless || next == kEndless) return higher_is_worse ? next > base : next < base;
   return (higher_is_worse ? next - base : base - next) >
-         (relative ? base * allowance / 100 : allowance);
+         std::max(allowance_min, relative ? base * allowance / 100 : allowance);
 }
 
 Gate parse_gate(const std::string& text) {
@@ -120,7 +123,7 @@ std::vector<Gate> gates_with_defaults(const std::vector<std::string>& texts) {
     if (std::ranges::count(gates, gate.text, &Gate::text) == 0) gates.push_back(std::move(gate));
   }
   std::vector<std::string> defaults = damage_names();
-  defaults.emplace_back("rto");
+  defaults.insert(defaults.end(), {"rto", kGroupOutage, kFailedShare});
   for (const std::string& metric : defaults) {
     const auto replaces = [&metric](const Gate& gate) {
       return gate.higher_is_worse &&
@@ -128,7 +131,13 @@ std::vector<Gate> gates_with_defaults(const std::vector<std::string>& texts) {
     };
     if (std::ranges::any_of(gates, replaces)) continue;
     gates.push_back(parse_gate(metric + " <= +10%"));
-    gates.back().is_default = true;
+    Gate& gate = gates.back();
+    gate.is_default = true;
+    gate.is_secondary = metric == kGroupOutage || metric == kFailedShare;
+    // These two are often 0 in BASE, and then a single failed send would exceed any percentage.
+    constexpr double kOutageNs = 1e9;
+    constexpr double kPercentagePoints = 0.1;
+    if (gate.is_secondary) gate.allowance_min = gate.is_time ? kOutageNs : kPercentagePoints;
   }
   return gates;
 }

@@ -18,8 +18,12 @@ struct Gate {
   bool is_time = false;
   bool is_damage = false;  // One occurrence is a regression if the base had none.
   bool is_default = false;
+  // Set for the default gates on each group's outage and on failed sends; see comparison.hpp.
+  bool is_secondary = false;
+  double allowance_min = 0;  // A change up to this size, in the metric's unit, is always allowed.
 
-  // Returns the percentile or the sum of `values`, which must not be empty.
+  // Returns the percentile or the sum of `values`, which must not be empty. For a share, it
+  // returns the mean instead of the sum.
   double figure_of(std::vector<double> values) const;
   bool exceeded(double base, double next) const;
 };

@@ -24,6 +24,7 @@ constexpr std::size_t kSummaryCellMax = 32;
 
 std::string figure_text(const Gate& gate, double value) {
   if (value == kEndless) return "never";
+  if (gate.metric == kFailedShare) return fmt::format("{:.2f}%", value);
   const auto whole = static_cast<std::int64_t>(std::clamp(value, -1e18, 1e18));
   return gate.is_time ? reports::duration_text(whole) : reports::count_text(whole);
 }

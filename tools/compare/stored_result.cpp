@@ -70,6 +70,21 @@ RunValues values_of_run(const json& run) {
       add("stage." + stage, "/rto/detailed_stages_ns/" + stage);
     }
   }
+  if (values.contains("send.failed")) {
+    const double sends = values["send.failed"] + measured_value(run.at("loss").at("acked"));
+    if (sends < kEndless) values[kFailedShare] = 100 * values["send.failed"] / std::max(sends, 1.0);
+  }
+  if (values.contains(kGroupOutage)) {
+    for (const json& group : run.value("groups", json::array())) {
+      values[fmt::format("{}[{}]", kGroupOutage, single_line(group.at("name")))] =
+          group.at("resumed").get<bool>() ? measured_value(group.at("outage_ns")) : kEndless;
+    }
+  }
+  // A run that could not check one expectation has still measured everything else.
+  const std::string verdict = run.value("verdict", "");
+  if ((verdict == "inconclusive" || verdict == "harness") &&
+      run.value("signature", "") != "inconclusive/not-checked")
+    values[kNoAnswer] = 1;
   return values;
 }
 

@@ -13,6 +13,12 @@ namespace drydock::compare {
 inline constexpr double kEndless = std::numeric_limits<double>::infinity();
 // A count that only comparisons have: 1 for a run in which writes never resumed, otherwise 0.
 inline constexpr const char* kNeverResumed = "never_resumed";
+// Another value that only comparisons have: the percentage of sends that ended without SEND_OK.
+inline constexpr const char* kFailedShare = "send.failed_share";
+// The longest outage of any group. That of one group is named as in "group.outage[broker-a]".
+inline constexpr const char* kGroupOutage = "group.outage";
+// A run has this value only if it gave no answer, for example because its fault had no effect.
+inline constexpr const char* kNoAnswer = "no_answer";
 
 // The measured values of one run by the metric's name. Times are in nanoseconds.
 using RunValues = std::map<std::string, double>;
