@@ -34,10 +34,10 @@ def group_outage(session: Session) -> None:
     topology = {"name_servers": {"ns": {}}, "brokers": {"a": {}, "b": {}, "c": {}}}
     for out, pause in (("base", "2 s"), ("new", "6 s")):
         kills = [{"do": "process.kill", "on": on, "for": time} for on, time in (("a", "60 s"), ("b", pause))]
-        run(session, out, topology=topology, faults={"kill": kills}, phases={"hold": "100 s"})
+        run(session, out, topology=topology, topics={"drill": {"queues": 1}}, faults={"kill": kills})
     session.expect(
         "the longer outage of one group does not hide another group's",
-        ["compare", "base", "new"], 1, "group.outage[b].p50 in fault=kill went from",
+        ["compare", "base", "new"], 1, "group.outage[b].p50 went from",
     )
     session.expect("a gate replaces the default", ["compare", "base", "new", "--gate=group.outage<=+1m"], 0)
     session.expect("an improvement passes", ["compare", "new", "base"], 0)

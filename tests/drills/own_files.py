@@ -187,7 +187,9 @@ def secrets(session: Session) -> None:
 def options(session: Session) -> None:
     prepare(session)
     session.expect("a leading zero is not octal", ["explain", "base", "--message", "010"], 0, "Message 10 ")
-    session.expect("nor is it in a checked option", [*RUN, "--timelines", "09", "--shards", "08"], 2, "--on")
+    session.expect("nor is it in an option with a range", [*RUN, "--timelines", "09"], 0)
+    for command, status in ((RUN, 2), (["version"], 0)):
+        session.expect(f"a bad variable: {command[0]}", command, status, env={"DRYDOCK_TIMELINES": "x"})
     session.expect("the help has whole placeholders", ["serve", "broker", "--help"], 0, "ADDR[:PORT]")
     two_cells = [*RUN, "--out=out", '--set=/matrix={"flushDiskType": ["SYNC_FLUSH", "ASYNC_FLUSH"]}']
     for variable, words, count in (("", [], 2), ("0", [], 0), ("0", ["--timelines=1"], 1)):

@@ -166,7 +166,7 @@ def dry_run(session):
             ([*slurm, "--shard", "1/2"], "excludes"),
             ([*slurm, "--shards", 0], "--shards"),
             ([*slurm, "--for", "soon"], "--for"),
-            ([*slurm, "--store", "text"], "text: .*not a database"),
+            ([*slurm, "--store", "text"], "text exists and is not earlier output"),
             ([*slurm, "--work", "100%"], "--work: Slurm cannot"),
             ([*slurm, "--image", "x"], "only to --on kubernetes"),
             ([*slurm, "--engine-option=--time=1\nid"], "line break"),

@@ -56,7 +56,7 @@ def several_drills(session):
     drill = json.loads(DRILL.read_text()) | {"matrix": {"flushDiskType": ["ASYNC_FLUSH", "SYNC_FLUSH"]}}
     (session.folder / "two cells.json").write_text(json.dumps(drill))
     (session.folder / "one.json").write_text(DRILL.read_text())
-    arguments = ["run", "one.json", "two cells.json", "--seed", "4..8", "--perturb"]
+    arguments = ["run", "one.json", "two cells.json", "--seed", "4..8", "--perturb", "--timelines=2"]
     sharded = [*arguments, *KUBERNETES, "--shards", 4, "--work", "work"]
     statuses = run_pods(session, sharded)
     session.check("shards succeed although runs fail, and neither they nor --dry-run write reports",

@@ -426,7 +426,8 @@ void add_store_dump(CLI::App& store, Chosen& chosen) {
                    "Part to print: log, queues (ConsumeQueue entries), index, checkpoint, config "
                    "(the files in config/) or state (the abort and lock files)")
       ->type_name("PART")
-      ->check(CLI::IsMember(std::vector<std::string>(std::begin(kDumpParts), std::end(kDumpParts))))
+      ->check(CLI::IsMember(std::vector<std::string>(std::begin(kDumpParts), std::end(kDumpParts)))
+                  .description(""))
       ->capture_default_str();
   command->footer(
       "Each record of the CommitLog gets a line with its offset, size, topic, queue, queue offset, "

@@ -74,9 +74,12 @@ void add_run(CLI::App& app, Chosen& chosen) {
           "--timelines", options->timelines,
           "Maximum number of cells that --out repeats to record a timeline for report.html, or 0 "
           "for none. The environment variable DRYDOCK_TIMELINES also sets it")
-      ->envname("DRYDOCK_TIMELINES")
       ->check(CLI::Range(0, 1'000'000))
       ->capture_default_str();
+  // CLI11 would otherwise also read the variable for other commands, and refuse them for a bad
+  // value.
+  command->preparse_callback(
+      [command](std::size_t) { command->get_option("--timelines")->envname("DRYDOCK_TIMELINES"); });
   command->add_option("--junit", options->junit, "Write junit.xml to this file")->type_name("FILE");
   add_remote(*command, options->remote,
              {"--out", "--timelines", "--junit", "--json", "--quiet", "--verbose", "--strict"});
