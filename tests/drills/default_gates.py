@@ -52,6 +52,11 @@ def failed_sends(session: Session) -> None:
     runs = base["cells"][0]["runs"]
     runs[0]["metrics"]["send.failed"] = 1
     session.expect("one failed send passes", ["compare", "base", save(session, "one.json", base)], 0)
+    for name, failed_per_acked in (("95.json", 19), ("97.5.json", 39)):
+        for each in runs:
+            each["metrics"]["send.failed"] = failed_per_acked * each["loss"]["acked"]
+        save(session, name, base)
+    session.expect("a long outage does not hide refused sends", ["compare", "95.json", "97.5.json"], 1)
     for each in runs:
         del each["metrics"]["send.failed"]
     session.expect(

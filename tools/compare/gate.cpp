@@ -66,6 +66,10 @@ double Gate::figure_of(std::vector<double> values) const {
 
 bool Gate::exceeded(double base, double next) const {
   if (base == kEndless || next == kEndless) return higher_is_worse ? next > base : next < base;
+  // A share near 100% cannot grow by 10%, so the default also keeps three quarters of the rest.
+  if (is_default && metric == kFailedShare &&
+      next - base > std::max(allowance_min, (100 - base) / 4))
+    return true;
   return (higher_is_worse ? next - base : base - next) >
          std::max(allowance_min, relative ? base * allowance / 100 : allowance);
 }

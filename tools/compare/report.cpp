@@ -97,6 +97,10 @@ std::string reason_for(const Comparison& comparison, const GateResult& result) {
   if (result.outcome == Outcome::chance) {
     return fmt::format("{} ({}). More seeds may show whether that is real.", text, p);
   }
+  if (result.gate.metric == kFailedShare && result.next > result.base) {
+    return fmt::format("{} ({}). The share of successful sends fell by {:.1f}%.", text, p,
+                       100 * (result.next - result.base) / (100 - result.base));
+  }
   return fmt::format(
       "{} ({}).{}", text, p,
       result.grown_stage.empty() ? "" : " The stage that grew most is " + result.grown_stage + ".");
