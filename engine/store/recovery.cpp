@@ -4,6 +4,7 @@
 
 #include "engine/store/clean_pages.hpp"
 #include "engine/store/record_reader.hpp"
+#include "engine/types/known_losses.hpp"
 #include "engine/wire/big_endian.hpp"
 
 namespace drydock {
@@ -192,40 +193,56 @@ Task<Result<std::size_t>> orderly_start_file(Worker& worker, StoreParts& parts,
   co_return std::size_t{0};
 }
 
-// Returns true if RocketMQ 5.3.4 or later may start in the file that begins with this valid record.
-bool may_start_at(const RecordView& first, const StoreParts& parts,
-                  const RecoveryOptions& options) {
-  const CheckpointFields& checkpoint = parts.checkpoint.fields();
-  if (first.store_ms == 0) return false;
-  if (options.index == IndexNeeds::every_message && first.store_ms > checkpoint.index_ms)
-    return false;
-  if (options.last_stop == StopKind::orderly)
-    return first.physical_offset <= parts.queues.known_to();
-  if (options.behaviour.before(RocketMqRelease::v5_5_1))
-    return first.store_ms <= recovery_timestamp(checkpoint, IndexNeeds::nothing);
-  return checkpoint.logics_offset > 0 ? first.physical_offset <= checkpoint.logics_offset
-                                      : first.store_ms <= checkpoint.logics_ms;
+// Returns the bytes of a file's first record up to its store time.
+Task<Result<ByteChain>> load_front(Worker& worker, LogFilePointer file, bool in_entries) {
+  const std::int64_t record_at = in_entries ? kEntryHeaderBytes : 0;
+  const std::int64_t length = std::min(kFirstTimestampBytes, file->size - record_at);
+  Result<ByteChain> front = co_await file->map->load(worker, record_at, length);
+  co_return front;
 }
 
-// Since 5.3.4, RocketMQ checks the whole first record of a file. Since 5.4.0, it goes back by at
-// most commitLogRecoverMaxNum files.
+// Returns true if RocketMQ 5.3.4 or later may start in the file whose first record has this store
+// time and offset.
+bool may_start_at(std::int64_t store_ms, std::int64_t offset, const StoreParts& parts,
+                  const RecoveryOptions& options) {
+  const CheckpointFields& checkpoint = parts.checkpoint.fields();
+  if (store_ms == 0) return false;
+  if (options.index == IndexNeeds::every_message && store_ms > checkpoint.index_ms) return false;
+  if (options.last_stop == StopKind::orderly) return offset <= parts.queues.known_to();
+  if (options.behaviour.before(RocketMqRelease::v5_5_1))
+    return store_ms <= recovery_timestamp(checkpoint, IndexNeeds::nothing);
+  return checkpoint.logics_offset > 0 ? offset <= checkpoint.logics_offset
+                                      : store_ms <= checkpoint.logics_ms;
+}
+
+// Since 5.3.4, CommitLog checks the whole first record of a file. Since 5.4.0, it goes back by at
+// most commitLogRecoverMaxNum files. DLedgerCommitLog has neither rule.
 Task<Result<std::size_t>> checked_start_file(Worker& worker, StoreParts& parts,
                                              RecoveryOptions options) {
   constexpr std::size_t kFilesByDefault = 10;
   const auto& files = parts.log.files().files();
   std::size_t earliest = 0;
-  if (options.behaviour.since(RocketMqRelease::v5_4_0)) {
+  if (options.behaviour.since(RocketMqRelease::v5_4_0) && !options.entries) {
     const std::size_t most =
         options.files_max > 0 ? static_cast<std::size_t>(options.files_max) : kFilesByDefault;
     earliest = files.size() - std::min(most, files.size());
   }
   for (std::size_t i = files.size() - 1; i > earliest; --i) {
     const LogFilePointer file = files[i];
-    RecordReader reader(worker, file, options.content_check, options.entries.has_value());
+    if (options.entries) {
+      Result<ByteChain> front = co_await load_front(worker, file, true);
+      if (!front) co_return front.error();
+      const std::int64_t store_ms = first_store_timestamp(front->flatten().span()).value_or(0);
+      if (may_start_at(store_ms, file->start.value() + kEntryHeaderBytes, parts, options))
+        co_return i;
+      continue;
+    }
+    RecordReader reader(worker, file, options.content_check, false);
     RecordView view;
     Result<RecordCheck> first = co_await reader.check(0, file->size, view);
     if (!first) co_return first.error();
-    if (first->good() && may_start_at(view, parts, options)) co_return i;
+    if (first->good() && may_start_at(view.store_ms, view.physical_offset, parts, options))
+      co_return i;
   }
   co_return earliest;
 }
@@ -261,19 +278,15 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
   }
   for (std::size_t i = latest + 1; i-- > 1;) {
     const LogFilePointer file = files[i];
-    const std::int64_t record_at = options.entries ? kEntryHeaderBytes : 0;
-    const std::int64_t length = std::min(kFirstTimestampBytes, file->size - record_at);
-    Result<ByteChain> front = co_await file->map->load(worker, record_at, length);
+    Result<ByteChain> front = co_await load_front(worker, file, options.entries.has_value());
     if (!front) co_return front.error();
     if (abnormal_start_matches(front->flatten().span(), recovery_ms)) co_return i;
   }
   co_return std::size_t{0};
 }
 
-// RocketMQ 4.9 has no such recovery. It dispatches from the end of its queues.
 bool damages_queues(const RecoveryOptions& options) {
-  return options.entries && !is_4_9(options.behaviour.release()) &&
-         options.behaviour.faithful(BehaviourSwitch::dledger_recovery_damages_queues);
+  return options.entries && dledger_damages_queues(options.behaviour);
 }
 
 // Returns the offset up to which the entries are known to be committed. If recovery does not damage
@@ -309,13 +322,27 @@ Task<Result<bool>> ends_with_unfinished_file(Worker& worker, StoreParts& parts) 
   co_return std::ranges::all_of(bytes.span(), [](std::byte b) { return b == std::byte(); });
 }
 
-// The queues first, then the log: a unit must never point behind the log's end.
+// Returns the offset that recovery takes for the end of the queues when it decides whether to
+// truncate them. `known_to` is their end before recovery dispatched anything.
+std::int64_t assumed_queues_end(const StoreParts& parts, const RecoveryOptions& options,
+                                std::int64_t known_to) {
+  if (options.bugs.has(SeededBug::recovery_keeps_units_behind_log)) return -1;
+  if (options.behaviour.before(RocketMqRelease::v5_3_4)) return known_to;
+  if (!damages_queues(options)) return parts.queues.known_to();
+  if (options.behaviour.before(RocketMqRelease::v5_5_1) || options.last_stop == StopKind::orderly)
+    return known_to;
+  // Source: ConsumeQueueStore.getDispatchFromPhyOffset and truncateDirty.
+  return std::min(parts.checkpoint.fields().logics_offset, parts.queues.known_to());
+}
+
+// Truncates the queues at `queues_at` if they reach it, and then the log at `end`. The queues must
+// be truncated only once: each truncation scans their files, and would find removed entries again.
 Task<Result<void>> cut(Worker& worker, StoreParts& parts, PhysicalOffset end,
-                       std::int64_t known_to) {
+                       PhysicalOffset queues_at, std::int64_t queues_end) {
   co_await parts.context.chaos.reach(CrashPoint::store_recovery_before_truncate);
-  if (known_to >= end.value()) {
+  if (queues_end >= queues_at.value()) {
     parts.context.observer.reached(RunProperty::recovery_cuts_queues);
-    Result<void> queues = co_await parts.queues.truncate(worker, end);
+    Result<void> queues = co_await parts.queues.truncate(worker, queues_at);
     if (!queues) co_return queues;
   }
   co_await parts.context.chaos.reach(CrashPoint::store_recovery_between_truncations);
@@ -394,15 +421,10 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
   observer.check(RunProperty::recovery_after_orderly_stop, !after_crash);
   observer.check(RunProperty::recovery_skips_files, after_crash && *start > 0);
-  // Since 5.3.4, the entries that recovery has just dispatched count too.
-  std::int64_t queues_end =
-      options.behaviour.since(RocketMqRelease::v5_3_4) ? parts.queues.known_to() : known_to;
-  if (options.bugs.has(SeededBug::recovery_keeps_units_behind_log)) queues_end = -1;
-  if (after_crash && damages_queues(options) && queues_end >= walk.end_without_headers().value()) {
-    Result<void> shortened = co_await parts.queues.truncate(worker, walk.end_without_headers());
-    if (!shortened) co_return shortened.error();
-  }
-  Result<void> done = co_await cut(worker, parts, result.end, queues_end);
+  const PhysicalOffset queues_at =
+      after_crash && damages_queues(options) ? walk.end_without_headers() : result.end;
+  const std::int64_t queues_end = assumed_queues_end(parts, options, known_to);
+  Result<void> done = co_await cut(worker, parts, result.end, queues_at, queues_end);
   if (!done) co_return done.error();
   observer.event(EventName::store_recovery_finished, result.end.value(), result.refused_bytes);
   observer.log(LogLevel::info, describe(result));
