@@ -167,10 +167,13 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "BrokerTopicDeletion.WhatIsSentMeanwhileIsTakenOrRefused",
      "DefaultMessageStore, ConsumeQueue"},
     {"ha.sync-waits-for-nobody",
-     "a SYNC_MASTER with the default inSyncReplicas=1 waits for no slave",
-     "it waits for at least one slave; in Controller mode, for the SyncStateSet and for "
+     "a SYNC_MASTER with the default inSyncReplicas=1 waits for no slave. Since 5.4.0, a master in "
+     "Controller mode also stops waiting for a slave as soon as their connection closes",
+     "it waits for at least one slave; in Controller mode, for the controller's SyncStateSet and "
+     "for "
      "minInSyncReplicas copies",
-     "HaBehaviour.ASyncMasterWaitsForNobodyByDefaultOrForOneSlave", "CommitLog"},
+     "HaBehaviour.ASyncMasterWaitsForNobodyByDefaultOrForOneSlave",
+     "CommitLog, AutoSwitchHAService"},
     {"ha.slave-acks-before-flush", "a slave acknowledges data that is only in its page cache",
      "a slave acknowledges only flushed data; with ASYNC_FLUSH it flushes before each report",
      "HaBehaviour.ASlaveAcknowledgesBeforeItsFlushOrAfterIt, "

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/replication/autoswitch/switch_link.hpp"
+#include "engine/types/known_losses.hpp"
 
 namespace drydock {
 namespace {
@@ -77,6 +78,7 @@ Task<void> SwitchMaster::serve(std::unique_ptr<Stream> stream) {
   workers_.give_back(worker);
   context_.observer.event(EventName::ha_slave_disconnected, address);
   if (scope_.cancelled() || !set_.propose_to_remove(link.slave().id)) co_return;
+  if (shrinks_set_early(store_.configuration().behaviour)) set_.drop(link.slave().id);
   exclusion_proposed(link.slave().id, ExclusionReason::disconnected);
   update();
 }

@@ -9,6 +9,7 @@ bool SyncStateSet::install(const ReplicaIds& members, std::int32_t epoch) {
   if (epoch <= epoch_) return false;
   epoch_ = epoch;
   awaited_ = members_ = members;
+  dropped_ = false;
   to_add_.clear();
   std::erase_if(to_remove_, [this](std::int64_t id) { return !members_.contains(id); });
   unsent_ = !to_remove_.empty();
@@ -23,6 +24,7 @@ void SyncStateSet::caught_up(std::int64_t id, MonotonicTime time) {
 void SyncStateSet::propose_to_add(std::int64_t id) {
   if (members_.contains(id)) return;
   to_add_.insert(id);
+  to_remove_.erase(id);
   awaited_.insert(id);
   unsent_ = true;
 }
@@ -37,6 +39,12 @@ bool SyncStateSet::propose_to_remove(std::int64_t id) {
   return true;
 }
 
+void SyncStateSet::drop(std::int64_t id) {
+  members_.erase(id);
+  awaited_.erase(id);
+  dropped_ = true;
+}
+
 std::map<std::int64_t, ExclusionReason> SyncStateSet::check(std::int64_t self, MonotonicTime now,
                                                             Duration limit) {
   std::map<std::int64_t, ExclusionReason> late;
@@ -49,7 +57,7 @@ std::map<std::int64_t, ExclusionReason> SyncStateSet::check(std::int64_t self, M
         seen == caught_up_.end() ? ExclusionReason::never_connected : ExclusionReason::lagging;
   }
   for (const auto& [id, reason] : late) propose_to_remove(id);
-  unsent_ = !late.empty() || (ends_proposals_ && awaited_ != members_);
+  unsent_ = !late.empty() || dropped_ || (ends_proposals_ && awaited_ != members_);
   return late;
 }
 

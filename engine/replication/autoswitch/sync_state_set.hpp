@@ -2,7 +2,7 @@
 //
 // Only the controller changes the set. The master proposes a change, and until it has learned the
 // outcome, it waits for every replica of both the current and the proposed set. A replica that the
-// controller may elect therefore has every acknowledged message.
+// controller may elect therefore has every acknowledged message. `drop` breaks this rule.
 // Source: AutoSwitchHAService.
 #pragma once
 
@@ -38,6 +38,9 @@ class SyncStateSet {
   void propose_to_add(std::int64_t id);
   // Returns false if the replica is not a member.
   bool propose_to_remove(std::int64_t id);
+  // Removes a member without the controller's consent, so the controller may still elect it. Each
+  // `check` proposes the smaller set again until a newer one is installed.
+  void drop(std::int64_t id);
   // Proposes to remove the members, other than `self`, that have not caught up for longer than
   // `limit`, and returns them. This replaces earlier proposals.
   std::map<std::int64_t, ExclusionReason> check(std::int64_t self, MonotonicTime now,
@@ -54,6 +57,7 @@ class SyncStateSet {
   ReplicaIds to_add_;
   ReplicaIds to_remove_;
   bool unsent_ = false;
+  bool dropped_ = false;  // True if members_ is smaller than the controller's set of epoch_.
   std::map<std::int64_t, MonotonicTime> caught_up_;
 };
 
