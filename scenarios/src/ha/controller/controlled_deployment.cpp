@@ -123,6 +123,20 @@ const Node* ControlledDeployment::broker_at(std::int64_t address) const {
   return nullptr;
 }
 
+// A learner is never elected. If only learners are left, an operator would rebuild the group from
+// the longest of their logs.
+const Node* ControlledDeployment::survivor(std::int32_t group) const {
+  const auto end_of = [this](const Node* each) { return cluster_.events.end_of_log(each->index); };
+  const Node* longest = nullptr;
+  for (const Node* const broker : cluster_.nodes.brokers()) {
+    if (broker->group != group || broker->host.destroyed()) continue;
+    if (!broker->configuration->ha.controlled.async_learner || !cluster_.serving(*broker))
+      return nullptr;
+    if (longest == nullptr || end_of(broker) > end_of(longest)) longest = broker;
+  }
+  return longest;
+}
+
 const Node* ControlledDeployment::first_unsettled() const {
   for (const Node* const broker : cluster_.nodes.brokers()) {
     if (broker->host.destroyed() || !broker->configuration->ha.controller_mode) continue;

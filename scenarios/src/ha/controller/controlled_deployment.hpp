@@ -23,6 +23,7 @@ class ControlledDeployment final : public ElectedDeployment {
   std::string why_unsettled() const override;
   std::string why_not_in_sync(const Node& broker, std::int64_t topics_created_ns) const override;
   const Node* selected(const faults::Selector& selector) const override;
+  const Node* survivor(std::int32_t group) const override;
 
   void record(const PhaseTimes& times, reports::RunResult& run) const override;
 
