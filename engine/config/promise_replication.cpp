@@ -2,6 +2,7 @@
 #include <cstdint>
 
 #include "engine/config/promise_list.hpp"
+#include "engine/types/known_losses.hpp"
 
 namespace drydock {
 
@@ -129,6 +130,9 @@ void add_controller(const Settings& settings, PromiseList& list) {
                  " A failover truncates the messages that the new master does not have, even if "
                  "they were consumed.");
   }
+  if (shrinks_set_early(Behaviour(settings.release()))) {
+    list.add({"enableControllerMode", "allAckInSyncStateSet"}, std::string(kEarlyShrinkLoss));
+  }
   if (least >= 2) {
     list.add({"enableControllerMode", "minInSyncReplicas"},
              "Sends are refused while the SyncStateSet has fewer than " + std::to_string(least) +
@@ -145,16 +149,15 @@ void add_dledger(const Settings& settings, PromiseList& list) {
   list.add({"enableDLegerCommitLog", "flushDiskType"},
            "SEND_OK means that a majority of the group has the message in memory. DLedger ignores "
            "flushDiskType, so a power loss of all brokers at once can lose acknowledged messages.");
-  if (!is_4_9(settings.release())) {
-    list.add({"enableDLegerCommitLog"},
-             "After a crash, a broker can drop committed messages from its ConsumeQueues. "
-             "Consumers miss them if it becomes the master again (apache/rocketmq#9084).");
+  if (dledger_damages_queues(Behaviour(settings.release()))) {
+    list.add({"enableDLegerCommitLog"}, std::string(kDamagedQueuesLoss));
   }
   // Only in 4.9 does a candidate learn at once that a killed peer will not vote.
   const std::string seconds = is_4_9(settings.release()) ? "4 to 11" : "6 to 11";
   list.add({"enableDLegerCommitLog"},
            "If the master fails, a group of three or more elects another one in " + seconds +
-               " s. Producers find it at their next route poll.");
+               " s, or later if the followers' logs differ or their votes split. Producers find it "
+               "at their next route poll.");
 }
 
 // H 1.10: somebody has to act.

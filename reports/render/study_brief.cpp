@@ -318,7 +318,10 @@ void describe_study(const DrillResult& result, Brief& brief) {
   const std::string controllers = controllers_in_words(result, study);
   // With the rows of two kinds of group, only two changes fit on a screen.
   const bool full = is_crowded(study) || (second && study.faults.size() > 3);
-  if (!controllers.empty() && !full) brief.notes.push_back({"", controllers});
+  const bool moves = !controllers.empty() && !full;
+  if (moves) brief.notes.push_back({"", controllers});
+  const std::string& risk = moves ? study.risk_with_controllers : study.risk;
+  if (!risk.empty()) brief.notes.push_back({"Risk", risk});
   brief.notes.push_back({"Assumed", study.assumed});
   // A run that passes has a note only if something unusual happened, such as a slave out of sync.
   if (runs > 0) {
@@ -341,6 +344,9 @@ void describe_study(const DrillResult& result, Brief& brief) {
   } else if (!own.stops_if.empty()) {
     brief.verdict = fmt::format("no acked message was lost, but {} {}.", no_resume_in_words(study),
                                 when(own.stops_if));
+  } else if (!study.risk.empty()) {
+    brief.verdict =
+        "no acked message was lost in these runs, but this release has a known loss (see Risk).";
   } else {
     brief.verdict = "no acked message was lost, and writes resumed after every fault.";
   }

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/types/known_losses.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/main_job/conf_file.hpp"
@@ -331,10 +333,16 @@ std::string cluster_in_words(const ConfCluster& cluster) {
 }
 
 reports::ConfStudy study_of(const ConfCluster& cluster, const Drill& drill) {
+  const Behaviour behaviour = behaviour_in(drill);
+  const std::string controller_risk(shrinks_set_early(behaviour) ? kEarlyShrinkLoss : "");
+  std::string risk = cluster.has_controllers() ? controller_risk : "";
+  if (cluster.uses_dledger() && dledger_damages_queues(behaviour)) risk = kDamagedQueuesLoss;
   return {.cluster = cluster_in_words(cluster),
           .slaves = cluster.groups.front().slaves,
           .assumed = assumptions_in_words(drill),
-          .faults = faults_studied(cluster)};
+          .faults = faults_studied(cluster),
+          .risk = risk,
+          .risk_with_controllers = controller_risk};
 }
 
 }  // namespace drydock::scenarios

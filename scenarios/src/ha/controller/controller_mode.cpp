@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/config/property_value.hpp"
+#include "engine/types/known_losses.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/ha/controller/controlled_deployment.hpp"
 #include "scenarios/src/ha/controller/controller_section.hpp"
@@ -144,6 +145,7 @@ class ControllerMode final : public HaMode {
       }
     }
     all.push_back(guarantee_of_acks(master.ha));
+    if (shrinks_set_early(master.store.behaviour)) all.emplace_back(kEarlyShrinkLoss);
     if (controllers_of(drill).configuration.enable_elect_unclean_master) {
       all.emplace_back(
           "enableElectUncleanMaster=true: the controller may elect a replica that "

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "engine/raft/raft_types.hpp"
+#include "engine/types/known_losses.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/drill/json_at.hpp"
 #include "scenarios/src/ha/dledger/dledger_deployment.hpp"
@@ -109,11 +110,14 @@ class DLedgerMode final : public HaMode {
   std::vector<std::string> guarantees(const Drill& /*drill*/,
                                       const BrokerConfiguration& master) const override {
     const bool syncs = master.store.behaviour.hardened(BehaviourSwitch::raft_acks_before_sync);
-    return {fmt::format("DLedger mode: SEND_OK means that {} of {} brokers have the message {}",
-                        master.ha.copies_awaited(), master.ha.dledger.peers.size(),
-                        syncs ? "on disk"
-                              : "in their page caches, whatever flushDiskType says, so it should "
-                                "survive the loss of a minority; they flush every 10 ms")};
+    std::vector<std::string> all = {
+        fmt::format("DLedger mode: SEND_OK means that {} of {} brokers have the message {}",
+                    master.ha.copies_awaited(), master.ha.dledger.peers.size(),
+                    syncs ? "on disk"
+                          : "in their page caches, whatever flushDiskType says, so it should "
+                            "survive the loss of a minority; they flush every 10 ms")};
+    if (dledger_damages_queues(master.store.behaviour)) all.emplace_back(kDamagedQueuesLoss);
+    return all;
   }
 
   std::unique_ptr<Deployment> deploy(Cluster& cluster) const override {
