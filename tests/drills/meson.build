@@ -100,6 +100,7 @@ foreach script : [
   'topics',
   'tuning',
   'tuning_claims',
+  'window_claims',
   'typed_input',
   'workloads',
 ]
