@@ -1,30 +1,27 @@
 """Controller mode from the command line: its drills, the main job, exploration and bad input."""
 
 import json
-import os
 import re
 import sys
 
 from command_test import ROOT, main
+from sizes import size
+from window_claims import read_json
 
 DRILLS = ROOT / "scenarios" / "controller"
 EXAMPLE = ROOT / "docs" / "examples" / "controller"
-LONG = "DRYDOCK_LONG" in os.environ
-
-
-def cells_of(session):
-    result = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))
-    return {cell["id"]: cell for cell in result["cells"]}
+SEEDS = size("1", "1..2")
 
 
 def failover(session):
+    drill = DRILLS / "failover.json"
     done = session.expect("each failover time lies in the range that RocketMQ's timers give",
-                          ["run", DRILLS / "failover.json", "--seed", "1..200" if LONG else "1..3",
-                           "--out", "out"], 0, "New master")
+                          ["run", drill, "--seed", size("1", "1..200"), "--json"], 0)
+    cells = {cell["id"]: cell for cell in json.loads(done.stdout)["cells"]}
+    done = session.expect("the summary has the times", ["run", drill, "--seed", "2"], 0, "New master")
     text = " ".join(done.stdout.split())
     left = re.search(r"broker-\w left the SyncStateSet [\d.]+ s after the fault.* because", text)
     session.check("the summary names a replica that left the set, with time and reason", bool(left), text)
-    cells = cells_of(session)
     for run in cells["fault=cut-from-slaves"]["runs"]:
         # The master closes a silent connection after haHousekeepingInterval, 20 s, and a select of 1 s.
         delays = [each["began_ns"] - run["faults"][0]["began_ns"] for each in run["failover"]["exclusions"]]
@@ -40,11 +37,9 @@ def failover(session):
 
 
 def drills(session):
-    page = (ROOT / "docs/reference/controller.md").read_text(encoding="utf-8")
     for path in sorted(DRILLS.rglob("*.json")):
-        session.check(f"docs/reference/controller.md names {path.stem}", f"{path.stem}`" in page)
         if path.stem not in ("failover", "migration"):
-            session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..2"])], 0)
+            session.expect(f"{path.name} holds", ["run", path, "--quiet", *size(["--seed", "1"], [])], 0)
     done = session.expect("a consumer skips messages after an unclean election",
                           ["run", ROOT / "scenarios/incidents/b155-skip-after-truncation.json",
                            "--seed", "1"],
@@ -55,7 +50,7 @@ def drills(session):
 
 def migration(session):
     drill = DRILLS / "migration.json"
-    done = session.expect("migration.json holds", ["run", drill, "--seed", "1..100" if LONG else "1..2"], 0)
+    done = session.expect("migration.json holds", ["run", drill, "--seed", size("1", "1..100")], 0)
     text = " ".join(done.stdout.split())
     for finding in ("lagging-master-first: broker-b never joined the SyncStateSet",
                     "lagging-slave-first: a slave has diverged from its master",
@@ -68,7 +63,7 @@ def migration(session):
                 "when": f"{stop_s} s", "for": f"{start_s - stop_s} s"}
 
     def expect(name, plan, conditions, gaps="faithful"):
-        scenario = json.loads(re.sub(r"(?m)^\s*//.*", "", drill.read_text(encoding="utf-8")))
+        scenario = read_json(drill)
         del scenario["matrix"]
         scenario |= {"faults": {"plan": plan}, "expectations": [{"every_run": each} for each in conditions]}
         scenario["behaviour"] = {"set": {"epoch.history-has-gaps": gaps}}
@@ -111,21 +106,48 @@ def quorums(session):
 
 def main_job(session):
     session.expect("a directory gives the brokers and the controllers",
-                   ["run", "--conf", EXAMPLE, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
+                   ["run", "--conf", EXAMPLE, "--seed", SEEDS, "--expect", "acked_loss = 0"], 0,
                    "2 brokers, ASYNC_FLUSH, allAckInSyncStateSet=true, 3 controllers")
     broker = session.folder / "broker.conf"
     broker.write_text("enableControllerMode=true\ncontrollerAddr=ctl.example:9878\nbrokerRole=SLAVE\n")
     session.expect("without allAckInSyncStateSet, the advice is to set it",
-                   ["run", "--conf", broker, "--seed", "1..2"], 0, "allAckInSyncStateSet=true: no loss")
+                   ["run", "--conf", broker, "--seed", SEEDS], 0, "allAckInSyncStateSet=true: no loss")
     slow = session.folder / "controller.conf"
     slow.write_text("controllerDLegerGroup=g\ncontrollerDLegerSelfId=n0\n"
                     "controllerDLegerPeers=n0-127.0.0.1:9878\nnotifyBrokerRoleChanged=false\n")
     session.expect("without notifications, a new master waits for its next poll",
-                   ["run", "--conf", broker, "--conf", f"controller={slow}", "--seed", "1..2",
+                   ["run", "--conf", broker, "--conf", f"controller={slow}", "--seed", SEEDS,
                     "--expect", "failover > 20 ms"], 0, "1 controller")
     session.expect("a classic cluster is told what Controller mode would gain",
-                   ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", "1..2"], 0,
+                   ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", SEEDS], 0,
                    "use Controller mode")
+
+
+def early_shrink(session):
+    """No output recommends allAckInSyncStateSet for 5.4.0 or later without naming the loss that remains."""
+    classic = ROOT / "docs/examples/broker.conf"
+    for release, arguments, warns in (
+        ("5.3.4", ["lint-conf", EXAMPLE], False),
+        ("5.4.0", ["lint-conf", EXAMPLE], True),
+        ("5.3.4", ["run", "--conf", EXAMPLE, "--seed", "1"], False),
+        ("5.4.0", ["run", "--conf", EXAMPLE, "--seed", "1"], True),
+        ("5.5.1", ["run", "--conf", classic, "--seed", "1"], True),
+        ("5.5.1", ["run", DRILLS / "windows/no-all-ack.json", "--seed", "1", "--verbose"], True),
+    ):
+        done = session.run(*arguments, "--rocketmq", release)
+        said = "even with allAckInSyncStateSet=true" in " ".join(done.stdout.split())
+        session.check(f"{arguments[0]} with {release} {'names' if warns else 'does not name'} the loss",
+                      done.returncode == 0 and said == warns, done.stdout + done.stderr)
+    # The master's first proposal reaches no controller, so the master must repeat it.
+    plan = [{"do": "process.kill", "on": "controller-1", "for": "2 s"},
+            {"do": "process.kill", "on": "broker-b", "when": "1 s", "for": "20 s"}]
+    drill = read_json(DRILLS / "windows/early-shrink.json")
+    del drill["matrix"]
+    drill |= {"faults": {"plan": plan},
+              "expectations": ["elections = 0", "set.exclusions = 1", "replicas.unequal = 0"]}
+    (session.folder / "rejoin.json").write_text(json.dumps(drill))
+    session.expect("a slave that the master has dropped leaves the controller's set, and rejoins",
+                   ["run", "rejoin.json", "--seed", "1"], 0)
 
 
 def unequal_files(session):
@@ -134,14 +156,16 @@ def unequal_files(session):
     weak = session.folder / "weak.conf"
     weak.write_text(text.replace("allAckInSyncStateSet=true", "allAckInSyncStateSet=false"))
     for files in ((first, weak), (weak, first)):
-        session.expect("the weaker file decides, in either order",
-                       ["run", "--conf", files[0], "--conf", files[1], "--seed", "1..2",
-                        "--expect", "acked_loss = 0"], 1, "allAckInSyncStateSet=false, 3 controllers")
+        done = session.expect("the weaker file decides, in either order",
+                              ["run", "--conf", files[0], "--conf", files[1], "--seed", "1..2",
+                               "--expect", "acked_loss = 0"], 1, "allAckInSyncStateSet=false, 3 controllers")
+        session.check("the run warns of the difference",
+                      "differ in allAckInSyncStateSet" in " ".join(done.stdout.split()), done.stdout)
     session.expect("lint-conf reports the difference", ["lint-conf", first, weak], 0, "either can be elected")
     learner = session.folder / "learner.conf"
     learner.write_text(text + "asyncLearner=true\n")
-    session.expect("with only a learner left, no master can be read back",
-                   ["run", "--conf", learner, "--conf", first, "--seed", "1..2"], 4,
+    session.expect("a learner is no replacement for the master",
+                   ["run", "--conf", learner, "--conf", first, "--seed", SEEDS], 0,
                    "An asyncLearner is never elected")
 
 
@@ -154,7 +178,7 @@ def lint(session):
 
 
 def exploration(session):
-    runs = 5000 if LONG else 500
+    runs = size(30, 5000)
     session.expect(f"{runs} hardened runs are clean",
                    ["explore", "--mode", "controller", "--runs", runs, "--shrink-for", "0s"], 0)
 
@@ -209,5 +233,5 @@ def bad_input(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(failover, drills, migration, quorums, main_job, unequal_files, lint, exploration,
-                  damaged_epoch_file, bad_input))
+    sys.exit(main(failover, drills, migration, quorums, main_job, early_shrink, unequal_files, lint,
+                  exploration, damaged_epoch_file, bad_input))

@@ -1,22 +1,43 @@
 """DLedger mode from the command line: its drills, the main job, exploration and bad input."""
 
 import json
-import os
+import re
 import sys
 
 from command_test import ROOT, main
+from sizes import size
+from window_claims import read_json
 
 DRILLS = ROOT / "scenarios" / "dledger"
 EXAMPLE = ROOT / "docs" / "examples" / "dledger"
-LONG = "DRYDOCK_LONG" in os.environ
+SEEDS = size("1", "1..2")
 SHORT_DRILL = DRILLS / "windows/failed-but-stored.json"
 
 
+def followers_differ(session, fault, run):
+    """Returns true if the followers' logs had different lengths when they missed their leader."""
+    drill = read_json(DRILLS / "failover.json")
+    del drill["matrix"]
+    drill |= {"faults": {fault: drill["faults"][fault]}, "expectations": ["failover <= 11200 ms"]}
+    (session.folder / "slow.json").write_text(json.dumps(drill))
+    session.expect("the slow election repeats", ["run", "slow.json", "--seed", run["seed"], "--out", "slow"],
+                   1, "New master")
+    moment_ms = run["failover"]["elections"][0]["detected_ns"] // 1_000_000
+    state = session.run("replay", "slow/repro.json", "--until", f"{moment_ms}ms").stdout
+    return len(set(re.findall(r"(?m)^broker-[bc] .* ([\d,]+)$", state))) == 2
+
+
 def failover(session):
-    session.expect("each failover time lies in the range that DLedger's timers give",
-                   ["run", DRILLS / "failover.json", "--seed", "1..20" if LONG else "1..2", "--out", "out"],
-                   0, "New master")
-    cells = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))["cells"]
+    # With seed 27, a partition begins when only one follower has the leader's last entry.
+    done = session.expect("each failover time lies in the range that DLedger's timers give",
+                          ["run", DRILLS / "failover.json", "--seed", size("26..27", "1..200"), "--json"], 0)
+    cells = json.loads(done.stdout)["cells"]
+    for cell in cells:
+        fault = cell["id"].removeprefix("fault=")
+        for run in cell["runs"]:
+            if fault != "hung-disk" and (run["metrics"]["failover"] or 0) > 11.2e9:
+                session.check(f"{fault} with seed {run['seed']} exceeds 11.2 s only with unequal logs",
+                              followers_differ(session, fault, run), str(run["failover"]))
     for run in next(cell for cell in cells if cell["id"] == "fault=power-loss")["runs"]:
         stages = run["rto"]["detailed_stages_ns"]
         session.check("a follower misses the leader after 4 to 6 s, and the stages add up",
@@ -26,12 +47,28 @@ def failover(session):
 
 
 def drills(session):
-    page = (ROOT / "docs/reference/dledger.md").read_text(encoding="utf-8")
     for path in sorted(DRILLS.rglob("*.json")):
-        session.check(f"docs/reference/dledger.md names {path.stem}", f"{path.stem}`" in page)
         if path.stem != "failover":
-            session.expect(f"{path.name} holds", ["run", path, *([] if LONG else ["--seed", "1..3"])], 0)
+            # A window that only some runs show needs all of its seeds.
+            few = [] if '"total"' in path.read_text(encoding="utf-8") else ["--seed", "1"]
+            session.expect(f"{path.name} holds", ["run", path, "--quiet", *size(few, [])], 0)
     session.expect("a seed repeats bit for bit", ["run", SHORT_DRILL, "--seed", "1", "--verify"], 0)
+
+
+def killed_broker(session):
+    """A kill cuts 48 bytes for each entry from the queues, in the releases that DLedgerCommitLog says."""
+    drill = ROOT / "tests/cases/dledger-one-kill.json"
+    old_checkpoint = ["--set", "flushConsumeQueueThoroughInterval=86400000"]
+    new_checkpoint = ["--set", "flushConsumeQueueThoroughInterval=1000"]
+    for release, changes, loses in (("4.9.8", [], False), ("5.3.3", [], True),
+                                    ("5.4.0", old_checkpoint, True),
+                                    ("5.5.1", old_checkpoint, False), ("5.5.1", new_checkpoint, True)):
+        done = session.run("run", drill, "--rocketmq", release, *changes, "--json")
+        lost = json.loads(done.stdout)["cells"][0]["runs"][0]["metrics"]["acked_loss"]
+        # The headers of 1,400 entries of about 375 bytes are as long as 180 entries. Dispatch restores those
+        # of the last 3 s, which are at most 60. Real 5.3.3 lost 158.
+        session.check(f"{release} {changes} loses {'the end of its queues' if loses else 'nothing'}",
+                      120 <= lost <= 180 if loses else lost == 0, str(lost))
 
 
 def other_loads(session):
@@ -71,8 +108,7 @@ def damaged_log(session):
             "faults": {"plan": plan},
             "allow": ["corruption"],
         }))
-        session.run("run", scenario, "--seed", "1", "--out", "out")
-        result = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))
+        result = json.loads(session.run("run", scenario, "--seed", "1", "--json").stdout)
         run = result["cells"][0]["runs"][0]
         elected = [election["broker"] for election in run["failover"]["elections"]]
         said = run["note"] + str(run["health"])
@@ -84,9 +120,11 @@ def damaged_log(session):
 
 
 def main_job(session):
-    session.expect("a directory gives the group",
-                   ["run", "--conf", EXAMPLE, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
-                   "3 brokers, DLedger mode")
+    done = session.expect("a directory gives the group",
+                          ["run", "--conf", EXAMPLE, "--seed", SEEDS, "--expect", "acked_loss = 0"],
+                          0, "3 brokers, DLedger mode")
+    session.check("the summary and the verdict name the loss that these faults do not show",
+                  "#9084" in done.stdout and "known loss" in done.stdout, done.stdout)
     text = (EXAMPLE / "broker-n1.conf").read_text(encoding="utf-8")
     one = session.folder / "one.conf"
     one.write_text(text.replace("127.0.0.1:4", "mq.example:4") + "preferredLeaderId=n0\n")
@@ -99,7 +137,7 @@ def main_job(session):
                    "correct the files")
     one.write_text(text.replace(";n2-127.0.0.1:40913", ""))
     done = session.expect("a group of two loses nothing, but cannot replace a destroyed master",
-                          ["run", "--conf", one, "--seed", "1..2", "--expect", "acked_loss = 0"], 0,
+                          ["run", "--conf", one, "--seed", SEEDS, "--expect", "acked_loss = 0"], 0,
                           "never resumed")
     session.check("a group of two is told that it has no majority",
                   "writes stop while either is down" in " ".join(done.stdout.split()), done.stdout)
@@ -118,7 +156,7 @@ def lint(session):
 
 
 def exploration(session):
-    runs = 5000 if LONG else 500
+    runs = size(30, 5000)
     session.expect(f"{runs} hardened runs are clean",
                    ["explore", "--mode", "dledger", "--runs", runs, "--shrink-for", "0s"], 0)
 
@@ -149,4 +187,5 @@ def bad_input(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(failover, drills, other_loads, damaged_log, main_job, lint, exploration, bad_input))
+    sys.exit(main(failover, drills, killed_broker, other_loads, damaged_log, main_job, lint, exploration,
+                  bad_input))

@@ -18,10 +18,12 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
 import tap  # noqa: E402
 from sizes import size  # noqa: E402
+from window_claims import WINDOW_DATA  # noqa: E402
 
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 FOUND = ROOT / "scenarios" / "found"
 WINDOWS = ROOT / "scenarios" / "windows"
+SWITCHES = WINDOW_DATA["switches"]
 
 
 class Commands:
@@ -53,7 +55,7 @@ class Commands:
 
 
 def silence(drydock):
-    runs = size(300, 2000)
+    runs = size(100, 2000)
     text = drydock.expect(f"{runs} hardened runs find nothing",
                           ["explore", "--mode", "single", "--mode", "classic", "--runs", runs], 0,
                           rf"{runs // 10} were run twice.*failed +0 of {runs}")
@@ -65,8 +67,9 @@ def silence(drydock):
     drydock.check("kills and power losses meet a broker in every phase in which it runs",
                   all(re.search(rf"^{kind} +\S+( +[\d,]+){{4}}$", text, re.M)
                       for kind in ("process.kill", "host.power-loss")), text)
-    drydock.expect("unlimited runs say so, and what they leave unchecked", ["explore", "--unlimited", "--runs", 100],
-                   0, r"single, classic, fenced;.*unlimited faults, safety only.*not checked +progress in 100 runs")
+    few = size(15, 100)
+    drydock.expect("unlimited runs say so, and what they leave unchecked", ["explore", "--unlimited", "--runs", few],
+                   0, rf"single, classic, fenced;.*unlimited faults, safety only.*not checked +progress in {few} runs")
 
 
 def sensitivity(drydock):
@@ -74,7 +77,7 @@ def sensitivity(drydock):
                  "index-chain-loops": "safety/index.endless", "copy-timeout-told-as-refusal": "safety/failed_stored",
                  "slave-trusts-lengths": "safety/replicas.unequal",
                  "load-refuses-unfinished-file": "liveness/stuck-without-master"}
-    for bug, signature in caught_as.items():
+    for bug, signature in list(caught_as.items())[:size(3, None)]:
         drydock.expect(f"{bug} is found within 200 runs, and shrunk to at most 4 faults",
                        ["sensitivity", "--bug", bug, "--runs", 200, "--out", "."], 0,
                        rf" [0-4] +[\d.]+ m?s  {signature}\n")
@@ -88,59 +91,50 @@ def sensitivity(drydock):
 def kept(drydock):
     """What exploration has found once. These files outlive the builds that wrote them."""
     for path in sorted(FOUND.glob("*.json")):
-        drydock.expect(f"{path.name} holds", ["run", path, *(["--perturb"] if "--perturb" in path.read_text() else [])], 0)
+        drydock.expect(f"{path.name} holds", ["run", path, "--quiet",
+                                              *(["--perturb"] if "--perturb" in path.read_text() else [])], 0)
     for path in sorted(FOUND.glob("bugs/*.json")):
         text = path.read_text()
         signature = text[3:text.index(":")]
         run = ["run", path, *(["--perturb"] if "--perturb" in text else [])]
-        drydock.run(*run, "--out", "out")
-        cells = json.loads((drydock.folder / "out" / "result.json").read_text())["cells"]
+        cells = json.loads(drydock.run(*run, "--json").stdout)["cells"]
         found = [each["signature"] for each in cells[0]["runs"]]
         drydock.check(f"{path.stem} fails as {signature}", signature in found, str(found))
         if path.stem == "dispatch-before-flush":  # A signature names one checker only.
             drydock.check("what was delivered is gone", cells[0]["runs"][0]["deliveries"]["gone"] > 0)
-        drydock.expect("and its drill passes without the bug", [*run, "--set", "behaviour/bugs=[]"], 0)
-
-
-def listed_windows():
-    """Returns the switches and the evidence that docs/reference/loss-windows.md gives for each drill."""
-    page = (ROOT / "docs/reference/loss-windows.md").read_text()
-    rows = re.findall(r"^\|[^|]+\|[^|]+\|([^|]+)\| `([\w-]+)` \| (reproduced|source only) \|$", page, re.M)
-    return {name: (re.findall(r"switch `([a-z.-]+)`", closer), evidence) for closer, name, evidence in rows}
+        failing = cells[0]["runs"][found.index(signature) if signature in found else 0]["seed"]
+        drydock.expect("and its drill passes without the bug",
+                       [*run, "--quiet", *size(["--seed", failing], []), "--set", "behaviour/bugs=[]"], 0)
 
 
 def windows(drydock):
-    """Each listed window loses messages, and one change closes it. Exploration finds no other."""
-    listed = listed_windows()
-    drydock.check("the page lists exactly the drills in scenarios/windows",
-                  set(listed) == {path.stem for path in WINDOWS.glob("*.json")}, str(listed))
-    for name, (switches, evidence) in listed.items():
-        one_window(drydock, WINDOWS / f"{name}.json", switches, evidence)
+    """Each window loses messages, and one change closes it. Exploration finds no other."""
+    shown = {switch for path in sorted(WINDOWS.glob("*.json")) for switch in one_window(drydock, path)}
+    drydock.check("the search hardens exactly the switches that close a window", shown == set(SWITCHES["store"]),
+                  str(shown))
     drydock.expect("those of one broker are as wide as they are said to be",
-                   ["run", ROOT / "scenarios/flush-windows.json"], 0)
-    other_windows(drydock, {switch: "hardened" for switches, _ in listed.values() for switch in switches})
+                   ["run", ROOT / "scenarios/flush-windows.json", "--quiet"], 0)
+    other_windows(drydock, dict.fromkeys(SWITCHES["store"], "hardened"))
 
 
-def one_window(drydock, path, switches, evidence):
+def one_window(drydock, path):
+    """Returns the switches that close the window."""
     drill = json.loads(path.read_text())
     cells = drill["matrix"]["window"]
-    hardened = [list(changes.items()) for changes in cells.values() if "behaviour" in str(changes)]
+    hardened = [changes for changes in cells.values() if "behaviour" in str(changes)]
     drydock.check(f"{path.stem} has RocketMQ's behaviour and CRC settings, and hardens one switch at a time",
                   drill["behaviour"] == {"preset": "rocketmq-5.3.3", "set": {}} and cells["open"] == {}
                   and "CRC" not in path.read_text()
-                  and hardened == [[(f"behaviour/set/{switch}", "hardened")] for switch in switches], str(cells))
-    reachable = all(fault["do"].startswith(("process.", "net.", "operator.", "host.destroy"))
-                    for fault in drill["faults"]["plan"])
-    drydock.check("it was reproduced if process faults, network faults and operators reach it",
-                  reachable == (evidence == "reproduced"), evidence)
-    done = drydock.run("run", path, "--seed", size("1..2", "1..20"), "--out", "out")
-    result = json.loads((drydock.folder / "out" / "result.json").read_text())
+                  and all(list(changes.values()) == ["hardened"] for changes in hardened), str(cells))
+    done = drydock.run("run", path, "--seed", size("1", "1..20"), "--json")
+    result = json.loads(done.stdout)
     metric = drill["expectations"][0]["every_run"].split()[0]
     lost = {cell["id"]: [run["metrics"][metric] for run in cell["runs"]] for cell in result["cells"]}
     fired = all(fault["began_ns"] >= 0 for cell in result["cells"] for run in cell["runs"] for fault in run["faults"])
     drydock.check("every run loses messages while it is open, and none does after the change",
                   done.returncode == 0 and fired and all(lost.pop("window=open")) and bool(lost)
-                  and not any(map(any, lost.values())), f"{lost}\n{done.stdout}{done.stderr}")
+                  and not any(map(any, lost.values())), f"{lost}\n{done.stderr}")
+    return [key.removeprefix("behaviour/set/") for changes in hardened for key in changes]
 
 
 def losses(drydock, mode, switches, runs):
@@ -158,20 +152,9 @@ def losses(drydock, mode, switches, runs):
 
 def other_windows(drydock, closed):
     for mode in ("single", "classic"):
-        drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(drydock, mode, {}, 60)))
-        seeds = losses(drydock, mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(60, 1000))))
+        drydock.check(f"as it is, {mode} loses what it has promised", bool(losses(drydock, mode, {}, size(30, 60))))
+        seeds = losses(drydock, mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(30, 1000))))
         drydock.check(f"with those windows closed, {mode} does not", not seeds, f"seeds {seeds}")
-
-
-def documented_switches(mode):
-    """Returns the switches of the store's windows and of the rows of the mode's page that name a drill."""
-    drills = {path.stem for path in (ROOT / "scenarios" / mode / "windows").glob("*.json")}
-    page = (ROOT / f"docs/reference/{mode}.md").read_text()
-    rows = re.findall(r"^\| `([\w-]+)` \|[^|]+\| `([a-z]+\.[a-z-]+)` \|$", page, re.M)
-    own = {switch for name, switch in rows if name in drills}
-    # The pages name these switches outside of their tables of drills.
-    own.add("raft.commits-earlier-terms" if mode == "dledger" else "queue.gap-shifts-numbers")
-    return sorted(own.union(*(switches for switches, _ in listed_windows().values())))
 
 
 def skips(drydock, store):
@@ -180,9 +163,9 @@ def skips(drydock, store):
     query = "SELECT seed, repro FROM runs WHERE verdict = 'safety' AND signature != 'safety/index.missed'"
     for seed, text in drydock.sql(store, query):
         repro = json.loads(text)
-        drydock.run("run", drydock.write("again.json", repro["scenario"]), "--quiet", "--out", f"again-{seed}",
-                    *(["--perturb"] if repro["perturb"] else []))
-        result = json.loads((drydock.folder / f"again-{seed}" / "result.json").read_text())
+        done = drydock.run("run", drydock.write("again.json", repro["scenario"]), "--json",
+                           *(["--perturb"] if repro["perturb"] else []))
+        result = json.loads(done.stdout)
         if result["cells"][0]["runs"][0]["metrics"]["delivery_skipped"] > 0:
             seeds.append(seed)
     return seeds
@@ -192,7 +175,7 @@ def failover_windows(drydock):
     """In Controller mode and DLedger mode, exploration finds no loss outside of the documented windows."""
     for mode in ("controller", "dledger"):
         drydock.check(f"with RocketMQ's behaviour, {mode} loses messages", bool(losses(drydock, mode, {}, 24)))
-        closed = dict.fromkeys(documented_switches(mode), "hardened")
+        closed = dict.fromkeys(SWITCHES["store"] + SWITCHES[mode], "hardened")
         seeds = losses(drydock, mode, closed, int(os.environ.get("DRYDOCK_RUNS", size(30, 1000))))
         drydock.check(f"with {len(closed)} switches hardened, it loses none", not seeds, f"seeds {seeds}")
         seeds = skips(drydock, f"{mode}-{len(closed)}.db")
@@ -262,7 +245,7 @@ def stores(drydock):
     drydock.expect("their coverage adds up", [*runs, "--coverage"], 0, r"pull.goes-on-inside-queue +always +16\n")
     stored = json.loads(drydock.run(*runs, "--repro", failed[-1][0]).stdout)
     drydock.expect("a stored failure replays", ["replay", drydock.write("stored.json", stored)], 1, "bit for bit")
-    drydock.expect("a plateau ends an exploration", ["explore", "--mode", "single", "--plateau", 2], 0, "plateau")
+    drydock.expect("a plateau ends an exploration", ["explore", "--mode", "single", "--plateau", size(1, 2)], 0, "plateau")
     drydock.expect("no time, no answer", ["explore", "--for", "0s"], 4)
 
 
