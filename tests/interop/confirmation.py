@@ -1,4 +1,8 @@
-"""drydock confirm on Apache RocketMQ. It checks outcomes, because times depend on the machine's load."""
+"""drydock confirm on Apache RocketMQ.
+
+Times depend on the machine. The gate checks that the verdict follows from them by the documented rule. With
+DRYDOCK_LONG=1, the simulator must also predict the outage from this machine's start and stop times.
+"""
 
 import json
 import os
@@ -26,6 +30,22 @@ def processes_below(directory):
     return found
 
 
+def is_near(real, simulated, margin_ns):
+    """Returns whether a time lies in the simulated range, widened by 10 % but at least by the margin."""
+    low, high = min(simulated), max(simulated)
+    return low - max(low // 10, margin_ns) <= real <= high + max(high // 10, margin_ns)
+
+
+def outage_agrees(real, simulated):
+    return is_near(real["outage_ns"], [run["outage_ns"] for run in simulated], 10**8)
+
+
+def times_agree(real, simulated):
+    return outage_agrees(real, simulated) and all(
+        is_near(time, [run["stages_ns"][stage] for run in simulated], 10**9)
+        for stage, time in real["stages_ns"].items())
+
+
 def kill_and_restart(session):
     scratch = session.folder / "tmp"
     scratch.mkdir()
@@ -35,10 +55,11 @@ def kill_and_restart(session):
     said = f"status {done.returncode}\n{done.stdout}{done.stderr}"
     cell, = json.loads((session.folder / "out/confirm.json").read_text())["cells"]
     session.check("the outcomes of a kill agree", cell["outcomes"] == "agree", said)
-    session.check("the exit status follows the times",
-                  done.returncode == {"agree": 0, "disagree": 1}.get(cell["times"]), said)
-    session.check("the duration is announced", "1 run on RocketMQ 5.3.3" in done.stderr, said)
     run, = cell["real"]
+    expected = ("agree", 0) if times_agree(run, cell["simulated"]) else ("disagree", 1)
+    session.check("the verdict and the exit status follow from the times",
+                  (cell["times"], done.returncode) == expected, said)
+    session.check("the duration is announced", "1 run on RocketMQ 5.3.3" in done.stderr, said)
     session.check("the real broker lost nothing, and writes resumed",
                   run["outcomes"]["acked_loss"] == 0 and run["outcomes"]["writes_resume"] == 1, str(run))
     session.check("the real stages include the JVM's start, and add up to the outage",
@@ -52,7 +73,12 @@ def kill_and_restart(session):
                   str(profile))
     session.expect("run accepts the profile", ["run", "confirm/timing", "--timing", "timing.json"], 0)
     session.expect("confirm accepts the profile",
-                   ["confirm", *KILL, "--only", "simulator", "--timing", "timing.json"], 4, "JVM start")
+                   ["confirm", *KILL, "--only", "simulator", "--timing", "timing.json", "--out", "fitted"],
+                   4, "JVM start")
+    if os.environ.get("DRYDOCK_LONG"):
+        fitted, = json.loads((session.folder / "fitted/confirm.json").read_text())["cells"]
+        session.check("with that profile, the simulated outage agrees with the real one",
+                      outage_agrees(run, fitted["simulated"]), said)
 
 
 def aged_store(session):
@@ -70,9 +96,12 @@ def aged_store(session):
                           capture_output=True, check=False)
     said = f"status {done.returncode}\n{done.stdout}{done.stderr}"
     cells = json.loads((session.folder / "out/confirm.json").read_text())["cells"]
+    pairs = [(*cell["recovery"]["real_ns"], *cell["recovery"]["simulated_ns"]) for cell in cells]
     session.check("RocketMQ recovers the whole aged store, and both sides have a time",
-                  done.returncode in (0, 1) and all(len(times) == 1 and times[0] > 0 for cell in cells
-                                                    for times in cell["recovery"].values()), said)
+                  pairs and all(len(pair) == 2 and min(pair) > 0 for pair in pairs), said)
+    close = all(abs(simulated - real) * 100 <= real * 30 for real, simulated in pairs)
+    session.check("the exit status says whether the times are within 30 %",
+                  done.returncode == (0 if close else 1), said)
     session.check("the store is deleted", not processes_below(scratch) and not os.listdir(scratch))
 
 

@@ -131,7 +131,11 @@ kill -CONT "$(broker_of a)"
 expect 'the thawed broker acknowledges nothing' 1 ': 0 acked' send_all a 3000000 4
 # The block layer's message is rate-limited. ext4 logs the same status, BLK_STS_RESV_CONFLICT, as error 6.
 disk=$(controller_of d1 a)n1
-expect 'the disk rejects its writes' 0 "reservation conflict.*$disk.*WRITE|${disk}p1.*I/O error 6 writing" dmesg
+expect 'the disk has rejected a write of its file system' 0 \
+  "reservation conflict.*$disk.*WRITE|${disk}p1.*I/O error 6 writing" dmesg
+# That write may be a journal commit from before the thaw. A reservation conflict is EBADE.
+expect 'the disk still rejects writes after the thaw' 1 'Invalid exchange' \
+  dd if="/dev/$disk" of="/dev/$disk" bs=4k count=1 iflag=direct oflag=direct
 wait $sender || true
 kill -CONT "$(pid_of a drydock-agent)" "$(pid_of a $prober)"
 check 'the thawed node demotes itself' await in_state a Shadow
