@@ -3,6 +3,7 @@
 #include <bit>
 
 #include "engine/raft/raft_core.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 
@@ -37,7 +38,7 @@ void RaftCore::maintain_role() {
       if (!due(loop_time(heartbeat_at_))) return;
       heartbeat_at_ = now_ + exceeding(kHeartbeatInterval);
       start_round(RaftCall::heartbeat, kHeartbeatInterval);
-      round_->accepted = 1;
+      present(round_).accepted = 1;
     } else if (role_ == RaftRole::follower) {
       if (!due(loop_time(leader_lost_at_))) return;
       become_candidate(vote_.term);
@@ -75,9 +76,10 @@ void RaftCore::campaign() {
   RaftMessage own_vote = answer_vote(own_request);
   const std::int64_t extra_ms = random_.between(0, kVoteIntervalMsMax - 1);
   start_round(RaftCall::vote, kVoteWaitMin + Duration::ms(extra_ms));
-  round_->answered = 0;
-  round_->largest_term = last_term();  // It exceeds the current term if the term file was lost.
-  own_vote.id = round_->id;
+  present(round_).answered = 0;
+  present(round_).largest_term =
+      last_term();  // It exceeds the current term if the term file was lost.
+  own_vote.id = present(round_).id;
   count_vote(own_vote);
 }
 
@@ -131,18 +133,18 @@ void RaftCore::count_heartbeat(const RaftMessage& response) {
   }
   if (!joins_round(response)) return;
   switch (response.code) {
-    case RaftCode::success: ++round_->accepted; break;
-    case RaftCode::term_not_ready: ++round_->not_ready; break;
-    case RaftCode::inconsistent_leader: round_->other_leader = true; break;
-    case RaftCode::expired_term: round_->largest_term = response.term; break;
+    case RaftCode::success: ++present(round_).accepted; break;
+    case RaftCode::term_not_ready: ++present(round_).not_ready; break;
+    case RaftCode::inconsistent_leader: present(round_).other_leader = true; break;
+    case RaftCode::expired_term: present(round_).largest_term = response.term; break;
     default: break;
   }
 }
 
 bool RaftCore::round_is_decided() const {
-  return std::popcount(round_->answered) == options_.members ||
-         is_quorum(round_->accepted + round_->not_ready) ||
-         (round_->call == RaftCall::vote && round_->other_leader);
+  return std::popcount(present(round_).answered) == options_.members ||
+         is_quorum(present(round_).accepted + present(round_).not_ready) ||
+         (present(round_).call == RaftCall::vote && present(round_).other_leader);
 }
 
 void RaftCore::finish_vote_round(const Round& round) {

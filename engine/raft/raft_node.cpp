@@ -3,6 +3,7 @@
 #include <map>
 
 #include "engine/raft/raft_file_log.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/request_connection.hpp"
 
 namespace drydock {
@@ -114,7 +115,7 @@ class RaftNode::Driver : private FrameServer::Handler {
     Result<RaftIndex> index = propose(bodies);
     if (!index) co_return index;
     while (!stopped_ && role_changes_ == role_changes) {
-      if (core_->committed() >= *index) co_return index;
+      if (present(core_).committed() >= *index) co_return index;
       Result<void> woken = co_await progress_.wait(deadline);
       if (!woken) break;
     }
@@ -123,7 +124,7 @@ class RaftNode::Driver : private FrameServer::Handler {
 
   Result<RaftIndex> propose(std::span<const SharedBytes> bodies) {
     if (role() != RaftRole::leader) return ErrorCode::read_only;
-    Result<RaftIndex> index = core_->append(now(), bodies);
+    Result<RaftIndex> index = present(core_).append(now(), bodies);
     if (index) act();
     return index;
   }
@@ -180,7 +181,7 @@ class RaftNode::Driver : private FrameServer::Handler {
         message->id = static_cast<std::int64_t>(connection->id() << kOpaqueBits |
                                                 static_cast<std::uint32_t>(request.head.opaque));
         askers_.try_emplace(connection->id(), connection);
-        core_->receive(now(), std::move(*message));
+        present(core_).receive(now(), std::move(*message));
         act();
         return;
       }
@@ -201,7 +202,7 @@ class RaftNode::Driver : private FrameServer::Handler {
 
   // Carries out what the core has decided. It is called after every input.
   void act() {
-    RaftOutput output = core_->take_output();
+    RaftOutput output = present(core_).take_output();
     if (stopped_) return;
     for (RaftMessage& message : output.messages) {
       if (message.is_response) {
@@ -213,7 +214,7 @@ class RaftNode::Driver : private FrameServer::Handler {
         tasks_.spawn(call(std::move(message)));
       }
     }
-    while (own_log_ && applied_ < core_->committed()) {
+    while (own_log_ && applied_ < present(core_).committed()) {
       ++applied_;
       listener_.apply(applied_, own_log_->at(applied_).body);
     }
@@ -225,11 +226,13 @@ class RaftNode::Driver : private FrameServer::Handler {
     }
     // This follows the role changes, so a deposed leader cannot take its successor's commit for its
     // own.
-    log_.note_committed(core_->committed());
-    if (std::exchange(refused_, core_->refused()) != core_->refused()) listener_.message_refused();
-    const bool committed = std::exchange(reported_, core_->committed()) != core_->committed();
+    log_.note_committed(present(core_).committed());
+    if (std::exchange(refused_, present(core_).refused()) != present(core_).refused())
+      listener_.message_refused();
+    const bool committed =
+        std::exchange(reported_, present(core_).committed()) != present(core_).committed();
     if (committed || !output.role_changes.empty()) wake_appends();
-    if (core_->next_tick() < sleeping_until_) earlier_tick_.set();
+    if (present(core_).next_tick() < sleeping_until_) earlier_tick_.set();
   }
 
   void wake_appends() {
@@ -264,9 +267,9 @@ class RaftNode::Driver : private FrameServer::Handler {
       }
     }
     const bool acknowledges = carries_entry(request.call) && response.code == RaftCode::success;
-    core_->receive(now(), std::move(response));
+    present(core_).receive(now(), std::move(response));
     act();
-    const RaftIndex matched = acknowledges ? core_->matched(request.peer) : -1;
+    const RaftIndex matched = acknowledges ? present(core_).matched(request.peer) : -1;
     if (matched >= 0) listener_.acknowledged(peer_at(request.peer), matched);
   }
 
@@ -297,12 +300,12 @@ class RaftNode::Driver : private FrameServer::Handler {
 
   Task<void> run_timers() {
     for (;;) {
-      sleeping_until_ = core_->next_tick();
+      sleeping_until_ = present(core_).next_tick();
       earlier_tick_.reset();
       Result<void> woken = co_await earlier_tick_.wait(sleeping_until_);
       if (tasks_.cancelled()) co_return;
       if (woken) continue;
-      core_->tick(now());
+      present(core_).tick(now());
       act();
     }
   }

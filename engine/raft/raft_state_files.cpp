@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/runtime/poll_grid.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 
@@ -49,7 +50,7 @@ Task<Result<RaftVote>> RaftStateFiles::load_vote() {
   if (!text) co_return text.error();
   RaftVote vote;
   if (!*text) co_return vote;
-  if (const std::optional<DLedgerTerm> term = decode_dledger_term(**text)) {
+  if (const std::optional<DLedgerTerm> term = decode_dledger_term(present(*text))) {
     vote = {term->term, names_.member_named(term->voted_for)};
     if (vote.voted_for != kNoMember || term->voted_for.empty()) co_return vote;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/raft/raft_core.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 
@@ -73,7 +74,7 @@ void RaftCore::continue_taking_leadership() {
 }
 
 void RaftCore::finish_taking_leadership(RaftCode code) {
-  send(response_to(take_request_->request, code));
+  send(response_to(present(take_request_).request, code));
   take_request_.reset();
   take_term_ = -1;
 }

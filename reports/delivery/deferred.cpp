@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "reports/record/expiry.hpp"
 
 namespace drydock::reports {
@@ -70,13 +71,13 @@ bool count_transaction(const DeferredSend& fate, TransactionReport& report) {
 
 void DeferredChecker::failed(const Consumption& what) {
   expect_retries();
-  ++retry_counts_->failures;
+  ++present(retry_counts_).failures;
   failures_.try_emplace({what.consumer, what.key}, Failure{.seen_times = what.reconsume_times});
 }
 
 void DeferredChecker::sent_back(const Consumption& what, std::int64_t at_ns) {
   expect_retries();
-  ++retry_counts_->sent_back;
+  ++present(retry_counts_).sent_back;
   Failure& failure = failures_[{what.consumer, what.key}];
   failure.owed_times = std::max(failure.owed_times, what.reconsume_times + 1);
   failure.sent_back_ns = at_ns;
@@ -85,7 +86,7 @@ void DeferredChecker::sent_back(const Consumption& what, std::int64_t at_ns) {
 void DeferredChecker::redelivered(const Consumption& what, QueueKey queue,
                                   std::int64_t queue_offset) {
   expect_retries();
-  ++retry_counts_->redelivered;
+  ++present(retry_counts_).redelivered;
   retry_offsets_[{what.consumer, queue}] = queue_offset;
   Failure& failure = failures_[{what.consumer, what.key}];
   failure.seen_times = std::max(failure.seen_times, what.reconsume_times);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "engine/types/present.hpp"
 #include "reports/expect/failover_metrics.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
@@ -98,7 +99,7 @@ std::string failover_tables(const DrillResult& result) {
       times.back()[4] = duration_text(std::ranges::max(seen));
     }
     const RunResult& first = cell.runs.front();
-    for (const Exclusion& exclusion : first.failover->exclusions) {
+    for (const Exclusion& exclusion : present(first.failover).exclusions) {
       exclusions.push_back({title, exclusion.broker, exclusion_start(first, exclusion),
                             exclusion_length(exclusion), exclusion.reason});
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
@@ -37,7 +38,7 @@ std::string time_cell(const Figures& figures, const std::string& name) {
   const auto found = figures.find(name);
   if (found == figures.end()) return figures.contains("rto") ? "unknown" : "-";
   if (!found->second) return "never";
-  return *found->second == 0 ? "-" : duration_text(*found->second);
+  return present(found->second) == 0 ? "-" : duration_text(present(found->second));
 }
 
 std::string count_cell(const Figures& figures, const std::string& name, const char* unit = "") {

@@ -1,6 +1,7 @@
 #include "sim/cloud/control_plane.hpp"
 
 #include <utility>
+#include "engine/types/present.hpp"
 
 namespace drydock::cloud {
 namespace {
@@ -82,13 +83,13 @@ void ControlPlane::taint_next_node(Duration now) {
 void ControlPlane::evict_if_due(Duration now, std::size_t index) {
   Pod& pod = pods_[index];
   const PodSettings& settings = settings_.pods[index];
-  const Node& node = nodes_[*pod.node];
+  const Node& node = nodes_[present(pod.node)];
   const Interventions& done = node.interventions;
   if (done.force_delete) return delete_pod(now, index);
   const bool intolerable = node.tainted && now - *node.tainted >= settings.toleration;
   if (pod.terminating || (!intolerable && done.out_of_service == 0 && done.drains == 0)) return;
   pod.terminating = true;
-  events_.push_back({now, Reason::evicted, *pod.node, index});
+  events_.push_back({now, Reason::evicted, present(pod.node), index});
   if (settings.grace_period == Duration()) delete_pod(now, index);
 }
 
@@ -97,7 +98,7 @@ void ControlPlane::collect_pods(Duration now) {
   next_collection_ = now + timers_.pod_gc_period;
   for (std::size_t index = 0; index < pods_.size(); ++index) {
     if (!pods_[index].terminating) continue;
-    const Node& node = nodes_[*pods_[index].node];
+    const Node& node = nodes_[present(pods_[index].node)];
     if (!node.ready && node.interventions.out_of_service > 0) delete_pod(now, index);
   }
 }
@@ -105,7 +106,7 @@ void ControlPlane::collect_pods(Duration now) {
 // The StatefulSet controller creates the next object.
 void ControlPlane::delete_pod(Duration now, std::size_t index) {
   Pod& pod = pods_[index];
-  events_.push_back({now, Reason::pod_deleted, *pod.node, index});
+  events_.push_back({now, Reason::pod_deleted, present(pod.node), index});
   pod = {.uid = pod.uid + 1, .schedulable = now + draw_(timers_.scheduling)};
 }
 

@@ -1,6 +1,7 @@
 #include "sim/cloud/pod_worker.hpp"
 
 #include <utility>
+#include "engine/types/present.hpp"
 
 namespace drydock::cloud {
 namespace {
@@ -45,18 +46,18 @@ PodWorker::Order PodWorker::step(Duration now, const NodeFacts& facts) {
 }
 
 const std::optional<Probe>& PodWorker::active_probe() const {
-  return container_->starting ? pod_settings_.startup_probe : pod_settings_.liveness_probe;
+  return present(container_).starting ? pod_settings_.startup_probe : pod_settings_.liveness_probe;
 }
 
 PodWorker::Order PodWorker::supervise(Duration now) {
-  Container& container = *container_;
+  Container& container = present(container_);
   if (container.kill_at) {
     if (now < *container.kill_at) return Order::none;
     container.kill_at = Duration::max();
     emit(now, Reason::grace_period_expired);
     return Order::kill;
   }
-  if (!wanted() || container.uid != view_->uid || container.unhealthy) {
+  if (!wanted() || container.uid != present(view_).uid || container.unhealthy) {
     container.kill_at = now + std::max(pod_settings_.grace_period, kGracePeriodMin);
     return Order::terminate;
   }
@@ -83,8 +84,8 @@ void PodWorker::probe_done(Duration now, Duration ordered, Outcome outcome) {
 
 // The first restart is immediate. The back-off is forgotten after twice its limit without a crash.
 void PodWorker::container_ended(Duration now) {
-  const Container ended = *std::exchange(container_, std::nullopt);
-  if (!wanted() || ended.uid != view_->uid) return;
+  const Container ended = present(std::exchange(container_, std::nullopt));
+  if (!wanted() || ended.uid != present(view_).uid) return;
   const Timers& timers = settings_.timers;
   Duration& back_off = attempt_.restart_back_off;
   if (now - ended.since > timers.restart_back_off_max * 2) back_off = Duration();
@@ -95,8 +96,8 @@ void PodWorker::container_ended(Duration now) {
 
 std::optional<PodWorker::Order> PodWorker::prepare_volume(Duration now, const NodeFacts& facts) {
   const bool mounted = facts.mount != 0;
-  const bool attached = view_->attachment != 0;
-  const bool dead_mount = mounted && attached && facts.mount != view_->attachment &&
+  const bool attached = present(view_).attachment != 0;
+  const bool dead_mount = mounted && attached && facts.mount != present(view_).attachment &&
                           !settings_.bugs.has(SeededBug::kubelet_keeps_dead_mount);
   const bool busy = volume_order_ != Order::none;
   if (wanted() && mounted && attached && !dead_mount && !busy) return std::nullopt;
@@ -109,7 +110,7 @@ std::optional<PodWorker::Order> PodWorker::prepare_volume(Duration now, const No
   if (mounted && (!wanted() || dead_mount)) return volume_order_ = Order::unmount;
   if (!wanted()) return Order::none;
   // A volume is mounted only after the node's status protects it from a detach.
-  if (attached && view_->in_use) return volume_order_ = Order::mount;
+  if (attached && present(view_).in_use) return volume_order_ = Order::mount;
   if (settings_.version.kubelet_backs_off_until_attached()) back_off_volume(now);
   return Order::none;
 }
@@ -135,7 +136,7 @@ PodWorker::Order PodWorker::start_when_due(Duration now) {
   if (now < *attempt_.start_at) return Order::none;
   attempt_.start_at.reset();
   container_ = Container{
-      .uid = view_->uid, .since = now, .starting = pod_settings_.startup_probe.has_value()};
+      .uid = present(view_).uid, .since = now, .starting = pod_settings_.startup_probe.has_value()};
   emit(now, Reason::started);
   return Order::start;
 }

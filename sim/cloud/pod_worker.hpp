@@ -6,6 +6,7 @@
 // new worker, which adopts a running container and does nothing before its first view.
 #pragma once
 
+#include "engine/types/present.hpp"
 #include "sim/cloud/api.hpp"
 #include "sim/cloud/settings.hpp"
 
@@ -37,9 +38,9 @@ class PodWorker {
   void probe_done(Duration now, Duration ordered, Outcome outcome);
 
   // Returns the uid of the pod that the order `start` is for.
-  std::uint32_t uid() const { return view_->uid; }
+  std::uint32_t uid() const { return present(view_).uid; }
   // Returns the probe that the order `probe` is for.
-  const Probe& probe() const { return *active_probe(); }
+  const Probe& probe() const { return present(active_probe()); }
   Wait wait(Duration now) const;
 
  private:
@@ -63,7 +64,7 @@ class PodWorker {
     std::optional<Duration> start_at;
   };
 
-  bool wanted() const { return view_->uid != 0 && !view_->terminating; }
+  bool wanted() const { return present(view_).uid != 0 && !present(view_).terminating; }
   const std::optional<Probe>& active_probe() const;
   Order supervise(Duration now);
   void container_ended(Duration now);

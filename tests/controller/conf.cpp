@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/config/controller_conf.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock::test::controller_conf_test {
 
@@ -26,7 +27,7 @@ TEST(ControllerConf, AnEmbeddedNameServerReadsTheSameFileInAnyOrder) {
   const ControllerConf conf = parse_controller_conf(
       kQuorum + "listenPort=9886\nscanNotActiveBrokerInterval=700\nenableControllerInNamesrv=TRUE");
   EXPECT_TRUE(conf.notes.empty());
-  const NameServerConfiguration name_server = conf.configuration.name_server.value();
+  const NameServerConfiguration name_server = present(conf.configuration.name_server);
   EXPECT_EQ(name_server.listen_port, 9886);
   EXPECT_EQ(name_server.scan_not_active_broker_interval, Duration::ms(700));
   EXPECT_EQ(conf.configuration.scan_not_active_broker_interval, Duration::ms(700));

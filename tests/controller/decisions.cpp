@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "engine/types/present.hpp"
 #include "tests/controller/requests.hpp"
 
 namespace drydock::test::controller_decisions_test {
@@ -28,7 +29,7 @@ class ControllerDecisions : public testing::Test {
   ResponseCode run(const ControllerRequest& request) {
     last = decide(view(), request);
     if (last.event) {
-      table.apply(decode_controller_event(encode_controller_event(*last.event).span()).value());
+      table.apply(present(decode_controller_event(encode_controller_event(*last.event).span())));
     }
     return last.response.code;
   }

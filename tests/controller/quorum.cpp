@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "engine/controller/controller_configuration.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/frame_server.hpp"
 #include "engine/wire/request_connection.hpp"
 #include "tests/controller/requests.hpp"
@@ -54,7 +55,7 @@ Task<void> ask_once(Context& context, Endpoint controller, ControllerRequest req
   const Result<RemotingCommand> answer = co_await connection.ask(std::move(frame), deadline);
   co_await connection.close();
   response.emplace().code = ResponseCode::service_not_available;
-  if (answer) response = decode_controller_response(request.code, *answer).value();
+  if (answer) response = present(decode_controller_response(request.code, *answer));
 }
 
 // These outlive the processes of the world.

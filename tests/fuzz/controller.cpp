@@ -2,6 +2,7 @@
 // says which. An accepted request or entry is also decided or applied, on a group with a master.
 #include "engine/config/controller_conf.hpp"
 #include "engine/controller/decisions.hpp"
+#include "engine/types/present.hpp"
 #include "tests/controller/requests.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 
@@ -37,7 +38,8 @@ struct SmallController {
       decision = decide({table, liveness, rules, MonotonicTime()}, request);
     }
     if (decision.event) {
-      table.apply(decode_controller_event(encode_controller_event(*decision.event).span()).value());
+      table.apply(
+          present(decode_controller_event(encode_controller_event(*decision.event).span())));
     }
     return encode_controller_response({}, request, decision.response);
   }
@@ -62,7 +64,7 @@ void read_command(std::span<const std::byte> bytes) {
   // No request leaves a live master outside its SyncStateSet.
   const ReplicaGroup* const group = controller.table.find("a");
   if (group != nullptr) {
-    ENSURE(group->replicas.sync_state_set.contains(group->replicas.master_id.value()));
+    ENSURE(group->replicas.sync_state_set.contains(present(group->replicas.master_id)));
   }
 }
 

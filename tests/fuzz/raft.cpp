@@ -2,6 +2,7 @@
 // group, as a request and as a response; they must not fail an assertion.
 #include "engine/raft/dledger_formats.hpp"
 #include "engine/raft/dledger_wire.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/remoting_frame.hpp"
 #include "tests/fuzz/fuzzer.hpp"
 #include "tests/support/raft_group.hpp"
@@ -30,7 +31,7 @@ void read_files(std::string_view text) {
     ENSURE(text.substr(kDLedgerHeaderBytes).starts_with(as_text(entry->body.span())));
   }
   if (const auto term = decode_dledger_term(text)) {
-    ENSURE(decode_dledger_term(encode_dledger_term(*term)).value().term == term->term);
+    ENSURE(present(decode_dledger_term(encode_dledger_term(*term))).term == term->term);
   }
   if (const auto checkpoint = decode_dledger_checkpoint(text)) ENSURE(checkpoint->committed >= -1);
 }

@@ -28,8 +28,9 @@ _SETTINGS = linters.SETTINGS / "clang-tidy.yaml"
 _MACROS = ("DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES", "DRYDOCK_VERSION", "DRYDOCK_COMPILER")
 _FLAGS = ("-std=c++2b", "-w", "-I.", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
           *(f'-D{name}="text"' for name in _MACROS))
-# The shallow mode follows calls only into small functions. The deep mode takes hours.
-_ANALYZER = ("--checks=clang-analyzer-core.*,clang-analyzer-cplusplus.*,clang-analyzer-unix.Malloc",
+# The shallow mode follows calls only into small functions.
+_ANALYZER = ("--checks=clang-analyzer-core.*,clang-analyzer-cplusplus.*,clang-analyzer-unix.Malloc,"
+             "performance-unnecessary-value-param",  # It takes longer than all the gate's checks together.
              *(f"--extra-arg={word}" for word in ("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow")))
 _COMPILE_ERROR = "[clang-diagnostic-error]"
 
@@ -76,6 +77,8 @@ def _lint_together(root, paths):
 
 
 def _translation_unit(path):
+    if path == "tests/drills/catch.hpp":  # Catch2's macros clash with GoogleTest's.
+        return path
     top = path.split("/")[0]
     return "engine" if top in ("sim", "faults") else top
 

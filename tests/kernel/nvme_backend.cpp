@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 
 #include "engine/linux/nvme/commands.hpp"
+#include "engine/types/present.hpp"
 #include "tests/contract/contract.hpp"
 #include "tests/kernel/nvme_target.hpp"
 
@@ -97,7 +98,7 @@ TEST(NvmeIdentity, AnEui64IsFoundInAnImitationOfSysfs) {
 
 TEST(NvmeReservations, SysfsTheFeatureAndTheReportAgreeOnTheHostIdentifier) {
   NvmeTarget target;
-  const HostIdentifier host = target.id(1).host_identifier.value();
+  const HostIdentifier host = present(target.id(1).host_identifier);
   EXPECT_TRUE(target.run(1, take_disk));
   const NvmeNamespace device = NvmeNamespace::open(find_device(target.id(1)).value()).value();
   EXPECT_EQ(device.host_identifier().value(), host);

@@ -8,6 +8,7 @@
 
 #include "engine/replication/autoswitch/epochs.hpp"
 #include "engine/replication/autoswitch/sync_state_set.hpp"
+#include "engine/types/present.hpp"
 #include "scenarios/src/world_sim/runner.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 
@@ -106,7 +107,7 @@ void check_one_master_and_equal_replicas(const scenarios::Campaign& campaign,
       scenarios::run_one(experiment, experiment.cells.front(), seed, scenarios::Verification::none);
   RC_LOG() << "seed " << seed << ", plan " << run.plan << "\n" << run.note;
   RC_ASSERT(run.failover.has_value());
-  RC_ASSERT(run.failover->shared_epochs == 0);
+  RC_ASSERT(present(run.failover).shared_epochs == 0);
   RC_ASSERT(run.loss.replicas_unequal == 0);
   RC_ASSERT(run.verdict == reports::Verdict::pass);
 }

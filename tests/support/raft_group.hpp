@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "engine/raft/raft_core.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/big_endian.hpp"
 
 namespace drydock::test {
@@ -117,7 +118,7 @@ class RaftGroup {
   int size() const { return options_.members; }
   MonotonicTime now() const { return now_; }
   bool runs(RaftMember member) { return at(member).core.has_value(); }
-  RaftCore& core(RaftMember member) { return at(member).core.value(); }
+  RaftCore& core(RaftMember member) { return present(at(member).core); }
   const MemoryRaftLog& log(RaftMember member) { return at(member).log; }
   bool leads(RaftMember member) { return runs(member) && core(member).role() == RaftRole::leader; }
   // Returns the leader with the largest term, or kNoMember.

@@ -4,6 +4,7 @@
 
 #include "engine/broker/tables/consumer_offsets.hpp"
 #include "engine/broker/tables/delay_offsets.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/consumer_offset.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "engine/wire/register_broker.hpp"
@@ -54,7 +55,7 @@ class ActingGroup : public ::testing::Test {
     return clients.back()->send_now(outgoing(clients.size()));
   }
   TopicRoute route(std::string_view topic = "orders") {
-    return RouteAsker(world, RouteWorld::name_server(0)).route(topic).value();
+    return present(RouteAsker(world, RouteWorld::name_server(0)).route(topic));
   }
   Addresses members() { return route("rmq_sys_SYNC_BROKER_MEMBER_broker").brokers.at(0).addresses; }
   void commit(std::size_t id, std::int64_t offset) {

@@ -4,6 +4,7 @@
 #include "engine/broker/deferred/transactions.hpp"
 #include "engine/broker/role_control.hpp"
 #include "engine/store/mapped_file_queue.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/big_endian.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "engine/wire/pull_message.hpp"
@@ -82,7 +83,7 @@ class RoleChange : public ::testing::Test {
   }
   Result<PhysicalOffset> await(const Outcome& outcome) {
     for (int ms = 0; ms < 10'000 && !*outcome; ++ms) world.run_for(Duration::ms(1));
-    return outcome->value();
+    return present(*outcome);
   }
   std::optional<ErrorCode> refusal(Node& node, const RoleRequest& change) {
     const Result<PhysicalOffset> result = await(request(node, change));
@@ -136,8 +137,9 @@ class RoleChange : public ::testing::Test {
   }
   // Returns the name server's addresses of the group, by brokerId.
   std::map<std::int64_t, std::string> route() {
-    const auto addresses =
-        RouteAsker(world, RouteWorld::name_server(0)).route("TBW102")->brokers.at(0).addresses;
+    const auto addresses = present(RouteAsker(world, RouteWorld::name_server(0)).route("TBW102"))
+                               .brokers.at(0)
+                               .addresses;
     return {addresses.begin(), addresses.end()};
   }
   // Starts `count` sends, one every millisecond, and does not wait for their answers.
@@ -158,7 +160,8 @@ class RoleChange : public ::testing::Test {
     EXPECT_EQ(std::ssize(stored), sends_with(SendStatus::acked));
     for (std::size_t key = 0; key < sends.size(); ++key) {
       if (sends[key]->status() != SendStatus::acked) continue;
-      const auto offset = static_cast<std::size_t>(sends[key]->outcome->queue_offset->value());
+      const auto offset =
+          static_cast<std::size_t>(present(present(sends[key]->outcome).queue_offset).value());
       EXPECT_EQ(stored.at(offset), "body of " + std::to_string(key));
     }
   }

@@ -3,6 +3,7 @@
 
 #include "engine/raft/dledger_formats.hpp"
 #include "engine/raft/dledger_wire.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/remoting_frame.hpp"
 #include "tests/support/bytes_text.hpp"
 
@@ -25,7 +26,7 @@ constexpr std::string_view kVote =
 RaftNames names_of(RaftMember self) { return {"g", {"n0", "n1"}, self}; }
 
 TEST(RaftFormats, AnEntryDiffersFromDLedgersOnlyInItsCrc) {
-  const RaftEntry entry = decode_dledger_entry(unhex(kEntry)).value();
+  const RaftEntry entry = present(decode_dledger_entry(unhex(kEntry)));
   std::vector<std::byte> written(53 + 32);
   BigEndianWriter writer(written);
   write_dledger_entry(writer, entry);
@@ -40,21 +41,21 @@ TEST(RaftFormats, AnEntryDiffersFromDLedgersOnlyInItsCrc) {
 }
 
 TEST(RaftFormats, TheTextFilesAreReadInAnyOrderButNotWhenTorn) {
-  EXPECT_EQ(decode_dledger_term("voteLeader=n1\ncurrTerm=12\n").value().term, 12);
-  EXPECT_EQ(decode_dledger_term(encode_dledger_term({3, "n1"})).value().voted_for, "n1");
+  EXPECT_EQ(present(decode_dledger_term("voteLeader=n1\ncurrTerm=12\n")).term, 12);
+  EXPECT_EQ(present(decode_dledger_term(encode_dledger_term({3, "n1"}))).voted_for, "n1");
   EXPECT_FALSE(decode_dledger_term("voteLeader=n1\ncurrTerm=1"));
-  EXPECT_EQ(decode_dledger_checkpoint("committedIndex=5\nendIndex=7\n").value().committed, 5);
+  EXPECT_EQ(present(decode_dledger_checkpoint("committedIndex=5\nendIndex=7\n")).committed, 5);
   EXPECT_FALSE(decode_dledger_checkpoint("committedIndex=-2\nendIndex=7\n"));
 }
 
 TEST(RaftFormats, DLedgersRequestsAreDecoded) {
-  const RaftMessage push = decode_dledger_request(names_of(1), 51'004, kPush).value();
+  const RaftMessage push = present(decode_dledger_request(names_of(1), 51'004, kPush));
   EXPECT_EQ(push.call, RaftCall::append);
   EXPECT_EQ(std::tuple(push.peer, push.term, push.committed), std::tuple(0, 3, 6));
   EXPECT_EQ(std::tuple(push.entry.index, push.entry.term, push.entry.position),
             std::tuple(7, 2, 300));
   EXPECT_EQ(as_text(push.entry.body.span()), "hello");
-  const RaftMessage vote = decode_dledger_request(names_of(1), 51'001, kVote).value();
+  const RaftMessage vote = present(decode_dledger_request(names_of(1), 51'001, kVote));
   EXPECT_EQ(std::tuple(vote.term, vote.last_index, vote.last_term), std::tuple(3, 7, 2));
   EXPECT_FALSE(decode_dledger_request(names_of(0), 51'001, kVote));  // It is meant for n1.
 }
@@ -63,12 +64,13 @@ TEST(RaftFormats, DLedgersResponsesAreDecoded) {
   const auto vote = decode_dledger_response(
       {}, R"({"code":200,"group":"g","leaderId":"n0","localId":"n0","remoteId":"n1","term":3,)"
           R"("voteResult":"REJECT_ALREADY_HAS_LEADER"})");
-  EXPECT_EQ(vote.value().vote, RaftVoteResult::already_has_leader);
+  EXPECT_EQ(present(vote).vote, RaftVoteResult::already_has_leader);
   const auto push = decode_dledger_response(
       {}, R"({"beginIndex":0,"code":406,"count":1,"endIndex":4,"group":"g","index":7,"term":3})");
-  EXPECT_EQ(push.value().code, RaftCode::inconsistent_state);
-  EXPECT_EQ(std::tuple(push->first_index, push->last_index, push->entry.index),
-            std::tuple(0, 4, 7));
+  EXPECT_EQ(present(push).code, RaftCode::inconsistent_state);
+  EXPECT_EQ(
+      std::tuple(present(push).first_index, present(push).last_index, present(push).entry.index),
+      std::tuple(0, 4, 7));
 }
 
 TEST(RaftFormats, ABodyOfAnyLengthSurvivesTheWire) {
@@ -82,8 +84,8 @@ TEST(RaftFormats, ABodyOfAnyLengthSurvivesTheWire) {
     ASSERT_EQ(decode_command(frame.slice(4, frame.size() - 4), command), FrameFault::none);
     const auto received =
         decode_dledger_request(names_of(1), command.head.code, as_text(command.body.span()));
-    EXPECT_EQ(received.value().call, RaftCall::truncate);
-    EXPECT_EQ(as_text(received->entry.body.span()), body);
+    EXPECT_EQ(present(received).call, RaftCall::truncate);
+    EXPECT_EQ(as_text(present(received).entry.body.span()), body);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "engine/raft/dledger_wire.hpp"
+#include "engine/types/present.hpp"
 #include "sim/fs/host_files.hpp"
 #include "tests/support/file_world.hpp"
 #include "tests/support/net_world.hpp"
@@ -124,7 +125,7 @@ class Cluster {
   Result<RaftIndex> append_at(std::size_t i, std::string_view body) {
     const Asked<RaftIndex> asked = at(i).append(body, hosts[i]);
     ENSURE(run_until([&] { return asked->done(); }));
-    return *asked->result;
+    return present(asked->result);
   }
   Result<RaftIndex> append(std::string_view body) { return append_at(await_leader(), body); }
 
@@ -251,7 +252,7 @@ TEST(RaftNode, ACleanShutdownSavesTheCommittedIndex) {
   cluster.at(leader).process->context().terminate.set();
   cluster.run_for(Duration::s(1));
   ASSERT_EQ(cluster.at(leader).node, nullptr);
-  EXPECT_EQ(waiting->result.value().error(), ErrorCode::outcome_unknown);
+  EXPECT_EQ(present(waiting->result).error(), ErrorCode::outcome_unknown);
   cluster.start(leader);
   cluster.run_for(Duration::s(1));
   EXPECT_EQ(cluster.at(leader).applied, Bodies{"a"});
@@ -295,7 +296,7 @@ TEST(RaftNode, ItsPortRefusesBadPeersAndServesOtherRequests) {
   for (const RaftNames& names :
        {RaftNames{"other", {"n0", "n1"}, 1}, RaftNames{"g", {"n0", "n7"}, 1}}) {
     const RemotingCommand response = ask(encode_dledger_message(names, heartbeat, 1));
-    EXPECT_EQ(decode_dledger_response(heartbeat, as_text(response.body.span())).value().code,
+    EXPECT_EQ(present(decode_dledger_response(heartbeat, as_text(response.body.span()))).code,
               RaftCode::unexpected_argument);
   }
   EXPECT_EQ(cluster.at(0).node->refused_messages(), 2);

@@ -14,6 +14,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "engine/types/present.hpp"
 #include "tests/support/raft_group.hpp"
 
 namespace drydock::test::raft_transcripts {
@@ -49,25 +50,25 @@ class Interpreter {
     if (command == "start") {
       start(number, words);
     } else if (command == "trace" || command == "run") {
-      group_->run_for(Duration::ms(number));
+      present(group_).run_for(Duration::ms(number));
     } else if (command == "append") {
       append(number, words);
     } else if (command == "kill") {
-      group_->kill(number);
+      present(group_).kill(number);
     } else if (command == "lose-power") {
-      group_->lose_power(number);
+      present(group_).lose_power(number);
     } else if (command == "restart") {
-      group_->restart(number);
+      present(group_).restart(number);
     } else if (command == "isolate") {
-      group_->isolate(number);
+      present(group_).isolate(number);
     } else if (command == "heal") {
-      group_->heal();
+      present(group_).heal();
     } else if (command == "status") {
       print_status();
     } else {
       ADD_FAILURE() << "unknown command: " << line;
     }
-    EXPECT_TRUE(group_->violated.empty()) << "after " << line;
+    EXPECT_TRUE(present(group_).violated.empty()) << "after " << line;
     return out_.str().empty() ? "ok\n" : out_.str();
   }
 
@@ -90,7 +91,7 @@ class Interpreter {
 
   void append(RaftMember member, std::istream& words) {
     for (std::string body; words >> body;) {
-      const Result<RaftIndex> index = group_->append(member, body);
+      const Result<RaftIndex> index = present(group_).append(member, body);
       if (index) {
         out_ << body << " has index " << *index << "\n";
       } else {
@@ -100,7 +101,7 @@ class Interpreter {
   }
 
   void print_message(RaftMember from, const RaftMessage& message) {
-    out_ << group_->now().count_ms() << " ms: " << from << " -> " << message.peer << " "
+    out_ << present(group_).now().count_ms() << " ms: " << from << " -> " << message.peer << " "
          << kCalls[static_cast<int>(message.call)];
     if (carries_entry(message.call)) out_ << " index=" << message.entry.index;
     if (!message.is_response) {
@@ -117,17 +118,17 @@ class Interpreter {
 
   // Prints each entry as TERM:BODY.
   void print_status() {
-    for (RaftMember member = 0; member < group_->size(); ++member) {
+    for (RaftMember member = 0; member < present(group_).size(); ++member) {
       out_ << member << ": ";
-      if (group_->runs(member)) {
-        const RaftCore& core = group_->core(member);
+      if (present(group_).runs(member)) {
+        const RaftCore& core = present(group_).core(member);
         out_ << kRoles[static_cast<int>(core.role())] << " term=" << core.term()
              << " committed=" << core.committed();
       } else {
         out_ << "down";
       }
       out_ << " log=[";
-      for (const RaftEntry& entry : group_->log(member).entries()) {
+      for (const RaftEntry& entry : present(group_).log(member).entries()) {
         out_ << (entry.index > 0 ? " " : "") << entry.term << ":" << as_text(entry.body.span());
       }
       out_ << "]\n";

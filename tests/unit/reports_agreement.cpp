@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "engine/types/present.hpp"
 #include "reports/agreement/confirmation.hpp"
 #include "tools/confirm/real_runs.hpp"
 
@@ -20,7 +21,7 @@ using Runs = std::vector<RunResult>;
 constexpr std::int64_t kMs = 1'000'000;
 
 std::int64_t& stage_of(RunResult& run, DetailedStage stage) {
-  return run.rto.detailed_stages_ns->at(static_cast<std::size_t>(stage));
+  return present(run.rto.detailed_stages_ns).at(static_cast<std::size_t>(stage));
 }
 
 RunResult down_for(std::int64_t milliseconds) {

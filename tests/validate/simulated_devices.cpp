@@ -1,6 +1,7 @@
 // The tests of `drydock validate device`, on simulated devices whose behaviour is known.
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "sim/profiles/builtin_profiles.hpp"
 #include "sim/profiles/profile_reader.hpp"
 #include "sim/profiles/profile_writer.hpp"
@@ -38,7 +39,7 @@ Summary summary_of(const SimulatedDevice& device) {
 
 TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
   for (const char* target : {"spec", "nvmet", "spdk"}) {
-    const Summary summary = summary_of({*sim::reservations_named(target), kSlow});
+    const Summary summary = summary_of({present(sim::reservations_named(target)), kSlow});
     const std::string text = summary_text(summary, 100);
     EXPECT_EQ(summary.findings.worst(), Verdict::pass) << text;
     EXPECT_EQ(summary.targets[0].target, target) << text;
@@ -54,7 +55,7 @@ TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
 TEST(ValidateDevice, EachCheckFindsItsDefectOnEachTarget) {
   for (const char* target : {"spec", "nvmet", "spdk"}) {
     SCOPED_TRACE(target);
-    simulate({*sim::reservations_named(target), kSlow},
+    simulate({present(sim::reservations_named(target)), kSlow},
              [](Context& context, std::vector<Path*> paths) {
                return expect_defects_found(context, std::move(paths), kDeviceDefects);
              });
@@ -97,7 +98,7 @@ TEST(ValidateDevice, TheProfileHoldsTheMeasuredLatencyAndCanBeReadBack) {
   sim::Profile written = measured_profile(summary_of({{}, 10}).latencies, 4096);
   written.validation = {"a device", "spdk", "a result"};
   const sim::Profile read = sim::read_profile("file", sim::write_profile(written)).value();
-  EXPECT_EQ(read.validation.value().target, "spdk");
+  EXPECT_EQ(present(read.validation).target, "spdk");
   const auto key = sim::ProfileKey::write_latency;
   const std::int64_t expected_ns = 10 * median_ns(*sim::builtin_profile("local-nvme"), key);
   EXPECT_LT(std::abs(median_ns(read, key) - expected_ns), expected_ns / 5);

@@ -5,6 +5,7 @@
 
 #include <deque>
 
+#include "engine/types/present.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
@@ -186,11 +187,11 @@ class CapacitySearch {
     const scenarios::Drill& drill = experiment.drill;
     const scenarios::HostSpec& host =
         *std::ranges::find(drill.hosts, drill.brokers.front().host, &scenarios::HostSpec::name);
-    const std::string& profile = host.disk->profile;
+    const std::string& profile = present(host.disk).profile;
     return fmt::format("{}; {} disk, {}; bodies of {} B",
                        scenarios::study_of(cluster_, drill).cluster,
                        profile.starts_with('{') ? "your" : profile,
-                       reports::counted(host.cpu->cores, "core"), count_text(body_bytes_));
+                       reports::counted(present(host.cpu).cores, "core"), count_text(body_bytes_));
   }
 
   const std::string& trials() const { return trials_; }
@@ -201,7 +202,7 @@ class CapacitySearch {
     return fmt::format(
         "The p99 is close to the bound already at {}/s, so these rates depend on the seed. Raise "
         "--p99 to find the rate at which the cluster is saturated.",
-        count_text(*near_bound_));
+        count_text(present(near_bound_)));
   }
 
  private:

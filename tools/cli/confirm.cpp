@@ -5,6 +5,7 @@
 #include <cmath>
 #include <filesystem>
 
+#include "engine/types/present.hpp"
 #include "reports/agreement/confirmation.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
@@ -144,10 +145,11 @@ class ConfirmCommand {
       const CellToConfirm& chosen = subject_.cells[i];
       for (const std::uint64_t seed : chosen.real_seeds) {
         if (auto& recoveries = result_.cells[i].real_recovery_ns) {
-          recoveries->push_back(real_->recover(subject_.experiment, chosen.cell).count_ns());
+          recoveries->push_back(
+              present(real_).recover(subject_.experiment, chosen.cell).count_ns());
         } else {
-          result_.cells[i].real.push_back(
-              real_->run(subject_.experiment, chosen.cell, seed, fault_delay_of(seed, spread_)));
+          result_.cells[i].real.push_back(present(real_).run(subject_.experiment, chosen.cell, seed,
+                                                             fault_delay_of(seed, spread_)));
         }
         defer_write_error([this] { write_result(); });
         progress.step();
@@ -156,18 +158,21 @@ class ConfirmCommand {
   }
 
   void complete_profile() {
-    if (real_->profile()) return;
-    timing_note_ = real_->run(*timing_drill_, timing_drill_->cells.front(), 1, Duration()).note;
+    if (present(real_).profile()) return;
+    timing_note_ =
+        present(real_)
+            .run(present(timing_drill_), present(timing_drill_).cells.front(), 1, Duration())
+            .note;
   }
 
   void save_profile() const {
-    const std::optional<scenarios::TimingProfile> profile = real_->profile();
+    const std::optional<scenarios::TimingProfile> profile = present(real_).profile();
     if (!profile) {
       throw std::runtime_error(
           fmt::format("--save-profile: the drill {} did not measure every time: {}", kTimingDrill,
                       timing_note_));
     }
-    write_file(*options_.save_profile, scenarios::text_of(*profile));
+    write_file(present(options_.save_profile), scenarios::text_of(*profile));
   }
 
   const ConfirmOptions& options_;

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <set>
 
+#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/main_job/drill.hpp"
@@ -97,13 +98,13 @@ RunOptions options_of_compared(RunOptions options) {
 
 void describe_comparison(const std::vector<std::optional<LoadedDrill>>& drills,
                          reports::Suite& suite) {
-  const LoadedDrill& first = drills.front().value();
+  const LoadedDrill& first = present(drills.front());
   const GivenCluster given = given_cluster(first.options.experiment);
   std::vector<reports::BriefNote> setups;
   for (std::size_t i = 0; i < drills.size(); i += 2) {
     const std::string& name = suite.drills[i].name;
-    const scenarios::Drill& drill = drills[i].value().experiment.drill;
-    const scenarios::Phases& steady = drills[i + 1].value().experiment.drill.phases;
+    const scenarios::Drill& drill = present(drills[i]).experiment.drill;
+    const scenarios::Phases& steady = present(drills[i + 1]).experiment.drill.phases;
     reports::ComparedMode mode{
         .name = scenarios::compared_mode(name),
         .fault_drill = i,

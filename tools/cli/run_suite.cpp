@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 
+#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/plain_text.hpp"
 #include "reports/suite/suite.hpp"
@@ -81,7 +82,8 @@ LoadedSuite load_suite(const RunOptions& options, const std::vector<std::string>
       throw scenarios::InputError(printable(names[i]) + ": is given twice; name each drill once");
     reports::SuiteDrill drill{.name = names[i], .label = names[i], .folder = folders[i]};
     if (is_quarterly(drill.name)) {
-      const scenarios::QuarterlyDrill own = scenarios::quarterly_drill(drill.name, *cluster);
+      const scenarios::QuarterlyDrill own =
+          scenarios::quarterly_drill(drill.name, present(cluster));
       if (on_own_cluster) drill.label = own.label;
       drill.applies = !own.scenario.empty();
       if (!drill.applies) drill.reason = own.not_applicable;
@@ -91,7 +93,7 @@ LoadedSuite load_suite(const RunOptions& options, const std::vector<std::string>
       loaded = load_member(options_of_member(options, drill), cluster);
       loaded->batch_options.remark = fmt::format("drill {} of {}", i + 1, names.size());
       drill.result = unfinished_result(loaded->experiment);
-      if (on_own_cluster) describe_cluster(options, *cluster, *loaded, suite.report);
+      if (on_own_cluster) describe_cluster(options, present(cluster), *loaded, suite.report);
     }
     suite.report.drills.push_back(std::move(drill));
   }

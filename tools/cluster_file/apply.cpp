@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "engine/types/json_input.hpp"
+#include "engine/types/present.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/json_at.hpp"
@@ -314,7 +315,7 @@ FittedScenario apply_cluster(const ClusterFile& cluster, const std::string& file
 
 RocketMqRelease release_of(const ClusterFile& cluster) {
   if (!cluster.values.contains(kReleaseName)) return kDefaultRelease;
-  return release_named(Json::parse(cluster.values.at(kReleaseName)).get<std::string>()).value();
+  return present(release_named(Json::parse(cluster.values.at(kReleaseName)).get<std::string>()));
 }
 
 // The loader's messages name places in a scenario, which are turned into names of the cluster file.

@@ -9,6 +9,7 @@
 #include "engine/config/property_table.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/types/json_input.hpp"
+#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
 #include "scenarios/src/drill/json_at.hpp"
@@ -34,9 +35,9 @@ std::string dumped(const Json& json, int indent = -1) {
 }
 
 void add_disk(const ImportSources& sources, Findings& findings) {
-  findings.values[kDiskName] = {sim::write_profile(sources.disk->profile),
+  findings.values[kDiskName] = {sim::write_profile(present(sources.disk).profile),
                                 fmt::format("{}", fmt::join(sources.fio_files, ", "))};
-  for (const sim::JobUse& job : sources.disk->uses) {
+  for (const sim::JobUse& job : present(sources.disk).uses) {
     if (job.use.starts_with("not used")) findings.ignored.push_back(job.job + ": " + job.use);
   }
 }

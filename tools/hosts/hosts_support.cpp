@@ -6,6 +6,7 @@
 #include <set>
 
 #include "engine/nameserver/name_server.hpp"
+#include "engine/types/present.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
 #include "tools/hosts/session.hpp"
@@ -39,7 +40,7 @@ void check_layout(const Drill& drill) {
   if (drill.brokers.size() > 1 || drill.shared_disks.size() > 1) {
     refuse_drill(drill, "/topology", "more than one broker or shared disk");
   }
-  if (drill.brokers.front().fencing->probe_area != scenarios::ProbeLayout::partition) {
+  if (present(drill.brokers.front().fencing).probe_area != scenarios::ProbeLayout::partition) {
     refuse_drill(drill, "/topology/brokers", "a probe_area other than partition");
   }
   if (drill.store != nullptr) refuse_drill(drill, "/store", "an aged store");
@@ -166,7 +167,7 @@ void check_nodes(const scenarios::Experiment& experiment, const HostsFile& file)
                 "is the same machine as " + nodes[0] +
                     ", so disk.cut and host.power-loss would hit both; use two machines");
   }
-  for (std::optional<Session>& session : sessions) session->close();
+  for (std::optional<Session>& session : sessions) present(session).close();
   for (std::size_t i = 0; i < 2; ++i) {
     const HostEntry& node = file.hosts.at(nodes[i]);
     const std::string place = fmt::format("{} on {}", found[i].at("path").get<std::string>(),

@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "tools/hosts/hosts_file.hpp"
 
@@ -10,7 +11,7 @@ namespace drydock::hosts {
 
 // Returns the broker's own host and its shadow.
 inline std::array<std::string, 2> nodes_of(const scenarios::Drill& drill) {
-  return {drill.brokers.front().host, drill.brokers.front().fencing->shadow_host};
+  return {drill.brokers.front().host, present(drill.brokers.front().fencing).shadow_host};
 }
 
 bool has_fault(const scenarios::Cell& cell, std::initializer_list<faults::FaultKind> kinds);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
@@ -44,7 +45,7 @@ Message join_request(const scenarios::Experiment& experiment, const scenarios::C
   return {{"do", "join"},
           {"node", node},
           {"address", address},
-          {"mount", scenarios::mount_point_of(*broker.fencing)},
+          {"mount", scenarios::mount_point_of(present(broker.fencing))},
           {"mapped", needs_device_mapper(cell)},
           {"points", points},
           {"server", Message::parse(text_of(server))},
@@ -53,7 +54,7 @@ Message join_request(const scenarios::Experiment& experiment, const scenarios::C
            {{"target", drill.shared_disks.front().target},
             {"behaviour", drill.behaviour.preset},
             {"listen", to_text({address, configuration.listen_port})},
-            {"fencing", fencing_json(*broker.fencing)}}}};
+            {"fencing", fencing_json(present(broker.fencing))}}}};
 }
 
 // The read-back runs here, on a copy of the store as the node's kernel shows it.
@@ -196,7 +197,7 @@ scenarios::Program HostsWorld::local_program(RealHost& on, const scenarios::Prog
     return [](Context&) { return do_nothing(); };
   }
   if (spec.name != "judge") return program;
-  return [&on, program, path = scenarios::mount_point_of(*drill_.brokers.front().fencing)](
+  return [&on, program, path = scenarios::mount_point_of(present(drill_.brokers.front().fencing))](
              Context& context) { return fetch_then_judge(context, on, path, program); };
 }
 

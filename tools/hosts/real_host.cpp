@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "engine/linux/file_system.hpp"
+#include "engine/types/present.hpp"
 #include "tools/hosts/system.hpp"
 
 namespace drydock::hosts {
@@ -85,7 +86,7 @@ class RemoteProcess final : public faults::ProcessHandle, private Observer {
  private:
   StoreStats& stats() const { return *std::get<scenarios::BrokerProgram>(spec_.program).stats; }
   void send(const Message& request) {
-    if (!ending() && host_.powered()) host_.session_->send(request);
+    if (!ending() && host_.powered()) present(host_.session_).send(request);
   }
   void signal(int number) { send({{"do", "signal"}, {"role", role_}, {"number", number}}); }
   void set_paused(bool paused) {
@@ -133,7 +134,7 @@ faults::ProcessHandle& RealHost::spawn(const std::string& role, ProcessId id,
   RemoteProcess& process =
       *all_.emplace_back(std::make_unique<RemoteProcess>(*this, role, id, std::move(spec)));
   alive_[role] = &process;
-  if (role != "broker") session_->send({{"do", "start"}, {"role", role}});
+  if (role != "broker") present(session_).send({{"do", "start"}, {"role", role}});
   if (freezes_ > 0) process.stop_or_continue();
   return process;
 }
@@ -146,12 +147,12 @@ void RealHost::deliver() {
   }
   if (run_.timeline.now_ns() >= next_contact_ns_) {
     next_contact_ns_ = run_.timeline.now_ns() + kPingInterval.count_ns();
-    session_->send({{"do", "ping"}});
+    present(session_).send({{"do", "ping"}});
   }
-  session_->receive();
-  while (powered() && !session_->notices.empty()) {
-    const Message notice = std::move(session_->notices.front());
-    session_->notices.pop_front();
+  present(session_).receive();
+  while (powered() && !present(session_).notices.empty()) {
+    const Message notice = std::move(present(session_).notices.front());
+    present(session_).notices.pop_front();
     take(notice);
   }
 }
@@ -181,7 +182,7 @@ void RealHost::reconnect() {
   try {
     if (!session_ && run_.timeline.now_ns() >= next_contact_ns_) {
       connect(join_).send(join_);
-      session_->send(trouble_request());
+      present(session_).send(trouble_request());
     }
     if (session_) session_->receive();
   } catch (const std::runtime_error& error) {
@@ -201,8 +202,8 @@ bool RealHost::broker_busy() const {
 }
 
 void RealHost::fetch(const std::string& path) {
-  session_->call({{"do", "fetch"}, {"path", path}});
-  std::erase_if(session_->notices, [this](const Message& notice) {
+  present(session_).call({{"do", "fetch"}, {"path", path}});
+  std::erase_if(present(session_).notices, [this](const Message& notice) {
     if (!notice.contains("path")) return false;
     const std::filesystem::path file = on_linux::path_in_root(mirror_, notice.at("path"));
     if (notice.at("is") == "file") {
@@ -272,7 +273,7 @@ Message RealHost::trouble_request() {
 faults::Undo RealHost::add_trouble(Message trouble) {
   if (!powered()) return nullptr;
   const auto added = troubles_.insert(troubles_.end(), std::move(trouble));
-  session_->call(trouble_request());
+  present(session_).call(trouble_request());
   return [this, added] {
     troubles_.erase(added);
     const Message request = trouble_request();

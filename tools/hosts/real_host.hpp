@@ -3,6 +3,7 @@
 
 #include <list>
 
+#include "engine/types/present.hpp"
 #include "faults/on_linux/linux_timeline.hpp"
 #include "tools/hosts/real_volume.hpp"
 #include "tools/hosts/session.hpp"
@@ -50,8 +51,8 @@ class RealHost final : public scenarios::HostHandle {
 
   // Opens the session. `join` is the request that is sent after the disk has been prepared.
   Session& connect(Message join);
-  void join() { session_->send(join_); }
-  void scan() { session_->call({{"do", "scan"}}); }
+  void join() { present(session_).send(join_); }
+  void scan() { present(session_).call({{"do", "scan"}}); }
   // Waits until the node has cleaned itself up.
   void disconnect();
   // The agent starts a broker. `launch` then tells the cluster, which calls `spawn`.
@@ -59,7 +60,7 @@ class RealHost final : public scenarios::HostHandle {
   faults::ProcessHandle& spawn(const std::string& role, ProcessId id, scenarios::ProgramSpec spec);
   // Waits until everything that the node's processes have reported so far has arrived.
   void await_reports() {
-    if (powered()) session_->call({{"do", "ping"}});
+    if (powered()) present(session_).call({{"do", "ping"}});
   }
   // Passes on what the node has reported. Events get the time of their arrival.
   void deliver();

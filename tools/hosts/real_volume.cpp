@@ -1,5 +1,6 @@
 #include "tools/hosts/real_volume.hpp"
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/world_sim/host_disk.hpp"
 #include "sim/fs/volume_image.hpp"
 #include "tools/hosts/real_host.hpp"
@@ -34,7 +35,7 @@ void RealVolume::take(const HostHandle& node, const Message& notice) {
   generation_ = generation;
   const scenarios::BrokerSpec& broker = drill_.brokers.front();
   const int holder = notice.at("node");
-  holder_ = holder == 0 ? broker.host : holder == 1 ? broker.fencing->shadow_host : "";
+  holder_ = holder == 0 ? broker.host : holder == 1 ? present(broker.fencing).shadow_host : "";
   const ReservationType type = notice.at("type");
   exclusive_ =
       type == ReservationType::write_exclusive || type == ReservationType::exclusive_access;

@@ -26,6 +26,13 @@
 namespace drydock::hosts {
 namespace {
 
+// Returns a part of the node that an earlier request creates, or refuses the current request.
+template <class Optional>
+auto& once_set_up(Optional& part) {
+  if (!part) throw std::runtime_error("this request needs an earlier 'open' or 'join'");
+  return *part;
+}
+
 namespace fs = std::filesystem;
 
 // A failed write means that the drill has gone. The end of the input then ends the session.
@@ -107,20 +114,20 @@ class NodeSession {
   Message execute(const Message& request) {
     const std::string what = request.at("do");
     if (what == "open") return open_disk(request);
-    const DrillDisk& disk = disk_.value();
+    const DrillDisk& disk = once_set_up(disk_);
     if (what == "check") return check(request);
     if (what == "erase") disk.erase();
     if (what == "prepare") disk.prepare(request.at("bytes"));
     if (what == "rescan") disk.rescan();
     if (what == "join") join(request);
-    if (what == "start") processes_.value().start(request.at("role"));
-    if (what == "signal") processes_.value().signal(request.at("role"), request.at("number"));
-    if (what == "release") processes_.value().release(request.at("role"));
-    if (what == "scan") faults_.value().scan();
+    if (what == "start") once_set_up(processes_).start(request.at("role"));
+    if (what == "signal") once_set_up(processes_).signal(request.at("role"), request.at("number"));
+    if (what == "release") once_set_up(processes_).release(request.at("role"));
+    if (what == "scan") once_set_up(faults_).scan();
     if (what == "fetch") fetch(request.at("path"));
     if (what == "trouble") {
-      faults_.value().set_disk(request.at("disk"));
-      faults_->set_network(request.at("network"));
+      once_set_up(faults_).set_disk(request.at("disk"));
+      once_set_up(faults_).set_network(request.at("network"));
     }
     return nullptr;
   }
@@ -140,8 +147,8 @@ class NodeSession {
 
   // Returns what the drill compares between its two nodes.
   Message check(const Message& request) const {
-    disk_->check(request.at("bytes"));
-    const on_linux::NvmeDevice device = device_of(disk_->id());
+    once_set_up(disk_).check(request.at("bytes"));
+    const on_linux::NvmeDevice device = device_of(once_set_up(disk_).id());
     require_free({request.at("address"), request.at("port")});
     for (const auto& [tool, package] : request.at("tools").items()) {
       const char* const script = R"(command -v "$0" || :)";
@@ -172,16 +179,16 @@ class NodeSession {
   }
 
   void join(Message setup) {
-    disk_->require_prepared();
-    disk_->rescan();
+    once_set_up(disk_).require_prepared();
+    once_set_up(disk_).rescan();
     std::string directory = "/run/drydock_drill_XXXXXX";
     faults::checked_call(::mkdtemp(directory.data()) == nullptr ? -1 : 0, "mkdtemp in /run");
     directory_ = directory;
     ::chmod(directory.c_str(), 0755);
     mount_ = on_linux::path_in_root(directory + "/root", setup.at("mount"));
-    faults_.emplace(fs::path(directory).filename(), disk_->id(), setup.at("address"));
+    faults_.emplace(fs::path(directory).filename(), once_set_up(disk_).id(), setup.at("address"));
     if (setup.at("mapped")) setup["store_device"] = faults_->map_store();
-    setup["disk"] = disk_->id();
+    setup["disk"] = once_set_up(disk_).id();
 
     const std::string secret = directory + "/secret";
     cli::write_new_file(secret, "");
@@ -189,7 +196,7 @@ class NodeSession {
     faults::checked_call(::chown(secret.c_str(), 0, kDrillUserId), "chown");
     std::ofstream(secret) << first_line_of("/proc/sys/kernel/random/uuid");
     Message volume = setup.at("volume");
-    volume.update({{"disk", disk_->id()},
+    volume.update({{"disk", once_set_up(disk_).id()},
                    {"mount", mount_},
                    {"secret_file", secret},
                    {"broker_conf", directory + "/broker.conf"}});

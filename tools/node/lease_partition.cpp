@@ -1,4 +1,5 @@
 #include "tools/node/lease_partition.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock::cli {
 
@@ -20,9 +21,9 @@ Task<Result<T>> LeasePartition::run(std::function<Task<Result<T>>()> command) {
   }
   if (std::exchange(last_error_, error) != error) {
     observer_.log(LogLevel::error,
-                  "cannot use the lease partition: " + std::string(name_of(error->code())));
+                  "cannot use the lease partition: " + std::string(name_of(present(error).code())));
   }
-  co_return *error;
+  co_return present(error);
 }
 
 Task<Result<SharedBytes>> LeasePartition::read(Worker& worker, std::int64_t offset,

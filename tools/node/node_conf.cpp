@@ -5,6 +5,7 @@
 
 #include "engine/types/behaviour.hpp"
 #include "engine/types/json_input.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -135,7 +136,7 @@ class NodeReader {
     const bool listens = json.require("listen", volume.listen, read_broker_endpoint, &endpoints_);
     json.read("prober_metrics", volume.prober_metrics, read_free_endpoint, &endpoints_);
     if (json.read("broker_metrics", volume.broker_metrics, read_free_endpoint, &endpoints_) &&
-        listens && volume.broker_metrics->address != volume.listen.address) {
+        listens && present(volume.broker_metrics).address != volume.listen.address) {
       json.at("broker_metrics").report("must have the same address as listen");
     }
   }

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "engine/broker/admin/metrics_server.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/drill.hpp"
 #include "tools/support/linux_program.hpp"
@@ -55,8 +56,8 @@ void run_node_service(on_linux::LinuxWorld& world, on_linux::LinuxProcess& proce
       [&](Context&) { return serve_with_metrics(service, context, metrics_context, listening); });
   run_to_end(world, process);
   if (listening) return;
-  throw scenarios::InputError("cannot serve metrics on " + to_text(*service.metrics_at) + ": " +
-                              std::strerror(listening.error().status()) +
+  throw scenarios::InputError("cannot serve metrics on " + to_text(present(service.metrics_at)) +
+                              ": " + std::strerror(listening.error().status()) +
                               "; choose another address in the node's file");
 }
 

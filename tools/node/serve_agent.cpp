@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "engine/fencing/agent.hpp"
+#include "engine/types/present.hpp"
 #include "tools/node/audit_log.hpp"
 #include "tools/node/brokers.hpp"
 #include "tools/node/node_commands.hpp"
@@ -36,7 +37,7 @@ class FileAccessAs {
 
 // A shadow would otherwise find a mistake in this file only when it has to take over.
 void check_fenced_broker(const NodeConf& conf, const NodeVolume& volume) {
-  const RocketMqRelease release = Behaviour::preset(volume.behaviour)->release();
+  const RocketMqRelease release = present(Behaviour::preset(volume.behaviour)).release();
   const HaConfiguration ha =
       read_broker_conf(volume.broker_conf, ConfUse::serve, release).configuration.ha;
   if (ha.role != BrokerRole::slave && !ha.is_elected()) return;

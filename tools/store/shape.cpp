@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/audit/queue_entry.hpp"
 #include "scenarios/src/audit/record_decoder.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -83,10 +84,10 @@ void add_queue_totals(const std::string& directory, std::int64_t log_begin, Queu
 
 std::int64_t store_ms_at(const StoreFiles& log, std::int64_t offset) {
   for (const LogFile& file : log.files) {
-    if (offset < *file.begin || offset - *file.begin >= file.bytes) continue;
+    if (offset < present(file.begin) || offset - present(file.begin) >= file.bytes) continue;
     const MappedInput input(file.path);
     const scenarios::DecodedRecord record = scenarios::decode_record(input.bytes().subspan(
-        std::min(static_cast<std::size_t>(offset - *file.begin), input.bytes().size())));
+        std::min(static_cast<std::size_t>(offset - present(file.begin)), input.bytes().size())));
     if (record.kind == scenarios::DecodedRecord::Kind::message)
       return std::max<std::int64_t>(record.store_ms, 0);
   }
@@ -115,7 +116,7 @@ std::int64_t fit_busy_queues(scenarios::AgedStore& store, const StoreConfigurati
 MeasuredShape measure_shape(const std::string& directory) {
   StoreFiles log = list_store(directory, std::nullopt);
   std::erase_if(log.files, [](const LogFile& file) { return !file.begin; });
-  const std::int64_t begin = log.files.empty() ? 0 : *log.files.front().begin;
+  const std::int64_t begin = log.files.empty() ? 0 : present(log.files.front().begin);
   QueueTotals totals;
   for (const std::string& topic : subdirectories_of(directory + "/consumequeue")) {
     for (const std::string& queue : subdirectories_of(topic))

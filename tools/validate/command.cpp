@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "engine/types/present.hpp"
 #include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/drill.hpp"
 #include "sim/profiles/profile_writer.hpp"
@@ -76,7 +77,7 @@ class DeviceValidation {
     const std::string command =
         options_.b_program + " validate path --destroy-data -- " + reports::shell_word(options_.b);
     auto remote = std::make_unique<RemotePath>(
-        linux_.world.operations(), context.workers.add("ssh"), *options_.b_host, command);
+        linux_.world.operations(), context.workers.add("ssh"), present(options_.b_host), command);
     remote_ = remote.get();
     co_return std::unique_ptr<Path>(std::move(remote));
   }
@@ -122,9 +123,9 @@ class DeviceValidation {
                        ", so the device sees one host; connect B with another one");
     }
     device_ = cli::printable(fmt::format("{} {} ({})", a_.model, a_.firmware, identity));
-    block_bytes_ = *number_in(block_size);
+    block_bytes_ = present(number_in(block_size));
     const std::size_t width = cli::terminal_width();
-    const std::string b = b_ ? b_->path : "on " + *options_.b_host;
+    const std::string b = b_ ? b_->path : "on " + present(options_.b_host);
     cli::print_plain(
         summary_line("Device", device_, width) +
         summary_line("Paths", fmt::format("A is {}, and B is {}.", a_.path, b), width) +
@@ -134,7 +135,7 @@ class DeviceValidation {
   void require_unbroken(Context& context, const Session& session) const {
     if (context.terminate.is_set()) throw cli::Interrupted();
     if (!session.broken()) return;
-    throw InputError("--b-host " + *options_.b_host + ": " + remote_->last_error());
+    throw InputError("--b-host " + present(options_.b_host) + ": " + present(remote_).last_error());
   }
 
   void write_profile() {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "sim/profiles/builtin_profiles.hpp"
 
@@ -80,14 +81,14 @@ sim::Profile measured_profile(const std::vector<Latency>& latencies, std::int64_
   }
   for (const Latency& latency : latencies) {
     if (!latency.key || latency.samples_ns.empty()) continue;
-    profile[*latency.key]->points = points_of(latency.samples_ns);
+    present(profile[*latency.key]).points = points_of(latency.samples_ns);
   }
-  profile[placement]->word = "remote";
-  profile[placement]->stamp = {sim::Evidence::assumed, "two hosts share the device"};
-  profile[logical_block]->low = block_bytes;
-  profile[logical_block]->stamp = {sim::Evidence::measured, "reported by the device"};
-  profile[atomic_write]->low = block_bytes;
-  profile[atomic_write]->stamp = {sim::Evidence::assumed, "one logical block"};
+  present(profile[placement]).word = "remote";
+  present(profile[placement]).stamp = {sim::Evidence::assumed, "two hosts share the device"};
+  present(profile[logical_block]).low = block_bytes;
+  present(profile[logical_block]).stamp = {sim::Evidence::measured, "reported by the device"};
+  present(profile[atomic_write]).low = block_bytes;
+  present(profile[atomic_write]).stamp = {sim::Evidence::assumed, "one logical block"};
   return profile;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/types/present.hpp"
 #include "tools/validate/simulated.hpp"
 
 namespace drydock::validate {
@@ -55,7 +56,7 @@ std::vector<Comparison> compare_with_targets(const std::vector<Transcript>& devi
                                              Draining draining) {
   std::multimap<int, Comparison> by_distance;
   for (const char* target : {"spec", "nvmet", "spdk"}) {
-    const sim::ReservationOptions options = *sim::reservations_named(target);
+    const sim::ReservationOptions options = present(sim::reservations_named(target));
     std::vector<Transcript> simulated;
     simulate({options}, [&simulated](Context& context, std::vector<Path*> paths) {
       return record_cases_into(context, std::move(paths), simulated);

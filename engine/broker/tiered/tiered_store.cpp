@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "engine/broker/tables/system_topics.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 
@@ -117,7 +118,8 @@ Task<Result<bool>> TieredStore::upload_batch(std::string topic, std::int32_t que
   Result<std::optional<StoredMessage>> oldest =
       co_await store_.stored_at(worker_, next->front().physical);
   if (!oldest || !oldest->has_value()) co_return false;
-  const bool overdue = (*oldest)->view.store_ms < (now - tiered.group_commit_timeout).count_ms();
+  const bool overdue =
+      present(*oldest).view.store_ms < (now - tiered.group_commit_timeout).count_ms();
   const std::int64_t waiting = local.max - remote->max;
   if (tiered.group_commit && !overdue && waiting <= tiered.group_commit_count) co_return false;
 

@@ -2,6 +2,7 @@
 
 #include "engine/linux/nvme/commands.hpp"
 #include "engine/runtime/sync.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock::on_linux {
 namespace {
@@ -85,7 +86,7 @@ class NvmeReservations final : public Reservations {
     while (true) {
       Result<std::optional<CountedNotice>> notice = co_await run(worker, take);
       if (!notice) co_return notice.error();
-      if (*notice) co_return **notice;
+      if (*notice) co_return present(*notice);
       Result<void> slept = co_await sleep_for(clock_, kNoticePollInterval);
       if (!slept) co_return slept.error();
     }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/runtime/poll_grid.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 
 namespace drydock {
@@ -107,7 +108,7 @@ Task<bool> ReplicasManager::claim_id() {
     const std::optional<ControllerResponse> next =
         co_await controllers_.ask(request(RequestCode::controller_get_next_broker_id));
     if (!succeeded(next)) co_return false;
-    identity.id = next->next_broker_id;
+    identity.id = present(next).next_broker_id;
     identity.check_code =
         fmt::format("{};{}", to_text(names_.address), context_.clock.wall_now().count_ms());
     Result<void> written = co_await files_.save_identity(identity);
@@ -139,7 +140,7 @@ Task<bool> ReplicasManager::register_broker() {
     }
     co_return false;
   }
-  if (!resumes_epoch(answer->replicas)) co_await take(answer->replicas);
+  if (!resumes_epoch(present(answer).replicas)) co_await take(present(answer).replicas);
   co_return true;
 }
 
@@ -164,7 +165,7 @@ Task<void> ReplicasManager::poll() {
     [[maybe_unused]] const bool registered = co_await register_broker();
   }
   if (!succeeded(answer)) co_return;
-  const ReplicaInfo& info = answer->replicas;
+  const ReplicaInfo& info = present(answer).replicas;
   const bool vacant =
       !info.master_id && (info.master_epoch > current_.master_epoch || !current_.master_id);
   if (vacant || resumes_epoch(info)) {
@@ -238,7 +239,8 @@ Task<void> ReplicasManager::report_proposals(SwitchMaster& master) {
                        .sync_state_set_epoch = master.set().epoch()};
     const std::optional<ControllerResponse> answer = co_await controllers_.ask(change);
     if (!succeeded(answer)) continue;
-    master.install(answer->replicas.sync_state_set, answer->replicas.sync_state_set_epoch);
+    master.install(present(answer).replicas.sync_state_set,
+                   present(answer).replicas.sync_state_set_epoch);
   }
 }
 

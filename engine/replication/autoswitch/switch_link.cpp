@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "engine/runtime/poll_grid.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 namespace {
@@ -91,7 +92,7 @@ Task<void> SwitchMaster::Link::ship() {
 
 void SwitchMaster::Link::begin_transfer() {
   const CommitLog& log = store_.commit_log();
-  next_ = *acknowledged_;
+  next_ = present(acknowledged_);
   context_.observer.check(RunProperty::slave_resumes_inside_log, next_.value() > 0);
   if (next_.value() == 0 && log.has_files()) {
     const std::int64_t file_bytes = store_.configuration().mapped_file_size_commit_log;

@@ -4,6 +4,7 @@
 
 #include "engine/replication/autoswitch/switch_link.hpp"
 #include "engine/types/known_losses.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 namespace {
@@ -95,7 +96,7 @@ void SwitchMaster::slave_reported(const Link& link, std::optional<MonotonicTime>
     set_.caught_up(id, *caught_up);
     const PhysicalOffset epoch_start =
         files_.epochs().empty() ? PhysicalOffset() : files_.epochs().back().start;
-    const bool level = *link.acknowledged() >= std::max(confirm_offset(), epoch_start);
+    const bool level = present(link.acknowledged()) >= std::max(confirm_offset(), epoch_start);
     if (!set_.members().contains(id) && (level || has(SeededBug::expand_before_catching_up))) {
       confirmed_ = confirm_offset();
       set_.propose_to_add(id);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <utility>
+#include "engine/types/present.hpp"
 
 namespace drydock {
 
@@ -156,7 +157,7 @@ Task<void> SwitchReplication::stop_following() {
 
 Task<void> SwitchReplication::stop_leading() {
   if (master_ == nullptr) co_return;
-  TaskScope& scope = *leading_;
+  TaskScope& scope = present(leading_);
   scope.cancel();
   co_await scope.join();
   leading_.reset();

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/runtime/poll_grid.hpp"
+#include "engine/types/present.hpp"
 
 namespace drydock {
 namespace {
@@ -57,7 +58,8 @@ Task<void> SwitchSlave::run(std::int64_t id, std::int32_t epoch) {
 
 Task<Duration> SwitchSlave::follow() {
   const ConnectOptions options{.deadline = context_.clock.now() + kFollowerConnectTimeout};
-  Result<std::unique_ptr<Stream>> connected = co_await context_.network.connect(*master_, options);
+  Result<std::unique_ptr<Stream>> connected =
+      co_await context_.network.connect(present(master_), options);
   if (!connected) co_return kFollowerPause;
   stream_ = std::move(*connected);
   frames_ = SwitchFrameReader();

@@ -8,9 +8,9 @@ namespace drydock::scenarios {
 ElectedDeployment::ElectedDeployment(Cluster& cluster) : cluster_(cluster) {
   for (Node* const broker : cluster.nodes.brokers()) {
     const Node& first = **std::ranges::find(cluster.nodes.brokers(), broker->group, &Node::group);
-    broker->configuration->broker_name = first.configuration->broker_name;
-    broker->configuration->broker_cluster_name = first.configuration->broker_cluster_name;
-    if (broker->configuration->ha.is_elected()) broker->role = "slave";
+    broker->conf().broker_name = first.conf().broker_name;
+    broker->conf().broker_cluster_name = first.conf().broker_cluster_name;
+    if (broker->conf().ha.is_elected()) broker->role = "slave";
     broker->program = [this, broker, plain = broker->program] {
       return witnessed(*broker, plain());
     };
@@ -36,7 +36,7 @@ void ElectedDeployment::Witness::event(EventName name, std::int64_t a, std::int6
 
 void ElectedDeployment::process_ended(const ProcessHandle& process) {
   for (Node* const broker : cluster_.nodes.brokers()) {
-    if (broker->process != &process || !broker->configuration->ha.is_elected()) continue;
+    if (broker->process != &process || !broker->conf().ha.is_elected()) continue;
     if (broker->is_master()) broker->role = "slave";
   }
 }
@@ -70,7 +70,7 @@ const reports::Election* ElectedDeployment::ending_election(const reports::RunRe
   const Node& winner = *cluster_.nodes.named(last->broker);
   // If only two brokers vote, an election has to wait for both.
   const bool needs_both =
-      winner.configuration->ha.dledger.enabled && slaves_of(cluster_.drill, winner.group) == 1;
+      winner.conf().ha.dledger.enabled && slaves_of(cluster_.drill, winner.group) == 1;
   const auto restarted = [&](const reports::BrokerLife& life) {
     const Node& broker = cluster_.nodes.broker(life.broker);
     const bool needed = &broker == &winner || (needs_both && broker.group == winner.group);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <span>
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/world/world.hpp"
 
 namespace drydock::scenarios {
@@ -37,8 +38,11 @@ struct Node final : Wakeup {
   bool is_master() const { return role == "master"; }
   bool is_slave() const { return role == "slave"; }
   // Return a broker's addresses for clients and for replication.
-  Endpoint endpoint() const { return {host.address(), configuration->listen_port}; }
-  Endpoint ha_endpoint() const { return {host.address(), configuration->ha_port()}; }
+  // The configuration of a node that is known to be a broker.
+  BrokerConfiguration& conf() { return present(configuration); }
+  const BrokerConfiguration& conf() const { return present(configuration); }
+  Endpoint endpoint() const { return {host.address(), conf().listen_port}; }
+  Endpoint ha_endpoint() const { return {host.address(), conf().ha_port()}; }
 
   NodeKind kind;
   std::string name;

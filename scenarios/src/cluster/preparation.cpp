@@ -37,7 +37,7 @@ ClusterSetup setup_of(const Cluster& cluster, const Node& master) {
   }
   setup.name_servers = cluster.name_servers;
   setup.broker = master.endpoint();
-  setup.broker_name = master.configuration->broker_name;
+  setup.broker_name = master.conf().broker_name;
   return setup;
 }
 
@@ -84,11 +84,10 @@ bool Preparation::done() {
   if (!why_not_in_sync().empty()) return false;
   if (std::exchange(files_synced_, true)) return true;
   for (const Node* const broker : cluster_.nodes.brokers()) {
-    const std::string directory = broker->configuration->store.store_path_root + "/config";
+    const std::string directory = broker->conf().store.store_path_root + "/config";
     operators_[broker->index] = &cluster_.supervisor.run_tool(
         broker->host, "admin",
-        {[directory,
-          more = replication_files(broker->configuration->ha, broker->configuration->store)](
+        {[directory, more = replication_files(broker->conf().ha, broker->conf().store)](
              Context& context) { return sync_configuration(context, directory, more); }});
   }
   return false;

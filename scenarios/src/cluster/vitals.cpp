@@ -48,7 +48,7 @@ bool Vitals::sample_disk(const Node& broker) {
   const std::int64_t percent = (used * 100 + all - 1) / all;  // Rounded up, as df does.
   std::int64_t& peak = health_.disk_used_percent[broker.name];
   peak = std::max(peak, percent);
-  const Retention& rules = broker.configuration->store.retention;
+  const Retention& rules = broker.conf().store.retention;
   const DiskLevels levels = rules.levels.within_limits();
   if (percent > std::min(levels.clean_forcibly, levels.warning_level)) {
     stores_[broker.index].forced_deletions_left = std::max(rules.delete_file_batch_max, 1);
@@ -58,7 +58,7 @@ bool Vitals::sample_disk(const Node& broker) {
 }
 
 bool Vitals::has_expired(const Node& broker, std::int64_t offset) {
-  const StoreConfiguration& store = broker.configuration->store;
+  const StoreConfiguration& store = broker.conf().store;
   const std::int64_t written_ns =
       stores_[broker.index].written_ns[offset / store.mapped_file_size_commit_log];
   const Duration age = Duration::ns(now_ns() - written_ns);
@@ -76,7 +76,7 @@ bool Vitals::may_delete(std::size_t index, std::int64_t offset) {
     add(TroubleKind::expiry, broker, "");
     return true;
   }
-  if (!broker.configuration->store.retention.clean_file_forcibly_enable) return false;
+  if (!broker.conf().store.retention.clean_file_forcibly_enable) return false;
   const bool measured = sample_disk(broker);
   Store& store = stores_[index];
   if (measured && store.forced_deletions_left == 0) return false;

@@ -2,6 +2,7 @@
 
 #include "engine/broker/tables/topics.hpp"
 #include "engine/store/delay_levels.hpp"
+#include "engine/types/present.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
 namespace drydock::scenarios {
@@ -103,7 +104,7 @@ void read_producer_options(const JsonAt& json, ProducerSpec& producer) {
   }
   if (json.read("attempt_timeout", producer.attempt_timeout, &JsonAt::duration_from,
                 Duration::ms(1)) &&
-      (producer.retries == 0 || *producer.attempt_timeout >= producer.timeout)) {
+      (producer.retries == 0 || present(producer.attempt_timeout) >= producer.timeout)) {
     json.at("attempt_timeout")
         .report("has no effect; make it shorter than timeout, and allow at least one retry",
                 {"timeout", "retries"});

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "engine/types/known_losses.hpp"
+#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
@@ -184,7 +185,7 @@ std::string assumptions_in_words(const Drill& drill) {
   std::string text;
   std::vector<std::string> delays;
   if (master != drill.hosts.end() && master->disk) {
-    const std::string& profile = master->disk->profile;
+    const std::string& profile = present(master->disk).profile;
     text = fmt::format(
         "{} disk, boot in {}, ", profile.starts_with('{') ? "your" : profile,
         master->boot_is_drawn ? range_text(drill.timing.host_boot) : text_of(master->boot));

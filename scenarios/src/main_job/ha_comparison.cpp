@@ -7,6 +7,7 @@
 #include <set>
 
 #include "engine/config/configuration_keys.hpp"
+#include "engine/types/present.hpp"
 #include "scenarios/src/main_job/drill.hpp"
 
 namespace drydock::scenarios {
@@ -232,7 +233,7 @@ ConfCluster compared_cluster(std::string_view name, const std::optional<ConfClus
                          : fmt::format("{}: RocketMQ 4.9 has no Controller mode", name));
   }
   if (mode == kOwnMode) {
-    ConfCluster cluster = *own;
+    ConfCluster cluster = present(own);
     if (cluster.has_several_groups()) {
       cluster.notices.push_back(
           fmt::format("Of your broker groups, only {} is compared.", cluster.groups[0].files.name));

@@ -48,7 +48,6 @@ Checks:
   - performance-no-automatic-move
   - performance-noexcept-move-constructor
   - performance-unnecessary-copy-initialization
-  - performance-unnecessary-value-param
 CheckOptions:
   performance-move-const-arg.CheckTriviallyCopyableMove: false
 # clang_tidy.py drops the findings in released headers.

@@ -62,8 +62,7 @@ class ClassicDeployment final : public Deployment {
     const Node& master = *groups_[static_cast<std::size_t>(broker.group)].members.front();
     // A slave asks for topics only where a name server tells it the address of its master.
     const bool listed = !cluster_.name_servers.empty() && same_names(broker, master);
-    const bool finds_master =
-        !is_cut_off(broker) && (listed || broker.configuration->ha.master_address);
+    const bool finds_master = !is_cut_off(broker) && (listed || broker.conf().ha.master_address);
     if (finds_master && !cluster_.events.replicates(broker.index)) {
       return broker.name + " was not replicating from " + master.name;
     }
@@ -111,12 +110,12 @@ class ClassicDeployment final : public Deployment {
   }
 
   static bool same_names(const Node& one, const Node& other) {
-    return one.configuration->broker_name == other.configuration->broker_name &&
-           one.configuration->broker_cluster_name == other.configuration->broker_cluster_name;
+    return one.conf().broker_name == other.conf().broker_name &&
+           one.conf().broker_cluster_name == other.conf().broker_cluster_name;
   }
 
   static void remember_master(Group& group) {
-    const BrokerConfiguration& master = *group.members.front()->configuration;
+    const BrokerConfiguration& master = group.members.front()->conf();
     group.broker_name = master.broker_name;
     group.of_master = master.ha;
   }
@@ -134,17 +133,16 @@ class ClassicDeployment final : public Deployment {
     };
     for (Node* const broker : group.members) {
       if (sets(broker, "brokerName")) continue;
-      broker->configuration->broker_name = source_of("brokerName").broker_name;
+      broker->conf().broker_name = source_of("brokerName").broker_name;
       if (sets(broker, "brokerClusterName")) continue;
-      broker->configuration->broker_cluster_name =
-          source_of("brokerClusterName").broker_cluster_name;
+      broker->conf().broker_cluster_name = source_of("brokerClusterName").broker_cluster_name;
     }
   }
 
   // A slave that can never find a master is given its own address, on which a slave does not
   // listen. It then neither replicates nor takes an address from the name servers.
   static bool is_cut_off(const Node& slave) {
-    return slave.configuration->ha.master_address == slave.ha_endpoint();
+    return slave.conf().ha.master_address == slave.ha_endpoint();
   }
 
   // In RocketMQ a slave finds its master through haMasterAddress, or else through the name servers,
@@ -157,8 +155,8 @@ class ClassicDeployment final : public Deployment {
     const bool asks_name_servers = cluster_.drill.phases.prepare && !cluster_.name_servers.empty();
     for (Node* const slave : group.members) {
       if (!slave->is_slave()) continue;
-      std::optional<Endpoint>& address = slave->configuration->ha.master_address;
-      if (ignores_master_address(cluster_.drill, *slave->configuration)) {
+      std::optional<Endpoint>& address = slave->conf().ha.master_address;
+      if (ignores_master_address(cluster_.drill, slave->conf())) {
         address = slave->ha_endpoint();  // See is_cut_off.
       } else if (address || (same_names(*slave, master) && !asks_name_servers)) {
         address = master.ha_endpoint();
@@ -173,13 +171,13 @@ class ClassicDeployment final : public Deployment {
     broker.role = "master";
     broker.master_since = ++promotions_;
     cluster_.events.promoted(broker.index);
-    broker.configuration->ha = group.of_master;
-    broker.configuration->broker_id = 0;
-    broker.configuration->broker_name = group.broker_name;
+    broker.conf().ha = group.of_master;
+    broker.conf().broker_id = 0;
+    broker.conf().broker_name = group.broker_name;
     cluster_.supervisor.restart_cleanly(broker);
     // The name servers redirect the other slaves. One with a fixed address needs the operator.
     for (Node* const slave : group.members) {
-      std::optional<Endpoint>& address = slave->configuration->ha.master_address;
+      std::optional<Endpoint>& address = slave->conf().ha.master_address;
       if (!slave->is_slave() || !address || is_cut_off(*slave)) continue;
       address = broker.ha_endpoint();
       cluster_.supervisor.restart_cleanly(*slave);
@@ -190,15 +188,15 @@ class ClassicDeployment final : public Deployment {
   bool demote(Node& broker) {
     if (!broker.is_master()) return false;
     broker.role = "slave";
-    broker.configuration->ha.role = BrokerRole::slave;
-    broker.configuration->ha.master_address.reset();  // The name servers say who it is.
+    broker.conf().ha.role = BrokerRole::slave;
+    broker.conf().ha.master_address.reset();  // The name servers say who it is.
     std::set<std::int64_t> taken;
     for (const Node* const other : group_with(broker).members) {
-      if (other != &broker) taken.insert(other->configuration->broker_id);
+      if (other != &broker) taken.insert(other->conf().broker_id);
     }
     std::int64_t free_id = 1;
     while (taken.contains(free_id)) ++free_id;
-    broker.configuration->broker_id = free_id;
+    broker.conf().broker_id = free_id;
     if (broker.process != nullptr && broker.process->running()) {
       cluster_.supervisor.restart_cleanly(broker);
     }

@@ -17,8 +17,8 @@ ControlledDeployment::ControlledDeployment(Cluster& cluster)
     : ElectedDeployment(cluster), logs_(cluster.drill.groups.size()) {
   add_controllers();
   for (Node* const broker : cluster.nodes.brokers()) {
-    broker->configuration->ha.controlled.controllers = addresses_;
-    broker->supervised = !broker->configuration->ha.controller_mode;
+    broker->conf().ha.controlled.controllers = addresses_;
+    broker->supervised = !broker->conf().ha.controller_mode;
   }
   if (!cluster.cell.brokers.front().ha.controller_mode) start_classic();
 }
@@ -139,9 +139,9 @@ const Node* ControlledDeployment::survivor(std::int32_t group) const {
 
 const Node* ControlledDeployment::first_unsettled() const {
   for (const Node* const broker : cluster_.nodes.brokers()) {
-    if (broker->host.destroyed() || !broker->configuration->ha.controller_mode) continue;
+    if (broker->host.destroyed() || !broker->conf().ha.controller_mode) continue;
     const ElectionLog& log = log_of(*broker);
-    const bool joins = !broker->configuration->ha.controlled.async_learner;
+    const bool joins = !broker->conf().ha.controlled.async_learner;
     if (broker->is_master() != (log.master() == broker->name)) return broker;
     if (joins && !log.is_member(broker->name)) return broker;
   }
@@ -167,7 +167,7 @@ void ControlledDeployment::record(const PhaseTimes& times, reports::RunResult& r
   reports::FailoverReport& report = run.failover.emplace();
   for (const ElectionLog& log : logs_) log.report(times.warm_ns, times.settle_ns, report);
   for (const Node* const broker : cluster_.nodes.brokers()) {
-    if (classic_ == nullptr || broker->configuration->ha.controlled.async_learner) continue;
+    if (classic_ == nullptr || broker->conf().ha.controlled.async_learner) continue;
     log_of(*broker).report_if_never_joined(broker->name, report);
   }
   std::ranges::stable_sort(report.elections, {}, &reports::Election::elected_ns);

@@ -17,7 +17,7 @@ DLedgerDeployment::DLedgerDeployment(Cluster& cluster)
       groups_(cluster.drill.groups.size()),
       followed_term_(cluster.nodes.brokers().size(), -1) {
   for (Node* const broker : cluster.nodes.brokers()) {
-    DLedgerConfiguration& dledger = broker->configuration->ha.dledger;
+    DLedgerConfiguration& dledger = broker->conf().ha.dledger;
     auto peer = dledger.peers.begin();
     for (const Node* const member : cluster.nodes.brokers()) {
       if (member->group == broker->group) (peer++)->endpoint = member->ha_endpoint();
@@ -31,7 +31,7 @@ void DLedgerDeployment::process_ended(const ProcessHandle& process) {
   ElectedDeployment::process_ended(process);
   for (Node* const broker : cluster_.nodes.brokers()) {
     if (broker->process != &process) continue;
-    broker->configuration->ha.dledger.first_vote_delay = {};
+    broker->conf().ha.dledger.first_vote_delay = {};
     followed_term_[broker->index] = -1;
   }
 }
@@ -77,9 +77,9 @@ const char* DLedgerDeployment::lack_of(const Node& broker) const {
   if (group.master != &broker) {
     if (broker.is_master()) return " stays a master after it has been replaced";
     if (followed_term_[broker.index] + 1 != group.epoch) return " does not follow the master";
-    const DLedgerConfiguration& masters = group.master->configuration->ha.dledger;
-    const bool wanted = masters.prefers(broker.configuration->store.dledger_self_id) &&
-                        !masters.prefers(group.master->configuration->store.dledger_self_id);
+    const DLedgerConfiguration& masters = group.master->conf().ha.dledger;
+    const bool wanted = masters.prefers(broker.conf().store.dledger_self_id) &&
+                        !masters.prefers(group.master->conf().store.dledger_self_id);
     if (wanted) return " is the preferred leader, but does not take over";
   }
   return nullptr;

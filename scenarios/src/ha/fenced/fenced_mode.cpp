@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -19,14 +20,14 @@ faults::Volume volume_for(const Drill& drill, const BrokerSpec& broker) {
   const auto node = [&broker](const std::string& host) {
     return faults::Volume::Node{host, agent_name(host), prober_name(broker.name, host)};
   };
-  const SharedDiskSpec& disk = volume_of(drill, *broker.fencing);
+  const SharedDiskSpec& disk = volume_of(drill, present(broker.fencing));
   return {broker.name,
           node(broker.host),
-          node(broker.fencing->shadow_host),
-          broker.fencing->window(),
+          node(present(broker.fencing).shadow_host),
+          present(broker.fencing).window(),
           claims_wait(disk),
           disk.disk.links,
-          broker.fencing->quiesce.has_value()};
+          present(broker.fencing).quiesce.has_value()};
 }
 
 // Any two fenced brokers may come to run on one host.
@@ -37,7 +38,7 @@ void make_room(const Drill& drill, std::vector<BrokerConfiguration>& brokers) {
     brokers[i].listen_port = port;
     brokers[i].ha.listen_port = 0;
     StoreConfiguration& store = brokers[i].store;
-    const std::string mount_point = mount_point_of(*drill.brokers[i].fencing);
+    const std::string mount_point = mount_point_of(present(drill.brokers[i].fencing));
     const StoreDisk* const second = store_disk_of(drill.brokers[i]);
     if (second != nullptr) store.store_path_commit_log = store.commit_log_path();
     store.store_path_root.insert(0, second == nullptr ? mount_point : second->mount_point());
@@ -94,8 +95,8 @@ class FencedMode final : public HaMode {
   std::vector<std::string> assumptions(const Drill& drill) const override {
     std::vector<std::string> lines;
     for (const BrokerSpec& broker : drill.brokers) {
-      const std::string start =
-          start_is_fixed(drill) ? text_of(broker.fencing->start) : "the time of the timing profile";
+      const std::string start = start_is_fixed(drill) ? text_of(present(broker.fencing).start)
+                                                      : "the time of the timing profile";
       lines.push_back(
           broker.name + ": its program needs " + start +
           " to start, which adds directly to a takeover; a reservation command takes as "
@@ -109,10 +110,10 @@ class FencedMode final : public HaMode {
   std::vector<std::string> disk_assumptions(const Drill& drill) const override {
     std::vector<std::string> lines;
     for (const BrokerSpec& broker : drill.brokers) {
-      if (time_in_doubt(drill, *broker.fencing) == Duration()) continue;
+      if (time_in_doubt(drill, present(broker.fencing)) == Duration()) continue;
       lines.push_back(broker.name +
                       ": its probers assume that no command stays in the disk for more than " +
-                      text_of(*broker.fencing->quiesce));
+                      text_of(present(present(broker.fencing).quiesce)));
     }
     return lines;
   }
@@ -132,8 +133,8 @@ class FencedMode final : public HaMode {
     if (suspended.contains(faults::Guarantee::progress)) return all;
     Duration bound;
     for (const BrokerSpec& broker : drill.brokers) {
-      bound =
-          std::max(bound, masterless_bound(drill, broker) + time_in_doubt(drill, *broker.fencing));
+      bound = std::max(
+          bound, masterless_bound(drill, broker) + time_in_doubt(drill, present(broker.fencing)));
     }
     all.push_back("masterless <= " + text_of(bound));
     return all;
@@ -142,7 +143,7 @@ class FencedMode final : public HaMode {
   Duration extra_heal_time(const Drill& drill) const override {
     Duration doubt;
     for (const BrokerSpec& broker : drill.brokers) {
-      doubt = std::max(doubt, time_in_doubt(drill, *broker.fencing));
+      doubt = std::max(doubt, time_in_doubt(drill, present(broker.fencing)));
     }
     // If that was in a failback, the next one waits twice as long.
     return doubt * 3;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/cluster/programs.hpp"
 #include "scenarios/src/ha/k8s/k8s_faults.hpp"
 
@@ -86,7 +87,7 @@ void K8sDeployment::add_slots(std::size_t pod) {
     HostHandle& host = kubelet.node.host;
     if (std::ranges::count(spec.hosts, host.name()) == 0) continue;
     slot.broker = &host == &first.host ? &first : &cluster_.nodes.add_spare(first, host);
-    host.describe_to(slot.broker->configuration->store);
+    host.describe_to(slot.broker->conf().store);
   }
   if (!spec.volume.empty()) attach(model_.plane.volume(pod).node, pod);
 }
@@ -104,8 +105,8 @@ Task<void> K8sDeployment::run_control_plane(Context& context) {
     const std::size_t first = model_.events.size();
     model_.plane.step(model_.now());
     for (const cloud::ClusterEvent& event : std::span(model_.events).subspan(first)) {
-      if (event.reason == cloud::Reason::attached) attach(event.node, *event.pod);
-      if (event.reason == cloud::Reason::detached) detach(event.node, *event.pod);
+      if (event.reason == cloud::Reason::attached) attach(event.node, present(event.pod));
+      if (event.reason == cloud::Reason::detached) detach(event.node, present(event.pod));
     }
     const bool goes_on = co_await next_kubernetes_step(context);
     runs = goes_on;

@@ -17,7 +17,7 @@ class K8sDeployment final : public Deployment {
   std::string why_unsettled() const override;
   std::string why_not_started() const override { return why_unsettled(); }
   bool listens_at(const Node& broker, Endpoint endpoint) const override {
-    return broker.configuration->listen_port == endpoint.port;
+    return broker.conf().listen_port == endpoint.port;
   }
 
   std::optional<faults::Undo> apply(const faults::Hit& hit) override;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/client/producer.hpp"
+#include "engine/types/present.hpp"
 #include "scenarios/src/drill/device_path.hpp"
 #include "scenarios/src/workload/bodies.hpp"
 
@@ -94,15 +95,17 @@ void Kubelet::adopt(Context& context, PodSlot& slot) {
 
 void Kubelet::act(Context& context, PodSlot& slot) {
   using Order = cloud::PodWorker::Order;
-  switch (slot.worker->step(model_.now(), slot.facts())) {
+  switch (present(slot.worker).step(model_.now(), slot.facts())) {
     case Order::none: return;
     case Order::mount: return context.scope.spawn(mount(slot));
     case Order::unmount: return context.scope.spawn(unmount(slot));
-    case Order::start: slot.container = slot.worker->uid(); return model_.start_container(slot);
+    case Order::start:
+      slot.container = present(slot.worker).uid();
+      return model_.start_container(slot);
     case Order::terminate: return slot.broker->process->terminate();
     case Order::kill: return slot.broker->process->kill();
     case Order::probe:
-      return context.scope.spawn(probe(context, slot, slot.worker->probe(), model_.now()));
+      return context.scope.spawn(probe(context, slot, present(slot.worker).probe(), model_.now()));
   }
 }
 
@@ -128,7 +131,8 @@ void Kubelet::sync(cloud::ControlPlane::Heartbeat heartbeat) {
   last_sync_ = now;
   std::vector<cloud::PodStatus> statuses;
   for (PodSlot& slot : slots)
-    statuses.push_back(slot.worker->sync(now, model_.plane.view(index_, slot.pod), slot.facts()));
+    statuses.push_back(
+        present(slot.worker).sync(now, model_.plane.view(index_, slot.pod), slot.facts()));
   model_.plane.report(now, index_, statuses, heartbeat);
 }
 
@@ -145,14 +149,14 @@ Task<void> Kubelet::mount(PodSlot& slot) {
       if (mounted) slot.mount = attachment;
     }
   }
-  slot.worker->volume_done(model_.now(), outcome_of(slot.mount != 0));
+  present(slot.worker).volume_done(model_.now(), outcome_of(slot.mount != 0));
 }
 
 Task<void> Kubelet::unmount(PodSlot& slot) {
   const std::string point = slot.spec->mount_point();
   Result<void> unmounted = co_await control().unmount(*slot.thread, point);
   if (unmounted) slot.mount = 0;
-  slot.worker->volume_done(model_.now(), outcome_of(slot.mount == 0));
+  present(slot.worker).volume_done(model_.now(), outcome_of(slot.mount == 0));
 }
 
 Task<void> Kubelet::probe(Context& context, PodSlot& slot, cloud::Probe probe, Duration ordered) {
@@ -162,7 +166,7 @@ Task<void> Kubelet::probe(Context& context, PodSlot& slot, cloud::Probe probe, D
                            : probe_with_send(context, broker, probe.timeout,
                                              reports::kFirstProbeKey + model_.probes_sent++);
   const bool passed = co_await std::move(probing);
-  slot.worker->probe_done(model_.now(), ordered, outcome_of(passed));
+  present(slot.worker).probe_done(model_.now(), ordered, outcome_of(passed));
 }
 
 }  // namespace drydock::scenarios

@@ -62,7 +62,7 @@ void LockClient::renew() {
   if (!due && !locks.must_reconnect(session_)) return;
   if (due) next_renewal_ = now + spec_.renewal;
   if (locks.renew(now, session_)) return;
-  if (!broker.configuration->store.bugs.has(SeededBug::lost_lock_ignored)) locked_ = false;
+  if (!broker.conf().store.bugs.has(SeededBug::lost_lock_ignored)) locked_ = false;
   if (!locks.in_grace()) session_ = locks.open(now, index_);
 }
 

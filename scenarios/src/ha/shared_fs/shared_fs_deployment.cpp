@@ -19,7 +19,7 @@ SharedFsDeployment::SharedFsDeployment(Cluster& cluster)
   for (const std::string& name : spec_.clients) {
     HostHandle& host = cluster.world.host(name);
     Node& broker = &host == &first.host ? first : cluster.nodes.add_spare(first, host);
-    host.describe_to(broker.configuration->store);
+    host.describe_to(broker.conf().store);
     clients_.emplace_back(cluster, service_, clients_.size(), broker,
                           [this](Node& node) { start_broker(node); });
   }

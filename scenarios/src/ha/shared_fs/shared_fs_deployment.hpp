@@ -17,7 +17,7 @@ class SharedFsDeployment final : public Deployment, private Wakeup {
   bool settled() const override { return why_unsettled().empty(); }
   std::string why_unsettled() const override;
   bool listens_at(const Node& broker, Endpoint endpoint) const override {
-    return broker.configuration->listen_port == endpoint.port;
+    return broker.conf().listen_port == endpoint.port;
   }
 
   std::optional<faults::Undo> apply(const faults::Hit& hit) override;

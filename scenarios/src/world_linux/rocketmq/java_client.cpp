@@ -10,6 +10,7 @@
 #include <stdexcept>
 
 #include "engine/client/send_outcome.hpp"
+#include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/workload/producer_program.hpp"
 #include "scenarios/src/world_linux/rocketmq/client_classes.hpp"
@@ -155,7 +156,7 @@ pid_t JavaClient::start() {
 // A send waits for its key, so the lines are read at once and not only in `read`.
 void JavaClient::readable() {
   take_lines();
-  if (!jvm_->output_ended()) watch_->await_readable();
+  if (!jvm_->output_ended()) present(watch_).await_readable();
 }
 
 std::vector<ChannelRecord> JavaClient::read() {

@@ -8,6 +8,7 @@
 
 #include "engine/linux/file_system.hpp"
 #include "engine/raft/raft_types.hpp"
+#include "engine/types/present.hpp"
 #include "scenarios/src/world_linux/rocketmq/log_text.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
@@ -29,7 +30,7 @@ JavaServer::JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec
 
 // The options are those of RocketMQ's runbroker.sh, without the garbage collector's log.
 std::vector<std::string> JavaServer::broker_arguments(const std::string& file) const {
-  write_whole_file(file, rocketmq_conf_of(all_.experiment, all_.cell, spec_.node, *broker_,
+  write_whole_file(file, rocketmq_conf_of(all_.experiment, all_.cell, spec_.node, present(broker_),
                                           {host_.address(), host_.root()}));
   const JvmSpec& jvm = *spec_.jvm;
   return {fmt::format("-Xms{}", jvm.heap_bytes),
@@ -150,7 +151,7 @@ void JavaServer::take_line(std::string_view line) {
 
 // DefaultMessageStore and the class of the mapped files log these lines.
 void JavaServer::take_store_line(std::string_view line) {
-  const StoreConfiguration& store = broker_->store;
+  const StoreConfiguration& store = present(broker_).store;
   const auto directory = [&] {
     return on_linux::path_in_root(host_.root(), store.commit_log_path());
   };
@@ -195,16 +196,16 @@ void JavaServer::take_role_line(std::string_view line) {
   if (const auto rest = text_after(line, "INFO truncate dirty files to ")) {
     follow_log();
     const std::int64_t end = leading_number(*rest);
-    if (end >= follower_->end()) return;
-    add(EventName::ha_log_truncated, end, follower_->end());
-    follower_->truncate(end, host_.address());
+    if (end >= present(follower_).end()) return;
+    add(EventName::ha_log_truncated, end, present(follower_).end());
+    present(follower_).truncate(end, host_.address());
   }
   const std::optional<LoggedEvent> event = all_.controller_lines.of_broker(line);
   if (!event) return;
   if (event->name == EventName::broker_role_changed) {
     follow_log();
-    broker_->ha.role = event->b == 0 ? BrokerRole::sync_master : BrokerRole::slave;
-    if (event->b == 0) follower_->accept_every_writer();
+    present(broker_).ha.role = event->b == 0 ? BrokerRole::sync_master : BrokerRole::slave;
+    if (event->b == 0) present(follower_).accept_every_writer();
     last_append_at_ = all_.clock.now();
   }
   add(event->name, event->a, event->b);
@@ -218,23 +219,24 @@ void JavaServer::take_dledger_line(std::string_view line) {
     RaftRole role = rest->contains(" role=FOLLOWER") ? RaftRole::follower : RaftRole::candidate;
     if (rest->contains(" role=LEADER")) role = RaftRole::leader;
     add(EventName::raft_role_changed, static_cast<std::int64_t>(role), term_);
-    broker_->ha.role = role == RaftRole::leader ? BrokerRole::sync_master : BrokerRole::slave;
+    present(broker_).ha.role =
+        role == RaftRole::leader ? BrokerRole::sync_master : BrokerRole::slave;
     last_append_at_ = all_.clock.now();
   }
   if (line.contains("Finish to change to master "))
     add(EventName::broker_role_changed, term_ + 1, 0);
   if (line.contains("Begin to change to slave ")) {
     add(EventName::broker_role_changed, term_ + 1,
-        dledger_broker_id(broker_->store.dledger_self_id).value_or(1));
+        dledger_broker_id(present(broker_).store.dledger_self_id).value_or(1));
   }
 }
 
 // A master's append gets the time in its record, so it is always before the slave's copy of it.
 void JavaServer::follow_log() {
   while (const std::optional<LogFollower::Record> record =
-             entries_ ? entries_->next() : follower_->next()) {
+             entries_ ? entries_->next() : present(follower_).next()) {
     MonotonicTime time = all_.clock.now();
-    if (broker_->ha.role != BrokerRole::slave) {
+    if (present(broker_).ha.role != BrokerRole::slave) {
       const Duration age = Duration::ms(all_.clock.wall_now().count_ms() - record->store_ms);
       time = std::clamp(time - age, last_append_at_, time);
       last_append_at_ = time;
