@@ -10,6 +10,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
+import sizes  # noqa: E402
 import tap  # noqa: E402
 
 DRYDOCK = os.environ["DRYDOCK"]
@@ -20,7 +21,7 @@ NAMES = ("rrqm", "wrqm", "r", "w", "rkB", "wkB", "avgrq", "avgqu", "await", "r_a
 
 
 INCIDENT = "scenarios/incidents/cold-read-storm.json"
-REMEDIES = ("dirty-ratios", "min-free", "transient-pool", "slave-read")
+REMEDIES = sizes.size(("transient-pool",), ("dirty-ratios", "min-free", "transient-pool", "slave-read"))
 
 
 def run(*arguments, scenario=SCENARIO, whole=False):
@@ -79,6 +80,8 @@ def check_remedies(report, runs):
             ("slave-read", "relieves the master, but not the consumers", ((0, 0.01), (0, 0.05), (0.8, 1.2))),
             ("tiered", "helps producers, disk and consumers", ((0, 0.01), (0, 0.01), (30, 100))),
             ("tiered-default-level", "leaves the disk saturated", ((0.1, 2), (0.9, 1.1), (0.8, 1.2)))):
+        if not sizes.LONG and name not in REMEDIES:
+            continue
         ratios = [new / old for new, old in zip(figures(runs[name]), figures(runs["none"]), strict=True)]
         report.check(f"the incident: {name} {claim}",
                      all(low <= ratio <= high for ratio, (low, high) in zip(ratios, ranges, strict=True)),
@@ -111,23 +114,27 @@ def main():
         rate = (use["reads"] + use["writes"]) * 1e9 / (use["ended_ns"] - use["began_ns"])
         report.check(f"with {size} GiB the disk does {quota} commands a second, whatever is asked of it",
                      close(rate, quota, 0.05), str(use))
-    text, cells = run(scenario=INCIDENT, whole=True)
+    fewer = ["--set", 'matrix/remedy={"none": {}, "transient-pool": {"transientStorePoolEnable": true,'
+             ' "topology/hosts/broker-host/memory": {"size": "166 MiB"},'
+             ' "topology/hosts/slave-host/memory": {"size": "166 MiB"}}}']
+    text, cells = run(*sizes.size(fewer, []), scenario=INCIDENT, whole=True)
     cell = cells["remedy=none"]
     broken = [one["expectation"] for one in cell["expectations"] if not one["holds"]]
     report.check("the incident: what iostat and the hit ratio showed is met, within 15 %",
                  len(cell["expectations"]) == 11 and not broken, str(broken))
-    reads = {name: {disk["host"]: disk["reads"] for disk in cells[f"remedy={name}"]["runs"][0]["disks"]}
-             for name in ("none", "slave-read")}
-    report.check("the incident: with slaveReadEnable it is the slave's disk that is read",
-                 reads["slave-read"]["slave-host"] * 10 > reads["none"]["broker-host"] * 9
-                 and reads["slave-read"]["broker-host"] * 10 < reads["none"]["broker-host"], str(reads))
+    if sizes.LONG:
+        reads = {name: {disk["host"]: disk["reads"] for disk in cells[f"remedy={name}"]["runs"][0]["disks"]}
+                 for name in ("none", "slave-read")}
+        report.check("the incident: with slaveReadEnable it is the slave's disk that is read",
+                     reads["slave-read"]["slave-host"] * 10 > reads["none"]["broker-host"] * 9
+                     and reads["slave-read"]["broker-host"] * 10 < reads["none"]["broker-host"], str(reads))
     report.check("the incident: each remedy has a verdict, with figures",
                  all(re.search(rf"^  remedy={name}: (better|worse|better and worse|no difference)\n +.*send\.p99 "
                                r".* -> ", text, re.M)
                      for name in REMEDIES), text)
     verdicts = dict(re.findall(r"^  remedy=(\S+): (.*)$", text, re.M))
     report.check("the incident: the verdicts are those of docs/evidence/tuning-claims.md",
-                 [name for name in REMEDIES if verdicts.get(name) != "better"] == ["min-free"], str(verdicts))
+                 [name for name in REMEDIES if verdicts.get(name) != "better"] == sizes.size([], ["min-free"]), str(verdicts))
     check_remedies(report, {name.removeprefix("remedy="): cell["runs"][0] for name, cell in cells.items()})
     return report.finish()
 

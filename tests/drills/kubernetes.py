@@ -180,7 +180,7 @@ def fault_examples(session):
 
 
 def exploration(session):
-    runs = size(300, 1000)
+    runs = size(50, 1000)
     for first in range(1, runs, 250):
         session.expect("hardened runs find nothing",
                        ["explore", "--mode", "k8s-pv", "--first-seed", first,

@@ -104,9 +104,11 @@ foreach script : [
   'typed_input',
   'workloads',
 ]
+  # A timeline costs another run of its cell, so only the tests that read report.html record them.
+  timelines = script in ['broker_conf', 'compare_ha', 'own_files', 'safe_outputs'] ? '' : '0'
   test('drydock-' + script.replace('_', '-'), python3,
     args: files(script + '.py'),
-    env: ['DRYDOCK=' + drydock_exe.full_path()],
+    env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_TIMELINES=' + timelines],
     depends: drydock_exe,
     protocol: 'tap', suite: 'drills', timeout: 600)
 endforeach
@@ -130,7 +132,7 @@ edited_exe = executable('drydock-edited',
 
 test('drydock-explore', python3,
   args: files('explore.py'),
-  env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_EDITED=' + edited_exe.full_path()],
+  env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_EDITED=' + edited_exe.full_path(), 'DRYDOCK_TIMELINES=0'],
   depends: [drydock_exe, edited_exe],
   protocol: 'tap', suite: 'drills', timeout: 1200)
 

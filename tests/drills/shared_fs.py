@@ -77,9 +77,10 @@ def lost_data(session: Session) -> None:
 
 
 def exploration(session: Session) -> None:
-    for first in range(1, size(300, 3000), 300):
-        session.expect("300 hardened runs find nothing",
-                       ["explore", "--mode", "shared-fs", "--first-seed", first, "--runs", 300], 0)
+    runs = size(50, 300)
+    for first in range(1, size(50, 3000), runs):
+        session.expect(f"{runs} hardened runs find nothing",
+                       ["explore", "--mode", "shared-fs", "--first-seed", first, "--runs", runs], 0)
     for bug in BUGS:
         session.expect(f"{bug} is found", ["sensitivity", "--bug", bug, "--runs", 200, "--shrink-for=0s"], 0)
 

@@ -1,4 +1,4 @@
-"""Every command of docs/evidence/tuning-claims.md passes, and every rule there has a verdict.
+"""Every command of docs/evidence/tuning-claims.md passes.
 
 The expectations of the drills state the verdicts. Other tests of the gate run the older drills, so those
 are only loaded here, unless DRYDOCK_LONG is set.

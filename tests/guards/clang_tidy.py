@@ -25,7 +25,7 @@ RULES = {"clang-tidy": "new C++ files pass clang-tidy 19"}
 
 _SETTINGS = linters.SETTINGS / "clang-tidy.yaml"
 # The build is a unity build, so compile_commands.json has no flags for a single file.
-_MACROS = ("DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES", "DRYDOCK_VERSION", "DRYDOCK_COMPILER")
+_MACROS = ("DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES")
 _FLAGS = ("-std=c++2b", "-w", "-I.", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
           *(f'-D{name}="text"' for name in _MACROS))
 # The shallow mode follows calls only into small functions.
