@@ -25,7 +25,9 @@ def first_release_failure(session: Session) -> None:
     drill = FORMATS / "drill.json"
     session.expect("a drill that the first release found fails again", ["run", drill], 1, "index.missed")
     session.expect("another timing gets a note", ["check", drill, "--boot-time=5s"], 0, "Use --timing legacy")
-    (session.folder / "mine.json").write_text("// safety/liveness test: mine\n{}")
+    (session.folder / "pasted.json").write_text(drill.read_text().replace(" ", "\u00a0", 2), encoding="utf-8")
+    session.expect("a copy from a web page is recognised", ["check", "pasted.json"], 0, '"timing": "legacy"')
+    (session.folder / "mine.json").write_text('// safety/liveness test: mine\n{"demands": "all"}')
     timing = json.loads(session.run("check", "mine.json").stdout)["timing"]
     session.check("a user's drill keeps the default timing", timing != "legacy")
 

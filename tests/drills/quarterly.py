@@ -476,7 +476,7 @@ def quarterly_files(session: Session) -> None:
         "quarterly",
     ]
     (session.folder / "quarterly/controller").mkdir(parents=True)
-    (session.folder / "quarterly/controller/result.json").write_text("{}")
+    shutil.copy(CASES / "formats/result.json", session.folder / "quarterly/controller")
     session.expect(
         "--cluster gives the drills their cluster", [*drills, "--cluster", "cluster.json"], 1, "2 groups"
     )

@@ -20,7 +20,7 @@ batch_sources += files(
 # This is a library of its own, so that a new commit recompiles nothing else. --git-dir keeps git from
 # reporting another repository into which the sources were unpacked.
 build_facts = vcs_tag(
-  command: ['git', '--git-dir=' + meson.project_source_root() / '.git', 'rev-parse', '--short=8', 'HEAD'],
+  command: ['sh', '-c', 'git --git-dir="$0" rev-parse --short=8 HEAD 2>/dev/null', meson.project_source_root() / '.git'],
   fallback: 'unknown',
   input: 'build_facts.cpp.in',
   output: 'build_facts.cpp')

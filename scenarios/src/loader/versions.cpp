@@ -24,12 +24,12 @@ bool is_failure_of_first_release(const std::string& bytes) {
   const auto has_signature = [&heading](std::string_view start) {
     const std::size_t at = heading.find(start);
     if (at == std::string::npos) return false;
-    const std::size_t blank = heading.find(' ', at + start.size());
-    return blank != std::string::npos && heading[blank - 1] == ':';
+    const std::size_t end = heading.find_first_of(" :\n", at);
+    return end != std::string::npos && heading[end] == ':';
   };
-  const auto starts = {"// safety/", "// slo/", "// liveness/", "// harness/"};
-  return std::ranges::any_of(starts, has_signature) && !text.contains("\"format\"") &&
-         !text.contains("\"timing");
+  const auto starts = {"safety/", "slo/", "liveness/", "harness/"};
+  return std::ranges::any_of(starts, has_signature) && text.contains("\"demands\"") &&
+         !text.contains("\"format\"") && !text.contains("\"timing");
 }
 
 }  // namespace drydock::scenarios
