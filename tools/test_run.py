@@ -179,9 +179,9 @@ def fingerprints(configuration, *arguments):
         return None, f"{configuration.shown}/{FINGERPRINT} IS NOT BUILT"
     try:
         done = subprocess.run([str(program), *arguments], cwd=ROOT, stdin=subprocess.DEVNULL,
-                              capture_output=True, text=True, errors="replace", timeout=600)
+                              capture_output=True, text=True, errors="replace", timeout=1800)
     except subprocess.TimeoutExpired:
-        return None, f"{configuration.shown}/{FINGERPRINT} did not end within 600 s"
+        return None, f"{configuration.shown}/{FINGERPRINT} did not end within 1800 s"
     if done.returncode != 0:
         say(done.stderr)
         return None, f"{configuration.shown}/{FINGERPRINT} ended with status {done.returncode}"
@@ -201,15 +201,15 @@ def first_difference(expected, got):
     return "they differ in white space"
 
 
-def compare_fingerprints(others):
+def compare_fingerprints(others, size):
     """One check per way to get the fingerprints again: other builds, and other numbers of jobs."""
     heading("fingerprints")
     total = Count()
     started = time.monotonic()
-    reference, problem = fingerprints(GCC)
-    reference_is = f"{GCC.shown}/{FINGERPRINT}"
-    ways = [(f"{GCC.name} with --jobs 4", GCC, ("--jobs", "4"))]
-    ways += [(configuration.name, configuration, ("--jobs", str(JOBS))) for configuration in others]
+    reference, problem = fingerprints(GCC, *size)
+    reference_is = shlex.join([f"{GCC.shown}/{FINGERPRINT}", *size])
+    ways = [(f"{GCC.name} with --jobs 4", GCC, ("--jobs", "4", *size))]
+    ways += [(configuration.name, configuration, ("--jobs", str(JOBS), *size)) for configuration in others]
     if problem:
         say(f"NOT RUN: NO FINGERPRINTS TO COMPARE WITH: {problem}")
         total.failures.append(Failure(f"fingerprints of {GCC.name}", problem, reference_is))
@@ -332,7 +332,7 @@ def main():
     if compare:
         others = [configuration for configuration in builds if configuration.build != GCC.build]
         with COSTS.step("fingerprints of all builds"):
-            total.add(guarded(compare_fingerprints, others))
+            total.add(guarded(compare_fingerprints, others, ["--long"] if options.long else []))
             total.add(guarded(compare_replays, others))
 
     heading("time")

@@ -9,12 +9,13 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
+import sizes  # noqa: E402
 import tap  # noqa: E402
 
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 CASES = ROOT / "tests" / "cases"
 # This limit only turns a hang into a failure.
-HANG_LIMIT_S = 300
+HANG_LIMIT_S = sizes.size(300, 1200)
 
 
 class Session:

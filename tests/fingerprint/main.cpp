@@ -3,6 +3,7 @@
 //
 //   --jobs N   in N processes; the lines and their order stay the same
 //   --verify   each workload twice, side by side: names the first event that differs (status 3)
+//   --long     more drills and seeds
 //   --events   adds the number of events to each line
 //   --replay FILE   instead of all that, the fingerprint and signature of a repro.json
 #include <sys/wait.h>
@@ -30,11 +31,8 @@ struct Workload {
   std::function<std::string(sim::Verifiable&)> summarize;
 };
 
-std::vector<Workload> workloads() {
+std::vector<Workload> workloads(bool is_long) {
   constexpr Duration kMail = Duration::ms(400);  // It is the busiest.
-  const char* const size = std::getenv("DRYDOCK_LONG");
-  const bool is_long = size != nullptr && std::string_view(size) == "1";
-  std::vector<Workload> all;
   const auto add = [&all](const char* name, auto make, CrowdOptions options) {
     all.push_back({name, [make, options] { return make(options); }, {}});
   };
@@ -73,6 +71,7 @@ struct Options {
   std::size_t jobs = 1;
   bool verify = false;
   bool events = false;
+  bool is_long = false;
 };
 
 std::string run(const Workload& workload, const Options& options) {
@@ -149,7 +148,7 @@ std::vector<std::string> run_in_processes(const std::vector<Workload>& all,
 }
 
 int main_of(const Options& options) {
-  const std::vector<Workload> all = workloads();
+  const std::vector<Workload> all = workloads(options.is_long);
   std::vector<std::string> lines;
   if (options.jobs > 1) {
     lines = run_in_processes(all, options);
@@ -176,12 +175,15 @@ int main(int argc, char** argv) {
     } else if (argument == "--replay" && i + 1 < argc) {
       std::cout << drydock::fingerprint::replay(argv[i + 1]) << "\n";
       return 0;
+    } else if (argument == "--long") {
+      options.is_long = true;
     } else if (argument == "--events") {
       options.events = true;
     } else if (argument == "--jobs" && i + 1 < argc && std::atoi(argv[i + 1]) > 0) {
       options.jobs = static_cast<std::size_t>(std::atoi(argv[++i]));
     } else {
-      std::cerr << "usage: drydock-fingerprint [--jobs N] [--verify] [--events] | --replay FILE\n";
+      std::cerr << "usage: drydock-fingerprint [--jobs N] [--verify] [--long] [--events] | "
+                   "--replay FILE\n";
       return 2;
     }
   }

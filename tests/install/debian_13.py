@@ -21,7 +21,7 @@ from kernel import debian_mirror  # noqa: E402
 ENTER = """
 mount --bind "$1" "$1"
 mount -t proc proc "$1/proc"
-mount --bind "$2" "$1/root/.cache"
+mount --bind "$2" "$1/cache"
 exec chroot "$1" sh -ec "$3"
 """
 # With these files, apt, pip and npm reach the same mirrors as on this machine.
@@ -31,15 +31,15 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "dryd
 
 def inside(report, system, name, script):
     command = ["unshare", "--mount", "--pid", "--kill-child", "sh", "-ec", ENTER, "-", system, CACHE, script]
-    return step(report, name, command, ROOT, PATH="/usr/sbin:/usr/bin", HOME="/root", TMPDIR="/tmp",
-                XDG_CACHE_HOME="/root/.cache", LC_ALL="C.UTF-8", DRYDOCK_LONG="")
+    return step(report, name, command, ROOT, PATH="/usr/sbin:/usr/bin", HOME="/cache", TMPDIR="/tmp",
+                XDG_CACHE_HOME="/cache", LC_ALL="C.UTF-8", DRYDOCK_LONG="")
 
 
 def bootstrap(report, system):
     step(report, "debootstrap installs Debian 13",
          ["debootstrap", "--variant=minbase", "trixie", system, debian_mirror()], ROOT)
     CACHE.mkdir(parents=True, exist_ok=True)
-    (system / "root/.cache").mkdir()
+    (system / "cache").mkdir()
     for path in filter(Path.exists, map(Path, NETWORK_FILES)):
         (shutil.copytree if path.is_dir() else shutil.copy)(path, system / path.relative_to("/"))
     no_services = system / "usr/sbin/policy-rc.d"

@@ -135,7 +135,7 @@ class DeviceValidation {
   void require_unbroken(Context& context, const Session& session) const {
     if (context.terminate.is_set()) throw cli::Interrupted();
     if (!session.broken()) return;
-    throw InputError("--b-host " + present(options_.b_host) + ": " + present(remote_).last_error());
+    throw InputError("--b-host " + present(options_.b_host) + ": " + remote_->last_error());
   }
 
   void write_profile() {
