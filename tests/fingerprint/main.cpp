@@ -33,6 +33,7 @@ struct Workload {
 
 std::vector<Workload> workloads(bool is_long) {
   constexpr Duration kMail = Duration::ms(400);  // It is the busiest.
+  std::vector<Workload> all;
   const auto add = [&all](const char* name, auto make, CrowdOptions options) {
     all.push_back({name, [make, options] { return make(options); }, {}});
   };

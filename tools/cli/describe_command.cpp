@@ -20,7 +20,7 @@ namespace {
 std::string placeholder_of(const CLI::Option& option) {
   if (option.get_expected_max() == 0) return "";
   if (!option.get_option_text().empty()) return option.get_option_text();
-  const std::string type = option.get_type_name();
+  std::string type = option.get_type_name();
   std::string name = type.substr(0, type.find(':'));
   if (name == "INT" || name == "UINT") return "N";
   if (name != "TEXT") return type;

@@ -96,7 +96,8 @@ class YamlBuilder final : public YAML::EventHandler {
     if (!anchors_.contains(anchor))
       value.refuse("this alias is inside the value that it refers to; write the value out");
     value.node = anchors_.at(anchor);
-    spend(value, value ? value.node->size : kYamlValueBytes);
+    const YamlNode* const node = value.node.get();
+    spend(value, node != nullptr ? node->size : kYamlValueBytes);
     add(std::move(value), YAML::NullAnchor);
   }
   void OnScalar(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,

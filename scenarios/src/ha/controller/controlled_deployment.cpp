@@ -130,8 +130,7 @@ const Node* ControlledDeployment::survivor(std::int32_t group) const {
   const Node* longest = nullptr;
   for (const Node* const broker : cluster_.nodes.brokers()) {
     if (broker->group != group || broker->host.destroyed()) continue;
-    if (!broker->configuration->ha.controlled.async_learner || !cluster_.serving(*broker))
-      return nullptr;
+    if (!broker->conf().ha.controlled.async_learner || !cluster_.serving(*broker)) return nullptr;
     if (longest == nullptr || end_of(broker) > end_of(longest)) longest = broker;
   }
   return longest;
