@@ -79,7 +79,8 @@ def debian_mirror() -> str:
 def _download(work: Path) -> None:
     """Unpacks the newest kernel's packages into work/files."""
     (work / "lists/partial").mkdir(parents=True)
-    (work / "sources.list").write_text(f"deb [arch=amd64 signed-by={KEYRING}] {debian_mirror()} {SUITE} main\n")
+    (work / "sources.list").write_text(
+        f"deb [arch=amd64 signed-by={KEYRING}] {debian_mirror()} {SUITE} main\n")
     # The machine's hooks would act on the machine's own lists and caches.
     (work / "apt.conf").write_text(f"""
         #clear APT::Update;
