@@ -11,6 +11,7 @@ from pathlib import Path
 
 # meson runs each test under this command, which adds a last line to the test's standard error.
 WRAPPER = "/usr/bin/time --quiet --format='CPU seconds: %U user, %S system'"
+LOG = "meson-logs/testlog-time.json"  # meson names its log after the wrapper.
 _USAGE = re.compile(r"CPU seconds: ([\d.]+) user, ([\d.]+) system\s*$")
 # Tests and compiler runs that take less get no row of their own.
 _SHOWN_FROM_S = 15
@@ -53,7 +54,7 @@ class Costs:
 
     def add_tests(self, build: Path, suites: Mapping[str, Sequence[str]]) -> None:
         """Adds the suites and the slow tests of the last `meson test`. `suites` has those of each test."""
-        log = build / "meson-logs" / "testlog.json"
+        log = build / LOG
         by_suite = collections.defaultdict(list)
         for entry in map(json.loads, log.read_bytes().splitlines() if log.exists() else []):
             name = entry["name"].split(" / ")[-1]

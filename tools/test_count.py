@@ -12,6 +12,8 @@ import shlex
 import xml.etree.ElementTree as xml
 from pathlib import Path
 
+from test_cost import LOG
+
 GOOD = ("OK", "EXPECTEDFAIL")
 
 
@@ -82,7 +84,7 @@ def count(build, tests, shown=None):
     shown = shown or str(build)
     total = Count()
     results = {}
-    log = build / "meson-logs" / "testlog.json"
+    log = build / LOG
     if log.exists():
         for line in log.read_text(errors="replace").splitlines():
             entry = json.loads(line)

@@ -108,7 +108,7 @@ def main():
                  and {cell: run_["fingerprint"] for cell, run_ in runs.items()} ==
                  {cell: run_["fingerprint"] for cell, run_ in without.items()}, plain[-500:])
     # The scenario asks for 200 MB/s; what comes is what the quota lets through: 1800 + 50 per GiB.
-    for size, quota in ((64, 5000), (32, 3400)):
+    for size, quota in (*sizes.size((), ((64, 5000),)), (32, 3400)):
         _, some = run("--evidence", "--set", f"topology/hosts/h/disk/size={size} GiB")
         use = some["behind=10-MB,storm=yes"]["disks"][0]
         rate = (use["reads"] + use["writes"]) * 1e9 / (use["ended_ns"] - use["began_ns"])

@@ -12,8 +12,7 @@ import sys
 from command_test import ROOT, main
 
 PAGE = (ROOT / "docs/evidence/tuning-claims.md").read_text(encoding="utf-8")
-ONLY_RUN_HERE = ("tuning/broker-keys", "tuning/message-size", "tuning/redundancy",
-                 "storage/cold-flow-control")
+ONLY_RUN_HERE = ("tuning/broker-keys", "tuning/message-size", "tuning/redundancy")
 
 
 def commands(session):

@@ -48,7 +48,9 @@ fuzz_exe = executable('fuzz',
 foreach name, inputs : fuzzers
   arguments = [inputs[1]]
   if libfuzzer
-    arguments = ['-runs=' + inputs[0], '-seed=7', '-max_len=2048', '-timeout=240', '-verbosity=0']
+    # The gate's sanitized build is not optimised, so it tries fewer inputs than that of --long.
+    runs = inputs[0].to_int() / (get_option('optimization') == '0' ? 4 : 1)
+    arguments = ['-runs=@0@'.format(runs), '-seed=7', '-max_len=2048', '-timeout=240', '-verbosity=0']
   endif
   test('fuzz-' + name, fuzz_exe, args: ['--subject=' + name] + arguments, suite: 'fuzz', timeout: 300)
 endforeach

@@ -59,7 +59,7 @@ def write_build(build, run):
         [{"name": name, "protocol": protocol, "suite": [f"drydock:{suite}"],
           "cmd": [str(build / "program")]}]))
     if result is not None:
-        (build / "meson-logs" / "testlog.json").write_text(json.dumps(
+        (build / test_count.LOG).write_text(json.dumps(
             {"name": f"drydock:{suite} / {name}", "result": result, "returncode": code,
              "stdout": output}) + "\n")
     if cases is not None:
