@@ -130,6 +130,23 @@ def refusals(session: Session) -> None:
     session.expect("that leaves no pass", ["compare", "base", "base"], 2, "no finished run")
 
 
+def removal_limits(session: Session) -> None:
+    prepare(session)
+    result = session.folder / "base/result.json"
+    (session.folder / "links").mkdir()
+    (session.folder / "links/result.json").symlink_to(result)
+    session.expect("a removal is reported", ["run", "missing", "--out=links"], 2, "reports were removed")
+    session.check("the target of a link stays", result.exists() and not os.listdir(session.folder / "links"))
+    foreign = session.folder / "other.xml"
+    foreign.write_text((session.folder / "base/junit.xml").read_text().replace('">', '" time="0.1">', 1))
+    session.run("run", "base/result.json", "--out=base", "--junit", foreign, "--no-such-option")
+    session.check("an unread input and another tool's report stay", result.exists() and foreign.exists())
+    for words in ([*RUN, "--seed"], ["-j", "1", "run", "kill.json"]):
+        session.run(*RUN, "--out", "base")
+        status = session.run(*words, "--out", "base").returncode
+        session.check(f"{' '.join(words)} --out leaves no older verdict", status == 2 and not result.exists())
+
+
 def no_room(session: Session) -> None:
     prepare(session)
     limit = (session.folder / "base/report.html").stat().st_size
@@ -199,4 +216,4 @@ def options(session: Session) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(user_files, inputs, refusals, no_room, hangup, secrets, options))
+    sys.exit(main(user_files, inputs, refusals, removal_limits, no_room, hangup, secrets, options))

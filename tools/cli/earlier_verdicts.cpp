@@ -1,27 +1,38 @@
 #include "tools/cli/earlier_verdicts.hpp"
 
+#include <algorithm>
+#include <map>
+
 #include "tools/cli/run_files.hpp"
 #include "tools/support/output_file.hpp"
 
 namespace drydock::cli {
 
-void remove_earlier_verdicts(const CLI::App& command) {
-  const auto values = [&command](const char* of_command, const char* option) {
-    if (command.get_name() != of_command) return CLI::results_t();
-    CLI::results_t words = command.get_option(option)->results();
-    std::erase(words, "");
-    return words;
-  };
-  const auto remove = [](const CLI::results_t& paths, OutputKind kind, const char* suffix = "") {
-    for (const std::string& path : paths) remove_earlier_output(path + suffix, kind);
-  };
-  if (!values("run", "--dry-run").empty()) return;
-  for (const std::string& directory : values("run", "--out")) remove_earlier_reports(directory);
-  remove(values("run", "--junit"), OutputKind::junit);
-  remove(values("compare", "--junit"), OutputKind::junit);
-  remove(values("compare", "--markdown"), OutputKind::markdown);
-  remove(values("confirm", "--out"), OutputKind::confirmation, "/confirm.json");
-  remove(values("fidelity", "--json"), OutputKind::fidelity);
+bool remove_earlier_verdicts(const std::string& command, const std::vector<std::string>& words) {
+  const std::map<std::string, OutputKind> options = {
+      {"run --out", OutputKind::result},           {"run --junit", OutputKind::junit},
+      {"compare --junit", OutputKind::junit},      {"compare --markdown", OutputKind::markdown},
+      {"confirm --out", OutputKind::confirmation}, {"fidelity --json", OutputKind::fidelity}};
+  if (std::ranges::count(words, "--dry-run") > 0) return false;
+  std::multimap<OutputKind, std::string> outputs;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::size_t equals = words[i].starts_with("--") ? words[i].find('=') : std::string::npos;
+    const auto option = options.find(command + " " + words[i].substr(0, equals));
+    std::string value = equals == std::string::npos ? words[i] : words[i].substr(equals + 1);
+    if (option == options.end()) {
+      keep_file(value);  // It may be an input that has not been read yet.
+      continue;
+    }
+    if (equals == std::string::npos) value = ++i < words.size() ? words[i] : "";
+    if (!value.empty()) outputs.emplace(option->second, value);
+  }
+  bool removed = false;
+  for (auto& [kind, path] : outputs) {
+    if (kind == OutputKind::confirmation) path += "/confirm.json";
+    removed |= kind == OutputKind::result ? remove_earlier_reports(path)
+                                          : remove_earlier_output(path, kind);
+  }
+  return removed;
 }
 
 }  // namespace drydock::cli

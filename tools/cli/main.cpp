@@ -49,16 +49,31 @@ int run_command(CLI::App& app, const std::function<int()>& chosen, int argc, cha
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    drydock::cli::remove_earlier_verdicts(command);
     throw InputError(fmt::format("{}; see `{} --help`", drydock::cli::printable(error.what()),
                                  drydock::cli::command_path(command)));
   }
+  const int status = chosen();
+  drydock::cli::throw_deferred_write_error();
+  return status;
+}
+
+// Runs the command. If it ends with an error, no earlier verdict stays in its place.
+int run_or_invalidate(CLI::App& app, const std::function<int()>& chosen, int argc, char** argv) {
+  const auto remove_verdicts = [&app, words = std::vector<std::string>(argv + 1, argv + argc)] {
+    for (const std::string& word : words) {
+      if (!app.get_subcommands([&word](CLI::App* each) { return each->get_name() == word; })
+               .empty())
+        return drydock::cli::remove_earlier_verdicts(word, words);
+    }
+    return false;
+  };
   try {
-    const int status = chosen();
-    drydock::cli::throw_deferred_write_error();
-    return status;
+    return run_command(app, chosen, argc, argv);
+  } catch (const InputError& error) {
+    if (!remove_verdicts()) throw;
+    throw InputError(fmt::format("{} (the earlier reports were removed)", error.what()));
   } catch (...) {
-    drydock::cli::remove_earlier_verdicts(command);
+    remove_verdicts();
     throw;
   }
 }
@@ -92,7 +107,7 @@ int main(int argc, char** argv) {
   std::function<int()> chosen;
   drydock::cli::add_commands(app, chosen);
   try {
-    const int status = run_command(app, chosen, argc, argv);
+    const int status = run_or_invalidate(app, chosen, argc, argv);
     check_standard_output();
     return status;
   } catch (const drydock::cli::Interrupted&) {

@@ -134,13 +134,16 @@ void write_page(const RunOptions& options, const reports::DrillResult& result,
              reports::render_html(result, brief, timelines));
 }
 
-void remove_earlier_reports(const std::string& directory) {
+bool remove_earlier_reports(const std::string& directory) {
   const std::filesystem::path out(directory);
   std::vector<std::string> folders = folders_listed_in(out / kResultFile);
   folders.emplace_back(".");
+  bool removed = false;
   for (const std::string& folder : folders) {
-    for (const auto& [name, kind] : kReportFiles) remove_earlier_output(out / folder / name, kind);
+    for (const auto& [name, kind] : kReportFiles)
+      removed |= remove_earlier_output(out / folder / name, kind);
   }
+  return removed;
 }
 
 void remove_run_files(const RunOptions& options) {

@@ -36,7 +36,8 @@ void write_page(const RunOptions& options, const reports::DrillResult& result,
 
 // Removes the reports of an earlier invocation from `directory`. For a combined report, it also
 // removes those of its drills. A repro.json stays, because it cannot be taken for a pass.
-void remove_earlier_reports(const std::string& directory);
+// Returns true if there were any.
+bool remove_earlier_reports(const std::string& directory);
 
 // Removes the files of an earlier invocation, and the directory of --out if it is then empty.
 void remove_run_files(const RunOptions& options);

@@ -73,9 +73,9 @@ fs::path link_target(const std::string& path) {
 
 fs::path directory_of_file(const fs::path& file) { return file.parent_path() / "."; }
 
-bool is_standard_output(const struct stat& file) {
+bool is_open_as(int descriptor, const struct stat& file) {
   struct stat output = {};
-  return ::fstat(STDOUT_FILENO, &output) == 0 && output.st_dev == file.st_dev &&
+  return ::fstat(descriptor, &output) == 0 && output.st_dev == file.st_dev &&
          output.st_ino == file.st_ino;
 }
 
@@ -117,7 +117,8 @@ void replace_or_overwrite(const std::string& path, const TextProducer& produce) 
   const fs::path target = link_target(path);
   struct stat old = {};
   if (::stat(path.c_str(), &old) != 0) return replace_atomically(path, target, produce, nullptr);
-  if (is_standard_output(old)) return produce(print);
+  if (is_open_as(STDOUT_FILENO, old)) return produce(print);
+  if (is_open_as(STDERR_FILENO, old)) return write_parts(path, STDERR_FILENO, produce);
   // The target of a link such as /dev/fd/3 may have been deleted.
   const bool replaceable = S_ISREG(old.st_mode) && ::access(target.c_str(), F_OK) == 0 &&
                            ::access(directory_of_file(target).c_str(), W_OK) == 0;
@@ -128,7 +129,7 @@ void replace_or_overwrite(const std::string& path, const TextProducer& produce) 
 // What this command has done with its output files. The paths are those of resolved_path.
 struct CommandOutputs {
   std::map<fs::path, OutputKind> checked;
-  std::set<fs::path> written;
+  std::set<fs::path> kept;  // remove_earlier_output leaves these alone.
   std::string deferred_error;
 };
 
@@ -142,11 +143,12 @@ fs::path resolved_path(const std::string& file) {
   return fs::weakly_canonical(fs::absolute(file, unknown), unknown);
 }
 
-// Returns true for a pipe, a terminal or standard output, where a write replaces nothing.
+// Returns true for a pipe, a terminal or a standard stream, where a write replaces nothing.
 bool is_output_stream(const std::string& file) {
   struct stat status = {};
   return ::stat(file.c_str(), &status) == 0 &&
-         (S_ISFIFO(status.st_mode) || S_ISCHR(status.st_mode) || is_standard_output(status));
+         (S_ISFIFO(status.st_mode) || S_ISCHR(status.st_mode) ||
+          is_open_as(STDOUT_FILENO, status) || is_open_as(STDERR_FILENO, status));
 }
 
 void check_out_is_named(const std::string& path) {
@@ -166,7 +168,7 @@ void write_file(const std::string& path, const std::string& text) {
 
 void write_file_in_parts(const std::string& path, const TextProducer& produce) {
   replace_or_overwrite(path, produce);
-  command_outputs().written.insert(resolved_path(path));
+  keep_file(path);
 }
 
 void write_new_file(const std::string& path, const std::string& text) {
@@ -220,13 +222,16 @@ void check_output_file(const char* option, const std::string& file, OutputKind k
   if (!was_there) fs::remove(file, unknown);
 }
 
-void remove_earlier_output(const std::string& file, OutputKind kind) {
-  const fs::path target = resolved_path(file);
-  if (command_outputs().written.contains(target) || is_output_stream(file)) return;
-  if (!is_earlier_output(file, kind) || !why_not_replaceable(file, kind).empty()) return;
-  std::error_code ignored;
+void keep_file(const std::string& file) { command_outputs().kept.insert(resolved_path(file)); }
+
+bool remove_earlier_output(const std::string& file, OutputKind kind) {
+  if (command_outputs().kept.contains(resolved_path(file)) || is_output_stream(file)) return false;
+  if (!is_earlier_output(file, kind) || !why_not_replaceable(file, kind).empty()) return false;
+  if (::access(file.c_str(), W_OK) != 0) return false;
+  std::error_code error;
   // A file in a read-only directory can only be emptied.
-  if (!fs::remove(target, ignored)) fs::resize_file(target, 0, ignored);
+  if (!fs::remove(file, error)) fs::resize_file(file, 0, error);
+  return !error;
 }
 
 void defer_write_error(const std::function<void()>& write) {

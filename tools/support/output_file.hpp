@@ -29,8 +29,11 @@ std::string why_not_replaceable(const std::string& file, OutputKind kind);
 // Checks that the file which `option` names can be written, may be replaced, and is not another
 // output of this command. The file is unchanged. Call it after the inputs have been read.
 void check_output_file(const char* option, const std::string& file, OutputKind kind);
-// Removes the file if it is output of this kind from an earlier command. Errors are ignored.
-void remove_earlier_output(const std::string& file, OutputKind kind);
+// Removes the file if it is output of this kind from an earlier command, and returns whether it
+// did. A write-protected file stays, and so does the target of a symbolic link.
+bool remove_earlier_output(const std::string& file, OutputKind kind);
+// Protects the file from remove_earlier_output. Files that this command has written are protected.
+void keep_file(const std::string& file);
 
 // Calls `write`, and keeps its error for throw_deferred_write_error, which `main` calls last. A
 // command can then still print its verdict when the disk is full.

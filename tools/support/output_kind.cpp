@@ -16,22 +16,22 @@ std::vector<const char*> content_patterns(OutputKind kind) {
   switch (kind) {
     case OutputKind::result:
       // In a large result, the format can be far from both ends.
-      return {R"({*"drydock-result-*)", R"({*"drydock-suite-*)",
+      return {R"({*"format":*"drydock-result-*)", R"({*"format":*"drydock-suite-*)",
               "{\n \"assumed\": *\n \"behaviour\": *"};
-    case OutputKind::repro: return {R"({*"drydock-repro-*)"};
+    case OutputKind::repro: return {R"({*"format":*"drydock-repro-*)"};
     case OutputKind::failing_drill:
       return {"// safety/*: *\n{\n*", "// slo/*: *\n{\n*", "// liveness/*: *\n{\n*",
               "// harness/*: *\n{\n*", "// inconclusive/*: *\n{\n*"};
     case OutputKind::junit:
       return {
           "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"*\">\n <testsuite "
-          "name=\"*"};
+          "name=\"*\" tests=\"*\" failures=\"*\" errors=\"*\" skipped=\"*"};
     case OutputKind::markdown:
       return {"# *\ndrydock *digest * --seed N*`\n", "# Drydock comparison\n\n\\*\\**",
               "# [A-Z][A-Z]*: *\n\n- \\*\\**/summary.md) | *", "# INCONCLUSIVE: *\n\n- \\*\\**"};
     case OutputKind::page: return {"<!DOCTYPE html>\n*default-src 'none'*\n<title>Drydock[<:]*"};
-    case OutputKind::confirmation: return {R"({*"drydock-confirm-*)"};
-    case OutputKind::cluster: return {R"({*"drydock-cluster-*"ignored":*)"};
+    case OutputKind::confirmation: return {R"({*"format":*"drydock-confirm-*)"};
+    case OutputKind::cluster: return {R"({*"format":*"drydock-cluster-*"ignored":*)"};
     case OutputKind::disk_profile:
       return {"{*\n  \"title\": \"Measured with fio; what it does not*",
               "{*\n  \"profile\": \"validated-device\"*"};
@@ -65,6 +65,8 @@ bool is_earlier_output(const std::string& file, OutputKind kind) {
   std::error_code unknown;
   if (!std::filesystem::is_regular_file(file, unknown)) return false;
   const std::string text = ends_of_file(file);
+  // Unlike other tools, Drydock reports no durations, so that equal runs give equal files.
+  if (kind == OutputKind::junit && text.contains("\" time=\"")) return false;
   return std::ranges::any_of(content_patterns(kind), [&text](const char* pattern) {
     return ::fnmatch(pattern, text.c_str(), 0) == 0;
   });
