@@ -16,7 +16,8 @@ inline bool shrinks_set_early(const Behaviour& behaviour) {
 }
 
 inline constexpr std::string_view kEarlyShrinkLoss =
-    "Since RocketMQ 5.4.0, a master that is cut off from the controllers loses acknowledged "
+    "In Controller mode since RocketMQ 5.4.0, a master that is cut off from the controllers loses "
+    "acked "
     "messages even with allAckInSyncStateSet=true. minInSyncReplicas=2 only reduces that loss.";
 
 // Returns true if the recovery of a crashed DLedger broker can damage its ConsumeQueues. RocketMQ
@@ -27,7 +28,9 @@ inline bool dledger_damages_queues(const Behaviour& behaviour) {
 }
 
 inline constexpr std::string_view kDamagedQueuesLoss =
-    "After a crash, a broker can drop committed messages from its ConsumeQueues. Consumers miss "
-    "them if it becomes the master again (apache/rocketmq#9084).";
+    "A killed DLedger broker can drop acked messages from its ConsumeQueues "
+    "(apache/rocketmq#9084). "
+    "Consumers miss them when it leads again, which is at once if it is alone or the "
+    "preferredLeaderId.";
 
 }  // namespace drydock

@@ -39,10 +39,7 @@ struct ConfStudy {
   std::vector<TriedChange> changes = {};  // The cheapest first.
   // The move of a classic cluster to Controller mode, if it was simulated.
   std::optional<TriedChange> with_controllers = std::nullopt;
-  // A known way in which this release loses messages in the cluster's mode, and which the faults
-  // may not show. It is empty if there is none.
-  std::string risk = {};
-  std::string risk_with_controllers = {};  // The risk after a move to Controller mode.
+  std::string risk_with_controllers = {};  // The known loss after that move, if there is one.
 };
 
 }  // namespace drydock::reports

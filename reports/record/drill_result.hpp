@@ -236,6 +236,8 @@ struct DrillFacts {
   std::vector<std::string> notices;
   std::string world = "sim";  // The value of --world.
   bool deterministic = true;  // If false, a seed does not repeat a run.
+  // Known ways in which this release loses messages in this mode, which the faults may not show.
+  std::vector<std::string> risks = {};
 };
 
 struct ConfStudy;

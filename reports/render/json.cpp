@@ -746,6 +746,7 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
                 {"notices", facts.notices},
                 {"cells", cells}};
   if (!scenario.empty()) whole.update({{"scenario", Json::parse(scenario)}, {"perturb", perturb}});
+  if (!facts.risks.empty()) whole["risks"] = facts.risks;
   if (result.study) whole["changes_tried"] = changes_tried(result);
   whole["monitors"] = monitors_json();
   whole["diagnoses"] = Json::array();

@@ -284,7 +284,11 @@ std::string best_change_in_words(const DrillResult& result) {
   }
   if (!own.conclusive || own.send_ns == 0)
     return "No change is recommended, because these settings gave no clear answer.";
-  if (own.loses_if.empty() && own.stops_if.empty()) return "No change is needed for these faults.";
+  if (own.loses_if.empty() && own.stops_if.empty()) {
+    return result.facts.risks.empty()
+               ? "No change is needed for these faults."
+               : "No change was tried for the known loss, because these runs do not show it.";
+  }
   if (study.changes.empty()) return "No change of flushDiskType or of the replicas was tried.";
   return fmt::format("Of {} simulated, none did better.",
                      counted(std::ssize(study.changes), "change"));
@@ -320,8 +324,9 @@ void describe_study(const DrillResult& result, Brief& brief) {
   const bool full = is_crowded(study) || (second && study.faults.size() > 3);
   const bool moves = !controllers.empty() && !full;
   if (moves) brief.notes.push_back({"", controllers});
-  const std::string& risk = moves ? study.risk_with_controllers : study.risk;
-  if (!risk.empty()) brief.notes.push_back({"Risk", risk});
+  if (moves && !study.risk_with_controllers.empty())
+    brief.notes.push_back({"Risk", study.risk_with_controllers});
+  for (const std::string& risk : result.facts.risks) brief.notes.push_back({"Risk", risk});
   brief.notes.push_back({"Assumed", study.assumed});
   // A run that passes has a note only if something unusual happened, such as a slave out of sync.
   if (runs > 0) {
@@ -344,9 +349,9 @@ void describe_study(const DrillResult& result, Brief& brief) {
   } else if (!own.stops_if.empty()) {
     brief.verdict = fmt::format("no acked message was lost, but {} {}.", no_resume_in_words(study),
                                 when(own.stops_if));
-  } else if (!study.risk.empty()) {
+  } else if (!result.facts.risks.empty()) {
     brief.verdict =
-        "no acked message was lost in these runs, but this release has a known loss (see Risk).";
+        "no acked message was lost in these runs, but this release has a known loss in this mode.";
   } else {
     brief.verdict = "no acked message was lost, and writes resumed after every fault.";
   }

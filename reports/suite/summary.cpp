@@ -309,6 +309,7 @@ void add_quarterly_notes(const DrillResult& result, const FailureCauses& causes,
     notes.push_back({"Skips", skips});
   if (const std::string layers = layers_in_words(figures); !layers.empty())
     notes.push_back({"Layers", layers});
+  add_labelled("Risk", result.facts.risks, notes);
   brief.notes.insert(brief.notes.begin(), notes.begin(), notes.end());
   std::vector<std::string> failures;
   for (const CellResult& cell : result.cells) {
@@ -412,10 +413,13 @@ SuiteSummary summary_of(const Suite& suite) {
     }
     brief.notes.push_back({"Assumed", suite.assumed});
   }
+  const std::vector<std::string> risks = distinct_lines(suite, {&DrillFacts::risks});
+  add_labelled("Risk", risks, brief.notes);
   add_labelled("Note", distinct_lines(suite, {&DrillFacts::notices}), brief.notes);
   brief.hint = "Details: --verbose, or --out DIR.";
   add_verdict(suite, brief);
   if (!suite.modes.empty()) add_comparison(suite, summary);
+  if (brief.status == 0 && !risks.empty()) brief.verdict += " A known loss remains.";
   return summary;
 }
 

@@ -41,6 +41,10 @@ def group_outage(session: Session) -> None:
     )
     session.expect("a gate replaces the default", ["compare", "base", "new", "--gate=group.outage<=+1m"], 0)
     session.expect("an improvement passes", ["compare", "new", "base"], 0)
+    result = json.loads((session.folder / "base/result.json").read_text())
+    result["cells"][0]["runs"][0]["groups"][2]["resumed"] = False
+    session.expect("a group that stays down in one seed fails",
+                   ["compare", "base", save(session, "down.json", result)], 1, "group.never_resumed")
 
 
 def failed_sends(session: Session) -> None:

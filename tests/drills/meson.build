@@ -73,6 +73,7 @@ foreach script : [
   'ha_timelines',
   'hosts_file',
   'input_limits',
+  'known_losses',
   'kubernetes',
   'large_run',
   'linux_world',

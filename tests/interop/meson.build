@@ -52,7 +52,15 @@ test('interop-confirmation', python3,
   env: ['DRYDOCK=' + drydock_exe.full_path()],
   depends: drydock_exe,
   is_parallel: false,
+  priority: 3, # No core is idle while earlier tests end.
   protocol: 'tap', suite: 'interop', timeout: 900)
+
+test('interop-known-losses', python3,
+  args: files('known_losses.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  is_parallel: false,
+  protocol: 'tap', suite: ['interop', 'long'], timeout: 900)
 
 foreach version : ['4.9.4', '5.5.1']
   test('interop-recovery-' + version, python3,
@@ -64,6 +72,7 @@ endforeach
 
 test('interop-real-world', python3,
   args: files('real_world.py'),
+  priority: 1, # It mostly waits.
   env: ['DRYDOCK=' + drydock_exe.full_path()],
   depends: drydock_exe,
   protocol: 'tap', suite: 'interop', timeout: 900)

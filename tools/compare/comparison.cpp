@@ -226,6 +226,11 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
     notes.push_back(
         fmt::format("NEW fails its own drill in {}.", reports::counted(failed, "cell")));
   }
+  for (const std::string& risk : next.risks) {
+    if (std::ranges::count(base.risks, risk) == 0)
+      notes.push_back("Only NEW reports this known loss, which no gate measures. " +
+                      single_line(risk));
+  }
   if (base.first_release != next.first_release) {
     notes.push_back(fmt::format(
         "{} is from the first release, in which brokers started and stopped at once. Run the other "

@@ -21,13 +21,13 @@ std::vector<std::string> damage_names() {
     // A group's loss is part of acked_loss.
     if (metric != reports::Metric::group_acked_loss) names.emplace_back(reports::name_of(metric));
   }
-  names.insert(names.end(), {"phantoms", kNeverResumed});
+  names.insert(names.end(), {"phantoms", kNeverResumed, kGroupsNeverResumed});
   return names;
 }
 
 // Returns whether the metric is a time, or nothing if there is no such metric.
 std::optional<bool> is_time_metric(const std::string& name) {
-  if (name == kNeverResumed || name == kFailedShare) return false;
+  if (name == kNeverResumed || name == kGroupsNeverResumed || name == kFailedShare) return false;
   for (const std::string_view stage : reports::stage_names()) {
     if (name == fmt::format("stage.{}", stage)) return true;
   }

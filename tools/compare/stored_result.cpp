@@ -78,6 +78,10 @@ RunValues values_of_run(const json& run) {
     for (const json& group : run.value("groups", json::array())) {
       values[fmt::format("{}[{}]", kGroupOutage, single_line(group.at("name")))] =
           group.at("resumed").get<bool>() ? measured_value(group.at("outage_ns")) : kEndless;
+      if (run.at("groups").size() > 1) {
+        values[kGroupsNeverResumed] +=
+            group.at("resumed").get<bool>() || run.value("all_sent", false) ? 0 : 1;
+      }
     }
   }
   // A run that could not check one expectation has still measured everything else.
@@ -108,7 +112,8 @@ StoredResult result_from(const std::string& file, const json& whole) {
                       .first_release = !whole.contains("world"),
                       .scenario = whole.contains("scenario") ? whole.at("scenario").dump() : "",
                       .main_settings = main_settings.dump(),
-                      .unsimulated = whole.value("unsimulated", std::vector<std::string>())};
+                      .unsimulated = whole.value("unsimulated", std::vector<std::string>()),
+                      .risks = whole.value("risks", std::vector<std::string>())};
   for (const std::string& notice : whole.value("notices", std::vector<std::string>())) {
     if (notice.starts_with("Interrupted after")) result.interrupted = true;
   }

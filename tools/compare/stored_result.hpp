@@ -13,6 +13,8 @@ namespace drydock::compare {
 inline constexpr double kEndless = std::numeric_limits<double>::infinity();
 // A count that only comparisons have: 1 for a run in which writes never resumed, otherwise 0.
 inline constexpr const char* kNeverResumed = "never_resumed";
+// The number of broker groups that never resumed, in a run with several groups.
+inline constexpr const char* kGroupsNeverResumed = "group.never_resumed";
 // Another value that only comparisons have: the percentage of sends that ended without SEND_OK.
 inline constexpr const char* kFailedShare = "send.failed_share";
 // The longest outage of any group. That of one group is named as in "group.outage[broker-a]".
@@ -42,6 +44,7 @@ struct StoredResult {
   // The behaviour and the keys that decide durability, as JSON. Every release records them.
   std::string main_settings;
   std::vector<std::string> unsimulated;
+  std::vector<std::string> risks;
   bool interrupted = false;
   std::vector<StoredCell> cells;
 };

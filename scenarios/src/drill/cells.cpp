@@ -9,6 +9,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
+#include "engine/types/known_losses.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
@@ -540,6 +541,11 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
     for (BrokerConfiguration& master : masters) apply(master, settings, "--set", facts);
     facts.configuration = durability_settings(masters.front());
     facts.promises = promises_of(drill, masters);
+    const BrokerConfiguration& first = masters.front();
+    if (first.ha.controller_mode && shrinks_set_early(first.store.behaviour))
+      facts.risks.emplace_back(kEarlyShrinkLoss);
+    if (first.store.dledger && dledger_damages_queues(first.store.behaviour))
+      facts.risks.emplace_back(kDamagedQueuesLoss);
   }
   for (const BrokerSpec& broker : drill.brokers) {
     const std::string& group = drill.groups[static_cast<std::size_t>(broker.group)];

@@ -334,15 +334,11 @@ std::string cluster_in_words(const ConfCluster& cluster) {
 }
 
 reports::ConfStudy study_of(const ConfCluster& cluster, const Drill& drill) {
-  const Behaviour behaviour = behaviour_in(drill);
-  const std::string controller_risk(shrinks_set_early(behaviour) ? kEarlyShrinkLoss : "");
-  std::string risk = cluster.has_controllers() ? controller_risk : "";
-  if (cluster.uses_dledger() && dledger_damages_queues(behaviour)) risk = kDamagedQueuesLoss;
+  const std::string controller_risk(shrinks_set_early(behaviour_in(drill)) ? kEarlyShrinkLoss : "");
   return {.cluster = cluster_in_words(cluster),
           .slaves = cluster.groups.front().slaves,
           .assumed = assumptions_in_words(drill),
           .faults = faults_studied(cluster),
-          .risk = risk,
           .risk_with_controllers = controller_risk};
 }
 

@@ -6,7 +6,6 @@
 #include <ranges>
 #include <set>
 
-#include "engine/types/known_losses.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/main_job/conf_file.hpp"
@@ -195,8 +194,6 @@ GroupTrial replica_lag_trial(const ConfCluster& cluster, const ConfGroup& group)
   if (trial.cause_of_loss.empty() || !trial.must_recover) return trial;
   if (ha.controller_mode) {
     trial.cause_of_loss += " Set allAckInSyncStateSet=true.";
-    if (shrinks_set_early(Behaviour(cluster.release)))
-      trial.cause_of_loss += fmt::format(" {}", kEarlyShrinkLoss);
   } else if (group.master_names.empty() && !ha.lowers_copies()) {
     trial.cause_of_loss += fmt::format(" Use SYNC_MASTER{} and two slaves.",
                                        is_4_9(cluster.release) ? "" : " with inSyncReplicas=2");
