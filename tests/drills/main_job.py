@@ -20,14 +20,13 @@ import jsonschema
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
 import tap  # noqa: E402
-from sizes import size  # noqa: E402
 
 DRYDOCK = os.path.abspath(os.environ["DRYDOCK"])
 CONF = ROOT / "tests" / "cases" / "conf"
 DRILLS = ROOT / "tests" / "cases" / "drills"
 EXAMPLE = ROOT / "docs" / "examples" / "broker.conf"
 SCHEMA = json.loads((ROOT / "reports" / "result.schema.json").read_text())
-FEW = ("--seed", size("1", "1..2"))
+FEW = ("--seed", "1..2")
 
 
 class Run:
