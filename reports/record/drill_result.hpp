@@ -238,6 +238,7 @@ struct DrillFacts {
   bool deterministic = true;  // If false, a seed does not repeat a run.
   // Known ways in which this release loses messages in this mode, which the faults may not show.
   std::vector<std::string> risks = {};
+  bool hardened = false;  // True if every cell has the preset `hardened`, which is no release.
 };
 
 struct ConfStudy;

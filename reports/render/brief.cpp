@@ -222,13 +222,13 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   const bool mark_own =
       std::ranges::any_of(cells, [](const CellResult* cell) { return !cell->changes.empty(); }) &&
       std::ranges::any_of(cells, [](const CellResult* cell) { return cell->changes.empty(); });
+  const std::string broker = facts.hardened ? "hardened broker, not RocketMQ; "
+                                            : fmt::format("RocketMQ {}; ", facts.rocketmq);
   brief.heading = {
-      "Drill",
-      fmt::format("{} ({}{} x {}{})", facts.title,
-                  facts.rocketmq.empty() ? "" : fmt::format("RocketMQ {}; ", facts.rocketmq),
-                  counted(std::ssize(cells), "cell"),
-                  counted(std::ssize(cells.front()->runs), "seed"),
-                  mark_own ? "; * marks your own settings" : "")};
+      "Drill", fmt::format("{} ({}{} x {}{})", facts.title, facts.rocketmq.empty() ? "" : broker,
+                           counted(std::ssize(cells), "cell"),
+                           counted(std::ssize(cells.front()->runs), "seed"),
+                           mark_own ? "; * marks your own settings" : "")};
   const std::string axes = id_parts<0>(cells.front()->id);
   brief.table = {{axes.empty() ? "Drill" : axes, "Acked lost", "Down (median, max)", "Verdict"}};
   std::int64_t lost = 0;

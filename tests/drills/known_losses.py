@@ -24,5 +24,11 @@ def reports(session: Session) -> None:
         session.check("compare names the loss after an upgrade", loss in text, text)
 
 
+def hardened(session: Session) -> None:
+    for preset, heading in (("hardened", "not RocketMQ;"), ("rocketmq-5.3.3", "(RocketMQ 5")):
+        text = session.run("run", "k8s/drain", "--seed=1", f"--set=behaviour/preset={preset}").stdout
+        session.check(f"the summary says what {preset} simulates", heading in " ".join(text.split()), text)
+
+
 if __name__ == "__main__":
-    sys.exit(main(reports))
+    sys.exit(main(reports, hardened))

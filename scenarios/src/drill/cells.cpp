@@ -435,6 +435,13 @@ std::string behaviour_of(const Drill& drill) {
   return text;
 }
 
+bool is_hardened(const Drill& drill) {
+  if (drill.variants.empty()) return drill.behaviour.preset == "hardened";
+  return std::ranges::all_of(drill.variants, [](const auto& variant) {
+    return variant.second->behaviour.preset == "hardened";
+  });
+}
+
 std::string versions_of(const Drill& drill) {
   std::set<std::string_view> versions;
   for (const auto& [cell, variant] : drill.variants)
@@ -533,6 +540,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   facts.scenario_digest = digest(experiment.effective);
   facts.configuration_file = names_of(users);
   facts.behaviour = behaviour_of(drill);
+  facts.hardened = is_hardened(drill);
   if (!drill.brokers.empty()) facts.rocketmq = versions_of(drill);
   facts.replay = replay_of(drill, users, settings);
   if (!drill.brokers.empty()) {
