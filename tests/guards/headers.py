@@ -1,6 +1,6 @@
 """Every header compiles alone: it includes what it uses, whatever came before it.
 
-The gate checks the headers that have no source file of their own, with the common library headers
+The gate checks the headers that have no source file of their own, with the common standard headers
 precompiled, so it finds missing includes of the project. `tools/test --long` checks every header
 without that help.
 """
@@ -22,8 +22,7 @@ RULES = {"header-alone": "every header outside tests compiles alone"}
 
 
 _STANDARD = ("algorithm", "array", "chrono", "coroutine", "deque", "expected", "functional", "map", "memory",
-             "optional", "set", "span", "string", "variant", "vector", "filesystem", "fmt/format.h",
-             "nlohmann/json.hpp")
+             "optional", "set", "span", "string", "variant", "vector")
 _COMPILER = (shutil.which("g++-12") or "g++", "-std=c++2b")
 
 
