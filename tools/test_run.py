@@ -8,6 +8,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import textwrap
 import time
 import traceback
 from pathlib import Path
@@ -38,6 +39,13 @@ class Configuration:
     @property
     def build(self):
         return ROOT / self.shown
+
+    def runs(self, test):
+        """Whether the test is selected. A test that is asked for by name runs at every size."""
+        if self.suites is not None and test.name in self.suites:
+            return True
+        wanted = self.suites is None or set(test.suites) & set(self.suites)
+        return bool(wanted) and not set(test.suites) & set(self.without)
 
 
 # The project's default options, in the directory that tools/quickstart uses too.
@@ -127,9 +135,7 @@ def run_configuration(configuration):
         return Count(failures=[Failure(configuration.name, problem, again)])
 
     known = test_count.known_tests(build)
-    tests = {name: test for name, test in known.items()
-             if (configuration.suites is None or {name, *test.suites} & set(configuration.suites))
-             and not set(test.suites) & set(configuration.without)}
+    tests = {name: test for name, test in known.items() if configuration.runs(test)}
     files = files_of_targets(build)
     depends = {entry["name"]: [file for target in entry["depends"] for file in files[target]]
                for entry in json.loads((build / "meson-info" / "intro-tests.json").read_text())}
@@ -273,17 +279,19 @@ def guarded(part, *arguments):
     return total
 
 
-def parse_arguments():
+def parse_arguments(arguments):
     parser = argparse.ArgumentParser(prog="tools/test", description="Builds and runs the tests.")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--quick", action="store_true",
-                        help="g++ -O2 only, without interop, kernel and install")
+                        help="also leave out the suites interop, kernel and install")
+    choice.add_argument("--full", action="store_true",
+                        help="add the costly tests, the sanitizers and the comparison of fingerprints")
     choice.add_argument("--suite", metavar="NAME", action="append", default=[],
                         help="run one suite (such as unit or drills), one test (such as unit-store), or"
                              " 'sanitizers'; may be repeated")
     parser.add_argument("--long", action="store_true",
-                        help="use the large sizes, and compare fingerprints with two more builds")
-    return parser.parse_args()
+                        help="like --full, with the large sizes and fingerprints from two more builds")
+    return parser.parse_args(arguments)
 
 
 def unknown_suite(name):
@@ -301,10 +309,12 @@ def unknown_suite(name):
 def builds_for(options):
     """The configurations to build and test, and whether to compare their fingerprints."""
     sanitized, *extra = (LONG_ASAN, *EXTRA_BUILDS) if options.long else (ASAN,)
-    if options.quick:
-        return [SOURCES, dataclasses.replace(GCC, without=("sources", "interop", "kernel", "install"))], True
     if not options.suite:
-        return [SOURCES, dataclasses.replace(GCC, without=("sources",)), sanitized, *extra], True
+        full = options.full or options.long
+        without = ("sources",) if full else ("sources", "full")
+        if options.quick:
+            return [SOURCES, dataclasses.replace(GCC, without=(*without, "interop", "kernel", "install"))], full
+        return [SOURCES, dataclasses.replace(GCC, without=without), *([sanitized, *extra] if full else [])], full
     compare = "fingerprint" in options.suite
     suites = tuple(name for name in options.suite if name != "sanitizers")
     builds = [dataclasses.replace(GCC, suites=suites, fingerprint=compare)] if suites else []
@@ -315,8 +325,25 @@ def builds_for(options):
     return builds + (extra if compare else []), compare
 
 
+def sized(configuration, options):
+    """Returns the configuration with the time-outs of --long, or else without its tests."""
+    if options.long:
+        return dataclasses.replace(configuration, patience=configuration.patience * 4)
+    if "long" in options.suite:
+        return configuration
+    return dataclasses.replace(configuration, without=(*configuration.without, "long"))
+
+
+def left_to_full(known, builds, compare):
+    """Returns the names of the steps and tests that --full has, and this run has not."""
+    left = [] if any(each.build != GCC.build for each in builds) else ["the sanitizers"]
+    left += [] if compare else ["the comparison of fingerprints"]
+    return left + sorted(name for name, test in known.items()
+                         if "long" not in test.suites and not any(each.runs(test) for each in builds))
+
+
 def main():
-    options = parse_arguments()
+    options = parse_arguments(sys.argv[1:])
     os.chdir(ROOT)
     if problem := next(filter(None, map(unknown_suite, options.suite)), None):
         print(problem, file=sys.stderr)
@@ -326,11 +353,7 @@ def main():
     builds, compare = builds_for(options)
     total = Count()
     for configuration in builds:
-        if options.long:
-            configuration = dataclasses.replace(configuration, patience=configuration.patience * 4)
-        elif "long" not in options.suite:
-            configuration = dataclasses.replace(configuration, without=(*configuration.without, "long"))
-        total.add(guarded(run_configuration, configuration))
+        total.add(guarded(run_configuration, sized(configuration, options)))
     if compare:
         others = [configuration for configuration in builds if configuration.build != GCC.build]
         with COSTS.step("fingerprints of all builds"):
@@ -339,6 +362,10 @@ def main():
 
     heading("time")
     say(COSTS.table())
+    if not options.suite and (GCC.build / "build.ninja").exists():
+        if left := left_to_full(test_count.known_tests(GCC.build), builds, compare):
+            heading("left to tools/test --full")
+            say(textwrap.fill(", ".join(left), 110, break_on_hyphens=False))
     if total.not_run:
         heading("NOT RUN")
         for line in total.not_run:

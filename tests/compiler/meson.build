@@ -2,5 +2,5 @@
 test('coroutine idioms', python3,
   args: [files('idioms.py'), '--work', meson.current_build_dir() / 'idioms'],
   protocol: 'tap',
-  suite: 'compiler',
+  suite: ['compiler', 'full'],
   timeout: 900)

@@ -10,6 +10,27 @@ else
   catch_args = ['--warn', 'NoTests'] # Version 3 fails by default if no test matches.
 endif
 
+# These are left to tools/test --full, because each takes more than 25 CPU seconds. The tests of the main
+# job, the HA modes, the command line and the seeded bugs always run, whatever they cost.
+full_drills = [
+  'all_clear',
+  'any_cluster',
+  'broker_groups',
+  'calibrate',
+  'capacity',
+  'cluster_file',
+  'compare_ha',
+  'diagnosis',
+  'evidence',
+  'fidelity',
+  'incidents_drill',
+  'quarterly',
+  'risks',
+  'storage_drill',
+  'tuning',
+  'window_causes',
+]
+
 drill_stories = [
   'ack_matrix_drill',
   'catalogue_drill',
@@ -41,7 +62,7 @@ drills_exe = executable('drills',
 foreach name : drill_stories
   test('drill-' + name.replace('_drill', '').replace('_', '-'), drills_exe,
     args: catch_args + ['--filenames-as-tags', '[#' + name + ']'],
-    suite: ['drills', 'stories'], timeout: 600)
+    suite: ['drills', 'stories'] + (name in full_drills ? ['full'] : []), timeout: 600)
 endforeach
 
 foreach script : [
@@ -119,7 +140,7 @@ foreach script : [
     args: files(script + '.py'),
     env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_TIMELINES=' + timelines],
     depends: drydock_exe,
-    protocol: 'tap', suite: 'drills', timeout: 600)
+    protocol: 'tap', suite: ['drills'] + (script in full_drills ? ['full'] : []), timeout: 600)
 endforeach
 
 test('drydock-host-sockets', python3,
@@ -143,6 +164,6 @@ test('drydock-explore', python3,
   args: files('explore.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path(), 'DRYDOCK_EDITED=' + edited_exe.full_path(), 'DRYDOCK_TIMELINES=0'],
   depends: [drydock_exe, edited_exe],
-  protocol: 'tap', suite: 'drills', timeout: 1200)
+  protocol: 'tap', suite: ['drills', 'full'], timeout: 1200)
 
 subdir('toy_mode')

@@ -14,10 +14,15 @@ test('guard property-table', python3,
   args: [meson.project_source_root() / 'tools' / 'conf_table' / 'generate.py', '--check'],
   suite: ['guards', 'sources'])
 
+test('guard selection', python3,
+  args: [files('selection.py'), meson.project_build_root()],
+  protocol: 'tap',
+  suite: ['guards', 'sources'])
+
 test('guard headers', python3,
   args: files('headers.py'),
   protocol: 'tap',
-  suite: 'guards',
+  suite: ['guards', 'full'],
   timeout: 900)
 
 test('guard symbols', python3,

@@ -1,5 +1,5 @@
-# Against Apache RocketMQ 5.3.3 itself, from Maven. tools/test runs these as a step of their own. The
-# driver is made only for them.
+# Against Apache RocketMQ 5.3.3 itself, from Maven. Plain tools/test runs only interop-recovery. The
+# driver is made only for these tests.
 interop_driver = custom_target('interop-driver',
   input: [
     'build.py',
@@ -35,7 +35,7 @@ foreach name : ['properties', 'stores', 'recovery', 'property_crc', 'pool', 'fra
     env: interop_env,
     depends: [drydock_exe, interop_driver, interop_frames, interop_index],
     priority: name == 'brokers' ? 1 : 0, # It takes the longest, mostly waiting.
-    protocol: 'tap', suite: 'interop', timeout: 900)
+    protocol: 'tap', suite: name == 'recovery' ? 'interop' : ['interop', 'full'], timeout: 900)
 endforeach
 
 foreach script : ['controllers', 'dledger', 'running_cluster']
@@ -43,7 +43,7 @@ foreach script : ['controllers', 'dledger', 'running_cluster']
     args: files(script + '.py'),
     env: interop_env + ['INTEROP_HOST_SOCKETS=' + host_sockets.full_path()],
     depends: [drydock_exe, interop_driver, host_sockets],
-    protocol: 'tap', suite: 'interop', timeout: 900)
+    protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
 endforeach
 
 # It runs alone, because an overloaded broker answers with other statuses.
@@ -53,7 +53,7 @@ test('interop-confirmation', python3,
   depends: drydock_exe,
   is_parallel: false,
   priority: 3, # No core is idle while earlier tests end.
-  protocol: 'tap', suite: 'interop', timeout: 900)
+  protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
 
 test('interop-known-losses', python3,
   args: files('known_losses.py'),
@@ -75,4 +75,4 @@ test('interop-real-world', python3,
   priority: 1, # It mostly waits.
   env: ['DRYDOCK=' + drydock_exe.full_path()],
   depends: drydock_exe,
-  protocol: 'tap', suite: 'interop', timeout: 900)
+  protocol: 'tap', suite: ['interop', 'full'], timeout: 900)

@@ -29,8 +29,9 @@ long_kernel_jobs = {
 }
 
 foreach name, programs : kernel_jobs + long_kernel_jobs
+  size = name in kernel_jobs ? 'full' : 'long'
   test('kernel-' + name, python3,
     args: [files('run.py'), '--build', meson.project_build_root(), name],
     depends: programs,
-    protocol: 'tap', suite: name in kernel_jobs ? 'kernel' : ['kernel', 'long'], timeout: name in kernel_jobs ? 900 : 2400)
+    protocol: 'tap', suite: name == 'validate' ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 2400)
 endforeach

@@ -1,8 +1,8 @@
 # `explore --on` and `run --on`. The tests with real engines mostly wait. The last one needs micromamba.
 foreach script, suites : {
   'mocked': ['drills'],
-  'slurm': ['interop'],
-  'run_on': ['interop'],
+  'slurm': ['interop', 'full'],
+  'run_on': ['interop', 'full'],
   'kubernetes_job': ['interop', 'long'],
 }
   test('remote-' + script.replace('_', '-'), python3,

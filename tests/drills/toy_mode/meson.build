@@ -11,4 +11,4 @@ test('drydock-toy-mode', python3,
   args: files('../toy_mode.py'),
   env: ['DRYDOCK=' + drydock_with_toy.full_path(), 'DRYDOCK_PRODUCT=' + drydock_exe.full_path()],
   depends: [drydock_exe, drydock_with_toy],
-  protocol: 'tap', suite: 'drills', timeout: 600)
+  protocol: 'tap', suite: ['drills', 'full'], timeout: 600)
