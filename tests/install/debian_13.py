@@ -60,9 +60,7 @@ def use(report, build, folder):
     report.check("it gives the same answer", output == answer, output)
 
     step(report, "the repository is cloned", ["git", "clone", "--depth=1", ROOT.as_uri(), "src"], system)
-    # The quickstart keeps the options of an existing build, so the tests need not compile it again.
-    output = inside(report, system, "the quickstart works",
-                    "cd /src; tools/install-packages build; tools/configure build; tools/quickstart")
+    output = inside(report, system, "the quickstart works", "/src/tools/quickstart")
     report.check("it ends with the same answer", output.endswith(answer), output[-3000:])
     inside(report, system, "the unit tests and the Catch2 tests pass",
            "/src/tools/test --suite unit --suite stories")
