@@ -2,6 +2,7 @@
 
 import argparse
 import dataclasses
+import fcntl
 import json
 import os
 import shlex
@@ -35,10 +36,15 @@ class Configuration:
     patience: int = 1  # Multiplies the tests' time-outs.
     without: tuple = ()  # Suites that are not run.
     fingerprint: bool = True  # Whether the fingerprint program is built.
+    manifest: str = "build.ninja"  # tools/dev has its own.
 
     @property
     def build(self):
         return ROOT / self.shown
+
+    @property
+    def ninja(self):
+        return ["ninja", "-C", self.shown, "-f", self.manifest]
 
     def runs(self, test):
         """Whether the test is selected. A test that is asked for by name runs at every size."""
@@ -84,6 +90,18 @@ def run(command, **more):
     return subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, **more).returncode
 
 
+def lock_build():
+    """Returns a locked file. While it is open, no other run replaces the programs or the test results."""
+    GCC.build.mkdir(exist_ok=True)
+    lock = (GCC.build / "in-use").open("w")
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        say(f"Waiting for another tools/test or tools/dev that uses {GCC.build}")
+        fcntl.flock(lock, fcntl.LOCK_EX)
+    return lock
+
+
 def configure(configuration):
     """A configured build directory, or the reason why there is none."""
     if shutil.which(configuration.compiler) is None:
@@ -107,8 +125,7 @@ def files_of_targets(build):
 
 def is_built(configuration, files):
     """Is there nothing left to do for these files?"""
-    done = subprocess.run(["ninja", "-C", str(configuration.build), "-n", *files],
-                          capture_output=True, text=True)
+    done = subprocess.run([*configuration.ninja, "-n", *files], cwd=ROOT, capture_output=True, text=True)
     return done.returncode == 0 and "no work to do" in done.stdout
 
 
@@ -117,7 +134,7 @@ def build_goals(configuration, goals):
     before = test_cost.build_log(configuration.build)
     with COSTS.step(f"{configuration.name}: build"):
         # Huge pages save the compilers most of their page faults.
-        status = run(["ninja", "-C", configuration.shown, "-k", "0", "-j", str(JOBS), *goals],
+        status = run([*configuration.ninja, "-k", "0", "-j", str(JOBS), *goals],
                      env={"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ})
     COSTS.add_targets(test_cost.build_log(configuration.build) - before)
     return status == 0
@@ -153,7 +170,7 @@ def run_configuration(configuration):
                 f"add suite: 'unit' (or {', '.join(sorted(KINDS - {'unit'}))}) to its meson.build"))
     if goals and not build_goals(configuration, goals):
         say(f"NOT ALL OF {configuration.name} COULD BE BUILT")
-        replay = shlex.join(["ninja", "-C", configuration.shown])
+        replay = shlex.join([*configuration.ninja, *goals])
         total.failures.append(Failure(f"build with {configuration.name}", "a target can't be built",
                                       replay))
         for name in sorted(tests):
@@ -294,16 +311,13 @@ def parse_arguments(arguments):
     return parser.parse_args(arguments)
 
 
-def unknown_suite(name):
+def unknown_suite(known, name):
     """An error message if no suite and no test has that name."""
-    if name == "sanitizers" or configure(GCC):
-        return None
-    known = test_count.known_tests(GCC.build)
     suites = {suite for test in known.values() for suite in test.suites} | {"sanitizers"}
     if name in suites or name in known:
         return None
-    return (f"tools/test: there is no suite or test '{name}'. The suites are {', '.join(sorted(suites))};"
-            " 'meson test -C build --list' lists the tests.")
+    return (f"there is no suite or test '{name}'. The suites are {', '.join(sorted(suites))};"
+            " 'meson test -C build --no-rebuild --list' lists the tests.")
 
 
 def builds_for(options):
@@ -342,12 +356,12 @@ def left_to_full(known, builds, compare):
                          if "long" not in test.suites and not any(each.runs(test) for each in builds))
 
 
-def main():
-    options = parse_arguments(sys.argv[1:])
-    os.chdir(ROOT)
-    if problem := next(filter(None, map(unknown_suite, options.suite)), None):
-        print(problem, file=sys.stderr)
-        return 2
+def run_tests(options):
+    if options.suite and not configure(GCC):
+        for name in options.suite:
+            if problem := unknown_suite(test_count.known_tests(GCC.build), name):
+                print(f"tools/test: {problem}", file=sys.stderr)
+                return 2
     if options.long:
         os.environ["DRYDOCK_LONG"] = "1"
     builds, compare = builds_for(options)
@@ -366,6 +380,11 @@ def main():
         if left := left_to_full(test_count.known_tests(GCC.build), builds, compare):
             heading("left to tools/test --full")
             say(textwrap.fill(", ".join(left), 110, break_on_hyphens=False))
+    return conclude(total)
+
+
+def conclude(total):
+    """Prints the failures and the counts, and returns the exit status."""
     if total.not_run:
         heading("NOT RUN")
         for line in total.not_run:
@@ -376,6 +395,13 @@ def main():
             say(f"{failure.what}: {failure.why}\n    replay: {failure.replay}")
     say(f"\n{total.passed} passed, {total.failed} failed")
     return 1 if total.failed else 0
+
+
+def main():
+    options = parse_arguments(sys.argv[1:])
+    os.chdir(ROOT)
+    with lock_build():
+        return run_tests(options)
 
 
 if __name__ == "__main__":
