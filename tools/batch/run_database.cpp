@@ -6,6 +6,7 @@
 #include <set>
 
 #include "tools/batch/repro_file.hpp"
+#include "tools/support/version.hpp"
 
 namespace drydock::cli {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "reports/render/layout.hpp"
 #include "tools/support/exit_status.hpp"
+#include "tools/support/output_file.hpp"
 #include "tools/support/shipped_drills.hpp"
 #include "tools/support/terminal.hpp"
 #include "tools/support/version.hpp"
