@@ -41,7 +41,7 @@ def compiles(build: Path, units: list[dev_units.Unit], file: Path) -> bool:
 def check(files: list[Path]) -> int:
     for file in files:
         if not file.is_file():
-            refuse(f"{file} is not a file; give its path from the current directory")
+            refuse(f"{file} is not a file; name C++ files by their paths from the current directory")
         if file.suffix not in (".cpp", ".hpp"):
             refuse(f"{file} is not a .cpp or .hpp file; 'tools/test --suite sources' checks other files")
     if not (GCC.build / "compile_commands.json").exists():
