@@ -47,6 +47,7 @@ void use_dledger_settings(StoreConfiguration& store) {
 // to empty the transient pool, which Drydock does not simulate.
 BrokerConfiguration at_start(BrokerConfiguration configuration) {
   if (!configuration.ha.is_elected()) return configuration;
+  if (configuration.ha.dledger.enabled) configuration.broker_id = -1;
   configuration.ha.role = BrokerRole::slave;
   configuration.ha.master_address.reset();
   configuration.store.controlled = true;

@@ -121,6 +121,8 @@ class RaftCore {
     Deadline resume_at;                  // The end of the pause after an error.
     Deadline commit_at;                  // When an idle follower is sent the committed index.
     std::deque<Deadline> resend_at;      // For the unacknowledged entries before `next`, in order.
+    Deadline quota_ends_at = {};         // The end of the second that `quota_bytes` belongs to.
+    std::int64_t quota_bytes = 0;        // The bytes that count against the push quota.
     bool live = false;                   // The last heartbeat was answered.
   };
 
@@ -185,6 +187,8 @@ class RaftCore {
   void append_own(SharedBytes body);
   void acknowledge_own_log();
   void replicate(RaftMember member);
+  // Counts the next entry against the push quota. Returns false if the entry has to wait.
+  bool take_quota(Progress& progress);
   std::int64_t push(RaftMember member, RaftCall call, RaftIndex index);
   void handle_search_response(const RaftMessage& response);
   void handle_append_response(const RaftMessage& response);

@@ -23,9 +23,12 @@ class RaftLog {
   virtual bool holds(const RaftEntry& entry) const = 0;
   // Returns true if `put` would store this entry of the leader at the same position as the leader.
   virtual bool fits(const RaftEntry& entry) const = 0;
+  // Returns the size of the entries from `index` on, for the push quota. A small log may return 0.
+  virtual std::int64_t bytes_from(RaftIndex /*index*/) const { return 0; }
 
   // Is called if no entry of this log continues the leader's, whose first entry is `first`. Returns
-  // true if the log is emptied in the background. The member then starts again.
+  // true if the log is emptied in the background. The member then starts again. Otherwise the
+  // caller puts `first`, and the log may have dropped its entries so that `first` fits.
   virtual bool start_over(const RaftEntry& /*first*/) { return false; }
 
   // Removes the entries from `entry.index` on, and appends `entry`. The log assigns the position.

@@ -19,6 +19,8 @@ constexpr std::size_t kWaitingEntriesMax = 1024;
 // idle follower, or reports a gap.
 constexpr Duration kPushTimeout = Duration::ms(1001);
 constexpr Duration kPauseAfterPushError = Duration::ms(500);
+constexpr std::int64_t kThrottledLagBytes = 300 << 20;   // DLedgerConfig.peerPushThrottlePoint
+constexpr std::int64_t kQuotaBytesPerSecond = 20 << 20;  // DLedgerConfig.peerPushQuota
 
 }  // namespace
 
@@ -47,7 +49,8 @@ void RaftCore::replicate(RaftMember member) {
     progress.awaited = push(member, progress.state, progress.next);
     return;
   }
-  while (progress.next <= last && progress.resend_at.size() < kPushesInFlightMax) {
+  while (progress.next <= last && progress.resend_at.size() < kPushesInFlightMax &&
+         take_quota(progress)) {
     push(member, RaftCall::append, progress.next++);
     progress.resend_at.push_back(now_ + kPushTimeout);
   }
@@ -57,6 +60,19 @@ void RaftCore::replicate(RaftMember member) {
     push(member, RaftCall::append, oldest());
     progress.resend_at.front() = now_ + kPushTimeout;
   }
+}
+
+bool RaftCore::take_quota(Progress& progress) {
+  if (progress.quota_bytes >= kQuotaBytesPerSecond && !due(progress.quota_ends_at)) return false;
+  if (log_.last_index() - progress.next <= std::int64_t{kPushesInFlightMax}) return true;
+  const std::int64_t lag_bytes = log_.bytes_from(progress.next);
+  if (lag_bytes < kThrottledLagBytes) return true;
+  if (now_ >= progress.quota_ends_at) {
+    progress.quota_ends_at = now_ + Duration::s(1);
+    progress.quota_bytes = 0;
+  }
+  progress.quota_bytes += lag_bytes - log_.bytes_from(progress.next + 1);
+  return true;
 }
 
 std::int64_t RaftCore::push(RaftMember member, RaftCall call, RaftIndex index) {

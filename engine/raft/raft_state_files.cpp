@@ -38,7 +38,10 @@ Task<Result<RaftIndex>> RaftStateFiles::load_committed(RaftIndex last) {
 }
 
 Task<Result<void>> RaftStateFiles::reset_checkpoint() {
-  return replace_text(checkpointer_, "/checkpoint", encode_dledger_checkpoint({}), sync_);
+  Result<Mutex::Permit> turn = co_await checkpointing_.lock();
+  if (!turn) co_return turn.error();
+  std::string text = encode_dledger_checkpoint({});
+  co_return co_await replace_text(checkpointer_, "/checkpoint", std::move(text), sync_);
 }
 
 void RaftStateFiles::note_committed(RaftIndex index) {
@@ -125,6 +128,8 @@ Task<void> RaftStateFiles::write_checkpoints() {
 }
 
 Task<void> RaftStateFiles::write_checkpoint() {
+  Result<Mutex::Permit> turn = co_await checkpointing_.lock();
+  if (!turn) co_return;
   // After `stored_to`, the files may still hold entries that the leader has replaced.
   const RaftIndex stored_to = stored_to_();
   const DLedgerCheckpoint checkpoint{stored_to, std::min(committed_, stored_to)};

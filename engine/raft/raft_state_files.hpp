@@ -48,6 +48,7 @@ class RaftStateFiles {
   std::function<RaftIndex()> stored_to_;
   RaftIndex committed_ = -1;
   Event checkpoint_is_old_;
+  Mutex checkpointing_;
 };
 
 }  // namespace drydock

@@ -5,7 +5,8 @@
 //                                    (with the hardened checkpoint.ahead-of-queues: flushed)
 //   offset 16  indexMsgTimestamp     … whose index file is full and flushed
 //   offset 24  masterFlushedOffset   on slaves                               (0 in this version)
-//   offset 32  confirmPhyOffset      start of the last record that recovery accepted
+//   offset 32  confirmPhyOffset      start of the last record that recovery accepted; in
+//                                    Controller mode, the confirm offset
 //   offset 40  logicsPhysicalOffset  since 5.5: start of the last record that was dispatched before
 //                                    the last thorough flush of the queues
 //   up to 4096 zeros
@@ -18,6 +19,7 @@
 #include <array>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "engine/runtime/context.hpp"
 #include "engine/types/ids.hpp"
@@ -59,7 +61,9 @@ class Checkpoint {
   PhysicalOffset dispatched_offset() const { return dispatched_offset_; }
   void set_logics_offset(PhysicalOffset offset) { set(fields_.logics_offset, offset.value()); }
   std::int64_t dispatched_ms() const { return dispatched_ms_; }
-  void set_confirm_offset(PhysicalOffset offset) { set(fields_.confirm_offset, offset.value()); }
+  void set_confirm_offset(PhysicalOffset offset) {
+    if (std::exchange(fields_.confirm_offset, offset.value()) != offset.value()) changed_.set();
+  }
   // Lowers every field that is beyond the end of the log, or later than its last record.
   void lower_to(PhysicalOffset end, std::int64_t last_store_ms);
 

@@ -83,6 +83,8 @@ class CommitLog {
   Task<Result<void>> write_entry(Worker& worker, PhysicalOffset at, SharedBytes entry);
   // Removes the entries from `end` on. With `durably`, no recovery can find them again.
   Task<Result<void>> cut_entries(Worker& worker, PhysicalOffset end, bool durably);
+  // Removes every file, so that the next entry can begin any file.
+  Task<Result<void>> drop_entries(Worker& worker, bool durably);
 
   // Up to `max_bytes` of what was written from `from` on, of the file that holds it; none if
   // nothing was, or if that file is gone.

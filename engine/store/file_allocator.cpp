@@ -147,6 +147,19 @@ Task<Result<LogFilePointer>> FileAllocator::take(PhysicalOffset start) {
   co_return wanted->file;
 }
 
+Task<Result<void>> FileAllocator::discard(Worker& worker) {
+  while (!requests_.empty()) {
+    const RequestPointer unused = requests_.front();
+    Result<void> done = co_await unused->done.wait();
+    if (!done) co_return done;
+    std::erase(requests_, unused);
+    const std::string path = directory_ + "/" + queue_file_name(unused->start);
+    Result<void> removed = co_await context_.files.remove(worker, path);
+    if (!removed) co_return removed;
+  }
+  co_return Result<void>();
+}
+
 std::int64_t FileAllocator::may_ask() const {
   if (!fast_fail_) return 2;
   const auto waiting = std::ranges::count_if(requests_, [this](const RequestPointer& request) {

@@ -36,6 +36,8 @@ class FileAllocator {
   // The file that starts at `start`. Errors: timed_out, cancelled, or what the file system said;
   // with fastFailIfNoBufferInStorePool no_space, if no buffer would be free for it.
   Task<Result<LogFilePointer>> take(PhysicalOffset start);
+  // Waits for the files that were requested in advance, and removes them.
+  Task<Result<void>> discard(Worker& worker);
   // A put has found the file full: it stays locked in memory for 6 s. (Of a slave, which appends
   // what its master sends, files stay locked for good, as in RocketMQ.)
   void full(LogFilePointer file);

@@ -112,6 +112,17 @@ Task<Result<void>> CommitLog::write_entry(Worker& worker, PhysicalOffset at, Sha
   co_return Result<void>();
 }
 
+Task<Result<void>> CommitLog::drop_entries(Worker& worker, bool durably) {
+  context_.observer.event(EventName::ha_log_truncated, 0, max_offset().value());
+  flushed_to_ = PhysicalOffset();
+  ++tails_dropped_;
+  Result<void> removed = co_await files_.destroy(worker);
+  if (!removed) co_return removed;
+  Result<void> discarded = co_await allocator_.discard(worker);
+  if (!discarded || !durably) co_return discarded;
+  co_return co_await context_.files.sync_directory(worker, files_.directory());
+}
+
 Task<Result<void>> CommitLog::cut_entries(Worker& worker, PhysicalOffset end, bool durably) {
   const LogFilePointer file = files_.find(end);
   if (file == nullptr) co_return ErrorCode::not_found;

@@ -151,15 +151,18 @@ Task<Result<void>> MessageStore::load() {
     Result<EntryExtent> extent = co_await log_.entries()->recover(worker_);
     if (!extent) co_return extent.error();
     options.entries = *extent;
+  } else if (configuration_.controlled) {
+    options.confirmed = PhysicalOffset(checkpoint_.fields().confirm_offset);
   }
   StoreParts parts{context_, log_, queues_, checkpoint_, dispatcher_};
   Result<RecoveryResult> recovered = co_await recover_store(worker_, parts, options);
   if (!recovered) co_return recovered.error();
+  if (options.confirmed) save_confirm_offset(recovered->dispatched_to);
   Result<void> secured = co_await secure_end(last_stop, *recovered);
   if (!secured) co_return secured;
-  if (options.entries) {
+  if (options.entries || options.confirmed) {
     dispatch_.start_at(recovered->dispatched_to);
-    dispatch_.confirm(recovered->dispatched_to);
+    confirm(recovered->dispatched_to);
   }
   if (dispatches_from_queue_end(configuration_)) {
     Result<void> dispatched = co_await dispatch_from_queue_end();
@@ -281,7 +284,8 @@ Task<Result<void>> MessageStore::start() {
     commit_scope_.spawn(commit_->run());
     context_.observer.event(EventName::store_committed, log_.max_offset().value());
   }
-  if (!configuration_.dledger && !dispatches_from_queue_end(configuration_)) {
+  if (!configuration_.dledger && !configuration_.controlled &&
+      !dispatches_from_queue_end(configuration_)) {
     dispatch_.start_at(dispatch_.limit());
   }
   dispatch_scope_.spawn(dispatch_.run());

@@ -199,6 +199,11 @@ class MessageStore {
   void confirm(std::optional<PhysicalOffset> end) {
     if (!configuration_.read_uncommitted) dispatch_.confirm(end);
   }
+  // Sets the confirm offset of the next checkpoint. In Controller mode, a start resumes dispatch
+  // there.
+  void save_confirm_offset(PhysicalOffset end) {
+    checkpoint_.set_confirm_offset(std::min(end, log_end()));
+  }
   // While this is true, puts that wait for their result are refused.
   void set_lacks_replicas(bool lacks) { lacks_replicas_ = lacks; }
 

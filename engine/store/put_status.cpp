@@ -19,7 +19,7 @@ std::string_view name_of(PutStatus status) {
   return "unnamed";
 }
 
-ResponseCode response_code_of(PutStatus status) {
+ResponseCode response_code_of(PutStatus status, RocketMqRelease release) {
   switch (status) {
     case PutStatus::put_ok: return ResponseCode::success;
     case PutStatus::flush_disk_timeout: return ResponseCode::flush_disk_timeout;
@@ -28,7 +28,8 @@ ResponseCode response_code_of(PutStatus status) {
     case PutStatus::service_not_available: return ResponseCode::service_not_available;
     case PutStatus::message_illegal: return ResponseCode::message_illegal;
     case PutStatus::properties_size_exceeded: return ResponseCode::message_illegal;
-    case PutStatus::os_page_cache_busy: return ResponseCode::system_busy;
+    case PutStatus::os_page_cache_busy:
+      return is_4_9(release) ? ResponseCode::system_error : ResponseCode::system_busy;
     case PutStatus::create_mapped_file_failed: return ResponseCode::system_error;
     case PutStatus::in_sync_replicas_not_enough:
     case PutStatus::unknown_error: return ResponseCode::system_error;

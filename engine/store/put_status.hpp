@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "engine/types/release.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
 namespace drydock {
@@ -23,7 +24,7 @@ enum class PutStatus : std::uint8_t {
 };
 
 std::string_view name_of(PutStatus status);
-ResponseCode response_code_of(PutStatus status);
+ResponseCode response_code_of(PutStatus status, RocketMqRelease release);
 
 // The message is in the log and its id is returned to the client.
 constexpr bool counts_as_sent(PutStatus status) { return status <= PutStatus::flush_slave_timeout; }

@@ -70,6 +70,7 @@ class Walk {
     for (std::size_t i = first; i < files.size(); ++i) {
       const LogFilePointer file = files[i];
       result_.end = end_without_headers_ = file->start;
+      if (is_confirmed(file->start)) result_.dispatched_to = file->start;
       Result<bool> next = co_await walk_file(file, i + 1 < files.size());
       if (!next) co_return next.error();
       if (!*next) break;
@@ -82,6 +83,8 @@ class Walk {
   PhysicalOffset end_without_headers() const { return end_without_headers_; }
 
  private:
+  bool is_confirmed(PhysicalOffset end) const { return end <= options_.confirmed.value_or(end); }
+
   // True: go on with the next file.
   Task<Result<bool>> walk_file(LogFilePointer file, bool has_next) {
     const bool trusting = options_.bugs.has(SeededBug::recovery_keeps_torn_record);
@@ -114,10 +117,11 @@ class Walk {
           parts_.dispatcher.request_of(view, reader.record_bytes(*checked));
       Result<void> accepted = co_await accept(request);
       if (!accepted) co_return accepted.error();
-      parts_.checkpoint.set_confirm_offset(file->start + at);
+      if (!options_.confirmed) parts_.checkpoint.set_confirm_offset(file->start + at);
       parts_.log.note_store_ms(request.store_ms);
       at += checked->size;
       result_.end = file->start + at;
+      if (is_confirmed(result_.end)) result_.dispatched_to = result_.end;
       end_without_headers_ = end_without_headers_ + reader.record_bytes(*checked);
       result_.last_store_ms = request.store_ms;
       ++result_.records;
@@ -136,6 +140,11 @@ class Walk {
   }
 
   Task<Result<void>> accept(DispatchRequest request) {
+    // After a clean shutdown, RocketMQ also dispatches unconfirmed records.
+    const bool confirmed_only =
+        options_.last_stop == StopKind::crash ||
+        options_.behaviour.hardened(BehaviourSwitch::recovery_skips_record_at_queue_end);
+    if (confirmed_only && !is_confirmed(request.unit.end())) co_return Result<void>();
     const bool again =
         dispatches_again(options_.last_stop, request.unit.physical, known_to_, options_.behaviour);
     if (!again || options_.bugs.has(SeededBug::dispatch_skips_tail)) co_return Result<void>();
@@ -411,6 +420,11 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
   RecoveryResult result = walk.result();
   result.start = parts.log.files().files()[*start]->start;
+  if (options.confirmed && *options.confirmed < result.start) {
+    // A confirm offset can lie inside a record, but the start of its file cannot.
+    const LogFilePointer file = parts.log.files().find(*options.confirmed);
+    result.dispatched_to = file != nullptr ? file->start : parts.log.min_offset();
+  }
   if (options.entries) {
     result.dispatched_to = std::min(result.end, committed_end(options, known_to));
     result.end = options.entries->end;

@@ -63,7 +63,7 @@ struct RecoveryResult {
   std::int64_t refused_bytes = 0;  // What the record that ended the walk said to be its length.
   RecordFault fault = RecordFault::none;  // Why it ended; none: a blank record, or the last file.
   std::int64_t last_store_ms = 0;         // The store time of the last accepted record.
-  PhysicalOffset dispatched_to = {};      // In DLedger mode, dispatch continues here.
+  PhysicalOffset dispatched_to = {};      // Controller and DLedger mode resume dispatch here.
 };
 
 struct RecoveryOptions {
@@ -78,6 +78,8 @@ struct RecoveryOptions {
   SeededBugs bugs;
   // In DLedger mode, the entries decide where the log ends, and the walk only dispatches.
   std::optional<EntryExtent> entries = {};
+  // In Controller mode, this is the confirm offset of the checkpoint.
+  std::optional<PhysicalOffset> confirmed = {};
 };
 
 // What recovery works on; everything is loaded.

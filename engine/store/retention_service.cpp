@@ -111,6 +111,7 @@ Task<Result<int>> RetentionService::delete_log_files(bool whatever_age) {
       const bool durable = co_await queue_flush_.flush_all(worker_);
       if (!durable) break;
     }
+    if (log_.files().files().size() < 2) break;  // A follower has truncated its log meanwhile.
     const bool gone =
         co_await log_.destroy_first(worker_, retention_.destroy_maped_file_interval_forcibly);
     if (!gone) break;

@@ -55,8 +55,8 @@ Task<void> Jvm::run() {
     if (age > Duration()) allocate(age);
   }
   co_await open_files();
-  for (;;) {
-    const Next due = next();
+  for (MonotonicTime last_safepoint = running_since_;;) {
+    const Next due = next(last_safepoint);
     if (due.at == kNever) co_return;
     Result<void> slept = co_await sleep_until(due.at);
     if (!slept) co_return;
@@ -65,14 +65,15 @@ Task<void> Jvm::run() {
     if (due.collects && !collects) continue;  // It has only touched more of the heap.
     const bool went_on = co_await safepoint(collects);
     if (!went_on) co_return;
+    last_safepoint = running_since_;
   }
 }
 
 // What has to be done next, and whether for want of memory: a collection, or touching a region.
-Jvm::Next Jvm::next() const {
+Jvm::Next Jvm::next(MonotonicTime last_safepoint) const {
   MonotonicTime guaranteed = kNever;
   if (options_.guaranteed_interval > Duration()) {
-    guaranteed = running_since_ + options_.guaranteed_interval;
+    guaranteed = last_safepoint + options_.guaranteed_interval;
   }
   if (options_.allocated_per_second == 0) return {guaranteed, false};
   std::int64_t until = options_.young_bytes;

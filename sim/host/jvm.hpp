@@ -122,7 +122,7 @@ class Jvm {
     MonotonicTime at;
     bool collects;
   };
-  Next next() const;
+  Next next(MonotonicTime last_safepoint) const;
   Task<bool> safepoint(bool collects);
   Task<bool> stop_threads();
   Task<void> open_files();

@@ -158,7 +158,8 @@ def stages(session):
 def reused_offset(session):
     faults = ({"do": "net.partition", "on": "a", "for": "45 s", "traffic": "replication"},
               {"do": "process.kill", "on": "a", "when": "3 s", "for": "1 s"})
-    Answer(session, drill(*faults, brokers="ab", mode=CONTROLLERS, conf={**ALL_ACK, "slaveReadEnable": True},
+    conf = {**ALL_ACK, "readUnCommitted": True}  # The consumer learns the offset of the message.
+    Answer(session, drill(*faults, brokers="ab", mode=CONTROLLERS, conf=conf,
                           producer={"rate": 20}, consumer={}, warm="40 s", inject="50 s", hold="40 s"))
     text = " ".join(session.run("explain", "out", "--message", 830).stdout.split())
     session.check("another record at the offset of an unconfirmed message is not its copy",

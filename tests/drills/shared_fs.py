@@ -42,8 +42,8 @@ def nfs_timers(session: Session) -> None:
     runs = runs_of(session, drill_with("nfsv4", "host-lost"), size(5, 50))
     within(session, "the wait for the lease of a busy client",
            [stage_s(run, "lease_expiry") for run in runs], 89, 90.2)
-    moved = runs_of(session, drill_with("nfsv4", "server-lost"), size(5, 50))
-    within(session, "the outage after the loss of a server",
+    moved = runs_of(session, drill_with("nfsv4", "server-lost", grace_ends_early=False), size(5, 50))
+    within(session, "the outage after the loss of a server, with the whole grace period,",
            [run["rto"]["fault_ns"] / 1e9 for run in moved], 90 + 7, 90 + 60 + 4)
     session.check("both kinds of stages add up to the outage",
                   all(sum(rto["detailed_stages_ns"].values()) == sum(rto["stages_ns"].values())

@@ -52,6 +52,10 @@ class MemoryRaftLog : public RaftLog {
     return has(entry.index) && same_entry(at(entry.index), entry);
   }
   bool fits(const RaftEntry& entry) const override { return entry.index <= last_index() + 1; }
+  // Each entry counts as 256 KiB, so that a short log reaches the push quota.
+  std::int64_t bytes_from(RaftIndex index) const override {
+    return (last_index() + 1 - index) * 256 * 1024;
+  }
   RaftWrite put(RaftEntry entry) override {
     if (has(entry.index)) truncate_after(entry.index - 1);
     change().entries.push_back(std::move(entry));

@@ -76,6 +76,28 @@ TEST(RaftTimes, AnIsolatedLeaderStepsDownAfter4To6Seconds) {
   }
 }
 
+// The quota is 80 of these entries per second, until the follower lacks fewer than 1,200.
+TEST(RaftTimes, AFollowerThatLagsBy300MiBGets20MiBPerSecond) {
+  RaftGroup group({.members = 3}, 1);
+  const RaftMember leader = settle(group);
+  const RaftMember follower = (leader + 1) % 3;
+  group.kill(follower);
+  group.kill((leader + 2) % 3);
+  const std::vector<SharedBytes> bodies(1400, SharedBytes::copy_of("entry"));
+  ASSERT_TRUE(group.core(leader).append(group.now(), bodies).has_value());
+  RaftIndex pushed = 0;
+  group.on_message = [&](RaftMember, const RaftMessage& message) {
+    if (message.peer == follower) pushed = std::max(pushed, message.entry.index);
+  };
+  ASSERT_TRUE(group.append(leader, "last").has_value());
+  group.run_for(Duration::ms(500));
+  EXPECT_EQ(pushed, 80);
+  group.run_for(Duration::s(1));
+  EXPECT_EQ(pushed, 160);
+  group.run_for(Duration::s(1));
+  EXPECT_EQ(pushed, 1000);  // No more may be in flight.
+}
+
 TEST(RaftTimes, AnIdleGroupNeedsFewTicks) {
   RaftGroup group({.members = 3}, 1);
   settle(group);

@@ -82,7 +82,8 @@ Task<EndTransactionProcessor::Answer> EndTransactionProcessor::commit(WorkerPool
     result.status = safe;
   }
   if (counts_as_sent(result.status)) co_return Answer();
-  co_return Answer{response_code_of(result.status), name_of(result.status)};
+  co_return Answer{response_code_of(result.status, store_.configuration().behaviour.release()),
+                   name_of(result.status)};
 }
 
 // Who was asked may answer at any time.

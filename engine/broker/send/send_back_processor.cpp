@@ -96,7 +96,8 @@ Task<SendBackProcessor::Answer> SendBackProcessor::put_back(Worker& worker,
   if (safe == PutStatus::put_ok) co_return Answer();
   // It is stored. RocketMQ does not wait, so it has no word for that: the one that a send would get
   // tells a client that another copy would be the second.
-  co_return Answer{response_code_of(safe), name_of(safe)};
+  co_return Answer{response_code_of(safe, store_.configuration().behaviour.release()),
+                   name_of(safe)};
 }
 
 std::optional<std::int32_t> SendBackProcessor::queue_of(const std::string& topic,

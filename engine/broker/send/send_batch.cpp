@@ -71,7 +71,8 @@ Task<void> SendProcessor::store_batch(std::shared_ptr<ServerConnection> connecti
 
 void SendProcessor::answer_batch(ServerConnection& connection, const RemotingCommand& request,
                                  std::int32_t queue_id, const BatchPutResult& stored) {
-  const ResponseCode code = response_code_of(stored.put.status);
+  const ResponseCode code =
+      response_code_of(stored.put.status, store_.configuration().behaviour.release());
   if (!counts_as_sent(stored.put.status)) return answer(connection, request, queue_id, stored.put);
   if (request.is_one_way()) return;
   SendBatchResponse fields{{}, queue_id, stored.put.queue_offset};

@@ -91,9 +91,14 @@ Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
     }
   }
   const bool slave = configuration_.ha.role == BrokerRole::slave;
-  if (slave && configuration_.ha.has_acting_master()) {
-    // RocketMQ passes the send on to the store, which refuses it.
-    const Refusal read_only{ResponseCode::service_not_available, "a slave stores no messages"};
+  if (slave &&
+      (configuration_.ha.has_acting_master() || is_4_9(configuration_.store.behaviour.release()))) {
+    // RocketMQ passes the send on to the store, which refuses it. Before a DLedger broker's first
+    // role, the refusal comes from DLedgerCommitLog.
+    const bool no_role = configuration_.ha.dledger.enabled && configuration_.broker_id < 0;
+    const Refusal read_only{
+        no_role ? ResponseCode::system_error : ResponseCode::service_not_available,
+        "a slave stores no messages"};
     refuse(*connection, request, read_only);
     co_return;
   }
@@ -299,7 +304,8 @@ void SendProcessor::refuse(ServerConnection& connection, const RemotingCommand& 
 
 void SendProcessor::answer(ServerConnection& connection, const RemotingCommand& request,
                            std::int32_t queue_id, const PutResult& result) {
-  const ResponseCode code = response_code_of(result.status);
+  const ResponseCode code =
+      response_code_of(result.status, store_.configuration().behaviour.release());
   if (!counts_as_sent(result.status)) {
     const bool busy = result.status == PutStatus::os_page_cache_busy;
     refuse(connection, request, Refusal{code, busy ? kStoreBusy : name_of(result.status)});

@@ -9,7 +9,11 @@
 namespace drydock {
 namespace {
 
-constexpr Duration kEnrolmentPause = Duration::s(1);
+// A broker enrols in rounds of several attempts. Source: ReplicasManager.startBasicService.
+constexpr int kLeaderLookups = 3;
+constexpr int kEnrolmentAttempts = 5;
+constexpr Duration kEnrolmentAttemptPause = Duration::s(1);
+constexpr Duration kEnrolmentRoundPause = Duration::s(5);
 constexpr Duration kFirstPoll = Duration::s(3);
 
 bool succeeded(const std::optional<ControllerResponse>& response) {
@@ -62,16 +66,21 @@ ControllerRequest ReplicasManager::heartbeat() const {
 }
 
 Task<void> ReplicasManager::run() {
-  for (;;) {
+  const bool found = co_await await_leader();
+  if (!found) co_return;
+  tasks_.spawn(controllers_.follow_leader());
+  RandomStream pauses = context_.random.stream("enrolment");
+  for (std::int64_t attempt = 1;; ++attempt) {
     const bool enrolled = co_await enrol();
     if (enrolled) break;
-    Result<void> slept = co_await sleep_for(context_.clock, kEnrolmentPause);
+    Duration pause = Duration::ms(pauses.between(0, kEnrolmentAttemptPause.count_ms() - 1));
+    if (attempt % kEnrolmentAttempts == 0) pause += kEnrolmentRoundPause;
+    Result<void> slept = co_await sleep_for(context_.clock, pause);
     if (!slept) co_return;
   }
   for (const Endpoint controller : configuration_.controllers) {
     tasks_.spawn(controllers_.send_heartbeats(controller, [this] { return heartbeat(); }));
   }
-  tasks_.spawn(controllers_.follow_leader());
   if (!current_.master_id) co_await request_election();
   const PollGrid grid(context_.clock, context_.random, "replica-info", kFirstPoll,
                       configuration_.poll_period);
@@ -82,9 +91,18 @@ Task<void> ReplicasManager::run() {
   }
 }
 
+Task<bool> ReplicasManager::await_leader() {
+  for (std::int64_t attempt = 1;; ++attempt) {
+    const bool found = co_await controllers_.find_leader();
+    if (found) co_return true;
+    Duration pause = kEnrolmentAttemptPause;
+    if (attempt % kLeaderLookups == 0) pause += kEnrolmentRoundPause;
+    Result<void> slept = co_await sleep_for(context_.clock, pause);
+    if (!slept) co_return false;
+  }
+}
+
 Task<bool> ReplicasManager::enrol() {
-  const bool found = co_await controllers_.find_leader();
-  if (!found) co_return false;
   if (id_ == 0) {
     const bool claimed = co_await claim_id();
     if (!claimed) co_return false;

@@ -36,6 +36,8 @@ class ReplicasManager {
  private:
   Task<void> run();
   Task<void> poll();
+  // Asks the controllers until they name a leader. Returns false if it is cancelled.
+  Task<bool> await_leader();
   // These return false if they have to be repeated.
   Task<bool> enrol();
   Task<bool> claim_id();

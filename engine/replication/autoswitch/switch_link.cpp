@@ -140,6 +140,10 @@ Task<bool> SwitchMaster::Link::ship_some() {
     // The gap makes a hardened slave start again with an empty log.
     if (master_.hardened(BehaviourSwitch::ha_ships_nothing_deleted)) next_ = log.min_offset();
   }
+  // Since 5.3.4, a connection notices an epoch that has begun while it was open.
+  if (epoch_ && !epoch_end_ && store_.configuration().behaviour.since(RocketMqRelease::v5_3_4)) {
+    enter_epoch(entry_at(master_.files_.epochs(), epoch_->start).value_or(0));
+  }
   std::int64_t length = shippable();
   if (length > 0 && epoch_end_ && next_ + length > *epoch_end_) {
     // As in RocketMQ, the frame that ends an epoch already has the label of the next one.

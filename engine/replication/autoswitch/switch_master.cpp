@@ -78,10 +78,24 @@ Task<void> SwitchMaster::serve(std::unique_ptr<Stream> stream) {
   std::erase(links_, &link);
   workers_.give_back(worker);
   context_.observer.event(EventName::ha_slave_disconnected, address);
-  if (scope_.cancelled() || !set_.propose_to_remove(link.slave().id)) co_return;
+  if (scope_.cancelled() || removal_is_undone(link.slave().id)) co_return;
+  if (!set_.propose_to_remove(link.slave().id)) co_return;
   if (shrinks_set_early(store_.configuration().behaviour)) set_.drop(link.slave().id);
   exclusion_proposed(link.slave().id, ExclusionReason::disconnected);
   update();
+}
+
+// AutoSwitchHAService derives each removal from the installed set. If two slaves disconnect within
+// one call to the controller, the later proposal restores the other slave, which then stays until
+// it lags. Whether the two overlap is a race.
+bool SwitchMaster::removal_is_undone(std::int64_t id) {
+  constexpr Duration kCallTime = Duration::ms(20);
+  if (!set_.members().contains(id) || shrinks_set_early(store_.configuration().behaviour) ||
+      hardened(BehaviourSwitch::controller_proposal_never_ends))
+    return false;
+  const std::optional<MonotonicTime> last = std::exchange(last_removal_, context_.clock.now());
+  return last && context_.clock.now() - *last < kCallTime &&
+         context_.random.stream("removal-race").chance(1, 2);
 }
 
 bool SwitchMaster::is_taken(std::int64_t id, std::uint32_t address) const {
@@ -104,6 +118,7 @@ void SwitchMaster::slave_reported(const Link& link, std::optional<MonotonicTime>
     }
   }
   update();
+  if (set_.members().contains(id)) store_.save_confirm_offset(confirmed_);
 }
 
 void SwitchMaster::exclusion_proposed(std::int64_t id, ExclusionReason reason) {
@@ -133,6 +148,7 @@ void SwitchMaster::install(const ReplicaIds& members, std::int32_t epoch) {
   context_.observer.event(EventName::ha_sync_state_set_changed, epoch, bits_of(members));
   proposed_.set();
   update();
+  store_.save_confirm_offset(confirmed_);
 }
 
 // RocketMQ ignores a proposed replica here, although the controller may already have accepted it.

@@ -42,6 +42,7 @@ class SwitchMaster {
 
   Task<void> accept_slaves(std::unique_ptr<Listener> listener);
   Task<void> serve(std::unique_ptr<Stream> stream);
+  bool removal_is_undone(std::int64_t id);
   Task<void> expire_requests();
 
   // Returns true if this broker, or a slave at another address, has the id.
@@ -67,7 +68,8 @@ class SwitchMaster {
   std::int64_t id_;
   bool waits_for_set_;
   SyncStateSet set_;
-  ReplicaIds ignored_;  // Only a seeded bug stops waiting for a member.
+  ReplicaIds ignored_;                         // Only a seeded bug stops waiting for a member.
+  std::optional<MonotonicTime> last_removal_;  // When a member last disconnected.
   PhysicalOffset confirmed_;
   std::vector<Link*> links_;
   IntrusiveList requests_;  // In the order of their deadlines.

@@ -19,7 +19,6 @@ SwitchReplication::SwitchReplication(Context& context, HaConfiguration configura
       manager_(context, configuration_.controlled, store, files_, *this) {}
 
 void SwitchReplication::manage_role(const BrokerNames& names, RoleChanger& changer) {
-  store_.confirm(store_.log_end());
   manager_.start(names, changer);
 }
 
@@ -73,7 +72,7 @@ Task<Result<void>> SwitchReplication::promote(std::int32_t epoch) {
   const ReplicaInfo& elected = manager_.announced();
   const Behaviour& behaviour = store_.configuration().behaviour;
   if (master_ != nullptr && behaviour.faithful(BehaviourSwitch::epoch_history_has_gaps)) {
-    // The slaves stay connected, and their frames keep the label of the previous epoch.
+    // The slaves stay connected. Before 5.3.4, their frames keep the label of the previous epoch.
     master_->install(elected.sync_state_set, elected.sync_state_set_epoch);
     co_return co_await begin_epoch(epoch);
   }

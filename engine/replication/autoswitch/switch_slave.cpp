@@ -135,7 +135,11 @@ Task<bool> SwitchSlave::take_hello(MasterHello hello) {
   Epochs epochs = std::move(hello.epochs);
   if (!hardened(BehaviourSwitch::epoch_history_has_gaps)) {
     epochs = files_.epochs();
-    truncate_epochs(epochs, *keep);
+    // Since 5.4.0, AutoSwitchHAClient removes epochs only if the log extends beyond `keep`. It
+    // checks that after it has truncated the log, so it removes none.
+    if (store_.configuration().behaviour.before(RocketMqRelease::v5_4_0)) {
+      truncate_epochs(epochs, *keep);
+    }
   }
   Result<void> saved = co_await files_.save_epochs(std::move(epochs));
   if (!saved) co_return false;
@@ -187,6 +191,7 @@ Task<bool> SwitchSlave::take_transfer(LogTransfer transfer) {
     if (!appended) co_return false;
   }
   store_.confirm(transfer.confirmed);
+  store_.save_confirm_offset(transfer.confirmed);
   if (store_.log_end() <= reported_) co_return true;
   co_return co_await report();
 }

@@ -163,29 +163,41 @@ bool EntryLog::holds(const RaftEntry& entry) const {
          row.body_crc == body_crc(entry.body.span());
 }
 
+bool EntryLog::may_begin_with(const RaftEntry& entry) const {
+  return takes(stored_bytes(entry) - kEntryHeaderBytes) && entry.position >= 0 &&
+         entry.position <= kRaftNumberMax && entry.position % file_bytes() == 0;
+}
+
 bool EntryLog::fits(const RaftEntry& entry) const {
+  if (table_.empty()) return may_begin_with(entry);
   if (!takes(stored_bytes(entry) - kEntryHeaderBytes)) return false;
-  if (table_.empty()) {
-    return entry.position >= 0 && entry.position <= kRaftNumberMax &&
-           entry.position % file_bytes() == 0;
-  }
   if (entry.index < first_index() || entry.index > last_index() + 1) return false;
   const PhysicalOffset after = end_of(entry.index - 1);
   return entry_position(after, stored_bytes(entry), file_bytes()).value() == entry.position;
 }
 
-// The queues and the index describe the old log, so the whole store is loaded again.
+// DLedgerMmapFileStore.truncate replaces the log in one step, and the queues keep their entries. If
+// the queues must not have a gap, or already reach `first`, the whole store is emptied instead.
 bool EntryLog::start_over(const RaftEntry& first) {
   if (table_.empty() || (first.index == 0 && first_index() == 0)) return false;
   if (store_.configuration().bugs.has(SeededBug::follower_never_starts_over)) return true;
-  if (first.position % file_bytes() != 0 || store_.truncation()) return true;
+  if (!may_begin_with(first) || store_.truncation()) return true;
   context_.observer.log(
       LogLevel::warning,
       fmt::format("the leader's log begins with entry {} and does not continue this one, which "
                   "ends with entry {}; copying it from its start",
                   first.index, last_index()));
-  store_.request_truncation(PhysicalOffset());
-  return true;
+  if (store_.configuration().behaviour.hardened(BehaviourSwitch::queue_gap_shifts_numbers) ||
+      first.index <= state_.committed()) {
+    store_.request_truncation(PhysicalOffset());
+    return true;
+  }
+  table_.clear();
+  unwritten_.clear();
+  written_to_ = synced_to_ = -1;
+  cut_at_ = PhysicalOffset();
+  drops_files_ = true;
+  return false;
 }
 
 RaftWrite EntryLog::put(RaftEntry entry) {
@@ -294,10 +306,16 @@ Task<Result<void>> EntryLog::write_next_change() {
     co_return saved;
   }
   if (const std::optional<PhysicalOffset> end = std::exchange(cut_at_, std::nullopt)) {
-    if (*end >= log_.max_offset()) co_return Result<void>();
+    const bool drops = std::exchange(drops_files_, false);
+    if (!drops && *end >= log_.max_offset()) co_return Result<void>();
     Result<Mutex::Permit> turn = co_await syncing_.lock();
     if (!turn) co_return turn.error();
-    co_return co_await log_.cut_entries(writer_, *end, durable_);
+    if (!drops) co_return co_await log_.cut_entries(writer_, *end, durable_);
+    if (durable_) {  // Recovery refuses a log that ends before its checkpoint.
+      Result<void> reset = co_await state_.reset_checkpoint();
+      if (!reset) co_return reset;
+    }
+    co_return co_await log_.drop_entries(writer_, durable_);
   }
   if (unwritten_.empty()) co_return Result<void>();
   const RaftEntry entry = unwritten_.front();

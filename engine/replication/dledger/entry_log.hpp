@@ -29,7 +29,9 @@ class EntryLog final : public RaftStorage {
   PhysicalOffset end_of(RaftIndex index) const;
   PhysicalOffset end() const { return end_of(last_index()); }
   // Returns the end of the entries that are both committed and written.
-  PhysicalOffset committed_end() const { return end_of(std::min(state_.committed(), written_to_)); }
+  PhysicalOffset committed_end() const {
+    return written_to_ < 0 ? PhysicalOffset() : end_of(std::min(state_.committed(), written_to_));
+  }
   bool takes(std::int64_t body_bytes) const;
   Task<Result<void>> await_written();
 
@@ -43,6 +45,7 @@ class EntryLog final : public RaftStorage {
   RaftTerm term_at(RaftIndex index) const override { return has(index) ? at(index).term : -1; }
   bool holds(const RaftEntry& entry) const override;
   bool fits(const RaftEntry& entry) const override;
+  std::int64_t bytes_from(RaftIndex index) const override { return end() - end_of(index - 1); }
   bool start_over(const RaftEntry& first) override;
   RaftWrite put(RaftEntry entry) override;
   RaftWrite truncate_after(RaftIndex index) override;
@@ -59,6 +62,7 @@ class EntryLog final : public RaftStorage {
   bool has(RaftIndex index) const { return index >= base_ && index <= last_index(); }
   const Row& at(RaftIndex index) const { return table_[static_cast<std::size_t>(index - base_)]; }
   std::int64_t file_bytes() const { return log_.files().file_bytes(); }
+  bool may_begin_with(const RaftEntry& entry) const;
   void add_row(const RaftEntry& entry);
   RaftWrite note_change();
 
@@ -85,6 +89,7 @@ class EntryLog final : public RaftStorage {
   // The changes that are not written yet, in the order in which they are written.
   std::optional<RaftVote> unsaved_vote_;
   std::optional<PhysicalOffset> cut_at_;
+  bool drops_files_ = false;  // The truncation at `cut_at_` removes every file.
   std::deque<RaftEntry> unwritten_;
 
   RaftIndex written_to_ = -1;  // The files have the entries of the table up to here.

@@ -70,6 +70,11 @@ class SharedFsMode final : public HaMode {
           "shared file system: the server refuses all I/O of a host that has lost the lock "
           "(assumed; CephFS does that, but NFSv4 alone protects only the locked file)");
     }
+    if (spec.protocol == "cephfs") {
+      lines.emplace_back(
+          "shared file system: a silent host keeps its lock for the whole lease (assumed; CephFS "
+          "can evict it after 60 s if another client needs its capabilities)");
+    }
     return lines;
   }
 

@@ -23,7 +23,10 @@ struct FsProtocol {
 };
 constexpr auto kFsProtocols = std::to_array<Word<FsProtocol>>({
     {"nfsv4",
-     {.rules = {.lease = Duration::s(90), .grace = Duration::s(90), .reboot_frees_lock = true},
+     {.rules = {.lease = Duration::s(90),
+                .grace = Duration::s(90),
+                .grace_ends_early = true,
+                .reboot_frees_lock = true},
       .renewals_per_two_leases = 3,
       .io_renews = true,
       .failover_s = {7, 11, 13, 16, 18, 20, 23, 26, 30, 37, 60}}},
