@@ -60,6 +60,7 @@ simulator_deps = [
 system_deps = simulator_deps + [
   dependency('blkid'),
   dependency('boost', version: '>= 1.81'),
+  dependency('fuse3', version: '>= 3.5', include_type: 'system'),
   dependency('liburing', version: '>= 2.3'),
   # Debian 12's libnvme.pc requires development packages that libnvme-dev does not depend on.
   compiler.find_library('nvme', has_headers: 'libnvme.h'),

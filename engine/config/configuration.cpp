@@ -379,7 +379,9 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
     }
   } else if (const RefusedKey* const refused = find_refused(key)) {
     if (!equal_ignoring_case(text, refused->value)) return;
-    notes.add_stopping(Severity::refused, std::string(refused->mode) + " is not supported yet");
+    // The RocksDB store has an ordinary CommitLog, so --world rocketmq can judge it.
+    notes.add_stopping(key == "storeType" ? Severity::unsimulated : Severity::refused,
+                       std::string(refused->mode) + " is not supported yet");
   } else if (is_access_control_key(key)) {
     if (!equal_ignoring_case(text, "true")) return;
     notes.add_stopping(Severity::assumed, "Drydock assumes that all clients are authorised",

@@ -96,7 +96,7 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
     if (std::ranges::count_if(arena.members, is_left) < arena.copies_in(slave->group)) {
       Fault& change = drawing.add(FaultKind::operator_reconfigure, slave->name);
       change.when = last;
-      change.parameters.settings = {{"brokerRole", "ASYNC_MASTER"}, {"inSyncReplicas", "1"}};
+      change.parameters.settings = {{"brokerRole", "ASYNC_MASTER"}};
     }
     if (!arena.clients_ask_for_routes || !arena.slaves_know_topics) {
       allowed.emplace(Guarantee::progress, "");

@@ -1,20 +1,18 @@
 #include "faults/on_linux/linux_injector.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "faults/plan/catalogue.hpp"
 
 namespace drydock::faults {
 
 bool LinuxInjector::offers(FaultKind kind) {
-  return entry_of(kind).subject == Subject::process || kind == FaultKind::net_partition;
-}
-
-Undo LinuxInjector::begin_on(const Hit& hit) {
-  ENSURE(hit.fault.kind == FaultKind::host_destroy);
-  // The packets are dropped first, so that peers see silence and not the resets of dying processes.
-  if (network_ != nullptr) network_->isolate(addresses_.at(hit.target));
-  return permanent(destroy_(hit.target));
+  using enum FaultKind;
+  constexpr std::array kOffered = {net_partition, host_power_loss, host_panic, host_destroy,
+                                   disk_hang,     disk_slow,       disk_error, disk_flush_lie,
+                                   disk_fill,     disk_wipe};
+  return entry_of(kind).subject == Subject::process || std::ranges::count(kOffered, kind) > 0;
 }
 
 Undo LinuxInjector::begin_on_links(const Fault& fault, const Sides& sides) {

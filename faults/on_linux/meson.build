@@ -3,4 +3,5 @@ linux_sources += files(
   'linux_injector.cpp',
   'linux_timeline.cpp',
   'private_network.cpp',
+  'system_tool.cpp',
 )

@@ -5,48 +5,18 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
 #include <cstring>
-#include <filesystem>
-#include <sstream>
 #include <stdexcept>
 #include <thread>
 
-#include "faults/on_linux/child_process.hpp"
+#include "faults/on_linux/system_tool.hpp"
 
 namespace drydock::faults {
 namespace {
 
-struct NetworkTool {
-  const char* name;
-  const char* package;
-};
-constexpr NetworkTool kIp{"ip", "iproute2"};
-constexpr NetworkTool kNft{"nft", "nftables"};
-
-std::string path_of(const NetworkTool& tool) {
-  const char* const variable = std::getenv("PATH");
-  std::istringstream directories(variable == nullptr ? "" : variable);
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    std::string path = std::filesystem::absolute(std::filesystem::path(directory) / tool.name);
-    if (::access(path.c_str(), X_OK) == 0) return path;
-  }
-  throw std::runtime_error(
-      fmt::format("{} is not in PATH; install the package {}", tool.name, tool.package));
-}
-
-// Call this only from a thread that is in a private namespace.
-void run_tool(const NetworkTool& tool, std::vector<std::string> arguments) {
-  arguments.insert(arguments.begin(), tool.name);
-  Pipe output;
-  const pid_t child = start_child(
-      {.program = path_of(tool), .arguments = arguments, .output = output.write_end.get()});
-  output.write_end.close();
-  const std::string text = read_to_end(output.read_end);
-  if (wait_for_child(child) == 0) return;
-  throw std::runtime_error(
-      fmt::format("{} ({}) failed: {}", tool.name, tool.package, text.substr(0, text.find('\n'))));
-}
+// Run these only from a thread that is in a private namespace.
+constexpr SystemTool kIp{"ip", "iproute2"};
+constexpr SystemTool kNft{"nft", "nftables"};
 
 }  // namespace
 
@@ -81,12 +51,13 @@ std::string PrivateNetwork::add_table(std::string& script) {
   return table;
 }
 
-void PrivateNetwork::isolate(std::uint32_t address) {
+Undo PrivateNetwork::isolate(std::uint32_t address) {
   std::string script;
   const std::string table = add_table(script);
   script += fmt::format(
       "add rule {0} input ip saddr {1} drop; add rule {0} input ip daddr {1} drop", table, address);
   run_tool(kNft, {script});
+  return [table] { run_tool(kNft, {"delete table " + table}); };
 }
 
 // nft accepts an address as a number.

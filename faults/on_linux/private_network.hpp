@@ -25,8 +25,8 @@ class PrivateNetwork {
   // TCP segments from or to these ports are dropped.
   Undo drop(const std::vector<std::uint32_t>& from, const std::vector<std::uint32_t>& to,
             const std::vector<std::uint16_t>& ports);
-  // Silently drops all packets from and to an address, for the rest of the run.
-  void isolate(std::uint32_t address);
+  // Silently drops all packets from and to an address.
+  Undo isolate(std::uint32_t address);
 
  private:
   // Adds a table with an empty chain to `script`, and returns the table.

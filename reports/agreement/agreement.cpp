@@ -19,6 +19,9 @@ using FigureValue = std::optional<std::int64_t>;
 constexpr Duration kOutageMargin = Duration::ms(100);
 constexpr Duration kStageMargin = Duration::s(1);
 constexpr std::int64_t kRecoveryErrorPercentMax = 30;
+// The range of the simulated losses is widened by this factor, and then by this many messages.
+constexpr std::int64_t kLossFactor = 2;
+constexpr std::int64_t kLossMargin = 5;
 
 struct ResponseName {
   const char* status;  // A key of RunResult::statuses.
@@ -71,6 +74,13 @@ FigureValue time_in_stage(const RunResult& run, DetailedStage stage) {
 }
 
 bool simulator_explains(const ComparedFigure& figure, std::int64_t real) {
+  if (figure.kind == FigureKind::loss && real > 0) {
+    std::vector<std::int64_t> losses = figure.simulated;
+    std::erase(losses, 0);
+    if (losses.empty()) return false;
+    const auto [low, high] = std::ranges::minmax(losses);
+    return real >= low / kLossFactor - kLossMargin && real <= high * kLossFactor + kLossMargin;
+  }
   if (!figure.is_time()) {
     return std::ranges::any_of(figure.simulated,
                                [&](std::int64_t value) { return (value > 0) == (real > 0); });
@@ -155,8 +165,8 @@ CellAgreement compare_recoveries(std::span<const std::int64_t> real_ns,
 CellAgreement compare_runs(std::span<const RunResult> real, std::span<const RunResult> simulated) {
   using enum FigureKind;
   FigureComparison figures(real, simulated);
-  figures.add(count, "acked_loss", "Acked messages lost",
-              [](const RunResult& run) { return std::ssize(run.loss.lost); });
+  figures.add(loss, "acked_loss", "Acked messages lost",
+              [](const RunResult& run) { return std::ssize(run.loss.lost) + run.loss.excused; });
   figures.add(count, "duplicates", "Duplicates",
               [](const RunResult& run) { return run.loss.duplicates; });
   figures.add(count, "damaged", "Corrupt or phantom messages",

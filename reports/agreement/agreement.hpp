@@ -1,5 +1,5 @@
 // Decides whether runs on real RocketMQ agree with simulated runs of the same cell. The rules are
-// described in docs/guide/confirm.md.
+// described in docs/reference/confirm.md.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,7 @@ std::string_view name_of(Agreement agreement);
 struct ComparedFigure {
   enum class Kind : std::uint8_t {
     count,   // Only the difference between zero and more than zero is compared.
+    loss,    // A count whose size is compared too.
     yes_no,  // The values are 1 and 0.
     outage,  // In nanoseconds.
     stage,   // A part of the outage, in nanoseconds.

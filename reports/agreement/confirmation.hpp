@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "reports/agreement/agreement.hpp"
+#include "reports/record/conf_study.hpp"
 #include "reports/record/drill_result.hpp"
 
 namespace drydock::reports {
@@ -19,6 +20,7 @@ struct ConfirmedCell {
   std::vector<RunResult> simulated = {};
   // Set for a cell with an aged store, in place of `real`: the time of each real recovery.
   std::optional<std::vector<std::int64_t>> real_recovery_ns = std::nullopt;
+  std::optional<StudiedFault> entry = std::nullopt;  // Set for a cell of the main job.
 
   CellAgreement agreement() const {
     return real_recovery_ns ? compare_recoveries(*real_recovery_ns, simulated)
@@ -30,7 +32,10 @@ struct Confirmation {
   DrillFacts facts;
   std::string rocketmq;  // The version, such as "5.3.3".
   std::vector<ConfirmedCell> cells = {};
-  bool finished = false;  // False until all runs are done.
+  bool finished = false;      // False until all runs are done.
+  bool own_programs = false;  // The real runs have Drydock's broker instead of RocketMQ's.
+
+  std::string real_side() const { return own_programs ? "Linux" : "RocketMQ " + rocketmq; }
 };
 
 struct ConfirmationVerdict {
@@ -42,7 +47,7 @@ ConfirmationVerdict verdict_of(const Confirmation& confirmation);
 
 // Returns the report for a terminal with `width` columns.
 std::string confirmation_text(const Confirmation& confirmation, std::size_t width);
-// Returns the content of confirm.json, which is described in docs/guide/confirm.md.
+// Returns the content of confirm.json, which is described in docs/reference/confirm.md.
 std::string confirmation_json(const Confirmation& confirmation);
 
 }  // namespace drydock::reports

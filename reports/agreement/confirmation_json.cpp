@@ -41,6 +41,8 @@ nlohmann::json confirmed_cell_json(const ConfirmedCell& cell) {
   for (const ComparedFigure& figure : agreement.figures) {
     if (figure.agreement == Agreement::disagree) json["differences"].push_back(figure.name);
   }
+  if (const auto& entry = cell.entry)
+    json["entry"] = {{"name", entry->name}, {"mode", entry->mode}, {"gap", entry->gap_name}};
   if (cell.real_recovery_ns) {
     json["recovery"] = {{"real_ns", agreement.figures.front().real},
                         {"simulated_ns", agreement.figures.front().simulated}};

@@ -34,7 +34,7 @@ bool is_worth_showing(const ComparedFigure& figure) {
   if (figure.real.empty() && figure.simulated.empty()) return false;
   const bool stage = figure.kind == ComparedFigure::Kind::stage;
   if (!stage && figure.kind != ComparedFigure::Kind::count) return true;
-  if (figure.name == "acked_loss" || figure.name == "duplicates") return true;
+  if (figure.name == "duplicates") return true;
   const auto matters = [&](std::int64_t value) {
     return value >= (stage ? kShortestShownStageNs : 1);
   };
@@ -58,7 +58,7 @@ std::string unanswered_runs(const char* side, const std::vector<RunResult>& runs
                    2, width);
 }
 
-std::string confirmed_cell_text(const ConfirmedCell& cell, std::size_t width) {
+std::string confirmed_cell_text(const ConfirmedCell& cell, const char* side, std::size_t width) {
   if (cell.obstacle) {
     return fmt::format("{}: not reproduced\n", confirmed_cell_name(cell)) +
            paragraph("", "Real runs do not support " + plain_text(*cell.obstacle) + ".", 2, width);
@@ -66,7 +66,7 @@ std::string confirmed_cell_text(const ConfirmedCell& cell, std::size_t width) {
   const CellAgreement agreement = cell.agreement();
   const std::int64_t real_runs =
       cell.real_recovery_ns ? std::ssize(*cell.real_recovery_ns) : std::ssize(cell.real);
-  Rows rows(1, {"", fmt::format("RocketMQ ({})", counted(real_runs, "run")),
+  Rows rows(1, {"", fmt::format("{} ({})", side, counted(real_runs, "run")),
                 fmt::format("Simulator ({})", counted(std::ssize(cell.simulated), "run")), ""});
   for (const ComparedFigure& figure : agreement.figures) {
     if (!is_worth_showing(figure)) continue;
@@ -100,10 +100,11 @@ std::string confirmation_text(const Confirmation& confirmation, std::size_t widt
   for (const std::string& warning : facts.ignored_values) add("WARNING", warning);
   for (const std::string& warning : facts.unsimulated) add("WARNING", warning);
   add("Drill", facts.title);
-  add("RocketMQ", confirmation.rocketmq);
+  if (!confirmation.own_programs) add("RocketMQ", confirmation.rocketmq);
   for (const std::string& notice : facts.notices) add("Note", notice);
   for (const ConfirmedCell& cell : confirmation.cells)
-    text += "\n" + confirmed_cell_text(cell, width);
+    text +=
+        "\n" + confirmed_cell_text(cell, confirmation.own_programs ? "Linux" : "RocketMQ", width);
   ConfirmationVerdict verdict = verdict_of(confirmation);
   for (char& letter : verdict.word) letter = static_cast<char>(std::toupper(letter));
   return fmt::format("{}\n{}: {}\n", text, verdict.word, verdict.reason);

@@ -28,7 +28,9 @@ struct StudiedFault {
   std::string precaution = {};  // Completes "avoid it by ...", if an operator's care is enough.
   // A sentence on why writes cannot resume. It is empty if nothing in the settings prevents that.
   std::string obstacle = {};
-  std::string group = {};  // The group whose master it hits; empty if the cluster has one group.
+  std::string group = {};     // The group whose master it hits; empty if the cluster has one group.
+  std::string mode = {};      // The group's HA mode, or "single" for one broker without failover.
+  std::string gap_name = {};  // The catalogue's name for `gap`, such as "power-gap".
   bool seen_on_rocketmq = false;
   bool variant = false;  // If true, it is another form of a fault that every cluster has.
 };

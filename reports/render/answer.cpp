@@ -335,7 +335,9 @@ Answer answer_of(const DrillResult& result) {
     answer.change = joined(remedies, " ");
   }
   if (result.study && result.advice) answer.change = result.advice->fix;
-  answer.sure = (result.facts.world == "linux" ? "on Linux, " : "simulated, ") +
+  answer.sure = (result.facts.world == "linux"      ? "on Linux, "
+                 : result.facts.world == "rocketmq" ? "on real RocketMQ, "
+                                                    : "simulated, ") +
                 certainty(own.cells.empty() ? configurations.back() : own, configurations);
   return answer;
 }

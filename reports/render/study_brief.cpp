@@ -359,9 +359,11 @@ void describe_study(const DrillResult& result, Brief& brief) {
 
   if (std::ranges::count(risks, true, &Risk::seen_on_rocketmq) > 0) {
     brief.legend =
-        "* Also seen on real RocketMQ. A loss without this mark was seen only in simulation.";
+        "* Also seen on real RocketMQ, with this release and mode. Other losses are only "
+        "simulated.";
   } else if (std::ranges::any_of(risks, [](const Risk& risk) { return risk.lost > 0; })) {
-    brief.legend = "These losses were seen in simulation, and not yet on real RocketMQ.";
+    brief.legend =
+        "These losses are simulated, and not yet seen on real RocketMQ with this release and mode.";
   }
   brief.has_risks = !risks.empty() || unshown_loss;
   if (!risks.empty()) {

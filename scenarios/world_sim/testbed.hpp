@@ -45,6 +45,9 @@ struct Branch {
 // ends the process.
 Outcome run_trial(const Trial& trial, const std::optional<Branch>& branch = std::nullopt);
 
+// Returns what an exploration keeps of a judged run.
+Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> features);
+
 // For `shrink`: runs by `run_trial`, without a limit.
 ShrinkMeans shrink_means();
 

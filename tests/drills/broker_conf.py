@@ -175,7 +175,6 @@ def ignored_values(report, folder):
 def unsupported(report, folder):
     for line, mode in (
         ("duplicationEnable=true", "Duplication mode"),
-        ("storeType=defaultRocksDB", "The RocksDB store"),
     ):
         done, _ = run(folder, POWER_LOSS, "--conf", write(folder, "mode.conf", f"brokerId=-1\n{line}\n"))
         report.check(
@@ -185,6 +184,7 @@ def unsupported(report, folder):
         )
     for line, drill, matters in (
         ("asyncSendEnable=false", POWER_LOSS, True),
+        ("storeType=defaultRocksDB", POWER_LOSS, True),
         ("brokerPermission=4", POWER_LOSS, False),
         ("haFlowControlEnable=true", WITH_SLAVE, True),
         ("haFlowControlEnable=true", POWER_LOSS, False),

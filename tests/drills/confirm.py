@@ -139,12 +139,20 @@ def subjects(session):
 
     (session.folder / "broker.conf").write_text("brokerName=a\n")
     session.expect("--conf alone selects the main job", ["confirm", "--conf", "broker.conf", *SIMULATE], 4,
-                   "fault=power-loss: not reproduced")
+                   "fault=power-loss")
+    session.check("its default is the basic faults", len(cells_of(session)) == 3)
+    session.run("confirm", "--conf", "broker.conf", "--faults", "single", *SIMULATE)
+    session.check("all its single faults can be reproduced",
+                  not any(cell["obstacle"] for cell in cells_of(session)))
+    refused(session, "without disk images, its other faults are still tried",
+            ["confirm", "--conf", "broker.conf", *KILL[-4:]], "no JDK was found")
+    session.expect("a hardened switch is left out", ["confirm", "windows/failed-flush", *SIMULATE], 4,
+                   "not reproduced")
     session.check("a cell that cannot be reproduced is not simulated",
                   all(bool(cell["simulated"]) == (cell["obstacle"] is None) for cell in cells_of(session)))
-    done = session.run("confirm", "--conf", "broker.conf", "--cell", "fault=power-loss", env={})
+    done = session.run("confirm", "windows/unsynced-name", env={})
     session.check("a drill with nothing to reproduce is inconclusive, and needs no JDK",
-                  done.returncode == 4 and "host.power-loss" in done.stdout, done.stdout + done.stderr)
+                  done.returncode == 4 and "directory-sync" in done.stdout, done.stdout + done.stderr)
 
     session.run("run", "confirm/timing", "--seed", 7, "--expect", "send.acked = 1", "--out", "failed")
     session.run("confirm", "failed/repro.json", *SIMULATE)

@@ -194,7 +194,7 @@ def refusals(session):
     plain = write_drill(session, "plain", [])
     crash = {"do": "process.kill", "on": "a", "when": {"crash_point": "store.before-flush"}}
     for arguments, text in (
-            (["power-loss"], "the fault host.power-loss"),
+            (["windows/unsynced-name"], "names=directory-sync"),
             ([write_drill(session, "crash", [crash])], "the crash point store.before-flush"),
             (["fenced/takeover"], "shared disks"),
             (["storage/hang"], "bare writers"),

@@ -13,7 +13,8 @@ import cpp_text
 import guard
 from guard import Plant, Violation
 
-ON_LINUX = re.compile(r"(?:engine/linux|faults/on_linux|scenarios/src/world_(?:linux|hosts)|tools"
+ON_LINUX = re.compile(r"(?:engine/linux|faults/(?:on_linux|real_disk)"
+                      r"|scenarios/src/world_(?:linux|hosts)|tools"
                       r"|scenarios/src/readers"
                       r"|tests/(?:bench|kernel|interop|\w*linux\w*|contract/\w*linux\w*))[/.]")
 # The idiom programs look at addresses and count in static members: they test compilers, not runs.

@@ -46,10 +46,11 @@ TABLE = {
     "faults/schedule": ["faults/plan", "engine/runtime"],
     "faults/on_sim": ["faults/schedule", "sim"],
     "faults/on_linux": ["faults/schedule", "engine/linux"],
+    "faults/real_disk": ["faults/on_linux", "engine/wire", "sim"],
     "reports/record": ["engine/types"],
     "reports/*": ["reports/record"],
     "scenarios/world_sim": ["scenarios/*", "sim", "faults/on_sim"],
-    "scenarios/world_linux": ["scenarios/*", "engine/linux", "faults/on_linux"],
+    "scenarios/world_linux": ["scenarios/world_sim", "faults/real_disk"],
     "scenarios/world_hosts": ["scenarios/world_linux", "scenarios/world_sim", "scenarios/readers"],
     "scenarios/experiment": ["scenarios/world_sim", "scenarios/readers"],
     "scenarios/readers": ["scenarios/*", "sim"],
@@ -69,7 +70,7 @@ OUTSIDE_HEADERS = re.compile(
     r"|random|filesystem|fstream|iostream|csignal|signal\.h|ctime|time\.h|unistd\.h|fcntl\.h"
     r"|pthread\.h|sched\.h|poll\.h|dirent\.h|netdb\.h|ifaddrs\.h|dlfcn\.h|liburing\.h"
     r"|(?:sys|linux|net|netinet|arpa|asm)/[^>]*|boost/asio[^>]*)>")
-MAY_REACH_OUTSIDE = ("engine/linux/", "faults/on_linux/", "scenarios/src/world_linux/",
+MAY_REACH_OUTSIDE = ("engine/linux/", "faults/on_linux/", "faults/real_disk/", "scenarios/src/world_linux/",
                      "scenarios/src/world_hosts/", "scenarios/src/readers/", "tools/", "tests/")
 
 _INCLUDE = re.compile(r'#\s*include\s*([<"])([^>"]+)[>"]')

@@ -55,6 +55,12 @@ test('interop-confirmation', python3,
   priority: 3, # No core is idle while earlier tests end.
   protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
 
+test('interop-power-loss', python3,
+  args: files('power_loss.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
+
 test('interop-known-losses', python3,
   args: files('known_losses.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

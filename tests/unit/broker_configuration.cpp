@@ -138,7 +138,7 @@ TEST(BrokerConfiguration, EachKindOfLineHasItsSeverity) {
       {"brokerRole=SLAVE", no_start},
       {"haListenPort=10911", no_start},
       {"storePathRootDir=/a\nstorePathCommitLog=/a/./b/..", no_start},
-      {"storeType=DEFAULTROCKSDB", refused}};
+      {"storeType=DEFAULTROCKSDB", unsimulated}};
   for (const auto& [line, severity] : cases)
     EXPECT_EQ(severities(line), std::vector{severity}) << line;
   for (const std::string_view line :

@@ -77,12 +77,21 @@ TEST(Agreement, RecoveryMustBeWithinThirtyPercentOfTheRealMedian) {
   EXPECT_EQ(status_with({}, 1'000), 4);
 }
 
-TEST(Agreement, LossIsComparedAsSomeOrNone) {
-  EXPECT_EQ(differences({losing(1)}, {losing(0), losing(90)}), Names());
+TEST(Agreement, ALossMustHaveASimilarSize) {
+  EXPECT_EQ(differences({losing(40), losing(185)}, {losing(0), losing(90)}), Names());
+  EXPECT_EQ(differences({losing(39)}, {losing(0), losing(90)}), Names{"acked_loss"});
+  EXPECT_EQ(differences({losing(186)}, {losing(0), losing(90)}), Names{"acked_loss"});
   EXPECT_EQ(differences({losing(0)}, {losing(0), losing(90)}), Names());
   EXPECT_EQ(differences({losing(1)}, {losing(0)}), Names{"acked_loss"});
   EXPECT_EQ(differences({losing(0)}, {losing(1)}), Names{"acked_loss"});
   EXPECT_EQ(differences({losing(0), losing(1), losing(0)}, {losing(0)}), Names{"acked_loss"});
+}
+
+TEST(Agreement, ALossThatTheSettingsPermitIsComparedToo) {
+  RunResult permitted = losing(0);
+  permitted.loss.excused = 9;
+  EXPECT_EQ(differences({permitted}, {losing(0)}), Names{"acked_loss"});
+  EXPECT_EQ(differences({permitted}, {losing(9)}), Names());
 }
 
 TEST(Agreement, EveryKindOfDamageIsAnOutcome) {

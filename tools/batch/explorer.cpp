@@ -22,6 +22,16 @@ void compare(scenarios::Outcome& first, const scenarios::Outcome& again) {
 }  // namespace
 
 std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& progress) {
+  if (real_) {
+    try {
+      ExploredRun run = real_(seeds_.first + seeds_.step * static_cast<std::uint64_t>(runs_++));
+      progress.step();
+      return {std::move(run)};
+    } catch (const Interrupted&) {
+      interrupted_ = true;
+      return {};
+    }
+  }
   const std::vector<std::int64_t> weights = guidance_.next_round();
   const std::int64_t count = std::min(std::clamp(runs_ / 2, kRoundMin, kRoundMax), runs_max);
   std::vector<ExploredRun> round;

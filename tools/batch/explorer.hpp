@@ -22,8 +22,13 @@ struct Seeds {
 
 class Explorer {
  public:
-  Explorer(const scenarios::Campaign& campaign, const TrialPool& pool, Seeds seeds = {})
-      : campaign_(campaign), pool_(pool), seeds_(seeds) {}
+  // Makes the run of a seed in place of the simulator. It may throw Interrupted.
+  using RealRun = std::function<ExploredRun(std::uint64_t seed)>;
+
+  // With `real`, each round has one run.
+  Explorer(const scenarios::Campaign& campaign, const TrialPool& pool, Seeds seeds = {},
+           RealRun real = nullptr)
+      : campaign_(campaign), pool_(pool), seeds_(seeds), real_(std::move(real)) {}
 
   // In the order of their seeds. Rounds grow from 16 runs to 256. After an interrupt, the round
   // has only the runs that finished, and `interrupted` returns true.
@@ -37,6 +42,7 @@ class Explorer {
   const scenarios::Campaign& campaign_;
   const TrialPool& pool_;
   Seeds seeds_;
+  RealRun real_;
   std::int64_t runs_ = 0;
   bool interrupted_ = false;
   scenarios::Guidance guidance_;

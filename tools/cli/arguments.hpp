@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 
+#include "tools/confirm/real_world.hpp"
 #include "tools/experiment/experiment.hpp"
 #include "tools/help/command_help.hpp"
 #include "tools/remote/remote_options.hpp"
@@ -31,6 +32,7 @@ std::shared_ptr<Options> options_for(CLI::App* command, Chosen& chosen,
 void add_rocketmq(CLI::App& command, std::optional<std::string>& version);
 void add_experiment(CLI::App& command, ExperimentOptions& options);
 void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options);
+void add_real_options(CLI::App& command, RealOptions& options);
 void add_jobs(CLI::App& command, std::optional<int>& jobs);
 void add_max_memory(CLI::App& command);
 // Adds --limit and --max-memory.

@@ -28,10 +28,17 @@ constexpr Duration kRealRunOverhead = Duration::s(15);
 // The estimate assumes that an aged store is written at this speed.
 constexpr std::int64_t kAgedBytesPerSecond = 500'000'000;
 
-void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
-                                    const scenarios::Cell& cell) {
-  if (const auto why = scenarios::why_not_on_this_machine(experiment, cell))
-    throw scenarios::InputError(*why);
+// Returns the cell with processes that have just started, like those of a real run. A JVM that is
+// still compiling makes a safepoint about every second.
+scenarios::Cell with_new_processes(const scenarios::Experiment& experiment, scenarios::Cell cell,
+                                   Duration spread) {
+  auto drill = std::make_shared<scenarios::Drill>(drill_of(experiment, cell));
+  if (spread == Duration()) drill->timing.fresh_timers = true;
+  for (scenarios::BrokerSpec& broker : drill->brokers) {
+    if (broker.jvm.safepoint_interval == Duration()) broker.jvm.safepoint_interval = Duration::s(1);
+  }
+  cell.variant = std::move(drill);
+  return cell;
 }
 
 class ConfirmCommand {
@@ -42,9 +49,13 @@ class ConfirmCommand {
         spread_(duration_of("--spread", options.spread)),
         subject_(subject_to_confirm(options)),
         result_{subject_.experiment.facts, std::string(version_of(subject_.release))} {
+    result_.own_programs = options.own_programs;
     for (const CellToConfirm& chosen : subject_.cells) {
       result_.cells.push_back({chosen.cell.id, chosen.obstacle});
       if (aged_store_of(chosen) != nullptr) result_.cells.back().real_recovery_ns.emplace();
+      for (const reports::StudiedFault& fault : subject_.faults) {
+        if (fault.cell == chosen.cell.id.at("fault")) result_.cells.back().entry = fault;
+      }
       real_count_ += std::ssize(chosen.real_seeds);
       simulated_count_ += std::ssize(chosen.simulated_seeds);
     }
@@ -68,7 +79,7 @@ class ConfirmCommand {
       result_.finished = false;
     }
     defer_write_error([this] { write_result(); });
-    print_plain(reports::confirmation_text(result_, terminal_width()));
+    if (!options_.silent) print_plain(reports::confirmation_text(result_, terminal_width()));
     if (options_.save_profile && result_.finished) save_profile();
     return reports::verdict_of(result_).status;
   }
@@ -90,19 +101,27 @@ class ConfirmCommand {
       check_output_file("--save-profile", *options_.save_profile, OutputKind::timing_profile);
       timing_drill_ = experiment_of({{.rocketmq = result_.rocketmq}, kTimingDrill});
       scenarios::use_small_heaps(*timing_drill_);
-      refuse_what_this_machine_lacks(*timing_drill_, timing_drill_->cells.front());
+      refuse_what_this_machine_lacks(*timing_drill_, timing_drill_->cells.front(), options_.real);
     }
     for (const CellToConfirm& chosen : subject_.cells) {
       if (!chosen.real_seeds.empty())
-        refuse_what_this_machine_lacks(subject_.experiment, chosen.cell);
+        refuse_what_this_machine_lacks(subject_.experiment, chosen.cell, options_.real);
     }
-    if (real_count_ > 0 || timing_drill_)
-      real_.emplace(find_rocketmq(result_.rocketmq, options_.rocketmq_home));
+    if (options_.own_programs) {
+      real_.emplace(std::nullopt, options_.real.disk_dir);
+    } else if (real_count_ > 0 || timing_drill_) {
+      real_.emplace(find_rocketmq(result_.rocketmq, options_.real.home), options_.real.disk_dir);
+    }
   }
 
   // One simulated run of each cell shows how long the runs of both sides will take.
   void announce() const {
-    if (!real_) return;
+    if (!real_ || options_.silent) return;
+    for (const reports::ConfirmedCell& cell : result_.cells) {
+      if (!cell.obstacle) continue;
+      fmt::print(stderr, "drydock: {} is left out, because real runs do not support {}\n",
+                 printable(reports::text_of(cell.id)), printable(*cell.obstacle));
+    }
     double seconds = 0;
     for (const CellToConfirm& chosen : subject_.cells) {
       if (chosen.real_seeds.empty()) continue;
@@ -120,9 +139,8 @@ class ConfirmCommand {
         seconds += static_cast<double>(run.count_ms()) / 1000;
       }
     }
-    fmt::print(stderr,
-               "drydock: {} on RocketMQ {} and {} in the simulator take about {:.0f} min{}\n",
-               reports::counted(real_count_, "run"), result_.rocketmq,
+    fmt::print(stderr, "drydock: {} on {} and {} in the simulator take about {:.0f} min{}\n",
+               reports::counted(real_count_, "run"), result_.real_side(),
                reports::count_text(simulated_count_), std::ceil(seconds / 60),
                timing_drill_ ? ", and the profile takes up to 1 min more" : "");
   }
@@ -130,9 +148,10 @@ class ConfirmCommand {
   void simulate() {
     for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
       const CellToConfirm& chosen = subject_.cells[i];
+      const scenarios::Cell fresh = with_new_processes(subject_.experiment, chosen.cell, spread_);
       std::vector<WantedRun> wanted;
       for (const std::uint64_t seed : chosen.simulated_seeds)
-        wanted.push_back({&chosen.cell, seed});
+        wanted.push_back({seed % 2 == 0 ? &fresh : &chosen.cell, seed});
       if (!wanted.empty())
         result_.cells[i].simulated = run_each(subject_.experiment, wanted, jobs_, {});
     }
@@ -140,7 +159,7 @@ class ConfirmCommand {
 
   void run_on_rocketmq() {
     Progress progress(real_count_);
-    progress.remark("on RocketMQ");
+    progress.remark("on " + result_.real_side());
     for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
       const CellToConfirm& chosen = subject_.cells[i];
       for (const std::uint64_t seed : chosen.real_seeds) {
@@ -192,6 +211,7 @@ class ConfirmCommand {
 int confirm(const ConfirmOptions& options) {
   if (options.save_profile && options.only == "simulator")
     throw scenarios::InputError("--save-profile needs real runs; remove --only simulator");
+  if (options.explore) return confirm_plans(options);
   return ConfirmCommand(options).execute();
 }
 

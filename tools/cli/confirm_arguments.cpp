@@ -4,6 +4,19 @@
 
 namespace drydock::cli {
 
+void add_real_options(CLI::App& command, RealOptions& options) {
+  command
+      .add_option(
+          "--rocketmq-home", options.home,
+          "An unpacked binary distribution of RocketMQ (default: download the jars with Maven)")
+      ->type_name("DIR");
+  command
+      .add_option("--disk-dir", options.disk_dir,
+                  "Give the hosts of real runs disk images in this directory. Its content is not "
+                  "changed (default: $TMPDIR, for drills that need disks)")
+      ->type_name("DIR");
+}
+
 void add_confirm(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
       app.add_subcommand("confirm", "Compare a drill on real RocketMQ with the simulator");
@@ -39,21 +52,42 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
       ->check(CLI::IsMember({"rocketmq", "simulator"}).description(""));
   add_jobs(*command, options->jobs);
   add_max_memory(*command);
+  add_real_options(*command, options->real);
   command
-      ->add_option("--rocketmq-home", options->rocketmq_home,
-                   "An unpacked binary distribution of RocketMQ (default: download the jars with "
-                   "Maven)")
-      ->type_name("DIR");
+      ->add_option(
+          "--faults", options->faults,
+          "Without a scenario, the main job's faults: basic, single, all, or a list of names")
+      ->type_name("SET")
+      ->capture_default_str()
+      ->excludes("scenario");
   command
       ->add_option("--save-profile", options->save_profile,
                    "Write the measured start and stop times to this file, for --timing")
       ->type_name("FILE");
   command->add_option("--out", options->out, "Write confirm.json, with every run, there")
       ->type_name("DIR");
+  CLI::Option* const explore =
+      command
+          ->add_flag("--explore", options->explore,
+                     "Generate one plan for each --seed (default: 1..20), compare it, and save the "
+                     "disagreements as drills in --out (default: drydock-confirmed). Repeat the "
+                     "command to resume")
+          ->excludes("--cell", "--spread", "--only", "--faults", "--save-profile");
+  command
+      ->add_option("--mode", options->modes,
+                   "Built-in cluster for --explore: single, classic, controller or dledger. Can be "
+                   "repeated (default: all that the release has)")
+      ->type_name("MODE")
+      ->allow_extra_args(false)
+      ->needs(explore)
+      ->excludes("scenario", "--conf", "--cluster", "--ha");
+  add_remote(*command, options->remote, {"--out"})->needs(explore);
   command->footer(
-      "Real runs need a JDK, and are made one at a time. Outcomes agree if the simulator shows "
-      "them in some seed. Times agree if they lie within the simulated range, widened by 10 %. "
-      "Cells that only the simulator can run, such as a power loss, are named and left out. "
+      "Real runs need a JDK, and root for faults of disks, hosts and the network. They are made "
+      "one at a time. Outcomes agree if the simulator shows "
+      "them in some seed, and a loss has a similar size. Times agree if they lie within the "
+      "simulated range, widened by 10 %. "
+      "Cells that only the simulator can run, such as a clock step, are named and left out. "
       "Without a scenario, the drill is that of `drydock run --conf FILE`.\n"
       "Exit status: 0 agree; 1 disagree; 2 bad input, no JDK or no jars; 3 a run could not be "
       "completed; 4 nothing to compare; 130 interrupted.\n"

@@ -15,6 +15,9 @@
 #include "tools/batch/run_database.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/search_commands.hpp"
+#include "tools/confirm/installation.hpp"
+#include "tools/confirm/real_plans.hpp"
+#include "tools/confirm/real_runs.hpp"
 #include "tools/remote/shards.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
@@ -26,6 +29,7 @@ namespace {
 using scenarios::InputError;
 
 constexpr std::int64_t kRunsByDefault = 1'000;
+constexpr std::int64_t kRealRunsByDefault = 20;
 constexpr const char* kOfOwnScenario =
     "scenario      Generated faults replace its faults and expectations. Its behaviour switches "
     "apply.\n"
@@ -51,31 +55,6 @@ scenarios::Experiment as_configured(scenarios::Experiment experiment,
     std::erase_if(experiment.cells, differs);
   }
   return experiment;
-}
-
-std::vector<scenarios::Experiment> experiments_of(const ExploreOptions& options) {
-  const ExperimentOptions& given = options.experiment;
-  if (!given.scenario.empty()) return {as_configured(experiment_of(given), given)};
-  if (given.names_cluster())
-    return {assemble_job(given, read_cluster(given), "explore").experiment};
-  if (given.sets_times()) {
-    throw InputError(
-        "--timing, --boot-time, --operator-delay: the built-in clusters have their own times; name "
-        "a scenario, such as power-loss");
-  }
-  if (given == scenarios::ClusterOptions{.rocketmq = given.rocketmq}) {
-    auto modes = modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
-    if (!given.rocketmq) return modes;
-    for (scenarios::Experiment& mode : modes) {
-      nlohmann::json scenario = nlohmann::json::parse(mode.drill.canonical);
-      scenario["rocketmq"] = version_of(release_of(given.rocketmq));
-      mode = scenarios::load_scenario(mode.drill.source.file, scenario.dump());
-    }
-    return modes;
-  }
-  throw InputError(
-      "the built-in clusters generate their own configuration and load; add --conf, or name a "
-      "scenario such as power-loss");
 }
 
 // "single, classic; hardened; faults that the cluster should survive"
@@ -164,29 +143,6 @@ std::string replay_commands(const FailureFolders& folders, const std::string& si
          command(folders.best(signature));
 }
 
-// Finishes the example of every signature, and returns the part of the report about the failures.
-std::string finish_examples(const ExplorationReport& report, FailureFolders& folders,
-                            const TrialPool& pool, Duration shrink_for,
-                            const InterruptScope& interrupts) {
-  std::string text;
-  for (const auto& [signature, group] : report.groups()) {
-    const ExploredRun& run = group.example;
-    std::string description = fmt::format(
-        "  {}\n  The exploration was interrupted. drydock shrink can reduce this example.\n",
-        printable(run.outcome.note));
-    try {
-      if (!interrupts.interrupted()) description = finish_example(run, folders, pool, shrink_for);
-    } catch (const Interrupted&) {
-      // The last successful step of shrinking is already saved.
-    }
-    if (!run.outcome.failed()) continue;
-    text += fmt::format("\n{}: seed {}, {}, {}\n{}{}", signature, run.drawn.trial.seed,
-                        run.drawn.drill, printable(reports::text_of(run.drawn.cell)), description,
-                        replay_commands(folders, signature));
-  }
-  return text;
-}
-
 // An exploration whose options have been checked.
 struct Exploration {
   const ExploreOptions& options;
@@ -194,7 +150,39 @@ struct Exploration {
   const TrialPool& pool;
   std::string subject;
   Duration shrink_for;
+  Explorer::RealRun real = nullptr;  // Set with --world rocketmq.
 };
+
+// Finishes the example of every signature, and returns the part of the report about the failures.
+std::string finish_examples(const ExplorationReport& report, FailureFolders& folders,
+                            const Exploration& exploration, const InterruptScope& interrupts) {
+  std::string text;
+  for (const auto& [signature, group] : report.groups()) {
+    const ExploredRun& run = group.example;
+    std::string description = fmt::format(
+        "  {}\n  The exploration was interrupted. drydock shrink can reduce this example.\n",
+        printable(run.outcome.note));
+    try {
+      if (exploration.real) {
+        description =
+            fmt::format("{}  {}\n", fault_lines(run.drawn.trial), printable(run.outcome.note));
+      } else if (!interrupts.interrupted()) {
+        description = finish_example(run, folders, exploration.pool, exploration.shrink_for);
+      }
+    } catch (const Interrupted&) {
+      // The last successful step of shrinking is already saved.
+    }
+    if (!run.outcome.failed()) continue;
+    text += fmt::format("\n{}: seed {}, {}, {}\n{}{}", signature, run.drawn.trial.seed,
+                        run.drawn.drill, printable(reports::text_of(run.drawn.cell)), description,
+                        exploration.real
+                            ? fmt::format("  drydock run {} --world rocketmq{}\n",
+                                          path_word(folders.current(signature) + "/drill.json"),
+                                          flags_of(exploration.options.real))
+                            : replay_commands(folders, signature));
+  }
+  return text;
+}
 
 void print_heading(const Exploration& exploration) {
   print_plain("exploring     " + exploration.subject + "\n");
@@ -203,7 +191,7 @@ void print_heading(const Exploration& exploration) {
 
 int explore_here(const Exploration& exploration) {
   const ExploreOptions& options = exploration.options;
-  Explorer explorer(exploration.campaign, exploration.pool, seeds_of(options));
+  Explorer explorer(exploration.campaign, exploration.pool, seeds_of(options), exploration.real);
   const StopRule rule(options);
   check_directory(options.out);
   const InterruptScope interrupts;
@@ -220,13 +208,13 @@ int explore_here(const Exploration& exploration) {
     save_examples(report, folders);
     if (database) database->add(round, explorer.guidance().coverage());
   });
-  const std::string failures =
-      finish_examples(report, folders, exploration.pool, exploration.shrink_for, interrupts);
+  const std::string failures = finish_examples(report, folders, exploration, interrupts);
   if (rule.on_plateau(explorer)) {
     print_plain(fmt::format("plateau       no new coverage in the last {}\n",
                             reports::counted(explorer.guidance().runs_without_news(), "run")));
   }
-  print_plain(report.summary() + coverage_text(explorer.guidance().coverage()) + failures);
+  print_plain(report.summary() +
+              (exploration.real ? "" : coverage_text(explorer.guidance().coverage())) + failures);
   return interrupts.interrupted() ? kInterrupted : report.exit_status();
 }
 
@@ -237,7 +225,7 @@ void explore_shard(const Exploration& exploration, const Shard& shard) {
   if (const auto runs = StopRule(options).runs()) {
     options.runs = (*runs - shard.number) / shard.count + 1;
   }
-  Explorer explorer(exploration.campaign, exploration.pool, seeds_of(options));
+  Explorer explorer(exploration.campaign, exploration.pool, seeds_of(options), exploration.real);
   RunDatabase database(shard.file, RunDatabase::Access::write);
   database.begin(exploration.subject, options.shard);
   ExplorationReport report;
@@ -301,23 +289,84 @@ int explore_remotely(const Exploration& exploration) {
                           reports::counted(std::ssize(*files), "shard"), path_word(store)));
   FailureFolders folders(options.out);
   save_examples(report, folders);
-  const std::string failures =
-      finish_examples(report, folders, exploration.pool, exploration.shrink_for, interrupts);
-  print_plain(report.summary() + coverage_text(coverage) + failures);
+  const std::string failures = finish_examples(report, folders, exploration, interrupts);
+  print_plain(report.summary() + (exploration.real ? "" : coverage_text(coverage)) + failures);
   return interrupts.interrupted() ? kInterrupted : report.exit_status();
+}
+
+int explore_rocketmq(ExploreOptions options) {
+  if (options.preset || !options.bugs.empty() || options.plateau) {
+    throw InputError(
+        "--preset, --bug and --plateau need the simulator; remove them, and select a release with "
+        "--rocketmq");
+  }
+  if (!options.runs && !options.duration) options.runs = kRealRunsByDefault;
+  std::vector<scenarios::Experiment> experiments = experiments_to_explore(options);
+  const std::string version = real_version(experiments.front().drill, options.real);
+  const std::string subject = subject_of(experiments, options) + "; on real RocketMQ " + version;
+  reports::DrillFacts facts = experiments.front().facts;
+  accept_unsimulated_keys(facts);
+  const RealPlans plans(std::move(experiments), options.unlimited);
+  std::optional<RealRuns> runs;
+  if (!options.remote.wanted() || options.remote.as_shard) {
+    plans.check_machine(options.real);
+    runs.emplace(find_rocketmq(version, options.real.home), options.real.disk_dir);
+  }
+  const auto run = [&](std::uint64_t seed) {
+    scenarios::DrawnTrial drawn = plans.draw(seed, 0);
+    scenarios::Experiment experiment = scenarios::load_trial(drawn.trial);
+    scenarios::use_small_heaps(experiment);
+    const reports::RunResult result =
+        runs->run(experiment, experiment.cells.front(), seed, Duration());
+    return ExploredRun{std::move(drawn), scenarios::outcome_of(result, {})};
+  };
+  const TrialPool pool(options.pool);
+  const Exploration exploration{options, plans.campaign(), pool, subject, Duration(), run};
+  if (!options.remote.collects()) return explore_remotely(exploration);
+  print_cluster_warnings(facts);
+  return unless_guessed(
+      options.remote.wanted() ? explore_remotely(exploration) : explore_here(exploration), facts);
 }
 
 }  // namespace
 
+std::vector<scenarios::Experiment> experiments_to_explore(const ExploreOptions& options) {
+  const ExperimentOptions& given = options.experiment;
+  if (!given.scenario.empty()) return {as_configured(experiment_of(given), given)};
+  if (given.names_cluster())
+    return {assemble_job(given, read_cluster(given), "explore").experiment};
+  if (given.sets_times()) {
+    throw InputError(
+        "--timing, --boot-time, --operator-delay: the built-in clusters have their own times; name "
+        "a scenario, such as power-loss");
+  }
+  if (given == scenarios::ClusterOptions{.rocketmq = given.rocketmq}) {
+    if (options.world == "rocketmq") return real_modes(options.modes, release_of(given.rocketmq));
+    auto modes = modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
+    if (!given.rocketmq) return modes;
+    for (scenarios::Experiment& mode : modes) {
+      nlohmann::json scenario = nlohmann::json::parse(mode.drill.canonical);
+      scenario["rocketmq"] = version_of(release_of(given.rocketmq));
+      mode = scenarios::load_scenario(mode.drill.source.file, scenario.dump());
+    }
+    return modes;
+  }
+  throw InputError(
+      "the built-in clusters generate their own configuration and load; add --conf, or name a "
+      "scenario such as power-loss");
+}
+
 int explore(const ExploreOptions& given) {
   ExploreOptions options = given;
+  choose_world(options.world, options.real, options.experiment.rocketmq);
+  if (options.world == "rocketmq") return explore_rocketmq(options);
   // The release of --preset also decides how the keys are read, unless --rocketmq names another.
   const std::optional<Behaviour> preset = Behaviour::preset(options.preset.value_or(""));
   if (preset && preset->release() != kDefaultRelease && !options.experiment.rocketmq)
     options.experiment.rocketmq = version_of(preset->release());
   const TrialPool pool(options.pool);
   const Duration shrink_for = duration_of("--shrink-for", options.shrink_for);
-  std::vector<scenarios::Experiment> experiments = experiments_of(options);
+  std::vector<scenarios::Experiment> experiments = experiments_to_explore(options);
   if (const scenarios::Drill& drill = experiments.front().drill;
       preset && nlohmann::json::parse(drill.canonical).contains("rocketmq")) {
     options.preset =

@@ -8,6 +8,7 @@ cli_sources = files(
   'configuration_page.cpp',
   'confirm.cpp',
   'confirm_arguments.cpp',
+  'confirm_plans.cpp',
   'describe_command.cpp',
   'earlier_verdicts.cpp',
   'explain.cpp',
@@ -38,6 +39,7 @@ cli_sources = files(
   'shrink.cpp',
   'stored_runs.cpp',
   'validate_arguments.cpp',
+  'validate_disk.cpp',
   'why.cpp',
 )
 cli_lib = static_library('cli', cli_sources,

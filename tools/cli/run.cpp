@@ -38,14 +38,14 @@ namespace {
 std::optional<std::string> faults_of(const RunOptions& options) {
   const char* const variable = std::getenv("DRYDOCK_FAULTS");
   if (options.faults) return options.faults;
-  if (options.world == "linux") return "basic";
+  if (options.world != "sim") return "basic";
   return variable == nullptr || *variable == '\0' ? std::nullopt
                                                   : std::optional<std::string>(variable);
 }
 
 // Returns false if nobody would see the advice.
 bool wants_advice(const RunOptions& options) {
-  if (options.world == "linux") return false;
+  if (options.world != "sim") return false;
   if (!options.experiment.scenario.empty()) return !options.json && !options.quiet;
   return !options.quiet || options.out || options.junit || options.fix_out;
 }
@@ -129,9 +129,10 @@ void print_hidden_warnings(const RunOptions& options, const reports::Brief& brie
 
 LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& cluster) {
   const int jobs = jobs_of(options.jobs);
-  const bool on_linux = options.world == "linux";
+  const bool on_linux = options.world != "sim";
   if (on_linux) check_linux_options(options);
-  if (options.hosts && !on_linux) throw scenarios::InputError("--hosts needs --world linux");
+  if (options.hosts && options.world != "linux")
+    throw scenarios::InputError("--hosts needs --world linux");
   std::optional<MainJob> job;
   if (options.experiment.scenario.empty()) {
     job = load_main_job(options.experiment, cluster, faults_of(options));
@@ -171,8 +172,8 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   const RunOptions& options = drill.options;
   const scenarios::Experiment& experiment = drill.experiment;
   const BatchOptions& batch_options = drill.batch_options;
-  const bool on_linux = options.world == "linux";
-  Batch batch = on_linux ? run_batch_on_linux(experiment, batch_options, drill.hosts_file)
+  const bool on_linux = options.world != "sim";
+  Batch batch = on_linux ? run_batch_on_linux(experiment, batch_options, options, drill.hosts_file)
                          : run_batch(experiment, batch_options);
   result = std::move(batch.result);
   bool interrupted = batch.interrupted;
@@ -219,7 +220,8 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
 
 int run(const RunOptions& given) {
   RunOptions options = given;
-  const scenarios::ClusterSpec cluster = read_cluster(given.experiment);
+  choose_world(options.world, options.real, options.experiment.rocketmq);
+  const scenarios::ClusterSpec cluster = read_cluster(options.experiment);
   std::vector<std::string> drills;
   for (const std::string& argument : given.drills) {
     std::vector<std::string> set = set_named(argument, cluster);

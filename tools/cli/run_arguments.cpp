@@ -51,9 +51,11 @@ void add_run(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--world", options->world,
                    "Where the drill runs: sim is the simulator; linux uses real processes, files "
-                   "and sockets, in real time (default: sim)")
+                   "and sockets, in real time; rocketmq does that with RocketMQ's own programs "
+                   "(default: sim)")
       ->type_name("WORLD")
-      ->check(CLI::IsMember({"sim", "linux"}).description(""));
+      ->check(CLI::IsMember({"sim", "linux", "rocketmq"}).description(""));
+  add_real_options(*command, options->real);
   CLI::Option* const hosts =
       command
           ->add_option("--hosts", options->hosts,

@@ -13,6 +13,7 @@
 #include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "tools/batch/runs.hpp"
+#include "tools/confirm/installation.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -44,10 +45,10 @@ void note_full_disk(const std::string& directory, reports::DrillFacts& facts) {
 }  // namespace
 
 void check_linux_options(const RunOptions& options) {
-  const auto refuse_if = [](bool given, const char* option, const char* reason) {
+  const auto refuse_if = [&options](bool given, const char* option, const char* reason) {
     if (!given) return;
-    throw scenarios::InputError(
-        fmt::format("{} cannot be used with --world linux, because {}", option, reason));
+    throw scenarios::InputError(fmt::format("{} cannot be used with --world {}, because {}", option,
+                                            options.world, reason));
   };
   refuse_if(options.verify, "--verify", "real runs are not deterministic");
   refuse_if(options.remote.wanted(), "--on",
@@ -56,14 +57,18 @@ void check_linux_options(const RunOptions& options) {
   refuse_if(options.evidence, "--evidence", "only the simulator has disk counters");
   refuse_if(options.jobs.value_or(1) > 1, "--jobs above 1", "runs would delay each other");
   if (options.experiment.scenario.empty()) {
-    throw scenarios::InputError(
-        "--world linux needs a drill, such as linux/kill-pause-partition; without one, run cuts a "
-        "host's power, which only the simulator can do");
+    throw scenarios::InputError("--world " + options.world +
+                                " needs a drill, such as linux/kill-pause-partition; for the main "
+                                "job on real RocketMQ, use drydock confirm --conf FILE");
   }
 }
 
 std::optional<hosts::HostsFile> prepare_for_linux(const RunOptions& options,
                                                   scenarios::Experiment& experiment) {
+  if (options.world == "rocketmq") {
+    prepare_for_rocketmq(experiment, options.real);
+    return std::nullopt;
+  }
   if (options.hosts)
     return hosts::prepare_for_hosts(experiment, *options.hosts, options.destroy_data);
   if (!experiment.drill.brokers.empty() && experiment.drill.brokers.front().fencing) {
@@ -71,8 +76,9 @@ std::optional<hosts::HostsFile> prepare_for_linux(const RunOptions& options,
                                 ": --world linux does not support shared disks without --hosts "
                                 "FILE; add that, or use --world sim");
   }
-  scenarios::check_for_linux(experiment);
-  scenarios::describe_for_linux(experiment);
+  scenarios::check_for_linux(experiment, options.real.disk_dir);
+  scenarios::describe_for_linux(experiment, options.real.disk_dir, false);
+  experiment.facts.replay += flags_of(options.real);
   return std::nullopt;
 }
 
@@ -86,8 +92,8 @@ Duration limit_on_linux(const RunOptions& options, const scenarios::Experiment& 
 }
 
 Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions options,
-                         const std::optional<hosts::HostsFile>& file) {
-  const scenarios::ScratchDirectory scratch;
+                         const RunOptions& given, const std::optional<hosts::HostsFile>& file) {
+  const scenarios::ScratchDirectory scratch(given.real.disk_dir);
   announce_real_time(experiment, options.seeds);
   options.jobs = 1;
   if (file) {
@@ -100,7 +106,16 @@ Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions o
       batch.result.facts.notices.push_back(problem);
     return batch;
   }
+  std::map<reports::CellId, scenarios::RocketMqInstall> installs;
+  for (const scenarios::Cell& cell : experiment.cells) {
+    if (given.world != "rocketmq") break;
+    installs[cell.id] =
+        find_rocketmq(real_version(drill_of(experiment, cell), given.real), given.real.home);
+    prepare_rocketmq(installs[cell.id], scratch);
+  }
   options.run = [&](const scenarios::Cell& cell, std::uint64_t seed) {
+    if (!installs.empty())
+      return run_on_rocketmq(experiment, cell, seed, scratch, installs.at(cell.id)).result;
     return scenarios::run_on_linux(experiment, cell, seed, scratch);
   };
   Batch batch = run_batch(experiment, options);

@@ -1,4 +1,4 @@
-// The parts of `drydock run` that are specific to --world linux.
+// The parts of `drydock run` that are specific to --world linux and --world rocketmq.
 #pragma once
 
 #include "scenarios/src/world_hosts/hosts_file.hpp"
@@ -18,6 +18,6 @@ Duration limit_on_linux(const RunOptions& options, const scenarios::Experiment& 
 
 // Runs one run at a time. When it returns, all their processes and files are gone.
 Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions options,
-                         const std::optional<hosts::HostsFile>& file);
+                         const RunOptions& given, const std::optional<hosts::HostsFile>& file);
 
 }  // namespace drydock::cli

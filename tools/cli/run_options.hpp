@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "tools/confirm/real_world.hpp"
 #include "tools/experiment/experiment.hpp"
 #include "tools/remote/remote_options.hpp"
 
@@ -19,7 +20,8 @@ struct RunOptions {
   std::optional<std::string> seeds;  // None: those of the drill.
   std::optional<int> jobs;           // None: one per core.
   std::optional<std::string> limit;  // Real time for each run. None: see limit_of.
-  std::string world = "sim";         // "sim" or "linux".
+  std::string world = "sim";         // "sim", "linux" or "rocketmq".
+  RealOptions real;
   std::optional<std::string> hosts;  // The hosts file of a drill on real hosts.
   bool destroy_data = false;
   bool verify = false;

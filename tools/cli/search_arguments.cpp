@@ -78,6 +78,13 @@ void add_explore(CLI::App& app, Chosen& chosen) {
   command->add_option("--out", options->out, "Directory for the failures that are found")
       ->type_name("DIR")
       ->capture_default_str();
+  command
+      ->add_option("--world", options->world,
+                   "Where the runs are made: sim, or rocketmq for RocketMQ's own programs in real "
+                   "time. There, --runs is 20 by default, and nothing is shrunk (default: sim)")
+      ->type_name("WORLD")
+      ->check(CLI::IsMember({"sim", "rocketmq"}).description(""));
+  add_real_options(*command, options->real);
   add_shrink_for(*command, "--shrink-for", options->shrink_for);
   add_pool(*command, options->pool);
   add_remote(*command, options->remote, {"--store", "--out", "--shrink-for"})->excludes("--shard");

@@ -14,6 +14,7 @@
 
 #include "tools/batch/pool_options.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/confirm/real_world.hpp"
 #include "tools/remote/remote_options.hpp"
 
 namespace drydock::cli {
@@ -34,6 +35,8 @@ struct ExploreOptions {
   std::string shrink_for = "60 s";
   PoolOptions pool;
   RemoteOptions remote;
+  std::string world = "sim";
+  RealOptions real;
 };
 
 struct ShrinkOptions {
@@ -90,6 +93,9 @@ struct MergeOptions {
   std::vector<std::string> stores;
   std::string into;
 };
+
+// Returns the clusters that the options name. Throws scenarios::InputError.
+std::vector<scenarios::Experiment> experiments_to_explore(const ExploreOptions& options);
 
 // Each returns the exit status, or throws scenarios::InputError or Interrupted.
 int explore(const ExploreOptions& options);

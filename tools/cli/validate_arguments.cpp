@@ -1,5 +1,6 @@
 // The options of `drydock validate`.
 #include "tools/cli/arguments.hpp"
+#include "tools/cli/validate_disk.hpp"
 #include "tools/validate/command.hpp"
 
 namespace drydock::cli {
@@ -63,12 +64,36 @@ void add_validate_path(CLI::App& parent, Chosen& chosen) {
       "Exit status: 0 at the end of the input; 2 if the device is refused.");
 }
 
+void add_validate_disk(CLI::App& parent, Chosen& chosen) {
+  CLI::App* const command =
+      parent.add_subcommand("disk", "Compare drills on one of your disks with the simulator");
+  const auto options = options_for(command, chosen, validate_disk);
+  command
+      ->add_option("directory", options->directory,
+                   "A directory on that disk. Its content is not changed")
+      ->type_name("DIR")
+      ->required();
+  command->add_option("--out", options->out, "Disk profile to write")
+      ->type_name("FILE")
+      ->capture_default_str();
+  command->add_flag(
+      "--quick", options->quick,
+      "Measure for 1 s instead of 10 s per job, and run only two cells of the ACK matrix");
+  command->footer(
+      "It needs root, fio and 3 GiB of space. It measures the disk, and then runs the ACK matrix "
+      "and a throttling drill with Drydock's broker on images in the directory. The power loss is "
+      "emulated, so it does not test the drive's own cache.\n"
+      "Exit status: as for drydock confirm.\n"
+      "Example: sudo drydock validate disk /data");
+}
+
 }  // namespace
 
 void add_validate(CLI::App& app, Chosen& chosen) {
-  CLI::App* const parent = app.add_subcommand("validate", "Test your NVMe hardware for fencing");
+  CLI::App* const parent = app.add_subcommand("validate", "Test your own disks");
   parent->require_subcommand(1);
   add_validate_device(*parent, chosen);
+  add_validate_disk(*parent, chosen);
   add_validate_path(*parent, chosen);
 }
 

@@ -1,4 +1,6 @@
 real_world_sources += files(
   'installation.cpp',
+  'real_plans.cpp',
   'real_runs.cpp',
+  'real_world.cpp',
 )

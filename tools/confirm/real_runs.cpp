@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "engine/types/present.hpp"
 #include "reports/render/json.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
+#include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/support/exit_status.hpp"
@@ -27,6 +29,10 @@ scenarios::Cell with_longer_warm_up(const scenarios::Experiment& experiment, sce
   scenarios::PhaseSpec& warm = drill->phases.warm;
   warm.at_most = warm.at_most + delay;
   warm.then = warm.then + delay;
+  for (scenarios::ProducerSpec& producer : drill->producers) {
+    if (auto& thin = producer.thin)
+      thin = {thin->rate_per_second, thin->full_from + delay, thin->full_to + delay};
+  }
   cell.variant = std::move(drill);
   return cell;
 }
@@ -57,19 +63,24 @@ Duration fault_delay_of(std::uint64_t seed, Duration spread) {
   return Duration::ms((spread.count_ms() * fraction) >> 16);
 }
 
-RealRuns::RealRuns(scenarios::RocketMqInstall install) : install_(std::move(install)) {
-  scenarios::prepare_rocketmq(install_, scratch_);
-  measured_.source = fmt::format("measured by drydock confirm on RocketMQ {}", install_.version);
+RealRuns::RealRuns(std::optional<scenarios::RocketMqInstall> install, const std::string& images)
+    : install_(std::move(install)), scratch_(images) {
+  if (!install_) return;
+  scenarios::prepare_rocketmq(*install_, scratch_);
+  measured_.source = fmt::format("measured by drydock confirm on RocketMQ {}", install_->version);
 }
 
 reports::RunResult RealRuns::run(const scenarios::Experiment& experiment,
                                  const scenarios::Cell& cell, std::uint64_t seed, Duration delay) {
   const scenarios::Cell delayed = with_longer_warm_up(experiment, cell, delay);
-  WorkerPool pool(1, scenarios::run_time_of(experiment, delayed).at_most + kBeyondPhases,
-                  [&](std::uint64_t, const WorkerPool::NextParts&) {
-                    return real_run_to_json(
-                        scenarios::run_on_rocketmq(experiment, delayed, seed, scratch_, install_));
-                  });
+  WorkerPool pool(
+      1, scenarios::run_time_of(experiment, delayed).at_most + kBeyondPhases,
+      [&](std::uint64_t, const WorkerPool::NextParts&) {
+        if (!install_)
+          return real_run_to_json({run_on_linux(experiment, delayed, seed, scratch_), {}});
+        return real_run_to_json(
+            scenarios::run_on_rocketmq(experiment, delayed, seed, scratch_, *install_));
+      });
   scenarios::RocketMqRun made;
   if (!pool.run(1, [&](std::uint64_t, const Answer& answer) { made = real_run_of(answer, seed); }))
     throw Interrupted();
@@ -82,16 +93,16 @@ reports::RunResult RealRuns::run(const scenarios::Experiment& experiment,
 
 Duration RealRuns::recover(const scenarios::Experiment& experiment, const scenarios::Cell& cell) {
   const std::int64_t bytes = drill_of(experiment, cell).store->disk_bytes();
-  WorkerPool pool(
-      1, kBeyondPhases + Duration::s(bytes / kSlowestStoreBytesPerSecond),
-      [&](std::uint64_t, const WorkerPool::NextParts&) -> std::string {
-        try {
-          return std::to_string(
-              scenarios::recover_on_rocketmq(experiment, cell, scratch_, install_).count_ns());
-        } catch (const std::exception& error) {
-          return std::string(": ") + error.what();
-        }
-      });
+  WorkerPool pool(1, kBeyondPhases + Duration::s(bytes / kSlowestStoreBytesPerSecond),
+                  [&](std::uint64_t, const WorkerPool::NextParts&) -> std::string {
+                    try {
+                      return std::to_string(scenarios::recover_on_rocketmq(
+                                                experiment, cell, scratch_, present(install_))
+                                                .count_ns());
+                    } catch (const std::exception& error) {
+                      return std::string(": ") + error.what();
+                    }
+                  });
   std::string text;
   const auto take = [&text](std::uint64_t, const Answer& answer) {
     text = answer.crashed ? ": " + run_of(answer, 0).note : answer.text;

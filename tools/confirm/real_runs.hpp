@@ -1,4 +1,4 @@
-// Makes runs on Apache RocketMQ, one at a time, and collects the start and stop times.
+// Makes runs in real time, one at a time, and collects the start and stop times.
 #pragma once
 
 #include <optional>
@@ -14,8 +14,9 @@ Duration fault_delay_of(std::uint64_t seed, Duration spread);
 // When an object is destroyed, all processes and files of its runs are gone.
 class RealRuns {
  public:
-  // Compiles the Java client. Throws scenarios::InputError.
-  explicit RealRuns(scenarios::RocketMqInstall install);
+  // Compiles the Java client. Without `install`, Drydock's own programs run. `images` is the value
+  // of --disk-dir, or empty. Throws scenarios::InputError.
+  RealRuns(std::optional<scenarios::RocketMqInstall> install, const std::string& images);
 
   // Lengthens the phase `warm` by `delay`. Throws Interrupted.
   reports::RunResult run(const scenarios::Experiment& experiment, const scenarios::Cell& cell,
@@ -31,7 +32,7 @@ class RealRuns {
  private:
   void keep(const scenarios::ProcessTime& time, bool pre_touch);
 
-  scenarios::RocketMqInstall install_;
+  std::optional<scenarios::RocketMqInstall> install_;
   scenarios::ScratchDirectory scratch_;
   scenarios::TimingProfile measured_;
 };

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "tools/confirm/real_world.hpp"
 #include "tools/experiment/experiment.hpp"
+#include "tools/remote/remote_options.hpp"
 
 namespace drydock::cli {
 
@@ -17,12 +19,21 @@ struct ConfirmOptions {
   std::string spread = "30 s";
   std::string only;  // "rocketmq", "simulator", or empty for both.
   std::optional<int> jobs;
-  std::optional<std::string> rocketmq_home;
+  RealOptions real;
   std::optional<std::string> save_profile;
   std::optional<std::string> out;
+  std::string faults = "basic";  // Those of the main job.
+  bool explore = false;
+  std::vector<std::string> modes;
+  RemoteOptions remote;
+  // No flag sets these two. They are for the commands that call `confirm`.
+  bool own_programs = false;  // The real runs have Drydock's broker instead of RocketMQ's.
+  bool silent = false;
 };
 
 // Returns the exit status. Throws scenarios::InputError.
 int confirm(const ConfirmOptions& options);
+// Implements --explore, with the same conventions.
+int confirm_plans(const ConfirmOptions& options);
 
 }  // namespace drydock::cli

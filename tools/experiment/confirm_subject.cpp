@@ -7,8 +7,10 @@
 #include <set>
 
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/world_linux/linux_support.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/confirm/installation.hpp"
+#include "tools/experiment/main_job.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -16,36 +18,21 @@ namespace {
 
 using scenarios::InputError;
 
-// A distribution selects the release that is simulated.
-ExperimentOptions with_release_of_home(const ConfirmOptions& options) {
-  ExperimentOptions experiment = options.experiment;
-  if (!options.rocketmq_home) return experiment;
-  const std::string version = version_in_home(*options.rocketmq_home);
-  if (!release_named(version)) {
-    throw InputError(printable(fmt::format(
-        "--rocketmq-home: RocketMQ {} cannot be simulated; use {}", version, kSupportedVersions)));
+// Returns the subject without its cells. For a repro.json, `recorded` receives its runs.
+ConfirmSubject experiment_to_confirm(const ExperimentOptions& options, const std::string& faults,
+                                     std::vector<reports::ReproRun>& recorded) {
+  if (options.scenario.empty()) {
+    scenarios::Assembled job = load_main_job(options, read_cluster(options), faults).gated;
+    return {std::move(job.experiment), std::move(job.faults)};
   }
-  if (experiment.rocketmq && release_of(experiment.rocketmq) != release_of(version)) {
-    throw InputError(
-        fmt::format("--rocketmq {}: --rocketmq-home has RocketMQ {}; remove one of the two options",
-                    *experiment.rocketmq, version));
-  }
-  experiment.rocketmq = version;
-  return experiment;
-}
-
-// Returns the experiment. For a repro.json, `recorded` receives its runs.
-scenarios::Experiment experiment_to_confirm(const ExperimentOptions& options,
-                                            std::vector<reports::ReproRun>& recorded) {
-  if (options.scenario.empty() || !ReproFile::is_one(options.scenario))
-    return experiment_of(options);
+  if (!ReproFile::is_one(options.scenario)) return {experiment_of(options)};
   if (options.names_cluster())
     throw InputError("--conf: a repro.json includes its configuration; use --set to change a key");
   const ReproFile repro(options.scenario);
   recorded = repro.runs();
   scenarios::Experiment experiment = experiment_of(options, repro.experiment().effective);
   experiment.perturb = repro.experiment().perturb;
-  return experiment;
+  return {std::move(experiment)};
 }
 
 // Values of one axis are alternatives. Different axes must all match.
@@ -92,8 +79,11 @@ void select_cells(const ConfirmOptions& options, const std::vector<reports::Repr
     const auto failure = std::ranges::find(recorded, cell.id, &reports::ReproRun::cell);
     if (!std::ranges::all_of(wanted, matches) || (!recorded.empty() && failure == recorded.end()))
       continue;
-    CellToConfirm chosen{cell, scenarios::why_not_on_rocketmq(subject.experiment, cell), real,
-                         simulated};
+    CellToConfirm chosen{cell,
+                         options.own_programs
+                             ? std::nullopt
+                             : scenarios::why_not_on_rocketmq(subject.experiment, cell),
+                         real, simulated};
     if (failure != recorded.end()) {
       if (!options.seeds) chosen.real_seeds = {failure->seed};
       if (std::ranges::count(simulated, failure->seed) == 0)
@@ -120,17 +110,35 @@ void select_release(ConfirmSubject& subject) {
   }
 }
 
+// Without root or disk images, the other cells are still compared. If there are none, the command
+// is refused later. So is a scenario with a partition.
+void leave_out_what_this_machine_lacks(const ConfirmOptions& options, ConfirmSubject& subject) {
+  std::vector<CellToConfirm> cells = subject.cells;
+  for (CellToConfirm& chosen : cells) {
+    if (chosen.obstacle || drill_of(subject.experiment, chosen.cell).store) continue;
+    const auto why =
+        why_not_on_this_machine(subject.experiment, chosen.cell, options.real.disk_dir);
+    if (!why) continue;
+    if (options.experiment.scenario.empty() || !why->starts_with("net.partition"))
+      chosen.obstacle = "this cell on this machine: " + *why;
+  }
+  if (std::ranges::any_of(cells, [](const CellToConfirm& chosen) { return !chosen.obstacle; }))
+    subject.cells = std::move(cells);
+}
+
 }  // namespace
 
 ConfirmSubject subject_to_confirm(const ConfirmOptions& options) {
   std::vector<reports::ReproRun> recorded;
-  ConfirmSubject subject{experiment_to_confirm(with_release_of_home(options), recorded)};
+  ExperimentOptions named = options.experiment;
+  named.rocketmq = simulated_version(named.rocketmq, options.real);
+  ConfirmSubject subject = experiment_to_confirm(named, options.faults, recorded);
   const auto pre_touches = [&subject] {
     return std::ranges::count_if(subject.experiment.drill.brokers,
                                  [](const auto& broker) { return broker.jvm.pre_touch; });
   };
   const auto before = pre_touches();
-  scenarios::use_small_heaps(subject.experiment);
+  if (!options.own_programs) scenarios::use_small_heaps(subject.experiment);
   if (pre_touches() < before) {
     subject.experiment.facts.notices.emplace_back(
         "On both sides, brokers have a 512 MiB heap without pre-touch. They start sooner than in "
@@ -143,6 +151,19 @@ ConfirmSubject subject_to_confirm(const ConfirmOptions& options) {
   }
   select_cells(options, recorded, subject);
   select_release(subject);
+  if (options.only != "simulator") leave_out_what_this_machine_lacks(options, subject);
+  if (options.only != "simulator" &&
+      std::ranges::any_of(subject.cells, [&](const CellToConfirm& chosen) {
+        return !chosen.obstacle &&
+               uses_faulty_disks(subject.experiment, chosen.cell, options.real.disk_dir);
+      })) {
+    subject.experiment.facts.notices.emplace_back(scenarios::kEmulatedDisks);
+    if (!options.own_programs) {
+      subject.experiment.facts.notices.emplace_back(
+          "A new JVM stops within seconds if its disk hangs. Half of the simulated runs have such "
+          "a JVM; drydock run assumes an older one.");
+    }
+  }
   for (CellToConfirm& chosen : subject.cells) {
     if (chosen.obstacle || options.only == "simulator") chosen.real_seeds.clear();
     if (chosen.obstacle || options.only == "rocketmq") chosen.simulated_seeds.clear();

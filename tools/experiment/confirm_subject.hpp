@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "engine/types/release.hpp"
+#include "reports/record/conf_study.hpp"
 #include "tools/experiment/confirm_options.hpp"
 
 namespace drydock::cli {
@@ -18,7 +19,8 @@ struct CellToConfirm {
 };
 
 struct ConfirmSubject {
-  scenarios::Experiment experiment;  // Both sides run it, with the same JVM settings.
+  scenarios::Experiment experiment;                // Both sides run it, with the same JVM settings.
+  std::vector<reports::StudiedFault> faults = {};  // Empty unless it is the main job.
   RocketMqRelease release = kDefaultRelease;
   std::vector<CellToConfirm> cells = {};
 };

@@ -25,6 +25,8 @@ struct AuditRequest {
   std::function<bool()> dispatching;
   // Files in front of it have expired, and wait for their removal. Empty: none do.
   std::function<std::int64_t()> begin_offset = {};
+  // If set, it reads the queues again through the broker; see World::final_consumer.
+  std::function<Task<bool>(Context&, reports::FinalStore&)> consume = {};
 };
 
 // Lets a second pass, in which the broker dispatches the end of its log, and waits for as long as

@@ -13,6 +13,12 @@ constexpr const char* kFailOver = "operator.fail-over";
 // Filling a large disk would take gigabytes of memory.
 constexpr const char* kSmallDisk = "4 GiB";
 
+std::string_view mode_name_of(const ClusterSpec& cluster, const GroupSpec& group) {
+  if (cluster.failover != nullptr) return cluster.failover->name();
+  const bool single = group.slaves == 0 && !cluster.replication->elects_masters();
+  return single ? "single" : cluster.replication->name();
+}
+
 class GroupText {
  public:
   GroupText(const BoundDrill& bound, const Topology& topology, std::size_t number,
@@ -33,6 +39,7 @@ class GroupText {
     if (slave == brokers.end()) slave = brokers.begin() + 1;
     variables_ = {
         {"master", brokers.front().name},
+        {"mode", mode_name_of(cluster, group)},
         {"master-host", brokers.front().host},
         {"leader", brokers.front().name},
         {"slave", brokers.size() == 1 ? ""

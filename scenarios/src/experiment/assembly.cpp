@@ -113,7 +113,8 @@ Assembled load_bound(const ClusterOptions& options, const ClusterSpec& cluster, 
   for (const auto& [name, cause] : bound.section["causes"].items()) {
     if (cause.is_string()) result.causes[name] = cause;
   }
-  result.faults = studied_faults(bound.section.value("rows", Json::object()));
+  result.faults =
+      studied_faults(bound.section.value("rows", Json::object()), bound.cluster.release);
   Drill drill = read_scenario(bound.source, std::move(bound.scenario));
   read_disk_profiles(drill, [&read_profile](const std::string& place, const std::string& file) {
     return read_profile ? read_profile(place, file)

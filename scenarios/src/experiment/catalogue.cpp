@@ -7,6 +7,7 @@
 
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
+#include "scenarios/src/experiment/real_outcomes.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -82,8 +83,12 @@ void add_expectations(const Json& entry, const std::string& cell, Json& job) {
 
 Json row_of(const std::string& name, Json entry) {
   for (const char* key : {"plan", "set", "if"}) entry.erase(key);
-  for (Json& gap : entry["gaps"]) gap = fmt::format("${{{}:-}}", gap.get<std::string>());
-  entry.update({{"name", name}, {"group", "${group-name}"}, {"suffix", "${cell-suffix}"}});
+  for (Json& gap : entry["gaps"])
+    gap = {{"if", gap}, {"name", gap}, {"text", fmt::format("${{{}}}", gap.get<std::string>())}};
+  entry.update({{"name", name},
+                {"mode", "${mode}"},
+                {"group", "${group-name}"},
+                {"suffix", "${cell-suffix}"}});
   return entry;
 }
 
@@ -145,7 +150,7 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
   }
 }
 
-std::vector<reports::StudiedFault> studied_faults(const Json& rows) {
+std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRelease release) {
   std::vector<reports::StudiedFault> faults;
   for (const auto& [cell, row] : rows.items()) {
     const std::string tier = row.value("tier", "");
@@ -164,11 +169,13 @@ std::vector<reports::StudiedFault> studied_faults(const Json& rows) {
         .precaution = row.value("avoid", ""),
         .obstacle = row.value("obstacle", ""),
         .group = group,
-        .seen_on_rocketmq = row.value("real", false),
+        .mode = row.value("mode", ""),
         .variant = row.value("variant", false)};
-    for (const Json& gap : row.value("gaps", Json())) {
-      if (fault.gap.empty()) fault.gap = gap;
+    if (const Json gaps = row.value("gaps", Json()); !gaps.empty()) {
+      fault.gap = gaps.front().value("text", "");
+      fault.gap_name = gaps.front().value("name", "");
     }
+    fault.seen_on_rocketmq = has_recorded_loss(fault, release);
     faults.push_back(std::move(fault));
   }
   return faults;

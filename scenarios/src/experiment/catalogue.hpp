@@ -25,6 +25,6 @@ FaultNames further_part(FaultNames names);
 void add_faults(const FaultNames& names, bool thin, const std::vector<std::string>& users_keys,
                 Json& job);
 // Reads the section "rows" of a bound main job.
-std::vector<reports::StudiedFault> studied_faults(const Json& rows);
+std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRelease release);
 
 }  // namespace drydock::scenarios

@@ -248,9 +248,7 @@ std::vector<reports::StudiedFault> possible_losses(const ClusterOptions& options
   }
   std::set<std::string> names;
   std::erase_if(faults, [&names](const reports::StudiedFault& fault) {
-    const bool has_defect = !fault.defect.empty() &&
-                            (fault.tier == reports::FaultTier::window || fault.seen_on_rocketmq);
-    return (fault.gap.empty() && !has_defect) || !names.insert(fault.name).second;
+    return (fault.gap.empty() && fault.defect.empty()) || !names.insert(fault.name).second;
   });
   return faults;
 }

@@ -158,6 +158,7 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
     const reports::StoreFacts log = cluster_.events.store_facts(broker, -1);
     return log.committed_to >= 0 && log.committed_to < log.appended_to;
   };
+  if (node.is_master()) request.consume = cluster_.world.final_consumer(node.host, node.endpoint());
   const Program audit = [request, &findings](Context& context) {
     return run_audit(context, request, findings);
   };

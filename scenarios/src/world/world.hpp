@@ -14,6 +14,7 @@
 #include "engine/runtime/context.hpp"
 #include "engine/store/store_stats.hpp"
 #include "faults/schedule/scheduler.hpp"
+#include "reports/record/final_store.hpp"
 #include "reports/record/run_result.hpp"
 #include "scenarios/src/drill/drill.hpp"
 #include "scenarios/src/world/shared_storage.hpp"
@@ -120,6 +121,12 @@ class World {
   // Makes new connections to a further address reach this host, or no host if it is null. A world
   // that cannot do that refuses the drills that need it; see HaMode::only_simulated.
   virtual void route(std::uint32_t /*address*/, const HostHandle* /*host*/) {}
+  // Returns a client that reads a master's queues after the audit of its files, and corrects the
+  // findings. It returns false if the store could not be read. Only real RocketMQ has one.
+  using FinalConsumer = std::function<Task<bool>(Context&, reports::FinalStore&)>;
+  virtual FinalConsumer final_consumer(const HostHandle& /*host*/, Endpoint /*broker*/) {
+    return nullptr;
+  }
   // Returns the shared disks, or null if the world has none. Such a world refuses drills with them.
   virtual SharedStorage* shared_storage() = 0;
 

@@ -27,6 +27,8 @@ class ChildProgram {
   // Called after the last `read`, with the status from waitpid(2). Returns a line for the error
   // log, or an empty string. Throws std::runtime_error if the run cannot continue.
   virtual std::string ended(int status) = 0;
+  // See ProcessHandle::crashed.
+  virtual bool crashed() const { return false; }
 };
 
 }  // namespace drydock::scenarios

@@ -8,6 +8,8 @@
 
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/world_linux/linux_disks.hpp"
+#include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/serve_program.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
@@ -22,24 +24,6 @@ constexpr Duration kStopWaitMax = Duration::s(3);
 
 }  // namespace
 
-LinuxHost::LinuxHost(const HostSpec& spec, std::uint32_t number, std::uint32_t address,
-                     std::string root)
-    : spec_(spec), number_(number), address_(address), root_(std::move(root)) {
-  std::filesystem::create_directories(root_);
-}
-
-bool LinuxHost::has_file(const std::string& path) const {
-  std::error_code unknown;
-  return std::filesystem::is_regular_file(on_linux::path_in_root(root_, path), unknown);
-}
-
-void LinuxHost::destroy() {
-  destroyed_ = true;
-  for (ProcessHandle* const process : processes_) {
-    if (!process->ending()) process->kill();
-  }
-}
-
 LinuxDrillWorld::LinuxDrillWorld(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
                                  const ScratchDirectory& scratch, std::string directory,
                                  Namespace network)
@@ -49,14 +33,32 @@ LinuxDrillWorld::LinuxDrillWorld(const Experiment& experiment, const Cell& cell,
       scratch_(scratch),
       directory_(std::move(directory)),
       network_(network == Namespace::own ? std::make_unique<faults::PrivateNetwork>() : nullptr),
+      hosts_(make_hosts()),
       runtime_(std::make_unique<on_linux::LinuxWorld>(options_of_clients())),
-      timeline_(runtime_->clock()) {
-  // Directories are named by number, because the name of a host is the user's text.
-  for (const HostSpec& spec : drill_of(experiment, cell).hosts) {
-    const auto number = static_cast<std::uint32_t>(hosts_.size()) + 1;
-    hosts_.emplace_back(spec, number, addresses_.address(number),
-                        fmt::format("{}/host-{}", directory_, number));
+      timeline_(runtime_->clock()) {}
+
+std::deque<LinuxHost> LinuxDrillWorld::make_hosts() {
+  const Drill& drill = drill_of(experiment_, cell_);
+  const bool faulty = uses_faulty_disks(experiment_, cell_, scratch_.images());
+  std::deque<LinuxHost> hosts;
+  for (const HostSpec& spec : drill.hosts) {
+    std::unique_ptr<faults::FaultyDisk> disk;
+    if (faulty && spec.disk) {
+      disk = std::make_unique<faults::FaultyDisk>(
+          faulty_disk_of(drill, spec),
+          scratch_.images().empty() ? scratch_.path() : scratch_.images(),
+          RandomStream(seed_, spec.name).next(), scratch_.lifeline());
+    }
+    // Directories are named by number, because the name of a host is the user's text.
+    const auto number = static_cast<std::uint32_t>(hosts.size()) + 1;
+    hosts.emplace_back(spec, number, addresses_.address(number),
+                       fmt::format("{}/host-{}", directory_, number), std::move(disk));
   }
+  if (faulty) mounts_ = std::make_unique<faults::PrivateMounts>(directory_ + "/devices");
+  for (LinuxHost& each : hosts) {
+    if (each.disk() != nullptr) each.disk()->attach(*mounts_, each.root(), scratch_.path());
+  }
+  return hosts;
 }
 
 on_linux::LinuxOptions LinuxDrillWorld::options_of_clients() {
@@ -76,20 +78,21 @@ faults::Scheduler& LinuxDrillWorld::attach(faults::Targets& targets, WorldListen
   servers_ = std::make_unique<ServerProcesses>(runtime_->executor(), timeline_, listener);
   std::map<std::string, std::uint32_t> addresses;
   for (const LinuxHost& each : hosts_) addresses[each.name()] = each.address();
-  return injector_.emplace(timeline_, targets, std::move(addresses), network_.get(),
-                           [this](const std::string& name) { return destroy(name); });
+  return injector_.emplace(
+      timeline_, targets, std::move(addresses), network_.get(),
+      [this](const faults::Hit& hit) { return host(hit.target).apply(hit, surroundings()); });
 }
 
-bool LinuxDrillWorld::destroy(const std::string& name) {
-  LinuxHost& lost = host(name);
-  if (lost.destroyed()) return false;
-  lost.destroy();
-  listener_->host_destroyed(lost);
-  return true;
+LinuxHost::Surroundings LinuxDrillWorld::surroundings() {
+  return {*this, *listener_, network_.get(),
+          [this](const ProcessHandle& process) { servers_->abandon_connections(process); }};
 }
 
 void LinuxDrillWorld::shut_down() {
   listener_ = nullptr;
+  for (LinuxHost& each : hosts_) {
+    if (each.disk() != nullptr) each.disk()->disconnect();
+  }
   servers_.reset();
   runtime_.reset();
 }
@@ -106,6 +109,7 @@ void LinuxDrillWorld::run_slice(std::int64_t limit_ns) {
     if (clients_[i].collect()) listener_->process_ended(clients_[i]);
   }
   timeline_.run_due();
+  for (LinuxHost& each : hosts_) each.advance(surroundings());
 }
 
 bool LinuxDrillWorld::step(std::int64_t limit_ns) {

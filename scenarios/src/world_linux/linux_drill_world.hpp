@@ -3,6 +3,7 @@
 //   linux_support      what this world refuses, and what it leaves out
 //   linux_runner       one (drill, cell, seed), from its directory to its verdict
 //   linux_drill_world  the World: hosts, processes and the event loop
+//   linux_host         a host, its crashes and its disk; linux_disks describes that disk
 //   server_processes   child processes; child_program is what differs between them
 //   serve_program      a broker, a name server or a controller as a `drydock serve` process
 //   server_launch      what such a process is told; drill_server is what it runs
@@ -20,40 +21,12 @@
 #include "faults/on_linux/linux_injector.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/world_linux/client_process.hpp"
+#include "scenarios/src/world_linux/linux_host.hpp"
 #include "scenarios/src/world_linux/loopback_block.hpp"
 #include "scenarios/src/world_linux/scratch_directory.hpp"
 #include "scenarios/src/world_linux/server_processes.hpp"
 
 namespace drydock::scenarios {
-
-// A host is an address and a directory, which is the root of all paths on that host.
-class LinuxHost final : public HostHandle {
- public:
-  LinuxHost(const HostSpec& spec, std::uint32_t number, std::uint32_t address, std::string root);
-
-  const HostSpec& spec() const override { return spec_; }
-  std::uint32_t number() const override { return number_; }
-  std::uint32_t address() const override { return address_; }
-  bool powered() const override { return !destroyed_; }
-  bool destroyed() const override { return destroyed_; }
-  bool has_file(const std::string& path) const override;
-  bool files_damaged() const override { return false; }
-  std::string file_system() const override { return ""; }
-  void describe_to(StoreConfiguration& /*store*/) const override {}
-
-  const std::string& root() const { return root_; }
-  void add_process(ProcessHandle& process) { processes_.push_back(&process); }
-  // Kills the host's processes. Its files stay until the run ends, but nothing reads them.
-  void destroy();
-
- private:
-  const HostSpec& spec_;
-  std::uint32_t number_;
-  std::uint32_t address_;
-  std::string root_;
-  std::vector<ProcessHandle*> processes_;
-  bool destroyed_ = false;
-};
 
 // The network namespace of a run.
 enum class Namespace : std::uint8_t { shared, own };
@@ -63,15 +36,20 @@ class LinuxDrillWorld final : public World {
   // Returns the program to run in place of Drydock's own, or null to keep that.
   using Replace =
       std::function<std::unique_ptr<ChildProgram>(const LinuxHost&, const ProgramSpec&)>;
+  using MakeConsumer = std::function<FinalConsumer(const LinuxHost&, Endpoint broker)>;
 
   // Creates the hosts' directories in `directory`. With Namespace::own, which a partition needs,
-  // the calling thread moves into a new network namespace and stays there.
+  // the calling thread moves into a new network namespace and stays there. With faulty disks, the
+  // same holds for a mount namespace.
   LinuxDrillWorld(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
                   const ScratchDirectory& scratch, std::string directory, Namespace network);
   ~LinuxDrillWorld() override { shut_down(); }
 
   // Call this before `attach`.
-  void replace_programs(Replace replace) { replace_ = std::move(replace); }
+  void replace_programs(Replace replace, MakeConsumer make_consumer) {
+    replace_ = std::move(replace);
+    make_consumer_ = std::move(make_consumer);
+  }
   const std::string& directory() const { return directory_; }
   on_linux::LinuxWorld& runtime() { return *runtime_; }
 
@@ -84,6 +62,9 @@ class LinuxDrillWorld final : public World {
 
   LinuxHost& host(const std::string& name) override;
   ProcessHandle& spawn(HostHandle& host, ProgramSpec spec) override;
+  FinalConsumer final_consumer(const HostHandle& on, Endpoint broker) override {
+    return make_consumer_ ? make_consumer_(host(on.name()), broker) : nullptr;
+  }
   SharedStorage* shared_storage() override { return nullptr; }
 
   std::vector<reports::DiskUse> disk_use() override { return {}; }
@@ -95,7 +76,9 @@ class LinuxDrillWorld final : public World {
  private:
   on_linux::LinuxOptions options_of_clients();
   ProcessHandle& spawn_on(const LinuxHost& host, ProgramSpec spec);
-  bool destroy(const std::string& name);
+  // Creates the hosts, and mounts their disks if the run has faulty ones.
+  std::deque<LinuxHost> make_hosts();
+  LinuxHost::Surroundings surroundings();
   // Writes the file of a broker or a controller, and returns the command of a server.
   faults::ChildSpec launch(const LinuxHost& host, const ProgramSpec& spec, ProcessId id,
                            int channel) const;
@@ -110,6 +93,7 @@ class LinuxDrillWorld final : public World {
   // This comes before everything that has a socket or a thread.
   std::unique_ptr<faults::PrivateNetwork> network_;
   LoopbackBlock addresses_;
+  std::unique_ptr<faults::PrivateMounts> mounts_;
   std::deque<LinuxHost> hosts_;
   WorldListener* listener_ = nullptr;
   std::deque<ClientProcess> clients_;
@@ -118,6 +102,7 @@ class LinuxDrillWorld final : public World {
   std::unique_ptr<ServerProcesses> servers_;
   std::optional<faults::LinuxInjector> injector_;
   Replace replace_;
+  MakeConsumer make_consumer_;
   std::uint32_t processes_ = 0;
 };
 

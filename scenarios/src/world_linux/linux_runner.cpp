@@ -17,7 +17,7 @@ reports::RunResult run_on_linux(const Experiment& experiment, const Cell& cell, 
                                 const ScratchDirectory& scratch) {
   return run_in_directory(seed, scratch, [&](const std::string& directory) {
     LinuxDrillWorld world(experiment, cell, seed, scratch, directory,
-                          has_partition(cell) ? Namespace::own : Namespace::shared);
+                          needs_private_network(cell) ? Namespace::own : Namespace::shared);
     DrillRun run(world, experiment, cell, seed, Provenance::full);
     run_to_end(run);
     reports::RunResult result = run.result();

@@ -9,6 +9,7 @@
 #include "scenarios/src/cluster/actions.hpp"
 #include "scenarios/src/cluster/preparation.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/world_linux/linux_disks.hpp"
 #include "scenarios/src/world_linux/loopback_block.hpp"
 
 namespace drydock::scenarios {
@@ -18,6 +19,12 @@ namespace {
 constexpr std::uint16_t kPortOfControllers = 9878;
 
 using Refusals = std::set<std::string>;
+
+bool drops_packets(const FaultSpec& fault) {
+  using enum faults::FaultKind;
+  return fault.kind == net_partition || fault.kind == host_power_loss || fault.kind == host_panic ||
+         fault.kind == host_destroy || fault.kind == disk_wipe;
+}
 
 void refuse_simulated(const Drill& drill, const std::string& place, std::string_view what,
                       Refusals& refusals) {
@@ -37,6 +44,8 @@ void check_programs(const Drill& drill, Refusals& refusals) {
 }
 
 void check_faults(const Drill& drill, const Cell& cell, Refusals& refusals) {
+  if (const auto what = unsupported_by_disks(drill, cell))
+    refuse_simulated(drill, "/faults", *what, refusals);
   for (const FaultSpec& fault : cell.faults) {
     if (!faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
         !ha_mode_of(drill).offers(fault.kind)) {
@@ -55,30 +64,37 @@ void check_faults(const Drill& drill, const Cell& cell, Refusals& refusals) {
 void check_ports(const Experiment& experiment, Refusals& refusals) {
   PortRemedies ports;
   for (const Cell& cell : experiment.cells) {
-    if (!has_partition(cell)) ports.merge(ports_of(drill_of(experiment, cell), cell));
+    if (!needs_private_network(cell)) ports.merge(ports_of(drill_of(experiment, cell), cell));
   }
   for (const std::string& why : why_not_free(ports)) refusals.insert("--world linux: " + why);
 }
 
-void add_unapplied(const Drill& drill, std::set<std::string>& names) {
+void add_unapplied(const Drill& drill, bool faulty_disks, std::set<std::string>& names) {
   for (const HostSpec& host : drill.hosts) {
-    if (host.disk) names.insert("disk profiles, sizes and mounts");
+    if (host.disk && !faulty_disks) names.insert("disk profiles, sizes and mounts");
     if (host.memory) names.insert("memory");
     if (host.cpu) names.insert("cpu");
-    if (host.dirty) names.insert("dirty limits");
-    if (host.boot > Duration() && !host.boot_is_drawn) names.insert("boot times");
+    if (host.dirty)
+      names.insert(faulty_disks ? "background limits and timers of writeback" : "dirty limits");
     if (host.kernel != HostSpec().kernel) names.insert("kernel");
     if (host.open_files_max != HostSpec().open_files_max) names.insert("open file limits");
   }
-  names.insert("JVM");
   if (!drill.links.empty()) names.insert("links");
   if (!drill.behaviour.buggify.empty()) names.insert("buggify");
 }
 
 }  // namespace
 
-bool has_partition(const Cell& cell) {
-  return std::ranges::count(cell.faults, faults::FaultKind::net_partition, &FaultSpec::kind) > 0;
+bool needs_private_network(const Cell& cell) {
+  return std::ranges::any_of(cell.faults, drops_packets);
+}
+
+bool uses_faulty_disks(const Experiment& experiment, const Cell& cell, const std::string& images) {
+  const Drill& drill = drill_of(experiment, cell);
+  if (drill.store != nullptr) return false;
+  if (!images.empty() || has_disk_faults(drill, cell)) return true;
+  const Duration load_time = run_time_of(experiment, cell).at_least;
+  return has_disk_limits(drill, load_time) && !why_no_disks(drill, load_time, images);
 }
 
 PortRemedies ports_of(const Drill& drill, const Cell& cell) {
@@ -106,7 +122,7 @@ std::vector<std::string> why_not_free(const PortRemedies& ports) {
   return lines;
 }
 
-void check_for_linux(const Experiment& experiment) {
+void check_for_linux(const Experiment& experiment, const std::string& images) {
   Refusals refusals;
   for (const Cell& cell : experiment.cells) {
     check_programs(drill_of(experiment, cell), refusals);
@@ -119,20 +135,28 @@ void check_for_linux(const Experiment& experiment) {
     }
   }
   if (refusals.empty()) check_ports(experiment, refusals);
-  if (std::ranges::any_of(experiment.cells, has_partition)) {
+  for (const Cell& cell : experiment.cells) {
+    if (!refusals.empty() || !uses_faulty_disks(experiment, cell, images)) continue;
+    if (const auto why = why_no_disks(drill_of(experiment, cell),
+                                      run_time_of(experiment, cell).at_least, images))
+      throw InputError("--world linux: " + *why);
+  }
+  const auto silent = std::ranges::find_if(experiment.cells, needs_private_network);
+  if (silent != experiment.cells.end()) {
     if (const std::optional<std::string> why = faults::PrivateNetwork::why_unavailable()) {
-      refusals.insert(fmt::format("{}: net.partition with --world linux: {}",
-                                  experiment.drill.source.at("/faults"), *why));
+      refusals.insert(
+          fmt::format("{}: {} with --world linux: {}", experiment.drill.source.at("/faults"),
+                      name_of(std::ranges::find_if(silent->faults, drops_packets)->kind), *why));
     }
   }
   if (!refusals.empty()) throw InputError(fmt::format("{}", fmt::join(refusals, "\n")));
 }
 
-void describe_for_linux(Experiment& experiment) {
+void describe_for_linux(Experiment& experiment, const std::string& images, bool rocketmq) {
   reports::DrillFacts& facts = experiment.facts;
   facts.deterministic = false;
-  facts.world = "linux";
-  facts.replay += " --world linux";
+  facts.world = rocketmq ? "rocketmq" : "linux";
+  facts.replay += " --world " + facts.world;
   facts.assumed = {
       "hosts: all hosts share this machine's kernel, memory, processors and file system",
       "addresses: loopback addresses replace brokerIP1, brokerIP2, haMasterAddress and "
@@ -140,11 +164,19 @@ void describe_for_linux(Experiment& experiment) {
       "paths: each host has a temporary directory, which is the root of all its paths"};
   facts.not_modelled.clear();
   std::set<std::string> names;
-  for (const Cell& cell : experiment.cells) add_unapplied(drill_of(experiment, cell), names);
-  facts.notices.insert(
-      facts.notices.begin(),
-      {"This ran on Linux in real time. It is not deterministic: a seed does not repeat a run.",
-       fmt::format("Not applied on Linux: {}.", fmt::join(names, "; "))});
+  if (!rocketmq) names.insert("JVM");
+  bool any_faulty = false;
+  for (const Cell& cell : experiment.cells) {
+    const bool faulty = uses_faulty_disks(experiment, cell, images);
+    add_unapplied(drill_of(experiment, cell), faulty, names);
+    any_faulty = any_faulty || faulty;
+  }
+  std::vector<std::string> notices = {
+      "This ran on Linux in real time. It is not deterministic: a seed does not repeat a run."};
+  if (!names.empty())
+    notices.push_back(fmt::format("Not applied on Linux: {}.", fmt::join(names, "; ")));
+  if (any_faulty) notices.emplace_back(kEmulatedDisks);
+  facts.notices.insert(facts.notices.begin(), notices.begin(), notices.end());
 }
 
 RunTime run_time_of(const Experiment& experiment, const Cell& cell) {

@@ -43,12 +43,16 @@ struct RocketMqRun {
 void use_small_heaps(Experiment& experiment);
 
 // Returns why RocketMQ cannot reproduce the cell on any machine, such as "the fault
-// host.power-loss", or nothing.
+// clock.step", or nothing.
 std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, const Cell& cell);
 
 // Returns what this machine lacks for the cell (a free port, root for a partition) in one line with
-// a remedy, or nothing.
-std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell);
+// a remedy, or nothing. `images` is the value of --disk-dir, or empty.
+std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell,
+                                                   const std::string& images);
+
+// Returns true if the drill changes RocketMQ's behaviour, for example with a hardened switch.
+bool has_own_behaviour(const Drill& drill);
 
 // Returns true if each run gets its own network namespace. Without one, partitions are impossible,
 // and the peers of a destroyed host see resets instead of silence.

@@ -12,14 +12,13 @@
 #include <filesystem>
 
 #include "faults/on_linux/child_process.hpp"
+#include "faults/real_disk/loop_device.hpp"
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
-std::string make_scratch_directory() {
-  const char* const variable = std::getenv("TMPDIR");
-  const std::string parent = variable == nullptr || *variable == '\0' ? "/tmp" : variable;
+std::string make_scratch_directory(const std::string& parent) {
   std::string path = std::filesystem::absolute(parent) / "drydock-XXXXXX";
   if (::mkdtemp(path.data()) != nullptr) return path;
   throw InputError(fmt::format("cannot create a directory in {}: {}; set TMPDIR to another one",
@@ -31,6 +30,7 @@ std::string make_scratch_directory() {
   ::setpgid(0, 0);
   lifeline.write_end.close();
   faults::read_to_end(lifeline.read_end);
+  faults::remove_loop_devices(path);
   std::error_code error;
   std::filesystem::remove_all(path, error);
   ::_exit(0);
@@ -38,9 +38,15 @@ std::string make_scratch_directory() {
 
 }  // namespace
 
-ScratchDirectory::ScratchDirectory() {
+std::string temporary_directory() {
+  const char* const variable = std::getenv("TMPDIR");
+  return variable == nullptr || *variable == '\0' ? "/tmp" : variable;
+}
+
+ScratchDirectory::ScratchDirectory(std::string images, const std::string& parent)
+    : images_(std::move(images)) {
   faults::Pipe lifeline;
-  path_ = make_scratch_directory();
+  path_ = make_scratch_directory(parent);
   cleaner_ = ::fork();
   if (cleaner_ == 0) clean_up_after(lifeline, path_);
   if (cleaner_ < 0) ::rmdir(path_.c_str());

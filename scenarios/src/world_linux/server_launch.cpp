@@ -84,7 +84,8 @@ bool has_effect_in_drydock(const std::string& key) {
 
 // A key that Drydock does not know is safe if its value is a number or a boolean.
 bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
-  if (has_effect_in_drydock(key)) return true;
+  if (has_effect_in_drydock(key) || key == "storeType" || key == "configManagerVersion")
+    return true;
   if (is_location_key(key) || is_access_control_key(key) || is_secret_key(key)) return false;
   const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
   if (key.ends_with("Port") || !std::ranges::all_of(key, is_plain)) return false;
@@ -118,6 +119,8 @@ std::string escaped_property(const std::string& value) {
   }
   return text;
 }
+
+bool reaches_rocketmq(const std::string& key) { return is_safe_for_rocketmq(key, "true"); }
 
 std::string address_text(std::uint32_t address) {
   const std::string endpoint = to_text(Endpoint{address, 0});

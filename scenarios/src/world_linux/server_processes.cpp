@@ -1,10 +1,13 @@
 #include "scenarios/src/world_linux/server_processes.hpp"
 
+#include <fmt/format.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 
 #include "faults/on_linux/child_process.hpp"
 
@@ -44,6 +47,8 @@ class ServerProcesses::Server final : public ProcessHandle,
   ProcessId id() const override { return id_; }
   bool alive() const override { return alive_; }
   bool ending() const override { return !alive_ || killed_at_ != kNever; }
+  bool crashed() const override { return program_->crashed(); }
+  bool killed() const override { return killed_at_ != kNever; }
   bool terminating() const override { return terminating_; }
   bool running() const override { return !ending() && !paused_; }
 
@@ -67,6 +72,17 @@ class ServerProcesses::Server final : public ProcessHandle,
   }
   // Drills with crash points are refused before they start.
   void arm(const faults::AtCrashPoint& /*at*/, Wakeup& /*wakeup*/) override { ENSURE(false); }
+
+  void abandon_connections() const {
+    std::error_code ended;
+    for (std::filesystem::directory_iterator entry(fmt::format("/proc/{}/fd", pid_), ended), last;
+         entry != last; entry.increment(ended)) {
+      const on_linux::OwnedDescriptor copy(static_cast<int>(
+          ::syscall(SYS_pidfd_getfd, pidfd_.get(), std::stoi(entry->path().filename()), 0)));
+      const linger none{.l_onoff = 1, .l_linger = 0};
+      ::setsockopt(copy.get(), SOL_SOCKET, SO_LINGER, &none, sizeof none);
+    }
+  }
 
   std::vector<ChannelRecord> read() {
     if (std::exchange(start_delayed_, false)) all_.executor_.post(start_);
@@ -166,6 +182,12 @@ ProcessHandle& ServerProcesses::spawn(ProcessId id, ProgramSpec spec,
                                       std::unique_ptr<ChildProgram> program) {
   return *servers_.emplace_back(
       std::make_unique<Server>(*this, id, std::move(spec), std::move(program)));
+}
+
+void ServerProcesses::abandon_connections(const ProcessHandle& process) {
+  for (const auto& server : servers_) {
+    if (server.get() == &process) server->abandon_connections();
+  }
 }
 
 void ServerProcesses::deliver() {

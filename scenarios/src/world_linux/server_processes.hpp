@@ -24,6 +24,9 @@ class ServerProcesses {
   // Delivers everything that the servers have written so far, in the order of its time stamps. So
   // a master's append is always seen before the slave's copy of it.
   void deliver();
+  // Makes the process's sockets disappear when it ends. Otherwise the kernel would keep sending
+  // their data and their FIN, which a host that has lost its power does not.
+  void abandon_connections(const ProcessHandle& process);
 
  private:
   class Server;

@@ -65,6 +65,26 @@ std::vector<std::string> run_covered(SimRun& run, const Drill& drill,
   return coverage.features();
 }
 
+std::optional<faults::Suspensions> survey(const Trial& trial) {
+  try {
+    const Experiment experiment = load_trial(trial);
+    if (experiment.drill.brokers.empty()) return faults::Suspensions();
+    return faults::suspended_by(
+        trial.plan, arena_of(experiment.drill, experiment.cells.front(), has_volatile_cache));
+  } catch (const InputError&) {
+    return std::nullopt;
+  }
+}
+
+std::string news_of(const faults::Fault& fault, const faults::FaultStatus& status) {
+  const char* const what = status.state == State::active  ? " begins"
+                           : status.state == State::ended ? " ends"
+                                                          : " misses";
+  return std::string(name_of(fault.kind)) + " on " + status.target + what;
+}
+
+}  // namespace
+
 Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> features) {
   Outcome outcome{.verdict = result.verdict,
                   .signature = result.signature,
@@ -88,26 +108,6 @@ Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> fe
   }
   return outcome;
 }
-
-std::optional<faults::Suspensions> survey(const Trial& trial) {
-  try {
-    const Experiment experiment = load_trial(trial);
-    if (experiment.drill.brokers.empty()) return faults::Suspensions();
-    return faults::suspended_by(
-        trial.plan, arena_of(experiment.drill, experiment.cells.front(), has_volatile_cache));
-  } catch (const InputError&) {
-    return std::nullopt;
-  }
-}
-
-std::string news_of(const faults::Fault& fault, const faults::FaultStatus& status) {
-  const char* const what = status.state == State::active  ? " begins"
-                           : status.state == State::ended ? " ends"
-                                                          : " misses";
-  return std::string(name_of(fault.kind)) + " on " + status.target + what;
-}
-
-}  // namespace
 
 std::vector<std::string> mode_names() {
   std::vector<std::string> names;

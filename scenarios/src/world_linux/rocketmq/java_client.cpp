@@ -35,12 +35,16 @@ Duration commit_time_of(const Cell& cell) {
 }
 
 ClientSettings settings_of(const ProducerSpec& spec, const Drill& /*drill*/, const Cell& cell) {
+  const ThinLoad thin = spec.thin.value_or(ThinLoad{spec.rate_per_second, {}, {}});
   return {{"kind", "producer"},
           {"group", spec.name},
           {"topic", spec.topic},
           {"queues", fmt::to_string(spec.queues)},
           {"body_bytes", fmt::to_string(spec.body_bytes)},
           {"rate", fmt::to_string(spec.rate_per_second)},
+          {"thin_rate", fmt::to_string(std::min(thin.rate_per_second, spec.rate_per_second))},
+          {"full_from_ns", fmt::to_string(thin.full_from.count_ns())},
+          {"full_to_ns", fmt::to_string(thin.full_to.count_ns())},
           {"in_flight", fmt::to_string(spec.in_flight)},
           {"timeout_ms", fmt::to_string(spec.timeout.count_ms())},
           {"retries", fmt::to_string(spec.retries)},

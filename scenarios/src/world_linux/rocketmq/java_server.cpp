@@ -9,6 +9,7 @@
 #include "engine/linux/file_system.hpp"
 #include "engine/raft/raft_types.hpp"
 #include "engine/types/present.hpp"
+#include "scenarios/src/world_linux/rocketmq/first_leader.hpp"
 #include "scenarios/src/world_linux/rocketmq/log_text.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
@@ -59,7 +60,7 @@ std::vector<std::string> JavaServer::name_server_arguments(const std::string& fi
 // A controller's events are in its INFO lines, so it logs as a broker does.
 std::vector<std::string> JavaServer::controller_arguments(const std::string& file) const {
   write_whole_file(file, controller_conf_of(*controller_, host_.root()));
-  return {"-Xmx256m", "-XX:+UseSerialGC",
+  return {"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
           fmt::format("-Drmq.logback.configurationFile={}/conf/logback_broker.xml",
                       all_.environment.directory),
           controller_->name_server ? "org.apache.rocketmq.namesrv.NamesrvStartup"
@@ -72,6 +73,11 @@ pid_t JavaServer::start() {
     awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave && !broker_->ha.is_elected() &&
                      !is_4_9(broker_->store.behaviour.release());
     port_ = broker_->listen_port;
+    const DLedgerConfiguration& dledger = broker_->ha.dledger;
+    const std::string& id = broker_->store.dledger_self_id;
+    if (turn_ && dledger.enabled && dledger.first_vote_delay == Duration() &&
+        (dledger.preferred_leaders.empty() || dledger.prefers(id)))
+      all_.first_leaders[broker_->broker_name] = id;
   } else if (controller_ != nullptr) {
     port_ = port_of(*controller_);  // An embedded name server listens before this port opens.
   } else {
@@ -103,6 +109,7 @@ std::vector<ChannelRecord> JavaServer::read() {
     take_line(line);
   }
   if (follower_) follow_log();
+  if (entries_) yield_first_leadership();
   return std::exchange(records_, {});
 }
 
@@ -121,6 +128,7 @@ void JavaServer::await_master(std::string_view line) {
 }
 
 void JavaServer::take_line(std::string_view line) {
+  crashed_ = crashed_ || line.starts_with("# A fatal error has been detected");
   const auto port = text_after(line, "drydock: listening on port ");
   if (port && leading_number(*port) == port_) {
     serving_ = true;
@@ -200,6 +208,13 @@ void JavaServer::take_role_line(std::string_view line) {
     add(EventName::ha_log_truncated, end, present(follower_).end());
     present(follower_).truncate(end, host_.address());
   }
+  // AutoSwitchHAService logs where a new master continues.
+  if (const auto rest = text_after(line, ", maxPhyOffset is ")) {
+    const std::int64_t before = present(follower_).end();
+    if (line.contains("TruncateOffset is ") &&
+        present(follower_).drop_stale_records(leading_number(*rest)))
+      add(EventName::ha_log_truncated, leading_number(*rest), before);
+  }
   const std::optional<LoggedEvent> event = all_.controller_lines.of_broker(line);
   if (!event) return;
   if (event->name == EventName::broker_role_changed) {
@@ -209,6 +224,20 @@ void JavaServer::take_role_line(std::string_view line) {
     last_append_at_ = all_.clock.now();
   }
   add(event->name, event->a, event->b);
+}
+
+bool JavaServer::leads_too_early() const {
+  const BrokerConfiguration& broker = present(broker_);
+  const auto wanted = all_.first_leaders.find(broker.broker_name);
+  return wanted != all_.first_leaders.end() && wanted->second != broker.store.dledger_self_id &&
+         term_ > 0 && broker.ha.role != BrokerRole::slave;
+}
+
+void JavaServer::yield_first_leadership() {
+  if (!leads_too_early() || all_.clock.now() < next_transfer_) return;
+  next_transfer_ = all_.clock.now() + Duration::s(2);
+  request_leadership_transfer(present(broker_), term_,
+                              all_.first_leaders[present(broker_).broker_name]);
 }
 
 // DLedgerRoleChangeHandler logs these lines.
@@ -223,8 +252,10 @@ void JavaServer::take_dledger_line(std::string_view line) {
         role == RaftRole::leader ? BrokerRole::sync_master : BrokerRole::slave;
     last_append_at_ = all_.clock.now();
   }
-  if (line.contains("Finish to change to master "))
+  if (line.contains("Finish to change to master ") && !leads_too_early()) {
+    all_.first_leaders.erase(present(broker_).broker_name);
     add(EventName::broker_role_changed, term_ + 1, 0);
+  }
   if (line.contains("Begin to change to slave ")) {
     add(EventName::broker_role_changed, term_ + 1,
         dledger_broker_id(present(broker_).store.dledger_self_id).value_or(1));
@@ -233,6 +264,8 @@ void JavaServer::take_dledger_line(std::string_view line) {
 
 // A master's append gets the time in its record, so it is always before the slave's copy of it.
 void JavaServer::follow_log() {
+  if (host_.files_may_block()) return;
+  auto& slave_ends = all_.slave_ends[present(broker_).broker_name];
   while (const std::optional<LogFollower::Record> record =
              entries_ ? entries_->next() : present(follower_).next()) {
     MonotonicTime time = all_.clock.now();
@@ -240,9 +273,15 @@ void JavaServer::follow_log() {
       const Duration age = Duration::ms(all_.clock.wall_now().count_ms() - record->store_ms);
       time = std::clamp(time - age, last_append_at_, time);
       last_append_at_ = time;
+    } else {
+      slave_ends[host_.address()] = record->offset + record->bytes;
     }
     records_.push_back(
         event_record(time, EventName::store_appended, record->offset, record->bytes));
+  }
+  if (present(broker_).ha.role == BrokerRole::slave) return;
+  for (const auto& [address, end] : std::exchange(slave_ends, {})) {
+    if (serving_ && address != host_.address()) add(EventName::ha_slave_acknowledged, end, address);
   }
 }
 

@@ -3,6 +3,7 @@
 // of its own.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -26,6 +27,11 @@ struct JavaServers {
   int first_starts_queued = 0;
   int first_starts_done = 0;
   ControllerLines controller_lines = {};
+  // For each DLedger group that has had no master yet, the id of the member that the drill names.
+  std::map<std::string, std::string> first_leaders = {};
+  // RocketMQ logs only a slave's first report, so a slave's appends stand for the later ones. These
+  // are the new ends of the slaves' logs, by broker name and then by address.
+  std::map<std::string, std::map<std::uint32_t, std::int64_t>> slave_ends = {};
 };
 
 class JavaServer final : public ChildProgram {
@@ -40,6 +46,7 @@ class JavaServer final : public ChildProgram {
   // A broker that ends without a signal is a result of the drill, except at its first start. In all
   // other cases the call throws.
   std::string ended(int status) override;
+  bool crashed() const override { return crashed_; }
 
  private:
   std::vector<std::string> broker_arguments(const std::string& file) const;
@@ -52,6 +59,9 @@ class JavaServer final : public ChildProgram {
   void take_replication_line(std::string_view line);
   void take_role_line(std::string_view line);
   void take_dledger_line(std::string_view line);
+  // Returns true if this broker leads before the group's first master has.
+  bool leads_too_early() const;
+  void yield_first_leadership();
   void follow_log();
   void add(EventName name, std::int64_t a = 0, std::int64_t b = 0);
   void note_time(ProcessTime::Step step, std::optional<MonotonicTime> since);
@@ -68,6 +78,7 @@ class JavaServer final : public ChildProgram {
   std::optional<LogFollower> follower_;   // Set when the recovery has ended.
   std::optional<EntryFollower> entries_;  // In DLedger mode, it replaces `follower_`.
   std::int64_t term_ = 0;
+  MonotonicTime next_transfer_;
   MonotonicTime last_append_at_;  // Before the first append, the end of the recovery.
   std::vector<ChannelRecord> records_;
   // A signal clears these two, because the time would no longer be that of a normal start or stop.
@@ -78,6 +89,7 @@ class JavaServer final : public ChildProgram {
   // as serving only then, so that the load begins with replication.
   bool awaits_master_ = false;
   std::optional<int> connect_attempts_;  // Failed ones, counted from the first registration.
+  bool crashed_ = false;
   bool told_to_end_ = false;
   int failed_tables_ = 0;  // In the slave's current round of copying metadata.
 };

@@ -7,7 +7,9 @@
 #include <unistd.h>
 
 #include <array>
+#include <chrono>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
 
@@ -104,13 +106,15 @@ Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
       "ROCKETMQ_HOME=" + environment.directory, "LC_ALL=C.UTF-8"};
   pid_ = faults::start_child({.program = environment.install.java,
                               .arguments = std::move(words),
-                              .directory = host.root(),
+                              .directory = environment.directory,
                               .group = environment.scratch.group(),
                               .output = pipe.write_end.get(),
                               .inherited = {library, environment.scratch.lifeline()},
                               .input = child_input.get(),
                               .environment = variables});
-  log_.open(fmt::format("{}/jvm-{}.log", environment.directory, pid_));
+  const char* const logs = std::getenv("DRYDOCK_JVM_LOGS");
+  log_.open(fmt::format("{}/jvm-{}.log", logs == nullptr ? environment.directory : logs, pid_));
+  log_ << "host " << host.name() << '\n';
 }
 
 Jvm::~Jvm() {
@@ -128,13 +132,14 @@ std::vector<std::string> Jvm::read_lines() {
     if (count == 0) output_ended_ = true;
     if (count <= 0) break;
     partial_line_.append(buffer.data(), static_cast<std::size_t>(count));
-    log_.write(buffer.data(), count).flush();
   }
   std::vector<std::string> lines;
   std::size_t begin = 0;
   for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos;) {
     lines.push_back(partial_line_.substr(begin, end - begin));
     begin = end + 1;
+    const std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
+    log_ << fmt::format("{:.3f} {}\n", now.count(), lines.back()) << std::flush;
     // Without the library, the JVM would listen on every address.
     if (lines.back().starts_with("ERROR: ld.so")) throw std::runtime_error(lines.back());
   }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <utility>
 #include <vector>
 
 #include "engine/wire/big_endian.hpp"
@@ -39,9 +40,18 @@ bool LogFollower::open_file() {
 
 void LogFollower::truncate(std::int64_t end, std::uint32_t writer) {
   end_ = end;
-  last_store_ms_ = 0;
+  truncated_store_ms_ = std::exchange(last_store_ms_, 0);
   ignored_writer_ = writer;
   file_.close();
+}
+
+bool LogFollower::drop_stale_records(std::int64_t end) {
+  if (truncated_store_ms_ == 0 || last_store_ms_ > truncated_store_ms_) return false;
+  last_store_ms_ = truncated_store_ms_ + 1;
+  if (end >= end_) return false;
+  end_ = end;
+  file_.close();
+  return true;
 }
 
 std::optional<LogFollower::Record> LogFollower::next() {

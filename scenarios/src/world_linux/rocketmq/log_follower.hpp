@@ -29,6 +29,9 @@ class LogFollower {
   // file until copies overwrite them, so records that the host `writer` has stored are ignored.
   void truncate(std::int64_t end, std::uint32_t writer);
   void accept_every_writer() { ignored_writer_.reset(); }
+  // Returns to `end` if records that were truncated have been read again, and ignores them from now
+  // on. Returns false if there is no need.
+  bool drop_stale_records(std::int64_t end);
 
  private:
   bool open_file();
@@ -37,6 +40,7 @@ class LogFollower {
   std::int64_t file_bytes_;
   std::int64_t end_;
   std::int64_t last_store_ms_ = 0;
+  std::int64_t truncated_store_ms_ = 0;  // The time of the last record that was truncated.
   std::optional<std::uint32_t> ignored_writer_;
   on_linux::OwnedDescriptor file_;  // The file that contains `end_`, once it exists.
 };

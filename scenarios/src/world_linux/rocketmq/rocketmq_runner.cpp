@@ -8,6 +8,8 @@
 //                     broker's appends, entry_follower in DLedger mode; controller_lines and
 //                     log_text read what they log
 //   java_client       producers and consumers; client_classes compiles the folder `java`
+//   java_reader       the final read with RocketMQ's consumer
+//   first_leader      gives a DLedger group the leader that the drill names
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
 #include <algorithm>
@@ -18,6 +20,7 @@
 #include "scenarios/src/run/drill_run.hpp"
 #include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/rocketmq/java_client.hpp"
+#include "scenarios/src/world_linux/rocketmq/java_reader.hpp"
 #include "scenarios/src/world_linux/rocketmq/java_server.hpp"
 
 namespace drydock::scenarios {
@@ -33,6 +36,22 @@ int clients_started_by(const Drill& drill, const FaultSpec& fault) {
                          std::ranges::count(drill.producers, target, &ProducerSpec::name) > 0 ||
                          std::ranges::count(drill.consumers, target, &ConsumerSpec::name) > 0;
   return on_client ? 1 : 0;
+}
+
+// The first send of new JVMs can take seconds, so the phase `warm` counts from its SEND_OK.
+Cell with_first_send_awaited(const Experiment& experiment, Cell cell) {
+  constexpr Duration kFirstSendMax = Duration::s(30);
+  auto drill = std::make_shared<Drill>(drill_of(experiment, cell));
+  PhaseSpec& warm = drill->phases.warm;
+  if (warm.until != PhaseEnd::time || warm.at_most == Duration() || drill->producers.empty())
+    return cell;
+  warm.until = PhaseEnd::event;
+  warm.event = EventName::send_acknowledged;
+  warm.occurrence = 1;
+  warm.then = warm.at_most;
+  warm.at_most += kFirstSendMax;
+  cell.variant = std::move(drill);
+  return cell;
 }
 
 class RocketMqPrograms {
@@ -61,6 +80,13 @@ class RocketMqPrograms {
     return std::make_unique<JavaClient>(
         spare ? std::move(spare.mapped()) : start_client_jvm(environment_, host),
         world_.runtime().executor(), spec.name, *spec.client, drill_, servers_.cell);
+  }
+
+  World::FinalConsumer final_consumer(const LinuxHost& host, Endpoint broker) {
+    return [this, &host, broker](Context& context, reports::FinalStore& store) {
+      return read_with_consumer(context, start_client_jvm(environment_, host), drill_, broker,
+                                store);
+    };
   }
 
   // Flushes and the transient pool are invisible from outside the broker.
@@ -100,14 +126,16 @@ class RocketMqPrograms {
 
 }  // namespace
 
-RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
+RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& given, std::uint64_t seed,
                             const ScratchDirectory& scratch, const RocketMqInstall& install) {
+  const Cell cell = with_first_send_awaited(experiment, given);
   RocketMqRun run;
   run.result = run_in_directory(seed, scratch, [&](const std::string& directory) {
     LinuxDrillWorld world(experiment, cell, seed, scratch, directory,
                           rocketmq_runs_are_isolated() ? Namespace::own : Namespace::shared);
     RocketMqPrograms programs(world, experiment, cell, scratch, install);
-    world.replace_programs(std::bind_front(&RocketMqPrograms::replace, &programs));
+    world.replace_programs(std::bind_front(&RocketMqPrograms::replace, &programs),
+                           std::bind_front(&RocketMqPrograms::final_consumer, &programs));
     // A trace of each copy of a lost message would need the brokers' flushes.
     DrillRun drill(world, experiment, cell, seed, Provenance::latest);
     run_to_end(drill);

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <set>
 
 #include "faults/on_linux/linux_injector.hpp"
@@ -12,6 +11,7 @@
 #include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/world_linux/linux_disks.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
@@ -37,7 +37,7 @@ Reason why_not_observed(EventName name) {
 
 Reason why_not_fault(const Drill& drill, const FaultSpec& fault) {
   if (!faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
-      !ha_mode_of(drill).offers(fault.kind) && fault.kind != faults::FaultKind::host_destroy) {
+      !ha_mode_of(drill).offers(fault.kind)) {
     return fmt::format("the fault {}", name_of(fault.kind));
   }
   if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
@@ -66,7 +66,6 @@ Reason why_not_producer(const ProducerSpec& producer) {
   if (producer.transaction) return "transactional messages";
   if (!producer.bodies.empty()) return "a producer with several body sizes";
   if (producer.messages) return "a producer with a fixed number of messages";
-  if (producer.thin) return "a producer with a thin load";
   if (producer.burst > 1) return "a producer that sends in bursts";
   if (producer.attempt_timeout) return "a producer with attempt_timeout";
   if (producer.resend.times > 0) return "a producer that resends";
@@ -89,22 +88,11 @@ Reason why_not_programs(const Drill& drill) {
 }
 
 // The real hosts have this machine's resources, so a drill about their limits would show nothing.
-Reason why_not_hardware(const Drill& drill, Duration load_time) {
+// Beside a dirty limit, the memory is only the base of its ratio.
+Reason why_not_hardware(const Drill& drill) {
   if (!drill.links.empty()) return "the latency, bandwidth or loss of a link";
-  double written = 0;
-  for (const ProducerSpec& producer : drill.producers) {
-    written += static_cast<double>(producer.rate_per_second * producer.body_bytes) *
-               static_cast<double>(load_time.count_ms()) / 1000;
-  }
   for (const HostSpec& host : drill.hosts) {
-    if (host.memory && drill.store == nullptr) return "a memory limit";
-    if (!host.disk) continue;
-    const DiskThrottle& limit = host.disk->throttle;
-    if (std::max({limit.read_bytes_per_second, limit.write_bytes_per_second, limit.reads_per_second,
-                  limit.writes_per_second}) > 0) {
-      return "a disk throttle";
-    }
-    if (written > static_cast<double>(host.disk->bytes) / 2) return "a load that fills a disk";
+    if (host.memory && !host.dirty && drill.store == nullptr) return "a memory limit";
   }
   return std::nullopt;
 }
@@ -130,10 +118,10 @@ Reason why_not_recovery(const Drill& drill, const Cell& cell) {
 }
 
 Reason why_no_room(const AgedStore& store) {
-  const char* const variable = std::getenv("TMPDIR");
-  const char* const directory = variable == nullptr || *variable == '\0' ? "/tmp" : variable;
+  const std::string directory = temporary_directory();
   struct statfs space = {};
-  if (::statfs(directory, &space) != 0) return std::nullopt;  // ScratchDirectory reports this.
+  if (::statfs(directory.c_str(), &space) != 0)
+    return std::nullopt;  // ScratchDirectory reports this.
   if (space.f_type == TMPFS_MAGIC) {
     return fmt::format("{} is in memory, but an aged store needs a disk; set TMPDIR", directory);
   }
@@ -174,7 +162,9 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
   const Drill& drill = drill_of(experiment, cell);
   if (drill.store != nullptr) {
     if (Reason why = why_not_recovery(drill, cell)) return why;
-    return why_not_hardware(drill, Duration());
+    return has_disk_limits(drill, Duration())
+               ? "an aged store with a disk throttle or a dirty limit"
+               : why_not_hardware(drill);
   }
   if (Reason why = why_not_programs(drill)) return why;
   for (const BrokerConfiguration& broker : cell.brokers) {
@@ -193,15 +183,22 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
     if (phase.until != PhaseEnd::event) continue;
     if (Reason why = why_not_observed(phase.event)) return why;
   }
-  return why_not_hardware(drill, run_time_of(experiment, cell).at_least);
+  if (Reason why = unsupported_by_disks(drill, cell)) return why;
+  return why_not_hardware(drill);
 }
 
-std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell) {
-  if (const auto& store = drill_of(experiment, cell).store) {
-    if (Reason why = why_no_room(*store)) return why;
+std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell,
+                                                   const std::string& images) {
+  const Drill& drill = drill_of(experiment, cell);
+  const Duration load_time = run_time_of(experiment, cell).at_least;
+  if (drill.store != nullptr) {
+    if (!images.empty()) return "--disk-dir does not apply to an aged store; set TMPDIR instead";
+    if (Reason why = why_no_room(*drill.store)) return why;
+  } else if (has_disk_limits(drill, load_time) || uses_faulty_disks(experiment, cell, images)) {
+    if (Reason why = why_no_disks(drill, load_time, images)) return why;
   }
   if (rocketmq_runs_are_isolated()) return std::nullopt;
-  if (has_partition(cell)) {
+  if (std::ranges::count(cell.faults, faults::FaultKind::net_partition, &FaultSpec::kind) > 0) {
     return "net.partition: " + faults::PrivateNetwork::why_unavailable().value_or("");
   }
   PortRemedies ports = ports_of(drill_of(experiment, cell), cell);
@@ -212,6 +209,10 @@ std::optional<std::string> why_not_on_this_machine(const Experiment& experiment,
   const std::vector<std::string> taken = why_not_free(ports);
   if (taken.empty()) return std::nullopt;
   return taken.front();
+}
+
+bool has_own_behaviour(const Drill& drill) {
+  return why_not_behaviour(drill.behaviour).has_value();
 }
 
 bool rocketmq_runs_are_isolated() { return !faults::PrivateNetwork::why_unavailable(); }

@@ -49,6 +49,8 @@ public final class Client {
         }).start();
         if (client.text("kind").equals("producer")) {
             new Producer(client).run();
+        } else if (client.text("kind").equals("reader")) {
+            Reader.run(client);
         } else {
             Consumer.run(client);
         }

@@ -17,7 +17,7 @@ final class FixedRoute {
 
     private FixedRoute() {}
 
-    /** Starts the server, and returns its address. */
+    /** Starts the server, and returns its address. If `topic` is null, it knows every topic. */
     static String serve(String topic, String broker, int queues) throws IOException {
         String route = "{'brokerDatas':[{'brokerAddrs':{'0':'" + broker + "'},'brokerName':'fixed',"
             + "'cluster':'fixed'}],'filterServerTable':{},'queueDatas':[{'brokerName':'fixed','perm':6,"
@@ -38,7 +38,7 @@ final class FixedRoute {
             DataInputStream input = new DataInputStream(socket.getInputStream());
             while (true) {
                 RemotingCommand request = RemotingCommand.decode(input.readNBytes(input.readInt()));
-                boolean known = topic.equals(request.getExtFields().get("topic"));
+                boolean known = topic == null || topic.equals(request.getExtFields().get("topic"));
                 RemotingCommand response =
                     RemotingCommand.createResponseCommand(known ? SUCCESS : TOPIC_NOT_EXIST, "");
                 response.setOpaque(request.getOpaque());

@@ -29,11 +29,11 @@ final class Producer implements SendMessageHook {
     private final Client client;
     private final String topic;
     private final DefaultMQProducer producer;
-    private final AtomicLong sends = new AtomicLong();
     private final AtomicLong attempts = new AtomicLong();
     // The output about the send that this thread is making.
     private final ThreadLocal<StringBuilder> lines = new ThreadLocal<>();
     private TopicPublishInfo reportedRoute;
+    private long nextDue;
 
     Producer(Client client) throws Exception {
         this.client = client;
@@ -54,7 +54,10 @@ final class Producer implements SendMessageHook {
     /** Returns when the program has been asked to stop and every open send has ended. */
     void run() throws Exception {
         producer.start();
+        // The first send loads classes on both sides. Others would queue behind it and be refused.
+        send(client.invoke());
         long started = System.nanoTime();
+        if (client.number("rate") > 0) claimDueTime();
         List<Thread> slots = new ArrayList<>();
         for (int i = 0; i < client.integer("in_flight"); i++) slots.add(Client.thread(() -> runSlot(started)));
         slots.forEach(Thread::start);
@@ -67,14 +70,20 @@ final class Producer implements SendMessageHook {
         long rate = client.number("rate");
         long pause = 0;
         while (true) {
-            if (rate > 0) {
-                long index = sends.getAndIncrement();
-                long due = started + index / rate * SECOND_NS + index % rate * SECOND_NS / rate;
-                pause = due - System.nanoTime();
-            }
+            if (rate > 0) pause = started + claimDueTime() - System.nanoTime();
             if (!client.sleep(pause)) return;
             pause = send(client.invoke()) ? 0 : client.number("pause_after_failure_ns");
         }
+    }
+
+    /** Returns when the next send is due, in nanoseconds from the start. */
+    private synchronized long claimDueTime() {
+        long due = nextDue;
+        long fullFrom = client.number("full_from_ns");
+        boolean full = due >= fullFrom && due < client.number("full_to_ns");
+        nextDue += SECOND_NS / client.number(full ? "rate" : "thin_rate");
+        if (due < fullFrom) nextDue = Math.min(nextDue, fullFrom);
+        return due;
     }
 
     /** Returns true if the send was acknowledged. */

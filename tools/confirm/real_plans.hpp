@@ -1,0 +1,29 @@
+// Generates plans that real RocketMQ can run. Errors are thrown as scenarios::InputError.
+#pragma once
+
+#include "scenarios/src/explore/campaign.hpp"
+#include "tools/confirm/real_world.hpp"
+
+namespace drydock::cli {
+
+// Returns built-in clusters with the release's unchanged preset and measured start times. Without
+// names, it returns all that the release can run.
+std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
+                                              RocketMqRelease release);
+
+class RealPlans {
+ public:
+  RealPlans(std::vector<scenarios::Experiment> experiments, bool unlimited);
+
+  // Checks that this machine can run every plan, whatever its faults are.
+  void check_machine(const RealOptions& options) const;
+  // Returns one of the candidates for a seed. Consecutive seeds take the clusters in turn.
+  scenarios::DrawnTrial draw(std::uint64_t seed, int candidate) const;
+  const scenarios::Campaign& campaign() const { return campaigns_.front(); }
+
+ private:
+  std::vector<scenarios::Experiment> experiments_;
+  std::vector<scenarios::Campaign> campaigns_;
+};
+
+}  // namespace drydock::cli

@@ -1,0 +1,134 @@
+#include "tools/confirm/real_world.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cstring>
+
+#include "engine/config/unsimulated_keys.hpp"
+#include "reports/record/numbers.hpp"
+#include "scenarios/src/world_linux/linux_support.hpp"
+#include "scenarios/src/world_linux/server_launch.hpp"
+#include "tools/confirm/installation.hpp"
+#include "tools/support/broker_conf.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::InputError;
+
+std::optional<std::string> named_version(std::optional<std::string> rocketmq,
+                                         const RealOptions& options) {
+  if (const auto release = release_named(rocketmq.value_or(""))) rocketmq = version_of(*release);
+  if (!options.home) return rocketmq;
+  std::string version = version_in_home(*options.home);
+  if (!rocketmq || *rocketmq == version) return version;
+  throw InputError(printable(
+      fmt::format("--rocketmq {}: --rocketmq-home has RocketMQ {}; remove one of the two options",
+                  *rocketmq, version)));
+}
+
+// Returns the last release of the same major version that is not newer, or else its first.
+std::string nearest_release(const std::string& version) {
+  const auto plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '-'; };
+  std::string nearest;
+  for (int i = 0; i < static_cast<int>(RocketMqRelease::count_); ++i) {
+    const std::string each(version_of(static_cast<RocketMqRelease>(i)));
+    if (!release_named(each) || !version.starts_with(each.substr(0, 2))) continue;
+    if (nearest.empty() || ::strverscmp(each.c_str(), version.c_str()) <= 0) nearest = each;
+  }
+  if (!nearest.empty() && std::ranges::all_of(version, plain)) return nearest;
+  throw InputError(printable(fmt::format(
+      "--world rocketmq: unknown version '{}'; use a version of RocketMQ 4 or 5", version)));
+}
+
+}  // namespace
+
+std::string flags_of(const RealOptions& options) {
+  std::string flags = options.disk_dir.empty() ? "" : " --disk-dir " + path_word(options.disk_dir);
+  if (options.home) return flags + " --rocketmq-home " + path_word(*options.home);
+  return options.version ? flags + " --rocketmq " + *options.version : flags;
+}
+
+std::optional<std::string> simulated_version(const std::optional<std::string>& rocketmq,
+                                             const RealOptions& options) {
+  std::optional<std::string> version = named_version(rocketmq, options);
+  if (!options.home || !version || release_named(*version)) return version;
+  throw InputError(printable(fmt::format(
+      "--rocketmq-home: RocketMQ {} cannot be simulated; use {}, or drydock run --world rocketmq",
+      *version, kSupportedVersions)));
+}
+
+void choose_world(const std::string& world, RealOptions& options,
+                  std::optional<std::string>& rocketmq) {
+  if (world == "sim" && !options.disk_dir.empty())
+    throw InputError("--disk-dir has no effect in the simulator; remove it, or add --world");
+  if (world != "rocketmq") {
+    if (options.home) throw InputError("--rocketmq-home needs --world rocketmq");
+    return;
+  }
+  options.version = named_version(rocketmq, options);
+  if (options.version) rocketmq = nearest_release(*options.version);
+}
+
+std::string real_version(const scenarios::Drill& drill, const RealOptions& options) {
+  return options.version.value_or(std::string(version_of(behaviour_in(drill).release())));
+}
+
+void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
+                                    const scenarios::Cell& cell, const RealOptions& options) {
+  if (const auto why = why_not_on_this_machine(experiment, cell, options.disk_dir))
+    throw InputError(printable(*why));
+}
+
+void accept_unsimulated_keys(reports::DrillFacts& facts) {
+  std::vector<std::string> keys = {"storeType"};
+  for (const UnsimulatedKey& key : unsimulated_keys()) keys.emplace_back(key.name);
+  std::erase_if(facts.unsimulated, [&keys](const std::string& line) {
+    return std::ranges::any_of(keys, [&line](const std::string& key) {
+      return (line.contains(key + "=") || line.contains(" " + key + ": ")) &&
+             scenarios::reaches_rocketmq(key);
+    });
+  });
+}
+
+void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& options) {
+  reports::DrillFacts& facts = experiment.facts;
+  scenarios::use_small_heaps(experiment);
+  const auto own = [&experiment](const scenarios::Cell& cell) {
+    return has_own_behaviour(drill_of(experiment, cell));
+  };
+  if (const auto count = std::ranges::count_if(experiment.cells, own);
+      count > 0 && count < std::ssize(experiment.cells)) {
+    std::erase_if(experiment.cells, own);
+    facts.notices.push_back(fmt::format("Left out: {} with a switch that only Drydock has.",
+                                        reports::counted(count, "cell")));
+  }
+  for (const scenarios::Cell& cell : experiment.cells) {
+    const scenarios::Drill& drill = drill_of(experiment, cell);
+    if (const auto why = drill.store ? "an aged store" : why_not_on_rocketmq(experiment, cell)) {
+      throw InputError(printable(
+          fmt::format("{}: --world rocketmq does not support {}; remove this, or use --world sim",
+                      drill.source.file, *why)));
+    }
+    refuse_what_this_machine_lacks(experiment, cell, options);
+  }
+  const std::string known(version_of(behaviour_in(experiment.drill).release()));
+  const std::string flag = " --rocketmq " + known;
+  if (const std::size_t at = facts.replay.find(flag); at != std::string::npos)
+    facts.replay.erase(at, flag.size());
+  describe_for_linux(experiment, options.disk_dir, true);
+  facts.replay += flags_of(options);
+  accept_unsimulated_keys(facts);
+  const std::string version = real_version(experiment.drill, options);
+  facts.notices.insert(
+      facts.notices.begin(),
+      "The programs are those of Apache RocketMQ" +
+          (version == known
+               ? "."
+               : fmt::format(" {}. The settings were checked as for {}.", version, known)));
+}
+
+}  // namespace drydock::cli
