@@ -47,7 +47,9 @@ void use_dledger_settings(StoreConfiguration& store) {
 // to empty the transient pool, which Drydock does not simulate.
 BrokerConfiguration at_start(BrokerConfiguration configuration) {
   if (!configuration.ha.is_elected()) return configuration;
-  if (configuration.ha.dledger.enabled) configuration.broker_id = -1;
+  // Until then, RocketMQ refuses sends as a slave only if its file has that role.
+  if (configuration.ha.dledger.enabled || configuration.ha.role != BrokerRole::slave)
+    configuration.broker_id = -1;
   configuration.ha.role = BrokerRole::slave;
   configuration.ha.master_address.reset();
   configuration.store.controlled = true;

@@ -89,6 +89,13 @@ std::string confirmed_cell_text(const ConfirmedCell& cell, const char* side, std
          unanswered_runs("simulated run", cell.simulated, width);
 }
 
+bool start_time_differs(const ConfirmedCell& cell) {
+  return std::ranges::any_of(cell.agreement().figures, [](const ComparedFigure& figure) {
+    return figure.name == name_of(DetailedStage::process_start) &&
+           figure.agreement == Agreement::disagree;
+  });
+}
+
 }  // namespace
 
 std::string confirmation_text(const Confirmation& confirmation, std::size_t width) {
@@ -105,6 +112,13 @@ std::string confirmation_text(const Confirmation& confirmation, std::size_t widt
   for (const ConfirmedCell& cell : confirmation.cells)
     text +=
         "\n" + confirmed_cell_text(cell, confirmation.own_programs ? "Linux" : "RocketMQ", width);
+  if (!confirmation.own_programs && std::ranges::any_of(confirmation.cells, start_time_differs)) {
+    text += "\n";
+    add("Note",
+        "A JVM's start time depends on the machine. Measure it with `drydock confirm "
+        "confirm/timing --seed 1..10 --save-profile my-timing.json`, and then add --timing "
+        "my-timing.json to this command.");
+  }
   ConfirmationVerdict verdict = verdict_of(confirmation);
   for (char& letter : verdict.word) letter = static_cast<char>(std::toupper(letter));
   return fmt::format("{}\n{}: {}\n", text, verdict.word, verdict.reason);

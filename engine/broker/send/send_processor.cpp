@@ -91,14 +91,16 @@ Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
     }
   }
   const bool slave = configuration_.ha.role == BrokerRole::slave;
+  const bool no_role = configuration_.broker_id < 0;
   if (slave &&
-      (configuration_.ha.has_acting_master() || is_4_9(configuration_.store.behaviour.release()))) {
-    // RocketMQ passes the send on to the store, which refuses it. Before a DLedger broker's first
-    // role, the refusal comes from DLedgerCommitLog.
-    const bool no_role = configuration_.ha.dledger.enabled && configuration_.broker_id < 0;
-    const Refusal read_only{
-        no_role ? ResponseCode::system_error : ResponseCode::service_not_available,
-        "a slave stores no messages"};
+      (configuration_.ha.has_acting_master() || (no_role && configuration_.ha.controller_mode) ||
+       is_4_9(configuration_.store.behaviour.release()))) {
+    // RocketMQ passes the send on to the store, which refuses it. Before a broker's first role, the
+    // refusal comes from DLedgerCommitLog, or from the fence of ReplicasManager.
+    const Refusal read_only{no_role && configuration_.ha.dledger.enabled
+                                ? ResponseCode::system_error
+                                : ResponseCode::service_not_available,
+                            "a slave stores no messages"};
     refuse(*connection, request, read_only);
     co_return;
   }

@@ -11,6 +11,7 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /** Reads a topic with RocketMQ's push consumer. One thread consumes, so each queue keeps its order. */
 final class Consumer {
@@ -23,7 +24,22 @@ final class Consumer {
         if (!client.sleep(client.number("after_ns"))) return;
         Client.print("consuming");
         String nameServers = client.nameServers();
-        if (!awaitTopic(client, nameServers)) return;
+        while (awaitTopic(client, nameServers)) {
+            DefaultMQPushConsumer consumer = create(client, nameServers);
+            try {
+                consumer.start();
+                client.sleep(Long.MAX_VALUE);
+                return;
+            } catch (IllegalStateException error) {
+                // RocketMQ throws this if the name servers fail during the start.
+                if (!(error.getCause() instanceof RemotingException)) throw error;
+            } finally {
+                consumer.shutdown();
+            }
+        }
+    }
+
+    private static DefaultMQPushConsumer create(Client client, String nameServers) throws MQClientException {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(client.text("group"));
         consumer.setNamesrvAddr(nameServers);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
@@ -42,9 +58,7 @@ final class Consumer {
                 return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
             });
         }
-        consumer.start();
-        client.sleep(Long.MAX_VALUE);
-        consumer.shutdown();
+        return consumer;
     }
 
     /**
