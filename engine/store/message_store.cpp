@@ -292,7 +292,8 @@ Task<Result<void>> MessageStore::start() {
   flush_scope_.spawn(flush_->run());
   queue_flush_scope_.spawn(queue_flush_.run());
   log_.start(service_scope_);
-  service_scope_.spawn(checkpoint_.run());
+  // RocketMQ 4.9 writes the checkpoint only after it has flushed all queues or a full index file.
+  if (!is_4_9(configuration_.behaviour.release())) service_scope_.spawn(checkpoint_.run());
   service_scope_.spawn(retention_.run());
   Result<void> created = co_await abort_.create(worker_, context_.scope.process().id());
   if (!created) co_return created;

@@ -1,5 +1,6 @@
 #include "engine/store/queue_flush_service.hpp"
 
+#include <algorithm>
 #include <limits>
 
 namespace drydock {
@@ -8,6 +9,17 @@ namespace {
 
 constexpr int kRoundsAtStop = 3;
 constexpr int kRoundsExact = std::numeric_limits<int>::max();  // One for each file.
+// With flushConsumeQueueLeastPages=0, the rounds between two thorough ones have this in place of a
+// number of pages. They flush everything too, but do not set the checkpoint to what they covered.
+constexpr std::int32_t kUnrecordedRound = std::numeric_limits<std::int32_t>::max();
+
+std::int32_t pages_of_ordinary_round(const StoreConfiguration& store) {
+  const bool unrecorded = store.flush_consume_queue_least_pages == 0 &&
+                          store.behaviour.faithful(BehaviourSwitch::checkpoint_ahead_of_queues) &&
+                          !store.behaviour.legacy_timing();
+  return unrecorded ? kUnrecordedRound
+                    : std::min(store.flush_consume_queue_least_pages, kUnrecordedRound - 1);
+}
 
 }  // namespace
 
@@ -22,7 +34,7 @@ QueueFlushService::QueueFlushService(Context& context, ConsumeQueues& queues,
       interval_(configuration.flush_interval_consume_queue),
       schedule_(configuration.flush_interval_consume_queue.count_ms(),
                 configuration.flush_consume_queue_thorough_interval.count_ms(),
-                configuration.flush_consume_queue_least_pages) {}
+                pages_of_ordinary_round(configuration)) {}
 
 void QueueFlushService::stop() {
   stop_.set();
@@ -82,6 +94,8 @@ Task<Result<void>> QueueFlushService::flush_queues(Worker& worker, std::int32_t 
 }
 
 Task<bool> QueueFlushService::flush(std::int32_t least_pages, int rounds) {
+  const bool recorded = least_pages != kUnrecordedRound;
+  if (!recorded) least_pages = 0;
   // Units that are dispatched while we flush are not covered by it.
   const bool exact =
       least_pages == 0 && behaviour_.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
@@ -95,8 +109,8 @@ Task<bool> QueueFlushService::flush(std::int32_t least_pages, int rounds) {
   if (!flushed && flushed.error().code() == ErrorCode::cancelled) co_return false;
   if (failed_ || least_pages > 0) co_return true;
   if (exact && !flushed) co_return true;
-  checkpoint_.set_logics_ms(covered_ms);
-  if (by_offset) checkpoint_.set_logics_offset(covered);
+  if (recorded) checkpoint_.set_logics_ms(covered_ms);
+  if (recorded && by_offset) checkpoint_.set_logics_offset(covered);
   Result<void> written = co_await checkpoint_.flush(worker_);
   co_return written || written.error().code() != ErrorCode::cancelled;
 }

@@ -147,8 +147,8 @@ def checkpoint(session):
     scenario = drill(session, conf, fault, behaviour={"preset": presets[1]},
                      matrix={"behaviour/preset": presets})
     summary, result = run(session, scenario, "--set", "phases/warm=9s")
-    session.check("only 5.5.1 rebuilds every entry that a power loss takes from the queues",
-                  [name for name, count in lost(result).items() if count == 0] == presets[3:], lost(result))
+    session.check("only 4.9 and 5.5.1 rebuild every entry that a power loss takes from the queues",
+                  [name for name, count in lost(result).items() if count == 0] == presets[::3], lost(result))
     session.check("a drill names the releases of its cells", "RocketMQ 4.9.4, 5.3.3, 5.4.0, 5.5.1" in summary,
                   summary)
 

@@ -18,7 +18,7 @@ constexpr Duration kCheckpointMargin = Duration::s(3);
 
 // Returns how far the checkpoint is behind the log just before it next advances.
 Duration checkpoint_lag(const StoreConfiguration& store) {
-  if (store.behaviour.since(RocketMqRelease::v5_5_1))
+  if (store.behaviour.since(RocketMqRelease::v5_5_1) || is_4_9(store.behaviour.release()))
     return store.flush_consume_queue_thorough_interval;
   return store.flush_disk_type == FlushDiskType::sync_flush
              ? Duration::s(1)
