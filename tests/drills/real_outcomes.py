@@ -36,10 +36,11 @@ def unexplained(session, record, batches=("1", "2..3", "4..10", "11..30", "31..1
         (session.folder / "drill.json").write_text(json.dumps(drill))
         drill = "drill.json"
     cell = [f"--cell={axis}={value}" for axis, value in record["cell"].items()]
+    spread = "30s" if "entry" in record else "0s"
     simulated = []
     for seeds in batches:
         done = session.run("confirm", drill, *cell, *options_of(record), "--only", "simulator",
-                           "--spread", "0s", "--sim-seed", seeds, "--jobs", 1, "--out", "out")
+                           "--spread", spread, "--sim-seed", seeds, "--jobs", 1, "--out", "out")
         assert done.returncode == 4, done.stderr
         result = json.loads((session.folder / "out/confirm.json").read_text())
         assert result["rocketmq"] == record["rocketmq"], result["rocketmq"]

@@ -12,7 +12,8 @@ from whole_job import catalogue, write
 from window_causes import CLUSTERS
 
 PRODUCER = "load/producers/producer/"
-FILL_S = 70  # The filler's messages are flushed and copied within this time.
+# No flush or writeback of the queues may fall between the new file and the power loss.
+FILL_S = 28
 RECORD_EXTRA_BYTES = 230
 
 # The cluster, its further options, and the seconds of full load after which the new file must begin.
@@ -42,7 +43,7 @@ ENTRIES = {name: entry for tier in catalogue().values() for name, entry in tier.
 def kinds_of_loss(done):
     assert done.returncode in (0, 1, 4), done.stdout + done.stderr
     return {"not in its queue" if message["in_log_at"] >= 0 else "not in the log"
-            for run in json.loads(done.stdout)["cells"][0]["runs"] for message in run["loss"]["lost"]}
+            for run in json.loads(done.stdout)["cells"][0]["runs"] for message in run["loss"]["lost"] or []}
 
 
 def run_entry(session, name, *options):
@@ -79,6 +80,8 @@ def loses_unchanged(session, name, kinds, scenario, roll_s, header_bytes=0):
         fill_first_file(cell, roll_s, header_bytes)
     scenario["matrix"]["fault"][axis] = cell
     file = write(session, "unchanged.json", json.dumps(scenario))
+    if name == "lone-master":  # Without the forced election, the messages are gone and no broker serves.
+        return "no broker accepts writes" in session.run("run", file, "--seed=1", "--json").stdout
     for seeds in ("1", "2", "3", *(() if roll_s else ("4..20", "21..200"))):
         kinds = kinds - kinds_of_loss(session.run("run", file, "--seed", seeds, "--json"))
         if not kinds:

@@ -149,9 +149,17 @@ class ConfirmCommand {
     for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
       const CellToConfirm& chosen = subject_.cells[i];
       const scenarios::Cell fresh = with_new_processes(subject_.experiment, chosen.cell, spread_);
+      // The size of a loss can depend on the length of the log, so even seeds share a real delay.
+      std::vector<scenarios::Cell> like_real;
+      for (const std::uint64_t seed : chosen.real_seeds.empty()
+                                          ? std::vector{subject_.experiment.drill.seeds.first}
+                                          : chosen.real_seeds)
+        like_real.push_back(
+            with_longer_warm_up(subject_.experiment, fresh, fault_delay_of(seed, spread_)));
       std::vector<WantedRun> wanted;
       for (const std::uint64_t seed : chosen.simulated_seeds)
-        wanted.push_back({seed % 2 == 0 ? &fresh : &chosen.cell, seed});
+        wanted.push_back(
+            {seed % 2 == 0 ? &like_real[seed / 2 % like_real.size()] : &chosen.cell, seed});
       if (!wanted.empty())
         result_.cells[i].simulated = run_each(subject_.experiment, wanted, jobs_, {});
     }

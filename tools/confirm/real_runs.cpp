@@ -23,20 +23,6 @@ constexpr Duration kBeyondPhases = Duration::s(600);
 // The time limit for writing and recovering an aged store assumes this speed.
 constexpr std::int64_t kSlowestStoreBytesPerSecond = 10'000'000;
 
-scenarios::Cell with_longer_warm_up(const scenarios::Experiment& experiment, scenarios::Cell cell,
-                                    Duration delay) {
-  auto drill = std::make_shared<scenarios::Drill>(drill_of(experiment, cell));
-  scenarios::PhaseSpec& warm = drill->phases.warm;
-  warm.at_most = warm.at_most + delay;
-  warm.then = warm.then + delay;
-  for (scenarios::ProducerSpec& producer : drill->producers) {
-    if (auto& thin = producer.thin)
-      thin = {thin->rate_per_second, thin->full_from + delay, thin->full_to + delay};
-  }
-  cell.variant = std::move(drill);
-  return cell;
-}
-
 std::string real_run_to_json(const scenarios::RocketMqRun& run) {
   nlohmann::json times = nlohmann::json::array();
   for (const ProcessTime& time : run.times)
@@ -55,6 +41,20 @@ scenarios::RocketMqRun real_run_of(const Answer& answer, std::uint64_t seed) {
 }
 
 }  // namespace
+
+scenarios::Cell with_longer_warm_up(const scenarios::Experiment& experiment, scenarios::Cell cell,
+                                    Duration delay) {
+  auto drill = std::make_shared<scenarios::Drill>(drill_of(experiment, cell));
+  scenarios::PhaseSpec& warm = drill->phases.warm;
+  warm.at_most = warm.at_most + delay;
+  warm.then = warm.then + delay;
+  for (scenarios::ProducerSpec& producer : drill->producers) {
+    if (auto& thin = producer.thin)
+      thin = {thin->rate_per_second, thin->full_from + delay, thin->full_to + delay};
+  }
+  cell.variant = std::move(drill);
+  return cell;
+}
 
 // Multiples of the golden ratio spread any series of consecutive seeds evenly over the interval.
 Duration fault_delay_of(std::uint64_t seed, Duration spread) {

@@ -10,6 +10,9 @@ namespace drydock::cli {
 
 // Returns the time, below `spread`, by which the real run of a seed delays its faults.
 Duration fault_delay_of(std::uint64_t seed, Duration spread);
+// Returns the cell with its faults, and the full load around them, later by `delay`.
+scenarios::Cell with_longer_warm_up(const scenarios::Experiment& experiment, scenarios::Cell cell,
+                                    Duration delay);
 
 // When an object is destroyed, all processes and files of its runs are gone.
 class RealRuns {
