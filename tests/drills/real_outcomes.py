@@ -10,7 +10,8 @@ import sys
 from command_test import ROOT, main
 from whole_job import Answer
 
-RECORDS = [json.loads(line) for line in (ROOT / "scenarios/jobs/real-outcomes.jsonl").read_text().splitlines()]
+FILE = ROOT / "scenarios/jobs/real-outcomes.jsonl"
+RECORDS = [json.loads(line) for line in FILE.read_text().splitlines()]
 
 
 def options_of(record):
@@ -54,7 +55,8 @@ def unexplained(session, record, batches=("1", "2..3", "4..10", "11..30", "31..1
 def recorded_runs(session):
     for line, record in enumerate(RECORDS, 1):
         missing = unexplained(session, record)
-        session.check(f"line {line}: {record['cell']} on {record['rocketmq']}", not missing, f"differs in {missing}")
+        session.check(f"line {line}: {record['cell']} on {record['rocketmq']}", not missing,
+                      f"differs in {missing}")
 
 
 def marks(session):

@@ -90,7 +90,8 @@ def loses_unchanged(session, name, kinds, scenario, roll_s, header_bytes=0):
 
 
 def entries(session):
-    changing = {name for name, entry in ENTRIES.items() if "set" in entry or "disk.slow" in str(entry["plan"])}
+    changing = {name for name, entry in ENTRIES.items()
+                if "set" in entry or "disk.slow" in str(entry["plan"])}
     session.check("every entry that changes the cluster has a case", changing == {case[0] for case in CASES})
     for release in sizes.size(["5.5.1"], ["4.9.8", "5.3.3", "5.5.1"]):
         for name, cluster, options, roll_s in CASES:
