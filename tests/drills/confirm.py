@@ -141,6 +141,9 @@ def subjects(session):
     session.expect("--conf alone selects the main job", ["confirm", "--conf", "broker.conf", *SIMULATE], 4,
                    "fault=power-loss")
     session.check("its default is the basic faults", len(cells_of(session)) == 3)
+    session.expect("a named fault that does not apply is reported",
+                   ["confirm", "--conf", "broker.conf", "--faults", "paused,slave-ahead", *SIMULATE], 4,
+                   "slave-ahead does not apply")
     session.run("confirm", "--conf", "broker.conf", "--faults", "single", *SIMULATE)
     session.check("all its single faults can be reproduced",
                   not any(cell["obstacle"] for cell in cells_of(session)))

@@ -65,8 +65,8 @@ def marks(session):
             ("new-log-file", [], True),
             ("new-log-file", ["--rocketmq=5.3.1"], False),
             ("new-log-file", ["--ha=fenced"], False),
-            ("failed-flush", [], True),
-            ("failed-flush", ["--set=flushDiskType=ASYNC_FLUSH"], False)):
+            ("failed-journal", [], True),
+            ("failed-journal", ["--set=flushDiskType=ASYNC_FLUSH"], False)):
         answer = Answer(session, "marks", "--conf", ROOT / "docs/examples/broker.conf", "--faults", entry,
                         "--seed=1..2", *options)
         session.check(f"{entry} with {options} is {'' if seen else 'not '}marked as seen on RocketMQ",

@@ -23,6 +23,11 @@ ConfirmSubject experiment_to_confirm(const ExperimentOptions& options, const std
                                      std::vector<reports::ReproRun>& recorded) {
   if (options.scenario.empty()) {
     scenarios::Assembled job = load_main_job(options, read_cluster(options), faults).gated;
+    for (const std::string& name : scenarios::faults_selected(faults)) {
+      if (fmt::format(",{},", faults).contains(fmt::format(",{},", name)) &&
+          std::ranges::count(job.faults, name, &reports::StudiedFault::name) == 0)
+        job.experiment.facts.notices.push_back(name + " does not apply to your cluster.");
+    }
     return {std::move(job.experiment), std::move(job.faults)};
   }
   if (!ReproFile::is_one(options.scenario)) return {experiment_of(options)};
