@@ -25,6 +25,7 @@ full_drills = [
   'fidelity',
   'incidents_drill',
   'quarterly',
+  'real_outcomes',
   'risks',
   'shortcuts',
   'storage_drill',
