@@ -99,7 +99,9 @@ class Producer::Implementation {
       const Target target = choose(message, queues.get(), last_broker);
       const bool last = i == options_.retries;
       AttemptResult attempt = co_await attempt_send(message, target, unique_key, deadline, last);
-      const bool again = !last && retry_after(attempt.attempt);
+      const bool not_stored = attempt.receipt && attempt.attempt.status != SendStatus::acked;
+      const bool again =
+          !last && (retry_after(attempt.attempt) || (not_stored && options_.retry_not_stored));
       if (options_.latency_fault_tolerance) remember(target, attempt.attempt);
       note_attempt(outcome, attempt);
       if (!again) break;

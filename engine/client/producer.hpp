@@ -47,6 +47,9 @@ struct ProducerOptions {
   // up the whole send.
   std::optional<Duration> attempt_timeout;
   int retries = 2;  // retryTimesWhenSendFailed: further attempts after the first.
+  // retryAnotherBrokerWhenNotStoreOK: also retry after FLUSH_DISK_TIMEOUT, FLUSH_SLAVE_TIMEOUT and
+  // SLAVE_NOT_AVAILABLE.
+  bool retry_not_stored = false;
   Duration connect_timeout = Duration::ms(3000);
   // After a failed connect the next one waits this long, twice as long after each further failure.
   // The default is no wait, because RocketMQ's client connects anew for every attempt.

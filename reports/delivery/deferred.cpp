@@ -14,9 +14,11 @@ constexpr std::int64_t kNsPerBrokerTick = 1'000'000;  // A broker keeps times in
 struct DeferredSend {
   const SendRecord& send;
   std::optional<std::int64_t> delivered_ns;
-  bool released = false;  // Its own queue has it.
-  bool stored = false;    // One of the broker's queues has it.
-  bool pending = false;   // The broker will still move it on.
+  bool released = false;           // Its own queue has it.
+  bool stored = false;             // One of the broker's queues has it.
+  bool pending = false;            // The broker will still move it on.
+  std::int64_t stored_age_ms = 0;  // The age of its oldest record, and of its oldest released one.
+  std::int64_t released_age_ms = 0;
 
   bool acked() const { return send.outcome == SendOutcome::acked; }
   bool waiting() const { return pending && !released; }
@@ -29,6 +31,9 @@ DeferredSend follow_send(const SendRecord& send, std::optional<std::int64_t> del
   for (const HeldCopy& each : held.of(send.key)) {
     if (!each.record.consumer_group.empty()) continue;
     fate.stored = true;
+    fate.stored_age_ms = std::max(fate.stored_age_ms, each.record.age_ms);
+    if (each.record.kind == DeferredRecord::Kind::released)
+      fate.released_age_ms = std::max(fate.released_age_ms, each.record.age_ms);
     fate.released = fate.released || each.record.kind == DeferredRecord::Kind::released;
     fate.pending = fate.pending || each.pending;
   }
@@ -47,6 +52,8 @@ bool count_delayed(const DeferredSend& fate, std::int64_t delay_ms, DelayReport&
     if (late_ns < -kNsPerBrokerTick) ++report.early;
     note_lateness(report.lateness_ns, late_ns);
   }
+  const std::int64_t held_ms = fate.stored_age_ms - fate.released_age_ms - delay_ms;
+  report.held_ns = std::max(report.held_ns, held_ms * kNsPerBrokerTick);
   if (fate.acked() && fate.waiting()) ++report.waiting;
   if (fate.acked() && fate.stranded()) ++report.stranded;
   return fate.waiting();

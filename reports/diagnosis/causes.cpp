@@ -50,6 +50,14 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
      "Set slaveReadEnable=true, so that consumers read from a slave while the master is down."},
     {"volume-wait",
      "Power the node off, and then give it the taint node.kubernetes.io/out-of-service."},
+    {"silent-broker",
+     "Set sendLatencyFaultEnable=true and sendMsgMaxTimeoutPerRequest in the producers."},
+    {"stopped-schedule",
+     "Bring the master back sooner, or use a mode that elects a new one. Other groups cannot "
+     "release its messages."},
+    {"slow-schedule",
+     "Use a faster disk or a closer slave, or spread the messages over more delay levels or "
+     "groups."},
 });
 static_assert(kCauseTexts.size() == static_cast<std::size_t>(Cause::count_));
 

@@ -38,6 +38,9 @@ enum class Cause : std::uint8_t {
   store_erased,
   slave_not_readable,
   volume_wait,
+  silent_broker,
+  stopped_schedule,
+  slow_schedule,
   count_,
 };
 std::string_view name_of(Cause cause);

@@ -25,9 +25,9 @@ constexpr std::int64_t kBacklogMin = 10;
 // After an outage, a consumer may need a pull's time-out (30 s) and a route refresh (30 s).
 constexpr std::int64_t kConsumerResumesNs = 60'000'000'000;
 
-constexpr auto kSymptomNames =
-    std::to_array<std::string_view>({"unread", "skipped", "failed-sends", "duplicates",
-                                     "redeliveries", "late", "latency", "outage"});
+constexpr auto kSymptomNames = std::to_array<std::string_view>(
+    {"unread", "skipped", "failed-sends", "duplicates", "redeliveries", "late", "late-delayed",
+     "slowdown", "latency", "outage"});
 static_assert(kSymptomNames.size() == static_cast<std::size_t>(Symptom::count_));
 
 Diagnosis explained(Symptom symptom, const std::string& what, const RootCause& root) {
@@ -54,14 +54,65 @@ const FailedSends& most_failed(const RunResult& run) {
   });
 }
 
+// While other groups take sends, the sends that get no response have a cause in the client too.
+RootCause cause_of_most_failed(const RunResult& run) {
+  const FailedSends& most = most_failed(run);
+  RootCause root = cause_of(most, run);
+  if (root.cause != Cause::fault || got_response(most) || run.groups.size() < 2 ||
+      !outlasts_outage(run.health.degradation.failing_ns, run))
+    return root;
+  return {Cause::silent_broker,
+          "the client kept sending to a master that did not answer" +
+              fault_text(", after ", fault_in_effect(run, (most.first_ns + most.last_ns) / 2))};
+}
+
 Diagnosis of_failed_sends(const RunResult& run) {
   const FailedSends& most = most_failed(run);
   const std::int64_t failed = run.health.sends_failed();
   std::string what = fmt::format("{} of {} {}", count_text(most.count),
                                  counted(run.loss.acked + failed, "send"), most.what);
   if (failed > most.count) what += fmt::format(" ({} failed in all)", count_text(failed));
-  Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of(most, run));
+  const std::int64_t failing_ns = run.health.degradation.failing_ns;
+  if (outlasts_outage(failing_ns, run)) what += " over " + duration_text(failing_ns);
+  Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of_most_failed(run));
   diagnosis.notable = diagnosis.cause != Cause::fault || got_response(most);
+  return diagnosis;
+}
+
+RootCause cause_of_slow_sends(const RunResult& run) {
+  const std::string wait = longest_broker_wait(run, amount_of(Symptom::latency, run) / 4);
+  if (!wait.empty()) return {Cause::slow_disk, wait + after_the_fault(run)};
+  const FaultFact* const fault = fault_in_effect(run, kEndless);
+  return fault != nullptr && hits_slave(*fault, run)
+             ? RootCause{Cause::slow_slave, fault_text("sends waited for a slave, after ", fault)}
+             : RootCause{Cause::fault, fault_text("of ", fault)};
+}
+
+Diagnosis of_slowdown(const RunResult& run) {
+  const Degradation& found = run.health.degradation;
+  const bool fails = !run.health.failed_sends.empty() && found.failing_ns * 2 >= found.slow_ns;
+  return explained(Symptom::slowdown,
+                   fmt::format("the topic ran at {}% of its usual rate for {}", found.slow_percent,
+                               duration_text(found.slow_ns)),
+                   fails ? cause_of_most_failed(run) : cause_of_slow_sends(run));
+}
+
+Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
+  std::int64_t down_ns = amount_of(Symptom::outage, run);
+  for (const GroupReport& group : run.groups) down_ns = std::max(down_ns, group.outage_ns);
+  RootCause root{Cause::slow_schedule,
+                 "the broker fell behind: it releases the messages of a delay level one at a time"};
+  if (run.deferred.delays.value_or(DelayReport()).held_ns < late_ns / 2) {
+    root = {Cause::fault, "the consumer read them long after the broker had released them"};
+  } else if (down_ns >= late_ns / 2) {
+    root = {Cause::stopped_schedule,
+            "only their group's master releases them, and it took no writes"};
+  }
+  Diagnosis diagnosis =
+      explained(Symptom::late_delayed,
+                "delayed messages were up to " + duration_text(late_ns) + " late", root);
+  if (run.fault_took_effect()) diagnosis.text += "," + after_the_fault(run);
+  diagnosis.notable = root.cause != Cause::fault || run.fault_took_effect();
   return diagnosis;
 }
 
@@ -69,15 +120,7 @@ Diagnosis of_latency(const RunResult& run, std::int64_t p99_ns) {
   const std::string what =
       fmt::format("the p99 of sends rose from {} to {}", duration_text(run.baseline.latency_p99_ns),
                   duration_text(p99_ns));
-  const std::string wait = longest_broker_wait(run, p99_ns / 4);
-  RootCause root{Cause::slow_disk, wait + after_the_fault(run)};
-  if (wait.empty()) {
-    const FaultFact* const fault = fault_in_effect(run, kEndless);
-    root = fault != nullptr && hits_slave(*fault, run)
-               ? RootCause{Cause::slow_slave, fault_text("they waited for a slave, after ", fault)}
-               : RootCause{Cause::fault, fault_text("of ", fault)};
-  }
-  Diagnosis diagnosis = explained(Symptom::latency, what, root);
+  Diagnosis diagnosis = explained(Symptom::latency, what, cause_of_slow_sends(run));
   // Sends that fail are slow too, and have their own diagnosis.
   const SendsReport& sends = run.sends.front();
   diagnosis.notable = (sends.sends - sends.acked) * 100 < sends.acked;
@@ -210,6 +253,12 @@ std::optional<Diagnosis> diagnosis_of(Symptom symptom, const RunResult& run) {
     case Symptom::late:
       if (amount < kLateNs) return std::nullopt;
       return of_late(run, run.health.consumer_wait);
+    case Symptom::late_delayed:
+      if (amount < kLateNs) return std::nullopt;
+      return of_late_delayed(run, amount);
+    case Symptom::slowdown:
+      if (!outlasts_outage(amount, run)) return std::nullopt;
+      return of_slowdown(run);
     case Symptom::latency:
       if (amount < std::max(kSlowSendNs, run.baseline.latency_p99_ns * 10)) return std::nullopt;
       return of_latency(run, amount);
@@ -235,6 +284,11 @@ std::int64_t amount_of(Symptom symptom, const RunResult& run) {
     case Symptom::redeliveries:  // A message that is stored twice is delivered twice, too.
       return std::max<std::int64_t>(run.deliveries.again - run.loss.duplicates, 0);
     case Symptom::late: return run.health.consumer_wait.length_ns;
+    case Symptom::late_delayed: {
+      const DelayReport delays = run.deferred.delays.value_or(DelayReport());
+      return std::max(delays.lateness_ns.value_or(0), delays.held_ns);
+    }
+    case Symptom::slowdown: return run.health.degradation.slow_ns;
     case Symptom::latency: return run.sends.empty() ? 0 : run.sends.front().p99_ns;
     case Symptom::outage:
     case Symptom::count_: break;
@@ -244,9 +298,12 @@ std::int64_t amount_of(Symptom symptom, const RunResult& run) {
   return std::max(*run.rto.fault_ns, *run.rto.client_ns) - run.health.idle_ns;
 }
 
+bool outlasts_outage(std::int64_t length_ns, const RunResult& run) {
+  return length_ns >= kLateNs && length_ns / 2 > amount_of(Symptom::outage, run);
+}
+
 std::string amount_text(Symptom symptom, std::int64_t amount) {
-  if (symptom != Symptom::late && symptom != Symptom::latency && symptom != Symptom::outage)
-    return count_text(amount);
+  if (symptom < Symptom::late) return count_text(amount);
   return amount == kEndless ? "endless" : duration_text(amount);
 }
 

@@ -18,17 +18,21 @@ enum class Symptom : std::uint8_t {
   failed_sends,
   duplicates,
   redeliveries,
-  late,  // A consumer waited long for messages that a broker had.
+  late,          // A consumer waited long for messages that a broker had.
+  late_delayed,  // Delayed messages arrived long after they were due.
+  slowdown,      // The topic ran below half of its rate for much longer than it was down.
   latency,
   outage,
   count_,
 };
 std::string_view name_of(Symptom symptom);
 
-// Returns a number of messages, or nanoseconds for late, latency and outage. An outage that never
-// ended is the largest number.
+// Returns a number of messages, or nanoseconds for `late` and the symptoms after it. An outage that
+// never ended is the largest number.
 std::int64_t amount_of(Symptom symptom, const RunResult& run);
 std::string amount_text(Symptom symptom, std::int64_t amount);
+// Returns true if a harm of that length has lasted much longer than the run's outage.
+bool outlasts_outage(std::int64_t length_ns, const RunResult& run);
 
 struct Diagnosis {
   Symptom symptom = Symptom::count_;

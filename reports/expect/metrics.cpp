@@ -293,6 +293,12 @@ constexpr MetricDef kMessages[] = {
                     "and ConsumeQueue entries that lead to the wrong message.",
      .value = field<&RunResult::loss, &LossReport::corrupt>,
      .needs = kStore},
+    {.metric = Metric::torn_records,
+     .name = "torn_records",
+     .description = "The part of `corruption` that is records with an intact body and torn "
+                    "properties. An acknowledged one also counts as lost.",
+     .value = field<&RunResult::loss, &LossReport::torn>,
+     .needs = kStore},
     {.metric = Metric::phantoms,
      .name = "phantoms",
      .description = "Stored messages that nobody sent.",
@@ -1033,13 +1039,26 @@ std::vector<RunProperty> broken_properties(const RunResult& run) {
 }
 
 std::span<const Metric> damage_metrics() {
-  static constexpr auto kDamage = std::to_array(
-      {Metric::acked_loss, Metric::group_acked_loss, Metric::excused_loss, Metric::corruption,
-       Metric::order_violations, Metric::delivery_skipped, Metric::effects_missing,
-       Metric::effects_twice, Metric::retry_lost, Metric::delayed_early, Metric::transaction_leaked,
-       Metric::properties_broken, Metric::stale_reads, Metric::foreign_writes, Metric::dual_writers,
-       Metric::unfenced_takeovers, Metric::interrupted_recoveries, Metric::blind_renewals,
-       Metric::shared_epochs});
+  static constexpr auto kDamage = std::to_array({Metric::acked_loss,
+                                                 Metric::group_acked_loss,
+                                                 Metric::excused_loss,
+                                                 Metric::corruption,
+                                                 Metric::order_violations,
+                                                 Metric::delivery_skipped,
+                                                 Metric::effects_missing,
+                                                 Metric::effects_twice,
+                                                 Metric::retry_lost,
+                                                 Metric::delayed_early,
+                                                 Metric::transaction_leaked,
+                                                 Metric::properties_broken,
+                                                 Metric::stale_reads,
+                                                 Metric::foreign_writes,
+                                                 Metric::dual_writers,
+                                                 Metric::unfenced_takeovers,
+                                                 Metric::interrupted_recoveries,
+                                                 Metric::blind_renewals,
+                                                 Metric::shared_epochs,
+                                                 Metric::torn_records});
   return kDamage;
 }
 

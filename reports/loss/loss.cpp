@@ -56,6 +56,7 @@ void count_copies(const History& history, const FinalStore& store, FoundList& fi
     ++index;
     Found* const found = was_sent(copy, history) ? &findings[copy.key - 1] : nullptr;
     if (found == nullptr && copy.torn_properties) {
+      ++report.torn;
       add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
                      ": a record has torn properties, which the body checksum does not cover",
                  report);

@@ -48,6 +48,7 @@ struct DelayReport {
   std::int64_t early = 0;
   std::int64_t stranded = 0;                // Stored, but the broker will never move them on.
   std::optional<std::int64_t> lateness_ns;  // The maximum. It is unset if none was delivered.
+  std::int64_t held_ns = 0;  // The longest time for which a broker kept a message that was due.
 
   friend bool operator==(const DelayReport&, const DelayReport&) = default;
 };

@@ -22,6 +22,7 @@ enum class Metric : std::uint8_t {
   expired,
   duplicates,
   corruption,
+  torn_records,
   phantoms,
   index_missed,
   index_endless,

@@ -62,6 +62,17 @@ struct ConsumerWait {
   friend bool operator==(const ConsumerWait&, const ConsumerWait&) = default;
 };
 
+// How the producers fared from the first fault on. The times include an outage, if there was one.
+struct Degradation {
+  std::int64_t failing_ns = 0;  // The total length of the periods in which sends failed.
+  std::int64_t sends = 0;       // All sends of those periods.
+  std::int64_t failed = 0;
+  std::int64_t slow_ns = 0;       // The total time below half of the rate before the faults.
+  std::int64_t slow_percent = 0;  // The mean rate in that time, as a share of the earlier one.
+
+  friend bool operator==(const Degradation&, const Degradation&) = default;
+};
+
 struct Health {
   std::vector<FailedSends> failed_sends;
   std::vector<Trouble> troubles;                          // In the order of time.
@@ -75,6 +86,7 @@ struct Health {
   // tried to send.
   std::int64_t idle_ns = 0;
   ConsumerWait consumer_wait = {};  // The longest one, in a run in which a fault took effect.
+  Degradation degradation = {};
 
   // Returns the first trouble of that kind, or null.
   const Trouble* first(TroubleKind kind) const {

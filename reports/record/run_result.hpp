@@ -201,6 +201,7 @@ struct LossReport {
   // or copy explains them.
   std::int64_t lost_flushed = 0;
   std::int64_t stored_twice = 0;  // Of `duplicates`, those beyond one for each attempt.
+  std::int64_t torn = 0;          // The part of `corrupt` that is records with torn properties.
   // Records in which slaves differ from their master (reports/replicas); 0 if no expectation speaks
   // of them.
   std::int64_t replicas_unequal = 0;

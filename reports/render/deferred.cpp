@@ -81,6 +81,7 @@ void add_deferred(nlohmann::json& run_json, const RunResult& run) {
     if (part.lateness_ns == nullptr) return;
     if (const auto& lateness_ns = (*report).*part.lateness_ns) json["lateness_ns"] = *lateness_ns;
   });
+  if (run.deferred.delays) run_json["deferred"]["delays"]["held_ns"] = run.deferred.delays->held_ns;
 }
 
 void read_deferred(const nlohmann::json& run_json, RunResult& run) {
@@ -96,6 +97,8 @@ void read_deferred(const nlohmann::json& run_json, RunResult& run) {
     if (part.lateness_ns != nullptr && json.contains("lateness_ns"))
       report.*part.lateness_ns = json.at("lateness_ns").get<std::int64_t>();
   });
+  if (run.deferred.delays)
+    run.deferred.delays->held_ns = parts.at("delays").value("held_ns", std::int64_t{0});
 }
 
 std::string deferred_tables(const DrillResult& result) {

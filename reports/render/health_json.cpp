@@ -32,6 +32,12 @@ nlohmann::json health_json(const Health& health) {
           {"route_removals", health.route_removals},
           {"route_unwritable_ns", health.route_unwritable_ns},
           {"idle_ns", health.idle_ns},
+          {"degradation",
+           {{"failing_ns", health.degradation.failing_ns},
+            {"sends", health.degradation.sends},
+            {"failed", health.degradation.failed},
+            {"slow_ns", health.degradation.slow_ns},
+            {"slow_percent", health.degradation.slow_percent}}},
           {"consumer_wait",
            {{"consumer", wait.consumer},
             {"began_ns", wait.began_ns},
@@ -63,6 +69,10 @@ Health health_from(const nlohmann::json& json) {
   if (const auto wait = json.find("consumer_wait"); wait != json.end()) {
     health.consumer_wait = {wait->at("consumer"), wait->at("began_ns"), wait->at("length_ns"),
                             wait->at("messages"), wait->at("unreadable_slave")};
+  }
+  if (const auto found = json.find("degradation"); found != json.end()) {
+    health.degradation = {found->at("failing_ns"), found->at("sends"), found->at("failed"),
+                          found->at("slow_ns"), found->at("slow_percent")};
   }
   return health;
 }

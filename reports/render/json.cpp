@@ -182,6 +182,7 @@ Json json_of(const LossReport& loss) {
           {"phantoms", of_store(loss.phantoms)},
           {"lost_flushed", of_store(loss.lost_flushed)},
           {"stored_twice", of_store(loss.stored_twice)},
+          {"torn_records", of_store(loss.torn)},
           {"replicas_unequal", of_store(loss.replicas_unequal)},
           {"index_missed", of_store(loss.index_missed)},
           {"index_endless", of_store(loss.index_endless)}};
@@ -206,6 +207,7 @@ LossReport loss_from(const Json& json) {
   loss.phantoms = json.at("phantoms");
   loss.lost_flushed = json.at("lost_flushed");
   loss.stored_twice = json.at("stored_twice");
+  loss.torn = json.value("torn_records", std::int64_t{0});
   loss.replicas_unequal = json.at("replicas_unequal");
   loss.index_missed = json.at("index_missed");
   loss.index_endless = json.at("index_endless");

@@ -1,5 +1,6 @@
 checker_sources += files(
   'consumer_wait.cpp',
+  'degradation.cpp',
   'needless_scan.cpp',
   'outage_timeline.cpp',
   'recovery.cpp',

@@ -65,6 +65,9 @@ class Host {
   HostMemory* memory() const { return memory_.get(); }
   // False after a loss of power or a panic, until the host boots again.
   bool powered() const { return powered_; }
+  // A booting host has no network yet. Until that time, it drops what arrives.
+  void stay_silent_until(std::int64_t time_ns) { silent_until_ns_ = time_ns; }
+  bool answers() const { return powered_ && kernel_.now() >= silent_until_ns_; }
 
   // A process that does not run yet: attach its network and files, then start it. Only while the
   // host is powered. `name` names its random streams: a restarted process takes a new name or
@@ -128,6 +131,7 @@ class Host {
   HostClock clock_;
   Cores cores_;
   std::unique_ptr<HostMemory> memory_;
+  std::int64_t silent_until_ns_ = 0;
   bool powered_ = true;
   bool dark_ = false;  // Not powered for want of power, not of a kernel.
   bool paused_ = false;

@@ -22,7 +22,7 @@ class HostStack {
   NetworkCore& core() const { return core_; }
   HostId id() const { return host_.id(); }
   std::uint32_t address() const { return host_.address(); }
-  bool powered() const { return host_.powered(); }
+  bool answers() const { return host_.answers(); }
 
   // The link to another host, or to ourselves; made when it is first asked for.
   Link& link_to(const HostStack& to);

@@ -147,7 +147,7 @@ void Socket::arrive(Segment& segment) {
     return segments.give_back(segment);  // The socket may be gone already.
   const bool cut = peer_.out_.cut(connection_.server_port());
   const bool sent = !peer_.out_.died_in_queue(segment.sent_at, segment.departs_at);
-  if (cut || !sent || !host_.powered()) [[unlikely]]
+  if (cut || !sent || !host_.answers()) [[unlikely]]
     return peer_.lose(segment);
   heard_at_ = core_.kernel.now();
   if (state_ == State::established && segment.kind == SegmentKind::data && stream_ != nullptr)

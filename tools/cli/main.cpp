@@ -9,6 +9,7 @@
 #include <span>
 #include <sstream>
 
+#include "engine/types/nearest_name.hpp"
 #include "scenarios/src/drill/drill.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/cli/arguments.hpp"
@@ -41,6 +42,25 @@ const CLI::App& selected_command(const CLI::App& app, std::span<char* const> wor
   throw InputError(drydock::cli::unknown_name("command", words.front(), known));
 }
 
+// CLI11 takes the value of an unknown option for an argument, and then reports a problem with that.
+// Returns an empty string if all long options are known.
+std::string unknown_option(const CLI::App& command, std::span<char* const> words) {
+  for (const std::string word : words) {
+    if (word == "--") break;
+    const std::string name = word.substr(0, word.find('='));
+    if (!name.starts_with("--") || command.get_option_no_throw(name) != nullptr) continue;
+    std::vector<std::string> known;
+    for (const CLI::Option* option : command.get_options()) {
+      for (const std::string& each : option->get_lnames()) known.push_back("--" + each);
+    }
+    drydock::NearestName nearest(name);
+    for (const std::string& each : known) nearest.consider(each);
+    return "there is no option " + name +
+           (nearest.name().empty() ? "" : fmt::format(" (did you mean {}?)", nearest.name()));
+  }
+  return "";
+}
+
 // The parser prints the help and the version.
 int run_command(CLI::App& app, const std::function<int()>& chosen, int argc, char** argv) {
   const CLI::App& command = selected_command(app, {argv + 1, argv + argc});
@@ -49,7 +69,9 @@ int run_command(CLI::App& app, const std::function<int()>& chosen, int argc, cha
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    throw InputError(fmt::format("{}; see `{} --help`", drydock::cli::printable(error.what()),
+    const std::string unknown = unknown_option(command, {argv + 1, argv + argc});
+    throw InputError(fmt::format("{}; see `{} --help`",
+                                 drydock::cli::printable(unknown.empty() ? error.what() : unknown),
                                  drydock::cli::command_path(command)));
   }
   const int status = chosen();

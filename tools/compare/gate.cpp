@@ -18,8 +18,9 @@ namespace {
 std::vector<std::string> damage_names() {
   std::vector<std::string> names;
   for (const reports::Metric metric : reports::damage_metrics()) {
-    // A group's loss is part of acked_loss.
-    if (metric != reports::Metric::group_acked_loss) names.emplace_back(reports::name_of(metric));
+    // A group's loss is part of acked_loss, and torn records are part of corruption.
+    if (metric != reports::Metric::group_acked_loss && metric != reports::Metric::torn_records)
+      names.emplace_back(reports::name_of(metric));
   }
   names.insert(names.end(), {"phantoms", kNeverResumed, kGroupsNeverResumed});
   return names;

@@ -156,6 +156,11 @@ void Supervisor::power_restored(HostHandle& host) {
   const Duration boot = host.spec().boot_is_drawn
                             ? draw_time(timing_.host_boot, seed_, "boot/" + machine)
                             : host.spec().boot;
+  // Most of a boot is spent in the firmware and the kernel. The network is assumed to come up this
+  // long before the programs start.
+  constexpr Duration kNetworkLead = Duration::s(5);
+  if (!timing_.legacy)
+    host.stay_silent_until(world_.timeline().now_ns() + (boot - kNetworkLead).count_ns());
   for (const NodeKind kind : kBootOrder) {
     for (Node* const node : nodes_.of(kind)) {
       // A writer on a shared disk starts when the disk's owner has mounted it.

@@ -270,6 +270,7 @@ struct ProducerSpec {
   std::int32_t delay_level = 0;
   std::optional<TransactionSpec> transaction = std::nullopt;
   std::optional<ThinLoad> thin = std::nullopt;
+  bool retry_not_stored = false;  // retryAnotherBrokerWhenNotStoreOK
 };
 
 // How a consumer of orders deals with those that come again: scenarios/src/workload/inventory.hpp.

@@ -116,10 +116,26 @@ void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consume
 }
 
 void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& producer) {
-  json.allow_only({"host", "broker", "topic", "queues", "body", "rate", "in_flight", "timeout",
-                   "retries", "wait_store_ok", "latency_fault_tolerance", "messages", "burst",
-                   "attempt_timeout", "resend", "delay_level", "transaction", "route_poll",
-                   "thin"});
+  json.allow_only({"host",
+                   "broker",
+                   "topic",
+                   "queues",
+                   "body",
+                   "rate",
+                   "in_flight",
+                   "timeout",
+                   "retries",
+                   "wait_store_ok",
+                   "latency_fault_tolerance",
+                   "messages",
+                   "burst",
+                   "attempt_timeout",
+                   "resend",
+                   "delay_level",
+                   "transaction",
+                   "route_poll",
+                   "thin",
+                   "retry_not_stored"});
   json.require("host", producer.host, read_host_name, drill);
   json.require("topic", producer.topic, read_topic);
   json.require("queues", producer.queues, &JsonAt::count, 1, 1'024);
@@ -129,6 +145,7 @@ void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& produce
   json.require("timeout", producer.timeout, &JsonAt::duration_from, Duration::ms(1));
   json.require("retries", producer.retries, &JsonAt::count, 0, 100);
   json.read("wait_store_ok", producer.wait_store_ok, &JsonAt::boolean);
+  json.read("retry_not_stored", producer.retry_not_stored, &JsonAt::boolean);
   json.read("latency_fault_tolerance", producer.latency_fault_tolerance, &JsonAt::boolean);
   json.read("route_poll", producer.route_poll, &JsonAt::duration_from, Duration::s(1));
   producer.broker = read_broker_of(json, drill, "a slave accepts no sends");

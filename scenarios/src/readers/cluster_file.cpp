@@ -43,6 +43,7 @@ void read_values(const JsonAt& values, ClusterInput& cluster) {
                      scenarios::kModeName,
                      "producer/timeout",
                      "producer/retries",
+                     "producer/retry_not_stored",
                      "producer/rate",
                      "producer/body",
                      "jvm/heap",

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <set>
 
 #include "engine/config/properties_file.hpp"
 #include "engine/config/property_value.hpp"
@@ -19,12 +20,14 @@ constexpr std::size_t kSpringKeyBytesMax = 100;
 struct SpringKey {
   const char* key;
   const char* value_name;
-  const char* unit;
+  const char* unit;  // It is null for a switch.
   const char* flag;
 };
 constexpr SpringKey kSpringKeys[] = {
     {"rocketmq.producer.send-message-timeout", "producer/timeout", " ms", "--send-timeout"},
-    {"rocketmq.producer.retry-times-when-send-failed", "producer/retries", "", "--send-retries"}};
+    {"rocketmq.producer.retry-times-when-send-failed", "producer/retries", "", "--send-retries"},
+    {"rocketmq.producer.retry-next-server", "producer/retry_not_stored", nullptr,
+     "a literal value in the file"}};
 
 // Spring's relaxed binding ignores case, dashes and underscores.
 bool is_same_spring_key(std::string a, std::string b) {
@@ -55,6 +58,32 @@ std::vector<PropertyLine> spring_lines(const scenarios::Source& file) {
   return lines;
 }
 
+// Returns the value as a scenario spells it. The words for a switch are those that Spring accepts.
+std::string spring_value(const SpringKey& key, const std::string& place, std::string_view value) {
+  const auto is = [value](const char* word) { return equal_ignoring_case(value, word); };
+  if (key.unit == nullptr && (is("true") || is("on") || is("yes") || is("1"))) return "true";
+  if (key.unit == nullptr && (is("false") || is("off") || is("no") || is("0"))) return "false";
+  if (key.unit != nullptr && !value.empty() && value.find_first_not_of("0123456789") == value.npos)
+    return fmt::format("{}{}", value, key.unit);
+  throw scenarios::InputError(single_line(fmt::format(
+      "{}: {} must be {}", place, key.key,
+      key.unit == nullptr ? "true or false" : "a whole number, without quotes or a unit")));
+}
+
+// A wrong separator, such as a full-width colon, leaves the value in the key. It may be a secret.
+std::string name_in_key(const std::string& key) {
+  return {key.begin(), std::ranges::find_if(key, [](unsigned char c) {
+            return std::isalnum(c) == 0 && c != '.' && c != '-' && c != '_';
+          })};
+}
+
+bool may_affect_sends(std::string key) {
+  for (char& c : key) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return key.contains("rocketmq") && key.contains("producer") &&
+         (key.contains("retry") || key.contains("timeout") || key.contains("latency") ||
+          key.contains("attempt"));
+}
+
 void add_spring_value(const SpringKey& key, const std::string& place, std::string_view value,
                       ClusterInput& input) {
   const auto lacks = [&](const std::string& why) {
@@ -64,11 +93,7 @@ void add_spring_value(const SpringKey& key, const std::string& place, std::strin
   if (value.starts_with("${") && value.ends_with('}') && value.contains(':'))
     value = value.substr(0, value.size() - 1).substr(value.find(':') + 1);
   if (has_placeholder(value)) return lacks("is a variable");
-  if (value.empty() || value.find_first_not_of("0123456789") != value.npos) {
-    throw scenarios::InputError(single_line(
-        fmt::format("{}: {} must be a whole number, without quotes or a unit", place, key.key)));
-  }
-  const SourcedValue read{fmt::format("{}{}", value, key.unit), place};
+  const SourcedValue read{spring_value(key, place, value), place};
   const SourcedValue& known = input.values.emplace(key.value_name, read).first->second;
   if (known.text != read.text) lacks("has another value in " + known.source);
 }
@@ -77,6 +102,7 @@ void add_spring_value(const SpringKey& key, const std::string& place, std::strin
 
 void read_spring_client(const scenarios::Source& file, ClusterInput& input) {
   std::vector<std::string> taken;
+  std::set<std::string> unread;
   for (const PropertyLine& line : spring_lines(file)) {
     const std::string place = fmt::format("{}:{}", file.file, line.line);
     const auto* const key = std::ranges::find_if(
@@ -84,13 +110,19 @@ void read_spring_client(const scenarios::Source& file, ClusterInput& input) {
     if (key != std::end(kSpringKeys)) {
       add_spring_value(*key, place, trimmed(line.value), input);
       if (std::ranges::count(taken, key->key) == 0) taken.emplace_back(key->key);
-    } else if (line.key.starts_with("rocketmq.")) {
-      input.ignored.push_back(fmt::format("{}: not simulated: {}", place, line.key));
+      continue;
     }
+    const std::string name = name_in_key(line.key);
+    if (may_affect_sends(name)) unread.insert(name);
+    if (name.starts_with("rocketmq."))
+      input.ignored.push_back(fmt::format("{}: not simulated: {}", place, name));
   }
   if (taken.empty()) taken.emplace_back("neither a time-out nor retries");
-  input.notices.push_back(
-      fmt::format("{} is a client's file. It gives {}.", file.file, fmt::join(taken, " and ")));
+  input.notices.push_back(fmt::format(
+      "{} is a client's file. It gives {}. Not read: {}{}what only the application's code can set, "
+      "such as sendLatencyFaultEnable and sendMsgMaxTimeoutPerRequest.",
+      file.file, fmt::join(taken, " and "), fmt::join(unread, ", "),
+      unread.empty() ? "" : ", and "));
 }
 
 }  // namespace drydock::readers

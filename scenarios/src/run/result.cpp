@@ -15,6 +15,7 @@
 #include "reports/order/order.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/rto/consumer_wait.hpp"
+#include "reports/rto/degradation.hpp"
 #include "reports/rto/needless_scan.hpp"
 #include "reports/rto/outage_timeline.hpp"
 #include "reports/rto/recovery.hpp"
@@ -191,6 +192,11 @@ void take_outages(const Cluster& cluster, const PhaseTimes& times, reports::RunR
   const reports::FaultFact* const counted = run.fault();
   if (counted == nullptr || counted->began_ns < 0) return;
   run.rto = outage(cluster, times, run, counted->began_ns);
+  // A thin load has no usual rate.
+  const bool thin = std::ranges::any_of(cluster.drill.producers,
+                                        [](const auto& each) { return each.thin.has_value(); });
+  run.health.degradation = reports::measure_degradation(
+      history, thin ? reports::BaselineReport() : run.baseline, {first_ns, times.settle_ns});
   // The longest of all faults, whichever of them counts; never, if one of them ended all writes.
   const reports::ClientOutage longest = reports::client_outage(history, first_ns, std::nullopt);
   run.rto.client_ns = longest.length_ns;

@@ -129,6 +129,7 @@ ProducerOptions options_of(const ProducerSpec& spec, Recorder& recorder) {
   options.producer_group = spec.name;
   options.send_timeout = spec.timeout;
   options.retries = spec.retries;
+  options.retry_not_stored = spec.retry_not_stored;
   options.default_topic_queue_nums = spec.queues;
   options.latency_fault_tolerance = spec.latency_fault_tolerance;
   options.route_poll = spec.route_poll;

@@ -68,6 +68,8 @@ class HostHandle {
   virtual std::uint32_t address() const = 0;
   virtual bool powered() const = 0;
   virtual bool destroyed() const = 0;
+  // Keeps a host whose power has just returned off the network. A real machine does that itself.
+  virtual void stay_silent_until(std::int64_t /*time_ns*/) {}
   // Returns true if the host is powered and the file exists on its own disk.
   virtual bool has_file(const std::string& path) const = 0;
   // Returns true if the file system on the host's own disk can never be mounted again.

@@ -126,10 +126,14 @@ void LinuxHost::power_off(const Surroundings& around) {
   });
 }
 
+void LinuxHost::reconnect_if_booted(std::int64_t now_ns) {
+  if (powered() && reconnect_ && now_ns >= silent_until_ns_) std::exchange(reconnect_, nullptr)();
+}
+
 void LinuxHost::power_on(const Surroundings& around) {
-  if (reconnect_) std::exchange(reconnect_, nullptr)();
   power_ = Power::on;
   around.listener.power_restored(*this);
+  reconnect_if_booted(around.world.timeline().now_ns());
   if (disk_) around.listener.mounted(*this);
   remove_fillers(around.world);
 }
@@ -144,6 +148,7 @@ void LinuxHost::advance(const Surroundings& around) {
     power_ = Power::off;
   }
   const std::int64_t now_ns = around.world.timeline().now_ns();
+  reconnect_if_booted(now_ns);
   if (power_ == Power::frozen && now_ns >= frozen_ns_ + kFrozenTime.count_ns()) power_off(around);
   if (power_ != Power::off || outages_ > 0 || (damaged_ && !wiped_) ||
       std::ranges::any_of(processes_, &ProcessHandle::alive))

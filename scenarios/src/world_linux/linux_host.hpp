@@ -31,6 +31,7 @@ class LinuxHost final : public HostHandle {
   std::uint32_t number() const override { return number_; }
   std::uint32_t address() const override { return address_; }
   bool powered() const override { return power_ == Power::on; }
+  void stay_silent_until(std::int64_t time_ns) override { silent_until_ns_ = time_ns; }
   bool destroyed() const override { return destroyed_; }
   bool has_file(const std::string& path) const override;
   bool files_damaged() const override { return damaged_; }
@@ -64,6 +65,7 @@ class LinuxHost final : public HostHandle {
   void remove_fillers(World& world);
   void power_off(const Surroundings& around);
   void power_on(const Surroundings& around);
+  void reconnect_if_booted(std::int64_t now_ns);
 
   const HostSpec& spec_;
   std::uint32_t number_;
@@ -73,6 +75,7 @@ class LinuxHost final : public HostHandle {
   std::vector<ProcessHandle*> processes_;
   Power power_ = Power::on;
   std::int64_t frozen_ns_ = 0;
+  std::int64_t silent_until_ns_ = 0;
   int outages_ = 0;  // The number of faults that keep the host off.
   bool destroyed_ = false;
   bool damaged_ = false;

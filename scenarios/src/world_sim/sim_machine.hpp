@@ -17,6 +17,7 @@ struct SimMachine final : HostHandle {
   std::uint32_t address() const override { return host->address(); }
   bool powered() const override { return host->powered(); }
   bool destroyed() const override { return lost; }
+  void stay_silent_until(std::int64_t time_ns) override { host->stay_silent_until(time_ns); }
   bool has_file(const std::string& path) const override;
   bool files_damaged() const override;
   std::string file_system() const override;

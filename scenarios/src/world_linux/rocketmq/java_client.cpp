@@ -48,6 +48,7 @@ ClientSettings settings_of(const ProducerSpec& spec, const Drill& /*drill*/, con
           {"in_flight", fmt::to_string(spec.in_flight)},
           {"timeout_ms", fmt::to_string(spec.timeout.count_ms())},
           {"retries", fmt::to_string(spec.retries)},
+          {"retry_not_stored", fmt::format("{}", spec.retry_not_stored)},
           {"wait_store_ok", fmt::format("{}", spec.wait_store_ok)},
           {"latency_fault_tolerance", fmt::format("{}", spec.latency_fault_tolerance)},
           // RocketMQ keeps the interval in an int.

@@ -42,6 +42,7 @@ final class Producer implements SendMessageHook {
         producer.setNamesrvAddr(client.nameServers());
         producer.setSendMsgTimeout(client.integer("timeout_ms"));
         producer.setRetryTimesWhenSendFailed(client.integer("retries"));
+        producer.setRetryAnotherBrokerWhenNotStoreOK(client.flag("retry_not_stored"));
         producer.setDefaultTopicQueueNums(client.integer("queues"));
         producer.setSendLatencyFaultEnable(client.flag("latency_fault_tolerance"));
         producer.setPollNameServerInterval(client.integer("route_poll_ms"));

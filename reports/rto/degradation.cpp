@@ -1,0 +1,75 @@
+#include "reports/rto/degradation.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace drydock::reports {
+namespace {
+
+constexpr std::int64_t kRateSlotNs = 1'000'000'000;
+// A client takes the queues in turn, so sends to healthy brokers lie between the failures.
+constexpr std::int64_t kFailureGapNs = 10 * kRateSlotNs;
+
+void add_failing_time(const History& history, const RtoWindow& window, Degradation& found) {
+  std::int64_t until_ns = -1;
+  std::int64_t acked_between = 0;
+  for (const SendRecord& send : history.sends) {
+    if (send.completed_ns < window.fault_ns) continue;
+    if (send.outcome == SendOutcome::acked) {
+      ++acked_between;
+      continue;
+    }
+    const bool continues = until_ns >= 0 && send.invoked_ns <= until_ns + kFailureGapNs;
+    if (!continues) until_ns = send.invoked_ns;
+    found.failing_ns += std::max<std::int64_t>(send.completed_ns - until_ns, 0);
+    until_ns = std::max(until_ns, send.completed_ns);
+    found.sends += 1 + (continues ? acked_between : 0);
+    ++found.failed;
+    acked_between = 0;
+  }
+}
+
+// A second is not slow if the producers merely had less to send.
+void add_slow_time(const History& history, const BaselineReport& baseline, const RtoWindow& window,
+                   Degradation& found) {
+  struct Second {
+    std::int64_t acked = 0;
+    bool held_up = false;
+  };
+  std::map<std::int64_t, Second> seconds;
+  const auto second_of = [&window](std::int64_t time_ns) {
+    return std::max<std::int64_t>(time_ns - window.fault_ns, 0) / kRateSlotNs;
+  };
+  for (const SendRecord& send : history.sends) {
+    const std::int64_t ended_ns = send.ended_ns(window.load_end_ns);
+    if (ended_ns < window.fault_ns) continue;
+    const bool acked = send.outcome == SendOutcome::acked;
+    if (acked) ++seconds[second_of(ended_ns)].acked;
+    if (acked && ended_ns - send.invoked_ns <= 2 * baseline.latency_p99_ns) continue;
+    for (std::int64_t i = second_of(send.invoked_ns); i <= second_of(ended_ns); ++i)
+      seconds[i].held_up = true;
+  }
+  const std::int64_t usual = baseline.window_acked * kRateSlotNs / baseline.window_ns;
+  std::int64_t slow = 0;
+  std::int64_t acked = 0;
+  for (const auto& [i, second] : seconds) {
+    if (i >= second_of(window.load_end_ns) || !second.held_up || second.acked * 2 >= usual)
+      continue;
+    ++slow;
+    acked += second.acked;
+  }
+  found.slow_ns = slow * kRateSlotNs;
+  if (slow > 0) found.slow_percent = acked * 100 / (slow * usual);
+}
+
+}  // namespace
+
+Degradation measure_degradation(const History& history, const BaselineReport& baseline,
+                                const RtoWindow& window) {
+  Degradation found;
+  add_failing_time(history, window, found);
+  if (baseline.window_ns >= kRateSlotNs) add_slow_time(history, baseline, window, found);
+  return found;
+}
+
+}  // namespace drydock::reports
