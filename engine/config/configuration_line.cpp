@@ -118,6 +118,10 @@ LineReading read_text(const PropertyLine& line) {
                   "RocketMQ does not start with " + shown + "; Drydock uses the default levels",
                   remedy("write delays such as 1s 5s 10m 2h 1d, separated by single spaces"));
   }
+  if (const std::string kept = shown_value(key, value); kept.ends_with(kRedacted)) {
+    return faulty(line, kept, NoteSeverity::suspect, "the value has another entry joined to it",
+                  "put a line break between them");
+  }
   if (!comment) return {std::string(value)};
   // A name has to stay as it is, because it decides which brokers form a group.
   const bool name = key == "brokerName" || key == "brokerClusterName";

@@ -7,6 +7,17 @@
 #include "engine/config/release_keys.hpp"
 
 namespace drydock {
+namespace {
+
+// A plug-in's key, such as "namesrvAddrPwd", can be as near to one of RocketMQ's as a misspelling.
+bool names_a_secret(std::string_view key) {
+  std::string lower(key);
+  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  constexpr std::string_view kWords[] = {"pass", "pw", "secret", "token", "key", "auth", "cred"};
+  return std::ranges::any_of(kWords, [&lower](auto word) { return lower.contains(word); });
+}
+
+}  // namespace
 
 bool is_secret_key(std::string_view key) {
   constexpr std::string_view kKeys[] = {
@@ -25,15 +36,22 @@ std::string_view misspelt_key(std::string_view key, std::string_view value) {
   return fits ? meant : std::string_view();
 }
 
-std::string shown_value(std::string_view key, std::string_view value) {
-  const bool unknown = state_of(key) == KeyState::unknown;
-  const bool secret = is_secret_key(key) || (unknown && misspelt_key(key, value).empty());
-  if (secret && !trimmed(value).empty()) return std::string(kRedacted);
-  // A number or a boolean cannot contain "#", so there it starts a comment even without a blank.
-  const bool text = unknown || find_key_anywhere(key)->type == PropertyType::text;
-  const std::size_t comment = text ? inline_comment_at(value) : value.find('#');
+std::string without_remarks(std::string_view value, std::size_t comment) {
+  if (const std::size_t joined = value.find('='); joined < comment)
+    return std::string(value.substr(0, joined + 1)) + std::string(kRedacted);
   if (comment == std::string_view::npos) return std::string(value);
   return std::string(value.substr(0, comment)) + "# ...";
+}
+
+std::string shown_value(std::string_view key, std::string_view value) {
+  const std::string_view meant = state_of(key) == KeyState::unknown ? nearest_key(key) : key;
+  if (trimmed(value).empty()) return std::string(value);
+  if (meant.empty() || is_secret_key(meant) || (meant != key && names_a_secret(key)))
+    return std::string(kRedacted);
+  // A number or a boolean cannot contain "#", so there it starts a comment even without a blank.
+  if (find_key_anywhere(meant)->type == PropertyType::text)
+    return without_remarks(value, inline_comment_at(value));
+  return without_remarks(value, value.find('#'));
 }
 
 std::string shown_key(std::string_view key, std::string_view value) {

@@ -13,8 +13,12 @@ inline constexpr std::string_view kRedacted = "<redacted>";
 // simulation, so a run with redacted values has the same fingerprint.
 bool is_secret_key(std::string_view key);
 
+// Returns the value up to the comment at that offset, which may be npos, or up to an equals sign. A
+// script that appends to a file without a final line break joins its entry to the last value.
+std::string without_remarks(std::string_view value, std::size_t comment);
+
 // Returns the value without an inline comment, or kRedacted if the key is secret. The value of an
-// unknown key is redacted too, unless it is a number or a name that fits a similar known key.
+// unknown key is redacted too, unless that is a misspelling of a key that is not secret.
 std::string shown_value(std::string_view key, std::string_view value);
 
 // Returns the key, or kRedacted if the line does not look like a setting. Such a line may be a

@@ -3,8 +3,8 @@
 /** The minimum, median and maximum over a cell's runs. */
 export type Spread = [number, number, number];
 export type Rows = string[][];
-/** A note with an empty label continues the previous one. */
-export type Note = [label: string, text: string];
+/** A note with an empty label continues the previous one. A detail is folded away at first. */
+export type Note = [label: string, text: string, detail?: boolean];
 
 /** See reports/record/run_timeline.hpp. */
 export interface Timeline {
@@ -97,6 +97,8 @@ export interface Report {
    */
   table: Rows;
   cells: Cell[];
+  /** The main job's losses and fixes. A loss has a link with the id of its cell. */
+  more_tables?: { rows: Rows; links: { cell: string; cause: string }[] }[];
   warnings: Note[];
   notes: Note[];
   diagnoses: Rows;

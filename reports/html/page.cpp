@@ -160,8 +160,20 @@ Json cell_json(const DrillResult& result, const CellResult& cell) {
 
 Json notes_json(const std::vector<BriefNote>& notes) {
   Json json = Json::array();
-  for (const BriefNote& note : notes) json.push_back(Json::array({note.label, note.text}));
+  for (const BriefNote& note : notes)
+    json.push_back(Json::array({note.label, note.text, note.detail}));
   return json;
+}
+
+Json tables_json(const Brief& brief) {
+  Json tables = Json::array();
+  for (const BriefTable& table : brief.more_tables) {
+    Json links = Json::array();
+    for (const BriefTable::Link& link : table.links)
+      links.push_back({{"cell", text_of(CellId{{"fault", link.fault}})}, {"cause", link.cause}});
+    tables.push_back({{"rows", table.rows}, {"links", links}});
+  }
+  return tables;
 }
 
 }  // namespace
@@ -206,8 +218,6 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
         Json::array({name_of_cell(result, *found.cell), std::to_string(found.run->seed),
                      found.diagnosis.text, remedy_of(result, found.diagnosis)}));
   }
-  std::vector<BriefNote> notes = brief.notes;
-  if (!brief.legend.empty()) notes.push_back({"Note", brief.legend});
   return page_with({{"page", "report"},
                     {"drydock", facts.version},
                     {"drill", facts.id},
@@ -219,7 +229,8 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
                     {"heading", brief.heading.text},
                     {"table", brief.table},
                     {"warnings", notes_json(brief.warnings)},
-                    {"notes", notes_json(notes)},
+                    {"more_tables", tables_json(brief)},
+                    {"notes", notes_json(brief.notes)},
                     {"cells", cells},
                     {"diagnoses", diagnoses},
                     {"configuration_file", facts.configuration_file},

@@ -25,6 +25,28 @@ function notes(id: string, list: Note[]): HTMLElement[] {
   return list.length === 0 ? [] : [el("dl", { id }, ...items)];
 }
 
+/** Returns the tables of losses and fixes. A loss has its cause, and a link that shows its timeline. */
+function moreTables(report: Report, choose: (index: number) => void): HTMLElement[] {
+  return (report.more_tables ?? []).map(({ rows: [header = [], ...rows], links }) => {
+    const body = rows.map(([name = "", ...others], i): Content[] => {
+      const link = links[i];
+      if (link === undefined) return [name, ...others];
+      const index = report.cells.findIndex((cell) => cell.id === link.cell);
+      const anchor = el("a", { href: "#timeline" }, name);
+      anchor.addEventListener("click", () => { choose(index); });
+      return [index < 0 ? name : anchor, ...others, link.cause];
+    });
+    const losses = links.length > 0;
+    return el("div", { id: losses ? "losses" : "fixes" }, table(header[0] ?? "", [losses ? [...header, "Cause"] : header, ...body]));
+  });
+}
+
+function summaryNotes(all: Note[]): HTMLElement[] {
+  const main = all.filter(([, , detail]) => detail !== true);
+  const whole = el("details", {}, el("summary", {}, "These notes with all details"), ...notes("all-notes", all));
+  return [...notes("notes", main), ...(main.length < all.length ? [whole] : [])];
+}
+
 /** Returns whether the cell has its own row in the table. */
 function hasRow({ table: [, ...rows], cells }: Report, index: number): boolean {
   const sumsUp = index === rows.length - 1 && cells.length > rows.length && cells[index]?.name !== rows[index]?.[0];
@@ -168,7 +190,8 @@ export function showReport(main: HTMLElement, report: Report): void {
       ),
       chart,
     ),
-    ...notes("notes", report.notes),
+    ...moreTables(report, choose),
+    ...summaryNotes(report.notes),
     el(
       "nav",
       { class: "tools" },

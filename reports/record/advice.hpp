@@ -1,6 +1,8 @@
-// What the adviser has found out about a loss, or about writes that never resumed.
+// What the adviser has found out. reports/render/advice_words puts it into words.
 #pragma once
 
+#include <algorithm>
+#include <limits>
 #include <map>
 #include <string>
 #include <vector>
@@ -8,6 +10,58 @@
 #include "reports/record/drill_result.hpp"
 
 namespace drydock::reports {
+
+inline constexpr std::int64_t kEndlessOutage = std::numeric_limits<std::int64_t>::max();
+
+// An entry of the catalogue, or a cell of a drill.
+struct FaultCase {
+  std::string name;
+  std::string condition;  // The words that follow "if". It is empty for the cell of a drill.
+  int needs = 1;          // The number of things that must go wrong.
+  std::int64_t lost = 0;
+  std::uint64_t seed = 0;   // The seed of the worst run.
+  std::string defect = {};  // A sentence, if only a defect of RocketMQ explains a loss here.
+};
+using FaultCases = std::vector<FaultCase>;
+
+inline bool lists(const FaultCases& cases, const std::string& name) {
+  return std::ranges::count(cases, name, &FaultCase::name) > 0;
+}
+
+// What the faults do to the cluster, with or without a change.
+struct Outlook {
+  std::int64_t single_faults = 0;  // The number of cases that need one fault.
+  std::int64_t combinations = 0;   // The number of cases that need several.
+  FaultCases losses;
+  FaultCases unanswered;               // A store could not be read, or the fault missed.
+  FaultCases endless;                  // Writes never resumed after one fault.
+  std::int64_t longest_outage_ns = 0;  // The longest median of the outages that ended.
+  std::int64_t send_ns = 0;            // The median without a fault, or 0 if it is not known.
+};
+
+// A difference that is larger than the spread between seeds.
+struct OutageChange {
+  FaultCase fault;
+  std::int64_t before_ns = 0;  // Either time can be kEndlessOutage.
+  std::int64_t after_ns = 0;
+};
+
+// A change that is offered. A time that differs only as much as seeds do has its present value.
+struct Fix {
+  std::string letter;
+  std::string title;                            // "2 slaves"
+  std::vector<std::string> parts;               // Each is one setting or one other step.
+  std::map<std::string, std::string> settings;  // Its keys of broker.conf.
+  std::int64_t new_hosts = 0;
+  bool only_settings = false;
+  bool needs_code = false;  // It has a switch of Drydock's model, which RocketMQ lacks.
+  bool best = false;
+  Outlook outlook;
+  FaultCases closes;
+  FaultCases opens;
+  std::vector<OutageChange> outages;  // The largest gain comes first, and the largest cost last.
+  std::vector<std::string> caveats;   // Sentences on what the figures do not show.
+};
 
 // A change that was simulated.
 struct TriedChange {
@@ -18,17 +72,31 @@ struct TriedChange {
   std::vector<CellResult> cells = {};
 };
 
+// Sends fail or are slow under a fault, although the topic is not down.
+struct DegradedSends {
+  FaultCase fault;
+  std::string cause;  // The name of a Cause.
+  std::string text;   // What happened in the worst run, and why.
+  std::string remedy;
+};
+
 struct Advice {
-  // The best change with its effect and its cost, or a sentence on why there is none.
-  std::string fix;
-  bool has_fix = false;
-  bool ends_all_loss = false;
-  std::vector<std::string> alternatives = {};
-  // By the name of a cell that loses messages: the change that closes it.
-  std::map<std::string, std::string> closed_by_fix = {};
-  std::map<std::string, std::string> closed_by_other = {};
+  Outlook now;
+  std::vector<Fix> fixes = {};  // The best one without new hosts comes first.
+  std::string why_no_fix = {};  // A sentence. It applies if no fix is the best.
+  std::vector<DegradedSends> degraded = {};
   std::string needed_faults = {};  // A sentence, if the run with the loss has several faults.
   std::vector<TriedChange> tried = {};
+
+  // Returns null if no change prevents a loss or an endless outage.
+  const Fix* best() const {
+    const auto found = std::ranges::find(fixes, true, &Fix::best);
+    return found == fixes.end() ? nullptr : &*found;
+  }
+  bool ends_all_loss() const {
+    const Fix* const fix = best();
+    return fix != nullptr && fix->outlook.losses.empty() && fix->outlook.unanswered.empty();
+  }
 };
 
 }  // namespace drydock::reports

@@ -32,7 +32,8 @@ struct StudiedFault {
   std::string mode = {};      // The group's HA mode, or "single" for one broker without failover.
   std::string gap_name = {};  // The catalogue's name for `gap`, such as "power-gap".
   bool seen_on_rocketmq = false;
-  bool variant = false;  // If true, it is another form of a fault that every cluster has.
+  bool variant = false;   // If true, it is another form of a fault that every cluster has.
+  std::string when = {};  // It is `condition` without the name of the group.
 };
 
 // A loss that --search has found, of a kind that no fault of the catalogue showed.

@@ -7,8 +7,8 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/loss/explain.hpp"
-#include "reports/record/advice.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/summary.hpp"
 #include "reports/waits/waits.hpp"
 
@@ -268,7 +268,7 @@ std::int64_t other_damage(const CellSummary& s) {
 
 // The adviser's change, or why there is none.
 std::string change(const DrillResult& result, const CellSummary& own) {
-  if (result.advice) return result.advice->fix;
+  if (result.advice) return best_fix_in_words(*result.advice);
   if (own.lost > 0) return "not searched; drydock why does that";
   if (without_answer(own) > 0) return "not known: with your settings " + gave_no_answer(own);
   if (other_damage(own) > 0)
@@ -323,7 +323,8 @@ Answer answer_of(const DrillResult& result) {
         !result.remedies.contains(std::string(name_of(found.diagnosis.symptom))))
       continue;
     needed = needed || found.diagnosis.notable;
-    answer.why += "; " + found.diagnosis.text;
+    const auto proved = result.causes.find(std::string(name_of(found.diagnosis.symptom)));
+    answer.why += "; " + (proved == result.causes.end() ? found.diagnosis.text : proved->second);
     const std::string remedy = remedy_of(result, found.diagnosis);
     if (!remedy.empty() && std::ranges::count(remedies, remedy) == 0) remedies.push_back(remedy);
   }
@@ -334,7 +335,7 @@ Answer answer_of(const DrillResult& result) {
     }
     answer.change = joined(remedies, " ");
   }
-  if (result.study && result.advice) answer.change = result.advice->fix;
+  if (result.study && result.advice) answer.change = best_fix_in_words(*result.advice);
   answer.sure = (result.facts.world == "linux"      ? "on Linux, "
                  : result.facts.world == "rocketmq" ? "on real RocketMQ, "
                                                     : "simulated, ") +

@@ -9,8 +9,8 @@
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/loss/explain.hpp"
-#include "reports/record/advice.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
@@ -23,13 +23,11 @@ namespace {
 constexpr std::size_t kNotesOfAKindMax = 3;
 
 void add_notes(const char* label, const std::vector<std::string>& texts,
-               std::vector<BriefNote>& notes, Need need = Need::usual) {
-  const std::size_t shown = texts.size() > kNotesOfAKindMax + 1 ? kNotesOfAKindMax : texts.size();
-  for (std::size_t i = 0; i < shown; ++i) notes.push_back({i == 0 ? label : "", texts[i], need});
-  if (shown < texts.size()) {
-    notes.push_back(
-        {"", fmt::format("... and {} more (see --verbose)", texts.size() - shown), need});
-  }
+               std::vector<BriefNote>& notes, std::size_t most = kNotesOfAKindMax) {
+  const std::size_t shown = texts.size() > most + 1 ? most : texts.size();
+  for (std::size_t i = 0; i < shown; ++i) notes.push_back({i == 0 ? label : "", texts[i]});
+  if (shown < texts.size())
+    notes.push_back({"", fmt::format("... and {} more (see --verbose)", texts.size() - shown)});
 }
 
 // Joins the keys or the values of a cell's id.
@@ -82,10 +80,10 @@ void add_cause_of_loss(const DrillResult& result, const std::vector<const CellRe
     mechanism.example.clear();
   brief.notes.push_back(
       {"Why", fmt::format("{}{}.", cell_prefix(**losing), first_clauses(explain(mechanism)))});
-  const bool has_fix = result.advice && result.advice->has_fix;
+  const bool has_fix = result.advice && result.advice->best() != nullptr;
   if (result.advice && !result.advice->needed_faults.empty())
     brief.notes.push_back({"", result.advice->needed_faults});
-  if (has_fix) brief.notes.push_back({"Fix", result.advice->fix, Need::always});
+  if (has_fix) brief.notes.push_back({"Fix", best_fix_in_words(*result.advice)});
   const bool destroyed = std::ranges::any_of((*losing)->runs, [](const RunResult& run) {
     return std::ranges::count(run.faults, "disk.destroy", &FaultFact::kind) > 0;
   });
@@ -324,8 +322,7 @@ void add_problems(const DrillResult& result, Brief& brief) {
     }
     if (!text.empty()) texts.push_back(cell_prefix(*cell) + text + ".");
   }
-  add_notes(failed.empty() ? "Open" : "Failed", failed.empty() ? open : failed, brief.notes,
-            Need::always);
+  add_notes(failed.empty() ? "Open" : "Failed", failed.empty() ? open : failed, brief.notes);
 }
 
 std::string verdict_unless_passed(const DrillResult& result, int status) {
@@ -369,7 +366,9 @@ Brief brief_of(const DrillResult& result) {
   } else {
     describe_drill(result, brief);
   }
-  add_notes("Note", result.facts.notices, brief.notes);
+  // The notices on a cluster have assumptions that decide the answer.
+  add_notes("Note", result.facts.notices, brief.notes,
+            result.study ? result.facts.notices.size() : kNotesOfAKindMax);
   add_problems(result, brief);
   if (brief.status != 0) brief.verdict = verdict_unless_passed(result, brief.status);
   return brief;

@@ -1,4 +1,4 @@
-// The summary that `drydock run` prints last: its parts, and their layout on one screen.
+// The summary that `drydock run` prints last: its parts, and their layout.
 #pragma once
 
 #include <cstddef>
@@ -11,17 +11,22 @@
 
 namespace drydock::reports {
 
-inline constexpr std::size_t kBriefLinesMax = 40;
 inline constexpr std::size_t kBriefColumnsMax = 100;
 inline constexpr std::size_t kDiagnosesInSummary = 2;
-
-// If a summary is too long, whole notes are left out, first those that are needed least.
-enum class Need : std::uint8_t { least, little, usual, always };
 
 struct BriefNote {
   std::string label;  // One short word; empty if the note continues the previous one.
   std::string text;
-  Need need = Need::usual;
+  bool detail = false;  // If true, the terminal shows it only with --verbose.
+};
+
+struct BriefTable {
+  struct Link {
+    std::string fault;  // The value of a cell on the axis "fault".
+    std::string cause;
+  };
+  Rows rows;                     // The first row is the header.
+  std::vector<Link> links = {};  // It is empty, or has one for each row after the header.
 };
 
 // The model of a report: the terminal, summary.md, junit.xml and report.html all show it. Its parts
@@ -30,11 +35,11 @@ struct Brief {
   std::vector<BriefNote> warnings;
   BriefNote heading;
   Rows table;  // The first row is the header. If rows must be left out, the last ones are.
-  bool keeps_table = false;              // If true, the table is short, and no row is left out.
   std::vector<const CellResult*> cells;  // The cells of the rows after the header, and then others.
+  std::vector<BriefTable> more_tables;
   std::vector<BriefNote> notes;
-  std::string replay;  // A shell command that repeats a failed run; empty if none failed.
-  std::string legend;
+  std::string replay;   // A shell command that repeats a failed run; empty if none failed.
+  std::string written;  // Lines on the files of --fix-out. Only the terminal shows them.
   std::string hint;
   int status = 0;          // The exit status, which selects the first word of the verdict line.
   bool has_risks = false;  // True if the main job has seen harm that does not fail it.
@@ -49,14 +54,15 @@ Brief brief_of(const DrillResult& result);
 
 enum class Colour : std::uint8_t { off, on };
 
-// Returns at most `lines_max` lines. Notes are wrapped at kBriefColumnsMax columns, or at `width`
-// if that is less. No sentence is cut. The verdict is the last line.
-std::string render_brief(const Brief& brief, std::size_t width, Colour colour,
-                         std::size_t lines_max = kBriefLinesMax);
+enum class Length : std::uint8_t { brief, verbose };
 
-// Returns the beginning of that text, up to the end of a table that is kept.
-std::string render_head(const Brief& brief, std::size_t width, Colour colour,
-                        std::size_t lines_max = kBriefLinesMax);
+// Notes are wrapped at kBriefColumnsMax columns, or at `width` if that is less. No sentence is cut.
+// The verdict is the last line.
+std::string render_brief(const Brief& brief, std::size_t width, Colour colour,
+                         Length length = Length::brief);
+
+// Returns the beginning of the brief text, up to the end of its first table.
+std::string render_head(const Brief& brief, std::size_t width, Colour colour);
 
 // Returns the verdict line alone.
 std::string render_verdict(const Brief& brief, Colour colour);

@@ -1,4 +1,4 @@
-// Fits a Brief on one screen.
+// Lays out a Brief for the terminal.
 #include <fmt/core.h>
 
 #include <algorithm>
@@ -14,7 +14,7 @@ using BriefLines = std::vector<std::string>;
 
 constexpr std::size_t kBriefIndent = 9;
 constexpr std::size_t kCommandLinesMax = 4;
-constexpr std::size_t kTableRowsMin = 6;
+constexpr std::size_t kTableRowsMax = 24;
 constexpr const char* kBold = "1";
 constexpr const char* kRed = "1;31";
 constexpr const char* kGreen = "1;32";
@@ -40,11 +40,6 @@ std::string with_short_path(const std::string& text) {
   const std::string path = text.substr(0, text.find(": "));
   if (columns(path) <= kPathMax || !path.contains('/') || path.contains(' ')) return text;
   return "..." + text.substr(prefix_bytes(path, columns(path) - kPathMax));
-}
-
-std::string shortened(const std::string& text, std::size_t width) {
-  if (columns(text) <= width) return text;
-  return text.substr(0, prefix_bytes(text, width - 3)) + "...";
 }
 
 // A number stays on one line with its unit.
@@ -102,6 +97,29 @@ BriefLines wrapped_command(const std::string& command, std::size_t width) {
   return lines.size() <= kCommandLinesMax ? lines : BriefLines();
 }
 
+// Wraps the widest column if the table is too wide.
+Rows fitted(Rows rows) {
+  std::vector<std::size_t> widths(rows.front().size());
+  for (std::vector<std::string>& row : rows) {
+    for (std::size_t i = 0; i < widths.size(); ++i) {
+      row[i] = plain_text(row[i]);
+      widths[i] = std::max(widths[i], columns(row[i]));
+    }
+  }
+  const auto widest = static_cast<std::size_t>(std::ranges::max_element(widths) - widths.begin());
+  std::size_t others = 0;
+  for (std::size_t i = 0; i < widths.size(); ++i) others += i == widest ? 0 : widths[i] + 2;
+  const std::size_t room = kBriefColumnsMax - std::min(others, kBriefColumnsMax - 10);
+  Rows lines;
+  for (const std::vector<std::string>& row : rows) {
+    const BriefLines parts = wrapped(row[widest], columns(row[widest]) > room ? room - 2 : room);
+    lines.emplace_back(row)[widest] = parts.front();
+    for (std::size_t i = 1; i < parts.size(); ++i)
+      lines.emplace_back(row.size())[widest] = "  " + parts[i];
+  }
+  return lines;
+}
+
 class BriefPage {
  public:
   BriefPage(std::size_t width, Colour colour)
@@ -121,19 +139,11 @@ class BriefPage {
     }
   }
 
-  // The first column gives way if the table is too wide.
   void add_table(Rows rows, std::size_t rows_max) {
     const std::size_t left_out = rows.size() - 1 - std::min(rows.size() - 1, rows_max);
     rows.resize(rows.size() - left_out);
-    std::size_t others = 0;
-    for (std::size_t i = 1; i < rows.front().size(); ++i) {
-      std::size_t widest = 0;
-      for (const auto& row : rows) widest = std::max(widest, columns(row[i]));
-      others += widest + 2;
-    }
-    const std::size_t first = kBriefColumnsMax - std::min(others, kBriefColumnsMax - 10);
-    for (auto& row : rows) row.front() = shortened(plain_text(row.front()), first);
-    const std::string text = table_of(rows, std::string(rows.front().size(), 'l'));
+    const Rows lines = fitted(rows);
+    const std::string text = table_of(lines, std::string(rows.front().size(), 'l'));
     for (std::size_t begin = 0; begin < text.size();) {
       const std::size_t end = text.find('\n', begin);
       const std::string line = text.substr(begin, end - begin);
@@ -141,12 +151,9 @@ class BriefPage {
       begin = end + 1;
     }
     if (left_out > 0) lines_.push_back(fmt::format("... and {} more (see --verbose)", left_out));
+    end_part();
   }
 
-  void add_line(const std::string& text) {
-    if (!text.empty())
-      std::ranges::move(wrapped(text, kBriefColumnsMax), std::back_inserter(lines_));
-  }
   void end_part() {
     if (!lines_.empty() && !lines_.back().empty()) lines_.emplace_back();
   }
@@ -158,45 +165,14 @@ class BriefPage {
   BriefLines lines_;
 };
 
-// The warnings get at most a quarter of the lines, but the first one is always shown.
-BriefPage head_of(const Brief& brief, BriefPage page, std::size_t lines_max, std::size_t rows_max) {
-  for (std::size_t i = 0; i < brief.warnings.size(); ++i) {
-    if (i > 0 && page.lines().size() + page.lines_of(brief.warnings[i]).size() > lines_max / 4) {
-      page.add({"", "There are more warnings; see --verbose."}, kYellow);
-      break;
-    }
-    page.add(brief.warnings[i], kYellow);
-  }
+BriefPage head_of(const Brief& brief, BriefPage page, Length length) {
+  for (const BriefNote& warning : brief.warnings) page.add(warning, kYellow);
   page.end_part();
   page.add(brief.heading, kBold);
   page.end_part();
-  if (!brief.table.empty()) page.add_table(brief.table, rows_max);
-  page.end_part();
+  if (!brief.table.empty())
+    page.add_table(brief.table, length == Length::brief ? kTableRowsMax : brief.table.size());
   return page;
-}
-
-// Adds everything that follows the table, but for the verdict line.
-BriefLines with_notes(const Brief& brief, const std::vector<BriefNote>& notes, BriefPage page) {
-  for (const BriefNote& note : notes) page.add(note, kBold);
-  if (!brief.replay.empty()) {
-    const BriefLines command = wrapped_command(brief.replay, kBriefColumnsMax - kBriefIndent);
-    page.add("Replay", command.empty() ? BriefLines{"--verbose prints the command."} : command,
-             kBold);
-  }
-  page.end_part();
-  page.add_line(brief.legend);
-  if (const std::size_t left_out = brief.notes.size() - notes.size(); left_out > 0)
-    page.add_line(fmt::format("--verbose shows {} more of these notes.", left_out));
-  page.add_line(brief.hint);
-  return page.lines();
-}
-
-// Removes the last of the least needed notes. The next note then inherits its label.
-void leave_out_one(std::vector<BriefNote>& notes) {
-  const auto last = std::ranges::min_element(notes.rbegin(), notes.rend(), {}, &BriefNote::need);
-  const auto next = last.base();
-  if (next != notes.end() && next->label.empty()) next->label = last->label;
-  notes.erase(next - 1);
 }
 
 std::string joined_lines(const BriefLines& lines) {
@@ -224,28 +200,25 @@ std::string render_verdict(const Brief& brief, Colour colour) {
                      plain_text(brief.verdict));
 }
 
-std::string render_head(const Brief& brief, std::size_t width, Colour colour,
-                        std::size_t lines_max) {
-  return joined_lines(head_of(brief, {width, colour}, lines_max, brief.table.size()).lines());
+std::string render_head(const Brief& brief, std::size_t width, Colour colour) {
+  return joined_lines(head_of(brief, {width, colour}, Length::brief).lines());
 }
 
-std::string render_brief(const Brief& brief, std::size_t width, Colour colour,
-                         std::size_t lines_max) {
-  std::size_t rows = std::min(brief.table.size(), lines_max);
-  std::vector<BriefNote> notes = brief.notes;
-  // First the table shrinks, and then notes are left out.
-  for (;;) {
-    const BriefLines lines =
-        with_notes(brief, notes, head_of(brief, {width, colour}, lines_max, rows));
-    if (lines.size() < lines_max || (notes.empty() && rows <= kTableRowsMin) ||
-        (notes.empty() && brief.keeps_table))
-      return joined_lines(lines) + render_verdict(brief, colour);
-    if (rows > kTableRowsMin && !brief.keeps_table) {
-      --rows;
-    } else {
-      leave_out_one(notes);
-    }
+std::string render_brief(const Brief& brief, std::size_t width, Colour colour, Length length) {
+  BriefPage page = head_of(brief, {width, colour}, length);
+  for (const BriefTable& table : brief.more_tables) page.add_table(table.rows, table.rows.size());
+  for (const BriefNote& note : brief.notes) {
+    if (!note.detail || length == Length::verbose) page.add(note, kBold);
   }
+  if (!brief.replay.empty()) {
+    const BriefLines command = wrapped_command(brief.replay, kBriefColumnsMax - kBriefIndent);
+    page.add("Replay", command.empty() ? BriefLines{"--verbose prints the command."} : command,
+             kBold);
+  }
+  page.end_part();
+  return joined_lines(page.lines()) + plain_lines(brief.written) +
+         (brief.hint.empty() ? "" : joined_lines(wrapped(brief.hint, kBriefColumnsMax))) +
+         render_verdict(brief, colour);
 }
 
 }  // namespace drydock::reports

@@ -27,7 +27,10 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
     harm.longest_outage_ns = each.outage.max;
   }
   std::tuple<std::ptrdiff_t, std::int64_t> worst(-1, 0);
+  std::vector<Degradation> degradations;
   for (const RunResult& run : cell.runs) {
+    degradations.push_back(run.health.degradation);
+    harm.torn += run.loss.torn;
     harm.kinds.merge(loss_kinds_of(run));
     harm.missed = harm.missed || std::ranges::any_of(run.faults, [](const FaultFact& fault) {
                     return fault.breaks && fault.began_ns < 0;
@@ -43,6 +46,8 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
     worst = rank;
     harm.worst_seed = run.seed;
   }
+  std::ranges::stable_sort(degradations, {}, &Degradation::failing_ns);
+  if (!degradations.empty()) harm.degradation = degradations[degradations.size() / 2];
   return harm;
 }
 

@@ -24,6 +24,8 @@ struct Harm {
   std::int64_t skipped = 0;
   std::int64_t repeated = 0;
   std::int64_t late_ns = 0;  // It is 0 unless a consumer waited longer than the outage explains.
+  std::int64_t torn = 0;     // The records with torn properties, in all runs.
+  Degradation degradation;   // That of the run with the median time of failing sends.
   std::uint64_t worst_seed = 0;
 
   bool has_answer() const { return lost > 0 || (!unread && !missed && acked > 0); }

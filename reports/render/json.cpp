@@ -6,7 +6,8 @@
 #include "engine/types/file_format.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
-#include "reports/record/advice.hpp"
+#include "reports/render/advice_json.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/deferred.hpp"
 #include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
@@ -726,7 +727,8 @@ Json changes_tried(const DrillResult& result) {
 
 void add_study(const DrillResult& result, Json& whole) {
   whole["changes_tried"] = changes_tried(result);
-  if (result.advice) whole["fix"] = result.advice->fix;
+  if (result.advice) whole["fix"] = best_fix_in_words(*result.advice);
+  if (result.advice) whole["advice"] = advice_json(*result.advice);
   whole["faults_selected"] = result.study->selected;
   whole["searched_runs"] = result.study->searched_runs;
   whole["ungated_cells"] = Json::array();

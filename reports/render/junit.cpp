@@ -153,7 +153,7 @@ std::string render_junit(const DrillResult& result) {
   const int status = exit_status(result);
   if (result.study) {  // Risks are no failures, so they are only text.
     const std::string summary =
-        render_brief(brief_of(result), kBriefColumnsMax, Colour::off, SIZE_MAX);
+        render_brief(brief_of(result), kBriefColumnsMax, Colour::off, Length::verbose);
     const pugi::xml_node first = suites.first_child();
     const pugi::xml_node output = first.child("system-out")
                                       ? first.child("system-out")

@@ -57,23 +57,29 @@ std::string median_stages(const CellSummary& s) {
   return text.empty() ? "-" : text;
 }
 
-std::string markdown_brief(const Brief& brief) {
-  std::string text = fmt::format("**{}**: {}\n\n{}\n\n", brief.word(), markdown_text(brief.verdict),
-                                 markdown_text(brief.heading.text));
-  for (std::vector<std::string> row : brief.table) {
+std::string markdown_table(const Rows& rows) {
+  std::string text;
+  for (std::vector<std::string> row : rows) {
     for (std::string& cell : row) cell = markdown_text(cell);
-    const bool header = text.ends_with("\n\n");
+    const bool header = text.empty();
     text += fmt::format("| {} |\n", fmt::join(row, " | "));
     if (header)
       text += fmt::format("|{}\n", fmt::join(std::vector<std::string>(row.size(), " --- |"), ""));
   }
-  text += "\n";
+  return text + "\n";
+}
+
+std::string markdown_brief(const Brief& brief) {
+  std::string text = fmt::format("**{}**: {}\n\n{}\n\n", brief.word(), markdown_text(brief.verdict),
+                                 markdown_text(brief.heading.text));
+  text += markdown_table(brief.table);
+  for (const BriefTable& table : brief.more_tables) text += markdown_table(table.rows);
   for (const BriefNote& note : brief.notes) {
     text += note.label.empty() ? "  - " : fmt::format("- **{}**: ", note.label);
     text += markdown_text(note.text) + "\n";
   }
   if (!brief.replay.empty()) text += fmt::format("- **Replay**: {}\n", code_span(brief.replay));
-  return brief.legend.empty() ? text : text + "\n" + markdown_text(brief.legend) + "\n";
+  return text;
 }
 
 std::string markdown_answer(const DrillResult& result) {

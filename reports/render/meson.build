@@ -1,4 +1,6 @@
 render_sources += files(
+  'advice_json.cpp',
+  'advice_words.cpp',
   'answer.cpp',
   'brief.cpp',
   'brief_layout.cpp',
@@ -13,6 +15,7 @@ render_sources += files(
   'health_json.cpp',
   'json.cpp',
   'junit.cpp',
+  'loss_table.cpp',
   'markdown.cpp',
   'monitoring.cpp',
   'operations_json.cpp',

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "reports/loss/explain.hpp"
-#include "reports/record/advice.hpp"
+#include "reports/render/advice_words.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -18,11 +18,19 @@ std::optional<RiskKind> risk_kind_of(const Finding& finding) {
   if (finding.harm.stays_down && finding.fault->tier != FaultTier::window)
     return RiskKind::stays_down;
   if (!finding.harm.has_answer()) return RiskKind::no_answer;
+  if (finding.harm.torn > 0) return RiskKind::torn;
   return std::nullopt;
 }
 
 std::string cause_of_risk(RiskKind kind, const Finding& finding) {
   const StudiedFault& fault = *finding.fault;
+  if (kind == RiskKind::torn) {
+    return "Recovery checks only a message's body, so it can keep an unacknowledged message with "
+           "torn "
+           "properties. RocketMQ 5 drops it with enabledAppendPropCRC and forceVerifyPropCRC. Set "
+           "the "
+           "second only when all older CommitLog files are gone, or recovery truncates them.";
+  }
   std::string why;
   if (kind == RiskKind::loss) why = fault.gap.empty() ? fault.defect : fault.gap;
   if (kind == RiskKind::loss && why.empty())
@@ -47,26 +55,40 @@ Risk risk_of(RiskKind kind, const Finding& finding, const DrillResult& result) {
             .why = cause_of_risk(kind, finding),
             .lost = finding.harm.lost,
             .seen_on_rocketmq = kind == RiskKind::loss && fault.seen_on_rocketmq,
-            .has_row = fault.tier != FaultTier::window,
+            .group = fault.group,
             .replay = fmt::format("{} --faults {} --seed {}", result.facts.replay, fault.name,
                                   finding.harm.worst_seed)};
   if (fault.tier != FaultTier::basic)
     risk.replay.replace(0, result.facts.replay.size(), result.study->replay);
   for (const LossKind each : finding.harm.kinds) risk.loss_kinds.emplace_back(name_of(each));
   if (!result.advice || kind != RiskKind::loss) return risk;
-  risk.in_fix = result.advice->closed_by_fix.contains(fault.cell);
-  const auto& closers = risk.in_fix ? result.advice->closed_by_fix : result.advice->closed_by_other;
-  if (closers.contains(fault.cell)) risk.closed_by = closers.at(fault.cell);
-  risk.avoidable = risk.closed_by.empty() && !fault.precaution.empty();
-  if (risk.avoidable) risk.closed_by = fault.precaution;
+  risk.closed_by = fault.precaution;
+  for (const Fix& fix : result.advice->fixes) {
+    if (!lists(fix.closes, fault.name)) continue;
+    if (risk.fixes.empty() || fix.best) risk.closed_by = in_a_list(fix.parts);
+    risk.fixes.push_back(fix.letter);
+  }
   return risk;
+}
+
+// The adviser repeats some faults with more seeds, and may see a loss that the first runs missed.
+void add_later_losses(const FaultCases& losses, std::vector<Finding>& findings) {
+  for (const FaultCase& loss : losses) {
+    const auto is_its = [&loss](const Finding& each) { return each.fault->name == loss.name; };
+    if (std::ranges::any_of(findings,
+                            [&](const auto& each) { return is_its(each) && each.loses(); }))
+      continue;
+    Harm& harm = std::ranges::find_if(findings, is_its)->harm;
+    harm.lost = loss.lost;
+    harm.worst_seed = loss.seed;
+  }
 }
 
 }  // namespace
 
 std::string_view name_of(RiskKind kind) {
   constexpr auto kNames =
-      std::to_array<std::string_view>({"loss", "skipped", "stays-down", "no-answer"});
+      std::to_array<std::string_view>({"loss", "skipped", "stays-down", "no-answer", "torn"});
   return kNames.at(static_cast<std::size_t>(kind));
 }
 
@@ -84,7 +106,9 @@ std::vector<Finding> findings_of(const DrillResult& result) {
 std::vector<Risk> risks_of(const DrillResult& result) {
   std::vector<Risk> risks;
   if (!result.study) return risks;
-  for (const Finding& finding : findings_of(result)) {
+  std::vector<Finding> findings = findings_of(result);
+  if (result.advice) add_later_losses(result.advice->now.losses, findings);
+  for (const Finding& finding : findings) {
     if (const auto kind = risk_kind_of(finding)) risks.push_back(risk_of(*kind, finding, result));
   }
   for (const FoundLoss& found : result.study->found) {

@@ -24,7 +24,7 @@ struct Finding {
 std::vector<Finding> findings_of(const DrillResult& result);
 
 // The worst comes first.
-enum class RiskKind : std::uint8_t { loss, skipped, stays_down, no_answer };
+enum class RiskKind : std::uint8_t { loss, skipped, stays_down, no_answer, torn };
 std::string_view name_of(RiskKind kind);
 
 struct Risk {
@@ -37,10 +37,9 @@ struct Risk {
   std::int64_t lost = 0;
   std::vector<std::string> loss_kinds = {};
   bool seen_on_rocketmq = false;
-  bool has_row = false;        // It is a single fault, which the table describes.
-  bool avoidable = false;      // `closed_by` is an operator's precaution.
-  bool in_fix = false;         // The fix closes it.
-  std::string closed_by = {};  // The change that closes it, if one was found.
+  std::string group = {};
+  std::vector<std::string> fixes = {};  // The letters of the fixes that close it.
+  std::string closed_by = {};  // The best change that closes it, or else an operator's precaution.
   std::string replay = {};
 };
 // Returns the worst kind first, and within a kind those for which least must go wrong. It is empty

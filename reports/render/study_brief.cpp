@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "reports/record/advice.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/groups.hpp"
-#include "reports/render/risks.hpp"
+#include "reports/render/loss_table.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -22,10 +22,10 @@ namespace {
 constexpr std::size_t kFaultRowsMax = 9;
 constexpr std::int64_t kNoticeableOutageNs = 1'000'000'000;
 
-std::string failures_in_words(const CellSummary& summary) {
-  if (summary.sends_not_acked == 0) return "none";
-  const std::int64_t percent = summary.sends_not_acked * 100 / summary.sends_made;
-  return percent == 0 ? "under 1%" : fmt::format("{}%", percent);
+std::string failures_in_words(const Degradation& median, const CellSummary& summary) {
+  if (median.failed == 0) return summary.sends_not_acked == 0 ? "none" : "in some runs";
+  return fmt::format("{}% for {} s", std::max<std::int64_t>(median.failed * 100 / median.sends, 1),
+                     std::max<std::int64_t>(median.failing_ns / kNoticeableOutageNs, 1));
 }
 
 std::vector<std::string> fault_row(const Finding& finding) {
@@ -55,7 +55,7 @@ std::vector<std::string> fault_row(const Finding& finding) {
           loss,
           group == groups.end() ? "-" : outage_in_words(*group),
           outage_in_words(summary),
-          failures_in_words(summary)};
+          failures_in_words(finding.harm.degradation, summary)};
 }
 
 // A higher value is worse. A fault with 0 loses nothing and is over when it ends.
@@ -124,7 +124,6 @@ void add_table(const std::vector<Finding>& findings, Brief& brief) {
   const auto is_wide = [](const auto& row) { return row.back().size() > kStageColumns; };
   if (!groups && std::ranges::any_of(brief.table, is_wide))
     brief.table[0][2] = "Down (median, max)";
-  brief.keeps_table = true;
   // Only the first cells get timelines, so the losses come before the harmless faults.
   for (const bool losses : {true, false}) {
     for (const Finding& finding : findings) {
@@ -150,62 +149,13 @@ std::string heading_of(const DrillResult& result, const std::vector<Finding>& fi
   return fmt::format("{}; RocketMQ {}; {}", study.cluster, result.facts.rocketmq, runs);
 }
 
-std::string marked_name(const Risk& risk) { return risk.name + (risk.seen_on_rocketmq ? "*" : ""); }
-
-// Returns a text such as "With one fault: a, b*. With several: c.", with each name once.
-std::string names_by_needs(const std::vector<Risk>& risks) {
-  std::map<bool, std::vector<std::string>> names;
-  for (const Risk& risk : risks) {
-    std::vector<std::string>& list = names[risk.needs > 1];
-    if (std::ranges::count(list, marked_name(risk)) == 0) list.push_back(marked_name(risk));
-  }
-  std::vector<std::string> parts;
-  for (const auto& [several, list] : names)
-    parts.push_back(fmt::format("With {}: {}.", several ? "several faults" : "one fault",
-                                fmt::join(list, ", ")));
-  return fmt::format("{}", fmt::join(parts, " "));
-}
-
-void add_losses(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief) {
-  std::vector<Risk> closable;
-  std::vector<Risk> defects;
-  std::set<std::string> avoidable;
-  for (const Risk& risk : risks) {
-    if (risk.kind != RiskKind::loss || risk.cell.empty()) continue;
-    if (risk.avoidable) {
-      avoidable.insert(fmt::format("Avoid {} by {}.", marked_name(risk), risk.closed_by));
-      continue;
-    }
-    (risk.in_fix || !result.advice ? closable : defects).push_back(risk);
-  }
-  if (!closable.empty()) {
-    brief.notes.push_back(
-        {"Losses", (result.advice ? "The fix below closes these. " : "") + names_by_needs(closable),
-         Need::always});
-  }
-  for (const std::string& text : avoidable)
-    brief.notes.push_back(
-        {closable.empty() && text == *avoidable.begin() ? "Losses" : "", text, Need::always});
-  if (defects.empty()) return;
-  brief.notes.push_back({"Defects",
-                         fmt::format("No known setting closes these in RocketMQ {}. {}",
-                                     result.facts.rocketmq, names_by_needs(defects)),
-                         Need::always});
-  std::vector<std::string> names;
-  for (const Risk& risk : defects) {
-    if (risk.has_row || std::ranges::count(names, risk.name) > 0) continue;
-    names.push_back(risk.name);
-    brief.notes.push_back({"", fmt::format("{}: {}.", risk.name, risk.condition),
-                           names.size() == 1 ? Need::little : Need::least});
-  }
-}
-
-// Says each cause once. If the faults hit several groups, it starts with those that it applies to.
+// Says each cause once, and leaves the losses from several faults to the details if there are worse
+// ones. If the faults hit several groups, a cause starts with those that it applies to.
 void add_causes(const std::vector<Risk>& risks, const ConfStudy& study, Brief& brief) {
   std::vector<std::string> causes;
   std::map<std::string, std::set<std::string>> groups;
   for (const Risk& risk : risks) {
-    if (risk.why.empty()) continue;
+    if (risk.why.empty() || (risk.needs > 1 && risks.front().needs == 1)) continue;
     if (!groups.contains(risk.why)) causes.push_back(risk.why);
     const auto fault = std::ranges::find(study.faults, risk.cell, &StudiedFault::cell);
     groups[risk.why].insert(fault == study.faults.end() ? "" : fault->group);
@@ -219,8 +169,13 @@ void add_causes(const std::vector<Risk>& risks, const ConfStudy& study, Brief& b
     const std::string& cause = causes[i];
     brief.notes.push_back(
         {i == 0 ? "Why" : "",
-         one_group ? cause : fmt::format("{}: {}", fmt::join(groups[cause], ", "), cause),
-         i < 2 ? Need::usual : Need::least});
+         one_group ? cause : fmt::format("{}: {}", fmt::join(groups[cause], ", "), cause)});
+  }
+  for (const Risk& risk : risks) {
+    if (risk.cell.empty() || risk.why.empty()) continue;
+    brief.notes.push_back(
+        {"", fmt::format("{} (--faults {}): {}", capitalised(risk.condition), risk.name, risk.why),
+         true});
   }
 }
 
@@ -235,86 +190,75 @@ void add_other_risks(const std::vector<Risk>& risks, const ConfStudy& study, Bri
     const bool shown = std::any_of(brief.cells.begin(), brief.cells.begin() + rows, has_row);
     if (risk.kind == RiskKind::no_answer ||
         (risk.kind == RiskKind::stays_down && !shown && brief.table.size() > kFaultRowsMax + 1))
-      names[risk.kind].insert(risk.name);
+      names[risk.kind].insert(risk.condition);
     if (!risk.cell.empty() || risk.kind != RiskKind::loss) continue;
-    brief.notes.push_back({"Found",
-                           fmt::format("{} lost if {}. To replay it: {}",
-                                       counted(risk.lost, "message"), risk.condition, risk.replay),
-                           Need::always});
+    brief.notes.push_back(
+        {"Found", fmt::format("{} lost if {}. To replay it: {}", counted(risk.lost, "message"),
+                              risk.condition, risk.replay)});
   }
   for (const auto& [kind, list] : names) {
     const bool open = kind == RiskKind::no_answer;
     brief.notes.push_back(
         {open ? "Open" : "Down",
-         fmt::format("{}: {}.", open ? "The loss is not known" : "Writes never resume",
-                     fmt::join(list, ", ")),
-         Need::always});
+         fmt::format("{} if {}.", open ? "The loss is not known" : "Writes never resume",
+                     fmt::join(list, ", or if "))});
   }
   if (study.searched_runs > 0 && study.found.empty()) {
-    brief.notes.push_back({"Search",
-                           fmt::format("{} with generated faults found no other kind of loss.",
-                                       counted(study.searched_runs, "run")),
-                           Need::always});
+    brief.notes.push_back(
+        {"Search", fmt::format("{} with generated faults found no other kind of loss.",
+                               counted(study.searched_runs, "run"))});
   }
 }
 
 void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
-  std::vector<std::string> parts;
+  const char* label = "Consumer";
   const auto add = [&](std::int64_t Harm::* amount, const auto& words) {
     const Finding* worst = nullptr;
     for (const Finding& finding : findings) {
       if (finding.fault->tier == FaultTier::window && !finding.harm.skipped) continue;
       if (finding.harm.*amount > (worst == nullptr ? 0 : worst->harm.*amount)) worst = &finding;
     }
-    if (worst != nullptr)
-      parts.push_back(fmt::format("{} ({})", words(worst->harm.*amount), worst->fault->name));
-  };
-  add(&Harm::skipped, [](std::int64_t count) { return "skips " + count_text(count); });
-  add(&Harm::repeated, [](std::int64_t count) { return "gets " + count_text(count) + " again"; });
-  add(&Harm::late_ns, [](std::int64_t time_ns) { return "waits " + duration_text(time_ns); });
-  if (!parts.empty())
+    if (worst == nullptr) return;
+    // A skip is a loss to the application. The rest is a detail.
     brief.notes.push_back(
-        {"Consumer", fmt::format("At worst it {}.", fmt::join(parts, ", ")), Need::little});
+        {std::exchange(label, ""),
+         fmt::format("It {} if {}.", words(worst->harm.*amount), worst->fault->condition),
+         amount != &Harm::skipped});
+  };
+  add(&Harm::skipped,
+      [](std::int64_t count) { return "skips up to " + counted(count, "message"); });
+  add(&Harm::repeated,
+      [](std::int64_t count) { return "gets up to " + counted(count, "message") + " again"; });
+  add(&Harm::late_ns, [](std::int64_t time_ns) { return "waits up to " + duration_text(time_ns); });
 }
 
-// A topic that is hardly down can still be slow, because sends to a silent master wait for their
-// timeout. Returns a sentence on the fault with the longest such time, or "" if none has one.
-std::string slow_topic_in_words(const std::vector<Finding>& findings) {
-  std::int64_t longest_ns = 0;
-  std::string text;
-  for (const Finding& finding : findings) {
-    if (finding.fault->tier != FaultTier::basic) continue;
-    const CellSummary summary = summarise(*finding.cell);
-    const std::int64_t slow_ns = summary.rto_steady.median;
-    if (slow_ns <= std::max(longest_ns, 2 * writes_down(summary).median)) continue;
-    longest_ns = slow_ns;
-    text = fmt::format(" With '{}', the topic's send rate is below normal for {}{} (median).",
-                       fault_row(finding).at(1), summary.rto_steady_never > 0 ? "at least " : "",
-                       duration_text(slow_ns));
+void add_degraded_sends(const Advice& advice, Brief& brief) {
+  std::size_t shown = 0;
+  for (const DegradedSends& each : advice.degraded) {
+    const bool detail = ++shown > kDiagnosesInSummary;
+    brief.notes.push_back(
+        {"Sends",
+         fmt::format("{}: in the worst run, {}.", capitalised(each.fault.condition), each.text),
+         detail});
+    if (!each.remedy.empty()) brief.notes.push_back({"", each.remedy, detail});
   }
-  return text;
 }
 
 std::string verdict_of(const Risk& worst) {
   const char* const harm = worst.kind == RiskKind::loss      ? "lose acked messages"
                            : worst.kind == RiskKind::skipped ? "make a consumer skip messages"
+                           : worst.kind == RiskKind::torn    ? "leave a torn message in the log"
                                                              : "stop writes for good";
   if (worst.kind == RiskKind::no_answer)
     return fmt::format("no loss was seen, but there is no answer for --faults {}.", worst.name);
-  if (worst.needs > 1)
-    return fmt::format("several faults must combine to {}, as in {}.", harm, worst.name);
+  if (worst.needs > 1) return fmt::format("several faults must combine to {}.", harm);
   return fmt::format("one fault can {}: {}.", harm, worst.condition);
 }
 
-void add_replay(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief) {
-  const auto is_listed = [](const Risk& risk) { return !risk.cell.empty(); };
-  if (std::ranges::none_of(risks, is_listed) || brief.status != 0) return;
-  const std::uint64_t seed = result.cells.front().runs.front().seed;
-  brief.replay = result.study->replay + " --faults NAME";
-  if (seed != 1) {
-    const std::uint64_t last = seed + result.cells.front().runs.size() - 1;
-    brief.replay += fmt::format(" --seed {}..{}", seed, last);
-  }
+void add_replay(const std::vector<Risk>& risks, Brief& brief) {
+  const auto listed =
+      std::ranges::find_if(risks, [](const Risk& risk) { return !risk.cell.empty(); });
+  if (listed != risks.end() && brief.status == 0) brief.replay = listed->replay;
 }
 
 }  // namespace
@@ -325,22 +269,16 @@ void describe_study(const DrillResult& result, Brief& brief) {
   const std::vector<Risk> risks = risks_of(result);
   brief.heading = {"Cluster", heading_of(result, findings)};
   add_table(findings, brief);
+  add_losses_and_fixes(result, risks, brief);
+  add_causes(risks, study, brief);
+  add_other_risks(risks, study, brief);
+  if (result.advice) add_degraded_sends(*result.advice, brief);
   if (!study.faults.front().group.empty()) {
     brief.notes.push_back({"Down",
-                           "Median and maximum, as clients see it. Sends that are retried in "
-                           "another group do not fail." +
-                               slow_topic_in_words(findings),
-                           Need::least});
+                           "The first table has the median and the maximum. Sends retried in "
+                           "another group do not fail."});
   }
-  add_losses(result, risks, brief);
-  add_other_risks(risks, study, brief);
   add_deliveries(findings, brief);
-  add_causes(risks, study, brief);
-  if (result.advice) {
-    brief.notes.push_back({"Fix", result.advice->fix, Need::always});
-    for (const std::string& text : result.advice->alternatives)
-      brief.notes.push_back({"", text, Need::little});
-  }
   bool unshown_loss = false;
   for (const std::string& known : result.facts.risks) {
     if (std::ranges::any_of(risks, [&](const Risk& risk) { return risk.why.contains(known); }))
@@ -348,23 +286,19 @@ void describe_study(const DrillResult& result, Brief& brief) {
     brief.notes.push_back({unshown_loss ? "" : "Risk", known});
     unshown_loss = true;
   }
-  brief.notes.push_back({"Assumed", study.assumed, Need::little});
+  brief.notes.push_back({"Assumed", study.assumed});
   // A run that passes has a note only if something unusual happened, such as a slave out of sync.
   if (!result.cells.front().runs.empty()) {
     const RunResult& first = result.cells.front().runs.front();
     if (first.verdict == Verdict::pass && !first.note.empty())
       brief.warnings.push_back({"WARNING", fmt::format("In the simulation, {}.", first.note)});
-    add_replay(result, risks, brief);
+    add_replay(risks, brief);
   }
 
-  if (std::ranges::count(risks, true, &Risk::seen_on_rocketmq) > 0) {
-    brief.legend =
-        "* Also seen on real RocketMQ, with this release and mode. Other losses are only "
-        "simulated.";
-  } else if (std::ranges::any_of(risks, [](const Risk& risk) { return risk.lost > 0; })) {
-    brief.legend =
-        "These losses are simulated, and not yet seen on real RocketMQ with this release and mode.";
-  }
+  if (result.advice && !result.advice->fixes.empty())
+    brief.notes.push_back(
+        {"Apply",
+         "--fix-out DIR --fix A writes the files for a fix, and says how to apply and test them."});
   brief.has_risks = !risks.empty() || unshown_loss;
   if (!risks.empty()) {
     if (brief.status == 0 && risks.front().kind == RiskKind::loss)

@@ -6,9 +6,11 @@
 namespace drydock::reports {
 namespace {
 
-constexpr std::int64_t kRateSlotNs = 1'000'000'000;
+constexpr std::int64_t kShortestBaselineNs = 1'000'000'000;
+// Clients that wait for time-outs send in bursts, which a slot of this length evens out.
+constexpr std::int64_t kRateSlotNs = 5'000'000'000;
 // A client takes the queues in turn, so sends to healthy brokers lie between the failures.
-constexpr std::int64_t kFailureGapNs = 10 * kRateSlotNs;
+constexpr std::int64_t kFailureGapNs = 10'000'000'000;
 
 void add_failing_time(const History& history, const RtoWindow& window, Degradation& found) {
   std::int64_t until_ns = -1;
@@ -29,34 +31,33 @@ void add_failing_time(const History& history, const RtoWindow& window, Degradati
   }
 }
 
-// A second is not slow if the producers merely had less to send.
+// A slot is not slow if the producers merely had less to send.
 void add_slow_time(const History& history, const BaselineReport& baseline, const RtoWindow& window,
                    Degradation& found) {
-  struct Second {
+  struct Slot {
     std::int64_t acked = 0;
     bool held_up = false;
   };
-  std::map<std::int64_t, Second> seconds;
-  const auto second_of = [&window](std::int64_t time_ns) {
+  std::map<std::int64_t, Slot> slots;
+  const auto slot_of = [&window](std::int64_t time_ns) {
     return std::max<std::int64_t>(time_ns - window.fault_ns, 0) / kRateSlotNs;
   };
   for (const SendRecord& send : history.sends) {
     const std::int64_t ended_ns = send.ended_ns(window.load_end_ns);
     if (ended_ns < window.fault_ns) continue;
     const bool acked = send.outcome == SendOutcome::acked;
-    if (acked) ++seconds[second_of(ended_ns)].acked;
+    if (acked) ++slots[slot_of(ended_ns)].acked;
     if (acked && ended_ns - send.invoked_ns <= 2 * baseline.latency_p99_ns) continue;
-    for (std::int64_t i = second_of(send.invoked_ns); i <= second_of(ended_ns); ++i)
-      seconds[i].held_up = true;
+    for (std::int64_t i = slot_of(send.invoked_ns); i <= slot_of(ended_ns); ++i)
+      slots[i].held_up = true;
   }
   const std::int64_t usual = baseline.window_acked * kRateSlotNs / baseline.window_ns;
   std::int64_t slow = 0;
   std::int64_t acked = 0;
-  for (const auto& [i, second] : seconds) {
-    if (i >= second_of(window.load_end_ns) || !second.held_up || second.acked * 2 >= usual)
-      continue;
+  for (const auto& [i, slot] : slots) {
+    if (i >= slot_of(window.load_end_ns) || !slot.held_up || slot.acked * 2 >= usual) continue;
     ++slow;
-    acked += second.acked;
+    acked += slot.acked;
   }
   found.slow_ns = slow * kRateSlotNs;
   if (slow > 0) found.slow_percent = acked * 100 / (slow * usual);
@@ -68,7 +69,7 @@ Degradation measure_degradation(const History& history, const BaselineReport& ba
                                 const RtoWindow& window) {
   Degradation found;
   add_failing_time(history, window, found);
-  if (baseline.window_ns >= kRateSlotNs) add_slow_time(history, baseline, window, found);
+  if (baseline.window_ns >= kShortestBaselineNs) add_slow_time(history, baseline, window, found);
   return found;
 }
 

@@ -5,8 +5,8 @@
 #include "engine/types/present.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/expect/metrics.hpp"
-#include "reports/record/advice.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/suite/suite.hpp"
 
@@ -331,7 +331,8 @@ void add_quarterly_notes(const DrillResult& result, const FailureCauses& causes,
 void take_reason(const Brief& brief, SuiteDrill& drill) {
   if (status_of(drill) == 0 || runs_of(drill.result) == 0) return;
   drill.replay = brief.replay;
-  if (drill.result.advice && drill.result.advice->has_fix) drill.fix = drill.result.advice->fix;
+  if (drill.result.advice && drill.result.advice->best() != nullptr)
+    drill.fix = best_fix_in_words(*drill.result.advice);
   const auto problem = std::ranges::find_if(brief.notes, [](const BriefNote& note) {
     return note.label == "Failed" || note.label == "Open";
   });

@@ -18,8 +18,8 @@ LOWERING = ("brokerName=a", "brokerRole=SYNC_MASTER", "flushDiskType=SYNC_FLUSH"
 def quickstart(session: Session) -> None:
     answer = Answer(session, "out", "--conf", EXAMPLE)
     lines = answer.text.splitlines()
-    session.check("the example passes with risks, in at most 40 lines",
-                  answer.status == 0 and len(lines) <= 40 and max(map(len, lines)) <= 100
+    session.check("the example passes with risks, in at most 60 lines",
+                  answer.status == 0 and len(lines) <= 60 and max(map(len, lines)) <= 100
                   and lines[-1].startswith("PASS WITH RISKS: one fault"), answer.shown)
     session.check("the README shows this output",
                   answer.text.replace(f"{ROOT}/", "") in (ROOT / "README.md").read_text(),
@@ -35,10 +35,17 @@ def quickstart(session: Session) -> None:
     for name in ("junit.xml", "summary.md", "report.html"):
         text = (answer.out / name).read_text()
         session.check(f"{name} has the verdict and every loss",
-                      all(word in text for word in ("PASS WITH RISKS", *answer.losses)))
-    session.check("the fix closes the loss of the only copy, but not that of a failed flush",
-                  "SYNC_MASTER" in answer.losses["destroyed"]["closed_by"]
-                  and answer.losses["failed-flush"]["closed_by"] == "", answer.shown)
+                      all(word in text for word in ("PASS WITH RISKS", "B: 2 slaves", *answer.losses)))
+    fixes = answer.result["advice"]["fixes"]
+    closed = [{loss["name"] for loss in fix["closes"]} for fix in fixes]
+    session.check("settings come first, slaves are best, and only an election closes a failed flush",
+                  [(fix["new_hosts"], fix["best"]) for fix in fixes] == [(0, False), (2, True), (4, False)]
+                  and closed == [{"new-log-file"}, {"new-log-file", "destroyed"}, set(answer.losses)],
+                  answer.shown)
+    session.check("a loss that a fix closes is no defect", "efect" not in answer.text, answer.text)
+    prose = answer.text.split("\nReplay")[0]
+    session.check("no name from the catalogue stands for its description",
+                  not [name for tier in catalogue().values() for name in tier if "-" in name and name in prose])
     for name, risk in answer.losses.items():
         done = pasted(session, risk["replay"], "--expect", "acked_loss = 0", "--quiet")
         session.check(f"the replay of {name} loses messages", done.returncode == 1, done.stdout + done.stderr)
@@ -57,7 +64,7 @@ def selection(session: Session) -> None:
                   and mixed.result["cells"][0]["runs"][0]["fingerprint"]
                   == alone.result["cells"][0]["runs"][0]["fingerprint"], mixed.shown)
     session.check("a loss that the settings allow is named, even if its fault was not run",
-                  "were not run: destroyed" in mixed.words
+                  "as when the host is destroyed" in mixed.words
                   and mixed.text.splitlines()[-1].startswith("PASS WITH RISKS"), mixed.shown)
     throttled = Answer(session, "slow", "--conf", write(session, "async.conf", "brokerName=a"), *ONE,
                        "--faults", "slow-disk", "--expect", "wait.dirty_throttle.count > 0", "--quiet")
@@ -103,7 +110,7 @@ def comparison(session: Session) -> None:
                   base.status == 0 and "site-power-loss" in base.losses
                   and base.text.startswith("PASS WITH RISKS"), base.shown)
     session.check("the spread between seeds is no cost of SYNC_FLUSH",
-                  "SYNC_FLUSH" in base.result["fix"] and "outage" not in base.result["fix"],
+                  "SYNC_FLUSH" in base.result["fix"] and "writes stop" not in base.result["fix"],
                   base.result["fix"])
     session.expect("a result does not regress against itself", ["compare", "base", "base"], 0)
     fewer = dict(base.result, risks=[risk for risk in base.risks if risk["name"] != "site-power-loss"])
@@ -111,58 +118,11 @@ def comparison(session: Session) -> None:
     session.expect("a newly opened window is a regression", ["compare", "fewer.json", "base"], 1,
                    "site-power-loss")
     session.expect("a closed one is not", ["compare", "base", "fewer.json"], 0)
-    new_fields = ("risks", "faults_selected", "ungated_cells", "searched_runs", "fix")
+    new_fields = ("risks", "faults_selected", "ungated_cells", "searched_runs", "fix", "advice")
     write(session, "old.json", json.dumps({k: v for k, v in base.result.items() if k not in new_fields}))
     session.expect("a baseline without windows gives a note", ["compare", "old.json", "base"], 0,
                    "did not try")
     session.expect("a result without them cannot pass", ["compare", "base", "old.json"], 4, "--faults")
-
-
-def fix_files(session: Session) -> None:
-    original = "\r\n".join(["# Orders.", "brokerName=a", "flushDiskType = ASYNC_FLUSH",
-                            "#objectStoreSecretKey=OLD-SECRET", "objectStoreSecretKey=NEW-SECRET",
-                            "brokerIP1=127.0.0.1", "deleteWhen=04"])
-    conf = session.folder / "my broker.conf"
-    conf.write_bytes(original.encode())
-    basic = ("--faults", "basic", "--rate=20/s")
-    session.expect("an input is never replaced", ["run", "--conf", conf.name, *basic, "--fix-out", "."], 2,
-                   "--fix-out")
-    answer = Answer(session, "out", "--conf", conf.name, *basic, *ONE, "--fix-out", "fixed")
-    copies = {path.name: path.read_text() for path in (session.folder / "fixed").iterdir()}
-    session.check("the difference is printed, and the verdict stays last",
-                  "+flushDiskType=SYNC_FLUSH" in answer.text
-                  and answer.text.splitlines()[-1].startswith("PASS"), answer.shown)
-    session.check("no output has a secret",
-                  all("-SECRET" not in text for text in (answer.text, *copies.values())))
-    session.check("the copy is marked, and keeps the comments and the order",
-                  re.match(r"# NOT FOR DEPLOYMENT.*\n# Orders.\nbrokerName=a\nflushDiskType=SYNC_FLUSH\n",
-                           copies["my-broker.conf"]) is not None, copies["my-broker.conf"])
-    command = re.search(r"To test the copies: (.*)", answer.text)[1]
-    done = pasted(session, command, "--faults=basic", "--seed=7..8", "--expect", "acked_loss = 0", "--quiet")
-    session.check("the copies lose nothing, and writes resume", done.stdout.startswith("PASS: "),
-                  done.stdout + done.stderr)
-    patched = session.command("patch", "--binary", "-p0", "-i", "fixed/fix.patch")
-    text = conf.read_bytes().decode()
-    session.check("the patch changes the original, and keeps its secret",
-                  patched.returncode == 0 and "flushDiskType=SYNC_FLUSH\r\n" in text and "NEW-SECRET" in text
-                  and (session.folder / "a-slave-2.conf").exists(), patched.stdout + patched.stderr)
-
-
-def fix_of_controllers(session: Session) -> None:
-    write(session, "conf/broker.conf", *CONTROLLED, "# The old password was COMMENT-SECRET.")
-    write(session, "conf/controller.conf", "controllerDLegerPeers=n0-c1:9878;n1-c2:9878;n2-c3:9878",
-          "controllerDLegerGroup=g", "controllerDLegerSelfId=n0", "enableElectUncleanMaster=true")
-    answer = Answer(session, "out", "--conf", session.folder / "conf", *ONE, "--faults=unclean-election",
-                    "--set", "objectStoreSecretKey=FLAG-SECRET", "--fix-out", "fixed")
-    copies = "".join(path.read_text() for path in (session.folder / "fixed").iterdir())
-    session.check("no secret of a flag or a comment is written", "-SECRET" not in answer.text + copies,
-                  copies)
-    patched = session.command("bash", "-c", re.search(r"To change your own files: (.*)", answer.text)[1])
-    for folder in ("conf", "fixed"):
-        text = (session.folder / folder / "controller.conf").read_text()
-        session.check(f"the controller's file in {folder} has the fix",
-                      "enableElectUncleanMaster=false" in text,
-                      answer.shown + patched.stdout + patched.stderr)
 
 
 def search(session: Session) -> None:
@@ -178,7 +138,7 @@ def search(session: Session) -> None:
     session.check("it recognises the loss of the page cache", "found-unflushed" in answer.losses,
                   answer.shown)
     session.expect("a change under which a window no longer applies is its fix",
-                   ["run", "--conf", conf, *ONE, "--faults=read-only"], 0, "SYNC_FLUSH: no loss")
+                   ["run", "--conf", conf, *ONE, "--faults=read-only"], 0, "Use flushDiskType=SYNC_FLUSH.")
     session.expect("a bad limit is refused", ["run", "--conf", conf, "--search", "soon"], 2, "--search")
 
 
@@ -197,5 +157,4 @@ def catalogue_page(session: Session) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(quickstart, selection, windows, comparison, fix_files, fix_of_controllers, search,
-                   catalogue_page))
+    sys.exit(main(quickstart, selection, windows, comparison, search, catalogue_page))

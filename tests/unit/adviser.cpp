@@ -3,7 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "scenarios/src/advice/cluster_change.hpp"
+#include "reports/render/advice_words.hpp"
+#include "scenarios/src/advice/conf_text.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 
 namespace drydock::scenarios::adviser_test {
@@ -19,12 +20,14 @@ Harm losing(bool loses) { return {.acked = 9, .lost = loses ? 1 : 0, .send_ns = 
 
 reports::Advice advice_for(const Model& model) {
   static const auto experiment = std::make_shared<const Experiment>(mode_named("single"));
-  const auto simulate = [&model](const Remedies& change, SeedChoice seeds, bool /*windows*/) {
+  const auto simulate = [&model](const Remedies& change, SeedChoice seeds,
+                                 const Entries& /*entries*/) {
     std::string keys;
     for (const Remedy& remedy : change) keys += remedy.key;
     Observations all;
     for (const Harm& harm : model(keys, seeds)) {
       all.push_back({.name = all.empty() ? "first" : "second",
+                     .entry = all.empty() ? "first" : "second",
                      .condition = all.empty() ? "it rains" : "it snows",
                      .experiment = experiment,
                      .cell = &experiment->cells.front(),
@@ -32,33 +35,35 @@ reports::Advice advice_for(const Model& model) {
     }
     return all;
   };
-  return Adviser(simulate({}, SeedChoice::of_search, true), simulate)
-      .against_loss([](const Problem& /*problem*/) -> std::vector<Remedies> {
-        return {{setting("a", "1")}, {setting("b", "1")}, {setting("c", "1")}};
-      });
+  const auto propose = [](const Problem& /*problem*/) -> std::vector<Remedies> {
+    return {{setting("a", "1")}, {setting("b", "1")}, {setting("c", "1")}};
+  };
+  return Adviser(simulate({}, SeedChoice::of_search, {}), simulate)
+      .offer(propose, [](const Problem& /*problem*/) { return std::vector<Remedies>(); });
 }
 
 TEST(Adviser, FindsTwoSettingsThatHelpOnlyTogether) {
   const reports::Advice advice = advice_for([](const std::string& keys, SeedChoice) {
     return std::array{losing(!keys.contains('a') || !keys.contains('c')), losing(false)};
   });
-  EXPECT_TRUE(advice.fix.starts_with("a=1 and c=1: no loss")) << advice.fix;
-  EXPECT_TRUE(advice.closed_by_fix.contains("first"));
+  EXPECT_TRUE(best_fix_in_words(advice).starts_with("a=1 and c=1: no loss"))
+      << best_fix_in_words(advice);
+  EXPECT_TRUE(lists(advice.fixes.at(0).closes, "first"));
 }
 
 TEST(Adviser, RejectsAChangeThatLosesUnderAnotherFault) {
   const reports::Advice advice = advice_for([](const std::string& keys, SeedChoice) {
     return std::array{losing(!keys.contains('a')), losing(keys.contains('a'))};
   });
-  EXPECT_FALSE(advice.has_fix) << advice.fix;
+  EXPECT_FALSE(advice.best() != nullptr) << best_fix_in_words(advice);
 }
 
 TEST(Adviser, RejectsAChangeThatHelpedOnlyWithTheSeedsOfTheSearch) {
   const reports::Advice advice = advice_for([](const std::string& keys, SeedChoice seeds) {
     return std::array{losing(keys.empty() || seeds == SeedChoice::fresh), losing(false)};
   });
-  EXPECT_FALSE(advice.has_fix) << advice.fix;
-  EXPECT_TRUE(advice.closed_by_fix.empty());
+  EXPECT_FALSE(advice.best() != nullptr) << best_fix_in_words(advice);
+  EXPECT_TRUE(advice.fixes.empty());
 }
 
 TEST(Adviser, RejectsAClusterThatAcknowledgesNothingOrCannotBeRead) {
@@ -66,7 +71,7 @@ TEST(Adviser, RejectsAClusterThatAcknowledgesNothingOrCannotBeRead) {
     const Harm useless = keys.contains('a') ? Harm() : Harm{.acked = 9, .unread = true};
     return std::array{keys.empty() ? losing(true) : useless, losing(false)};
   });
-  EXPECT_FALSE(advice.has_fix) << advice.fix;
+  EXPECT_FALSE(advice.best() != nullptr) << best_fix_in_words(advice);
 }
 
 TEST(Adviser, PrefersAnOutageToALossAndNamesIt) {
@@ -76,8 +81,9 @@ TEST(Adviser, PrefersAnOutageToALossAndNamesIt) {
         keys.contains('b') ? 60 * kSecond : kSecond;
     return std::array{losing(!keys.contains('b')), second};
   });
-  EXPECT_TRUE(advice.fix.starts_with("b=1: no loss")) << advice.fix;
-  EXPECT_TRUE(advice.fix.contains("outage 1.00 s -> 60.0 s if it snows")) << advice.fix;
+  EXPECT_TRUE(best_fix_in_words(advice).starts_with("b=1: no loss")) << best_fix_in_words(advice);
+  EXPECT_TRUE(best_fix_in_words(advice).contains("stop for 60.0 s if it snows (now: 1.00 s)"))
+      << best_fix_in_words(advice);
 }
 
 TEST(Adviser, AnOutageThatDependsOnlyOnTheSeedIsNoCost) {
@@ -87,15 +93,39 @@ TEST(Adviser, AnOutageThatDependsOnlyOnTheSeedIsNoCost) {
         seeds == SeedChoice::fresh ? 60 * kSecond : kSecond;
     return std::array{losing(!keys.contains('b')), second};
   });
-  EXPECT_TRUE(advice.has_fix);
-  EXPECT_FALSE(advice.fix.contains("outage")) << advice.fix;
+  EXPECT_TRUE(advice.best() != nullptr);
+  EXPECT_TRUE(advice.fixes.at(0).outages.empty());
+  EXPECT_EQ(advice.fixes.at(0).outlook.longest_outage_ns, kSecond);
+}
+
+TEST(Adviser, ASmallDifferenceIsACostOnlyIfMoreSeedsConfirmIt) {
+  for (const bool by_chance : {true, false}) {
+    const reports::Advice advice =
+        advice_for([by_chance](const std::string& keys, SeedChoice seeds) {
+          const bool longer = keys.contains('b') || (by_chance && seeds == SeedChoice::spread);
+          Harm second = losing(false);
+          second.outage_ns = second.shortest_outage_ns = second.longest_outage_ns =
+              (longer ? 60 : 40) * kSecond;
+          return std::array{losing(!keys.contains('b')), second};
+        });
+    EXPECT_EQ(advice.fixes.at(0).outages.empty(), by_chance);
+  }
+}
+
+TEST(Adviser, ALossThatOnlyFreshSeedsShowIsNotBlamedOnTheFix) {
+  const reports::Advice advice = advice_for([](const std::string& keys, SeedChoice seeds) {
+    return std::array{losing(!keys.contains('b')), losing(seeds == SeedChoice::fresh)};
+  });
+  EXPECT_TRUE(advice.fixes.at(0).opens.empty());
+  EXPECT_TRUE(lists(advice.now.losses, "second"));
 }
 
 TEST(Adviser, DoesNotCountAFaultWithAnUnreadStoreAsWithoutLoss) {
   const reports::Advice advice = advice_for([](const std::string& keys, SeedChoice) {
     return std::array{losing(!keys.contains('b')), Harm{.acked = 9, .unread = true}};
   });
-  EXPECT_TRUE(advice.fix.starts_with("b=1: no loss under 1 of 2 single faults")) << advice.fix;
+  EXPECT_TRUE(best_fix_in_words(advice).starts_with("b=1: no loss under 1 of 2 single faults"))
+      << best_fix_in_words(advice);
 }
 
 TEST(WithKey, ChangesTheLineThatCountsAndKeepsTheOthers) {

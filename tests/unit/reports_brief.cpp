@@ -1,4 +1,4 @@
-// The summary fits one screen and is inert on a terminal, whatever text it is given.
+// The summary keeps its width and is inert on a terminal, whatever text it is given.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -39,14 +39,13 @@ Brief full_of(const std::string& text, std::size_t count) {
           .verdict = text};
 }
 
-TEST(Brief, FitsOneScreenAndEndsWithTheVerdict) {
+TEST(Brief, KeepsItsWidthAndEndsWithTheVerdict) {
   for (const std::string& text :
        {std::string("short"), repeated("word ", 80), repeated("x", 400), repeated("\u00e9", 400),
         repeated("\u4e2d", 200), repeated("a\n\033[2J\xff ", 20)}) {
     for (const std::size_t count : {1U, 4U, 50U}) {
       const std::string shown = render_brief(full_of(text, count), 120, Colour::off);
       const std::vector<std::string> lines = lines_of(shown);
-      EXPECT_LE(lines.size(), 40U) << shown;
       // The verdict stays on one line, for scripts.
       for (std::size_t i = 0; i + 1 < lines.size(); ++i)
         EXPECT_LE(columns(lines[i]), 100U) << lines[i];

@@ -319,6 +319,7 @@ TEST_F(LossChecker, ARecordWithTornPropertiesIsDamageAndNoPhantom) {
   const LossReport report = check();
   EXPECT_EQ(report.phantoms, 0);
   EXPECT_EQ(report.corrupt, 1);
+  EXPECT_EQ(report.torn, 1);
   EXPECT_EQ(
       report.damage.at(0),
       "the log at 4096: a record has torn properties, which the body checksum does not cover");

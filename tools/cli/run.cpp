@@ -23,6 +23,7 @@
 #include "tools/cli/run_files.hpp"
 #include "tools/cli/run_linux.hpp"
 #include "tools/cli/run_options.hpp"
+#include "tools/experiment/cluster_advice.hpp"
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/experiment/fix_files.hpp"
 #include "tools/experiment/loss_search.hpp"
@@ -50,14 +51,15 @@ bool wants_advice(const RunOptions& options) {
   return !options.quiet || options.out || options.junit || options.fix_out;
 }
 
-// Runs all that follows the main job's gated faults. Throws Interrupted and OutOfMemory.
-void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
-                     reports::DrillResult& result, std::string* printed) {
+// Runs all that follows the main job's gated faults, and returns the text of --fix-out. Throws
+// Interrupted and OutOfMemory.
+std::string finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
+                            reports::DrillResult& result, std::string* printed) {
   const RunOptions& options = drill.options;
   const MainJob& job = present(drill.main_job);
   const PoolOptions pool{options.jobs, options.limit};
   if (printed != nullptr && !options.json && !options.quiet && !options.verbose &&
-      !options.evidence && !options.fix_out) {
+      !options.evidence) {
     *printed =
         reports::render_head(reports::brief_of(result), terminal_width(), colour_of_output());
     print(*printed);
@@ -66,14 +68,29 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
     search_for_losses(job, search_limit_of(*options.search), pool,
                       options.out.value_or("drydock-found"), result, study);
   }
-  if (!wants_advice(options)) return;
+  if (!wants_advice(options)) return "";
   const auto fixed = advise_on_cluster(job, pool, result);
-  if (!options.fix_out) return;
-  if (!fixed) return result.facts.notices.push_back("There is no fix, so --fix-out wrote nothing.");
-  defer_write_error([&] {
-    const std::string text = write_fix_files(*options.fix_out, *fixed);
-    if (!options.json && !options.quiet) print(text);
+  if (!options.fix_out) return "";
+  const std::vector<reports::Fix>& fixes = result.advice->fixes;
+  const auto fix = std::ranges::find_if(fixes, [&options](const reports::Fix& each) {
+    return options.fix ? each.letter == options.fix : each.best;
   });
+  if (fix == fixes.end() && !options.fix) {
+    result.facts.notices.emplace_back("There is no fix, so --fix-out wrote nothing.");
+    return "";
+  }
+  std::string text;
+  defer_write_error([&] {
+    if (fix == fixes.end()) {
+      throw scenarios::InputError(
+          fmt::format("--fix {}: this answer has no such fix, so nothing was written; use a letter "
+                      "from its table",
+                      present(options.fix)));
+    }
+    text = write_fix_files(present(options.fix_out), fix->letter,
+                           fixed.at(static_cast<std::size_t>(fix - fixes.begin())));
+  });
+  return text;
 }
 
 // Returns the drills that an argument stands for, or nothing if it names one drill. A directory
@@ -115,8 +132,9 @@ std::string report_of(const RunOptions& options, const reports::DrillResult& res
   if (options.verbose) details += reports::render_text(result, terminal_width());
   if (options.evidence) details += reports::render_evidence(result);
   if (!details.empty()) details = reports::plain_lines(details) + "\n";
-  return details + reports::render_brief(brief, terminal_width(), colour_of_output(),
-                                         options.verbose ? SIZE_MAX : reports::kBriefLinesMax);
+  return details +
+         reports::render_brief(brief, terminal_width(), colour_of_output(),
+                               options.verbose ? reports::Length::verbose : reports::Length::brief);
 }
 
 void print_hidden_warnings(const RunOptions& options, const reports::Brief& brief) {
@@ -178,12 +196,13 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   result = std::move(batch.result);
   bool interrupted = batch.interrupted;
   bool out_of_memory = false;
+  std::string written;
   try {
     if (drill.main_job) {
       const auto study = std::make_shared<reports::ConfStudy>(
           study_faults(*drill.main_job, batch_options, interrupted, result));
       result.study = study;
-      if (!interrupted) finish_main_job(drill, *study, result, printed);
+      if (!interrupted) written = finish_main_job(drill, *study, result, printed);
     } else if (!interrupted && wants_advice(options)) {
       advise_briefly(experiment, {options.jobs, options.limit}, result);
     }
@@ -197,6 +216,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
 
   reports::Brief brief = reports::brief_of(result);
+  brief.written = written;
   if (auto causes = drill.causes; !drill.label.empty())
     reports::add_quarterly_notes(result, {causes["loss"], causes["outage"], causes["no_refusal"]},
                                  brief);

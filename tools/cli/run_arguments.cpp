@@ -38,10 +38,18 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->type_name("TIME")
       ->excludes(drills);
   command
-      ->add_option("--fix-out", options->fix_out,
-                   "Write your files with the main job's fix, and fix.patch, to this new directory")
+      ->add_option(
+          "--fix-out", options->fix_out,
+          "Write your files with a fix of the main job, and fix.patch, to this new directory")
       ->type_name("DIR")
       ->excludes(drills);
+  command
+      ->add_option(
+          "--fix", options->fix,
+          "The letter of the fix that --fix-out writes (default: the one that loses least)")
+      ->type_name("LETTER")
+      ->transform(CLI::IsMember({"A", "B", "C", "D", "E"}, CLI::ignore_case).description(""))
+      ->needs("--fix-out");
   command->add_flag(
       "--strict", options->strict,
       "Refuse a broker.conf with a value that RocketMQ silently ignores, or a similar mistake");
@@ -103,7 +111,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
   command->add_option("--junit", options->junit, "Write junit.xml to this file")->type_name("FILE");
   add_remote(*command, options->remote,
              {"--out", "--timelines", "--junit", "--json", "--quiet", "--verbose", "--strict",
-              "--fix-out", "--search"});
+              "--fix-out", "--fix", "--search"});
   command->footer(
       "Without a scenario, run builds the cluster that the --conf files describe. It tries the\n"
       "faults and loss windows of docs/reference/catalogue.md, and searches for the best change.\n"

@@ -17,6 +17,7 @@ struct RunOptions {
   std::optional<std::string> faults;
   std::optional<std::string> search;
   std::optional<std::string> fix_out;
+  std::optional<std::string> fix;    // The letter of the fix that `fix_out` gets.
   std::optional<std::string> seeds;  // None: those of the drill.
   std::optional<int> jobs;           // None: one per core.
   std::optional<std::string> limit;  // Real time for each run. None: see limit_of.

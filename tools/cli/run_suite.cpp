@@ -112,7 +112,8 @@ std::string suite_report(const RunOptions& options, const reports::Suite& suite,
   reports::Brief brief = summary.brief;
   if (!suite.modes.empty()) brief.table = reports::comparison_table(summary.comparison);
   // No drill may be left out to make the table fit a screen.
-  return text + reports::render_brief(brief, terminal_width(), colour_of_output(), SIZE_MAX);
+  return text + reports::render_brief(brief, terminal_width(), colour_of_output(),
+                                      reports::Length::verbose);
 }
 
 void invalidate_suite_files(const RunOptions& options, const LoadedSuite& suite) {

@@ -102,7 +102,7 @@ int why(const WhyOptions& options) {
     print_plain("\n" + reports::paragraph("no effect", fmt::format("{}", fmt::join(idle, ", ")), 14,
                                           terminal_width()));
   }
-  return unless_guessed(result.advice->ends_all_loss ? 0 : kDamageFound, experiment.facts);
+  return unless_guessed(result.advice->ends_all_loss() ? 0 : kDamageFound, experiment.facts);
 }
 
 }  // namespace drydock::cli

@@ -6,7 +6,7 @@
 #include <deque>
 
 #include "reports/record/numbers.hpp"
-#include "reports/render/brief.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/summary.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/advice/trial_change.hpp"
@@ -78,8 +78,8 @@ scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const Po
                       .result = cell,
                       .harm = harm_of(cell)});
   }
-  return {before,
-          [&experiment, &pool, before](const Remedies& change, scenarios::SeedChoice seeds, bool) {
+  return {before, [&experiment, &pool, before](const Remedies& change, scenarios::SeedChoice seeds,
+                                               const scenarios::Entries&) {
             std::vector<std::vector<Trial>> trials;
             try {
               for (const Observation& seen : before) {
@@ -98,21 +98,42 @@ scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const Po
           }};
 }
 
-// Removes one fault after another, for as long as the run still shows the symptom. Returns the last
-// run that did. An operator's step stays, because it only reacts to a fault.
-RunResult with_needed_faults(Trial trial, RunResult run, const PoolOptions& pool,
-                             const std::function<bool(const RunResult&)>& shows) {
-  for (std::size_t i = run.faults.size(); i-- > 0;) {
-    if (!run.faults[i].breaks ||
-        std::ranges::count(run.faults, true, &reports::FaultFact::breaks) < 2)
-      continue;
-    const Trial fewer = without_faults(trial, i, 1);
-    const Observations after = observe_trials({{fewer}}, pool);
-    if (after.empty() || !shows(after.front().result.runs.front())) continue;
-    trial = fewer;
-    run = after.front().result.runs.front();
+struct ReducedRun {
+  RunResult run;
+  // The faults and operator's steps of `run` without any one of which the symptom is nearly gone.
+  std::vector<std::string> needed = {};
+  bool needs_step = false;
+};
+
+// Removes one fault after another, for as long as nine tenths of the symptom stay. An operator's
+// step stays too, because it only reacts to a fault.
+ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const PoolOptions& pool,
+                              const std::function<std::int64_t(const RunResult&)>& amount_in) {
+  const std::int64_t amount = amount_in(whole);
+  ReducedRun reduced{whole};
+  for (std::size_t i = whole.faults.size(); i-- > 0;) {
+    const reports::FaultFact& fault = whole.faults[i];
+    if (!fault.breaks && fault.began_ns < 0) continue;
+    std::int64_t left = 0;
+    if (!fault.breaks ||
+        std::ranges::count(reduced.run.faults, true, &reports::FaultFact::breaks) > 1) {
+      const Trial fewer = without_faults(trial, i, 1);
+      const Observations after = observe_trials({{fewer}}, pool);
+      if (after.empty()) continue;
+      left = amount_in(after.front().result.runs.front());
+      if (fault.breaks && left >= amount - amount / 10) {
+        trial = fewer;
+        reduced.run = after.front().result.runs.front();
+        continue;
+      }
+      // A cluster that stays down shows few symptoms, which is no credit to the missing step.
+      if (after.front().harm.unread || after.front().harm.stays_down) continue;
+    }
+    if (left > amount / 10) continue;
+    reduced.needed.insert(reduced.needed.begin(), fault.what() + " on " + fault.target);
+    reduced.needs_step = reduced.needs_step || !fault.breaks;
   }
-  return run;
+  return reduced;
 }
 
 std::vector<std::string> broken_in(const RunResult& run) {
@@ -123,8 +144,10 @@ std::vector<std::string> broken_in(const RunResult& run) {
   return faults;
 }
 
-std::string needed_in_words(const RunResult& whole, const RunResult& reduced) {
-  const std::vector<std::string> needed = broken_in(reduced);
+std::string needed_in_words(const RunResult& whole, const ReducedRun& reduced) {
+  if (reduced.needs_step && reduced.needed.size() > 1)
+    return fmt::format("The loss needs {} together.", reports::in_a_list(reduced.needed));
+  const std::vector<std::string> needed = broken_in(reduced.run);
   if (broken_in(whole).size() < 2 || needed.empty()) return "";
   return fmt::format("Of the run's {} faults, the loss needs {}: {}.", broken_in(whole).size(),
                      needed.size(), fmt::join(needed, "; "));
@@ -166,7 +189,7 @@ void keep_advice(reports::Advice advice, const CellResult& worst,
   const auto counts = losses_by_fault(run);
   const auto most = std::ranges::max_element(counts, {}, [](auto& each) { return each.second; });
   const auto loses = [&](const RunResult& other) {
-    return most != counts.end() && losses_by_fault(other).contains(most->first);
+    return most != counts.end() && losses_by_fault(other).contains(most->first) ? 1 : 0;
   };
   advice.needed_faults = needed_in_words(
       run, with_needed_faults(trial_of(experiment, cell_of(experiment, worst), run.seed), run, pool,
@@ -183,17 +206,19 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, const PoolOptio
     if (drill_of(experiment, cell).brokers.empty()) continue;
     const reports::Symptom symptom = found.diagnosis.symptom;
     const std::string name(name_of(symptom));
-    const std::int64_t amount = amount_of(symptom, *found.run);
-    const RunResult reduced = with_needed_faults(
-        trial_of(experiment, cell, found.run->seed), *found.run, pool,
-        [&](const RunResult& other) { return amount_of(symptom, other) >= amount - amount / 10; });
-    for (const reports::Diagnosis& proved : diagnose(reduced)) {
-      if (proved.symptom == symptom && reduced.faults.size() < found.run->faults.size())
-        result.causes[name] = proved.text;
+    const ReducedRun reduced =
+        with_needed_faults(trial_of(experiment, cell, found.run->seed), *found.run, pool,
+                           [symptom](const RunResult& run) { return amount_of(symptom, run); });
+    for (const reports::Diagnosis& proved : diagnose(reduced.run)) {
+      if (proved.symptom != symptom) continue;
+      if (reduced.run.faults.size() < found.run->faults.size()) result.causes[name] = proved.text;
+      if (reduced.needed.size() > 1)
+        result.causes[name] = fmt::format("{}. It needs {} together", proved.text,
+                                          reports::in_a_list(reduced.needed));
     }
     const std::string remedy =
-        adviser_for(experiment, pool, {with_one_run(*found.cell, *found.run)})
-            .against(found.diagnosis);
+        simulated_remedy(experiment, pool, with_one_run(*found.cell, *found.run), found.diagnosis,
+                         scenarios::proposals_for);
     if (!remedy.empty()) result.remedies[name] = remedy;
   }
 }
@@ -222,6 +247,12 @@ std::vector<std::string> change_row(const std::string& change, const Observation
 
 }  // namespace
 
+std::string simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
+                             const CellResult& cell, const reports::Diagnosis& diagnosis,
+                             const scenarios::Propose& propose) {
+  return adviser_for(experiment, pool, {cell}).against(diagnosis, propose);
+}
+
 void advise_briefly(const scenarios::Experiment& experiment, const PoolOptions& pool,
                     reports::DrillResult& result) {
   constexpr std::size_t kCellsMax = 3;
@@ -244,7 +275,7 @@ reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const P
   }
   scenarios::Adviser adviser = adviser_for(experiment, pool, result.cells);
   reports::Advice advice = adviser.against_loss(scenarios::proposals_for);
-  if (!advice.ends_all_loss) advice = adviser.against_loss(scenarios::all_proposals_for);
+  if (!advice.ends_all_loss()) advice = adviser.against_loss(scenarios::all_proposals_for);
   keep_advice(std::move(advice), losing.front(), experiment, pool, result);
 
   std::vector<Remedies> changes = adviser.proposals(scenarios::all_proposals_for);

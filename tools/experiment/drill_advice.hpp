@@ -3,6 +3,7 @@
 
 #include "reports/record/drill_result.hpp"
 #include "reports/render/layout.hpp"
+#include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "tools/batch/pool_options.hpp"
 
@@ -18,5 +19,10 @@ void advise_briefly(const scenarios::Experiment& experiment, const PoolOptions& 
 // returns a table of each single change, and `idle` gets the switches without an effect.
 reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const PoolOptions& pool,
                                 reports::DrillResult& result, std::vector<std::string>& idle);
+
+// Returns a change that removes the symptom from the cell's only run, with its effect, or "".
+std::string simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
+                             const reports::CellResult& cell, const reports::Diagnosis& diagnosis,
+                             const scenarios::Propose& propose);
 
 }  // namespace drydock::cli

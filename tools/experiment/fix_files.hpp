@@ -11,8 +11,9 @@ namespace drydock::cli {
 
 // Checks that the directory is empty or can be created, so that no file is ever replaced.
 void check_fix_directory(const std::string& directory);
-// Writes a copy of every broker's and controller's file without its secrets, and fix.patch. Returns
-// the text for the terminal: the difference, and the command that tests the copies.
-std::string write_fix_files(const std::string& directory, const scenarios::ChangedCluster& fixed);
+// Writes the copies and the patch. Returns the text for the terminal: the changed lines, the
+// operator's other steps, and the commands that test the copies and apply the patch.
+std::string write_fix_files(const std::string& directory, const std::string& letter,
+                            const scenarios::ChangedCluster& fixed);
 
 }  // namespace drydock::cli

@@ -1,10 +1,9 @@
-// The parts of the main job that follow its gated runs: the other faults, and the search for a fix.
+// Loads the main job, and runs the faults that follow its gated ones.
 #pragma once
 
 #include <optional>
 #include <string>
 
-#include "scenarios/src/advice/cluster_change.hpp"
 #include "tools/batch/pool_options.hpp"
 #include "tools/batch/run_batch.hpp"
 #include "tools/experiment/experiment.hpp"
@@ -28,17 +27,13 @@ MainJob load_main_job(const scenarios::ClusterOptions& options,
                       const scenarios::ClusterSpec& cluster,
                       const std::optional<std::string>& faults);
 
+// Removes the user's times and thresholds, which were written for the basic faults.
+scenarios::ClusterOptions for_further_faults(scenarios::ClusterOptions options);
 // Returns the options for the ungated faults, given those of the gated ones.
 BatchOptions ungated_options(BatchOptions options);
 // Runs the ungated faults, unless `interrupted` is set, and sets it if the user interrupts. A gated
 // cell of `result` whose fault has missed becomes inconclusive.
 reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options, bool& interrupted,
                                 reports::DrillResult& result);
-
-// Adds the advice to `result`, which must have its study. Returns the cluster with the fix, if one
-// was found. Throws Interrupted and OutOfMemory.
-std::optional<scenarios::ChangedCluster> advise_on_cluster(const MainJob& job,
-                                                           const PoolOptions& pool,
-                                                           reports::DrillResult& result);
 
 }  // namespace drydock::cli

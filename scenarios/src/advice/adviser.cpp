@@ -13,18 +13,6 @@ namespace {
 using reports::LossKind;
 using reports::Symptom;
 
-// A later remedy replaces an earlier one for the same thing. Slaves are named last.
-Remedies merged(Remedies change, const Remedies& more) {
-  for (const Remedy& remedy : more) {
-    const auto same = std::ranges::find_if(change, [&remedy](const Remedy& other) {
-      return other.of == remedy.of && other.key == remedy.key;
-    });
-    (same == change.end() ? change.emplace_back() : *same) = remedy;
-  }
-  std::ranges::stable_sort(change, {}, &Remedy::of);
-  return change;
-}
-
 Problem problem_of(const Observation& seen) {
   Problem problem{drill_of(*seen.experiment, *seen.cell), *seen.cell, seen.harm.kinds,
                   !seen.window && (seen.harm.stays_down || seen.harm.acked == 0)};
@@ -36,15 +24,13 @@ Problem problem_of(const Observation& seen) {
   return problem;
 }
 
-std::vector<Remedies> proposed(const Observations& observations, const Propose& propose) {
-  std::vector<Remedies> all;
-  for (const Observation& seen : observations) {
-    for (Remedies& proposal : propose(problem_of(seen))) {
-      if (!proposal.empty() && std::ranges::count(all, proposal) == 0)
-        all.push_back(std::move(proposal));
-    }
+Remedies without_needless(Remedies step, const std::function<bool(const Remedies&)>& is_enough) {
+  for (std::ptrdiff_t i = std::ssize(step); i-- > 0 && step.size() > 1;) {
+    Remedies fewer = step;
+    fewer.erase(fewer.begin() + i);
+    if (is_enough(fewer)) step = std::move(fewer);
   }
-  return all;
+  return step;
 }
 
 reports::TriedChange tried_change(const Remedies& change, const Observations& before,
@@ -70,14 +56,17 @@ bool relieves(Symptom symptom, const Observation& was, const Observation& is) {
   if (after.fault_took_effect() && before.rto.fault_ns && !after.rto.fault_ns) return false;
   if (after.fault_took_effect() != before.fault_took_effect()) return false;
   const std::int64_t amount = amount_of(symptom, before);
-  const bool wait = symptom == Symptom::outage || symptom == Symptom::late;
+  const bool wait =
+      symptom == Symptom::outage || symptom == Symptom::late || symptom == Symptom::late_delayed;
   return amount_of(symptom, after) <= (wait ? amount / 4 * 3 : amount / 10);
 }
 
 std::string relief_in_words(const Remedies& change, Symptom symptom,
                             const reports::RunResult& before, const reports::RunResult& after) {
   const auto difference = [&](Symptom of) {
-    std::string name(of == Symptom::late ? "the consumer's wait" : name_of(of));
+    std::string name(of == Symptom::late       ? "the consumer's wait"
+                     : of == Symptom::slowdown ? "time below half of the rate"
+                                               : name_of(of));
     std::ranges::replace(name, '-', ' ');
     return fmt::format("{} {} -> {}", name, amount_text(of, amount_of(of, before)),
                        amount_text(of, amount_of(of, after)));
@@ -91,12 +80,6 @@ std::string relief_in_words(const Remedies& change, Symptom symptom,
     if (!remedy.cost.empty()) text += " " + remedy.cost;
   }
   return text;
-}
-
-// The main job's faults prove little on a cluster that takes sends only after them.
-bool lacks_baseline(const Observations& before) {
-  const reports::Harm& first = before.front().harm;
-  return !before.front().condition.empty() && first.acked > 0 && first.send_ns == 0;
 }
 
 std::string why_no_fix(const Observations& before, std::size_t tried) {
@@ -120,6 +103,28 @@ std::string why_no_fix(const Observations& before, std::size_t tried) {
 
 }  // namespace
 
+Remedies merged(Remedies change, const Remedies& more) {
+  for (const Remedy& remedy : more) {
+    const auto same = std::ranges::find_if(change, [&remedy](const Remedy& other) {
+      return other.of == remedy.of && other.key == remedy.key;
+    });
+    (same == change.end() ? change.emplace_back() : *same) = remedy;
+  }
+  std::ranges::stable_sort(change, {}, &Remedy::of);
+  return change;
+}
+
+std::vector<Remedies> proposed(const Observations& observations, const Propose& propose) {
+  std::vector<Remedies> all;
+  for (const Observation& seen : observations) {
+    for (Remedies& proposal : propose(problem_of(seen))) {
+      if (!proposal.empty() && std::ranges::count(all, proposal) == 0)
+        all.push_back(std::move(proposal));
+    }
+  }
+  return all;
+}
+
 const Observation* named(const Observations& all, const std::string& name) {
   const auto found = std::ranges::find(all, name, &Observation::name);
   return found == all.end() ? nullptr : &*found;
@@ -132,159 +137,134 @@ std::vector<Remedies> Adviser::proposals(const Propose& propose) const {
   return proposed(before_, propose);
 }
 
-const Observations& Adviser::under(const Remedies& change, SeedChoice seeds, bool windows) {
-  if (change.empty()) return before_;
-  const auto [known, is_new] = known_.try_emplace({text_of(change), seeds, windows});
-  if (is_new) known->second = simulate_(change, seeds, windows);
-  if (is_new && seeds == SeedChoice::of_search && !known->second.empty()) tried_.push_back(change);
-  return known->second;
+const Observations& Adviser::under(const Remedies& change, SeedChoice seeds,
+                                   const Entries& entries) {
+  const auto [known, is_new] = known_.try_emplace({text_of(change), seeds, entries});
+  Observations& all = known->second;
+  if (!is_new) return all;
+  if (change.empty()) {
+    std::ranges::copy_if(before_, std::back_inserter(all), [&entries](const Observation& seen) {
+      return entries.empty() || entries.contains(seen.entry);
+    });
+    return all;
+  }
+  all = simulate_(change, seeds, entries);
+  if (!all.empty() && std::ranges::count(tried_, change, &decltype(tried_)::value_type::first) == 0)
+    tried_.emplace_back(change, entries);
+  return all;
 }
 
-// A window that a change opens is reported, but does not count. Otherwise no slave could be added.
-Adviser::Score Adviser::score_of(const Observations& after) const {
-  if (after.empty()) return {std::numeric_limits<std::int64_t>::max(), 0, 0};
-  Score score = {};
+Adviser::Score Adviser::score_of(const Observations& after, Goal goal) const {
+  if (after.empty()) return {std::numeric_limits<std::int64_t>::max(), 0, 0, 0};
+  Score score = {0, 0, goal == Goal::rank ? hosts_of(after) : 0, 0};
   for (const Observation& seen : after) {
-    if (seen.window) {
-      const Observation* const earlier = named(before_, seen.name);
-      score[1] += !seen.is_safe() && earlier != nullptr && !earlier->is_safe() ? 1 : 0;
-    } else {
-      score[0] += seen.is_safe() ? 0 : 1;
-      score[2] += seen.harm.stays_down ? 1 : 0;
+    if (!seen.window && seen.harm.stays_down) ++score[1];
+    if (seen.is_safe()) continue;
+    const Observation* const earlier = named(before_, seen.name);
+    if (seen.needs == 1) {
+      ++score[0];
+    } else if (goal == Goal::rank || (earlier != nullptr && !earlier->is_safe())) {
+      ++score[3];
     }
   }
   return score;
 }
 
-Remedies Adviser::without_needless(Remedies change) {
-  const Score score = score_of(under(change));
-  for (std::ptrdiff_t i = std::ssize(change); i-- > 0 && change.size() > 1;) {
-    Remedies fewer = change;
-    fewer.erase(fewer.begin() + i);
-    if (score_of(under(fewer)) <= score) change = std::move(fewer);
-  }
-  return change;
-}
-
 // Takes each proposal that improves the score, and asks for new ones after each step. Some help
 // only together, such as two settings against one loss, so those that failed are tried at once too.
-Remedies Adviser::search(const Propose& propose) {
-  Remedies change;
+Remedies Adviser::climb(Remedies change, const Propose& propose, Goal goal,
+                        const Entries& entries) {
+  const auto score_with = [&](const Remedies& more) {
+    return score_of(under(merged(change, more), SeedChoice::of_search, entries), goal);
+  };
   std::vector<Remedies> failed;
-  for (bool improved = true; improved;) {
-    const Score score = score_of(under(change));
-    const auto helps = [&](const Remedies& more) {
-      return score_of(under(merged(change, more))) < score;
-    };
-    const std::vector<Remedies> proposals = proposed(under(change), propose);
-    improved = false;
-    for (const Remedies& proposal : proposals) {
-      if (std::ranges::count(failed, proposal) > 0) continue;
-      improved = helps(proposal);
-      if (improved) {
-        change = merged(change, proposal);
+  for (;;) {
+    Remedies step;
+    bool is_one_proposal = false;
+    for (const Remedies& proposal :
+         proposed(under(change, SeedChoice::of_search, entries), propose)) {
+      if (std::ranges::count(failed, proposal) == 0 && score_with(proposal) < score_with({})) {
+        step = proposal;
+        is_one_proposal = true;
         break;
       }
       failed.push_back(proposal);
+      step = merged(step, proposal);
     }
-    if (improved || proposals.size() < 2) continue;
-    Remedies all;
-    for (const Remedies& proposal : proposals) all = merged(all, proposal);
-    improved = helps(all);
-    if (improved) change = without_needless(merged(change, all));
+    const Score score = score_with(step);
+    if (score >= score_with({})) return change;
+    if (!is_one_proposal)
+      step =
+          without_needless(step, [&](const Remedies& fewer) { return score_with(fewer) <= score; });
+    change = merged(change, step);
   }
-  return change;
 }
 
-// A loss counts as closed only if it is gone with the seeds of the search and with fresh ones.
-std::map<std::string, std::string> Adviser::closed_by(const Remedies& change) {
-  std::map<std::string, std::string> closed;
-  for (const Observation& seen : before_) {
-    const auto is_gone = [&](SeedChoice seeds) {
-      const Observation* const after = named(under(change, seeds), seen.name);
-      return after == nullptr ? !under(change, seeds).empty() : after->is_safe();
-    };
-    if (seen.loses() && is_gone(SeedChoice::of_search) && is_gone(SeedChoice::fresh))
-      closed[seen.name] = text_of(change);
+// To save time, proposals are tried only on the faults that have any. All faults then judge the
+// result, and may bring further proposals.
+Remedies Adviser::search(Remedies change, const Propose& propose, Goal goal) {
+  for (;;) {
+    Entries entries;
+    for (const Observation& seen : under(change)) {
+      if (!seen.entry.empty() && (seen.basic || !proposed({seen}, propose).empty()))
+        entries.insert(seen.entry);
+    }
+    Remedies next = climb(change, propose, goal, entries);
+    if (score_of(under(next), goal) >= score_of(under(change), goal)) return change;
+    change = std::move(next);
   }
-  return closed;
+}
+
+Observations Adviser::checked(const Remedies& change) {
+  Observations all = under(change, SeedChoice::fresh);
+  for (Observation& seen : all) {
+    const Observation* const searched = named(under(change), seen.name);
+    if (searched == nullptr) return {};
+    const reports::Harm fresh = seen.harm;
+    const reports::Harm& other = searched->harm;
+    if (!seen.loses() && !searched->is_safe()) seen = *searched;
+    seen.harm.stays_down = fresh.stays_down || other.stays_down;
+    seen.harm.outage_ns = (fresh.outage_ns + other.outage_ns) / 2;
+    seen.harm.shortest_outage_ns = std::min(fresh.shortest_outage_ns, other.shortest_outage_ns);
+    seen.harm.longest_outage_ns = std::max(fresh.longest_outage_ns, other.longest_outage_ns);
+  }
+  return all;
+}
+
+bool Adviser::helps(const Remedies& change) {
+  return score_of(checked(change), Goal::closing) < score_of(before_, Goal::closing);
+}
+
+void Adviser::add_tried(reports::Advice& advice) {
+  advice.why_no_fix = why_no_fix(before_, proposals(proposals_for).empty() ? 0 : tried_.size());
+  for (const auto& [change, entries] : tried_) {
+    const bool best = change == fix_;
+    advice.tried.push_back(tried_change(
+        change, before_,
+        best ? under(change, SeedChoice::fresh) : under(change, SeedChoice::of_search, entries)));
+    advice.tried.back().best = best;
+  }
 }
 
 reports::Advice Adviser::against_loss(const Propose& propose) {
-  if (!lacks_baseline(before_)) fix_ = search(propose);
-  if (score_of(under(fix_, SeedChoice::fresh)) >= score_of(before_)) fix_.clear();
-  reports::Advice advice{.fix = why_no_fix(before_, tried_.size())};
-  for (const Remedies& change : tried_) {
-    const bool best = change == fix_;
-    const Observations& after = under(change, best ? SeedChoice::fresh : SeedChoice::of_search);
-    advice.tried.push_back(tried_change(change, before_, after));
-    advice.tried.back().best = best;
+  reports::Advice advice{.now = outlook_of(before_)};
+  fix_ = search({}, propose, Goal::closing);
+  if (helps(fix_)) {
+    advice.fixes.push_back(fix_of(fix_, before_, checked(fix_)));
+    advice.fixes.back().best = true;
+  } else {
+    fix_.clear();
   }
-  if (fix_.empty()) return advice;
-  // The effect is that of the worse set of runs in each cell.
-  Observations after = under(fix_, SeedChoice::fresh);
-  for (Observation& seen : after) {
-    const Observation* const searched = named(under(fix_), seen.name);
-    if (searched == nullptr) continue;
-    if (seen.is_safe() && !searched->is_safe()) seen = *searched;
-    // Only this run shares its seed with a run without the fix.
-    seen.harm.shortest_outage_ns =
-        std::min(seen.harm.shortest_outage_ns, searched->harm.shortest_outage_ns);
-  }
-  advice.fix = effect_in_words(fix_, before_, after);
-  advice.has_fix = true;
-  advice.closed_by_fix = closed_by(fix_);
-  advice.ends_all_loss = std::ranges::all_of(after, &Observation::is_safe);
+  add_tried(advice);
   return advice;
 }
 
-void Adviser::add_alternatives(reports::Advice& advice) {
-  if (lacks_baseline(before_)) return;
-  const Observations& fixed = under(fix_, SeedChoice::fresh);
-  const auto singles_losing = [this](const Observations& all) { return score_of(all)[0]; };
-  Remedies without_hosts = fix_;
-  std::erase_if(without_hosts, [](const Remedy& remedy) {
-    return remedy.of == Remedy::Of::slaves || remedy.of == Remedy::Of::own_hosts;
-  });
-  if (!without_hosts.empty() && without_hosts != fix_ &&
-      slaves_of(before_[0].experiment->drill, 0) > 0) {
-    const Observations& after = under(without_hosts, SeedChoice::fresh, false);
-    if (singles_losing(after) < singles_losing(before_)) {
-      advice.alternatives.push_back("Or, without new hosts, " +
-                                    effect_in_words(without_hosts, before_, after));
-    }
-  }
-  for (Remedies change : proposed({before_.front()}, alternatives_for)) {
-    // Another release comes on top of the fix. Another mode keeps only its way to flush.
-    Remedies base = fix_;
-    std::erase_if(base, [&change](const Remedy& remedy) {
-      return change.front().of != Remedy::Of::release && !remedy.key.starts_with("flush") &&
-             remedy.of != Remedy::Of::own_hosts && remedy.of != Remedy::Of::pod_volume;
-    });
-    change = merged(base, change);
-    const Observations& after = under(change, SeedChoice::fresh, false);
-    if (after.empty()) continue;
-    const bool safer = singles_losing(after) < singles_losing(fixed);
-    const std::string gain = shorter_outage(fixed, after);
-    if (!safer &&
-        (gain.empty() || score_of(after)[2] > score_of(fixed)[2] ||
-         std::ranges::any_of(after, [](const Observation& seen) { return seen.may_lose; })))
-      continue;
-    advice.alternatives.push_back((advice.has_fix ? "Or " : "A larger step is ") +
-                                  effect_in_words(change, before_, after) +
-                                  shorter_outage(before_, after));
-    for (const Observation& seen : after) {
-      if (seen.is_safe() && safer) advice.closed_by_other[seen.name] = text_of(change);
-    }
-  }
-}
-
-std::string Adviser::against(const reports::Diagnosis& diagnosis) {
+std::string Adviser::against(const reports::Diagnosis& diagnosis, const Propose& propose) {
   const Observation& seen = before_.front();
   const Problem problem{.drill = drill_of(*seen.experiment, *seen.cell),
                         .cell = *seen.cell,
                         .cause = diagnosis.cause};
-  for (const Remedies& change : proposals_for(problem)) {
+  for (const Remedies& change : propose(problem)) {
     const Observations& after = under(change);
     if (change.empty() || after.empty() || !relieves(diagnosis.symptom, seen, after.front()))
       continue;

@@ -3,7 +3,8 @@
 //
 //   proposals       the changes that suit a typed cause, from the HA mode and from the store
 //   adviser         the search, which simulates each proposal and keeps those that help
-//   effect          what a change did, in words
+//   offers          the choice of the fixes that the main job offers
+//   effect          what a change did
 //   trial_change    applies a change to one run of a drill
 //   cluster_change  applies a change to the user's files
 //
@@ -14,6 +15,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/record/advice.hpp"
@@ -25,8 +27,12 @@ namespace drydock::scenarios {
 // Some runs of one cell.
 struct Observation {
   std::string name;       // The same under every change.
+  std::string entry;      // Its name in the catalogue. It is empty for the cell of a drill.
   std::string condition;  // The words that follow "if". It is empty for the cell of a drill.
-  bool window = false;    // If true, only its loss counts, and less than that of a single fault.
+  int needs = 1;          // The number of things that must go wrong.
+  std::string defect;     // A sentence, if only a defect of RocketMQ explains a loss.
+  bool basic = false;     // If true, every change is tried on it.
+  bool window = false;    // If true, its outage means nothing.
   bool variant = false;   // If true, a change that makes it apply does not cause its outage.
   bool may_lose = false;  // The settings allow a loss, even if these runs show none.
   std::shared_ptr<const Experiment> experiment;
@@ -42,11 +48,13 @@ struct Observation {
 };
 using Observations = std::vector<Observation>;
 
-enum class SeedChoice : std::uint8_t { of_search, fresh };
-// Returns what the cells do under a change, or nothing if the change cannot be simulated. With
-// `windows` false, it may leave those out.
+// `spread` is several further seeds, which show how much an outage varies.
+enum class SeedChoice : std::uint8_t { of_search, fresh, spread };
+// Names entries of the catalogue. An empty set stands for all cells.
+using Entries = std::set<std::string>;
+// Returns what the cells do under a change, or nothing if the change cannot be simulated.
 using Simulate =
-    std::function<Observations(const Remedies& change, SeedChoice seeds, bool windows)>;
+    std::function<Observations(const Remedies& change, SeedChoice seeds, const Entries& entries)>;
 using Propose = std::function<std::vector<Remedies>(const Problem&)>;
 
 class Adviser {
@@ -57,31 +65,44 @@ class Adviser {
   // fresh seeds. `fix` then returns that change.
   reports::Advice against_loss(const Propose& propose);
   const Remedies& fix() const { return fix_; }
-  // Adds the alternatives that do something better than the fix.
-  void add_alternatives(reports::Advice& advice);
+  // Searches for the best change without new hosts, and then for those with new hosts. `offered`
+  // then returns the change of each fix.
+  reports::Advice offer(const Propose& propose, const Propose& alternatives);
+  const std::vector<Remedies>& offered() const { return offered_; }
 
   // Returns a change with its effect, or "". There must be one observation with one run.
-  std::string against(const reports::Diagnosis& diagnosis);
+  std::string against(const reports::Diagnosis& diagnosis, const Propose& propose);
 
   const Observations& before() const { return before_; }
   // Returns the proposals for the cells as they are.
   std::vector<Remedies> proposals(const Propose& propose) const;
   // Simulates each change only once.
   const Observations& under(const Remedies& change, SeedChoice seeds = SeedChoice::of_search,
-                            bool windows = true);
+                            const Entries& entries = {});
 
  private:
-  // Lower is better: single faults that lose, windows that still lose, faults that stop writes.
-  using Score = std::array<std::int64_t, 3>;
-  Score score_of(const Observations& after) const;
-  Remedies search(const Propose& propose);
-  Remedies without_needless(Remedies change);
-  std::map<std::string, std::string> closed_by(const Remedies& change);
+  // Lower is better: losses from one fault, endless outages, hosts, losses from several faults.
+  using Score = std::array<std::int64_t, 4>;
+  // With `closing`, neither hosts count nor new losses that need several faults.
+  enum class Goal : std::uint8_t { rank, closing };
+  Score score_of(const Observations& after, Goal goal) const;
+  Remedies climb(Remedies change, const Propose& propose, Goal goal, const Entries& entries);
+  Remedies search(Remedies change, const Propose& propose, Goal goal);
+  // Returns the worse of the search's runs and of those with fresh seeds, for each cell.
+  Observations checked(const Remedies& change);
+  bool helps(const Remedies& change);
+  void add_tried(reports::Advice& advice);
+
+  std::vector<Remedies> candidates(const Propose& propose, const Propose& alternatives);
+  void recheck_present(const Remedies& change);
+  reports::Fix with_confirmed_outages(const Remedies& change);
+  bool is_worth_offering(const Remedies& change, const reports::Advice& advice);
 
   Observations before_;
   Simulate simulate_;
-  std::map<std::tuple<std::string, SeedChoice, bool>, Observations> known_;
-  std::vector<Remedies> tried_;
+  std::map<std::tuple<std::string, SeedChoice, Entries>, Observations> known_;
+  std::vector<std::pair<Remedies, Entries>> tried_;
+  std::vector<Remedies> offered_;
   Remedies fix_;
 };
 
@@ -90,15 +111,25 @@ std::vector<Remedies> proposals_for(const Problem& problem);
 // Also returns the settings that only narrow a loss, and the switches of the hardened broker.
 std::vector<Remedies> all_proposals_for(const Problem& problem);
 std::vector<Remedies> alternatives_for(const Problem& problem);
+// Returns the part of `proposals_for` that lets producers use the other broker groups.
+std::vector<Remedies> client_proposals_for(const Problem& problem);
+// Returns the proposals for all observations, each once.
+std::vector<Remedies> proposed(const Observations& observations, const Propose& propose);
+// A later remedy replaces an earlier one for the same thing.
+Remedies merged(Remedies change, const Remedies& more);
 
 // Returns a text such as "flushDiskType=SYNC_FLUSH, inSyncReplicas=2 and 2 slaves per master".
 std::string text_of(const Remedies& change);
-// Describes what is left after a change, and what got worse.
-std::string effect_in_words(const Remedies& change, const Observations& before,
-                            const Observations& after);
 // Returns the observation with that name, or null.
 const Observation* named(const Observations& all, const std::string& name);
-// Names the outage that is shortest in `after` compared with `before`, or returns "".
-std::string shorter_outage(const Observations& before, const Observations& after);
+
+// The observations of the next functions must not be empty.
+
+// Counts the machines of the brokers, the name servers and the controllers.
+std::int64_t hosts_of(const Observations& all);
+reports::Outlook outlook_of(const Observations& all);
+std::vector<reports::OutageChange> outage_changes(const Observations& before,
+                                                  const Observations& after);
+reports::Fix fix_of(const Remedies& change, const Observations& before, const Observations& after);
 
 }  // namespace drydock::scenarios

@@ -4,157 +4,215 @@
 
 #include <algorithm>
 
-#include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
+#include "engine/types/json_input.hpp"
+#include "scenarios/src/advice/addresses.hpp"
+#include "scenarios/src/advice/conf_text.hpp"
 #include "scenarios/src/bind/cluster.hpp"
+#include "scenarios/src/readers/container_start.hpp"
+#include "scenarios/src/spec/conf_file.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
-std::string line_break_of(const std::string& text) { return text.contains("\r\n") ? "\r\n" : "\n"; }
-
-bool is_continued(std::string_view line) {
-  while (line.ends_with('\n') || line.ends_with('\r')) line.remove_suffix(1);
-  return (line.size() - (line.find_last_not_of('\\') + 1)) % 2 == 1;
-}
-
-// Lines that continue the entry become empty, so that all others keep their numbers.
-void replace_entry(const PropertyLine& entry, std::string line, const std::string& line_break,
-                   std::vector<std::string>& lines) {
-  for (auto i = static_cast<std::size_t>(entry.line - 1); i < lines.size(); ++i) {
-    const bool continued = is_continued(lines[i]);
-    lines[i] = std::exchange(line, "") + line_break;
-    if (!continued) break;
+class ClusterEdit {
+ public:
+  ClusterEdit(ClusterOptions options, ClusterSpec cluster)
+      : before_(std::move(cluster)), keys_(before_.settings), others_(before_.controller.files) {
+    std::erase_if(options.set, [](const std::string& text) {
+      return !text.substr(0, text.find('=')).contains('/');
+    });
+    std::erase_if(keys_, [](const auto& key) { return is_secret_key(key.first); });
+    changed_.options = std::move(options);
   }
-}
 
-// A new broker's file is a copy of another's, without that one's addresses.
-UserConfiguration new_file(const GroupSpec& group, int position) {
-  const auto is_address = [](const std::string& key, const std::string& /*value*/) {
-    return key == "brokerIP1" || key == "brokerIP2";
-  };
-  const std::string stem = group.files.name.empty() ? "broker" : group.files.name;
-  return {fmt::format("{}-slave-{}.conf", stem, position),
-          without_entries(group.file(position).text, is_address, "# Set this host's address here."),
-          ""};
-}
-
-// The role is the one key in which the files of a group must differ.
-void add_group(const ClusterSpec& cluster, const GroupSpec& group, const Settings& keys, int slaves,
-               ChangedCluster& changed) {
-  const int given = static_cast<int>(group.files.slaves.size());
-  const bool grows = slaves > group.slaves;
-  for (int position = 0; position <= (grows ? slaves : given); ++position) {
-    const bool is_new = position > given;
-    UserConfiguration file = is_new ? new_file(group, position) : group.file(position);
-    const std::string before = is_new ? "" : file.text;
-    if (file.file.empty()) file.file = "master.conf";
-    for (const auto& [key, value] : keys) {
-      if (position == 0 || key != "brokerRole") file.text = with_key(file.text, key, value);
+  ChangedCluster apply(const Remedies& remedies) {
+    if (!remedies.empty()) convert_utf16();
+    input_ = static_cast<const ClusterInput&>(before_);
+    input_.conf.clear();
+    for (const Remedy& remedy : remedies) take(remedy);
+    for (const GroupSpec& group : before_.groups) add_group(group);
+    for (std::size_t i = 0; i < others_.size(); ++i)
+      add_file(others_[i], false, before_.controller.files[i].text);
+    for (const HaMode* const mode : ha_modes()) {
+      for (const UserConfiguration& file : mode->cluster_rules().files_for_move(remedies)) {
+        if (others_.empty()) add_file(file, true, "");
+      }
     }
-    const ClusterRules& rules = cluster.replication->cluster_rules();
-    for (const auto& [key, value] :
-         grows ? rules.keys_for_growth(group, position, slaves) : Settings())
-      file.text = with_key(file.text, key, value);
-    file.target.clear();
-    changed.files.push_back({file.file, is_new, before, file.text});
-    changed.cluster.conf.push_back(std::move(file));
+    if (separates_) {
+      for (UserConfiguration& file : input_.conf) file.machine.clear();
+      std::ranges::fill(input_.name_servers, "");
+      std::ranges::fill(input_.controllers, "");
+    }
+    if (separates_ || adds_name_server_ ||
+        std::ranges::any_of(changed_.files, &ChangedFile::is_new))
+      add_address_steps(before_, changed_);
+    changed_.cluster = spec_of(input_);
+    changed_.cluster.flags = before_.flags;
+    return std::move(changed_);
   }
-}
 
-}  // namespace
-
-std::vector<std::string> lines_of(const std::string& text) {
-  std::vector<std::string> lines;
-  for (std::size_t begin = 0; begin < text.size();) {
-    std::size_t end = std::min(text.find_first_of("\r\n", begin), text.size() - 1);
-    if (text.compare(end, 2, "\r\n") == 0) ++end;
-    lines.push_back(text.substr(begin, end + 1 - begin));
-    begin = end + 1;
+ private:
+  // No key has an effect in a file that RocketMQ cannot read. The files may then form other groups.
+  void convert_utf16() {
+    ClusterInput input = static_cast<const ClusterInput&>(before_);
+    for (UserConfiguration& file : input.conf) {
+      if (!file.text.contains('\0') || utf8_text(file.text) == file.text) continue;
+      file.text = utf8_text(file.text);
+      changed_.caveats.push_back(
+          fmt::format("First save {} as UTF-8, which RocketMQ can read.", file.file));
+    }
+    if (changed_.caveats.empty()) return;
+    changed_.steps = changed_.caveats;
+    std::ranges::copy(others_, std::back_inserter(input.conf));
+    ClusterSpec converted = with_groups(spec_of(std::move(input), before_.settings));
+    converted.flags = before_.flags;
+    before_ = std::move(converted);
   }
-  return lines;
-}
 
-std::string with_key(const std::string& text, const std::string& key, const std::string& value) {
-  std::vector<PropertyLine> entries = read_properties(text);
-  std::erase_if(entries, [&key](const PropertyLine& entry) { return entry.key != key; });
-  if (!entries.empty() && entries.back().value == value) return text;
-  std::string line = key + "=";
-  for (const char c : value) line += c == '\\' ? "\\\\" : c == '\n' ? "\\n" : std::string(1, c);
-  const std::string line_break = line_break_of(text);
-  std::vector<std::string> lines = lines_of(text);
-  if (!entries.empty()) {
-    replace_entry(entries.back(), line, line_break, lines);
-    return fmt::format("{}", fmt::join(lines, ""));
-  }
-  const bool unfinished = !text.empty() && !text.ends_with('\n') && !text.ends_with('\r');
-  const bool continued = !lines.empty() && is_continued(lines.back());
-  return text + (unfinished ? line_break : "") + (continued ? line_break : "") + line + line_break;
-}
-
-std::string without_entries(
-    const std::string& text,
-    const std::function<bool(const std::string& key, const std::string& value)>& leaves_out,
-    const std::string& comment) {
-  std::vector<std::string> lines = lines_of(text);
-  for (const PropertyLine& entry : read_properties(text)) {
-    if (leaves_out(entry.key, entry.value))
-      replace_entry(entry, comment, line_break_of(text), lines);
-  }
-  return fmt::format("{}", fmt::join(lines, ""));
-}
-
-ChangedCluster with_remedies(ClusterOptions options, const ClusterSpec& cluster,
-                             const Remedies& remedies) {
-  using enum Remedy::Of;
-  std::erase_if(options.set, [](const std::string& text) {
-    return !text.substr(0, text.find('=')).contains('/');
-  });
-  ChangedCluster changed{.options = std::move(options)};
-  static_cast<ClusterInput&>(changed.cluster) = cluster;
-  ClusterSpec& input = changed.cluster;
-  input.conf.clear();
-  Settings keys = cluster.settings;
-  std::erase_if(keys, [](const auto& key) { return is_secret_key(key.first); });
-  UserConfigurations others = cluster.controller.files;
-  int slaves_min = 0;
-  for (const Remedy& remedy : remedies) {
+  void take(const Remedy& remedy) {
+    using enum Remedy::Of;
+    ClusterOptions& options = changed_.options;
     switch (remedy.of) {
-      case broker_conf: keys.emplace_back(remedy.key, remedy.value); break;
+      case broker_conf: keys_.emplace_back(remedy.key, remedy.value); break;
       case controllers:
-        if (others.empty()) throw InputError("the controllers' files are not known");
-        for (UserConfiguration& file : others)
+        if (others_.empty()) throw InputError("the controllers' files are not known");
+        for (UserConfiguration& file : others_)
           file.text = with_key(file.text, remedy.key, remedy.value);
         break;
-      case producers: input.values["producer/" + remedy.key] = {remedy.value, "the fix"}; break;
-      case slaves: slaves_min = std::stoi(remedy.value); break;
-      case own_hosts: changed.options.separate_hosts = true; break;
+      case producers: {
+        const std::string path = "load/producers/producer/" + remedy.key + "=";
+        std::erase_if(options.set,
+                      [&path](const std::string& text) { return text.contains(path); });
+        options.set.push_back(path + remedy.value);
+        changed_.steps.push_back(
+            fmt::format("Give your producers {}={}.", remedy.key, remedy.value));
+        break;
+      }
+      case slaves:
+        slaves_ = std::stoi(remedy.value);
+        changed_.steps.emplace_back(
+            "Start the new brokers before a master waits for them. Without elections, an empty "
+            "slave gets only the last CommitLog file, so give it a copy of the master's store.");
+        break;
+      case name_server:
+        adds_name_server_ = true;
+        input_.name_servers.resize(std::max<std::size_t>(input_.name_servers.size(), 1) + 1);
+        changed_.steps.emplace_back(
+            "Run a name server on a new host, and add it to every broker and client.");
+        break;
+      case own_hosts:
+        separates_ = options.separate_hosts = true;
+        changed_.steps.emplace_back(
+            "Move each broker, name server and controller to a host of its own, with that host's "
+            "address.");
+        break;
       case pod_volume:
-        input.values[kPodVolumeName] = {remedy.value, "the fix"};
-        changed.options.pod_volume = remedy.value;
+        input_.values[kPodVolumeName] = {remedy.value, "the fix"};
+        options.pod_volume = remedy.value;
+        add_volume();
         break;
       case release:
-        input.values[kReleaseName] = {remedy.value, "the fix"};
-        changed.options.rocketmq = remedy.value;
+        input_.values[kReleaseName] = {remedy.value, "the fix"};
+        options.rocketmq = remedy.value;
+        changed_.steps.push_back("Install RocketMQ " + remedy.value + ".");
         break;
       default: throw InputError("only a drill can take this change");
     }
   }
-  for (const GroupSpec& group : cluster.groups)
-    add_group(cluster, group, keys, slaves_min, changed);
-  for (std::size_t i = 0; i < others.size(); ++i) {
-    changed.files.push_back(
-        {others[i].file, false, cluster.controller.files[i].text, others[i].text});
-    input.conf.push_back(others[i]);
+
+  // The files state where the store is, so that the image cannot put it beside the volume.
+  void add_volume() {
+    std::string root =
+        values_in(without_secrets(before_.groups.front().files.master.text))["storePathRootDir"];
+    if (!root.starts_with('/') || root.contains(' ')) root = "/home/rocketmq/store";
+    keys_.emplace_back("storePathRootDir", root);
+    for (const auto& [key, folder] : {std::pair("storePathCommitLog", "/commitlog"),
+                                      std::pair("storePathDLedgerCommitLog", "/dledger")}) {
+      const auto is_outside = [&root, key](const UserConfiguration& file) {
+        return sets_key(file, key) && !readers::is_at_or_below(value_of(file, key), root);
+      };
+      if (std::ranges::any_of(before_.conf, is_outside)) keys_.emplace_back(key, root + folder);
+    }
+    changed_.volume = fmt::format(R"(volumeClaimTemplates:  # in the StatefulSet's spec
+  - metadata: {{name: broker-store}}
+    spec:
+      accessModes: [ReadWriteOnce]
+      storageClassName: CLASS  # one whose volumes can move to another node
+      resources: {{requests: {{storage: 100Gi}}}}
+volumeMounts:  # in the broker's container, instead of any mount at or below this path
+  - {{name: broker-store, mountPath: {}}}
+)",
+                                  root);
   }
-  if (changed.options.separate_hosts) {
-    for (UserConfiguration& file : input.conf) file.machine.clear();
-    std::ranges::fill(input.name_servers, "");
-    std::ranges::fill(input.controllers, "");
+
+  void add_file(const UserConfiguration& file, bool is_new, const std::string& old_text) {
+    changed_.files.push_back({file.file, is_new, old_text, file.text});
+    input_.conf.push_back(file);
   }
-  changed.cluster = spec_of(ClusterInput(input));
-  changed.cluster.flags = cluster.flags;
-  return changed;
+
+  // Without brokerName, each broker takes its host's name, and a slave finds no master.
+  std::string name_for_growth(const GroupSpec& group) {
+    if (group.master.broker_name.empty() || !sets_key(group.files.master, "brokerName")) {
+      const std::string name = group.files.name.empty() ? "broker-a" : group.files.name;
+      changed_.steps.push_back(fmt::format(
+          "A master without brokerName has its host's name. To keep that, write it instead of "
+          "brokerName={} in all files of the group.",
+          name));
+      return name;
+    }
+    return group.master.broker_name;
+  }
+
+  // The role is the one key in which the files of a group must differ.
+  void add_group(const GroupSpec& group) {
+    const int given = static_cast<int>(group.files.slaves.size());
+    const bool grows = slaves_ > group.slaves;
+    const std::string name = grows ? name_for_growth(group) : "";
+    const std::string stem = group.files.name.empty() ? "broker" : group.files.name;
+    for (int position = 0; position <= (grows ? slaves_ : given); ++position) {
+      const bool is_new = position > given;
+      UserConfiguration file = group.file(position);
+      const std::string old_text = is_new ? "" : file.text;
+      const auto set = [&file](const std::string& key, const std::string& value) {
+        file.text = with_key(file.text, key, value);
+      };
+      if (file.file.empty()) file.file = "master.conf";
+      if (grows && !sets_key(file, "brokerName")) set("brokerName", name);
+      for (const auto& [key, value] : keys_) {
+        if (position == 0 || key != "brokerRole") set(key, value);
+      }
+      const ClusterRules& rules = before_.replication->cluster_rules();
+      for (const auto& [key, value] :
+           grows ? rules.keys_for_growth(group, position, slaves_) : Settings())
+        set(key, value);
+      if (adds_name_server_ && sets_key(file, "namesrvAddr"))
+        set("namesrvAddr", value_of(file, "namesrvAddr") + ";nameserver2.example:9876");
+      for (const char* key : {"brokerIP1", "brokerIP2"}) {
+        if (separates_ && !input_.conf.empty() && !file.machine.empty() && sets_key(file, key))
+          set(key, fmt::format("broker{}.example", input_.conf.size() + 1));
+      }
+      if (is_new)
+        file = {fmt::format("{}-slave-{}.conf", stem, position), for_new_host(file.text), ""};
+      add_file(file, is_new, old_text);
+    }
+  }
+
+  ClusterSpec before_;
+  Settings keys_;
+  UserConfigurations others_;
+  int slaves_ = 0;
+  bool separates_ = false;
+  bool adds_name_server_ = false;
+  ClusterInput input_;
+  ChangedCluster changed_;
+};
+
+}  // namespace
+
+ChangedCluster with_remedies(ClusterOptions options, const ClusterSpec& cluster,
+                             const Remedies& remedies) {
+  return ClusterEdit(std::move(options), cluster).apply(remedies);
 }
 
 }  // namespace drydock::scenarios

@@ -1,31 +1,19 @@
-// A change and its effect in words.
+// Compares what the faults do with and without a change.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
 
 #include "reports/record/numbers.hpp"
+#include "reports/render/advice_words.hpp"
 #include "scenarios/src/advice/adviser.hpp"
+#include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
-using reports::duration_text;
-
-constexpr std::int64_t kForEver = std::numeric_limits<std::int64_t>::max();
-constexpr std::int64_t kNoticeableNs = 1'000'000'000;
-
-std::string in_a_list(const std::vector<std::string>& parts, const char* last_joint) {
-  std::string text;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    if (i > 0) text += i + 1 == parts.size() ? last_joint : ", ";
-    text += parts[i];
-  }
-  return text;
-}
-
 std::string remedy_text(const Remedy& remedy) {
   using enum Remedy::Of;
+  if (!remedy.words.empty()) return remedy.words;
   std::string pair = remedy.key + "=" + remedy.value;
   switch (remedy.of) {
     case controllers: return pair + " on the controllers";
@@ -33,6 +21,7 @@ std::string remedy_text(const Remedy& remedy) {
     case jvms: return "JVM " + pair;
     case hosts: return "host " + pair;
     case slaves: return reports::counted(std::stoi(remedy.value), "slave") + " per master";
+    case name_server: return "a name server on another host";
     case own_hosts: return "a host for each broker";
     case pod_volume: return "a persistent volume for the whole store";
     case release: return "RocketMQ " + remedy.value;
@@ -43,132 +32,143 @@ std::string remedy_text(const Remedy& remedy) {
   return pair;
 }
 
-// Returns "if A or B" for few faults, and their names for many.
-std::string when_in_words(const std::vector<const Observation*>& cases) {
-  if (cases.front()->condition.empty()) return "in " + reports::counted(std::ssize(cases), "cell");
+std::vector<std::string> parts_of(const Remedies& change) {
   std::vector<std::string> parts;
-  for (const Observation* seen : cases)
-    parts.push_back(cases.size() > 2 ? seen->name : seen->condition);
-  return cases.size() > 2 ? "in " + in_a_list(parts, " and ") : "if " + in_a_list(parts, " or ");
+  for (const Remedy& remedy : change) parts.push_back(remedy_text(remedy));
+  return parts;
 }
 
-std::string outcome_in_words(const Observations& after) {
-  std::vector<const Observation*> losing;
-  std::vector<const Observation*> stopped;
-  std::int64_t faults = 0;
-  std::int64_t safe = 0;
-  for (const Observation& seen : after) {
-    if (seen.window) continue;
-    ++faults;
-    safe += seen.is_safe() ? 1 : 0;
-    if (seen.loses()) losing.push_back(&seen);
-    if (seen.harm.stays_down || seen.harm.unread) stopped.push_back(&seen);
+std::string title_of(const Remedies& change, const Drill& before, const Drill& after) {
+  using enum Remedy::Of;
+  if (&ha_mode_of(before) != &ha_mode_of(after))
+    return fmt::format("{} mode", ha_mode_of(after).name());
+  for (const Remedy& remedy : change) {
+    if (remedy.of == slaves) return reports::counted(std::stoi(remedy.value), "slave");
+    if (remedy.of == name_server || remedy.of == own_hosts) return "more hosts";
+    if (remedy.of == pod_volume) return "a volume";
+    if (remedy.of == release) return "release " + remedy.value;
   }
-  if (faults == 0) {
-    return fmt::format("no loss in {} of {}", std::ranges::count_if(after, &Observation::is_safe),
-                       reports::counted(std::ssize(after), "window"));
-  }
-  std::string text =
-      !losing.empty() ? "still loses messages " + when_in_words(losing)
-      : after.front().condition.empty()
-          ? "no loss, also with another seed"
-          : fmt::format("no loss under {}{}", safe < faults ? fmt::format("{} of ", safe) : "",
-                        reports::counted(faults, "single fault"));
-  if (stopped.empty()) return losing.empty() ? text + ", and writes resume" : text;
-  if (stopped == losing) return text + ", and then writes do not resume";
-  return text + (losing.empty() ? ", but" : ", and") + " writes do not resume " +
-         when_in_words(stopped);
+  return "settings only";
 }
 
-std::int64_t outage_of(const Observation& seen,
+reports::FaultCase case_of(const Observation& seen) {
+  return {seen.entry.empty() ? seen.name : seen.entry,
+          seen.condition,
+          seen.needs,
+          seen.harm.lost,
+          seen.harm.worst_seed,
+          seen.defect};
+}
+
+std::int64_t outage_of(const Observation* seen,
                        std::int64_t reports::Harm::* which = &reports::Harm::outage_ns) {
-  return seen.harm.stays_down ? kForEver : seen.harm.*which;
+  if (seen == nullptr) return 0;
+  return seen->harm.stays_down ? reports::kEndlessOutage : seen->harm.*which;
 }
 
-// Returns the fault whose outage grows most from `from` to `to`, if that is by more than a quarter
-// and by ten seconds. Otherwise returns null. Boot times and route polls vary more than that
-// between seeds, so every run of `to` must also be longer than every run of `from`.
-const Observation* most_grown(const Observations& from, const Observations& to, bool endless_too) {
-  const Observation* most = nullptr;
-  std::int64_t most_ns = 10'000'000'000;
-  for (const Observation& seen : to) {
-    const Observation* const other = named(from, seen.name);
-    if (seen.window || (seen.harm.stays_down && !endless_too)) continue;
-    if (other == nullptr && (endless_too || seen.variant)) continue;
-    // The loss of a fault is reported instead of its outage.
-    if (seen.loses() && !endless_too) continue;
-    if (other != nullptr && outage_of(seen, &reports::Harm::shortest_outage_ns) - kNoticeableNs <=
-                                outage_of(*other, &reports::Harm::longest_outage_ns))
-      continue;
-    const std::int64_t from_ns = other == nullptr ? 0 : outage_of(*other);
-    if (outage_of(seen) - from_ns <= std::max(most_ns, from_ns / 4)) continue;
-    most_ns = outage_of(seen) - from_ns;
-    most = &seen;
-  }
-  return most;
+// Returns true if the outage is longer by more than a quarter and by ten seconds. Boot times and
+// route polls vary more than that between seeds, so each run must also be longer than each other.
+bool is_longer(const Observation* seen, const Observation* other) {
+  constexpr std::int64_t kSecondNs = 1'000'000'000;
+  return outage_of(seen) - outage_of(other) > std::max(10 * kSecondNs, outage_of(other) / 4) &&
+         outage_of(seen, &reports::Harm::shortest_outage_ns) - kSecondNs >
+             outage_of(other, &reports::Harm::longest_outage_ns);
 }
 
-std::string outage_change(const Observation* before, const Observation& after) {
-  std::string was = "none";
-  if (before != nullptr && outage_of(*before) >= kNoticeableNs)
-    was = before->harm.stays_down ? "endless" : duration_text(before->harm.outage_ns);
-  return fmt::format("outage {} -> {}{}", was, duration_text(after.harm.outage_ns),
-                     after.condition.empty() ? "" : " if " + after.condition);
-}
-
-std::string cost_in_words(const Observations& before, const Observations& after) {
-  std::vector<std::string> parts;
-  const std::int64_t before_ns = before.front().harm.send_ns;
-  const Observation* const first = named(after, before.front().name);
-  if (first != nullptr && first->harm.send_ns > 0) {
-    parts.push_back(fmt::format("median send {}{}",
-                                before_ns == 0 ? "" : duration_text(before_ns) + " -> ",
-                                duration_text(first->harm.send_ns)));
+// Gives each time that differs only as much as seeds do its earlier value.
+Observations without_noise(const Observations& before, Observations after) {
+  for (Observation& seen : after) {
+    const Observation* const was = named(before, seen.name);
+    if (was == nullptr) continue;
+    if (!is_longer(&seen, was) && !is_longer(was, &seen)) seen.harm.outage_ns = was->harm.outage_ns;
+    if (std::abs(seen.harm.send_ns - was->harm.send_ns) * 10 <= was->harm.send_ns)
+      seen.harm.send_ns = was->harm.send_ns;
   }
-  if (const Observation* const longer = most_grown(before, after, false))
-    parts.push_back(outage_change(named(before, longer->name), *longer));
-  std::vector<std::string> opened;
-  for (const Observation& seen : after) {
-    const Observation* const earlier = named(before, seen.name);
-    if (seen.window && seen.loses() && (earlier == nullptr || !earlier->loses()))
-      opened.push_back(seen.name);
-  }
-  if (!opened.empty()) parts.push_back("it opens " + in_a_list(opened, " and "));
-  return parts.empty() ? "" : fmt::format(" Cost: {}.", fmt::join(parts, "; "));
+  return after;
 }
 
 }  // namespace
 
-std::string text_of(const Remedies& change) {
-  std::vector<std::string> parts;
-  for (const Remedy& remedy : change) parts.push_back(remedy_text(remedy));
-  return in_a_list(parts, " and ");
+std::string text_of(const Remedies& change) { return reports::in_a_list(parts_of(change)); }
+
+std::int64_t hosts_of(const Observations& all) {
+  const Drill& drill = all.front().experiment->drill;
+  std::set<std::string> machines;
+  for (const HostSpec& host : drill.hosts) {
+    const auto is_here = [&host](const auto& process) { return process.host == host.name; };
+    if (std::ranges::any_of(drill.brokers, is_here) ||
+        std::ranges::any_of(drill.name_servers, is_here) || host.labels.contains("tier"))
+      machines.insert(host.machine.empty() ? host.name : host.machine);
+  }
+  return std::ssize(machines);
 }
 
-std::string effect_in_words(const Remedies& change, const Observations& before,
-                            const Observations& after) {
-  std::string text = fmt::format("{}: {}.{}", text_of(change), outcome_in_words(after),
-                                 cost_in_words(before, after));
+reports::Outlook outlook_of(const Observations& all) {
+  reports::Outlook outlook{.send_ns = all.front().harm.send_ns};
+  std::set<std::string> names;
+  for (const Observation& seen : all) {
+    const reports::FaultCase fault = case_of(seen);
+    const auto add_to = [&fault](reports::FaultCases& cases) {
+      if (!lists(cases, fault.name)) cases.push_back(fault);
+    };
+    if (names.insert(fault.name).second)
+      ++(seen.needs == 1 ? outlook.single_faults : outlook.combinations);
+    if (!seen.is_safe()) add_to(seen.loses() ? outlook.losses : outlook.unanswered);
+    if (seen.window) continue;
+    if (seen.harm.stays_down) {
+      add_to(outlook.endless);
+    } else {
+      outlook.longest_outage_ns = std::max(outlook.longest_outage_ns, seen.harm.outage_ns);
+    }
+  }
+  return outlook;
+}
+
+std::vector<reports::OutageChange> outage_changes(const Observations& before,
+                                                  const Observations& after) {
+  std::vector<reports::OutageChange> changes;
+  std::set<std::string> names;
+  for (const Observation& seen : after) {
+    const Observation* const was = named(before, seen.name);
+    if (seen.window || (was == nullptr && seen.variant)) continue;
+    if ((is_longer(&seen, was) || is_longer(was, &seen)) && names.insert(case_of(seen).name).second)
+      changes.push_back({case_of(seen), outage_of(was), outage_of(&seen)});
+  }
+  std::ranges::stable_sort(changes, {}, [](const reports::OutageChange& change) {
+    return change.after_ns - change.before_ns;
+  });
+  return changes;
+}
+
+reports::Fix fix_of(const Remedies& change, const Observations& before, const Observations& after) {
+  const Experiment& was = *before.front().experiment;
+  const Experiment& is = *after.front().experiment;
+  reports::Fix fix{.title = title_of(change, was.drill, is.drill),
+                   .parts = parts_of(change),
+                   .new_hosts = std::max<std::int64_t>(hosts_of(after) - hosts_of(before), 0),
+                   .outlook = outlook_of(without_noise(before, after)),
+                   .outages = outage_changes(before, after)};
+  fix.only_settings = fix.new_hosts == 0;
   for (const Remedy& remedy : change) {
-    if (!remedy.cost.empty()) text += " " + remedy.cost;
+    if (remedy.of == Remedy::Of::broker_conf) fix.settings[remedy.key] = remedy.value;
+    if (remedy.of > Remedy::Of::controllers) fix.only_settings = false;
+    if (remedy.of == Remedy::Of::behaviour) fix.needs_code = true;
+    if (!remedy.cost.empty()) fix.caveats.push_back(remedy.cost);
+  }
+  const reports::Outlook now = outlook_of(before);
+  for (const reports::FaultCase& loss : now.losses) {
+    if (!lists(fix.outlook.losses, loss.name) && !lists(fix.outlook.unanswered, loss.name))
+      fix.closes.push_back(loss);
+  }
+  for (const reports::FaultCase& loss : fix.outlook.losses) {
+    if (!lists(now.losses, loss.name)) fix.opens.push_back(loss);
   }
   // The selected faults may not reach a known loss of the new mode or release.
-  for (const std::string& known : after.front().experiment->facts.risks) {
-    if (std::ranges::count(before.front().experiment->facts.risks, known) == 0 &&
-        std::ranges::none_of(after, &Observation::loses))
-      text += " " + known;
+  for (const std::string& known : is.facts.risks) {
+    if (std::ranges::count(was.facts.risks, known) == 0 && fix.outlook.losses.empty())
+      fix.caveats.push_back(known);
   }
-  const auto has_switch = [](const Remedy& remedy) { return remedy.of == Remedy::Of::behaviour; };
-  if (std::ranges::none_of(change, has_switch)) return text;
-  return "No setting prevents this loss, which needs a change in RocketMQ's code. In Drydock's "
-         "model, " +
-         text;
-}
-
-std::string shorter_outage(const Observations& before, const Observations& after) {
-  const Observation* const longer = most_grown(after, before, true);
-  if (longer == nullptr) return "";
-  return fmt::format(" Gain: {}.", outage_change(longer, *named(after, longer->name)));
+  return fix;
 }
 
 }  // namespace drydock::scenarios

@@ -1,8 +1,12 @@
 # Only the program has the adviser, because it needs the reports' summaries.
 command_sources += files(
+  'addresses.cpp',
   'adviser.cpp',
+  'client_proposals.cpp',
   'cluster_change.cpp',
+  'conf_text.cpp',
   'effect.cpp',
+  'offers.cpp',
   'proposals.cpp',
   'trial_change.cpp',
 )

@@ -114,6 +114,14 @@ std::vector<Remedies> against_loss(const Problem& problem) {
   };
   if (!problem.losses.empty() && std::ranges::any_of(problem.drill.brokers, shares_host))
     all.push_back({{Remedy::Of::own_hosts}});
+  const auto beside_broker = [&problem](const auto& server) {
+    const std::vector<std::string> others = neighbours_of(problem.drill, server.host);
+    return std::ranges::any_of(problem.drill.brokers, [&](const BrokerSpec& broker) {
+      return std::ranges::count(others, broker.host) > 0;
+    });
+  };
+  if (problem.stays_down && std::ranges::all_of(problem.drill.name_servers, beside_broker))
+    all.push_back({{Remedy::Of::name_server}});
   return all;
 }
 
@@ -123,9 +131,9 @@ Remedies against_unflushed_queues(const Problem& problem) {
   if (!problem.has(reports::LossKind::not_in_queue)) return change;
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_consume_queue_least_pages > 0; }))
-    change.push_back(setting(
-        "flushConsumeQueueLeastPages", "0",
-        "Each active queue is then synced every second; the loss returns if that takes over 2 s."));
+    change.push_back(setting("flushConsumeQueueLeastPages", "0",
+                             "It syncs each active ConsumeQueue every second, and protects only if "
+                             "that takes under 2 s."));
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_interval_consume_queue > Duration::s(1); }))
     change.push_back(setting("flushIntervalConsumeQueue", "1000"));
@@ -135,9 +143,10 @@ Remedies against_unflushed_queues(const Problem& problem) {
 }  // namespace
 
 std::vector<Remedies> proposals_for(const Problem& problem) {
-  std::vector<Remedies> all = problem.cause
-                                  ? against_cause(*problem.cause, problem.drill, problem.cell)
-                                  : against_loss(problem);
+  std::vector<Remedies> all = client_proposals_for(problem);
+  std::ranges::move(problem.cause ? against_cause(*problem.cause, problem.drill, problem.cell)
+                                  : against_loss(problem),
+                    std::back_inserter(all));
   const HaMode& own = ha_mode_of(problem.drill);
   // A mode that neither elects masters nor excludes slaves replicates as the default mode does.
   const bool as_default = !own.elects_masters() && own.cluster_rules().allows_slaves();

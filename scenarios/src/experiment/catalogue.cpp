@@ -60,6 +60,9 @@ Json cell_settings(const Json& entry) {
   if (entry.at("tier") == "window") {
     settings["load/producers/producer/rate"] = "100/s";
     settings["load/producers/producer/body"] = "1 KiB";
+    // The group that is hit gets all of it.
+    settings["topics/drill"] = {
+        {"if", "group"}, {"queues", 4}, {"groups", Json::array({"${group}"})}};
   }
   settings.update(entry.value("set", Json::object()));
   return settings;
@@ -76,6 +79,8 @@ void add_expectations(const Json& entry, const std::string& cell, Json& job) {
   job["expectations"].push_back({{"if", fmt::format("{}", fmt::join(gaps, " or "))},
                                  {"then", {{"cells", cells}, {"allow", allowed}}},
                                  {"else", {{"cells", cells}, {"every_run", "acked_loss = 0"}}}});
+  job["expectations"].push_back(
+      {{"if", "unchecked-properties"}, {"cells", cells}, {"allow", Json::array({"torn_records"})}});
   // A master delivers messages before they are flushed or copied, so no setting excludes a skip.
   if (entry.at("tier") != "basic")
     job["expectations"].push_back({{"cells", cells}, {"allow", Json::array({"delivery_skipped"})}});
@@ -105,7 +110,7 @@ FaultNames faults_selected(const std::string& selection) {
   for (const auto& [name, entry] : catalogue().items()) {
     known.push_back(name);
     std::vector<std::string> selectors = {name, "all"};
-    if (entry["tier"] != "window") selectors.emplace_back("single");
+    if (entry.value("needs", 1) == 1) selectors.emplace_back("single");
     if (entry["tier"] == "basic") selectors.emplace_back("basic");
     for (const std::string& selector : selectors) unknown.erase(selector);
     if (std::ranges::any_of(selectors, [&](const auto& each) { return words.contains(each); }))
@@ -132,6 +137,7 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
                 Json& job) {
   const bool cells_differ = !further_part(names).empty();
   if (cells_differ) job["title"] = "Faults and loss windows of your cluster";
+  if (cells_differ) job["topics"] = {{"if", "group"}};  // A window declares its topic there.
   if (thin && !cells_differ) job["load"]["producers"]["producer"]["thin"] = thin_load(0, 4);
   for (const std::string& name : names) {
     const Json& entry = catalogue().at(name);
@@ -170,7 +176,12 @@ std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRele
         .obstacle = row.value("obstacle", ""),
         .group = group,
         .mode = row.value("mode", ""),
-        .variant = row.value("variant", false)};
+        .variant = row.value("variant", false),
+        .when = row.value("when", "")};
+    if (!row.contains("label") && !fault.when.empty()) {
+      fault.label = fault.when;
+      fault.label.front() = static_cast<char>(std::toupper(fault.label.front()));
+    }
     if (const Json gaps = row.value("gaps", Json()); !gaps.empty()) {
       fault.gap = gaps.front().value("text", "");
       fault.gap_name = gaps.front().value("name", "");

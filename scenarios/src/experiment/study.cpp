@@ -58,8 +58,11 @@ std::string assumptions_in_words(const Experiment& experiment) {
 
 reports::ConfStudy study_of(const Assembled& job) {
   const Experiment& experiment = job.experiment;
+  const std::string release =
+      fmt::format("RocketMQ {} (name yours with --rocketmq), ", experiment.facts.rocketmq);
   return {.cluster = cluster_in_words(job.cluster),
-          .assumed = assumptions_in_words(experiment),
+          .assumed = (job.cluster.values.contains(kReleaseName) ? "" : release) +
+                     assumptions_in_words(experiment),
           .faults = job.faults};
 }
 

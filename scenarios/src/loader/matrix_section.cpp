@@ -13,8 +13,8 @@ namespace {
 
 // Places that cells may differ in: the world and what happens in it. The rest makes the cells.
 void refuse_fixed_path(const JsonAt& json, const std::string& path) {
-  for (const char* part :
-       {"topology/hosts/", "topology/disks/", "behaviour/set/", "load/", "phases/", "faults/"}) {
+  for (const char* part : {"topology/hosts/", "topology/disks/", "behaviour/set/", "topics/",
+                           "load/", "phases/", "faults/"}) {
     if (path.starts_with(part)) return;
   }
   if (path == "behaviour/bugs" || path == "behaviour/preset") return;
@@ -30,7 +30,8 @@ void refuse_fixed_path(const JsonAt& json, const std::string& path) {
   }
   json.refuse(fmt::format(
       "this path cannot be varied; the matrix can vary paths in topology/hosts, topology/disks, "
-      "topology/controllers, topology/kubernetes, a broker's {}, behaviour/set, load, phases and "
+      "topology/controllers, topology/kubernetes, a broker's {}, behaviour/set, topics, load, "
+      "phases and "
       "faults, and also "
       "behaviour/bugs and "
       "behaviour/preset",

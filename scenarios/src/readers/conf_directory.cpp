@@ -10,6 +10,7 @@
 #include "engine/config/property_value.hpp"
 #include "reports/render/plain_text.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
+#include "scenarios/src/readers/fix_directory.hpp"
 #include "scenarios/src/readers/input_file.hpp"
 
 namespace drydock::readers {
@@ -140,6 +141,10 @@ class DirectoryScan {
       if (++entries_ > kDirectoryEntriesMax) refuse("has too many entries; name each file");
       // Editors, macOS and Kubernetes leave hidden entries that nobody means to be read.
       if (name.starts_with('.')) continue;
+      // What --fix-out has written is no part of the deployment around it.
+      if (name == kFixClusterFile || name == kFixPatchFile ||
+          is_fix_directory(root_ / prefix / name))
+        continue;
       if (is_directory((root_ / prefix / name).string())) {
         directories_.push_back(prefix + name + "/");
       } else {
@@ -192,6 +197,8 @@ ConfDirectory read_deployment_directory(const std::string& path) {
       "has both manifests and brokers' files; name the manifests with --conf, and also the files "
       "if the pods read those";
   DirectoryScan scan(path);
+  if (is_fix_directory(path))
+    return scan.result(scan.find({".conf"}, {broker, addresses, controller}));
   if (const FoundFiles project = compose_file_in(scan); !project.empty())
     return {.files = scan.result(project).files};
   FoundFiles found =

@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 
 #include "scenarios/src/drill/digest.hpp"
@@ -38,11 +39,25 @@ std::map<std::string, std::string>& input_digests() {
   return digests;
 }
 
+std::map<std::string, std::string>& replaced_texts() {
+  static std::map<std::string, std::string> texts;
+  return texts;
+}
+
 }  // namespace
+
+ReplacedFiles::ReplacedFiles(std::map<std::string, std::string> texts) {
+  replaced_texts() = std::move(texts);
+}
+ReplacedFiles::~ReplacedFiles() { replaced_texts().clear(); }
 
 const std::map<std::string, std::string>& files_read() { return input_digests(); }
 
 std::string read_file(const std::string& path, std::int64_t bytes_max) {
+  for (const auto& [replaced, text] : replaced_texts()) {
+    std::error_code unknown;
+    if (std::filesystem::canonical(path, unknown) == replaced) return text;
+  }
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "re"),
                                                              std::fclose);
   struct stat status = {};

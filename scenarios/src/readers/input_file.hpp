@@ -21,4 +21,14 @@ std::string read_file(const std::string& path, std::int64_t bytes_max = kInputBy
 // These are the inputs that the shards of a command must have in common.
 const std::map<std::string, std::string>& files_read();
 
+// While it exists, read_file returns these texts for the files with these canonical paths. That
+// shows what a deployment would be after a patch.
+class ReplacedFiles {
+ public:
+  explicit ReplacedFiles(std::map<std::string, std::string> texts);
+  ReplacedFiles(const ReplacedFiles&) = delete;
+  ReplacedFiles& operator=(const ReplacedFiles&) = delete;
+  ~ReplacedFiles();
+};
+
 }  // namespace drydock::readers

@@ -17,12 +17,6 @@ namespace {
 
 constexpr std::size_t kListedProcessesMax = 64;
 
-bool is_loopback_host(std::string_view host) {
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  return host.starts_with("127.") || host.starts_with("localhost") || host == "::1" ||
-         host == "0:0:0:0:0:0:0:1";
-}
-
 // Returns an empty string if the host can mean another machine for each process.
 std::string machine_at(std::string host) {
   if (has_placeholder(host)) return "";
@@ -155,6 +149,12 @@ void add_listed_servers(const scenarios::UserConfigurations& files,
 }
 
 }  // namespace
+
+bool is_loopback_host(std::string_view host) {
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  return host.starts_with("127.") || host.starts_with("localhost") || host == "::1" ||
+         host == "0:0:0:0:0:0:0:1";
+}
 
 std::vector<std::string> list_parts(std::string_view list, char separator) {
   std::vector<std::string> parts;

@@ -11,6 +11,7 @@ namespace drydock::readers {
 
 // Returns the parts of a list without blanks around them, and without empty ones.
 std::vector<std::string> list_parts(std::string_view list, char separator);
+bool is_loopback_host(std::string_view host);
 
 // Gives processes with one address the same machine, and keeps together those that have the same
 // machine already. A process that shares nothing ends up without a machine.

@@ -8,6 +8,7 @@ readers_sources += files(
   'conf_dump.cpp',
   'container_start.cpp',
   'file_kind.cpp',
+  'fix_directory.cpp',
   'input_file.cpp',
   'jvm_flags.cpp',
   'machines.cpp',

@@ -12,6 +12,7 @@
 #include "scenarios/src/readers/conf_directory.hpp"
 #include "scenarios/src/readers/conf_dump.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
+#include "scenarios/src/readers/fix_directory.hpp"
 #include "scenarios/src/readers/input_file.hpp"
 #include "scenarios/src/readers/machines.hpp"
 #include "scenarios/src/readers/manifest.hpp"
@@ -202,7 +203,8 @@ void read_conf_arguments(const std::vector<std::string>& arguments, ClusterInput
                     "has no broker settings. It seems to be a name server's file; add a broker's");
   }
   check_name_servers(input);
-  place_on_machines(input);
+  const auto fix = std::ranges::find_if(arguments, is_fix_directory);
+  if (fix == arguments.end() || !add_fix_context(*fix, input)) place_on_machines(input);
 }
 
 }  // namespace drydock::readers

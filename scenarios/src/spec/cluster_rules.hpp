@@ -70,6 +70,8 @@ class ClusterRules {
                                    int /*slaves*/) const {
     return {};
   }
+  // Returns the files of this mode's own processes, if `change` moves a cluster to this mode.
+  virtual UserConfigurations files_for_move(const Remedies& /*change*/) const { return {}; }
 };
 
 // Describes a group whose store another host can take over.

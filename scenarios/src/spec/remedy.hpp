@@ -21,6 +21,7 @@ struct Remedy {
     hosts,        // A path in each broker's host.
     behaviour,    // A switch, which needs a change in RocketMQ's code.
     slaves,       // The value is the number of slaves that every master has at least.
+    name_server,  // One more name server, on a host of its own.
     own_hosts,    // No two processes share a machine.
     pod_volume,   // The value is as for --pod-volume.
     release,
@@ -29,7 +30,8 @@ struct Remedy {
   Of of = Of::broker_conf;
   std::string key = {};
   std::string value = {};
-  std::string cost = {};  // A drawback that a drill may not show, as a sentence.
+  std::string cost = {};   // A drawback that a drill may not show, as a sentence.
+  std::string words = {};  // Its name for the user, if that does not follow from the key.
 
   friend bool operator==(const Remedy&, const Remedy&) = default;
 };

@@ -150,6 +150,7 @@ class ClassicCluster final : public ClusterRules {
       traits.power_gap = traits.blackout_gap =
           "ASYNC_FLUSH acknowledges before the message is on disk.";
     traits.destruction_gap = traits.lag_gap = gap_of_replication(group);
+    traits.facts["unchecked-properties"] = !group.master.store.force_verify_prop_crc;
     traits.obstacle = why_no_promotion(group);
     if (group.slaves == 0) return;
 

@@ -164,9 +164,12 @@ class ControllerCluster final : public ClusterRules {
     if (is_4_9(first.release()) || first.ha.is_elected() ||
         !ha_mode_of(problem.drill).cluster_rules().allows_slaves())
       return {};
-    Remedies move = {setting("enableControllerMode", "true"),
-                     setting("controllerAddr", "c1:9878;c2:9878;c3:9878"),
-                     setting("allAckInSyncStateSet", "true")};
+    Remedies move = {
+        setting("enableControllerMode", "true"),
+        {.key = "controllerAddr",
+         .value = "controller1.example:9878;controller2.example:9878;controller3.example:9878",
+         .words = "3 controllers"},
+        setting("allAckInSyncStateSet", "true")};
     const auto reset = [&](const char* key, const char* value, const auto& is_set) {
       if (problem.any_master(is_set)) move.push_back(setting(key, value));
     };
@@ -177,6 +180,21 @@ class ControllerCluster final : public ClusterRules {
     reset("transientStorePoolEnable", "false",
           [](const auto& it) { return it.store.transient_store_pool_enable; });
     return {problem.with_slaves(std::move(move), 1)};
+  }
+
+  UserConfigurations files_for_move(const Remedies& change) const override {
+    UserConfigurations files;
+    if (std::ranges::count(change, "controllerAddr", &Remedy::key) == 0) return files;
+    for (int i = 1; i <= 3; ++i) {
+      files.push_back({fmt::format("controller{}.conf", i),
+                       fmt::format("controllerDLegerGroup=controllers\n"
+                                   "controllerDLegerPeers=n1-controller1.example:9878;"
+                                   "n2-controller2.example:9878;n3-controller3.example:9878\n"
+                                   "controllerDLegerSelfId=n{}\n",
+                                   i),
+                       "controller"});
+    }
+    return files;
   }
 };
 

@@ -117,7 +117,8 @@ class DLedgerCluster final : public ClusterRules {
     for (const DLedgerPeer& peer : group.master.ha.dledger.peers) free_ids.push_back(peer.id);
     for (auto i = std::ssize(free_ids); i <= slaves; ++i) {
       free_ids.push_back(fmt::format("new{}", i));
-      peers += fmt::format("{}new{}-{}-{}:40911", peers.empty() ? "" : ";", i, group.files.name, i);
+      peers += fmt::format("{0}new{1}-new{1}.{2}.example:40911", peers.empty() ? "" : ";", i,
+                           group.files.name);
     }
     const int given = static_cast<int>(group.files.slaves.size());
     for (int i = 0; i <= given; ++i) std::erase(free_ids, value_of(group.file(i), "dLegerSelfId"));

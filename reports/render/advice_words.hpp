@@ -1,0 +1,24 @@
+// The adviser's result in words and tables.
+#pragma once
+
+#include "reports/record/advice.hpp"
+#include "reports/render/brief.hpp"
+
+namespace drydock::reports {
+
+// Returns "a, b and c".
+std::string in_a_list(const std::vector<std::string>& parts, const char* last_joint = " and ");
+std::string capitalised(std::string text);
+
+// Returns one paragraph on the best fix, with its effect and its cost, or on why there is none.
+std::string best_fix_in_words(const Advice& advice);
+
+// Returns sentences on the harm that is left with a fix.
+std::string remainder_in_words(const Fix& fix);
+
+// Returns a table with a column for the cluster as it is, and one for each fix.
+Rows fix_table(const Advice& advice);
+// Returns what each fix changes and costs, under its letter.
+std::vector<BriefNote> fix_notes(const Advice& advice);
+
+}  // namespace drydock::reports

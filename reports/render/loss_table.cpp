@@ -1,0 +1,95 @@
+#include "reports/render/loss_table.hpp"
+
+#include <fmt/format.h>
+
+#include "reports/record/numbers.hpp"
+#include "reports/render/advice_words.hpp"
+
+namespace drydock::reports {
+namespace {
+
+// Returns one loss for each entry of the catalogue, however many groups it hits.
+std::vector<Risk> distinct_losses(const std::vector<Risk>& risks) {
+  std::vector<Risk> losses;
+  for (const Risk& risk : risks) {
+    if (risk.kind != RiskKind::loss || risk.cell.empty()) continue;
+    const auto known = std::ranges::find(losses, risk.name, &Risk::name);
+    if (known == losses.end()) {
+      losses.push_back(risk);
+    } else {
+      known->condition += ", " + risk.group;
+    }
+  }
+  return losses;
+}
+
+BriefTable table_of_losses(const std::vector<Risk>& losses, bool advised) {
+  BriefTable table{
+      {{"How this cluster can lose acked messages", "Faults", "Closed by", "On real RocketMQ"}}};
+  for (const Risk& loss : losses) {
+    std::string closers = fmt::format("{}", fmt::join(loss.fixes, ", "));
+    if (closers.empty()) closers = advised ? "no fix" : "-";
+    table.rows.push_back({capitalised(loss.condition), std::to_string(loss.needs), closers,
+                          loss.seen_on_rocketmq ? "seen" : "not confirmed"});
+    table.links.push_back({loss.cell, loss.why});
+  }
+  return table;
+}
+
+std::string losses_counted(std::int64_t count) {
+  return fmt::format("{} {}", count, count == 1 ? "loss" : "losses");
+}
+
+// A loss is a defect only if it stays under settings that should exclude it.
+void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, Brief& brief) {
+  const Fix* const best = result.advice->best();
+  const FaultCases& left = (best == nullptr ? result.advice->now : best->outlook).losses;
+  std::vector<BriefNote> notes;
+  std::int64_t open = 0;
+  std::int64_t defects = 0;
+  for (const Risk& loss : losses) {
+    if (!loss.fixes.empty()) continue;
+    ++open;
+    const auto stays = std::ranges::find(left, loss.name, &FaultCase::name);
+    if (!loss.closed_by.empty()) {
+      notes.push_back({"", fmt::format("{}: avoid this loss by {}.", capitalised(loss.condition),
+                                       loss.closed_by)});
+    } else if (stays != left.end() && !stays->defect.empty()) {
+      ++defects;
+      notes.push_back(
+          {"", fmt::format("{}: {}", capitalised(loss.condition), stays->defect), loss.needs > 1});
+    }
+  }
+  if (best != nullptr) brief.notes.push_back({"Remains", remainder_in_words(*best)});
+  if (open == 0) return;
+  std::string text = fmt::format("The table has {} that no fix closes.", losses_counted(open));
+  if (defects > 0) {
+    text += fmt::format(" Defects of RocketMQ {} cause {}.", result.facts.rocketmq,
+                        defects < open ? fmt::format("{} of them", defects)
+                        : open == 1    ? "it"
+                                       : "them");
+  }
+  brief.notes.push_back({best == nullptr ? "Remains" : "", text});
+  std::ranges::move(notes, std::back_inserter(brief.notes));
+}
+
+}  // namespace
+
+void add_losses_and_fixes(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief) {
+  const std::vector<Risk> losses = distinct_losses(risks);
+  if (!losses.empty())
+    brief.more_tables.push_back(table_of_losses(losses, result.advice != nullptr));
+  if (!result.advice) return;
+  const Advice& advice = *result.advice;
+  if (!advice.fixes.empty()) {
+    brief.more_tables.push_back({fix_table(advice)});
+    if (result.study->ungated.empty())
+      brief.more_tables.back().rows[0][0] = "Under these faults only";
+  }
+  if (advice.best() == nullptr && (advice.degraded.empty() || !risks.empty()))
+    brief.notes.push_back({"Fix", advice.why_no_fix});
+  std::ranges::move(fix_notes(advice), std::back_inserter(brief.notes));
+  add_remaining(result, losses, brief);
+}
+
+}  // namespace drydock::reports

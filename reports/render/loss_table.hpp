@@ -1,0 +1,12 @@
+// The part of the main job's summary that lists the ways to lose messages, and what closes them.
+#pragma once
+
+#include "reports/render/brief.hpp"
+#include "reports/render/risks.hpp"
+
+namespace drydock::reports {
+
+// Adds the table of losses, the table of fixes, and the notes that explain both.
+void add_losses_and_fixes(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief);
+
+}  // namespace drydock::reports

@@ -1,0 +1,30 @@
+// Edits the text of a properties file.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace drydock::scenarios {
+
+using KeyValues = std::map<std::string, std::string>;
+
+// Returns the lines of a text, each with its line break.
+std::vector<std::string> lines_of(const std::string& text);
+// Returns true if a backslash joins the next line to this one.
+bool is_continued(std::string_view line);
+// Returns the last value of each key.
+KeyValues values_in(const std::string& text);
+// Returns the keys of `after` that have another value in `before`, or none.
+KeyValues changed_values(const std::string& before, const std::string& after);
+
+// Returns the text with a value for `key`, in the place of its last line for that key. All other
+// lines keep their numbers.
+std::string with_key(const std::string& text, const std::string& key, const std::string& value);
+std::string without_key(const std::string& text, const std::string& key);
+
+// Returns the entries that may be shown. It has no comments, because any of them can hold a
+// password. If it lacks an entry, its first line says so.
+std::string without_secrets(const std::string& text);
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,228 @@
+#include "tools/experiment/cluster_advice.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "engine/types/present.hpp"
+#include "reports/expect/expect.hpp"
+#include "reports/render/risks.hpp"
+#include "scenarios/src/advice/adviser.hpp"
+#include "scenarios/src/bind/cluster.hpp"
+#include "tools/batch/runs.hpp"
+#include "tools/experiment/drill_advice.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::FaultNames;
+using scenarios::Observation;
+using scenarios::Observations;
+using scenarios::SeedChoice;
+
+constexpr const char* kAlwaysApplies = "process-kill";
+
+Observation observation_of(const reports::StudiedFault& fault, reports::CellResult result,
+                           std::shared_ptr<const scenarios::Experiment> experiment) {
+  const auto cell = std::ranges::find(experiment->cells, result.id, &scenarios::Cell::id);
+  const reports::Harm harm = harm_of(result, fault.group);
+  const bool basic = fault.tier == reports::FaultTier::basic;
+  return {.name = fault.cell,
+          .entry = fault.name,
+          .condition = fault.when,
+          .needs = fault.needs,
+          .defect = fault.gap.empty() ? fault.defect : "",
+          .basic = basic,
+          .window = fault.tier == reports::FaultTier::window,
+          .variant = fault.variant,
+          .may_lose = basic && !fault.gap.empty(),
+          .experiment = std::move(experiment),
+          .cell = &*cell,
+          .result = std::move(result),
+          .harm = harm};
+}
+
+// Runs the selected faults on the cluster with a change, and each of them only once.
+class ChangedRuns {
+ public:
+  ChangedRuns(const MainJob& job, const PoolOptions& pool, const Observations& before)
+      : job_(job), pool_(pool), before_(before) {}
+
+  Observations operator()(const scenarios::Remedies& change, SeedChoice seeds,
+                          const scenarios::Entries& entries) {
+    FaultNames names = job_.selected;
+    std::erase_if(names,
+                  [&](const auto& name) { return !entries.empty() && !entries.contains(name); });
+    try {
+      Observations all = observe(change, seeds, names);
+      // A change can close a window so that it no longer applies. The kill then shows its cost.
+      return all.empty() ? observe(change, seeds, {kAlwaysApplies}) : all;
+    } catch (const scenarios::InputError&) {
+      return {};
+    }
+  }
+
+ private:
+  using ByEntry = std::map<std::string, Observations>;
+
+  Observations observe(const scenarios::Remedies& change, SeedChoice seeds,
+                       const FaultNames& names) {
+    ByEntry& known = known_[{text_of(change), seeds}];
+    FaultNames missing = names;
+    std::erase_if(missing, [&known](const std::string& name) { return known.contains(name); });
+    scenarios::ChangedCluster changed = with_remedies(job_.options, job_.gated.cluster, change);
+    changed.options.expect.clear();
+    // Groups that the change makes equal keep their own cells, so that they can be compared.
+    scenarios::ClusterSpec cluster = with_groups(changed.cluster);
+    const auto& groups = job_.gated.cluster.groups;
+    for (std::size_t i = 0; i < std::min(groups.size(), cluster.groups.size()); ++i)
+      cluster.groups[i].tested = groups[i].tested;
+    add(changed.options, cluster, scenarios::basic_part(missing), seeds, known);
+    add(for_further_faults(changed.options), cluster, scenarios::further_part(missing), seeds,
+        known);
+    Observations all;
+    for (const std::string& name : names) std::ranges::copy(known[name], std::back_inserter(all));
+    return all;
+  }
+
+  // The search repeats the worst run of each cell. The check takes a seed that nothing has used,
+  // and two where messages were lost.
+  std::vector<std::uint64_t> seeds_for(const std::string& cell, SeedChoice seeds) const {
+    const reports::RunList& runs = before_.front().result.runs;
+    const Observation* const seen = named(before_, cell);
+    if (seeds == SeedChoice::of_search)
+      return {seen == nullptr ? runs.front().seed : seen->harm.worst_seed};
+    const std::uint64_t fresh = runs.at(runs.size() - 1).seed + 1'001;
+    if (seeds == SeedChoice::spread) return {fresh + 2, fresh + 3, fresh + 4};
+    if (seen != nullptr && seen->loses()) return {fresh, fresh + 1};
+    return {fresh};
+  }
+
+  void add(const scenarios::ClusterOptions& options, const scenarios::ClusterSpec& cluster,
+           const FaultNames& names, SeedChoice seeds, ByEntry& known) const {
+    if (names.empty()) return;
+    // A job needs one fault that applies.
+    FaultNames bound = names;
+    if (scenarios::basic_part(names).empty()) bound.insert(bound.begin(), kAlwaysApplies);
+    scenarios::Assembled job = assemble_main_job(options, cluster, bound, scenarios::Load::thin);
+    if (!job.experiment.facts.unsimulated.empty() &&
+        job_.gated.experiment.facts.unsimulated.empty())
+      throw scenarios::InputError("the change depends on something that is not simulated");
+    std::erase_if(job.faults,
+                  [&](const auto& fault) { return std::ranges::count(names, fault.name) == 0; });
+    if (job.faults.empty()) return;
+    const auto experiment =
+        std::make_shared<const scenarios::Experiment>(std::move(job.experiment));
+    const auto cell_of = [&experiment](const reports::StudiedFault& fault) {
+      return &*std::ranges::find(experiment->cells, fault.cell,
+                                 [](const scenarios::Cell& cell) { return cell.id.at("fault"); });
+    };
+    std::vector<WantedRun> wanted;
+    for (const reports::StudiedFault& fault : job.faults) {
+      for (const std::uint64_t seed : seeds_for(fault.cell, seeds))
+        wanted.push_back({cell_of(fault), seed});
+    }
+    std::vector<reports::RunResult> runs =
+        run_each(*experiment, wanted, jobs_of(pool_.jobs), pool_.limit);
+    std::size_t next = 0;
+    for (const reports::StudiedFault& fault : job.faults) {
+      const scenarios::Cell* const cell = cell_of(fault);
+      reports::CellResult result{.id = cell->id};
+      for (; next < wanted.size() && wanted[next].cell == cell; ++next)
+        result.runs.push_back(std::move(runs[next]));
+      reports::judge_cell(result, cell->expectations);
+      Observation seen = observation_of(fault, std::move(result), experiment);
+      // A few lucky runs do not close a loss that the settings still allow.
+      const Observation* const was = named(before_, fault.cell);
+      if (was != nullptr && was->loses() && !fault.gap.empty()) seen.may_lose = true;
+      known[fault.name].push_back(std::move(seen));
+    }
+  }
+
+  const MainJob& job_;
+  const PoolOptions& pool_;
+  const Observations& before_;
+  std::map<std::pair<std::string, SeedChoice>, ByEntry> known_;
+};
+
+struct DegradedRun {
+  std::pair<bool, std::int64_t> rank;  // A slow topic is worse than failed sends alone.
+  const Observation* seen = nullptr;
+  std::size_t run = 0;
+  reports::Diagnosis diagnosis;
+};
+
+// Returns the worst run for each cause of failed or slow sends on a topic that is not down.
+std::map<reports::Cause, DegradedRun> degraded_runs(const Observations& all) {
+  std::map<reports::Cause, DegradedRun> worst;
+  for (const Observation& seen : all) {
+    for (std::size_t i = 0; i < seen.result.runs.size() && !seen.window; ++i) {
+      const reports::RunResult run = seen.result.runs.at(i);
+      const reports::Degradation& found = run.health.degradation;
+      for (const reports::Diagnosis& diagnosis : diagnose(run)) {
+        const bool slow = diagnosis.symptom == reports::Symptom::slowdown;
+        const std::pair rank(slow, slow ? found.slow_ns : found.failing_ns);
+        if ((slow || diagnosis.symptom == reports::Symptom::failed_sends) &&
+            outlasts_outage(rank.second, run) && rank > worst[diagnosis.cause].rank)
+          worst[diagnosis.cause] = {rank, &seen, i, diagnosis};
+      }
+    }
+  }
+  return worst;
+}
+
+std::vector<reports::DegradedSends> advise_on_sends(const Observations& all,
+                                                    const PoolOptions& pool) {
+  std::vector<DegradedRun> runs;
+  for (const auto& [cause, run] : degraded_runs(all)) runs.push_back(run);
+  std::ranges::stable_sort(runs, std::greater<>(), &DegradedRun::rank);
+  std::vector<reports::DegradedSends> degraded;
+  for (const auto& [rank, seen, run, diagnosis] : runs) {
+    const std::string remedy = simulated_remedy(
+        *seen->experiment, pool, {.id = seen->result.id, .runs = {seen->result.runs.at(run)}},
+        diagnosis, scenarios::client_proposals_for);
+    degraded.push_back(
+        {{seen->entry, seen->condition},
+         std::string(name_of(diagnosis.cause)),
+         diagnosis.text,
+         remedy.empty() ? std::string(general_advice(diagnosis.cause)) : "Use " + remedy});
+  }
+  return degraded;
+}
+
+bool needs_promotion(const scenarios::ClusterSpec& cluster) {
+  return !traits_of(cluster, cluster.groups.front()).rejoin_steps.empty();
+}
+
+}  // namespace
+
+std::vector<scenarios::ChangedCluster> advise_on_cluster(const MainJob& job,
+                                                         const PoolOptions& pool,
+                                                         reports::DrillResult& result) {
+  Observations before;
+  for (const reports::Finding& finding : findings_of(result)) {
+    const bool gated = before.size() < result.cells.size();
+    const scenarios::Experiment& experiment = (gated ? job.gated : present(job.ungated)).experiment;
+    before.push_back(
+        observation_of(*finding.fault, *finding.cell, {std::shared_ptr<void>(), &experiment}));
+  }
+  scenarios::Adviser adviser(before, ChangedRuns(job, pool, before));
+  reports::Advice advice = adviser.offer(scenarios::proposals_for, scenarios::alternatives_for);
+  std::vector<scenarios::ChangedCluster> fixed;
+  for (reports::Fix& fix : advice.fixes) {
+    fixed.push_back(
+        with_remedies(job.options, job.gated.cluster, adviser.offered().at(fixed.size())));
+    fix.caveats.insert(fix.caveats.begin(), fixed.back().caveats.begin(),
+                       fixed.back().caveats.end());
+    if (needs_promotion(with_groups(fixed.back().cluster)) && !needs_promotion(job.gated.cluster)) {
+      fix.caveats.push_back(
+          fmt::format("An operator must replace a lost master, which is assumed to take {}.",
+                      scenarios::range_text(job.gated.experiment.drill.timing.operator_delay)));
+    }
+  }
+  advice.degraded = advise_on_sends(before, pool);
+  result.advice = std::make_shared<reports::Advice>(std::move(advice));
+  return fixed;
+}
+
+}  // namespace drydock::cli

@@ -1,0 +1,15 @@
+// The main job's search for fixes.
+#pragma once
+
+#include "scenarios/src/advice/cluster_change.hpp"
+#include "tools/experiment/main_job.hpp"
+
+namespace drydock::cli {
+
+// Adds the advice to `result`, which must have its study. Returns the cluster with each of the
+// advice's fixes. Throws Interrupted and OutOfMemory.
+std::vector<scenarios::ChangedCluster> advise_on_cluster(const MainJob& job,
+                                                         const PoolOptions& pool,
+                                                         reports::DrillResult& result);
+
+}  // namespace drydock::cli
