@@ -55,9 +55,6 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"stopped-schedule",
      "Bring the master back sooner, or use a mode that elects a new one. Other groups cannot "
      "release its messages."},
-    {"slow-schedule",
-     "Use a faster disk or a closer slave, or spread the messages over more delay levels or "
-     "groups."},
 });
 static_assert(kCauseTexts.size() == static_cast<std::size_t>(Cause::count_));
 

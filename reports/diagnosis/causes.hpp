@@ -40,7 +40,6 @@ enum class Cause : std::uint8_t {
   volume_wait,
   silent_broker,
   stopped_schedule,
-  slow_schedule,
   count_,
 };
 std::string_view name_of(Cause cause);

@@ -97,14 +97,28 @@ Diagnosis of_slowdown(const RunResult& run) {
                    fails ? cause_of_most_failed(run) : cause_of_slow_sends(run));
 }
 
+// The producers may have finished before the fault, so that no outage shows it.
+bool stopped_a_master(const RunResult& run, std::int64_t at_least_ns) {
+  const auto stops = [&run](const FaultFact& fault) {
+    const auto is_hit = [&](const ReplicaFacts& replica) {
+      return (fault.hits(replica.host) || fault.hits(replica.broker)) &&
+             !is_slave_at(replica, run, fault.began_ns);
+    };
+    return fault.began_ns >= 0 && std::ranges::any_of(run.replicas, is_hit) &&
+           (fault.kind.starts_with("process.") || fault.kind.starts_with("host.") ||
+            fault.kind == "operator.restart");
+  };
+  const auto was_down = [=](const GroupReport& group) { return group.outage_ns >= at_least_ns; };
+  return amount_of(Symptom::outage, run) >= at_least_ns ||
+         std::ranges::any_of(run.groups, was_down) || std::ranges::any_of(run.faults, stops);
+}
+
 Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
-  std::int64_t down_ns = amount_of(Symptom::outage, run);
-  for (const GroupReport& group : run.groups) down_ns = std::max(down_ns, group.outage_ns);
-  RootCause root{Cause::slow_schedule,
-                 "the broker fell behind: it releases the messages of a delay level one at a time"};
-  if (run.deferred.delays.value_or(DelayReport()).held_ns < late_ns / 2) {
+  RootCause root{Cause::fault, "the broker released them late"};
+  const bool held = run.deferred.delays.value_or(DelayReport()).held_ns >= late_ns / 2;
+  if (!held) {
     root = {Cause::fault, "the consumer read them long after the broker had released them"};
-  } else if (down_ns >= late_ns / 2) {
+  } else if (stopped_a_master(run, late_ns / 2)) {
     root = {Cause::stopped_schedule,
             "only their group's master releases them, and it took no writes"};
   }
@@ -112,7 +126,7 @@ Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
       explained(Symptom::late_delayed,
                 "delayed messages were up to " + duration_text(late_ns) + " late", root);
   if (run.fault_took_effect()) diagnosis.text += "," + after_the_fault(run);
-  diagnosis.notable = root.cause != Cause::fault || run.fault_took_effect();
+  diagnosis.notable = held || run.fault_took_effect();
   return diagnosis;
 }
 

@@ -78,6 +78,7 @@ struct DegradedSends {
   std::string cause;  // The name of a Cause.
   std::string text;   // What happened in the worst run, and why.
   std::string remedy;
+  bool minor = false;  // The topic kept half of its rate, and under a quarter of the sends failed.
 };
 
 struct Advice {

@@ -27,6 +27,7 @@ struct BriefTable {
   };
   Rows rows;                     // The first row is the header.
   std::vector<Link> links = {};  // It is empty, or has one for each row after the header.
+  Rows brief_rows = {};          // If it has any, the terminal shows these without --verbose.
 };
 
 // The model of a report: the terminal, summary.md, junit.xml and report.html all show it. Its parts

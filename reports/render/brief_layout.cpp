@@ -44,7 +44,7 @@ std::string with_short_path(const std::string& text) {
 
 // A number stays on one line with its unit.
 bool starts_with_unit(std::string_view text) {
-  const std::string_view word = text.substr(0, text.find_first_of(" ,.;"));
+  const std::string_view word = text.substr(0, text.find_first_of(" ,.;)"));
   return word == "s" || word == "ms" || word == "us" || word == "ns";
 }
 
@@ -206,7 +206,10 @@ std::string render_head(const Brief& brief, std::size_t width, Colour colour) {
 
 std::string render_brief(const Brief& brief, std::size_t width, Colour colour, Length length) {
   BriefPage page = head_of(brief, {width, colour}, length);
-  for (const BriefTable& table : brief.more_tables) page.add_table(table.rows, table.rows.size());
+  for (const BriefTable& table : brief.more_tables) {
+    const bool whole = length == Length::verbose || table.brief_rows.empty();
+    page.add_table(whole ? table.rows : table.brief_rows, table.rows.size());
+  }
   for (const BriefNote& note : brief.notes) {
     if (!note.detail || length == Length::verbose) page.add(note, kBold);
   }

@@ -33,11 +33,16 @@ BriefTable table_of_losses(const std::vector<Risk>& losses, bool advised) {
                           loss.seen_on_rocketmq ? "seen" : "not confirmed"});
     table.links.push_back({loss.cell, loss.why});
   }
+  // In a long table, the losses that need several faults share a row.
+  constexpr std::ptrdiff_t kLossRowsMax = 8;
+  const std::ptrdiff_t singles = std::ranges::count(losses, 1, &Risk::needs);
+  const std::ptrdiff_t rest = std::ssize(losses) - singles;
+  if (singles > 0 && rest > 1 && singles + rest > kLossRowsMax) {
+    table.brief_rows.assign(table.rows.begin(), table.rows.begin() + 1 + singles);
+    table.brief_rows.push_back(
+        {fmt::format("{} more ways, which --verbose lists", rest), "several", "", ""});
+  }
   return table;
-}
-
-std::string losses_counted(std::int64_t count) {
-  return fmt::format("{} {}", count, count == 1 ? "loss" : "losses");
 }
 
 // A loss is a defect only if it stays under settings that should exclude it.
@@ -62,7 +67,10 @@ void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, B
   }
   if (best != nullptr) brief.notes.push_back({"Remains", remainder_in_words(*best)});
   if (open == 0) return;
-  std::string text = fmt::format("The table has {} that no fix closes.", losses_counted(open));
+  std::string text =
+      fmt::format("Of today's losses, {} {} with every fix.", open, open == 1 ? "stays" : "stay");
+  if (result.advice->fixes.empty())
+    text = open == 1 ? "The loss above stays." : "The losses above stay.";
   if (defects > 0) {
     text += fmt::format(" Defects of RocketMQ {} cause {}.", result.facts.rocketmq,
                         defects < open ? fmt::format("{} of them", defects)

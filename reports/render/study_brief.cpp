@@ -233,9 +233,8 @@ void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
 }
 
 void add_degraded_sends(const Advice& advice, Brief& brief) {
-  std::size_t shown = 0;
   for (const DegradedSends& each : advice.degraded) {
-    const bool detail = ++shown > kDiagnosesInSummary;
+    const bool detail = each.minor && &each != &advice.degraded.front();
     brief.notes.push_back(
         {"Sends",
          fmt::format("{}: in the worst run, {}.", capitalised(each.fault.condition), each.text),

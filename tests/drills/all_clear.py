@@ -22,7 +22,8 @@ def check_fix(session: Session, name: str, answer: Answer) -> None:
     """Runs the copies with another seed than the adviser's."""
     command = re.search(r"To test the copies: (.*)", answer.text)
     fix = answer.result["fix"]
-    closed = [fault for fault, risk in answer.losses.items() if fix.startswith(risk["closed_by"] + ":")]
+    best = [each for each in answer.result["advice"]["fixes"] if each["best"]]
+    closed = [loss["name"] for each in best for loss in each["closes"]]
     closed += ["single"] if re.search(r": no loss under \d+ single", fix) else []
     if not closed:
         return

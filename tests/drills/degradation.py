@@ -61,18 +61,14 @@ def failed_sends(session: Session) -> None:
 
 
 def delayed_messages(session: Session) -> None:
-    def diagnosed(fault, conf=None):
-        return root_causes.Answer(session, drill(fault, conf=conf, producer={"delay_level": 2}, consumer={},
-                                                 inject="40 s", hold="60 s"))
-
-    for cause, fault, conf in [
-        ("stopped-schedule", {"do": "process.kill", "on": "a", "for": "30 s"}, None),
-        ("slow-schedule", {"do": "disk.slow", "on": "a", "factor": 3000, "for": "39 s"},
-         {"flushDiskType": "SYNC_FLUSH"}),
-        ("fault", {"do": "process.pause", "on": "reader", "for": "30 s"}, None),
-        (None, {"do": "process.pause", "on": "a", "for": "1 s"}, None),
+    for cause, fault, producer in [
+        ("stopped-schedule", {"do": "process.kill", "on": "a", "for": "30 s"}, {}),
+        ("stopped-schedule", {"do": "process.pause", "on": "a", "for": "30 s"}, {"messages": 10}),
+        ("fault", {"do": "process.pause", "on": "reader", "for": "30 s"}, {}),
+        (None, {"do": "process.pause", "on": "a", "for": "1 s"}, {}),
     ]:
-        answer = diagnosed(fault, conf)
+        answer = root_causes.Answer(session, drill(fault, producer={"delay_level": 2, **producer},
+                                                   consumer={}, inject="40 s", hold="60 s"))
         session.check(f"late delayed messages after {fault} have the cause {cause}",
                       answer.cause("late-delayed") == cause
                       and ("delayed messages were up to" in answer.text) == bool(cause), answer.text)
@@ -83,11 +79,20 @@ def operator_steps(session: Session) -> None:
     promote = {"do": "operator.promote", "on": "b", "when": "5 s"}
     answer = root_causes.Answer(session, drill(cut, promote, brokers="ab", warm="9 s"))
     session.check("a loss that needs a fault and an operator's step names both",
-                  "needs net.partition" in answer.text and "and operator.promote on b together" in answer.text,
+                  "needs net.partition" in answer.text
+                  and "and operator.promote on b together" in answer.text,
                   answer.text)
     destroy = {"do": "host.destroy", "on": "a-host", "when": "4 s"}
     answer = root_causes.Answer(session, drill(cut, destroy, promote, brokers="ab", warm="9 s"))
     session.check("a step that only ends an outage is not blamed", "together" not in answer.text, answer.text)
+
+
+def torn_record(session: Session) -> None:
+    conf = write(session, "pod.conf", "brokerName=orders", "flushDiskType=SYNC_FLUSH",
+                 "brokerRole=SYNC_MASTER", "inSyncReplicas=2", "flushConsumeQueueLeastPages=0")
+    options = ["run", "--conf", conf, "--ha=k8s-pv", "--rocketmq=5.3.0", "--faults=power-loss", "--quiet"]
+    session.expect("a torn record that nobody acknowledged is a risk", options, 0, "torn message")
+    session.expect("an --expect still fails on it", [*options, "--expect", "corruption = 0"], 1)
 
 
 def losses_from_one_fault(session: Session) -> None:
@@ -99,4 +104,5 @@ def losses_from_one_fault(session: Session) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(slow_topic, failed_sends, delayed_messages, operator_steps, losses_from_one_fault))
+    sys.exit(main(slow_topic, failed_sends, delayed_messages, operator_steps, torn_record,
+                  losses_from_one_fault))

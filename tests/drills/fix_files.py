@@ -71,7 +71,7 @@ def patches(session: Session) -> None:
         "open.conf": "brokerName=a\\\n",
         "last.conf": "brokerName=a\nflushDiskType=ASYNC_FLUSH",
         "comments.conf": "flushDiskType=ASYNC_FLUSH # B-SECRET\n# \u5bc6\u7801 C-SECRET\n",
-        "named.conf": "brokerName=a # D-SECRET\nbrokerClusterName=cobjectStoreSecretKey=E-SECRET\n",
+        "named.conf": "deleteWhen=04 # D-SECRET\nbrokerClusterName=cobjectStoreSecretKey=E-SECRET\n",
         '"a b\t".conf': "brokerName=a\nplugin.pwd=F-SECRET\n",
         "link.conf": "brokerName=a\n",
     }.items():
@@ -100,7 +100,8 @@ def patches(session: Session) -> None:
 
 
 def new_brokers(session: Session) -> None:
-    write(session, "conf/b.conf", "namesrvAddr=127.0.0.1:9876", "brokerIP1=192.0.2.1", "plugin.pwd=x")
+    write(session, "conf/b.conf", "namesrvAddr=127.0.0.1:9876", "brokerIP1=192.0.2.1", "plugin.pwd=x",
+          "brokerId=0", "deleteWhen=04")
     session.expect("an input is never replaced", ["run", "--conf", "conf", "--fix-out", "."], 2, "--fix-out")
     fixed = Fixed(session, "conf", "basic", "--fix", "E")
     session.check("a fix that is not offered is refused", fixed.status == 2 and not fixed.files, fixed.shown)
@@ -148,7 +149,7 @@ def deployments(session: Session) -> None:
     project(session, "one", "b.conf", command="sh -c 'sed -i /flush/d /b.conf; sh mqbroker -c /b.conf'")
     fixed = Fixed(session, "one", "power-loss")
     session.check("a script that would undo the patch prevents it",
-                  "b0.conf" in fixed.files and "fix.patch" not in fixed.files, fixed.shown)
+                  "fix-cluster.json" in fixed.files and "fix.patch" not in fixed.files, fixed.shown)
 
     write(session, "pods/mq.yaml", PODS)
     fixed = Fixed(session, "pods", "power-loss", folder="pods/fixed")

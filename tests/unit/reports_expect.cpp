@@ -288,6 +288,12 @@ TEST(Verdicts, CorruptionIsDamageUnlessTheCellAllowsSomeAndPhantomsAlwaysAre) {
             Verdict::pass);
   EXPECT_EQ(verdict_of(corrupt, {expectation(Metric::corruption, Comparison::equal, 0)}),
             Verdict::safety);
+  const Expectation some_torn = expectation(Metric::torn_records, Comparison::greater_equal, 0);
+  corrupt.loss.torn = 1;
+  EXPECT_EQ(verdict_of(corrupt, {}), Verdict::safety);
+  EXPECT_EQ(verdict_of(corrupt, {some_torn}), Verdict::pass);
+  corrupt.loss.corrupt = 2;
+  EXPECT_EQ(verdict_of(corrupt, {some_torn}), Verdict::safety);
   RunResult phantom = good_run();
   phantom.loss.phantoms = 1;
   EXPECT_EQ(verdict_of(phantom, {kSomeLoss}), Verdict::safety);

@@ -161,9 +161,10 @@ std::map<reports::Cause, DegradedRun> degraded_runs(const Observations& all) {
       const reports::Degradation& found = run.health.degradation;
       for (const reports::Diagnosis& diagnosis : diagnose(run)) {
         const bool slow = diagnosis.symptom == reports::Symptom::slowdown;
-        const std::pair rank(slow, slow ? found.slow_ns : found.failing_ns);
-        if ((slow || diagnosis.symptom == reports::Symptom::failed_sends) &&
-            outlasts_outage(rank.second, run) && rank > worst[diagnosis.cause].rank)
+        const std::pair rank(slow, slow ? found.slow_ns : found.failed);
+        if ((slow || (diagnosis.symptom == reports::Symptom::failed_sends &&
+                      outlasts_outage(found.failing_ns, run))) &&
+            rank > worst[diagnosis.cause].rank)
           worst[diagnosis.cause] = {rank, &seen, i, diagnosis};
       }
     }
@@ -178,6 +179,7 @@ std::vector<reports::DegradedSends> advise_on_sends(const Observations& all,
   std::ranges::stable_sort(runs, std::greater<>(), &DegradedRun::rank);
   std::vector<reports::DegradedSends> degraded;
   for (const auto& [rank, seen, run, diagnosis] : runs) {
+    const reports::Degradation found = seen->result.runs.at(run).health.degradation;
     const std::string remedy = simulated_remedy(
         *seen->experiment, pool, {.id = seen->result.id, .runs = {seen->result.runs.at(run)}},
         diagnosis, scenarios::client_proposals_for);
@@ -185,7 +187,8 @@ std::vector<reports::DegradedSends> advise_on_sends(const Observations& all,
         {{seen->entry, seen->condition},
          std::string(name_of(diagnosis.cause)),
          diagnosis.text,
-         remedy.empty() ? std::string(general_advice(diagnosis.cause)) : "Use " + remedy});
+         remedy.empty() ? std::string(general_advice(diagnosis.cause)) : "Use " + remedy,
+         !rank.first && found.failed * 4 < found.sends});
   }
   return degraded;
 }

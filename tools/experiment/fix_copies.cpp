@@ -16,11 +16,9 @@
 namespace drydock::cli {
 namespace {
 
-// The copy of "FILE (CONTAINER)" is named after the container.
 std::string copy_name(const std::string& name, std::set<std::string>& taken) {
   std::string stem = std::filesystem::path(name).filename().string();
-  if (stem.ends_with(')') && stem.contains(" (")) stem = stem.substr(stem.rfind(" (") + 2);
-  for (const std::string_view ending : {".conf", ".properties", ")"}) {
+  for (const std::string_view ending : {".conf", ".properties"}) {
     if (stem.ends_with(ending)) stem.resize(stem.size() - ending.size());
   }
   std::ranges::replace_if(

@@ -95,7 +95,9 @@ std::string without_secrets(const std::string& text) {
     if (entry.key.contains('#')) continue;
     const std::string shown = public_value(entry);
     const std::string& line = lines.at(static_cast<std::size_t>(entry.line - 1));
-    lacks = lacks || shown.contains(kRedacted);
+    // RocketMQ takes a comment for a part of a name.
+    lacks =
+        lacks || shown.contains(kRedacted) || (shown != entry.value && entry.key.ends_with("Name"));
     if (shown != kRedacted)
       copy += shown == entry.value && !is_continued(line) ? line : with_key("", entry.key, shown);
   }
