@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/config/configuration_keys.hpp"
+#include "engine/config/controller_conf.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/release_keys.hpp"
 
@@ -15,6 +16,15 @@ bool names_a_secret(std::string_view key) {
   for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   constexpr std::string_view kWords[] = {"pass", "pw", "secret", "token", "key", "auth", "cred"};
   return std::ranges::any_of(kWords, [&lower](auto word) { return lower.contains(word); });
+}
+
+// Returns the value up to the comment at that offset, which may be npos, or up to an equals sign. A
+// script that appends to a file without a final line break joins its entry to the last value.
+std::string without_remarks(std::string_view value, std::size_t comment) {
+  if (const std::size_t joined = value.find('='); joined < comment)
+    return std::string(value.substr(0, joined + 1)) + std::string(kRedacted);
+  if (comment == std::string_view::npos) return std::string(value);
+  return std::string(value.substr(0, comment)) + "# ...";
 }
 
 }  // namespace
@@ -34,13 +44,6 @@ std::string_view misspelt_key(std::string_view key, std::string_view value) {
   const ConfigurationProperty& property = *find_key_anywhere(meant);
   const bool fits = property.type != PropertyType::text && is_value_of(property, trimmed(value));
   return fits ? meant : std::string_view();
-}
-
-std::string without_remarks(std::string_view value, std::size_t comment) {
-  if (const std::size_t joined = value.find('='); joined < comment)
-    return std::string(value.substr(0, joined + 1)) + std::string(kRedacted);
-  if (comment == std::string_view::npos) return std::string(value);
-  return std::string(value.substr(0, comment)) + "# ...";
 }
 
 std::string shown_value(std::string_view key, std::string_view value) {
@@ -64,6 +67,11 @@ std::string shown_key(std::string_view key, std::string_view value) {
   const bool setting =
       (word && has_value) || !find_properties(key).empty() || !nearest_key(key).empty();
   return std::string(setting ? key : kRedacted);
+}
+
+std::string value_for_copy(std::string_view key, std::string_view value) {
+  if (is_controller_key(key)) return without_remarks(value, value.find('#'));
+  return shown_key(key, value) == kRedacted ? std::string(kRedacted) : shown_value(key, value);
 }
 
 }  // namespace drydock

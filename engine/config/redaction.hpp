@@ -13,10 +13,6 @@ inline constexpr std::string_view kRedacted = "<redacted>";
 // simulation, so a run with redacted values has the same fingerprint.
 bool is_secret_key(std::string_view key);
 
-// Returns the value up to the comment at that offset, which may be npos, or up to an equals sign. A
-// script that appends to a file without a final line break joins its entry to the last value.
-std::string without_remarks(std::string_view value, std::size_t comment);
-
 // Returns the value without an inline comment, or kRedacted if the key is secret. The value of an
 // unknown key is redacted too, unless that is a misspelling of a key that is not secret.
 std::string shown_value(std::string_view key, std::string_view value);
@@ -24,6 +20,10 @@ std::string shown_value(std::string_view key, std::string_view value);
 // Returns the key, or kRedacted if the line does not look like a setting. Such a line may be a
 // piece of a password or a certificate.
 std::string shown_key(std::string_view key, std::string_view value);
+
+// Returns what a copy of a broker's or a controller's file may have as the entry's value. It is
+// kRedacted if the copy must lack the entry.
+std::string value_for_copy(std::string_view key, std::string_view value);
 
 // Returns the known key that an unknown key is probably a misspelling of, if `value` is a valid
 // number, boolean or enumeration value for it. Otherwise returns an empty view.

@@ -33,10 +33,11 @@ std::string outage_text(std::int64_t outage_ns) {
 
 std::string outage_clause(const OutageChange& change) {
   const std::string& condition = change.fault.condition;
-  return fmt::format("writes {}{} (now: {}).",
+  return fmt::format("writes {}{}{}.",
                      change.after_ns == kEndlessOutage ? "never resume"
                                                        : "stop for " + outage_text(change.after_ns),
-                     condition.empty() ? "" : " if " + condition, outage_text(change.before_ns));
+                     condition.empty() ? "" : " if " + condition,
+                     change.before_ns == 0 ? "" : " (now: " + outage_text(change.before_ns) + ")");
 }
 
 // Returns sentences on the new ways to lose messages, and on the outages that grow most.
@@ -134,10 +135,13 @@ std::string best_fix_in_words(const Advice& advice) {
 
 std::string remainder_in_words(const Fix& fix) {
   const FaultCases losing = with_one_fault(fix.outlook.losses);
-  std::string text =
-      fmt::format("With {}, {}.", fix.letter,
-                  losing.empty() ? "no single fault lost a message"
-                                 : "messages are still lost " + when_in_words(losing));
+  std::string text = fmt::format(
+      "With {}, {}.", fix.letter,
+      losing.empty() ? "no message was lost under " +
+                           counted(fix.outlook.single_faults -
+                                       std::ssize(with_one_fault(fix.outlook.unanswered)),
+                                   "single fault")
+                     : "messages are still lost " + when_in_words(losing));
   if (fix.outlook.single_faults == 0)
     text = fmt::format("{} was not tried on single faults.", fix.letter);
   if (const std::int64_t several = with_several_faults(fix.outlook.losses); several > 0)
@@ -148,8 +152,9 @@ std::string remainder_in_words(const Fix& fix) {
 }
 
 Rows fix_table(const Advice& advice) {
-  Rows rows = {{"What a fix changes"},      {"New hosts"},      {"Ways to lose with one fault"},
-               {"  with several faults"},   {"Longest outage"}, {"Median send"},
+  Rows rows = {{"What a fix changes"},          {"New hosts"},
+               {"Ways to lose with one fault"}, {"  with several faults"},
+               {"Longest outage (median)"},     {"Median send"},
                {"Faults without an answer"}};
   bool unanswered = false;
   const auto add = [&](const std::string& title, const std::string& hosts, const Outlook& outlook) {
@@ -182,7 +187,7 @@ std::vector<BriefNote> fix_notes(const Advice& advice) {
   for (const Fix& fix : advice.fixes) {
     const Fix* const base = base_of(fix, advice);
     std::string change = base == nullptr ? "Use " + in_a_list(fix.parts) + "."
-                                         : fmt::format("Do {}, and add {}.", base->letter,
+                                         : fmt::format("Do {}, and use {}.", base->letter,
                                                        in_a_list(except(fix.parts, base->parts)));
     if (notes.empty() && advice.best() != nullptr)
       change += fix.only_settings ? " Start here: it needs only a restart." : " Start here.";

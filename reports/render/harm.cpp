@@ -47,7 +47,7 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
     harm.worst_seed = run.seed;
   }
   std::ranges::stable_sort(degradations, {}, &Degradation::failing_ns);
-  if (!degradations.empty()) harm.degradation = degradations[degradations.size() / 2];
+  if (!degradations.empty()) harm.degradation = degradations[(degradations.size() - 1) / 2];
   return harm;
 }
 

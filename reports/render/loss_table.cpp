@@ -30,7 +30,7 @@ BriefTable table_of_losses(const std::vector<Risk>& losses, bool advised) {
     std::string closers = fmt::format("{}", fmt::join(loss.fixes, ", "));
     if (closers.empty()) closers = advised ? "no fix" : "-";
     table.rows.push_back({capitalised(loss.condition), std::to_string(loss.needs), closers,
-                          loss.seen_on_rocketmq ? "seen" : "not confirmed"});
+                          loss.seen_on_rocketmq ? "seen" : "only simulated"});
     table.links.push_back({loss.cell, loss.why});
   }
   // In a long table, the losses that need several faults share a row.
@@ -65,7 +65,14 @@ void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, B
           {"", fmt::format("{}: {}", capitalised(loss.condition), stays->defect), loss.needs > 1});
     }
   }
-  if (best != nullptr) brief.notes.push_back({"Remains", remainder_in_words(*best)});
+  if (best != nullptr) {
+    const Fix& first = result.advice->fixes.front();
+    brief.notes.push_back({"Remains", remainder_in_words(first)});
+    if (best != &first) brief.notes.push_back({"", remainder_in_words(*best)});
+    if (result.study->ungated.empty())
+      brief.notes.push_back(
+          {"", "Other faults can need more changes. Without --faults, all are tried."});
+  }
   if (open == 0) return;
   std::string text =
       fmt::format("Of today's losses, {} {} with every fix.", open, open == 1 ? "stays" : "stay");

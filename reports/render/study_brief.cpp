@@ -211,7 +211,7 @@ void add_other_risks(const std::vector<Risk>& risks, const ConfStudy& study, Bri
 }
 
 void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
-  const char* label = "Consumer";
+  const char* label = "Reads";
   const auto add = [&](std::int64_t Harm::* amount, const auto& words) {
     const Finding* worst = nullptr;
     for (const Finding& finding : findings) {
@@ -222,7 +222,7 @@ void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
     // A skip is a loss to the application. The rest is a detail.
     brief.notes.push_back(
         {std::exchange(label, ""),
-         fmt::format("It {} if {}.", words(worst->harm.*amount), worst->fault->condition),
+         fmt::format("A consumer {} if {}.", words(worst->harm.*amount), worst->fault->condition),
          amount != &Harm::skipped});
   };
   add(&Harm::skipped,
@@ -295,9 +295,9 @@ void describe_study(const DrillResult& result, Brief& brief) {
   }
 
   if (result.advice && !result.advice->fixes.empty())
-    brief.notes.push_back(
-        {"Apply",
-         "--fix-out DIR --fix A writes the files for a fix, and says how to apply and test them."});
+    brief.notes.push_back({"Apply",
+                           "--fix-out DIR --fix LETTER writes the files of a fix, and says how to "
+                           "apply and test them."});
   brief.has_risks = !risks.empty() || unshown_loss;
   if (!risks.empty()) {
     if (brief.status == 0 && risks.front().kind == RiskKind::loss)

@@ -109,12 +109,12 @@ async function mainJob(): Promise<void> {
   check("the page has D3's licence", /d3-scale ==[^=]*Mike Bostock[^=]*Redistribution/.test((await page.locator("footer").textContent()) ?? ""));
   await outageIsVisible(page);
   await zoomAndKeyboard(page);
-  await appearances("main-job", page);
   await page.locator("#cell").selectOption({ index: 0 });
   await page.locator("#losses").getByRole("link", { name: "The host is destroyed" }).click();
   check("a loss leads to its timeline", (await page.locator("#timeline").innerText()).includes("Broker host destroyed"));
   check("and has its cause beside it", (await page.locator("#losses").innerText()).includes("the only copy"));
   checkEqual("the fixes have their table", (await rowsOf(page, "Under these faults only"))[0], ["New hosts", "-", "2", "4"]);
+  await appearances("main-job", page);
   await page.evaluate(() => {
     addEventListener("beforeprint", () => (document.title = `${document.querySelectorAll("main details:not([open])").length} folded`));
   });

@@ -111,7 +111,7 @@ def main_job(session):
     broker = session.folder / "broker.conf"
     broker.write_text("enableControllerMode=true\ncontrollerAddr=ctl.example:9878\nbrokerRole=SLAVE\n")
     session.expect("without allAckInSyncStateSet, the advice is to set it",
-                   ["run", "--conf", broker, "--seed", SEEDS], 0, "allAckInSyncStateSet=true: no loss")
+                   ["run", "--conf", broker, "--seed", SEEDS], 0, "Use allAckInSyncStateSet=true.")
     slow = session.folder / "controller.conf"
     slow.write_text("controllerDLegerGroup=g\ncontrollerDLegerSelfId=n0\n"
                     "controllerDLegerPeers=n0-127.0.0.1:9878\nnotifyBrokerRoleChanged=false\n")
@@ -120,7 +120,7 @@ def main_job(session):
                     "--expect", "failover > 20 ms"], 0, "1 controller")
     session.expect("a classic cluster is told what Controller mode would gain",
                    ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", SEEDS], 0,
-                   "Or enableControllerMode=true")
+                   "Use enableControllerMode=true")
 
 
 def early_shrink(session):

@@ -158,6 +158,10 @@ def deployments(session: Session) -> None:
                   and fixed.test("power-loss").returncode == 0, fixed.shown)
     session.expect("the copies are no part of the directory around them",
                    ["run", "--conf=pods", "--faults=power-loss", *NO_LOSS], 1)
+    fixed = Fixed(session, "pods", "rolling-restart", "--pod-volume=pod")
+    session.check("a rollout erases an emptyDir, and a volume prevents that",
+                  "volume" in fixed.losses["rolling-restart"]["closed_by"]
+                  and fixed.test("rolling-restart").returncode == 0, fixed.shown)
 
 
 def controllers(session: Session) -> None:

@@ -45,7 +45,8 @@ def quickstart(session: Session) -> None:
     session.check("a loss that a fix closes is no defect", "efect" not in answer.text, answer.text)
     prose = answer.text.split("\nReplay")[0]
     session.check("no name from the catalogue stands for its description",
-                  not [name for tier in catalogue().values() for name in tier if "-" in name and name in prose])
+                  not [name for tier in catalogue().values() for name in tier
+                       if "-" in name and name in prose])
     for name, risk in answer.losses.items():
         done = pasted(session, risk["replay"], "--expect", "acked_loss = 0", "--quiet")
         session.check(f"the replay of {name} loses messages", done.returncode == 1, done.stdout + done.stderr)

@@ -52,6 +52,7 @@ TABLE = {
     "scenarios/world_sim": ["scenarios/*", "sim", "faults/on_sim"],
     "scenarios/world_linux": ["scenarios/world_sim", "faults/real_disk"],
     "scenarios/world_hosts": ["scenarios/world_linux", "scenarios/world_sim", "scenarios/readers"],
+    "scenarios/advice": ["scenarios/readers"],  # A fix edits the addresses and paths that they read.
     "scenarios/experiment": ["scenarios/world_sim", "scenarios/readers"],
     "scenarios/readers": ["scenarios/*", "sim"],
     "scenarios/*": ["engine", "faults/nemesis", "faults/schedule", "reports/*", "sim/cloud"],

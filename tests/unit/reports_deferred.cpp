@@ -71,7 +71,9 @@ TEST_F(DeferredMessages, ADelayedMessageInAStalledLevelIsLost) {
   rules.calm_ms = kDelayMs + HeldCopies::kStallMs + 1;
   add_all(Kind::scheduled);
   store.deferred[0].age_ms = rules.calm_ms;
-  EXPECT_EQ(check().delays, (DelayReport{.waiting = 2, .stranded = 1}));
+  EXPECT_EQ(check().delays,
+            (DelayReport{
+                .waiting = 2, .stranded = 1, .held_ns = (HeldCopies::kStallMs + 1) * 1'000'000}));
 }
 
 TEST_F(DeferredMessages, AMessageThatWasRolledBackMustNotReachItsQueue) {

@@ -217,7 +217,11 @@ std::vector<scenarios::ChangedCluster> advise_on_cluster(const MainJob& job,
         with_remedies(job.options, job.gated.cluster, adviser.offered().at(fixed.size())));
     fix.caveats.insert(fix.caveats.begin(), fixed.back().caveats.begin(),
                        fixed.back().caveats.end());
-    if (needs_promotion(with_groups(fixed.back().cluster)) && !needs_promotion(job.gated.cluster)) {
+    const scenarios::ClusterSpec cluster = with_groups(fixed.back().cluster);
+    const std::string obstacle = traits_of(cluster, cluster.groups.front()).obstacle;
+    if (!obstacle.empty() && fix.outlook.endless.size() > advice.now.endless.size())
+      fix.caveats.push_back(obstacle);
+    if (needs_promotion(cluster) && !needs_promotion(job.gated.cluster)) {
       fix.caveats.push_back(
           fmt::format("An operator must replace a lost master, which is assumed to take {}.",
                       scenarios::range_text(job.gated.experiment.drill.timing.operator_delay)));

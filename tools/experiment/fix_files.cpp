@@ -66,6 +66,11 @@ std::string changes_in_words(const std::filesystem::path& out,
         file.name));
     shown += indented_block(scenarios::without_secrets(lines));
   }
+  for (std::size_t i = 0; i < copies.size(); ++i) {
+    if (fixed.files[i].is_new && copies[i].text.starts_with('#'))
+      shown += step_line(copies[i].file +
+                         " lacks the settings that may hold secrets. Add them from your own file.");
+  }
   if (!fixed.volume.empty())
     shown += step_line("Create each broker's StatefulSet again with this volume:") +
              indented_block(fixed.volume);
@@ -103,6 +108,8 @@ std::string write_fix_files(const std::string& directory, const std::string& let
         fmt::format("Make the changes by hand. There is no patch, because {}.", error.what()));
   }
   for (const std::string& step : patch.steps) shown += step_line(step);
+  if (!patch.text.empty() && !fixed.steps.empty())
+    shown += "The patch only changes settings. The fix needs the other steps too.\n";
   shown += fmt::format("To test the copies: {}\n", check_command(directory, fixed));
   if (!patch.text.empty()) {
     const std::string file = out / readers::kFixPatchFile;

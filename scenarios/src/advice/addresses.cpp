@@ -72,7 +72,7 @@ void add_address_steps(const ClusterSpec& before, ChangedCluster& changed) {
     steps.emplace_back("Give the brokers a required podAntiAffinity on kubernetes.io/hostname.");
   } else if (before.lists_all_brokers) {
     steps.emplace_back(
-        "Another service in the same Compose project is on the same host, and saves nothing. For "
+        "Another service in the same Compose project is on the same host, and is lost with it. For "
         "other hosts, publish the name server's port and each broker's listenPort and "
         "haListenPort, "
         "set brokerIP1 and brokerIP2 to the host's address, and replace the service names in "

@@ -235,8 +235,10 @@ bool Adviser::helps(const Remedies& change) {
   return score_of(checked(change), Goal::closing) < score_of(before_, Goal::closing);
 }
 
-void Adviser::add_tried(reports::Advice& advice) {
-  advice.why_no_fix = why_no_fix(before_, proposals(proposals_for).empty() ? 0 : tried_.size());
+void Adviser::add_tried(const Propose& propose, reports::Advice& advice) {
+  // Another mode is simulated for every cluster, also if nothing needs a change.
+  if (fix_.empty() && proposals(propose).empty()) tried_.clear();
+  advice.why_no_fix = why_no_fix(before_, tried_.size());
   for (const auto& [change, entries] : tried_) {
     const bool best = change == fix_;
     advice.tried.push_back(tried_change(
@@ -255,7 +257,7 @@ reports::Advice Adviser::against_loss(const Propose& propose) {
   } else {
     fix_.clear();
   }
-  add_tried(advice);
+  add_tried(propose, advice);
   return advice;
 }
 

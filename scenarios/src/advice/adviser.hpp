@@ -91,7 +91,7 @@ class Adviser {
   // Returns the worse of the search's runs and of those with fresh seeds, for each cell.
   Observations checked(const Remedies& change);
   bool helps(const Remedies& change);
-  void add_tried(reports::Advice& advice);
+  void add_tried(const Propose& propose, reports::Advice& advice);
 
   std::vector<Remedies> candidates(const Propose& propose, const Propose& alternatives);
   void recheck_present(const Remedies& change);

@@ -49,10 +49,36 @@ class ClusterEdit {
       add_address_steps(before_, changed_);
     changed_.cluster = spec_of(input_);
     changed_.cluster.flags = before_.flags;
+    add_order_of_starts();
     return std::move(changed_);
   }
 
  private:
+  // The way to a fix can lose messages too. The order for a move is that of RocketMQ's
+  // docs/en/controller/deploy.md.
+  void add_order_of_starts() {
+    if (changed_.cluster.replication != before_.replication) {
+      changed_.steps.emplace_back(
+          "Stop the slaves, and then each master. Start the controllers, then the old master, and "
+          "the others only when it has been elected. In another order, its log can be truncated.");
+    } else if (slaves_ > 0 && !before_.replication->elects_masters()) {
+      changed_.steps.emplace_back(
+          "Give each new slave a copy of its master's store, because an empty one gets only the "
+          "last CommitLog file. Start it before the master waits for it.");
+    }
+    if (traits_of(before_, before_.groups.front()).facts.contains("temporary-store"))
+      changed_.caveats.emplace_back(
+          "Today's store is erased when you replace the pods. First stop the producers, and let "
+          "the consumers finish.");
+  }
+
+  bool shares_value(const UserConfiguration& file, const char* key) const {
+    return sets_key(file, key) &&
+           std::ranges::any_of(input_.conf, [&](const UserConfiguration& other) {
+             return value_of(other, key) == value_of(file, key);
+           });
+  }
+
   // No key has an effect in a file that RocketMQ cannot read. The files may then form other groups.
   void convert_utf16() {
     ClusterInput input = static_cast<const ClusterInput&>(before_);
@@ -89,12 +115,7 @@ class ClusterEdit {
             fmt::format("Give your producers {}={}.", remedy.key, remedy.value));
         break;
       }
-      case slaves:
-        slaves_ = std::stoi(remedy.value);
-        changed_.steps.emplace_back(
-            "Start the new brokers before a master waits for them. Without elections, an empty "
-            "slave gets only the last CommitLog file, so give it a copy of the master's store.");
-        break;
+      case slaves: slaves_ = std::stoi(remedy.value); break;
       case name_server:
         adds_name_server_ = true;
         input_.name_servers.resize(std::max<std::size_t>(input_.name_servers.size(), 1) + 1);
@@ -189,7 +210,7 @@ volumeMounts:  # in the broker's container, instead of any mount at or below thi
       if (adds_name_server_ && sets_key(file, "namesrvAddr"))
         set("namesrvAddr", value_of(file, "namesrvAddr") + ";nameserver2.example:9876");
       for (const char* key : {"brokerIP1", "brokerIP2"}) {
-        if (separates_ && !input_.conf.empty() && !file.machine.empty() && sets_key(file, key))
+        if (separates_ && shares_value(file, key))
           set(key, fmt::format("broker{}.example", input_.conf.size() + 1));
       }
       if (is_new)

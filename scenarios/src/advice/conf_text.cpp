@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
 
@@ -22,12 +21,6 @@ void replace_entry(const PropertyLine& entry, std::string line, const std::strin
     lines[i] = std::exchange(line, "") + line_break;
     if (!continued) break;
   }
-}
-
-std::string public_value(const PropertyLine& entry) {
-  if (is_controller_key(entry.key)) return without_remarks(entry.value, entry.value.find('#'));
-  return shown_key(entry.key, entry.value) == kRedacted ? std::string(kRedacted)
-                                                        : shown_value(entry.key, entry.value);
 }
 
 }  // namespace
@@ -93,7 +86,7 @@ std::string without_secrets(const std::string& text) {
   for (const PropertyLine& entry : read_properties(text)) {
     // After a byte order mark, a comment reads as an entry.
     if (entry.key.contains('#')) continue;
-    const std::string shown = public_value(entry);
+    const std::string shown = value_for_copy(entry.key, entry.value);
     const std::string& line = lines.at(static_cast<std::size_t>(entry.line - 1));
     // RocketMQ takes a comment for a part of a name.
     lacks =

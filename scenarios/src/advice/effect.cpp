@@ -40,7 +40,7 @@ std::vector<std::string> parts_of(const Remedies& change) {
 
 std::string title_of(const Remedies& change, const Drill& before, const Drill& after) {
   using enum Remedy::Of;
-  if (&ha_mode_of(before) != &ha_mode_of(after))
+  if (ha_mode_of(before).elects_masters() != ha_mode_of(after).elects_masters())
     return fmt::format("{} mode", ha_mode_of(after).name());
   for (const Remedy& remedy : change) {
     if (remedy.of == slaves) return reports::counted(std::stoi(remedy.value), "slave");
@@ -143,11 +143,15 @@ std::vector<reports::OutageChange> outage_changes(const Observations& before,
 reports::Fix fix_of(const Remedies& change, const Observations& before, const Observations& after) {
   const Experiment& was = *before.front().experiment;
   const Experiment& is = *after.front().experiment;
-  reports::Fix fix{.title = title_of(change, was.drill, is.drill),
-                   .parts = parts_of(change),
-                   .new_hosts = std::max<std::int64_t>(hosts_of(after) - hosts_of(before), 0),
-                   .outlook = outlook_of(without_noise(before, after)),
-                   .outages = outage_changes(before, after)};
+  // A slave without a file is left out if the new settings do not need it. That frees no host.
+  const std::int64_t dropped =
+      std::max<std::int64_t>(std::ssize(was.drill.brokers) - std::ssize(is.drill.brokers), 0);
+  reports::Fix fix{
+      .title = title_of(change, was.drill, is.drill),
+      .parts = parts_of(change),
+      .new_hosts = std::max<std::int64_t>(hosts_of(after) + dropped - hosts_of(before), 0),
+      .outlook = outlook_of(without_noise(before, after)),
+      .outages = outage_changes(before, after)};
   fix.only_settings = fix.new_hosts == 0;
   for (const Remedy& remedy : change) {
     if (remedy.of == Remedy::Of::broker_conf) fix.settings[remedy.key] = remedy.value;
@@ -165,8 +169,7 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
   }
   // The selected faults may not reach a known loss of the new mode or release.
   for (const std::string& known : is.facts.risks) {
-    if (std::ranges::count(was.facts.risks, known) == 0 && fix.outlook.losses.empty())
-      fix.caveats.push_back(known);
+    if (std::ranges::count(was.facts.risks, known) == 0) fix.caveats.push_back(known);
   }
   return fix;
 }

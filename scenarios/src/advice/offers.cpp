@@ -93,7 +93,10 @@ reports::Fix Adviser::with_confirmed_outages(const Remedies& change) {
     const Observations& more = under(change, SeedChoice::spread, doubtful);
     widen_outages(more, after);
     // A loss counts wherever it is seen.
-    std::ranges::copy_if(more, std::back_inserter(after), &Observation::loses);
+    for (Observation& seen : after) {
+      if (const Observation* const other = named(more, seen.name))
+        seen.harm.lost += other->harm.lost;
+    }
   }
   return fix_of(change, before, after);
 }
@@ -140,7 +143,7 @@ reports::Advice Adviser::offer(const Propose& propose, const Propose& alternativ
     if (helps(change) && (fix_.empty() || rank(change) < rank(fix_))) fix_ = change;
   }
   for (std::size_t i = 0; i < offered_.size(); ++i) advice.fixes[i].best = offered_[i] == fix_;
-  add_tried(advice);
+  add_tried(propose, advice);
   return advice;
 }
 

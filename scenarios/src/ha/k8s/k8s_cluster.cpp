@@ -1,5 +1,6 @@
 // A user's brokers as pods.
 
+#include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/spec/cluster_rules.hpp"
 
 namespace drydock::scenarios {
@@ -56,7 +57,11 @@ class K8sCluster final : public ClusterRules {
   }
 
   std::vector<Remedies> remedies(const Problem& problem) const override {
-    if (problem.has(reports::LossKind::store_erased))
+    const std::string volume =
+        ScenarioText(problem.drill.canonical)
+            .at("/topology/brokers/" + problem.drill.brokers.front().name + "/pod/volume");
+    if (problem.has(reports::LossKind::store_erased) ||
+        (problem.lacks_copy() && (volume == "pod" || volume == "container")))
       return {{{Remedy::Of::pod_volume, "", "movable"}}};
     if (problem.cause != reports::Cause::volume_wait) return {};
     return {{{Remedy::Of::operator_step, "operator.out-of-service", "",
