@@ -107,8 +107,8 @@ takes both.
 No output contains the values of `initAuthenticationUser`, `innerClientAuthenticationCredentials`,
 `metricsGrpcExporterHeader`, `metricsGrpcExporterTarget`, `objectStoreAccessKey`, `objectStoreEndpoint`,
 `objectStoreSecretKey` or `socksProxyConfig`. They appear as `<redacted>`, which does
-not change a run. Comments and the values of unknown keys are left out too. There are two exceptions. `lint-conf` shows
-a number, boolean or enumeration value of a misspelt key. A comment after `brokerName` or `brokerClusterName` is part of
+not change a run. Comments and the values of unknown keys are left out too. There are two exceptions. A misspelt key shows
+its value, unless its name suggests a secret. A comment after `brokerName` or `brokerClusterName` is part of
 the name, so `check` and `repro.json` keep it.
 )";
 
