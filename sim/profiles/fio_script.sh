@@ -29,11 +29,13 @@ for file in one two; do
     --ioengine=libaio --iodepth=8 --end_fsync=1 --output=/dev/null
 done
 
+count=0
 # NAME and the options of the job.
 measure() {
   name=$1
   shift
-  echo "$name" >&2
+  count=$((count + 1))
+  echo "measurement $count of 22: $name" >&2
   fio --output="$results/$name.json" --output-format=json \
     --filename="$folder/one" --size="$size" --time_based --runtime="$seconds" --ramp_time=1 \
     --clat_percentiles=1 --lat_percentiles=1 \

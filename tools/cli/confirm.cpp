@@ -16,7 +16,6 @@
 #include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
-#include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -166,11 +165,16 @@ class ConfirmCommand {
   }
 
   void run_on_rocketmq() {
-    Progress progress(real_count_);
-    progress.remark("on " + result_.real_side());
+    std::int64_t number = 0;
     for (std::size_t i = 0; i < subject_.cells.size(); ++i) {
       const CellToConfirm& chosen = subject_.cells[i];
       for (const std::uint64_t seed : chosen.real_seeds) {
+        // A run takes minutes, so a log of CI gets this line too.
+        if (!options_.silent) {
+          fmt::print(stderr, "drydock: run {} of {} on {}{}{}\n", ++number, real_count_,
+                     result_.real_side(), chosen.cell.id.empty() ? "" : ": ",
+                     printable(reports::text_of(chosen.cell.id)));
+        }
         if (auto& recoveries = result_.cells[i].real_recovery_ns) {
           recoveries->push_back(
               present(real_).recover(subject_.experiment, chosen.cell).count_ns());
@@ -179,7 +183,6 @@ class ConfirmCommand {
                                                              fault_delay_of(seed, spread_)));
         }
         defer_write_error([this] { write_result(); });
-        progress.step();
       }
     }
   }

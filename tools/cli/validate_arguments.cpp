@@ -80,7 +80,8 @@ void add_validate_disk(CLI::App& parent, Chosen& chosen) {
       "--quick", options->quick,
       "Measure for 1 s instead of 10 s per job, and run only two cells of the ACK matrix");
   command->footer(
-      "It needs root, fio and 3 GiB of space. It measures the disk, and then runs the ACK matrix "
+      "It needs root, fio, 3 GiB of space and about ten minutes. It measures the disk, and then "
+      "runs four cells of the ACK matrix "
       "and a throttling drill with Drydock's broker on images in the directory. The power loss is "
       "emulated, so it does not test the drive's own cache.\n"
       "Exit status: as for drydock confirm.\n"

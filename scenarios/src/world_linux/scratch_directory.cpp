@@ -1,7 +1,9 @@
 #include "scenarios/src/world_linux/scratch_directory.hpp"
 
 #include <fmt/format.h>
+#include <linux/magic.h>
 #include <sys/prctl.h>
+#include <sys/vfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -41,6 +43,12 @@ std::string make_scratch_directory(const std::string& parent) {
 std::string temporary_directory() {
   const char* const variable = std::getenv("TMPDIR");
   return variable == nullptr || *variable == '\0' ? "/tmp" : variable;
+}
+
+bool is_in_memory(const std::string& directory) {
+  struct statfs system = {};
+  return ::statfs(directory.c_str(), &system) == 0 &&
+         (system.f_type == TMPFS_MAGIC || system.f_type == RAMFS_MAGIC);
 }
 
 ScratchDirectory::ScratchDirectory(std::string images, const std::string& parent)

@@ -11,6 +11,8 @@ namespace drydock::scenarios {
 
 // Returns $TMPDIR or /tmp.
 std::string temporary_directory();
+// Returns true if the directory is on tmpfs or ramfs.
+bool is_in_memory(const std::string& directory);
 
 // A cleaner process removes the directory, and the loop devices that it names, when every process
 // has closed the lifeline, which is the write end of a pipe. Servers inherit the lifeline, so the

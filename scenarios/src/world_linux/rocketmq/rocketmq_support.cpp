@@ -1,5 +1,4 @@
 #include <fmt/format.h>
-#include <linux/magic.h>
 #include <sys/vfs.h>
 
 #include <algorithm>
@@ -122,7 +121,7 @@ Reason why_no_room(const AgedStore& store) {
   struct statfs space = {};
   if (::statfs(directory.c_str(), &space) != 0)
     return std::nullopt;  // ScratchDirectory reports this.
-  if (space.f_type == TMPFS_MAGIC) {
+  if (is_in_memory(directory)) {
     return fmt::format("{} is in memory, but an aged store needs a disk; set TMPDIR", directory);
   }
   // The reserve is for the index file that recovery creates, and for the blocks of small queues.
