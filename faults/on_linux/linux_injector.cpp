@@ -9,9 +9,9 @@ namespace drydock::faults {
 
 bool LinuxInjector::offers(FaultKind kind) {
   using enum FaultKind;
-  constexpr std::array kOffered = {net_partition, host_power_loss, host_panic, host_destroy,
-                                   disk_hang,     disk_slow,       disk_error, disk_flush_lie,
-                                   disk_fill,     disk_wipe};
+  constexpr std::array kOffered = {net_partition, host_power_loss, host_panic,  host_destroy,
+                                   disk_hang,     disk_slow,       disk_error,  disk_flush_lie,
+                                   disk_fill,     disk_wipe,       fs_read_only};
   return entry_of(kind).subject == Subject::process || std::ranges::count(kOffered, kind) > 0;
 }
 

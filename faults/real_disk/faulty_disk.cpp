@@ -151,6 +151,11 @@ Undo FaultyDisk::begin(const Hit& hit, std::span<const ByteRange> ranges) {
   };
 }
 
+Undo FaultyDisk::fail_journal(std::size_t id) {
+  server_->order({DiskOrder::Step::begin_fault, id, FaultKind::disk_error, DiskPart::journal, EIO});
+  return [this, id] { server_->order({DiskOrder::Step::end_fault, id}); };
+}
+
 void FaultyDisk::check() const {
   if (!server_->ended()) return;
   throw std::runtime_error("a disk image has failed; check the free space, or use --disk-dir");

@@ -67,6 +67,8 @@ class FaultyDisk {
 
   // Applies disk.hang, disk.slow, disk.error or disk.flush-lie to `ranges`, or to the whole disk.
   Undo begin(const Hit& hit, std::span<const ByteRange> ranges);
+  // Makes all writes of the journal fail. `id` is the index of the fault.
+  Undo fail_journal(std::size_t id);
   // Returns true while the disk hangs or is slow.
   bool stalls() const { return !stalls_.empty(); }
   bool remote() const { return options_.remote; }

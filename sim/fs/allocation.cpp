@@ -68,10 +68,12 @@ void Mount::map_holes(Inode& inode, PageRange range, Transaction& transaction) {
 void Mount::allocate_for_writeback(Inode& inode, PageRange range, Transaction& transaction) {
   const std::size_t first_op = transaction.ops.size();
   map_holes(inode, range, transaction);
-  if (allocates_unwritten()) return;
-  // The blocks count from now on, and the size covers them; the data follows.
+  if (xfs()) return;
+  // ext4 records the new size when it submits the data (mpage_map_and_submit_extent). With
+  // dioread_nolock, no commit waits for that data, so a crash can leave a file of zeros.
+  const bool written = !allocates_unwritten();
   std::vector<MetadataOp> mapped;
-  for (std::size_t i = first_op; i < transaction.ops.size(); ++i) {
+  for (std::size_t i = first_op; written && i < transaction.ops.size(); ++i) {
     MetadataOp op = transaction.ops[i];
     op.kind = MetadataOp::Kind::mark_written;
     mapped.push_back(std::move(op));
@@ -84,7 +86,7 @@ void Mount::allocate_for_writeback(Inode& inode, PageRange range, Transaction& t
            {.kind = MetadataOp::Kind::grow_size, .inode = inode.number, .count = end_offset});
   }
   // One that is committing is ordered behind these pages already.
-  if (!journal_.commits(transaction)) order(transaction, inode, range.first, range.end);
+  if (written && !journal_.commits(transaction)) order(transaction, inode, range.first, range.end);
 }
 
 void Mount::defer(Inode& inode, PageRange range, std::vector<SharedBytes> pages, WrittenFor whom) {

@@ -9,10 +9,13 @@ namespace drydock::sim {
 
 // What a write fault or a buffered write asks before it may change a page. `whole_page`: what the
 // page held does not matter.
-Mount::Admission Mount::admit(Inode& inode, std::int64_t page, bool whole_page) {
+Mount::Admission Mount::admit(Inode& inode, std::int64_t page, bool whole_page, bool mapped) {
   const bool resident = inode.resident(page);
   if (resident && inode.dirty(page)) return Admission::ready;
-  if (refuses_changes()) return Admission::refused;
+  // With delayed allocation, ext4_page_mkwrite starts no transaction and ignores a failed update of
+  // the file's time. So a write to a mapped file succeeds after the journal was aborted.
+  const bool needs_no_journal = mapped && !xfs() && !journals_data();
+  if (needs_no_journal ? read_only_ : refuses_changes()) return Admission::refused;
   const BlockRef block = inode.block_of(page);
   if (!resident && !whole_page && block.written()) return Admission::must_read;
   if (!resident && !cache_->has_room(1)) return Admission::no_memory;
@@ -58,7 +61,7 @@ void Mount::make_dirty(Inode& inode, const Worker& worker, std::int64_t page) {
   } else if (needs_block(inode, page)) {
     ++reserved_;
   }
-  if (inode.timed_at != cache_->tick()) update_time(inode);
+  if (inode.timed_at != cache_->tick() && !journal_.aborted()) update_time(inode);
   const PageRange folio = folio_of(inode, page);
   for (std::int64_t each = folio.first; each < folio.end; ++each) {
     cache_->mark_dirty(inode, each, worker);
@@ -113,13 +116,13 @@ void Mount::store_into(Inode& inode, const Worker& worker, std::int64_t offset,
 Task<Result<void>> Mount::make_storable(Inode& inode, Worker& worker, std::int64_t page,
                                         bool whole_page, PageFaults* faults) {
   for (;;) {
-    switch (admit(inode, page, whole_page)) {
+    switch (admit(inode, page, whole_page, faults != nullptr)) {
       case Admission::ready: co_return Result<void>();
       case Admission::refused: co_return refusal();
       case Admission::journal: {
         const StallScope stall(*cache_, worker, WaitPlace::journal, page * kPageBytes);
         Result<void> free = co_await modifiable(inode, worker, inode.block_of(page));
-        if (!free) co_return free;
+        if (!free && faults == nullptr) co_return free;
         break;
       }
       case Admission::must_read: {
@@ -231,7 +234,7 @@ Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offse
       Result<void> free = co_await modifiable(inode, worker);
       if (!free) co_return free;
     }
-    if (admit(inode, page, whole) != Admission::ready) {
+    if (admit(inode, page, whole, false) != Admission::ready) {
       Result<void> storable = co_await make_storable(inode, worker, page, whole, nullptr);
       if (!storable) co_return storable;
     }
@@ -259,7 +262,7 @@ bool Mount::try_store(Inode& inode, const Worker& worker, std::int64_t offset,
   std::int64_t clean = 0;
   std::int64_t clean_holes = 0;
   for (std::int64_t page = range.first; page < range.end; ++page) {
-    if (admit(inode, page, false) != Admission::ready) return false;
+    if (admit(inode, page, false, true) != Admission::ready) return false;
     if (inode.dirty(page)) continue;
     clean += clean_pages_of_folio(inode, page);
     if (needs_block(inode, page)) ++clean_holes;

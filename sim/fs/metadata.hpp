@@ -26,7 +26,7 @@
 // of the Linux I/O model, section 4.5, follow from when an operation is recorded:
 //
 //   R1 transactions are atomic and ordered     they are applied whole, one after the other.
-//   R2 size grows with completed data only     `grow_size` is recorded by the end of a write.
+//   R2 size grows with writeback               xfs: when a write ends; ext4: when it allocates.
 //   R3 zeros until written and committed       blocks are mapped unwritten; `mark_written` is
 //                                              recorded by the end of the write.
 //   R4 rename-over forces data out             the file is `ordered` in that transaction (ext4).

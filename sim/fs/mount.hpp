@@ -346,7 +346,7 @@ class Mount final : public PageBacking,
   bool inside(const Inode& directory, InodeNumber possible_parent);
 
   // file_io.cpp
-  Admission admit(Inode& inode, std::int64_t page, bool whole_page);
+  Admission admit(Inode& inode, std::int64_t page, bool whole_page, bool mapped);
   // `faults`: of the mapping that is stored into, or null.
   Task<Result<void>> make_storable(Inode& inode, Worker& worker, std::int64_t page, bool whole_page,
                                    PageFaults* faults);

@@ -10,7 +10,6 @@ namespace drydock::sim {
 void Mount::write_pages(CachedFile& file, std::int64_t first, std::vector<SharedBytes> pages,
                         WrittenFor whom) {
   auto& inode = static_cast<Inode&>(file);
-  if (journals_data()) return log_pages(inode, first, std::move(pages));
   const PageRange range{first, first + static_cast<std::int64_t>(pages.size())};
   // Delayed allocation ends here. Every hole among the pages has a reservation: it was dirty until
   // this moment.
@@ -18,6 +17,12 @@ void Mount::write_pages(CachedFile& file, std::int64_t first, std::vector<Shared
   for (std::int64_t page = range.first; page < range.end; ++page) {
     if (inode.block_of(page).hole()) ++holes;
   }
+  if (journal_.aborted()) {
+    reserved_ -= holes;
+    cache_->begin_writeback(inode, first, range.end - first);
+    return cache_->end_writeback(inode, first, journal_.abort_error());
+  }
+  if (journals_data()) return log_pages(inode, first, std::move(pages));
   if (holes > 0) {
     Transaction* const ordered = journal_.ordered_behind(inode, range.first, range.end);
     if (ordered == nullptr && must_defer(inode)) return defer(inode, range, std::move(pages), whom);
@@ -37,10 +42,6 @@ bool Mount::takes_pages(CachedFile&) {
 
 void Mount::log_pages(Inode& inode, std::int64_t first, std::vector<SharedBytes> pages) {
   const auto count = static_cast<std::int64_t>(pages.size());
-  if (journal_.aborted()) {
-    cache_->begin_writeback(inode, first, count);
-    return cache_->end_writeback(inode, first, journal_.abort_error());
-  }
   for (std::int64_t page = first; page < first + count;) {
     const std::int64_t start = page;
     const std::int64_t block = inode.block_of(start).block();
@@ -113,7 +114,7 @@ bool Mount::needs_journal(const Inode& inode, PageRange range) const {
   return false;
 }
 
-// Rules R2 and R3: only now may the blocks count, and the size cover them.
+// Rules R2 and R3: only now may the blocks count. The size covers them now at the latest.
 void Mount::data_is_on_device(Inode& inode, PageRange range, std::int64_t end_offset) {
   Transaction* const ordered = journal_.ordered_behind(inode, range.first, range.end);
   const bool larger = end_offset > inode.record.size;

@@ -145,9 +145,8 @@ def subjects(session):
                    ["confirm", "--conf", "broker.conf", "--faults", "paused,slave-ahead", *SIMULATE], 4,
                    "slave-ahead does not apply")
     session.run("confirm", "--conf", "broker.conf", "--faults", "single", *SIMULATE)
-    session.check("all its single faults can be reproduced, except for the read-only file system",
-                  ["read-only" in cell["obstacle"] for cell in cells_of(session) if cell["obstacle"]]
-                  == [True])
+    session.check("all its single faults can be reproduced",
+                  {cell["obstacle"] for cell in cells_of(session)} == {None})
     refused(session, "without disk images, its other faults are still tried",
             ["confirm", "--conf", "broker.conf", *KILL[-4:]], "no JDK was found")
     session.expect("a hardened switch is left out", ["confirm", "windows/failed-flush", *SIMULATE], 4,

@@ -21,9 +21,9 @@ QUEUE = "/store/consumequeue/drill/0/00000000000000000000"
 RESTARTED = {"at_most": "60 s", "until": {"event": "serving.started"}}
 
 
-def write_drill(session, name, faults, conf, hold=RESTARTED, system="ext4"):
+def write_drill(session, name, faults, conf, hold=RESTARTED, system="ext4", **mount):
     """Writes a drill of one broker whose disk has a volatile cache."""
-    disk = {"profile": "sata-ssd", "size": "512 MiB", "mount": {"type": system}}
+    disk = {"profile": "sata-ssd", "size": "512 MiB", "mount": {"type": system, **mount}}
     drill = {
         "drill": name, "seeds": "1", "demands": "safety", "timing": "instant",
         "topology": {"hosts": {"a-host": {"disk": disk}}, "brokers": {"a": {"host": "a-host"}}},
@@ -60,6 +60,18 @@ def losses(session):
             check_in_both_worlds(session, f"{system}: {name}",
                                  write_drill(session, "loss", faults, conf, system=system),
                                  lambda metrics, loses=loses: (metrics["acked_loss"] > 0) == loses)
+
+
+def aborted_journal(session):
+    """Only ext4 with delayed allocation lets the broker go on writing to its mapped CommitLog."""
+    faults = [{"do": "fs.read-only", "when": "0 s"}]
+    for mount, writable in (({}, True), ({"lazytime": True}, True), ({"data": "journal"}, False),
+                            ({"system": "xfs"}, False)):
+        hold = {"at_most": "60 s", "until": {**LATER, "occurrence": 60}} if writable else "1 s"
+        check_in_both_worlds(
+            session, f"SYNC_FLUSH {'keeps' if writable else 'stops'} acknowledging with {mount}",
+            write_drill(session, "aborted", faults, SYNC, hold, **mount),
+            lambda metrics, writable=writable: (metrics["acked_loss"] >= 20) == writable)
 
 
 def stalls(session):
@@ -108,14 +120,20 @@ def refusals(session):
     words = [DRYDOCK, "run", write_drill(session, "hang", [{"do": "disk.hang"}], {}), *LINUX]
     (session.folder / "small").mkdir()
 
-    def after(script):
-        return ["unshare", "--mount", "sh", "-c", f'{script} && exec "$@"', "sh", *words]
+    def after(script, command=words):
+        return ["unshare", "--mount", "sh", "-c", f'{script} && exec "$@"', "sh", *command]
 
+    validate = [DRYDOCK, "validate", "disk", "small"]
+    memory = "mount -t tmpfs memory small"
+    little = "mkfs.ext4 -qF image 8M >/dev/null 2>&1 && mount -o loop image small && rm image"
     for text, command in (
             ("run as root", ["setpriv", "--bounding-set=-sys_admin", "--inh-caps=-all", *words]),
             ("modprobe fuse", after("mount -t tmpfs empty /dev")),
             ("modprobe loop", after("mount -t tmpfs empty /dev && touch /dev/fuse")),
-            ("MiB free", [*after("mount -t tmpfs -o size=1m small small"), "--disk-dir", "small"]),
+            ("MiB free; free some", [*after(little), "--disk-dir", "small"]),
+            ("the test needs 3072 MiB", after(little, validate)),
+            ("is in memory; name a directory on a disk", [*after(memory), "--disk-dir", "small"]),
+            ("is in memory; name a directory on the disk", after(memory, validate)),
             ("name a writable directory", [*words, "--disk-dir", "missing"]),
             ("e2fsprogs", ["env", "PATH=/missing", *words]),
             ("is not a directory", [DRYDOCK, "validate", "disk", "hang.json"])):
@@ -170,6 +188,7 @@ def validation(session):
     done = session.run("validate", "disk", "disk", "--quick", "--out", "mine.json")
     session.check("validate disk compares two drills, says what is emulated, and leaves nothing",
                   done.returncode in (0, 1) and done.stdout.count("AGREE: ") == 2
+                  and "measurement 22 of 22" in done.stderr and "23 of" not in done.stderr
                   and "emulated" in done.stdout and not os.listdir(session.folder / "disk"),
                   done.stdout + done.stderr)
     session.expect("its profile can be used", ["run", "windows/async-flush", "--disk", "mine.json"], 0)
@@ -181,8 +200,10 @@ def without_root(session):
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as scratch:
-        tempfile.gettempdir()  # The test's own folders stay outside of the directory that must be empty.
+        # The test's own folders must be on a disk, and outside of the directory that must stay empty.
+        tempfile.tempdir = "/var/tmp"
         os.environ["TMPDIR"] = scratch
         os.environ["PATH"] += ":/usr/sbin:/sbin"
-        parts = [losses, stalls, full_disk, throttling, refusals, cleanup, *sizes.size([], [validation])]
+        parts = [losses, aborted_journal, stalls, full_disk, throttling, refusals, cleanup,
+                 *sizes.size([], [validation])]
         sys.exit(main(*(parts if os.geteuid() == 0 else [without_root])))

@@ -208,11 +208,15 @@ TEST_F(JournalAbort, LeavesTheFileSystemReadOnly) {
   EXPECT_EQ(world->read("/f"), "longer than before");
 }
 
-TEST_F(JournalAbort, MakesAStoreIntoACleanPageFail) {
-  MappedFile& map = world->map("/m", 8192);
-  EXPECT_FALSE(map.try_store(world->worker(), 0, bytes_of("x")));
-  const SharedBytes bytes = SharedBytes::copy_of("x");
-  EXPECT_EQ(error_of(world->now(map.store(world->worker(), 0, bytes))), ErrorCode::read_only);
+// tests/drills/real_disk.py checks this on a real kernel, also for data=journal and XFS.
+TEST_F(JournalAbort, AcceptsWritesToAMappedFileButNeverStoresThem) {
+  MappedFile& map = world->map("/f", 18);
+  EXPECT_TRUE(world->now(map.store(world->worker(), 0, SharedBytes::copy_of("x"))).has_value());
+  EXPECT_EQ(error_of(world->sync("/f")), ErrorCode::read_only);
+  world.run_for(Duration::s(60));
+  EXPECT_EQ(world->read("/f").substr(0, 3), "xon");
+  world.power_cut();
+  EXPECT_EQ(world->read("/f"), "lon");
 }
 
 TEST_F(JournalAbort, IsOverAfterAReboot) {

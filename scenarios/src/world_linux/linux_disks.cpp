@@ -57,7 +57,8 @@ bool has_disk_faults(const Drill& drill, const Cell& cell) {
   using enum faults::FaultKind;
   return drill.store == nullptr && std::ranges::any_of(cell.faults, [](const FaultSpec& fault) {
            return fault.kind == host_power_loss || fault.kind == host_panic ||
-                  fault.kind == disk_wipe || entry_of(fault.kind).subject == faults::Subject::disk;
+                  fault.kind == disk_wipe || fault.kind == fs_read_only ||
+                  entry_of(fault.kind).subject == faults::Subject::disk;
          });
 }
 
@@ -122,6 +123,8 @@ std::optional<std::string> why_no_disks(const Drill& drill, Duration load_time,
     return fmt::format("cannot create a disk image in {}: {}; name a writable directory with {}",
                        directory, std::strerror(errno), "--disk-dir");
   }
+  if (!images.empty() && is_in_memory(images))
+    return fmt::format("{} is in memory; name a directory on a disk with --disk-dir", images);
   const std::uintmax_t available = std::filesystem::space(directory).available;
   if (std::cmp_less_equal(needed, available)) return std::nullopt;
   return fmt::format(

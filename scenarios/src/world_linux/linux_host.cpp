@@ -1,5 +1,8 @@
 #include "scenarios/src/world_linux/linux_host.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <thread>
@@ -58,6 +61,7 @@ faults::Undo LinuxHost::apply(const faults::Hit& hit, const Surroundings& around
     case host_panic: return powered() ? crash(kind, around) : nullptr;
     case disk_wipe: wiped_ = true; return crash(kind, around);
     case disk_fill: return disk_ && powered() ? fill(hit, around.world) : nullptr;
+    case fs_read_only: return disk_ && powered() ? abort_journal(hit, around) : nullptr;
     default: return disk_ && (outages_ == 0 || disk_->remote()) ? begin_on_disk(hit) : nullptr;
   }
 }
@@ -88,6 +92,23 @@ faults::Undo LinuxHost::begin_on_disk(const faults::Hit& hit) {
         return faults::file_ranges(file, part);
       });
   return blocks.empty() ? nullptr : disk_->begin(hit, blocks);
+}
+
+// One commit fails, and the kernel reacts as it does to any error of its journal. Only a new mount
+// ends that, so the host is reset at the end unless it has crashed since.
+faults::Undo LinuxHost::abort_journal(const faults::Hit& hit, const Surroundings& around) {
+  const faults::Undo end_errors = disk_->fail_journal(hit.index);
+  const bool aborted = unless_blocked([root = root_] {
+    const on_linux::OwnedDescriptor directory(::open(root.c_str(), O_RDONLY | O_CLOEXEC));
+    // Unlike a new time, this change is journalled with lazytime too.
+    return ::fchown(directory.get(), ::geteuid(), ::getegid()) != 0 ||
+           ::fsync(directory.get()) != 0;
+  });
+  end_errors();
+  if (!aborted) return nullptr;
+  return [this, around, last_crash = frozen_ns_] {
+    if (frozen_ns_ == last_crash) crash(faults::FaultKind::host_panic, around)();
+  };
 }
 
 faults::Undo LinuxHost::fill(const faults::Hit& hit, World& world) {

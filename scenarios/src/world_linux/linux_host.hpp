@@ -61,6 +61,7 @@ class LinuxHost final : public HostHandle {
 
   faults::Undo crash(faults::FaultKind kind, const Surroundings& around);
   faults::Undo begin_on_disk(const faults::Hit& hit);
+  faults::Undo abort_journal(const faults::Hit& hit, const Surroundings& around);
   faults::Undo fill(const faults::Hit& hit, World& world);
   void remove_fillers(World& world);
   void power_off(const Surroundings& around);

@@ -23,7 +23,7 @@ using Refusals = std::set<std::string>;
 bool drops_packets(const FaultSpec& fault) {
   using enum faults::FaultKind;
   return fault.kind == net_partition || fault.kind == host_power_loss || fault.kind == host_panic ||
-         fault.kind == host_destroy || fault.kind == disk_wipe;
+         fault.kind == host_destroy || fault.kind == disk_wipe || fault.kind == fs_read_only;
 }
 
 void refuse_simulated(const Drill& drill, const std::string& place, std::string_view what,
