@@ -100,7 +100,7 @@ def losses_from_one_fault(session: Session) -> None:
     session.expect("a second group does not take the load that a loss window needs", ["run", *options], 1)
     conf = write(session, "sync.conf", "flushDiskType=SYNC_FLUSH")
     session.expect("--faults single has the windows that need one fault",
-                   ["run", "--conf", conf, "--seed=1", "--faults=single", "--quiet"], 1, "under 1 of")
+                   ["run", "--conf", conf, "--seed=1", "--faults=single", "--quiet"], 1, "under 2 of")
 
 
 if __name__ == "__main__":

@@ -64,13 +64,14 @@ def losses(session):
 
 def aborted_journal(session):
     """Only ext4 with delayed allocation lets the broker go on writing to its mapped CommitLog."""
-    faults = [{"do": "fs.read-only", "when": "0 s"}]
+    abort = {"do": "fs.read-only", "when": "0 s"}
+    power_loss = {**POWER_LOSS, "when": {**LATER, "occurrence": 60}}
     for mount, writable in (({}, True), ({"lazytime": True}, True), ({"data": "journal"}, False),
                             ({"system": "xfs"}, False)):
-        hold = {"at_most": "60 s", "until": {**LATER, "occurrence": 60}} if writable else "1 s"
+        faults = [abort, power_loss] if writable else [{**abort, "for": "1 s"}]
         check_in_both_worlds(
             session, f"SYNC_FLUSH {'keeps' if writable else 'stops'} acknowledging with {mount}",
-            write_drill(session, "aborted", faults, SYNC, hold, **mount),
+            write_drill(session, "aborted", faults, SYNC, **mount),
             lambda metrics, writable=writable: (metrics["acked_loss"] >= 20) == writable)
 
 

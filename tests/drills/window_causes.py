@@ -28,7 +28,8 @@ WINDOWS = {
                       hardened("queue.write-error-advances-position")),
     "new-log-file": ("single", ["--rate=2000/s"], hardened("checkpoint.ahead-of-queues")),
     "failed-flush": ("single", [], hardened("flush.error-advances-position")),
-    "failed-journal": ("single", ["--body=100B"], hardened("flush.error-advances-position")),
+    "read-only": ("single", [], hardened("flush.error-advances-position")),
+    "failed-journal": ("single", [], hardened("flush.error-advances-position")),
     "prober-paused": ("single", ["--ha=fenced"], hardened("flush.error-advances-position")),
     "paused": ("controlled", ["--rocketmq=5.5.1"], hardened("ha.sync-waits-for-nobody")),
     "lost-majority": ("dledger", [], hardened("raft.acks-before-sync")),
@@ -57,8 +58,8 @@ def causes(session: Session) -> None:
         role = (f"brokerId={number}", "brokerRole=SLAVE") if number else ()
         write(session, f"two-slaves/{number}.conf", *CLUSTERS["classic"], *role)
         write(session, f"three-controlled/{number}.conf", *CLUSTERS["controlled"])
-    session.check("every window has a row, except the two that risks.py closes",
-                  set(catalogue()["window"]) - set(WINDOWS) == {"unclean-election", "read-only"})
+    session.check("every window has a row, except the one that risks.py closes",
+                  set(catalogue()["window"]) - set(WINDOWS) == {"unclean-election"})
     for name, (cluster, options, cure) in WINDOWS.items():
         run = ["--conf", cluster, *options, "--faults", name, "--seed", sizes.size("1..2", "1..10")]
         answer = Answer(session, name, *run)
