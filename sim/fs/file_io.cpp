@@ -6,6 +6,17 @@
 #include "sim/pagecache/stuck_wait.hpp"
 
 namespace drydock::sim {
+namespace {
+
+bool is_in_first_writeback(Inode& inode) {
+  for (std::int64_t page = 0; page * kPageBytes < inode.size; ++page) {
+    if (inode.block_of(page).written()) return false;
+    if (inode.in_flight({page, page + 1}, inode.last_started()) == nullptr) return false;
+  }
+  return true;
+}
+
+}  // namespace
 
 // What a write fault or a buffered write asks before it may change a page. `whole_page`: what the
 // page held does not matter.
@@ -351,6 +362,10 @@ Task<Result<void>> Mount::cut(Inode& inode, Worker& worker, std::int64_t size) {
     }
     const PageRange lost{tail_page, INT64_MAX};
     if (inode.in_flight(lost, inode.last_started()) != nullptr) {
+      // ext4_setattr records the size before it waits, so a crash leaves an empty file instead of
+      // zeros. There is no list of orphans here, so this is done only if no block has data yet.
+      if (!xfs() && size == 0 && is_in_first_writeback(inode))
+        record(inode, Need::data, {.kind = MetadataOp::Kind::set_size, .inode = inode.number});
       co_await wait_for_writeback(inode, worker, lost);
       continue;
     }

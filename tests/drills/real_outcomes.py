@@ -82,6 +82,20 @@ def hung_disk(session):
                   9e9 <= run["stages_ns"]["failure_detection"] <= 16e9, str(run))
 
 
+def zeroed_files(session):
+    """RocketMQ did not start if the power failed 7 or 9 s into a hang, but did after 4, 12 or 16 s."""
+    for seconds, starts in ((4, True), (7, False), (9, False), (12, True), (16, True)):
+        plan = [{"do": "disk.hang", "on": "master", "part": "data-writes", "when": "0 s",
+                 "for": f"{seconds + 1} s"},
+                {"do": "host.power-loss", "on": "master", "when": f"{seconds} s", "for": "2 s"}]
+        session.run("run", "faults/zeroed-state-files", "--set", "faults/plan=" + json.dumps(plan),
+                    "--set", "phases/warm=17s", "--seed", "1..5", "--out", "out")
+        runs = json.loads((session.folder / "out/result.json").read_text())["cells"][0]["runs"]
+        started = sum("acked_loss" in run["metrics"] for run in runs)
+        session.check(f"after {seconds} s, most simulated brokers {'start' if starts else 'stay down'}",
+                      (started >= 3) == starts, f"{started} of 5 started")
+
+
 def wrong_records(session):
     for window, lost, known in (("sync-flush", 1, []), ("sync-flush", 1, ["acked_loss"]), ("open", 500, [])):
         record = {"rocketmq": "5.3.3", "drill": "windows/async-flush", "cell": {"window": window},
@@ -91,4 +105,4 @@ def wrong_records(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(recorded_runs, marks, hung_disk, wrong_records))
+    sys.exit(main(recorded_runs, marks, hung_disk, zeroed_files, wrong_records))
