@@ -83,13 +83,17 @@ public final class Client {
 
     /** Returns a thread that ends the program if the job throws. */
     static Thread thread(Job job) {
-        return new Thread(() -> {
+        return new Thread(unchecked(job), "drydock-job");
+    }
+
+    static Runnable unchecked(Job job) {
+        return () -> {
             try {
                 job.run();
             } catch (Exception error) {
                 throw new IllegalStateException(error);
             }
-        }, "drydock-job");
+        };
     }
 
     /** Prints one or more lines, without those of another thread in between. */

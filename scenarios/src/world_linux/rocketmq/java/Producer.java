@@ -2,9 +2,10 @@ package drydock;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.common.ClientErrorCode;
 import org.apache.rocketmq.client.exception.MQBrokerException;
@@ -21,7 +22,7 @@ import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
 import org.apache.rocketmq.remoting.exception.RemotingTimeoutException;
 import org.apache.rocketmq.remoting.exception.RemotingTooMuchRequestException;
 
-/** Makes synchronous sends from `in_flight` threads, on the schedule of producer_program.cpp. */
+/** Makes synchronous sends from up to `in_flight` threads, on the schedule of producer_program.cpp. */
 final class Producer implements SendMessageHook {
     private static final long SECOND_NS = 1_000_000_000;
     private static final long ROUTE_WATCH_NS = 10_000_000;
@@ -57,28 +58,33 @@ final class Producer implements SendMessageHook {
         producer.start();
         // The first send loads classes on both sides. Others would queue behind it and be refused.
         send(client.invoke());
-        long started = System.nanoTime();
-        if (client.number("rate") > 0) claimDueTime();
-        List<Thread> slots = new ArrayList<>();
-        for (int i = 0; i < client.integer("in_flight"); i++) slots.add(Client.thread(() -> runSlot(started)));
-        slots.forEach(Thread::start);
+        Thread schedule = Client.thread(this::followSchedule);
+        schedule.start();
         while (client.sleep(ROUTE_WATCH_NS)) reportRoute();
-        for (Thread slot : slots) slot.join();
+        schedule.join();
         Thread.sleep(client.number("linger_ms"));
     }
 
-    private void runSlot(long started) throws InterruptedException {
-        long rate = client.number("rate");
-        long pause = 0;
+    /** Starts a thread only when all others are busy, because starting thousands would delay the sends. */
+    private void followSchedule() throws InterruptedException {
+        Executor threads = Executors.newCachedThreadPool(task -> Client.thread(task::run));
+        Semaphore slots = new Semaphore(client.integer("in_flight"));
+        boolean paced = client.number("rate") > 0;
+        long started = System.nanoTime();
+        if (paced) claimDueTime();
         while (true) {
-            if (rate > 0) pause = started + claimDueTime() - System.nanoTime();
-            if (!client.sleep(pause)) return;
-            pause = send(client.invoke()) ? 0 : client.number("pause_after_failure_ns");
+            slots.acquire();
+            if (!client.sleep(paced ? started + claimDueTime() - System.nanoTime() : 0)) break;
+            threads.execute(Client.unchecked(() -> {
+                if (!send(client.invoke()) && !paced) client.sleep(client.number("pause_after_failure_ns"));
+                slots.release();
+            }));
         }
+        slots.acquire(client.integer("in_flight") - 1);
     }
 
     /** Returns when the next send is due, in nanoseconds from the start. */
-    private synchronized long claimDueTime() {
+    private long claimDueTime() {
         long due = nextDue;
         long fullFrom = client.number("full_from_ns");
         boolean full = due >= fullFrom && due < client.number("full_to_ns");
