@@ -50,10 +50,12 @@ struct DiskRequest {
 // The state of the server's process.
 class ServedDisk {
  public:
-  ServedDisk(int image, const sim::DiskProfile& profile, std::uint64_t seed)
+  ServedDisk(int image, const sim::DiskProfile& profile, const sim::BlockThrottle& throttle,
+             std::uint64_t seed)
       : file_(image),
         bytes_(::lseek(image, 0, SEEK_END)),
         profile_(profile),
+        throttle_(throttle),
         image_(image,
                {bytes_, profile.atomic_write_bytes, profile.volatile_cache, profile.cache_bytes}),
         journal_(journal_ranges(image)),
@@ -148,7 +150,15 @@ class ServedDisk {
         slowed(ns_for(request.size, read ? profile_.read_bytes_per_s : profile_.write_bytes_per_s));
     const std::chrono::nanoseconds slot(ns_for(1, read ? profile_.read_iops : profile_.write_iops));
     busy = std::max(busy, DiskClock::now()) + std::max(transfer, slot);
-    return std::max(busy, after(read ? profile_.read : profile_.write));
+    const DiskClock::time_point done = std::max(busy, after(read ? profile_.read : profile_.write));
+
+    const sim::BucketOptions& limit = read ? throttle_.reads : throttle_.writes;
+    DiskClock::time_point& allowed = throttled_until_[read ? 0 : 1];
+    allowed = std::max(allowed, DiskClock::now()) +
+              std::chrono::nanoseconds(std::max(ns_for(request.size, limit.bytes_per_s),
+                                                ns_for(1, limit.commands_per_s)));
+    const bool passes = !read && throttle_.journal_as_debt && request.touches(journal_);
+    return passes ? done : std::max(done, allowed);
   }
 
   void complete(const DiskRequest& request) {
@@ -178,11 +188,13 @@ class ServedDisk {
     }
     image_.lose_power(unfinished, random_);
     busy_until_ = {};
+    throttled_until_ = {};
   }
 
   int file_;
   std::int64_t bytes_;
   const sim::DiskProfile& profile_;
+  sim::BlockThrottle throttle_;
   DiskImage image_;
   std::vector<ByteRange> journal_;
   RandomStream random_;
@@ -190,6 +202,7 @@ class ServedDisk {
   std::map<std::size_t, ActiveFault> faults_;
   std::list<DiskRequest> requests_;
   std::array<DiskClock::time_point, 2> busy_until_ = {};  // For reads and for writes.
+  std::array<DiskClock::time_point, 2> throttled_until_ = {};
 };
 
 fuse_lowlevel_ops disk_operations() {
@@ -279,8 +292,8 @@ on_linux::OwnedDescriptor mount_fuse(int fuse) {
 
 }  // namespace
 
-DiskServer::DiskServer(int image, const sim::DiskProfile& profile, std::uint64_t seed,
-                       int lifeline) {
+DiskServer::DiskServer(int image, const sim::DiskProfile& profile,
+                       const sim::BlockThrottle& throttle, std::uint64_t seed, int lifeline) {
   const on_linux::OwnedDescriptor fuse(
       checked_call(::open("/dev/fuse", O_RDWR | O_CLOEXEC | O_NONBLOCK), "/dev/fuse"));
   mount_ = mount_fuse(fuse.get());
@@ -302,7 +315,7 @@ DiskServer::DiskServer(int image, const sim::DiskProfile& profile, std::uint64_t
     ::setpgid(0, 0);
     close_all_but({image, fuse.get(), servers_end.get(), lifeline});
     try {
-      ServedDisk disk(image, profile, seed);
+      ServedDisk disk(image, profile, throttle, seed);
       serve_disk(disk, fuse.get(), servers_end.get());
     } catch (const std::exception& error) {
       fmt::print(stderr, "drydock: {}\n", error.what());

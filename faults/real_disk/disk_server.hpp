@@ -9,6 +9,7 @@
 #include "engine/linux/descriptor.hpp"
 #include "faults/plan/fault.hpp"
 #include "faults/real_disk/file_system_layout.hpp"
+#include "sim/disk/block_queue.hpp"
 #include "sim/disk/disk_profile.hpp"
 
 namespace drydock::faults {
@@ -41,9 +42,10 @@ struct DiskOrder {
 // member, it would wait for its own answers during the unmount.
 class DiskServer {
  public:
-  // A request takes at least the profile's median time, within the profile's bandwidth and IOPS.
+  // A request takes at least the profile's median time, within its rates and the throttle's.
   // The server keeps the descriptor `lifeline` open. Throws std::system_error.
-  DiskServer(int image, const sim::DiskProfile& profile, std::uint64_t seed, int lifeline);
+  DiskServer(int image, const sim::DiskProfile& profile, const sim::BlockThrottle& throttle,
+             std::uint64_t seed, int lifeline);
   ~DiskServer();
   DiskServer(const DiskServer&) = delete;
   DiskServer& operator=(const DiskServer&) = delete;

@@ -87,7 +87,8 @@ FaultyDisk::FaultyDisk(FaultyDiskOptions options, const std::string& images, std
     : options_(std::move(options)), image_(create_image(images)) {
   checked_call(image_.get(), "creating a disk image");
   format();
-  server_ = std::make_unique<DiskServer>(image_.get(), options_.profile, seed, lifeline);
+  server_ = std::make_unique<DiskServer>(image_.get(), options_.profile, options_.throttle, seed,
+                                         lifeline);
 }
 
 FaultyDisk::~FaultyDisk() {

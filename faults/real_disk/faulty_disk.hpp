@@ -21,6 +21,7 @@ namespace drydock::faults {
 
 struct FaultyDiskOptions {
   sim::DiskProfile profile;
+  sim::BlockThrottle throttle = {};
   bool remote = false;  // A remote disk keeps its power when its host loses it.
   std::int64_t bytes = 0;
   bool xfs = false;                // Otherwise the file system is ext4.

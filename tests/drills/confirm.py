@@ -9,6 +9,7 @@ import socket
 import sys
 
 from command_test import ROOT, main
+from whole_job import CONTROLLED, DLEDGER, catalogue, write
 
 SITUATION = ["confirm", "confirm/outages", "--cell"]
 ONE_CELL = [*SITUATION, "situation=kill", "--sim-seed", "1..2", "--jobs", 1]
@@ -165,6 +166,20 @@ def subjects(session):
             ["confirm", "failed/repro.json", "--conf", "broker.conf"], "includes its configuration")
 
 
+def catalogue_entries(session):
+    for number in range(3):
+        write(session, f"controlled/{number}.conf", *CONTROLLED)
+        write(session, f"classic/{number}.conf", "brokerName=a", "inSyncReplicas=2", f"brokerId={number}",
+              f"brokerRole={'SLAVE' if number else 'SYNC_MASTER'}")
+    left = {name for tier in catalogue().values() for name in tier}
+    for cluster in ("classic", "controlled", write(session, "dledger.conf", *DLEDGER)):
+        session.run("confirm", "--conf", cluster, "--faults", ",".join(sorted(left)), *SIMULATE)
+        left -= {cell["id"]["fault"] for cell in cells_of(session) if cell["obstacle"] is None}
+    session.check("real runs lack only the entries with a shared disk, net.delay or a crash point",
+                  left == {"prober-paused", "disk-destroyed", "unconfirmed-at-shutdown",
+                           "uncommitted-in-queue"}, str(left))
+
+
 def outage_table(session):
     def write(name, side, outages, start=4.0, route=0.0):
         stages = {"process_start": int(start * SECOND), "route_refresh": int(route * SECOND)}
@@ -211,4 +226,4 @@ def merge_timing(session):
 
 if __name__ == "__main__":
     sys.exit(main(missing_jdk, missing_jars, distributions, wrong_options, without_namespace, subjects,
-                  outage_table, merge_timing))
+                  catalogue_entries, outage_table, merge_timing))

@@ -77,15 +77,8 @@ faults::FaultyDiskOptions faulty_disk_of(const Drill& drill, const HostSpec& hos
   const DiskSpec& disk = *disk_of(drill, host.name);
   sim::DiskOptions simulated;
   put_profile(disk, simulated);
-  sim::DiskProfile& profile = simulated.profile;
-  const auto lower = [](std::int64_t& rate, std::int64_t limit) {
-    if (limit > 0 && (rate == 0 || limit < rate)) rate = limit;
-  };
-  lower(profile.read_bytes_per_s, disk.throttle.read_bytes_per_second);
-  lower(profile.write_bytes_per_s, disk.throttle.write_bytes_per_second);
-  lower(profile.read_iops, disk.throttle.reads_per_second);
-  lower(profile.write_iops, disk.throttle.writes_per_second);
-  return {.profile = profile,
+  return {.profile = simulated.profile,
+          .throttle = simulated.queue.throttle,
           .remote = simulated.placement == sim::DiskPlacement::remote,
           .bytes = disk.bytes,
           .xfs = disk.mount.type == FileSystemType::xfs,
