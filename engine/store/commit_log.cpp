@@ -296,7 +296,9 @@ Task<Result<bool>> CommitLog::commit(Worker& worker, std::int32_t least_pages) {
   }
   if (!file->needs_commit(least_pages)) co_return false;
   co_await context_.chaos.reach(CrashPoint::store_before_commit);
+  stats_.set_committing(true);
   Result<void> written = co_await file->pooled->commit(worker);
+  stats_.set_committing(false);
   if (!written) {
     commit_failed(written.error());
     co_return written.error();

@@ -93,6 +93,7 @@ class StoreStats {
   // It has come as far as it can, or will be tried again.
   void dispatch_ended() { dispatching_ = false; }
   void dispatch_confirmed(std::optional<std::int64_t> end) { confirmed_to_ = end; }
+  void set_committing(bool committing) { committing_ = committing; }
   // A get was answered with so many messages.
   void got(MonotonicTime began, MonotonicTime now, std::int64_t messages);
 
@@ -109,6 +110,8 @@ class StoreStats {
   std::int64_t dispatch_behind_max() const { return dispatch_behind_max_; }
   // A round of the dispatch is under way, and may be waiting.
   bool dispatching() const { return dispatching_; }
+  // Returns true while a write from the transient pool to a file is under way.
+  bool committing() const { return committing_; }
   // Returns true if the confirm offset keeps the dispatch from reaching `log_end`.
   bool awaits_confirmation(std::int64_t log_end) const {
     return confirmed_to_ && *confirmed_to_ < log_end;
@@ -141,6 +144,7 @@ class StoreStats {
   Duration lock_time_max_;
   std::int64_t dispatch_behind_max_ = 0;
   bool dispatching_ = false;
+  bool committing_ = false;
   std::optional<std::int64_t> confirmed_to_;
   PutTimes all_put_times_;
   PutTimes minute_;

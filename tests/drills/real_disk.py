@@ -117,6 +117,16 @@ def throttling(session):
                   machine == [path.read_text() for path in sorted(Path("/proc/sys/vm").glob("dirty_*"))])
 
 
+def throttled_pool(session):
+    """The load writes 100 MiB in 10 s, and the disk takes 4 MiB/s. The read-back must wait for the pool."""
+    words = ["run", "linux/throttle", "--set", "/matrix={}", "--set", "/expectations=[]",
+             "--set", "load/producers/producer/body=512KiB",
+             "--set", "transientStorePoolEnable=true", "--set", "mappedFileSizeCommitLog=67108864"]
+    session.expect("a slow commit is no loss", [*words, "--expect", "acked_loss = 0"], 0)
+    session.expect("a commit that does not end in time is no pass", [*words, "--set", "phases/judge=3s"], 4,
+                   "phases.judge")
+
+
 def refusals(session):
     words = [DRYDOCK, "run", write_drill(session, "hang", [{"do": "disk.hang"}], {}), *LINUX]
     (session.folder / "small").mkdir()
@@ -205,6 +215,6 @@ if __name__ == "__main__":
         tempfile.tempdir = "/var/tmp"
         os.environ["TMPDIR"] = scratch
         os.environ["PATH"] += ":/usr/sbin:/sbin"
-        parts = [losses, aborted_journal, stalls, full_disk, throttling, refusals, cleanup,
+        parts = [losses, aborted_journal, stalls, full_disk, throttling, throttled_pool, refusals, cleanup,
                  *sizes.size([], [validation])]
         sys.exit(main(*(parts if os.geteuid() == 0 else [without_root])))

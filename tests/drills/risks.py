@@ -139,7 +139,8 @@ def search(session: Session) -> None:
     session.check("it recognises the loss of the page cache", "found-unflushed" in answer.losses,
                   answer.shown)
     session.expect("a change under which a window no longer applies is its fix",
-                   ["run", "--conf", conf, *ONE, "--faults=read-only"], 0, "Use flushDiskType=SYNC_FLUSH.")
+                   ["run", "--conf", ROOT / "docs/examples/two-groups", *ONE, "--faults=recreated-topic"], 0,
+                   "Use enableControllerMode=true")
     session.expect("a bad limit is refused", ["run", "--conf", conf, "--search", "soon"], 2, "--search")
 
 

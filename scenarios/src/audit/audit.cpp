@@ -9,6 +9,7 @@
 #include "scenarios/src/audit/log_walk.hpp"
 #include "scenarios/src/audit/queue_files.hpp"
 #include "scenarios/src/audit/record_decoder.hpp"
+#include "scenarios/src/workload/admin_programs.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -44,6 +45,12 @@ class Audit {
         names_(store) {}
 
   Task<void> run() {
+    if (request_.pool_owner) {
+      store_.note = "the broker was still committing its transient pool; lengthen phases.judge";
+      const Result<std::int64_t> end = co_await await_empty_pool(context_, *request_.pool_owner);
+      if (!end) co_return;
+      request_.end_offset = *end;
+    }
     Result<void> slept = co_await sleep_for(context_.clock, kDispatchTime);
     if (!slept) co_return;
     const bool dispatched = co_await wait_for_dispatch();
@@ -80,7 +87,7 @@ class Audit {
     for (bool was_busy = false;;) {
       const bool busy = request_.dispatching();
       if (!std::exchange(was_busy, busy) && !busy) break;
-      store_.note = "the broker was still dispatching its log; lengthen phases.judge";
+      store_.note = "the broker was still committing or dispatching its log; lengthen phases.judge";
       Result<void> slept = co_await sleep_for(context_.clock, kLookInterval);
       if (!slept) co_return false;
     }

@@ -27,6 +27,9 @@ struct AuditRequest {
   std::function<std::int64_t()> begin_offset = {};
   // If set, it reads the queues again through the broker; see World::final_consumer.
   std::function<Task<bool>(Context&, reports::FinalStore&)> consume = {};
+  // A real RocketMQ broker, whose transient pool cannot be observed. It is asked until the pool is
+  // empty, and its answer replaces `end_offset`.
+  std::optional<Endpoint> pool_owner = {};
 };
 
 // Lets a second pass, in which the broker dispatches the end of its log, and waits for as long as

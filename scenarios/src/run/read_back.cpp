@@ -134,10 +134,11 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
                                  .entries_max = store.index.entries};
   }
   request.begin_offset = [this, broker] { return cluster_.events.begin_of_log(broker); };
-  // Messages in the transient pool are not in the files before the next commit.
+  // Messages in the transient pool are not in the files before the next commit. The wait for
+  // that is limited because commits can fail, and it starts again after each slow one.
   const Duration commit_time =
       store.commit_commit_log_thorough_interval + store.commit_interval_commit_log * 2;
-  const std::int64_t committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
+  std::int64_t committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
   // The connection of a rebooted slave holds the confirm offset back until the master closes it.
   // The slave then joins again, and learns the offset from a heartbeat.
   const HaConfiguration& ha = node.configuration->ha;
@@ -145,11 +146,13 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   const std::int64_t confirmed_by_ns = cluster_.world.timeline().now_ns() + delay.count_ns();
   // A confirm offset that has just arrived is dispatched only at the next poll.
   const bool look_twice = ha.is_elected();
-  request.dispatching = [this, broker, committed_by_ns, confirmed_by_ns,
+  request.dispatching = [this, broker, commit_time, committed_by_ns, confirmed_by_ns,
                          first = look_twice]() mutable {
     if (std::exchange(first, false)) return true;
     const Node& now = cluster_.nodes.broker(broker);
     if (!now.alive() || now.stats.empty()) return false;
+    if (now.stats.back()->committing())
+      committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
     if (now.stats.back()->dispatching()) return true;
     const bool unconfirmed =
         now.stats.back()->awaits_confirmation(cluster_.events.end_of_log(broker));
@@ -159,6 +162,7 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
     return log.committed_to >= 0 && log.committed_to < log.appended_to;
   };
   if (node.is_master()) request.consume = cluster_.world.final_consumer(node.host, node.endpoint());
+  if (request.consume && store.has_transient_pool()) request.pool_owner = node.endpoint();
   const Program audit = [request, &findings](Context& context) {
     return run_audit(context, request, findings);
   };

@@ -1,6 +1,7 @@
 #include "scenarios/src/workload/admin_programs.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include "engine/client/name_server_client.hpp"
 #include "engine/wire/big_endian.hpp"
@@ -64,6 +65,18 @@ SharedBytes group_update_of(const std::string& group) {
   writer.begin_object().key("groupName").text(group).end_object();
   return encode_command(request_head(RequestCode::update_subscription_group, 0), NoFields(), {},
                         as_byte_span(writer.view()));
+}
+
+// Returns the number at the start of a value of brokerStatus, such as 3 for "3.5 MiB".
+std::optional<std::int64_t> status_number(const RemotingCommand& answer, const std::string& key) {
+  const std::string_view body = as_text(answer.body.span());
+  const std::string prefix = '"' + key + "\":\"";
+  const std::size_t at = body.find(prefix);
+  if (at == body.npos) return std::nullopt;
+  std::int64_t number = 0;
+  const auto read =
+      std::from_chars(body.data() + at + prefix.size(), body.data() + body.size(), number);
+  return read.ec == std::errc() ? std::optional(number) : std::nullopt;
 }
 
 // Returns when the name server has a route to the broker for each topic, or when cancelled.
@@ -151,6 +164,21 @@ Task<void> delete_topic(Context& context, TopicRemoval removal) {
   for (const Endpoint name_server : removal.name_servers) {
     Result<RemotingCommand> answer = co_await insist(context, name_server, in_name_server);
     if (!accepted(answer)) co_return;
+  }
+}
+
+Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker) {
+  const SharedBytes question = request_of(RequestCode::get_broker_runtime_info, NoFields());
+  // The values of one answer are not a snapshot, so the end is taken from the next answer.
+  for (bool was_empty = false;;) {
+    Result<RemotingCommand> answer = co_await insist(context, broker, question);
+    if (!answer) co_return answer.error();
+    const std::optional<std::int64_t> end = status_number(*answer, "commitLogMaxOffset");
+    // The key is missing if the broker does not use its pool.
+    const bool empty = end && status_number(*answer, "remainHowManyDataToCommit").value_or(0) <= 0;
+    if (std::exchange(was_empty, empty) && empty) co_return *end;
+    Result<void> slept = co_await sleep_for(context.clock, kPause);
+    if (!slept) co_return slept.error();
   }
 }
 

@@ -48,6 +48,10 @@ struct TopicRemoval {
 // stops if one of them refuses.
 Task<void> delete_topic(Context& context, TopicRemoval removal);
 
+// Repeats brokerStatus until the transient pool has nothing left to commit, and returns the end of
+// the CommitLog. Error: cancelled.
+Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker);
+
 // deleteExpiredCommitLog.
 Task<void> order_deletion(Context& context, Endpoint broker);
 
