@@ -119,7 +119,7 @@ void print_profile(const ValidateDiskOptions& options, const sim::Calibration& c
       static_cast<std::int64_t>(std::filesystem::space(options.directory).capacity));
   add("Profile", path_word(options.out) + " (use it with --disk)");
   add("Disk", fmt::format("The median read takes {}, a write {} and a flush {}. It reads {} MiB/s "
-                          "and writes {} MiB/s. Its write cache counts as {}.",
+                          "and writes {} MiB/s. Its write cache is assumed to be {}.",
                           median(disk.read), median(disk.write), median(disk.flush),
                           reports::count_text(disk.read_bytes_per_s >> 20),
                           reports::count_text(disk.write_bytes_per_s >> 20),
