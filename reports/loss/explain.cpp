@@ -357,6 +357,8 @@ std::int64_t gone(const LossMechanism& m) {
 std::string explain_no_loss(const LossMechanism& m) {
   if (m.acked == 0) return ", and nothing had been acknowledged";
   if (m.fault.empty() || !concerns_master(m)) return ", and no acknowledged message was lost";
+  if (m.at_risk == 0 && m.fault == "disk.error")
+    return ", and every acknowledged message was read back, possibly from the page cache";
   if (m.at_risk == 0) return ", and every acknowledged message had been flushed";
   return ": " + counted(m.at_risk, "acknowledged message") +
          " survived without having been flushed";

@@ -7,4 +7,5 @@ checker_sources += files(
   'rto.cpp',
   'stages.cpp',
   'steady.cpp',
+  'unstorable.cpp',
 )

@@ -44,6 +44,7 @@ struct BrokerLife {
   std::int64_t exited_ns = -1;
   std::size_t broker = 0;  // The position in the drill's list of brokers.
   bool master = false;
+  std::string host = {};
 
   friend bool operator==(const BrokerLife&, const BrokerLife&) = default;
 };

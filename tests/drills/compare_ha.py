@@ -55,6 +55,7 @@ def comparison(session: Session) -> None:
         run = cells["fault=disk-loss"][0]
         plans.add(json.dumps(cells["fault=node-crash"][0]["plan"][0]))
         if mode in ONE_COPY:
+            check(f"{mode} never recovers without its disk", outage["disk-loss"][mode]["p50"] is None)
             check(
                 f"{mode} loses everything with its disk",
                 run["metrics"]["acked_loss"] == run["loss"]["acked"] > 0,

@@ -75,6 +75,18 @@ def aborted_journal(session):
             lambda metrics, writable=writable: (metrics["acked_loss"] >= 20) == writable)
 
 
+def unstorable_sends(session):
+    """After the abort, the broker acknowledges messages that only its page cache has."""
+    drill = write_drill(session, "cached", [{"do": "disk.error", "part": "journal", "when": "0 s"}], SYNC,
+                        {"at_most": "60 s", "until": LATER})
+    for world in ([], LINUX):
+        session.expect(f"that is no pass with {world}", ["run", drill, *world], 4, "never resumed")
+    drill = write_drill(session, "reset", [{"do": "fs.read-only", "when": "0 s", "for": "20 s"}], SYNC,
+                        "60 s")
+    run = run_of(json.loads(session.run("run", drill, "--json").stdout))
+    session.check("the outage begins with the abort", run["metrics"]["rto"] >= 20e9, str(run["metrics"]))
+
+
 def stalls(session):
     conf = {**SYNC, "syncFlushTimeout": 100}
     for fault in ({"do": "disk.hang"}, {"do": "disk.hang", "part": "flushes"},
@@ -142,6 +154,8 @@ def refusals(session):
             ("modprobe fuse", after("mount -t tmpfs empty /dev")),
             ("modprobe loop", after("mount -t tmpfs empty /dev && touch /dev/fuse")),
             ("MiB free; free some", [*after(little), "--disk-dir", "small"]),
+            ("MiB free; free some",
+             after(little, ["env", "TMPDIR=small", DRYDOCK, "run", "linux/throttle", *LINUX])),
             ("the test needs 3072 MiB", after(little, validate)),
             ("is in memory; name a directory on a disk", [*after(memory), "--disk-dir", "small"]),
             ("is in memory; name a directory on the disk", after(memory, validate)),
@@ -215,6 +229,6 @@ if __name__ == "__main__":
         tempfile.tempdir = "/var/tmp"
         os.environ["TMPDIR"] = scratch
         os.environ["PATH"] += ":/usr/sbin:/sbin"
-        parts = [losses, aborted_journal, stalls, full_disk, throttling, throttled_pool, refusals, cleanup,
-                 *sizes.size([], [validation])]
+        parts = [losses, aborted_journal, unstorable_sends, stalls, full_disk, throttling, throttled_pool,
+                 refusals, cleanup, *sizes.size([], [validation])]
         sys.exit(main(*(parts if os.geteuid() == 0 else [without_root])))

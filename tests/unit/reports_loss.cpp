@@ -423,7 +423,8 @@ TEST(LossExplanation, AnErrorDoesWhatItsPartOfTheDiskIsFor) {
     run.replicas = {{"w", "writer", {}, false, "h"}};
     run.loss.acked = 10;
     const std::string all = explain(mechanism_of({run}));
-    const std::string end = ", and every acknowledged message had been flushed";
+    const std::string end =
+        ", and every acknowledged message was read back, possibly from the page cache";
     EXPECT_TRUE(all.ends_with(end)) << all;
     return all.substr(0, all.size() - end.size());
   };

@@ -39,7 +39,8 @@ class EventLog {
   static constexpr std::size_t kNoBroker = static_cast<std::size_t>(-1);
   // Returns an observer that records events as those of a new incarnation of the broker, and then
   // passes them on to `next`. It lives as long as the log.
-  Observer& tap(Observer& next, std::size_t broker, bool as_master = false);
+  Observer& tap(Observer& next, std::size_t broker, bool as_master = false,
+                const std::string& host = {});
 
   // Told by the world. To the broker: it was told to start again as the master; its host has power
   // again; the file system of its host is mounted.

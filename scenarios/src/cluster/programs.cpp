@@ -178,7 +178,7 @@ ProgramSpec broker_program(Cluster& cluster, Node& broker) {
   return {.program = BrokerProgram{&*broker.configuration, stats},
           .tap = [&cluster, &broker, stats](Observer& next) -> Observer& {
             broker.stats.push_back(stats);
-            return cluster.events.tap(next, broker.index, broker.is_master());
+            return cluster.events.tap(next, broker.index, broker.is_master(), broker.host.name());
           },
           .jvm = &cluster.drill.brokers[broker.index].jvm,
           .measure_waits = true};

@@ -231,6 +231,16 @@ void ReadBack::give_up_files() {
   }
 }
 
+void ReadBack::discard_cached_store(std::size_t broker) {
+  if (!read_broker(broker)) return;
+  const Node& node = cluster_.nodes.broker(broker);
+  reports::FinalStore& store = stores_[static_cast<std::size_t>(node.group)];
+  store = {};
+  store.note = node.name +
+               " acknowledged messages after its file system had stopped, and has them "
+               "only in memory; add a host.panic to count the loss";
+}
+
 reports::FinalStore ReadBack::take_store() {
   for (const Node* const survivor : survivors_) {
     count_tail_as_queued(*survivor->stats.back(),

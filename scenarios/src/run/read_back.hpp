@@ -22,6 +22,9 @@ class ReadBack {
   bool running() const;
   // Counts the files that nobody can ever read as empty. Call it when the phase is over.
   void give_up_files();
+  // Marks the broker's store as unread, because its page cache has messages that its disk never
+  // gets.
+  void discard_cached_store(std::size_t broker);
   // Returns true if every store or file has been read.
   bool complete() const;
   // Returns, for each broker group, whether its store has been read.

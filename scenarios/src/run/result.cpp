@@ -22,6 +22,7 @@
 #include "reports/rto/rto.hpp"
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
+#include "reports/rto/unstorable.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
 
 namespace drydock::scenarios {
@@ -111,9 +112,9 @@ reports::Sends sends(const Cluster& cluster) {
   return reports::Sends::wait_for_nobody;
 }
 
-reports::RtoReport outage(const Cluster& cluster, const PhaseTimes& times,
-                          const reports::RunResult& run, std::int64_t fault_ns) {
-  const reports::History& history = cluster.recorder.history();
+reports::RtoReport outage(const Cluster& cluster, const reports::History& history,
+                          const PhaseTimes& times, const reports::RunResult& run,
+                          std::int64_t fault_ns) {
   const reports::RtoWindow window{fault_ns, times.settle_ns};
   const auto served = reports::first_ack_invoked_after(history, window.fault_ns);
   reports::StageTimes ends = reports::kNoStageEnds;
@@ -166,8 +167,8 @@ bool clients_were_hit(const Drill& drill, const std::vector<reports::FaultFact>&
 }
 
 // Each fault's own outage, and that of the one that counts.
-void take_outages(const Cluster& cluster, const PhaseTimes& times, reports::RunResult& run) {
-  const reports::History& history = cluster.recorder.history();
+void take_outages(const Cluster& cluster, const reports::History& history, const PhaseTimes& times,
+                  reports::RunResult& run) {
   std::int64_t first_ns = std::numeric_limits<std::int64_t>::max();
   std::int64_t down_ns = 0;  // The longest outage without its idle times.
   const auto count_down = [&](std::int64_t began_ns, std::optional<std::int64_t> length_ns) {
@@ -191,7 +192,7 @@ void take_outages(const Cluster& cluster, const PhaseTimes& times, reports::RunR
   }
   const reports::FaultFact* const counted = run.fault();
   if (counted == nullptr || counted->began_ns < 0) return;
-  run.rto = outage(cluster, times, run, counted->began_ns);
+  run.rto = outage(cluster, history, times, run, counted->began_ns);
   // A thin load has no usual rate.
   const bool thin = std::ranges::any_of(cluster.drill.producers,
                                         [](const auto& each) { return each.thin.has_value(); });
@@ -211,13 +212,13 @@ void take_outages(const Cluster& cluster, const PhaseTimes& times, reports::RunR
 }
 
 // From when on each broker has had as much to do as before, once the last fault was over.
-void take_recoveries(const Cluster& cluster, const PhaseTimes& times, reports::RunResult& run) {
+void take_recoveries(const reports::History& history, const PhaseTimes& times,
+                     reports::RunResult& run) {
   std::int64_t over_ns = -1;
   for (const reports::FaultFact& fault : run.faults) {
     if (fault.breaks && fault.began_ns >= 0 && fault.ended_ns < 0) return;
     if (fault.breaks) over_ns = std::max(over_ns, fault.ended_ns);
   }
-  const reports::History& history = cluster.recorder.history();
   const reports::RtoWindow window{over_ns, times.settle_ns};
   for (std::size_t i = 0; i < run.brokers.size(); ++i) {
     run.brokers[i].recovery_ns = reports::steady_at_broker(history, static_cast<std::int32_t>(i),
@@ -317,6 +318,16 @@ std::int64_t needless_scan_bytes(const Cluster& cluster, std::int64_t calm_until
                                            group_of(cluster.drill, broker), *start, allowance));
   }
   return most;
+}
+
+// Replaces the groups' outages with those in `served`, and keeps their counts of sends.
+void take_group_outages(const Cluster& cluster, const reports::History& served,
+                        const PhaseTimes& times, reports::RunResult& run) {
+  const auto groups = reports::measure_groups(cluster.drill.groups, served, run, times.settle_ns);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    run.groups[i].outage_ns = groups[i].outage_ns;
+    run.groups[i].resumed = groups[i].resumed;
+  }
 }
 
 // Fills in the loss of the groups that were read, in a run that could not read all of them.
@@ -443,6 +454,10 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   reports::RunResult run;
   cluster.world.report(run);
   run.virtual_ns = cluster.world.timeline().now_ns();
+  const reports::UnstorableSends unstorable = reports::find_unstorable_sends(
+      history, cluster.events.way_back().lives, run.stopped_file_systems);
+  const reports::History& served = unstorable.history ? *unstorable.history : history;
+  for (const std::size_t broker : unstorable.brokers) read_back.discard_cached_store(broker);
   const bool read = read_back.complete();
   const std::vector<bool> groups_read = read_back.groups_read();
   const reports::ReplicaDifferences differences = read_back.compare_replicas();
@@ -461,14 +476,14 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.needless_scan_bytes = needless_scan_bytes(cluster, calm_until_ns);
   run.baseline = reports::measure_baseline(history, times.warm_ns, times.inject_ns);
   cluster.deployment->record(times, run);
-  take_outages(cluster, times, run);
+  take_outages(cluster, served, times, run);
   const std::int64_t fault_ns = run.fault() == nullptr ? -1 : run.fault()->began_ns;
   run.replicas = replica_facts(cluster, read_back, fault_ns);
   run.sends = reports::measure_sends(history, times.inject_ns, times.settle_ns);
 
   run.brokers = cluster.broker_counts(times.settle_ns);
   reports::count_by_broker(history, times.inject_ns, times.settle_ns, run.brokers);
-  take_recoveries(cluster, times, run);
+  take_recoveries(served, times, run);
   for (const reports::ConsumerRecord& consumer : history.consumers) {
     run.consumers.push_back({consumer.name});
     if (consumer.first_ns < 0) continue;
@@ -494,6 +509,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     };
   }
   run.groups = reports::measure_groups(cluster.drill.groups, history, run, times.settle_ns);
+  if (unstorable.history) take_group_outages(cluster, served, times, run);
   if (!read && !run.groups.empty()) count_loss_of_read_groups(history, store, groups_read, run);
   cluster.deployment->check(run);
   if (store.read) {

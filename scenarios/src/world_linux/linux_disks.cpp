@@ -121,7 +121,8 @@ std::optional<std::string> why_no_disks(const Drill& drill, Duration load_time,
   const std::uintmax_t available = std::filesystem::space(directory).available;
   if (std::cmp_less_equal(needed, available)) return std::nullopt;
   return fmt::format(
-      "the disk images need {} MiB in {}, which has {} MiB free; free some, or use --disk-dir",
+      "the disk images need {} MiB in {}, which has {} MiB free; free some, or name another "
+      "directory with --disk-dir",
       needed >> 20, directory, available >> 20);
 }
 

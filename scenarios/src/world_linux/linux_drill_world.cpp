@@ -189,6 +189,11 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
 void LinuxDrillWorld::report(reports::RunResult& run) {
   run.seed = seed_;
   run.events = timeline_.events();
+  for (const LinuxHost& host : hosts_) {
+    if (const auto time_ns = host.files_stopped_ns())
+      run.stopped_file_systems.push_back(
+          {host.name(), reports::FileSystemEnd::journal_aborted, *time_ns});
+  }
   run.missing_probes = {reports::Probe::kernel_waits, reports::Probe::disk_counters,
                         reports::Probe::disk_ownership, reports::Probe::broker_counters};
 }

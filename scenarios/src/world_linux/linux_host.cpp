@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <thread>
 
@@ -47,10 +48,19 @@ bool LinuxHost::has_file(const std::string& path) const {
          });
 }
 
+std::optional<std::int64_t> LinuxHost::files_stopped_ns() const {
+  const bool stopped =
+      disk_ && powered() && unless_blocked([root = root_] {
+        return ::chown(root.c_str(), ::geteuid(), ::getegid()) != 0 && errno == EROFS;
+      });
+  return stopped ? std::optional(first_error_ns_.value_or(frozen_ns_)) : std::nullopt;
+}
+
 faults::Undo LinuxHost::apply(const faults::Hit& hit, const Surroundings& around) {
   using enum faults::FaultKind;
   const faults::FaultKind kind = hit.fault.kind;
   if (destroyed_) return nullptr;
+  if (kind == disk_error && !first_error_ns_) first_error_ns_ = around.world.timeline().now_ns();
   switch (kind) {
     case host_destroy:
       crash(kind, around);
@@ -75,6 +85,7 @@ faults::Undo LinuxHost::crash(faults::FaultKind kind, const Surroundings& around
     }
     if (disk_) disk_->crash(kind != faults::FaultKind::host_panic);
     power_ = Power::frozen;
+    first_error_ns_.reset();
     frozen_ns_ = around.world.timeline().now_ns();
   }
   ++outages_;

@@ -43,6 +43,9 @@ class LinuxHost final : public HostHandle {
   // Returns true if a call to the host's file system may block. The event loop must not make one
   // then, because it is the event loop that ends a hang.
   bool files_may_block() const { return disk_ && (!powered() || disk_->stalls()); }
+  // If the kernel has stopped the file system, returns the earliest time at which it can have done
+  // so.
+  std::optional<std::int64_t> files_stopped_ns() const;
   void add_process(ProcessHandle& process) { processes_.push_back(&process); }
 
   // Applies a fault of the host or its disk.
@@ -77,7 +80,8 @@ class LinuxHost final : public HostHandle {
   Power power_ = Power::on;
   std::int64_t frozen_ns_ = 0;
   std::int64_t silent_until_ns_ = 0;
-  int outages_ = 0;  // The number of faults that keep the host off.
+  std::optional<std::int64_t> first_error_ns_;  // The first disk.error since the last crash.
+  int outages_ = 0;                             // The number of faults that keep the host off.
   bool destroyed_ = false;
   bool damaged_ = false;
   bool wiped_ = false;

@@ -94,7 +94,8 @@ bool uses_faulty_disks(const Experiment& experiment, const Cell& cell, const std
   if (drill.store != nullptr) return false;
   if (!images.empty() || has_disk_faults(drill, cell)) return true;
   const Duration load_time = run_time_of(experiment, cell).at_least;
-  return has_disk_limits(drill, load_time) && !why_no_disks(drill, load_time, images);
+  // Released versions ran such a drill without privileges, so that is not refused.
+  return has_disk_limits(drill, load_time) && !faults::why_no_faulty_disk({});
 }
 
 PortRemedies ports_of(const Drill& drill, const Cell& cell) {
@@ -166,15 +167,21 @@ void describe_for_linux(Experiment& experiment, const std::string& images, bool 
   std::set<std::string> names;
   if (!rocketmq) names.insert("JVM");
   bool any_faulty = false;
+  std::optional<std::string> no_limits;
   for (const Cell& cell : experiment.cells) {
     const bool faulty = uses_faulty_disks(experiment, cell, images);
     add_unapplied(drill_of(experiment, cell), faulty, names);
     any_faulty = any_faulty || faulty;
+    if (!faulty && has_disk_limits(drill_of(experiment, cell), Duration()))
+      no_limits = faults::why_no_faulty_disk({});
   }
   std::vector<std::string> notices = {
       "This ran on Linux in real time. It is not deterministic: a seed does not repeat a run."};
   if (!names.empty())
     notices.push_back(fmt::format("Not applied on Linux: {}.", fmt::join(names, "; ")));
+  if (no_limits)
+    notices.push_back(
+        fmt::format("Disk throttles and dirty limits were NOT tested: {}.", *no_limits));
   if (any_faulty) notices.emplace_back(kEmulatedDisks);
   facts.notices.insert(facts.notices.begin(), notices.begin(), notices.end());
 }

@@ -61,8 +61,9 @@ std::optional<std::pair<std::string, std::string>> why_pointless(const FaultSpec
   if (fault.kind == FaultKind::disk_flush_lie) {
     const auto profile = sim::compiled_profile(checked_profile_of(spec), spec.bytes);
     if (profile.volatile_cache) return std::nullopt;
-    return std::pair(
-        "do", "a disk '" + profile.name + "' has no volatile cache, so nothing would show the lie");
+    return std::pair("do", "a disk '" + profile.name +
+                               "' has no volatile cache, so nothing would show the lie; use a "
+                               "profile such as sata-ssd");
   }
   if (fault.kind != FaultKind::disk_hang) return std::nullopt;
   const bool aborts = fault.trouble.abort != faults::AbortAnswer::ignored;
