@@ -400,6 +400,7 @@ struct StoppedFileSystem {
   std::string host;
   FileSystemEnd how = FileSystemEnd::count_;
   std::int64_t time_ns = 0;
+  std::string device = {};  // A shared disk, or empty for the host's own disk.
 
   friend bool operator==(const StoppedFileSystem&, const StoppedFileSystem&) = default;
 };

@@ -546,6 +546,7 @@ Json json_of(const RunResult& run) {
   Json stopped = Json::array();
   for (const StoppedFileSystem& each : run.stopped_file_systems) {
     stopped.push_back({{"host", each.host}, {"how", name_of(each.how)}, {"time_ns", each.time_ns}});
+    if (!each.device.empty()) stopped.back()["device"] = each.device;
   }
   Json waits = Json::array();
   for (const WaitFact& wait : run.waits) waits.push_back(json_of(wait));
@@ -862,8 +863,8 @@ RunResult run_from_json(const std::string& text) {
     run.oom_kills.push_back({kill.at("process"), kill.at("time_ns")});
   }
   for (const Json& each : json.at("stopped_file_systems")) {
-    run.stopped_file_systems.push_back(
-        {each.at("host"), file_system_end_from(each.at("how")), each.at("time_ns")});
+    run.stopped_file_systems.push_back({each.at("host"), file_system_end_from(each.at("how")),
+                                        each.at("time_ns"), each.value("device", "")});
   }
   run.ownership = {json.at("ownership").at("stale_reads"),
                    json.at("ownership").at("foreign_writes")};

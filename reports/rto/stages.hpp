@@ -45,6 +45,7 @@ struct BrokerLife {
   std::size_t broker = 0;  // The position in the drill's list of brokers.
   bool master = false;
   std::string host = {};
+  std::string device = {};  // The shared disk with its store, or empty for the host's own disk.
 
   friend bool operator==(const BrokerLife&, const BrokerLife&) = default;
 };

@@ -7,7 +7,7 @@ namespace drydock::reports {
 namespace {
 
 bool ran_during(const BrokerLife& life, const StoppedFileSystem& stop) {
-  return life.host == stop.host && life.started_ns <= stop.time_ns &&
+  return life.host == stop.host && life.device == stop.device && life.started_ns <= stop.time_ns &&
          (life.exited_ns < 0 || life.exited_ns > stop.time_ns);
 }
 

@@ -54,17 +54,18 @@ std::shared_ptr<Mount> HostFiles::make_root() {
   options.replay_time = options.replay_time + delays(disk())->check;
   auto mount = std::make_shared<Mount>(kernel_, *path_, cache_, image(), options);
   mount->set_delays(delays(disk()));
-  watch(*mount);
+  watch(*mount, "");
   return mount;
 }
 
-void HostFiles::watch(Mount& mount) {
-  mount.set_stopped([this](FileSystemStop how) {
-    if (stopped_) stopped_(how);
+void HostFiles::watch(Mount& mount, const std::string& device) {
+  mount.set_stopped([this, device](FileSystemStop how) {
+    if (stopped_) stopped_(how, device);
   });
 }
 
 void HostFiles::begin(Attachment& attached, const std::string& device) {
+  attached.device = device;
   attached.raw = std::make_shared<RawDevice>(attached.path, cache_, options_.read_ahead_bytes);
   attached.raw->errors().set_reporting(options_.error_reporting);
   table_->add_device(device, attached.raw);
@@ -110,7 +111,7 @@ Result<std::shared_ptr<Mount>> HostFiles::make_mount(Attachment& attached, Mount
   auto path = std::make_unique<DiskPath>(attached.path.disk(), host_);
   auto mount = std::make_shared<Mount>(kernel_, *path, cache_, *image, options_, how);
   mount->set_delays(delays(attached.path.disk()));
-  watch(*mount);
+  watch(*mount, attached.device);
   mount->keep(std::move(path), attached.raw);
   image->keep_log();
   mount->start_mounting();

@@ -14,6 +14,7 @@ namespace drydock::sim {
 struct Attachment {
   Attachment(SimDisk& disk, Host& host) : path(disk, host) {}
   DiskPath path;
+  std::string device;
   std::shared_ptr<RawDevice> raw;
   std::shared_ptr<Mount> mount;  // Set while it is mounted, or checked.
   std::string mount_point;       // Empty while it is not mounted.
@@ -43,8 +44,11 @@ class HostFiles : public HostListener {
   // Called whenever the host has mounted its root anew and calls no longer wait.
   void set_mounted(std::function<void()> told) { mounted_ = std::move(told); }
 
-  // Called whenever one of its file systems, root or not, stops itself.
-  void set_stopped(std::function<void(FileSystemStop)> told) { stopped_ = std::move(told); }
+  // Called whenever one of its file systems, root or not, stops itself. The second argument is
+  // its device, which is empty for the root.
+  void set_stopped(std::function<void(FileSystemStop, const std::string&)> told) {
+    stopped_ = std::move(told);
+  }
 
   // Returns the delays of the file system on this disk. They outlast mounts and reboots.
   const std::shared_ptr<FileSystemDelays>& delays(const SimDisk& disk);
@@ -71,7 +75,7 @@ class HostFiles : public HostListener {
  private:
   VolumeImage& image() { return static_cast<VolumeImage&>(*disk().format()); }
   std::shared_ptr<Mount> make_root();
-  void watch(Mount& mount);
+  void watch(Mount& mount, const std::string& device);
   void begin(Attachment& attached, const std::string& device);
   void end(Attachment& attached, const std::string& device);
 
@@ -86,7 +90,7 @@ class HostFiles : public HostListener {
   Attachments attachments_;
   std::vector<std::shared_ptr<Mount>> buried_;  // Their paths must not go while the host tells.
   std::function<void()> mounted_;
-  std::function<void(FileSystemStop)> stopped_;
+  std::function<void(FileSystemStop, const std::string&)> stopped_;
 };
 
 }  // namespace drydock::sim

@@ -35,7 +35,8 @@ def runs(session, what, drill, *options, seeds="1"):
 
 def drills(session):
     for path in sorted((ROOT / "scenarios" / "faults").glob("*.json")):
-        session.expect(f"{path.name} holds", ["run", path, "--seed", "1"], 0)
+        seeds = [] if '"total"' in path.read_text() else ["--seed", "1"]  # A total needs all seeds.
+        session.expect(f"{path.name} holds", ["run", path, *seeds], 0)
         session.check("docs/reference/faults.md names it",
                       path.name in (ROOT / "docs/reference/faults.md").read_text())
 

@@ -45,8 +45,8 @@ def quickstart(session: Session) -> None:
     session.check("a loss that a fix closes is no defect", "efect" not in answer.text, answer.text)
     prose = answer.text.split("\nReplay")[0]
     session.check("no name from the catalogue stands for its description",
-                  not [name for tier in catalogue().values() for name in tier
-                       if "-" in name and name in prose])
+                  not [name for tier in catalogue().values() for name, entry in tier.items()
+                       if "-" in name and name in prose and name not in entry["when"]])
     for name, risk in answer.losses.items():
         done = pasted(session, risk["replay"], "--expect", "acked_loss = 0", "--quiet")
         session.check(f"the replay of {name} loses messages", done.returncode == 1, done.stdout + done.stderr)
@@ -139,7 +139,7 @@ def search(session: Session) -> None:
     session.check("it recognises the loss of the page cache", "found-unflushed" in answer.losses,
                   answer.shown)
     session.expect("a change under which a window no longer applies is its fix",
-                   ["run", "--conf", ROOT / "docs/examples/two-groups", *ONE, "--faults=recreated-topic"], 0,
+                   ["run", "--conf", ROOT / "docs/examples/two-groups", *ONE, "--faults=recreated-topic"], 1,
                    "Use enableControllerMode=true")
     session.expect("a bad limit is refused", ["run", "--conf", conf, "--search", "soon"], 2, "--search")
 

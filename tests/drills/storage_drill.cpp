@@ -144,7 +144,7 @@ SCENARIO("a fault of a disk that could have no effect is refused", "[storage]") 
   CHECK(refusal("scenarios/storage/lying-flush.json",
                 {{"topology/hosts/h/disk/profile", "local-nvme"}})
             .ends_with(": /faults/lie/0/do: a disk 'local-nvme' has no volatile cache, so nothing "
-                       "would show the lie"));
+                       "would show the lie; use a profile such as sata-ssd"));
   CHECK(refusal("scenarios/storage/fsync-error.json",
                 {{"topology/hosts/h/disk/mount", R"({"type": "ext4", "barrier": false})"}})
             .ends_with("/disk/mount: /topology/hosts/h/disk/mount/barrier: a disk 'local-nvme' has "

@@ -473,7 +473,8 @@ TEST(LossExplanation, NamesTheFileSystemThatStoppedAndWhatNobodyCouldRead) {
   read.loss.acked = 10;
   EXPECT_EQ(explain(mechanism_of({run, read})),
             effect +
-                ", and every acknowledged message had been flushed; in 1 run the store could not "
+                ", and every acknowledged message was read back, possibly from the page cache; in "
+                "1 run the store could not "
                 "be read, so the fate of 1,199 acknowledged messages is not known");
 }
 

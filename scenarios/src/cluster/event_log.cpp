@@ -10,12 +10,16 @@ namespace drydock::scenarios {
 // Topics, consumer offsets, delay offsets and consumer groups.
 constexpr std::int64_t kMetadataTables = 4;
 
-Observer& EventLog::tap(Observer& next, std::size_t broker, bool as_master,
-                        const std::string& host) {
-  if (broker != kNoBroker && ends_.size() <= broker) ends_.resize(broker + 1);
-  if (broker != kNoBroker) life_begins(broker);
-  if (broker != kNoBroker) state(broker).master = way_.lives.back().master = as_master;
-  if (broker != kNoBroker) way_.lives.back().host = host;
+Observer& EventLog::tap(Observer& next, std::size_t broker, bool as_master, const std::string& host,
+                        const std::string& device) {
+  if (broker != kNoBroker) {
+    if (ends_.size() <= broker) ends_.resize(broker + 1);
+    life_begins(broker);
+    reports::BrokerLife& life = way_.lives.back();
+    state(broker).master = life.master = as_master;
+    life.host = host;
+    life.device = device;
+  }
   return taps_.emplace_back(*this, broker, next);
 }
 

@@ -40,7 +40,7 @@ class EventLog {
   // Returns an observer that records events as those of a new incarnation of the broker, and then
   // passes them on to `next`. It lives as long as the log.
   Observer& tap(Observer& next, std::size_t broker, bool as_master = false,
-                const std::string& host = {});
+                const std::string& host = {}, const std::string& device = {});
 
   // Told by the world. To the broker: it was told to start again as the master; its host has power
   // again; the file system of its host is mounted.

@@ -178,7 +178,8 @@ ProgramSpec broker_program(Cluster& cluster, Node& broker) {
   return {.program = BrokerProgram{&*broker.configuration, stats},
           .tap = [&cluster, &broker, stats](Observer& next) -> Observer& {
             broker.stats.push_back(stats);
-            return cluster.events.tap(next, broker.index, broker.is_master(), broker.host.name());
+            return cluster.events.tap(next, broker.index, broker.is_master(), broker.host.name(),
+                                      broker.volume.empty() ? "" : device_of(broker.volume));
           },
           .jvm = &cluster.drill.brokers[broker.index].jvm,
           .measure_waits = true};

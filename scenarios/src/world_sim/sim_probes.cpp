@@ -44,9 +44,9 @@ void SimProbes::killed_for_memory(const sim::SimProcess& victim, std::int64_t no
   oom_kills_.push_back({incarnation.substr(0, incarnation.find('#')), now_ns});
 }
 
-void SimProbes::file_system_stopped(const std::string& host, sim::FileSystemStop how,
-                                    std::int64_t now_ns) {
-  stopped_file_systems_.push_back({host, end_of(how), now_ns});
+void SimProbes::file_system_stopped(const std::string& host, const std::string& device,
+                                    sim::FileSystemStop how, std::int64_t now_ns) {
+  stopped_file_systems_.push_back({host, end_of(how), now_ns, device});
 }
 
 void SimProbes::report(reports::RunResult& run) const {

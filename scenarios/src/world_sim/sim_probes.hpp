@@ -13,7 +13,8 @@ class SimProbes {
   // Adds the waits and refused opens of one incarnation. Call it once for each.
   void count(const ProgramSpec& spec, sim::SimProcess& process);
   void killed_for_memory(const sim::SimProcess& victim, std::int64_t now_ns);
-  void file_system_stopped(const std::string& host, sim::FileSystemStop how, std::int64_t now_ns);
+  void file_system_stopped(const std::string& host, const std::string& device,
+                           sim::FileSystemStop how, std::int64_t now_ns);
   void report(reports::RunResult& run) const;
 
  private:

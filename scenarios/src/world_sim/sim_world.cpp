@@ -41,9 +41,10 @@ faults::Scheduler& SimWorld::attach(faults::Targets& targets, WorldListener& lis
       });
     }
     if (machine->files != nullptr) {
-      machine->files->set_stopped([this, &on = *machine](sim::FileSystemStop how) {
-        probes_.file_system_stopped(on.name(), how, kernel_.now());
-      });
+      machine->files->set_stopped(
+          [this, &on = *machine](sim::FileSystemStop how, const std::string& device) {
+            probes_.file_system_stopped(on.name(), device, how, kernel_.now());
+          });
     }
     // Last: files and network hear of power and ended processes first.
     machine->host->add_listener(*this);
