@@ -116,7 +116,7 @@ bool FenceMachine::is_vacant(const FenceView& view, const Leases& leases, Monoto
 // The victim of such a claim may have writes left that it has given up, and that its own claim
 // would not wait for. Without `quiesce` it takes that risk, since nobody else will ever go on.
 bool FenceMachine::is_unconfirmed(const FenceView& view, const Leases& leases) const {
-  if (!rules_.claims_wait || !view.holder) return false;
+  if (!(rules_.claims_wait || rules_.quiesce) || !view.holder) return false;
   if (view.holder->same_node(key_)) return !has_tenure(view, leases);
   return rules_.quiesce && view.holder == view.peer && newest_.first != view.holder->incarnation;
 }

@@ -35,6 +35,7 @@ struct FenceRules {
   // was not seen to complete may hold the reservation and have fenced nothing.
   bool claims_wait = false;
   // No command stays in the device for longer, so such a claim counts after this time. None: never.
+  // It applies without `claims_wait` too, because a device only attempts to abort a command.
   std::optional<Duration> quiesce = std::nullopt;
   SeededBugs bugs = {};
 

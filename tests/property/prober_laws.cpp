@@ -73,13 +73,14 @@ class Pair {
   };
 
   FenceMachine machine(std::size_t node) const {
-    return FenceMachine({.self = {1, static_cast<std::uint8_t>(node)},
-                         .interval = Duration::s(1),
-                         .misses = kMisses,
-                         .recovery_misses = kRecoveryMisses,
-                         .step_timeout = Duration::s(60),
-                         .claims_wait = claims_wait_,
-                         .quiesce = Duration::s(kQuiesce)});
+    return FenceMachine(
+        {.self = {1, static_cast<std::uint8_t>(node)},
+         .interval = Duration::s(1),
+         .misses = kMisses,
+         .recovery_misses = kRecoveryMisses,
+         .step_timeout = Duration::s(60),
+         .claims_wait = claims_wait_,
+         .quiesce = claims_wait_ ? std::optional(Duration::s(kQuiesce)) : std::nullopt});
   }
   FenceView view(std::size_t node) const {
     const Node& peer = nodes_[1 - node];

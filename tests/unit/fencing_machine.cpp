@@ -135,14 +135,16 @@ TEST(FenceShadow, LeavesAClaimInDoubtToItsPeerWhereClaimsWait) {
 
 TEST(FenceShadow, CountsAClaimInDoubtOnceTheDiskHasQuiesced) {
   FenceRules rules = kRules;
-  rules.claims_wait = true;
   rules.quiesce = Duration::s(30);
   for (const FenceView view : {FenceView{kOwn, kOwn},
                                {kOwn, FenceKey{1, 1, 6}, {}, kOwn},
                                {FenceKey{1, 0, 6}, kOwn, FenceKey{1, 0, 6}}}) {
-    Node node(rules);
-    node.view = view;
-    EXPECT_EQ(node.steps(), 1 + 30);
+    for (const bool claims_wait : {false, true}) {
+      rules.claims_wait = claims_wait;
+      Node node(rules);
+      node.view = view;
+      EXPECT_EQ(node.steps(), 1 + 30);
+    }
   }
 }
 

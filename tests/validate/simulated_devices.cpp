@@ -46,7 +46,7 @@ TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
     EXPECT_TRUE(summary.targets[0].differences.empty()) << text;
     EXPECT_FALSE(summary.targets[1].differences.empty()) << text;
     EXPECT_TRUE(text.contains("Types 2 to 6 also")) << text;
-    EXPECT_EQ(text.contains("quiesce"), std::string_view(target) != "spec") << text;
+    EXPECT_TRUE(text.contains("quiesce")) << text;
     EXPECT_EQ(text.contains("does not promise"), std::string_view(target) == "nvmet") << text;
     EXPECT_LE(std::ranges::count(text, '\n'), 24) << text;
   }

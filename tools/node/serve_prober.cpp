@@ -106,8 +106,10 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
   service.program = [&](Context& context) {
     logger.info("started as node {} with a window of {}", volume.rules.self.node,
                 scenarios::text_of(volume.rules.window()));
-    if (volume.rules.claims_wait && !volume.rules.quiesce) {
-      logger.warn("set fencing/quiesce, or an interrupted takeover may never be completed");
+    if (!volume.rules.quiesce) {
+      logger.warn(
+          "set fencing/quiesce, or an interrupted takeover may {}",
+          volume.rules.claims_wait ? "never be completed" : "let a late write damage the store");
     }
     auto leases =
         std::make_unique<LeasePartition>(world.operations(), volume.partition(kLeasePartition),

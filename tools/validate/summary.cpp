@@ -21,9 +21,7 @@ std::string target_text(const Summary& summary) {
           ? fmt::format("The device matches the simulated target {}.", nearest.target)
           : fmt::format("No simulated target matches. The nearest is {}, which differs in: {}.",
                         nearest.target, fmt::join(nearest.differences, "; "));
-  if (summary.findings.draining != Draining::aborts)
-    text += " Set `quiesce` in its fencing settings.";
-  return text;
+  return text + " Set `quiesce` in its fencing settings.";
 }
 
 std::string latency_text(const std::vector<Latency>& latencies) {

@@ -112,7 +112,7 @@ class FencedMode final : public HaMode {
   std::vector<std::string> disk_assumptions(const Drill& drill) const override {
     std::vector<std::string> lines;
     for (const BrokerSpec& broker : drill.brokers) {
-      if (time_in_doubt(drill, present(broker.fencing)) == Duration()) continue;
+      if (time_in_doubt(present(broker.fencing)) == Duration()) continue;
       lines.push_back(broker.name +
                       ": its probers assume that no command stays in the disk for more than " +
                       text_of(present(present(broker.fencing).quiesce)));
@@ -135,8 +135,8 @@ class FencedMode final : public HaMode {
     if (suspended.contains(faults::Guarantee::progress)) return all;
     Duration bound;
     for (const BrokerSpec& broker : drill.brokers) {
-      bound = std::max(
-          bound, masterless_bound(drill, broker) + time_in_doubt(drill, present(broker.fencing)));
+      bound =
+          std::max(bound, masterless_bound(drill, broker) + time_in_doubt(present(broker.fencing)));
     }
     all.push_back("masterless <= " + text_of(bound));
     return all;
@@ -145,7 +145,7 @@ class FencedMode final : public HaMode {
   Duration extra_heal_time(const Drill& drill) const override {
     Duration doubt;
     for (const BrokerSpec& broker : drill.brokers) {
-      doubt = std::max(doubt, time_in_doubt(drill, present(broker.fencing)));
+      doubt = std::max(doubt, time_in_doubt(present(broker.fencing)));
     }
     // If that was in a failback, the next one waits twice as long.
     return doubt * 3;

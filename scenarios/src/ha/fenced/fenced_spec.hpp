@@ -65,8 +65,8 @@ inline Duration masterless_bound(const Drill& drill, const BrokerSpec& broker) {
          longest_start(drill, broker) + fencing.step_timeout;
 }
 // What comes on top if a claim was cut short.
-inline Duration time_in_doubt(const Drill& drill, const FencingSpec& fencing) {
-  return claims_wait(volume_of(drill, fencing)) ? fencing.quiesce.value_or(Duration()) : Duration();
+inline Duration time_in_doubt(const FencingSpec& fencing) {
+  return fencing.quiesce.value_or(Duration());
 }
 
 }  // namespace drydock::scenarios
