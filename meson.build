@@ -70,6 +70,8 @@ system_deps = simulator_deps + [
   dependency('sqlite3'),
   dependency('threads'),
 ]
+assert(compiler.has_header_symbol('libnvme.h', 'nvme_resv_report_args'),
+  'Drydock needs libnvme 1.x, because version 3 has another API; install the 1.x development package')
 
 # Each unit is one static library. A folder adds its files to the list UNIT_sources.
 # These units reach the world only through engine/runtime.

@@ -29,7 +29,7 @@ Task<Result<FenceView>> AgentReservation::look() {
 
 Task<Result<void>> AgentReservation::set_key(std::optional<FenceKey> present, FenceKey key) {
   if (present) return device_->replace_key(worker_, present->packed(), key.packed());
-  return device_->register_key(worker_, key.packed(), PersistThroughPowerLoss::set);
+  return register_durably(*device_, worker_, key.packed());
 }
 
 Task<Result<void>> AgentReservation::preempt(FenceKey key, FenceKey victim) {

@@ -9,7 +9,8 @@
 namespace drydock {
 
 // The identity is the host identifier of this host's controllers, never the process: a restarted
-// process of the host is the same registrant.
+// process of the host is the same registrant. A PCIe controller forgets the identifier when it is
+// reset, and the host's writes are then those of a stranger. Every command here first restores it.
 //
 // Errors of every command: reservation_conflict (the host, key or state does not allow it; the
 // original NVMe status is kept), invalid_argument (Invalid Field), not_supported (Invalid Opcode),
@@ -46,7 +47,7 @@ class Reservations {
   virtual Task<Result<void>> release(Worker& worker, ReservationKey key, ReservationType type) = 0;
   // Removes the reservation and every registrant, this host included.
   virtual Task<Result<void>> clear(Worker& worker, ReservationKey key) = 0;
-  // The whole state, in the extended format. Never refused, not even to a stranger.
+  // The whole state, with one entry for each host. Never refused, not even to a stranger.
   virtual Task<Result<ReservationReport>> report(Worker& worker) = 0;
   // The oldest that the device has told this host and nobody has taken here; waits until there is
   // one. Whoever issued a command is not told of it. Nobody is told that a reservation of type 1 or
@@ -59,5 +60,13 @@ class Reservations {
   // From now on the device tells this host all but these. At first it tells everything.
   virtual Task<Result<void>> mask_notices(Worker& worker, ReservationNoticeMask mask) = 0;
 };
+
+// Registers with persistence through a power loss, or without it if the device refuses that.
+inline Task<Result<void>> register_durably(Reservations& device, Worker& worker,
+                                           ReservationKey key) {
+  Result<void> done = co_await device.register_key(worker, key, PersistThroughPowerLoss::set);
+  if (done || done.error() != ErrorCode::invalid_argument) co_return done;
+  co_return co_await device.register_key(worker, key, PersistThroughPowerLoss::keep);
+}
 
 }  // namespace drydock

@@ -228,6 +228,7 @@ void BlockQueue::link_timer_rang(int number) {
   }
   ENSURE(link.state == LinkState::resetting);
   link.state = link.comes_back ? LinkState::up : LinkState::removed;
+  disk_.controllers_restarted(*this);
   send_all(parked_);
 }
 
@@ -250,6 +251,7 @@ void BlockQueue::mend(int number) {
   if (link.state != LinkState::cut && link.state != LinkState::down) return;
   link.timer->unlink();
   link.state = LinkState::up;
+  disk_.controllers_restarted(*this);
   send_lost(link);
   send_all(parked_);
 }

@@ -6,14 +6,15 @@
 
 namespace drydock::sim {
 
-// The identifier of a host's controllers: its number, from the right, behind a byte that is not 0.
-inline HostIdentifier host_identifier_of(const Host& host) {
+// Returns the identifier of a host's controllers. It has the host's number, and fits into 64 bits.
+inline HostIdentifier host_identifier_of(HostId host) {
   HostIdentifier identifier{0xd0};
-  for (std::size_t i = 0; i < 4; ++i) {
-    identifier[15 - i] = static_cast<std::uint8_t>(host.id().value() >> (8 * i));
+  for (std::size_t i = 0; i < 3; ++i) {
+    identifier[7 - i] = static_cast<std::uint8_t>(host.value() >> (8 * i));
   }
   return identifier;
 }
+inline HostIdentifier host_identifier_of(const Host& host) { return host_identifier_of(host.id()); }
 
 // Commands of a host reach the disk by a path, and end with it: once the host has lost its power or
 // the path is destroyed, no command calls back. The disk and the host outlive the path. A host may

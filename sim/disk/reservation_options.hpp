@@ -1,8 +1,10 @@
-// Pure: in which points devices that offer reservations differ, and three presets.
+// Pure: in which points devices that offer reservations differ, and the named ones.
 //
 //   spec    the NVMe specification. Where it is silent: what nvmet does.
 //   nvmet   the Linux kernel's target, 7.3.4, as seen on a real kernel.
-//   spdk    SPDK's NVMe-oF target, as read in its code (lib/nvmf/subsystem.c, snapshot of 2026).
+//   spdk    SPDK's NVMe-oF target, as read in its code (lib/nvmf/subsystem.c, a development
+//   version).
+//           Releases up to 25.09 lack its preempt-and-abort. 26.01 follows a holder's replaced key.
 //
 // Not modelled of SPDK: a refused register command that changes persistence all the same, acquiring
 // type 0, the mark in reports that goes to the eldest registrant whenever anybody is removed.
@@ -50,12 +52,22 @@ enum class HolderKey : std::uint8_t { present, acquired_with };
 // Command Interrupted, 0/21h (_nvmf_ns_reservation_update_done).
 enum class StartedCommands : std::uint8_t { aborted, awaited };
 
+// The width of the hosts' identifiers.
+enum class HostIdentifiers : std::uint8_t {
+  wide,          // A request for a report of 64-bit identifiers gets the status 18h.
+  only_short,    // CTRATT bit 0 is clear, and the device ignores the format of a request.
+  chosen_short,  // The bit is set, but the hosts use 64 bits. The other format is an Invalid Field.
+};
+
 struct ReservationOptions {
   // RESCAP bits 6:1, one per type. Section 1.
   std::uint8_t types = 0x7e;
   PersistenceSupport persistence = PersistenceSupport::honoured;
   // RHII: reservation commands of a host without identifier are refused. Section 2.
   bool needs_host_identifier = false;
+  // A controller forgets its host identifier at a reset. Source: Base 2.1, section 5.1.25.1.28.
+  bool volatile_host_identifier = false;
+  HostIdentifiers host_identifiers = HostIdentifiers::wide;
 
   // Register. Section 5.
   bool zero_key_allowed = true;                            // SPDK: Invalid Field.
@@ -77,6 +89,10 @@ struct ReservationOptions {
   bool tells_of_every_takeover = false;
   StartedCommands started_commands = StartedCommands::aborted;
   std::optional<Duration> wait_at_most;
+  bool has_preempt_and_abort = true;
+  // An abort lacks the bit Do Not Retry, so Linux repeats the write and reports only a conflict.
+  // Source: nvme_decide_disposition in the kernel's drivers/nvme/host/core.c.
+  bool aborts_are_retried = false;
 
   // Release. Section 7.
   NvmeStatus release_of_wrong_type = NvmeStatus::invalid_field;  // nvmet: conflict.
@@ -87,6 +103,7 @@ struct ReservationOptions {
   GenerationCounts generation_counts = GenerationCounts::commands;
   // A buffer shorter than the extended header: success sends what fits. SPDK: 0/06h.
   NvmeStatus short_report = NvmeStatus::success;
+  std::size_t entries_per_host = 1;  // A report may list each controller of a host.
 };
 
 constexpr ReservationOptions spec_reservations() { return {}; }
@@ -121,12 +138,31 @@ constexpr ReservationOptions spdk_reservations() {
   };
 }
 
-// `spec`, `nvmet` or `spdk`.
+// Takes one of kNvmeTargets.
 constexpr std::optional<ReservationOptions> reservations_named(std::string_view preset) {
   if (preset == "spec") return spec_reservations();
   if (preset == "nvmet") return nvmet_reservations();
-  if (preset == "spdk") return spdk_reservations();
-  return std::nullopt;
+  ReservationOptions spdk = spdk_reservations();
+  if (preset == "spdk-25.09") {
+    spdk.has_preempt_and_abort = false;
+  } else if (preset == "spdk-26.01") {
+    spdk.holder_key = HolderKey::present;
+  } else if (preset != "spdk") {
+    return std::nullopt;
+  }
+  return spdk;
+}
+
+// Takes one of kNvmeVariations.
+constexpr ReservationOptions with_variation(ReservationOptions options, std::string_view name) {
+  if (name == "best-effort-abort") options.started_commands = StartedCommands::awaited;
+  if (name == "retried-aborts") options.aborts_are_retried = true;
+  if (name == "volatile-host-id") options.volatile_host_identifier = true;
+  if (name == "short-host-id") options.host_identifiers = HostIdentifiers::only_short;
+  if (name == "either-host-id") options.host_identifiers = HostIdentifiers::chosen_short;
+  if (name == "entry-per-controller") options.entries_per_host = 2;
+  if (name == "no-persistence") options.persistence = PersistenceSupport::refused;
+  return options;
 }
 
 }  // namespace drydock::sim

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "engine/types/ensure.hpp"
-
 namespace drydock::sim {
 namespace {
 
@@ -16,23 +14,15 @@ void put(std::span<std::byte> into, std::size_t at, std::uint64_t value, std::si
   for (std::size_t i = 0; i < bytes; ++i) into[at + i] = static_cast<std::byte>(value >> (8 * i));
 }
 
-std::uint64_t get(std::span<const std::byte> from, std::size_t at, std::size_t bytes) {
-  std::uint64_t value = 0;
-  for (std::size_t i = 0; i < bytes; ++i) {
-    value |= std::to_integer<std::uint64_t>(from[at + i]) << (8 * i);
-  }
-  return value;
-}
-
 void put_identifier(std::span<std::byte> into, std::size_t at, const HostIdentifier& identifier,
                     std::size_t bytes) {
   for (std::size_t i = 0; i < bytes; ++i) into[at + i] = static_cast<std::byte>(identifier[i]);
 }
 
-void put_header(std::span<std::byte> into, const ReservationReport& report) {
+void put_header(std::span<std::byte> into, const ReservationReport& report, std::size_t entries) {
   put(into, 0, report.generation, 4);
   put(into, 4, static_cast<std::uint64_t>(report.type), 1);
-  put(into, 5, report.registrants.size(), 2);
+  put(into, 5, entries, 2);
   put(into, 9, report.persists_through_power_loss ? 1 : 0, 1);
 }
 
@@ -48,49 +38,29 @@ void put_entry(std::span<std::byte> into, const Registrant& registrant, ReportFo
   }
 }
 
-Registrant get_entry(std::span<const std::byte> from) {
-  Registrant registrant{.key = {get(from, 8, 8)}, .holds = (get(from, 2, 1) & 1) != 0};
-  for (std::size_t i = 0; i < 16; ++i) {
-    registrant.host_identifier[i] = std::to_integer<std::uint8_t>(from[16 + i]);
-  }
-  return registrant;
-}
-
 }  // namespace
 
-ReservationReport decode_report(std::span<const std::byte> bytes) {
-  ENSURE(bytes.size() >= kExtendedBytes);
-  ReservationReport report{.generation = static_cast<std::uint32_t>(get(bytes, 0, 4)),
-                           .type = static_cast<ReservationType>(get(bytes, 4, 1)),
-                           .persists_through_power_loss = get(bytes, 9, 1) != 0};
-  const std::size_t end = std::min(bytes.size(), complete_report_bytes(bytes));
-  for (std::size_t at = kExtendedBytes; at + kExtendedBytes <= end; at += kExtendedBytes) {
-    report.registrants.push_back(get_entry(bytes.subspan(at, kExtendedBytes)));
-  }
-  return report;
-}
-
-std::size_t complete_report_bytes(std::span<const std::byte> bytes) {
-  return kExtendedBytes * (1 + get(bytes, 5, 2));
-}
-
 ReportBytes encode_report(const ReservationReport& report, const ReportRequest& request,
-                          const ReservationOptions& options, HostIdentifierWidth width) {
-  const bool extended = request.format == ReportFormat::extended;
-  const bool wide = width == HostIdentifierWidth::bits_128;
-  if (extended != wide) {
-    return {.status = NvmeStatus::host_identifier_inconsistent_format, .bytes{}};
+                          const ReservationOptions& options) {
+  const bool extended = options.host_identifiers == HostIdentifiers::wide;
+  const ReportFormat format = extended ? ReportFormat::extended : ReportFormat::regular;
+  if (request.format != format && options.host_identifiers != HostIdentifiers::only_short) {
+    return {.status = extended ? NvmeStatus::host_identifier_inconsistent_format
+                               : NvmeStatus::invalid_field,
+            .bytes{}};
   }
   const bool refuses_short = options.short_report != NvmeStatus::success;
   if (refuses_short && request.length < kExtendedBytes) {
     return {.status = options.short_report, .bytes{}};
   }
   const std::size_t unit = extended ? kExtendedBytes : kRegularBytes;
-  std::vector<std::byte> bytes(unit * (1 + report.registrants.size()));
+  const std::size_t entries = report.registrants.size() * options.entries_per_host;
+  std::vector<std::byte> bytes(unit * (1 + entries));
   const std::span<std::byte> all(bytes);
-  put_header(all, report);
-  for (std::size_t i = 0; i < report.registrants.size(); ++i) {
-    put_entry(all.subspan(unit * (i + 1), unit), report.registrants[i], request.format);
+  put_header(all, report, entries);
+  for (std::size_t i = 0; i < entries; ++i) {
+    put_entry(all.subspan(unit * (i + 1), unit), report.registrants[i / options.entries_per_host],
+              format);
   }
   bytes.resize(std::min(bytes.size(), request.length));
   return {.status = NvmeStatus::success, .bytes = std::move(bytes)};

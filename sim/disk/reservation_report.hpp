@@ -20,22 +20,12 @@
 
 namespace drydock::sim {
 
-// All hosts of a subsystem have identifiers of one width; a report has to be asked for in its
-// format. A 64-bit identifier is the first half of a HostIdentifier.
-enum class HostIdentifierWidth : std::uint8_t { bits_64, bits_128 };
-
 struct ReportBytes {
   NvmeStatus status = NvmeStatus::success;
   std::vector<std::byte> bytes;  // At most as many as were asked for.
 };
 
-// What the bytes of an extended report say. They hold at least the header; entries that did not fit
-// are left out.
-ReservationReport decode_report(std::span<const std::byte> bytes);
-// How long an extended report would be if it were complete, by its header.
-std::size_t complete_report_bytes(std::span<const std::byte> bytes);
-
 ReportBytes encode_report(const ReservationReport& report, const ReportRequest& request,
-                          const ReservationOptions& options, HostIdentifierWidth width);
+                          const ReservationOptions& options);
 
 }  // namespace drydock::sim

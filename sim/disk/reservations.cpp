@@ -124,8 +124,9 @@ ReservationOutcome NamespaceReservations::acquire(const ReservationHost& host,
   if (mine == nullptr || mine->key != request.current) return conflict();
   switch (request.action) {
     case AcquireAction::acquire: return only(take(*mine, request.type));
-    case AcquireAction::preempt:
-    case AcquireAction::preempt_and_abort: return preempt(host, request);
+    case AcquireAction::preempt: return preempt(host, request);
+    case AcquireAction::preempt_and_abort:
+      if (options_.has_preempt_and_abort) return preempt(host, request);
   }
   return only(options_.reserved_action);
 }

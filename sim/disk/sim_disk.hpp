@@ -37,6 +37,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -137,6 +138,10 @@ class SimDisk final : private ThrottleLine::Exit {
   // The host is a stranger from now on, as after a reboot with a new identifier: its registration
   // and what it has in flight stay behind under one that nobody has. It offers reservations.
   void estrange(const HostIdentifier& identifier);
+  // The controllers of the queue's host have restarted. If their identifier is volatile, the host
+  // is a stranger until it restores the identifier.
+  void controllers_restarted(const BlockQueue& queue);
+  void restore_identifier(const HostIdentifier& identifier) { unidentified_.erase(identifier); }
   // Makes the host the owner of a cloud volume. After the first call, the disk refuses every path
   // that was not made by an attached host after its attach.
   void attach(const ReservationHost& host);
@@ -310,6 +315,7 @@ class SimDisk final : private ThrottleLine::Exit {
   std::optional<ReservationHost> last_owner_;
   // The first usable controller of each attached host. It is not set before the first `attach`.
   std::optional<std::map<HostIdentifier, std::size_t>> attached_;
+  std::set<HostIdentifier> unidentified_;
   OwnershipAudit ownership_;
   std::uint32_t written_generation_ = 0;  // The latest in which the owner has written.
   DiskWitness* witness_ = nullptr;

@@ -159,6 +159,7 @@ void SimDisk::host_lost(DiskPath& path) {
     decide(command, ErrorCode::outcome_unknown);
   });
   path.queue().host_lost();
+  controllers_restarted(path.queue());
   const auto log = notice_logs_.find(path.controller());
   if (log != notice_logs_.end()) log->second.log->reset();
 }

@@ -37,8 +37,17 @@ bool SimDisk::refuses(std::uint32_t controller, DiskCommand::Kind kind) const {
     if (first == attached_->end() || controller < first->second) return true;
   }
   if (!reservations_) return false;
-  const NvmeStatus status = reservations_->check(controllers_[controller], nvme_command_of(kind));
+  ReservationHost host = controllers_[controller];
+  if (unidentified_.contains(host.identifier)) host.identifier = {};
+  const NvmeStatus status = reservations_->check(host, nvme_command_of(kind));
   return status != NvmeStatus::success;
+}
+
+void SimDisk::controllers_restarted(const BlockQueue& queue) {
+  if (!reservations_ || !reservations_->options().volatile_host_identifier) return;
+  for (const auto& [host, its_queue] : queues_) {
+    if (its_queue.get() == &queue) unidentified_.insert(host_identifier_of(HostId(host)));
+  }
 }
 
 void SimDisk::discard(const DiskPath& path, std::int64_t block, std::int64_t count) {
@@ -75,6 +84,9 @@ ReservationOutcome SimDisk::change_reservation(DiskCommand& command) {
     return {.status = NvmeStatus::invalid_opcode, .preempted{}, .notices{}};
   }
   const ReservationHost& host = controllers_[command.controller_];
+  if (unidentified_.contains(host.identifier)) {
+    return {.status = NvmeStatus::host_identifier_not_initialized, .preempted{}, .notices{}};
+  }
   const ReservationCommand& request = *command.reservation_;
   if (const auto* const add = std::get_if<RegisterRequest>(&request)) {
     return reservations_->add_or_remove(host, *add);
@@ -85,9 +97,8 @@ ReservationOutcome SimDisk::change_reservation(DiskCommand& command) {
   if (const auto* const release = std::get_if<ReleaseRequest>(&request)) {
     return reservations_->release(host, *release);
   }
-  const ReportBytes report =
-      encode_report(reservations_->report(), std::get<ReportRequest>(request),
-                    reservations_->options(), HostIdentifierWidth::bits_128);
+  const ReportBytes report = encode_report(
+      reservations_->report(), std::get<ReportRequest>(request), reservations_->options());
   command.bytes_ = ByteChain(SharedBytes::copy_of(report.bytes));
   return {.status = report.status, .preempted{}, .notices{}};
 }
@@ -198,7 +209,10 @@ void SimDisk::abort_commands_of(const std::vector<ReservationHost>& hosts) {
   for_each_command([this, &hosts](DiskCommand& command) {
     if (!command.sent_ || command.decided_ || !comes_from(command, hosts)) return;
     land_in_part(command, BlockStore::Landing::cached);
-    decide(command, error_of(NvmeStatus::aborted_by_preempt));
+    const bool retried = reservations_ && reservations_->options().aborts_are_retried &&
+                         refuses(command.controller_, command.command_);
+    decide(command,
+           error_of(retried ? NvmeStatus::reservation_conflict : NvmeStatus::aborted_by_preempt));
   });
 }
 

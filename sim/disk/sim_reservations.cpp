@@ -1,7 +1,7 @@
 #include "sim/disk/sim_reservations.hpp"
 
+#include "engine/types/reservation_status.hpp"
 #include "sim/disk/command_wait.hpp"
-#include "sim/disk/reservation_report.hpp"
 
 namespace drydock::sim {
 
@@ -54,14 +54,15 @@ Task<Result<void>> SimReservations::clear(Worker& worker, ReservationKey key) {
 }
 
 Task<Result<ReservationReport>> SimReservations::report(Worker& worker) {
-  ReportRequest request;
+  const std::optional<ReservationOptions>& options = path_.disk().options().reservations;
+  const bool only_short = options && options->host_identifiers == HostIdentifiers::only_short;
+  ReportQuery query(only_short ? HostIdentifierBits::bits_64 : HostIdentifierBits::bits_128);
   while (true) {
-    const ReservationCommand command = request;
+    const ReportFormat format = query.extended() ? ReportFormat::extended : ReportFormat::regular;
+    const ReservationCommand command = ReportRequest{format, query.length()};
     Result<SharedBytes> bytes = co_await send(worker, command);
-    if (!bytes) co_return bytes.error();
-    const std::size_t complete = complete_report_bytes(bytes->span());
-    if (complete <= request.length) co_return decode_report(bytes->span());
-    request.length = complete;
+    auto report = bytes ? query.take(bytes->span()) : query.take(bytes.error());
+    if (report) co_return std::move(*report);
   }
 }
 
@@ -82,6 +83,7 @@ Task<Result<void>> SimReservations::mask_notices(Worker&, ReservationNoticeMask 
 }
 
 Task<Result<SharedBytes>> SimReservations::send(Worker& worker, ReservationCommand command) {
+  path_.disk().restore_identifier(host_identifier());
   AwaitedCommand::Reserve request{.command = std::move(command)};
   auto sent = std::make_unique<AwaitedCommand>(std::move(request));
   Result<ByteChain> answer = co_await CommandWait(path_, std::move(sent), worker);

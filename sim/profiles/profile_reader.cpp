@@ -1,6 +1,8 @@
 #include "sim/profiles/profile_reader.hpp"
 
+#include <fmt/format.h>
 #include "engine/types/file_format.hpp"
+#include "engine/types/nvme_targets.hpp"
 #include "sim/kernel/quantile_table.hpp"
 #include "sim/profiles/json_place.hpp"
 #include "sim/profiles/quantity.hpp"
@@ -129,8 +131,8 @@ void check_together(const JsonPlace& disk, const Profile& profile) {
 Validation read_validation(const JsonPlace& place) {
   place.allow_only({"device", "target", "result"});
   const std::string target = place.at("target").text();
-  if (target != "spec" && target != "nvmet" && target != "spdk") {
-    place.at("target").refuse("must be one of spec, nvmet, spdk");
+  if (std::ranges::count(kNvmeTargets, target) == 0) {
+    place.at("target").refuse(fmt::format("must be one of {}", fmt::join(kNvmeTargets, ", ")));
   }
   return {place.at("device").text(), target, place.at("result").text()};
 }

@@ -1,5 +1,5 @@
 // Device identifiers and reservation reports with anything in them. An identifier is refused in one
-// line or survives a round trip. A report reads as it does with the simulator's decoder.
+// line or survives a round trip. A report survives one through the simulator's encoder.
 #include "engine/linux/nvme/commands.hpp"
 #include "engine/types/ensure.hpp"
 #include "sim/disk/reservation_report.hpp"
@@ -23,7 +23,10 @@ int try_input(const std::uint8_t* data, std::size_t size) {
 
   const std::span<const std::byte> bytes = bytes_of(data, size);
   const auto wide = decode_reservation_status(bytes, HostIdentifierBits::bits_128);
-  if (wide) ENSURE(*wide == sim::decode_report(bytes));
+  if (wide) {
+    const sim::ReportBytes again = sim::encode_report(*wide, {.length = size}, {});
+    ENSURE(decode_reservation_status(again.bytes, HostIdentifierBits::bits_128).value() == *wide);
+  }
   const auto narrow = decode_reservation_status(bytes, HostIdentifierBits::bits_64);
   if (narrow) ENSURE(24 * (1 + narrow->registrants.size()) <= size);
   return 0;

@@ -9,11 +9,14 @@ kernel_contract_exe = executable('kernel-contract',
   dependencies: [product_dep, gtest_dep, unoptimised_dep],
   build_by_default: false)
 
+pcie_imitation = shared_module('pcie-imitation', 'pcie_imitation.cpp', build_by_default: false)
+
 subdir('differential')
 
 # job: the targets that its line `# programs:` names
 kernel_jobs = {
   'contract': [kernel_contract_exe],
+  'devices': [drydock_exe, pcie_imitation],
   'differential': [differential_exe],
   'hosts': [drydock_exe],
   'two-nodes': [drydock_exe],
@@ -33,5 +36,5 @@ foreach name, programs : kernel_jobs + long_kernel_jobs
   test('kernel-' + name, python3,
     args: [files('run.py'), '--build', meson.project_build_root(), name],
     depends: programs,
-    protocol: 'tap', suite: name == 'validate' ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 2400)
+    protocol: 'tap', suite: name in ['devices', 'validate'] ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 2400)
 endforeach

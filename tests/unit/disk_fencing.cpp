@@ -3,7 +3,7 @@
 // the reference on NVMe reservations was measured with a write that takes long: here it hangs.
 #include <gtest/gtest.h>
 
-#include "sim/disk/reservation_report.hpp"
+#include "engine/types/reservation_status.hpp"
 #include "tests/support/disk_world.hpp"
 
 namespace drydock::test::disk_fencing_test {
@@ -333,7 +333,10 @@ TEST(SharedDisk, AReportIsNeverRefused) {
   const auto report = world.reserve(stranger, sim::ReportRequest());
   world.run_for(Duration::ms(1));
   ASSERT_TRUE(report->ok());
-  EXPECT_EQ(sim::decode_report(std::as_bytes(std::span(report->bytes))), world.report());
+  EXPECT_EQ(decode_reservation_status(std::as_bytes(std::span(report->bytes)),
+                                      HostIdentifierBits::bits_128)
+                .value(),
+            world.report());
 }
 
 TEST(SharedDisk, AnInjectedErrorLeavesTheReservationAlone) {

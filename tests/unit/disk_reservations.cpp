@@ -387,8 +387,7 @@ ReservationReport a_report() {
 const std::string kZeros(128, '0');
 
 TEST(Section8, TheExtendedReport) {
-  const sim::ReportBytes report = sim::encode_report(a_report(), {}, sim::spec_reservations(),
-                                                     sim::HostIdentifierWidth::bits_128);
+  const sim::ReportBytes report = sim::encode_report(a_report(), {}, sim::spec_reservations());
   EXPECT_EQ(hex_of(report.bytes),
             "02000000"
             "02"
@@ -410,8 +409,8 @@ TEST(Section8, TheExtendedReport) {
 
 TEST(Section8, TheRegularReport) {
   const sim::ReportRequest request{.format = sim::ReportFormat::regular};
-  const sim::ReportBytes report = sim::encode_report(a_report(), request, sim::spec_reservations(),
-                                                     sim::HostIdentifierWidth::bits_64);
+  const sim::ReportBytes report =
+      sim::encode_report(a_report(), request, sim::with_variation({}, "either-host-id"));
   EXPECT_EQ(hex_of(report.bytes),
             "02000000"
             "02"
@@ -433,16 +432,15 @@ TEST(Section8, TheRegularReport) {
 
 TEST(Section8, AReportInTheWrongFormatIsRefused) {
   const sim::ReportRequest regular{.format = sim::ReportFormat::regular};
-  EXPECT_EQ(sim::encode_report(a_report(), regular, {}, sim::HostIdentifierWidth::bits_128).status,
+  EXPECT_EQ(sim::encode_report(a_report(), regular, {}).status,
             sim::NvmeStatus::host_identifier_inconsistent_format);
-  EXPECT_EQ(sim::encode_report(a_report(), {}, {}, sim::HostIdentifierWidth::bits_64).status,
-            sim::NvmeStatus::host_identifier_inconsistent_format);
+  EXPECT_EQ(sim::encode_report(a_report(), {}, sim::with_variation({}, "either-host-id")).status,
+            sim::NvmeStatus::invalid_field);
 }
 
 TEST(Section8, AShortBufferGetsALeadingPartWithTheWholeCount) {
   const sim::ReportRequest request{.length = 72};
-  const sim::ReportBytes report =
-      sim::encode_report(a_report(), request, {}, sim::HostIdentifierWidth::bits_128);
+  const sim::ReportBytes report = sim::encode_report(a_report(), request, {});
   EXPECT_EQ(report.bytes.size(), 72u);
   EXPECT_EQ(report.bytes[5], std::byte{2});
 }
@@ -450,9 +448,7 @@ TEST(Section8, AShortBufferGetsALeadingPartWithTheWholeCount) {
 TEST(Section8, TargetsRefuseLessThanTheHeader) {
   const sim::ReportRequest request{.length = 60};
   const auto status = [&request](const sim::ReservationOptions& options) {
-    return text_of(
-        sim::encode_report(a_report(), request, options, sim::HostIdentifierWidth::bits_128)
-            .status);
+    return text_of(sim::encode_report(a_report(), request, options).status);
   };
   EXPECT_EQ(status(sim::spec_reservations()), "ok");
   EXPECT_EQ(status(sim::nvmet_reservations()), "field");

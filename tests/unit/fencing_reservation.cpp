@@ -84,6 +84,12 @@ TEST(AgentRaces, TheBitRefusesAClaimThatIsUnderWay) {
   EXPECT_EQ(interrupted_recoveries(sim::nvmet_reservations(), false), 0);
 }
 
+TEST(AgentRaces, Spdk2601IsSafeWithAndWithoutTheWorkaround) {
+  for (const bool workaround : {false, true}) {
+    EXPECT_EQ(interrupted_recoveries(*sim::reservations_named("spdk-26.01"), workaround), 0);
+  }
+}
+
 TEST(AgentRaces, OnSpdkTheHolderHasToRemoveItsPeer) {
   EXPECT_GT(interrupted_recoveries(sim::spdk_reservations(), false), 0);
   EXPECT_EQ(interrupted_recoveries(sim::spdk_reservations(), true), 0);

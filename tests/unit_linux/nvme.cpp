@@ -70,4 +70,24 @@ TEST(NvmeReport, ReadsTheFormatOf64BitHostIdentifiers) {
             ErrorCode::no_space);
 }
 
+TEST(NvmeReport, MergesTheControllersOfAHostButNotHostsWithoutAnIdentifier) {
+  std::array<std::uint8_t, 120> data{0, 0, 0, 0, 1, 4};
+  data[24 + 8] = data[48 + 8] = 0xaa;
+  data[48 + 2] = 1;
+  const std::vector<Registrant> expected{{HostIdentifier{0xaa}, {}, true}, {}, {}};
+  EXPECT_EQ(decode_reservation_status(std::as_bytes(std::span(data)), HostIdentifierBits::bits_64)
+                .value()
+                .registrants,
+            expected);
+}
+
+TEST(NvmeReport, TriesTheShortFormatOnceAfterEitherRefusal) {
+  for (const int status : {0x02, 0x18}) {
+    ReportQuery query(HostIdentifierBits::bits_128);
+    EXPECT_FALSE(query.take(nvme_result(status, 0).error()).has_value());
+    EXPECT_FALSE(query.extended());
+    EXPECT_TRUE(query.take(nvme_result(status, 0).error()).has_value());
+  }
+}
+
 }  // namespace drydock::test::nvme_test

@@ -1,6 +1,7 @@
 // The tests of `drydock validate device`, on simulated devices whose behaviour is known.
 #include <algorithm>
 
+#include "engine/types/nvme_targets.hpp"
 #include "engine/types/present.hpp"
 #include "sim/profiles/builtin_profiles.hpp"
 #include "sim/profiles/profile_reader.hpp"
@@ -15,6 +16,7 @@ namespace {
 using namespace validate;
 
 constexpr std::int64_t kSlow = 1000;
+constexpr const char* kUsableTargets[] = {"spec", "nvmet", "spdk", "spdk-26.01"};
 
 Task<void> summarise(Context& context, std::vector<Path*> paths, Summary& summary,
                      std::vector<Transcript>& cases) {
@@ -38,7 +40,7 @@ Summary summary_of(const SimulatedDevice& device) {
 }
 
 TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
-  for (const char* target : {"spec", "nvmet", "spdk"}) {
+  for (const char* target : kUsableTargets) {
     const Summary summary = summary_of({present(sim::reservations_named(target)), kSlow});
     const std::string text = summary_text(summary, 100);
     EXPECT_EQ(summary.findings.worst(), Verdict::pass) << text;
@@ -53,13 +55,42 @@ TEST(ValidateDevice, EachTargetPassesAndMatchesOnlyItself) {
 }
 
 TEST(ValidateDevice, EachCheckFindsItsDefectOnEachTarget) {
-  for (const char* target : {"spec", "nvmet", "spdk"}) {
+  for (const char* target : kUsableTargets) {
     SCOPED_TRACE(target);
     simulate({present(sim::reservations_named(target)), kSlow},
              [](Context& context, std::vector<Path*> paths) {
                return expect_defects_found(context, std::move(paths), kDeviceDefects);
              });
   }
+}
+
+TEST(ValidateDevice, EachVariationPassesAndHidesNoDefect) {
+  for (const std::string_view target : kUsableTargets) {
+    for (const std::string_view variation : kNvmeVariations) {
+      const SimulatedDevice device{
+          sim::with_variation(present(sim::reservations_named(target)), variation), kSlow};
+      const Summary summary = summary_of(device);
+      const std::string text = summary_text(summary, 1000);
+      SCOPED_TRACE(testing::Message() << target << " with " << variation << text);
+      EXPECT_EQ(summary.findings.worst(), Verdict::pass);
+      const bool aborts = target == "spec" && variation != "best-effort-abort";
+      EXPECT_EQ(summary.findings.draining, aborts ? Draining::aborts : Draining::waits);
+      EXPECT_EQ(summary.targets[0].target, target == "spec" && !aborts ? "nvmet" : target);
+      EXPECT_EQ(text.contains("volatile-host-id"), variation == "volatile-host-id");
+      EXPECT_EQ(text.contains("until it restarts"),
+                target == "nvmet" || variation == "no-persistence");
+      simulate(device, [](Context& context, std::vector<Path*> paths) {
+        return expect_defects_found(context, std::move(paths), kDeviceDefects);
+      });
+    }
+  }
+}
+
+TEST(ValidateDevice, AnSpdkWithoutPreemptAndAbortFailsAndIsNamed) {
+  const Summary summary = summary_of({present(sim::reservations_named("spdk-25.09")), kSlow});
+  EXPECT_EQ(summary.findings.worst(), Verdict::fail);
+  EXPECT_EQ(summary.targets[0].target, "spdk-25.09");
+  EXPECT_TRUE(summary_text(summary, 100).contains("SPDK has it from 26.01"));
 }
 
 TEST(ValidateDevice, AHazardThatCannotBeProvokedIsNotTested) {

@@ -219,7 +219,8 @@ void add_serve_agent(CLI::App& serve, Chosen& chosen) {
       "request in an audit log. SIGINT or SIGTERM stops the agent, but not its brokers. "
       "docs/reference/two-nodes.md describes the file.\n"
       "Exit status: 0 after a clean shutdown; 1 if --check finds a disk missing or unprepared; 2 "
-      "if it could not start, for example because the file is invalid.\n"
+      "if it could not start, for example because the file is invalid, or if --check finds a disk "
+      "without reservations.\n"
       "Example: drydock serve agent --check");
 }
 

@@ -20,11 +20,9 @@ void add_validate_device(CLI::App& parent, Chosen& chosen) {
           "--a", options->a,
           "An empty namespace on this host, as nguid:HEX, eui64:HEX or serial:TEXT. Append "
           ",host-id=UUID if this host has two connections to it")
-      ->type_name("DEV")
-      ->required();
+      ->type_name("DEV");
   command->add_option("--b", options->b, "The same namespace, connected as another host")
-      ->type_name("DEV")
-      ->required();
+      ->type_name("DEV");
   CLI::Option* const host =
       command
           ->add_option("--b-host", options->b_host,
@@ -40,12 +38,19 @@ void add_validate_device(CLI::App& parent, Chosen& chosen) {
       ->type_name("FILE")
       ->capture_default_str();
   add_destroy_data(*command, options->destroy_data);
+  command
+      ->add_option("--inspect", options->inspect,
+                   "Only read: say what this device offers, and which test to run next. It also "
+                   "takes a name such as /dev/nvme0n1")
+      ->type_name("DEV")
+      ->excludes("--a", "--b", "--b-host", "--out", "--destroy-data");
   command->footer(
       "The tests need root, overwrite 8 MiB of the device and reset its controllers. They refuse a "
       "device that is in use or has a file system or a partition table. The output has a verdict "
       "for each property that fencing relies on, and names the simulated target that behaves like "
       "the device. See docs/reference/validation.md.\n"
-      "Exit status: 0 if every property holds; 1 if one does not; 2 if the input is wrong or the "
+      "Exit status: 0 if every property holds, or after --inspect; 1 if one does not; 2 if the "
+      "input is wrong or the "
       "device is refused; 4 if a property could not be tested; 130 if interrupted.\n"
       "Example: drydock validate device --a serial:S1 --b serial:S1 --b-host root@b "
       "--destroy-data");

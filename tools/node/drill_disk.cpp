@@ -54,9 +54,9 @@ Result<T> succeeded(Result<T> result) {
 
 void clear_reservations(const on_linux::NvmeDevice& device) {
   const Result<NvmeNamespace> nvme = succeeded(NvmeNamespace::open(device));
+  const HostIdentifier host = *succeeded(nvme->ensure_host_identifier());
   const Result<ReservationReport> report = succeeded(nvme->report());
-  const auto own = std::ranges::find(report->registrants, *succeeded(nvme->host_identifier()),
-                                     &Registrant::host_identifier);
+  const auto own = std::ranges::find(report->registrants, host, &Registrant::host_identifier);
   const ReservationKey key = own == report->registrants.end() ? ReservationKey{1} : own->key;
   Result<void> done =
       nvme->send(NvmeNamespace::Register::add, {}, key, PersistThroughPowerLoss::keep);

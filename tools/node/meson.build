@@ -4,6 +4,7 @@ real_world_sources += files(
   'drill_disk.cpp',
   'lease_partition.cpp',
   'node_access.cpp',
+  'node_check.cpp',
   'node_conf.cpp',
   'node_faults.cpp',
   'node_processes.cpp',

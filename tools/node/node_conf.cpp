@@ -5,6 +5,7 @@
 
 #include "engine/types/behaviour.hpp"
 #include "engine/types/json_input.hpp"
+#include "engine/types/nvme_targets.hpp"
 #include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -105,7 +106,10 @@ class NodeReader {
     volume.name = name;
     const bool has_disk = json.require("disk", volume.disk, read_disk_identifier);
     json.require("target", volume.target, [](const JsonAt& target) {
-      return scenarios::read_choice(target, {"spec", "nvmet", "spdk"});
+      if (target.text() == "spdk-25.09")
+        target.refuse(
+            "has no preempt-and-abort, so no takeover can succeed; upgrade SPDK to 26.01");
+      return scenarios::read_choice(target, {kNvmeTargets.begin(), kNvmeTargets.end()});
     });
     json.require("mount", volume.mount, read_path);
     json.require("secret_file", volume.secret_file, read_path);

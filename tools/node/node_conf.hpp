@@ -22,7 +22,7 @@ inline constexpr std::uint32_t kLeasePartition = 2;
 struct NodeVolume {
   std::string name;
   on_linux::DeviceId disk;
-  std::string target;  // spec, nvmet or spdk.
+  std::string target;  // One of kNvmeTargets.
   std::string mount;
   std::string secret_file;
   std::string broker_conf;

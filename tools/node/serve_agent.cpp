@@ -10,6 +10,7 @@
 #include "scenarios/src/readers/input_file.hpp"
 #include "tools/node/audit_log.hpp"
 #include "tools/node/brokers.hpp"
+#include "tools/node/node_check.hpp"
 #include "tools/node/node_commands.hpp"
 #include "tools/node/node_drill.hpp"
 #include "tools/node/node_service.hpp"
@@ -64,19 +65,6 @@ AgentConfiguration whitelist_of(const NodeConf& conf, NodeUser user) {
                              .keeps_first_key = volume.target == "spdk"});
   }
   return agent;
-}
-
-int print_node_check(const NodeConf& conf) {
-  print_plain(node_conf_text(conf));
-  int status = 0;
-  for (const NodeVolume& volume : conf.volumes) {
-    const auto partition = find_lease_partition(volume);
-    if (partition) continue;
-    std::fprintf(stderr, "drydock: %s\n",
-                 printable(volume.name + ": " + partition.error()).c_str());
-    status = 1;
-  }
-  return status;
 }
 
 // The lock keeps a second agent from replacing the socket.

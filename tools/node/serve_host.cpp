@@ -164,10 +164,8 @@ class NodeSession {
                       kDrillUser, path.string()));
     }
     const Result<on_linux::NvmeNamespace> nvme = on_linux::NvmeNamespace::open(device);
-    const Result<HostIdentifier> host = nvme ? nvme->host_identifier() : nvme.error();
-    if (!host || *host == HostIdentifier()) {
-      throw std::runtime_error(device.path + " has no host identifier; set Feature 81h");
-    }
+    const Result<HostIdentifier> host = nvme ? nvme->ensure_host_identifier() : nvme.error();
+    if (!host) throw std::runtime_error(device.path + " " + on_linux::nvme_problem(host.error()));
     const on_linux::DeviceId& id = device.id;
     const std::string unique = id.nguid + id.eui64;
     return {

@@ -14,6 +14,22 @@ namespace {
 constexpr int kLateWritesWanted = 3;
 constexpr int kControlRoundsMax = 30;
 
+// A device gets the note if all answers to the script are as stated.
+struct Trait {
+  const char* script;
+  const char* note;
+};
+constexpr Trait kTraits[] = {
+    {"B abort 2 1 WE => invalid",
+     "The device has no preempt-and-abort. SPDK has it from 26.01 on."},
+    {"A reconnect; A write 0 1 => conflict",
+     "A reset clears the host identifier, so the holder's writes fail until its agent sets it "
+     "again. Simulate that with the variation volatile-host-id."},
+    {"A persists => yes", "The device reports that it keeps its reservation through a power loss."},
+    {"A persists => no",
+     "The device does not promise to keep its reservation through a power loss."},
+};
+
 // Runs each script on a reset device, until an answer is wrong.
 Task<std::optional<WrongAnswer>> expect_each(Session& session, std::vector<std::string> scripts) {
   for (const std::string& script : scripts) {
@@ -58,19 +74,12 @@ Task<std::string> note_other_types(Session& session) {
   co_return "Some types that fencing does not use differ from the specification." + deviations;
 }
 
-Task<std::string> note_persistence(Session& session) {
-  co_await session.reset();
-  const std::optional<WrongAnswer> wrong =
-      co_await session.expect("A register 1; A persists => yes");
-  if (wrong) co_return "The device does not promise to keep its reservation through a power loss.";
-  co_return "The device reports that it keeps its reservation through a power loss.";
-}
-
 // What happened when B preempted A while A was writing.
 struct Rounds {
   int count = 0;
-  int late = 0;     // The data changed after the preempt had completed.
-  int aborted = 0;  // A write failed with another error than a conflict.
+  int late = 0;                       // The data changed after the preempt had completed.
+  int aborted = 0;                    // A write failed with another error than a conflict.
+  std::vector<std::int64_t> refused;  // The answer to `refused-writes` in each round.
   std::optional<WrongAnswer> wrong;
 };
 
@@ -80,6 +89,8 @@ Task<void> preempt_a_writer(Session& session, std::string verb, Rounds& rounds) 
   const std::string before = co_await session.run("B snapshot");
   const std::string writes = co_await session.run("A finish-writes");
   const std::string after = co_await session.run("B snapshot");
+  const std::string refused = co_await session.run("A refused-writes");
+  rounds.refused.push_back(number_in(refused).value_or(0));
   rounds.wrong = wrong;
   for (const std::string* snapshot : {&before, &after}) {
     if (!wrong && !number_in(*snapshot)) rounds.wrong = {{"B snapshot", *snapshot}, "a checksum"};
@@ -87,6 +98,15 @@ Task<void> preempt_a_writer(Session& session, std::string verb, Rounds& rounds) 
   ++rounds.count;
   rounds.late += before != after;
   rounds.aborted += writes == "aborted";
+}
+
+// Linux may repeat an aborted write, which then meets a conflict. A write that was only queued
+// meets one too, so nearly every round must have more conflicts than any round of the control.
+bool aborts_were_retried(const Rounds& control, const Rounds& test) {
+  const std::int64_t queued = std::ranges::max(control.refused);
+  const auto higher =
+      std::ranges::count_if(test.refused, [queued](std::int64_t n) { return n > queued; });
+  return higher > test.count * 3 / 4;
 }
 
 // What B found after a takeover, before which it had a dirty page and a clean page.
@@ -180,7 +200,7 @@ Task<Finding> check_writes_in_flight(Session& session, Draining& draining) {
     co_return Finding{property, Verdict::not_tested,
                       "Writes failed even without an abort. Check the device and its connection."};
   }
-  const bool aborts = test.aborted >= kLateWritesWanted;
+  const bool aborts = test.aborted >= kLateWritesWanted || aborts_were_retried(control, test);
   if (control.late < kLateWritesWanted && !aborts) {
     co_return Finding{property, Verdict::not_tested,
                       plain +
@@ -220,11 +240,12 @@ Task<Finding> check_purges(Session& session) {
 Task<Finding> check_reconnects(Session& session) {
   const std::string property = "The reservation and the fence survive a controller reset";
   co_await session.reset();
+  // A report restores a PCIe host's identifier. The fence must hold both before and after that.
   const std::string script =
       kHeldByA +
-      "A reconnect; B report => WE A=1* B=2; A write 0 1; B write 0 2 => conflict;"
-      "B abort 2 1 WE; A reconnect; B reconnect; A write 0 3 => conflict; B write 0 4;"
-      "A report => WE B=2*";
+      "A reconnect; B report => WE A=1* B=2; A report => WE A=1* B=2; A write 0 1;"
+      "B write 0 2 => conflict; B abort 2 1 WE; A reconnect; B reconnect; A write 0 3 => conflict;"
+      "A report => WE B=2*; A write 0 3 => conflict; B report => WE B=2*; B write 0 4";
   const std::optional<WrongAnswer> wrong = co_await session.expect(script);
   if (!wrong) co_return Finding{property};
   const Exchange& last = wrong->exchange;
@@ -249,8 +270,14 @@ Task<Findings> check_device(Session& session) {
     findings.required.push_back(std::move(finding));
   }
   const std::string types = co_await note_other_types(session);
-  const std::string persistence = co_await note_persistence(session);
-  findings.notes = {types, persistence};
+  findings.notes = {types};
+  for (const Trait& trait : kTraits) {
+    co_await session.reset();
+    const std::optional<WrongAnswer> absent = co_await session.expect(kHeldByA + trait.script);
+    if (!absent) findings.notes.emplace_back(trait.note);
+  }
+  const std::string persists = co_await session.run("A persists");
+  findings.persists = persists == "yes";
   co_return findings;
 }
 

@@ -22,6 +22,7 @@ enum class Draining : std::uint8_t { unknown, aborts, waits };
 struct Findings {
   std::vector<Finding> required;
   Draining draining = Draining::unknown;
+  bool persists = false;  // The device says that it keeps its reservation through a power loss.
   std::vector<std::string> notes;  // About properties that fencing does not rely on.
 
   Verdict worst() const;

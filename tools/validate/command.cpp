@@ -12,6 +12,7 @@
 #include "tools/support/linux_program.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/validate/inspect.hpp"
 #include "tools/validate/linux_path.hpp"
 #include "tools/validate/remote_path.hpp"
 #include "tools/validate/summary.hpp"
@@ -168,7 +169,18 @@ Task<void> serve_device(LinuxRun& run, NvmeDevice device) {
 
 }  // namespace
 
-int validate_device(const DeviceOptions& options) { return DeviceValidation(options).run(); }
+int validate_device(const DeviceOptions& options) {
+  if (options.inspect) {
+    cli::print_plain(inspect_device(*options.inspect));
+    return 0;
+  }
+  if (options.a.empty() || options.b.empty()) {
+    throw InputError(
+        "--a and --b are required; `drydock validate device --inspect /dev/nvmeXnY` only reads a "
+        "device, and says which test suits it");
+  }
+  return DeviceValidation(options).run();
+}
 
 int validate_path(const PathOptions& options) {
   const NvmeDevice device = scratch_device("device", options.device);

@@ -7,6 +7,7 @@
 namespace drydock::validate {
 
 struct DeviceOptions {
+  std::optional<std::string> inspect;
   std::string a;
   std::string b;
   std::optional<std::string> b_host;  // An SSH destination. By default, B is on this host.

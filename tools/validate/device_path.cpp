@@ -78,6 +78,7 @@ Task<std::string> DevicePath::run(std::string command) {
   if (verb == "block-size") co_return std::to_string(device_.direct->info().block_bytes);
   if (verb == "snapshot") co_return co_await snapshot();
   if (verb == "finish-writes") co_return co_await finish_writes();
+  if (verb == "refused-writes") co_return std::to_string(early_writes_refused_);
   if (verb == "report" || verb == "generation" || verb == "persists") {
     co_return co_await report(verb);
   }
@@ -100,8 +101,7 @@ std::optional<Task<Result<void>>> DevicePath::action(const std::string& verb,
   const auto type = [&] { return static_cast<ReservationType>(arguments.back()); };
   const auto block = [&] { return filled_with(arguments[1], kBlockBytes); };
   Reservations& device = *device_.reservations;
-  // The node agent asks for persistence too, so a device that refuses it cannot be used.
-  if (is("register", 1)) return device.register_key(worker_, key(0), PersistThroughPowerLoss::set);
+  if (is("register", 1)) return register_durably(device, worker_, key(0));
   if (is("replace", 2)) return device.replace_key(worker_, key(0), key(1));
   if (is("unregister", 1)) return device.unregister(worker_, key(0));
   if (is("clear", 1)) return device.clear(worker_, key(0));
@@ -192,13 +192,16 @@ Task<Result<void>> DevicePath::wipe() {
 Task<Result<void>> DevicePath::start_writes() {
   writing_ = true;
   write_aborted_ = false;
+  early_writes_refused_ = 0;
   write_completed_.reset();
   const MonotonicTime start = context_.clock.now();
   for (std::size_t i = 0; i < writers_.size(); ++i) background_.spawn(keep_writing(i));
   Result<void> completed = co_await write_completed_.wait();
   if (!completed) co_return completed;
   const Duration half = (context_.clock.now() - start) / 2;
-  co_return co_await sleep_for(context_.clock, half);
+  Result<void> slept = co_await sleep_for(context_.clock, half);
+  last_early_write_ = writes_started_;
+  co_return slept;
 }
 
 Task<std::string> DevicePath::finish_writes() {
@@ -210,12 +213,15 @@ Task<std::string> DevicePath::finish_writes() {
 Task<void> DevicePath::keep_writing(std::size_t writer) {
   const std::int64_t offset = kWritersOffset + static_cast<std::int64_t>(writer) * kWriterBytes;
   while (writing_) {
-    const SharedBytes bytes = filled_with(++writes_started_, kWriterBytes);
+    const std::int64_t number = ++writes_started_;
+    const SharedBytes bytes = filled_with(number, kWriterBytes);
     Result<void> written = co_await device_.direct->write(*writers_[writer], offset, bytes,
                                                           WriteDurability::device_cache);
     write_completed_.set();
     if (written) continue;
-    write_aborted_ = write_aborted_ || written.error() != ErrorCode::reservation_conflict;
+    const bool refused = written.error() == ErrorCode::reservation_conflict;
+    write_aborted_ = write_aborted_ || !refused;
+    if (refused && number <= last_early_write_) ++early_writes_refused_;
     co_return;
   }
 }

@@ -46,6 +46,8 @@ class DevicePath final : public Path {
   Worker& worker_;
   std::vector<Worker*> writers_;
   std::int64_t writes_started_ = 0;
+  std::int64_t last_early_write_ = 0;  // The last one that began before `start-writes` ended.
+  std::int64_t early_writes_refused_ = 0;
   Event write_completed_;
   bool writing_ = false;
   bool write_aborted_ = false;

@@ -37,17 +37,13 @@ on_linux::DeviceId namespace_id_of(const NvmeDevice& device) {
   return id;
 }
 
-// Returns what to write instead of a name such as /dev/nvme0n1.
-std::string advice_for_name(const std::string& name) {
+std::optional<NvmeDevice> device_at(const std::string& name) {
   std::error_code ignored;
   const std::string path = std::filesystem::canonical(name, ignored);
   for (const NvmeDevice& device : on_linux::list_nvme_devices()) {
-    if (device.path != path) continue;
-    on_linux::DeviceId id = namespace_id_of(device);
-    if (!on_linux::find_device(id)) id.host_identifier = device.id.host_identifier;
-    return "is a name, and names can change; write " + to_string(id);
+    if (device.path == path) return device;
   }
-  return "is not an NVMe device; give the identifier of one, such as nguid:HEX";
+  return std::nullopt;
 }
 
 bool has_admin_capability() {
@@ -69,17 +65,18 @@ Refusal refuse_mounted(const NvmeDevice& device) {
 }
 
 Refusal refuse_reservation_state(const NvmeDevice& device) {
-  const auto failed = [](Error error) {
-    return fmt::format("does not answer NVMe commands ({}); check its connection",
-                       name_of(error.code()));
-  };
   const Result<on_linux::NvmeNamespace> nvme = on_linux::NvmeNamespace::open(device);
-  if (!nvme) return failed(nvme.error());
+  if (!nvme) return on_linux::nvme_problem(nvme.error());
   const Result<std::uint8_t> capabilities = nvme->reservation_capabilities();
-  if (!capabilities) return failed(capabilities.error());
-  if (*capabilities == 0) return "has no reservations (RESCAP is 0); enable them on its target";
-  const Result<ReservationReport> report = nvme->report();
-  if (!report) return failed(report.error());
+  if (!capabilities) return on_linux::nvme_problem(capabilities.error());
+  if (*capabilities == 0)
+    return "has no reservations (RESCAP is 0); " + advice_without_reservations(device);
+  Result<ReservationReport> report = nvme->report();
+  if (!report && on_linux::lacks_host_identifier(report.error())) {
+    const Result<HostIdentifier> host = nvme->ensure_host_identifier();
+    report = host ? nvme->report() : host.error();
+  }
+  if (!report) return on_linux::nvme_problem(report.error());
   if (report->registrants.empty()) return std::nullopt;
   return fmt::format(
       "has the registered key {0:#x}, so a host may be using it; if none is, run `nvme "
@@ -125,15 +122,10 @@ Refusal refuse_contents(int descriptor) {
 
 Refusal refuse_device(const NvmeDevice& device) {
   if (device.id.partition != 0) return "is a partition; reservations need a whole namespace";
-  if (Refusal why = refuse_mounted(device)) return why;
   if (!has_admin_capability()) return "can be tested only with CAP_SYS_ADMIN; run this as root";
-  const OwnedDescriptor descriptor(::open(device.path.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
-  if (!descriptor && errno == EBUSY) return "is in use, for example as swap or by LVM; release it";
-  if (!descriptor)
-    return fmt::format("cannot be opened ({}); check its node", std::strerror(errno));
+  if (Refusal why = refuse_mounted(device)) return why;
   if (Refusal why = refuse_reservation_state(device)) return why;
-  if (Refusal why = refuse_geometry(descriptor.get())) return why;
-  return refuse_contents(descriptor.get());
+  return why_not_empty(device);
 }
 
 // Returns when every controller of the device works again. A reset would interrupt the I/O of other
@@ -162,11 +154,7 @@ Task<Result<void>> reconnect_on_linux(on_linux::Operations& operations, Worker& 
 template <class T>
 T opened_or_throw(Result<T> opened, const NvmeDevice& device) {
   if (opened) return std::move(*opened);
-  const bool anonymous = opened.error() == ErrorCode::not_supported;
-  throw scenarios::InputError(
-      anonymous ? device.path + " has no host identifier; set Feature 81h with `nvme set-feature`"
-                : fmt::format("{} cannot be opened ({}); check its connection", device.path,
-                              name_of(opened.error().code())));
+  throw scenarios::InputError(device.path + " " + on_linux::nvme_problem(opened.error()));
 }
 
 std::unique_ptr<Path> linux_path(on_linux::LinuxWorld& world, on_linux::LinuxProcess& process,
@@ -186,17 +174,54 @@ std::unique_ptr<Path> linux_path(on_linux::LinuxWorld& world, on_linux::LinuxPro
 
 }  // namespace
 
-NvmeDevice scratch_device(const std::string& label, const std::string& text) {
+std::string identifier_of(const NvmeDevice& device) {
+  on_linux::DeviceId id = namespace_id_of(device);
+  if (!on_linux::find_device(id)) id.host_identifier = device.id.host_identifier;
+  return to_string(id);
+}
+
+std::string advice_without_reservations(const NvmeDevice& device) {
+  return std::string(device.id.host_identifier ? "enable them on its target"
+                                               : "use a multi-attach volume") +
+         " for fencing, or test power losses and throttling with `drydock validate disk DIR`";
+}
+
+Refusal why_not_empty(const NvmeDevice& device) {
+  if (Refusal why = refuse_mounted(device)) return why;
+  const OwnedDescriptor descriptor(::open(device.path.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
+  if (!descriptor && errno == EBUSY) return "is in use, for example as swap or by LVM; release it";
+  if (!descriptor)
+    return fmt::format("cannot be opened ({}); check its node", std::strerror(errno));
+  if (Refusal why = refuse_geometry(descriptor.get())) return why;
+  return refuse_contents(descriptor.get());
+}
+
+NvmeDevice named_device(const std::string& label, const std::string& text) {
   const auto refusal = [&label](const std::string& why) {
     return scenarios::InputError(label + ": " + why);
   };
-  if (text.starts_with('/')) throw refusal(text + " " + advice_for_name(text));
+  if (text.starts_with('/')) {
+    if (const std::optional<NvmeDevice> device = device_at(text)) return *device;
+    throw refusal(text +
+                  " is not an NVMe device with blocks, such as /dev/nvme0n1; `lsblk` lists them, "
+                  "and `drydock validate disk DIR` tests any other disk");
+  }
   const auto id = on_linux::parse_device_id(text);
   if (!id) throw refusal(id.error());
   const auto device = on_linux::find_device(*id);
   if (!device) throw refusal(device.error().message);
-  if (const Refusal why = refuse_device(*device)) throw refusal(device->path + " " + *why);
   return *device;
+}
+
+NvmeDevice scratch_device(const std::string& label, const std::string& text) {
+  NvmeDevice device = named_device(label, text);
+  const bool is_name = text.starts_with('/');
+  const Refusal why = is_name ? "is a name, and names can change; write " + identifier_of(device)
+                              : refuse_device(device);
+  if (why)
+    throw scenarios::InputError(
+        fmt::format("{}: {} {}", label, is_name ? text : device.path, *why));
+  return device;
 }
 
 Task<std::unique_ptr<Path>> open_linux_path(on_linux::LinuxWorld& world,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "engine/types/nvme_targets.hpp"
 #include "engine/types/present.hpp"
 #include "tools/validate/simulated.hpp"
 
@@ -19,6 +20,7 @@ struct Case {
 constexpr int kDrainingWeight = 100;
 constexpr Case kCases[] = {
     {"a preempt of a replaced key", "WE", "A replace 1 3; B preempt 2 1 WE", 1000},
+    {"preempt-and-abort", "WE", "B abort 2 1 WE", 1000},
     {"a preempt of an unknown key", "WE", "B preempt 2 9 WE"},
     {"a preempt of key 0", "WE", "B preempt 2 0 WE"},
     {"a preempt without a reservation", "WE", "A release 1 WE; B preempt 2 1 WE"},
@@ -55,13 +57,13 @@ Task<std::vector<Transcript>> record_cases(Session& session) {
 std::vector<Comparison> compare_with_targets(const std::vector<Transcript>& device,
                                              Draining draining) {
   std::multimap<int, Comparison> by_distance;
-  for (const char* target : {"spec", "nvmet", "spdk"}) {
+  for (const std::string_view target : kNvmeTargets) {
     const sim::ReservationOptions options = present(sim::reservations_named(target));
     std::vector<Transcript> simulated;
     simulate({options}, [&simulated](Context& context, std::vector<Path*> paths) {
       return record_cases_into(context, std::move(paths), simulated);
     });
-    Comparison comparison{.target = target};
+    Comparison comparison{.target = std::string(target)};
     int distance = 0;
     const bool aborts = options.started_commands == sim::StartedCommands::aborted;
     if (draining == (aborts ? Draining::waits : Draining::aborts)) {

@@ -13,9 +13,9 @@ struct Comparison {
 // Returns one transcript for each case.
 Task<std::vector<Transcript>> record_cases(Session& session);
 
-// Compares a device with `spec`, `nvmet` and `spdk`, and returns the nearest target first. The two
-// differences that change how fencing works outweigh all others: the key by which a preempt finds
-// the holder, and what happens to writes in flight.
+// Compares a device with each target, and returns the nearest first. The differences that change
+// how fencing works outweigh all others: the key by which a preempt finds the holder, whether there
+// is a preempt-and-abort, and what happens to writes in flight.
 std::vector<Comparison> compare_with_targets(const std::vector<Transcript>& device,
                                              Draining draining);
 

@@ -2,6 +2,7 @@ real_world_sources += files(
   'checks.cpp',
   'command.cpp',
   'device_path.cpp',
+  'inspect.cpp',
   'latency.cpp',
   'linux_path.cpp',
   'matching.cpp',

@@ -10,6 +10,7 @@
 //   latency       command latencies, and the profile that holds them
 //   summary       what the command prints
 //   linux_path    refuses unsuitable devices, and opens the others
+//   inspect       describes a device without changing it
 //   remote_path   a path on another host, through ssh
 //   command       `validate device` and `validate path`
 #pragma once
@@ -48,6 +49,7 @@ inline constexpr std::string_view kLost = "lost";
 //   cached-write BLOCK NUMBER, cached-read BLOCK, cached-sync, purge
 //   start-writes           keeps writes in flight in the background, until one fails
 //   finish-writes          waits for them; "aborted" if one failed without a conflict
+//   refused-writes         how many of those in flight after `start-writes` met a conflict
 //   snapshot               a checksum of the blocks that those writes change
 //   reconnect              resets the connection between the host and the device
 //   time COMMAND           the nanoseconds that a successful command took

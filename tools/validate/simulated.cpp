@@ -32,11 +32,16 @@ struct SimulatedHost {
   std::string device;
 };
 
-// A simulated device keeps no state for a connection.
-Task<Result<void>> reconnect_in_simulation(Worker&) { co_return Result<void>(); }
+Task<Result<void>> reconnect_in_simulation(const sim::DiskPath& path) {
+  path.disk().controllers_restarted(path.queue());
+  co_return Result<void>();
+}
 
 std::unique_ptr<Path> simulated_path(Context& context, SimulatedHost& host) {
-  OpenDevice device{.name = host.device, .reconnect = reconnect_in_simulation};
+  OpenDevice device{.name = host.device};
+  device.reconnect = [&host](Worker&) {
+    return reconnect_in_simulation(host.files.find(host.device)->path);
+  };
   device.control = std::make_unique<sim::SimHostControl>(host.files);
   device.direct = device.control->open_device(host.device).value();
   device.reservations = device.control->open_reservations(host.device).value();

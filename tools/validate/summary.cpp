@@ -38,7 +38,9 @@ std::string latency_text(const std::vector<Latency>& latencies) {
 std::string conclusion(const Findings& findings) {
   const std::string result = result_phrase(findings);
   switch (findings.worst()) {
-    case Verdict::pass: return "PASS: " + result + ". Fencing can rely on this device.";
+    case Verdict::pass:
+      return "PASS: " + result + ". Fencing can rely on this device" +
+             (findings.persists ? "." : " until it restarts or loses power.");
     case Verdict::not_tested: return "INCONCLUSIVE: " + result + ".";
     case Verdict::fail: break;
   }

@@ -5,7 +5,8 @@
 #include <fcntl.h>
 #include <libnvme.h>
 
-#include <cstring>
+#include <algorithm>
+#include <fstream>
 
 #include "engine/linux/errors.hpp"
 
@@ -15,24 +16,24 @@ namespace {
 // Preempt and Abort waits for the victim's commands. With the default timeout, the kernel would
 // reset this host's controller at about the time at which the victim's own commands time out.
 constexpr std::uint32_t kAbortTimeoutMs = 600'000;
-// The length of a report with the highest possible number of registrants.
-constexpr std::size_t kReportBytesMax = std::size_t{64} << 16;
+constexpr std::uint16_t kHostIdentifierNotInitialized = 0x027;
+
+// Some drives write outside of a buffer that does not start at a page boundary.
+// Source: libnvme commits 68c6ffb1 and 3bf6e153.
+template <class Data>
+struct alignas(4096) PageAligned {
+  Data data{};
+};
 
 // Call this on the value of a libnvme call, before anything else changes errno.
 Result<void> completed(int returned) { return nvme_result(returned, errno); }
 
-bool has_status(const Result<void>& result, std::uint16_t status) {
-  return !result && result.error().origin() == StatusOrigin::nvme &&
-         result.error().status() == status;
-}
-
-template <class Entry>
-Registrant registrant_at(const std::byte* bytes) {
-  Entry entry;
-  std::memcpy(&entry, bytes, sizeof(entry));
-  Registrant registrant{.key = {le64toh(entry.rkey)}, .holds = (entry.rcsts & 1) != 0};
-  std::memcpy(registrant.host_identifier.data(), &entry.hostid, sizeof(entry.hostid));
-  return registrant;
+// Sends a command for a 128-bit identifier if `wide` is true and the device accepts that, or else
+// for a 64-bit one. `command` takes the number of bytes.
+template <class Command>
+Result<void> in_either_width(bool wide, Command command) {
+  const Result<void> done = completed(command(wide ? 16 : 8));
+  return !done && wide && refuses_width(done.error()) ? completed(command(8)) : done;
 }
 
 }  // namespace
@@ -60,52 +61,92 @@ Result<void> nvme_result(int returned, int error_number) {
   }
 }
 
-Result<ReservationReport> decode_reservation_status(std::span<const std::byte> bytes,
-                                                    HostIdentifierBits format) {
-  const bool extended = format == HostIdentifierBits::bits_128;
-  // The header is as long as an entry.
-  const std::size_t unit =
-      extended ? sizeof(nvme_registered_ctrl_ext) : sizeof(nvme_registered_ctrl);
-  if (bytes.size() < unit) return ErrorCode::no_space;
-  const auto byte = [bytes](std::size_t at) { return std::to_integer<std::uint32_t>(bytes[at]); };
-  const std::size_t count = byte(5) | byte(6) << 8;
-  if (bytes.size() < unit * (1 + count)) return ErrorCode::no_space;
-  if (byte(4) > NVME_RESERVATION_RTYPE_EAAR) return ErrorCode::io_error;
-  ReservationReport report{.generation = byte(0) | byte(1) << 8 | byte(2) << 16 | byte(3) << 24,
-                           .type = static_cast<ReservationType>(byte(4)),
-                           .persists_through_power_loss = byte(9) != 0};
-  for (std::size_t i = 1; i <= count; ++i) {
-    const std::byte* const entry = &bytes[unit * i];
-    report.registrants.push_back(extended ? registrant_at<nvme_registered_ctrl_ext>(entry)
-                                          : registrant_at<nvme_registered_ctrl>(entry));
-  }
-  return report;
+bool lacks_host_identifier(Error error) {
+  return error.origin() == StatusOrigin::nvme && error.status() == kHostIdentifierNotInitialized;
+}
+
+std::optional<HostIdentifier> configured_host_identifier() {
+  std::string text;
+  std::ifstream("/etc/nvme/hostid") >> text;
+  return host_identifier_from(text);
+}
+
+std::string nvme_problem(Error error) {
+  if (lacks_host_identifier(error)) return kNoHostIdentifier;
+  if (error == ErrorCode::permission_denied) return "needs CAP_SYS_ADMIN; run this as root";
+  return "does not answer NVMe commands (" + std::string(name_of(error.code())) +
+         "); check its connection";
 }
 
 Result<NvmeNamespace> NvmeNamespace::open(const NvmeDevice& device) {
   OwnedDescriptor descriptor(::open(device.namespace_path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!descriptor) return file_error(errno);
-  return NvmeNamespace(std::move(descriptor), device.id.namespace_id);
+  return NvmeNamespace(std::move(descriptor), device.id);
 }
 
 Result<std::uint8_t> NvmeNamespace::reservation_capabilities() const {
-  nvme_id_ns data{};
-  const Result<void> done = completed(nvme_identify_ns(descriptor_.get(), id_, &data));
+  PageAligned<nvme_id_ns> page;
+  const Result<void> done = completed(nvme_identify_ns(descriptor_.get(), id_, &page.data));
   if (!done) return done.error();
-  return data.rescap;
+  return page.data.rescap;
+}
+
+Result<HostIdentifierBits> NvmeNamespace::widest_identifier() const {
+  if (fabric_host_) return HostIdentifierBits::bits_128;
+  PageAligned<nvme_id_ctrl> page;
+  const Result<void> done = completed(nvme_identify_ctrl(descriptor_.get(), &page.data));
+  if (!done) return done.error();
+  const bool wide = (le32toh(page.data.ctratt) & NVME_CTRL_CTRATT_128_ID) != 0;
+  return wide ? HostIdentifierBits::bits_128 : HostIdentifierBits::bits_64;
 }
 
 Result<HostIdentifier> NvmeNamespace::host_identifier() const {
-  HostIdentifier identifier{};
-  const auto get = [&](std::uint32_t bytes) {
-    return completed(nvme_get_features_host_id(descriptor_.get(), NVME_GET_FEATURES_SEL_CURRENT,
-                                               bytes == 16, bytes, identifier.data()));
-  };
-  Result<void> done = get(16);
-  if (has_status(done, NVME_SC_INVALID_FIELD) || has_status(done, NVME_SC_HOSTID_FORMAT))
-    done = get(8);
+  const Result<HostIdentifierBits> widest = widest_identifier();
+  if (!widest) return widest.error();
+  PageAligned<HostIdentifier> page;
+  const Result<void> done =
+      in_either_width(*widest == HostIdentifierBits::bits_128, [&](std::uint32_t bytes) {
+        page = {};
+        return nvme_get_features_host_id(descriptor_.get(), NVME_GET_FEATURES_SEL_CURRENT,
+                                         bytes == 16, bytes, page.data.data());
+      });
   if (!done) return done.error();
-  return identifier;
+  return page.data;
+}
+
+Result<void> NvmeNamespace::set_host_identifier(const HostIdentifier& identifier) const {
+  const Result<HostIdentifierBits> widest = widest_identifier();
+  if (!widest) return widest.error();
+  const bool is_short = std::count(identifier.begin() + 8, identifier.end(), 0) == 8;
+  PageAligned<HostIdentifier> page{identifier};
+  return in_either_width(*widest == HostIdentifierBits::bits_128 && !is_short,
+                         [&](std::uint32_t bytes) {
+                           nvme_set_features_args arguments{.data = page.data.data(),
+                                                            .args_size = sizeof(arguments),
+                                                            .fd = descriptor_.get(),
+                                                            .cdw11 = bytes == 16 ? 1U : 0U,
+                                                            .data_len = bytes,
+                                                            .fid = NVME_FEAT_FID_HOST_ID};
+                           return nvme_set_features(&arguments);
+                         });
+}
+
+Result<HostIdentifier> NvmeNamespace::ensure_host_identifier(
+    std::optional<HostIdentifier> previous) const {
+  if (fabric_host_) return *fabric_host_;
+  const auto is_unset = [](const Result<HostIdentifier>& host) {
+    return host && *host == HostIdentifier();
+  };
+  Result<HostIdentifier> host = host_identifier();
+  if (!is_unset(host)) return host;
+  if (const auto wanted = previous ? previous : configured_host_identifier()) {
+    // This fails if another process has just set the identifier, so the value is read in any case.
+    const Result<void> done = set_host_identifier(*wanted);
+    host = host_identifier();
+    if (!is_unset(host)) return host;
+    if (!done) return done.error();
+  }
+  return Error::from_nvme(ErrorCode::not_supported, kHostIdentifierNotInitialized);
 }
 
 Result<void> NvmeNamespace::send(Register action, ReservationKey current, ReservationKey next,
@@ -146,24 +187,21 @@ Result<void> NvmeNamespace::send(Release action, ReservationKey current,
 }
 
 Result<ReservationReport> NvmeNamespace::report() const {
-  bool extended = true;
-  for (std::size_t length = 4096; length <= kReportBytesMax;) {
-    std::vector<std::byte> bytes(length);
-    nvme_resv_report_args arguments{.report = reinterpret_cast<nvme_resv_status*>(bytes.data()),
+  const Result<HostIdentifierBits> widest = widest_identifier();
+  if (!widest) return widest.error();
+  for (ReportQuery query(*widest);;) {
+    using Page = PageAligned<std::array<std::byte, 4096>>;
+    std::vector<Page> pages(query.length() / sizeof(Page));
+    nvme_resv_report_args arguments{.report = reinterpret_cast<nvme_resv_status*>(pages.data()),
                                     .args_size = sizeof(arguments),
                                     .fd = descriptor_.get(),
                                     .nsid = id_,
-                                    .len = static_cast<std::uint32_t>(length),
-                                    .eds = extended};
+                                    .len = static_cast<std::uint32_t>(query.length()),
+                                    .eds = query.extended()};
     const Result<void> done = completed(nvme_resv_report(&arguments));
-    if (has_status(done, NVME_SC_HOSTID_FORMAT) && std::exchange(extended, false)) continue;
-    if (!done) return done.error();
-    Result<ReservationReport> report = decode_reservation_status(
-        bytes, extended ? HostIdentifierBits::bits_128 : HostIdentifierBits::bits_64);
-    if (report || report.error() != ErrorCode::no_space) return report;
-    length *= 2;
+    auto report = done ? query.take(std::as_bytes(std::span(pages))) : query.take(done.error());
+    if (report) return std::move(*report);
   }
-  return ErrorCode::io_error;
 }
 
 Result<void> NvmeNamespace::require_reservations() const {
@@ -175,7 +213,8 @@ Result<void> NvmeNamespace::require_reservations() const {
 Result<std::optional<CountedNotice>> NvmeNamespace::take_notice() const {
   const Result<void> supported = require_reservations();
   if (!supported) return supported.error();
-  nvme_resv_notification_log log{};
+  PageAligned<nvme_resv_notification_log> page;
+  nvme_resv_notification_log& log = page.data;
   do {
     const Result<void> done = completed(nvme_get_log_reservation(descriptor_.get(), false, &log));
     if (!done) return done.error();

@@ -3,12 +3,18 @@
 // Source: NVMe Base Specification 2.1, sections 7.5 to 7.8.
 #pragma once
 
-#include <span>
-
 #include "engine/linux/descriptor.hpp"
 #include "engine/linux/nvme/devices.hpp"
+#include "engine/types/reservation_status.hpp"
 
 namespace drydock::on_linux {
+
+// These are bits of RESCAP.
+inline constexpr std::uint8_t kOffersPersistence = 1;
+inline constexpr std::uint8_t kOffersWriteExclusive = 2;
+
+inline constexpr const char* kNoHostIdentifier =
+    "has no host identifier; put a UUID that only this host has into /etc/nvme/hostid";
 
 // An open namespace. Several threads may send commands at the same time.
 class NvmeNamespace {
@@ -26,8 +32,14 @@ class NvmeNamespace {
   Result<std::uint8_t> reservation_capabilities() const;
   // Returns the error Invalid Opcode for a namespace without reservations.
   Result<void> require_reservations() const;
-  // Reads Feature 81h. A 64-bit identifier fills the first half.
+  // Returns the width of the widest host identifier that the controller accepts.
+  Result<HostIdentifierBits> widest_identifier() const;
+  // Reads Feature 81h. It is 0 on a PCIe controller that nobody has set since its last reset.
   Result<HostIdentifier> host_identifier() const;
+  // Returns an identifier other than 0. A controller that has none gets `previous` if that is
+  // given, or else the configured identifier. On a fabric, this sends no command.
+  Result<HostIdentifier> ensure_host_identifier(
+      std::optional<HostIdentifier> previous = std::nullopt) const;
 
   Result<void> send(Register action, ReservationKey current, ReservationKey next,
                     PersistThroughPowerLoss persist) const;
@@ -41,20 +53,26 @@ class NvmeNamespace {
   Result<void> mask_notices(ReservationNoticeMask mask) const;
 
  private:
-  NvmeNamespace(OwnedDescriptor descriptor, std::uint32_t id)
-      : descriptor_(std::move(descriptor)), id_(id) {}
+  NvmeNamespace(OwnedDescriptor descriptor, const DeviceId& id)
+      : descriptor_(std::move(descriptor)),
+        id_(id.namespace_id),
+        fabric_host_(id.host_identifier) {}
+
+  Result<void> set_host_identifier(const HostIdentifier& identifier) const;
 
   OwnedDescriptor descriptor_;
   std::uint32_t id_;
+  std::optional<HostIdentifier> fabric_host_;  // It is empty on PCIe.
 };
 
 // Converts what a libnvme call returned: 0, an NVMe status, or -1 with `error_number`.
 Result<void> nvme_result(int returned, int error_number);
 
-enum class HostIdentifierBits : std::uint8_t { bits_64, bits_128 };
-// Reads the data of a Reservation Report. Errors: no_space if the bytes do not hold every
-// registrant; io_error for an unknown reservation type.
-Result<ReservationReport> decode_reservation_status(std::span<const std::byte> bytes,
-                                                    HostIdentifierBits format);
+// Returns true if the error means that this host has no NVMe host identifier.
+bool lacks_host_identifier(Error error);
+// Returns the identifier in /etc/nvme/hostid, which is also what nvme-cli uses on a fabric.
+std::optional<HostIdentifier> configured_host_identifier();
+// Completes the sentence "DEVICE ..." for an error of a command, with a remedy.
+std::string nvme_problem(Error error);
 
 }  // namespace drydock::on_linux

@@ -131,7 +131,8 @@ std::expected<NvmeDevice, DeviceProblem> find_device(const DeviceId& id) {
   std::erase_if(found, [&id](const NvmeDevice& device) { return !matches(id, device.id); });
   if (found.empty()) {
     return problem(ErrorCode::not_found,
-                   "matches no NVMe device; connect it, or see \"grep . /sys/block/nvme*/nguid\"");
+                   "matches no NVMe device; connect it, or get its identifier with `drydock "
+                   "validate device --inspect /dev/nvmeXnY`");
   }
   if (found.size() > 1) {
     return problem(ErrorCode::invalid_argument,

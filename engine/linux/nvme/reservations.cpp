@@ -8,33 +8,30 @@ namespace drydock::on_linux {
 namespace {
 
 constexpr Duration kNoticePollInterval = Duration::ms(100);
-constexpr std::uint16_t kHostIdentifierNotInitialized = 0x027;
 
+// A copy goes to the worker's thread with each command, and comes back with its result.
 struct Connection {
-  NvmeNamespace device;
-  HostIdentifier host;
+  std::shared_ptr<const NvmeNamespace> device;
+  std::optional<HostIdentifier> host;
+
+  Result<void> open(const DeviceId& id) {
+    const std::expected<NvmeDevice, DeviceProblem> found = find_device(id);
+    if (!found) return found.error().code;
+    Result<NvmeNamespace> opened = NvmeNamespace::open(*found);
+    if (!opened) return opened.error();
+    device = std::make_shared<const NvmeNamespace>(std::move(*opened));
+    const Result<void> supported =
+        found->id.host_identifier ? Result<void>() : device->require_reservations();
+    return supported ? identify() : supported;
+  }
+
+  Result<void> identify() {
+    const Result<HostIdentifier> current = device->ensure_host_identifier(host);
+    if (!current) return current.error();
+    host = *current;
+    return {};
+  }
 };
-using SharedConnection = std::shared_ptr<const Connection>;
-
-Result<HostIdentifier> pcie_host_identifier(const NvmeNamespace& device) {
-  const Result<void> supported = device.require_reservations();
-  if (!supported) return supported.error();
-  Result<HostIdentifier> host = device.host_identifier();
-  if (host && *host == HostIdentifier())
-    return Error::from_nvme(ErrorCode::not_supported, kHostIdentifierNotInitialized);
-  return host;
-}
-
-Result<SharedConnection> connect_to(const DeviceId& id) {
-  const std::expected<NvmeDevice, DeviceProblem> found = find_device(id);
-  if (!found) return found.error().code;
-  Result<NvmeNamespace> device = NvmeNamespace::open(*found);
-  if (!device) return device.error();
-  const std::optional<HostIdentifier>& known = found->id.host_identifier;
-  const Result<HostIdentifier> host = known ? *known : pcie_host_identifier(*device);
-  if (!host) return host.error();
-  return std::make_shared<const Connection>(Connection{std::move(*device), *host});
-}
 
 class NvmeReservations final : public Reservations {
   using Register = NvmeNamespace::Register;
@@ -42,14 +39,13 @@ class NvmeReservations final : public Reservations {
   using Release = NvmeNamespace::Release;
 
  public:
-  NvmeReservations(Operations& operations, const Clock& clock, DeviceId id,
-                   SharedConnection connection)
+  NvmeReservations(Operations& operations, const Clock& clock, DeviceId id, Connection connection)
       : operations_(operations),
         clock_(clock),
         id_(std::move(id)),
         connection_(std::move(connection)) {}
 
-  HostIdentifier host_identifier() const override { return connection_->host; }
+  HostIdentifier host_identifier() const override { return present(connection_.host); }
   Task<Result<void>> register_key(Worker& worker, ReservationKey key,
                                   PersistThroughPowerLoss persist) override {
     return send(worker, Register::add, ReservationKey(), key, persist);
@@ -109,15 +105,13 @@ class NvmeReservations final : public Reservations {
   // A command that fails with device_gone was not carried out, so it is safe to repeat it.
   template <class T>
   Task<Result<T>> run(Worker& worker, Command<T> command) {
-    const auto used = std::make_shared<SharedConnection>(connection_);
+    const auto used = std::make_shared<Connection>(connection_);
     const std::function<Result<T>()> work = [used, id = id_,
                                              command = std::move(command)]() -> Result<T> {
-      Result<T> result = command((*used)->device);
-      if (result || result.error() != ErrorCode::device_gone) return result;
-      const Result<SharedConnection> again = connect_to(id);
-      if (!again) return result;
-      *used = *again;
-      return command((*used)->device);
+      const Result<void> identified = used->identify();
+      Result<T> result = identified ? command(*used->device) : identified.error();
+      if (result || result.error() != ErrorCode::device_gone || !used->open(id)) return result;
+      return command(*used->device);
     };
     auto call = std::make_shared<Call<Result<T>>>(work);
     co_await operations_.wait(worker, call, WaitPlace::device);
@@ -128,17 +122,18 @@ class NvmeReservations final : public Reservations {
   Operations& operations_;
   const Clock& clock_;
   DeviceId id_;
-  SharedConnection connection_;
+  Connection connection_;
 };
 
 }  // namespace
 
 Result<std::unique_ptr<Reservations>> open_nvme_reservations(Operations& operations,
                                                              const Clock& clock, DeviceId id) {
-  Result<SharedConnection> connection = connect_to(id);
-  if (!connection) return connection.error();
+  Connection connection;
+  const Result<void> opened = connection.open(id);
+  if (!opened) return opened.error();
   return std::make_unique<NvmeReservations>(operations, clock, std::move(id),
-                                            std::move(*connection));
+                                            std::move(connection));
 }
 
 }  // namespace drydock::on_linux

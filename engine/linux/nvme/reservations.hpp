@@ -14,8 +14,7 @@ namespace drydock::on_linux {
 // reconnect. `next_notice` reads the controller's log ten times a second.
 //
 // Errors: those of find_device; permission_denied. On PCIe, this call waits for the device, and
-// returns not_supported if it has no reservations. It also does so, with the status Host Identifier
-// Not Initialized, if the identifier is 0: a report could not show which registrant is this host.
+// returns not_supported if it has no reservations, or if no host identifier is set or configured.
 Result<std::unique_ptr<Reservations>> open_nvme_reservations(Operations& operations,
                                                              const Clock& clock, DeviceId id);
 

@@ -25,6 +25,7 @@
 #include <variant>
 #include <vector>
 
+#include <algorithm>
 #include "engine/types/events.hpp"
 #include "engine/types/time.hpp"
 #include "faults/plan/fault.hpp"
@@ -108,9 +109,15 @@ struct DiskSpec {
 struct SharedDiskSpec {
   std::string name;
   DiskSpec disk;
-  std::vector<std::string> attached_to;  // At least two hosts.
-  std::string mounted_by;                // Holds the reservation from the start, and mounts it.
-  std::string target = "spec";           // Whose reservations it has: "spec", "nvmet" or "spdk".
+  std::vector<std::string> attached_to;      // At least two hosts.
+  std::string mounted_by;                    // Holds the reservation from the start, and mounts it.
+  std::string target = "spec";               // One of kNvmeTargets.
+  std::vector<std::string> variations = {};  // Any of kNvmeVariations.
+
+  // Returns true if a claim waits for the commands of a preempted host instead of aborting them.
+  bool claims_wait() const {
+    return target != "spec" || std::ranges::count(variations, "best-effort-abort") > 0;
+  }
 };
 
 // The kernel's vm.dirty_*: what it writes back by itself, and when writers wait.

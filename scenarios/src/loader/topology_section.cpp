@@ -1,6 +1,7 @@
 // topology: hosts, links, and which programs run where.
 #include <algorithm>
 
+#include "engine/types/nvme_targets.hpp"
 #include "scenarios/src/drill/did_you_mean.hpp"
 #include "scenarios/src/drill/disk_profile.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -227,8 +228,15 @@ void read_shared_disk(const JsonAt& json, bool has_brokers, const Drill& drill,
                       SharedDiskSpec& shared) {
   refuse_reserved(shared.name, json);
   json.allow_only({"profile", "size", "throttle", "io_timeout", "links", "link_loss_timeout",
-                   "mount", "attached_to", "mounted_by", "target"});
-  json.read("target", shared.target, read_choice, Names{"spec", "nvmet", "spdk"}, "");
+                   "mount", "attached_to", "mounted_by", "target", "variations"});
+  json.read("target", shared.target, read_choice, Names(kNvmeTargets.begin(), kNvmeTargets.end()),
+            "");
+  json.with("variations", [&shared](const JsonAt& list) {
+    list.each_item([&shared](const JsonAt& item) {
+      shared.variations.push_back(
+          read_choice(item, {kNvmeVariations.begin(), kNvmeVariations.end()}));
+    });
+  });
   std::string kernel;
   json.attempt([&] {
     read_attachments(json.at("attached_to"), has_brokers, drill, shared);

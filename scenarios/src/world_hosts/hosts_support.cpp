@@ -43,6 +43,9 @@ void check_layout(const Drill& drill) {
   if (present(drill.brokers.front().fencing).probe_area != scenarios::ProbeLayout::partition) {
     refuse_drill(drill, "/topology/brokers", "a probe_area other than partition");
   }
+  if (drill.shared_disks.front().disk.mount.type != scenarios::FileSystemType::ext4) {
+    refuse_drill(drill, "/topology/disks", "a file system other than ext4");
+  }
   if (drill.store != nullptr) refuse_drill(drill, "/store", "an aged store");
   if (!drill.writers.empty()) refuse_drill(drill, "/load/writers", "bare writers");
   const auto on_node = [&drill](const auto& program) { return is_node(drill, program.host); };
@@ -187,12 +190,12 @@ void describe(const HostsFile& file, const std::string& disk, scenarios::Experim
   facts.assumed = {"times: an event on a node has the time at which its report arrived",
                    "foreign_writes: only the lease of the fenced node is watched"};
   facts.not_modelled.clear();
-  facts.notices.insert(
-      facts.notices.begin(),
-      {"This ran in real time on " + disk +
-           ". It is not deterministic: a seed does not repeat a run.",
-       "Not applied on real hosts: the disk's profile, links and mount options; a host's memory, "
-       "CPU and kernel; JVM; links; buggify."});
+  facts.notices.insert(facts.notices.begin(),
+                       {"This ran in real time on " + disk +
+                            ". It is not deterministic: a seed does not repeat a run.",
+                        "Not applied on real hosts: the disk's profile, variations, links and "
+                        "mount options; a host's memory, "
+                        "CPU and kernel; JVM; links; buggify."});
 }
 
 }  // namespace

@@ -176,11 +176,16 @@ std::vector<std::string> assumptions_of(const Drill& drill) {
 std::vector<std::string> reservation_assumptions(const Drill& drill) {
   std::vector<std::string> lines;
   for (const SharedDiskSpec& shared : drill.shared_disks) {
-    lines.push_back(
-        "disk " + shared.name + ": reservations behave as in " +
-        (shared.target != "spec"
-             ? shared.target + "; a claim waits for a preempted host's commands in flight"
-             : "the NVMe specification; a preempted host's commands in flight are aborted"));
+    std::string line = "disk " + shared.name + ": reservations behave as in " +
+                       (shared.target == "spec" ? "the NVMe specification" : shared.target);
+    for (const std::string& name : shared.variations) line += ", with " + name;
+    if (shared.target == "spdk-25.09") {
+      line += "; it refuses preempt-and-abort, so no takeover can succeed";
+    } else {
+      line += shared.claims_wait() ? "; a claim waits for a preempted host's commands in flight"
+                                   : "; a preempted host's commands in flight are aborted";
+    }
+    lines.push_back(line);
   }
   std::ranges::move(ha_mode_of(drill).disk_assumptions(drill), std::back_inserter(lines));
   return lines;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/drill/device_path.hpp"
 #include "scenarios/src/workload/disk_tenant.hpp"
 #include "scenarios/src/world_sim/host_disk.hpp"
@@ -148,6 +149,8 @@ SimStorage::SimStorage(sim::Kernel& kernel, sim::SimNetwork& network, const Dril
     options.name = spec.name;
     options.capacity_bytes = spec.disk.bytes;
     options.reservations = sim::reservations_named(spec.target);
+    for (const std::string& name : spec.variations)
+      options.reservations = sim::with_variation(present(options.reservations), name);
     options.owned_from_first_write = !drill.brokers.empty();
     put_profile(spec.disk, options);
     const auto owner = std::ranges::find(drill.hosts, spec.mounted_by, &HostSpec::name);

@@ -126,7 +126,7 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
       .recovery_misses = spec.recovery_misses,
       .step_timeout = spec.step_timeout,
       .failback = spec.failback,
-      .claims_wait = claims_wait(volume_of(cluster_.drill, spec)),
+      .claims_wait = volume_of(cluster_.drill, spec).target != "spec",
       .quiesce = spec.quiesce,
       .bugs = agent.bugs};
   its.place.canary_file = mount_point_of(spec) + "/canary";

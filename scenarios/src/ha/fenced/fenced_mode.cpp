@@ -28,7 +28,7 @@ faults::Volume volume_for(const Drill& drill, const BrokerSpec& broker) {
           node(broker.host),
           node(present(broker.fencing).shadow_host),
           present(broker.fencing).window(),
-          claims_wait(disk),
+          disk.claims_wait(),
           disk.disk.links,
           present(broker.fencing).quiesce.has_value()};
 }

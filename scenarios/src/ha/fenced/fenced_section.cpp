@@ -157,9 +157,10 @@ void read_store_disk(const JsonAt& json, const Drill& drill, BrokerSpec& broker)
       named.refuse("must have the same attached_to and mounted_by as '" + first.name + "'",
                    {kSharedDisks});
     }
-    if (claims_wait(first) || claims_wait(*second)) {
+    if (first.claims_wait() || second->claims_wait()) {
       named.refuse(
-          "is not supported on the targets nvmet and spdk; give both disks the target spec",
+          "is not supported where claims wait; give both disks the target spec, without "
+          "best-effort-abort",
           {kSharedDisks});
     }
   });

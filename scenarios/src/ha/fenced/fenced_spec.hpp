@@ -40,8 +40,6 @@ inline std::vector<std::string> disks_of(const BrokerSpec& broker) {
 inline const SharedDiskSpec& volume_of(const Drill& drill, const FencingSpec& fencing) {
   return *std::ranges::find(drill.shared_disks, fencing.disk, &SharedDiskSpec::name);
 }
-// Whether it awaits the commands of a preempted host (reference on reservations, section 9).
-inline bool claims_wait(const SharedDiskSpec& disk) { return disk.target != "spec"; }
 
 // Returns true if `fencing.start` is the brokers' whole start time, for which their agents wait.
 // Otherwise each seed draws the start from the timing profile, and the new process waits for it.

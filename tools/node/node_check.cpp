@@ -1,0 +1,81 @@
+#include "tools/node/node_check.hpp"
+
+#include <fmt/format.h>
+
+#include "engine/linux/nvme/commands.hpp"
+#include "tools/node/volume_control.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+void warn_about(const NodeVolume& volume, const std::string& text) {
+  fmt::print(stderr, "drydock: {}\n", printable(volume.name + ": " + text));
+}
+
+Result<void> check_reservations(const NodeConf& conf, const NodeVolume& volume,
+                                const on_linux::NvmeDevice& disk) {
+  const auto refuse = [&](const std::string& why) {
+    conf.refuse("/volumes/" + volume.name + "/disk", disk.path + " " + why);
+  };
+  const Result<on_linux::NvmeNamespace> nvme = on_linux::NvmeNamespace::open(disk);
+  const Result<std::uint8_t> offered = nvme ? nvme->reservation_capabilities() : nvme.error();
+  if (!offered) return offered.error();
+  if ((*offered & on_linux::kOffersWriteExclusive) == 0) {
+    refuse(
+        "has no Write Exclusive reservations, which fencing needs; see `drydock validate device "
+        "--inspect " +
+        disk.path + "`");
+  }
+  if ((*offered & on_linux::kOffersPersistence) == 0) {
+    warn_about(volume,
+               "the disk forgets its reservation when it restarts or loses power; stop both nodes "
+               "before you restart it");
+  }
+  const Result<HostIdentifier> host =
+      disk.id.host_identifier ? *disk.id.host_identifier : nvme->host_identifier();
+  if (!host) return host.error();
+  if (*host == HostIdentifier()) {
+    if (!on_linux::configured_host_identifier()) refuse(on_linux::kNoHostIdentifier);
+    return {};
+  }
+  const Result<ReservationReport> report = nvme->report();
+  if (!report) return report.error();
+  FenceKey peer = volume.rules.self;
+  peer.node ^= 1;
+  if (view_of(*report, peer, *host).own) {
+    refuse(
+        "has the other node's key under this host's identifier; check `node`, and give each node "
+        "its own /etc/nvme/hostid");
+  }
+  return {};
+}
+
+bool is_disk_ready(const NodeConf& conf, const NodeVolume& volume) {
+  if (const auto disk = on_linux::find_device(volume.disk)) {
+    const Result<void> checked = check_reservations(conf, volume, *disk);
+    if (!checked) {
+      warn_about(volume, "reservations were not checked: " + disk->path + " " +
+                             on_linux::nvme_problem(checked.error()));
+      if (checked.error() != ErrorCode::permission_denied) return false;
+    }
+  }
+  const auto partition = find_lease_partition(volume);
+  if (!partition) warn_about(volume, partition.error());
+  return partition.has_value();
+}
+
+}  // namespace
+
+int print_node_check(const NodeConf& conf) {
+  int status = 0;
+  for (const NodeVolume& volume : conf.volumes) {
+    if (!is_disk_ready(conf, volume)) status = 1;
+    if (!volume.rules.quiesce)
+      warn_about(volume, "set fencing/quiesce, which a takeover needs after an interrupted claim");
+  }
+  print_plain(node_conf_text(conf));
+  return status;
+}
+
+}  // namespace drydock::cli
