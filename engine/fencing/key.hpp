@@ -17,11 +17,14 @@ struct FenceKey {
   std::uint8_t node = 0;      // 0 or 1.
   // Higher with each registration. It stays for as long as the node holds the reservation.
   std::uint32_t incarnation = 0;
-  // Tells one recovery of an incarnation from the next; 0 without `processing`.
+  // Tells one recovery of an incarnation from the next. Without `processing` it is 0, or 1 in an
+  // offer.
   std::uint8_t round = 0;
   bool processing = false;  // Check, replay or recovery are under way.
 
   constexpr FenceKey plain() const { return {cluster, node, incarnation}; }
+  // A shadow cannot write to the disk, so it registers this key to say that it has a network.
+  constexpr FenceKey offer() const { return {cluster, node, incarnation, 1}; }
   constexpr bool same_node(FenceKey other) const {
     return cluster == other.cluster && node == other.node;
   }

@@ -20,6 +20,7 @@ struct Lease {
   FenceKey owner;             // Plain.
   std::uint64_t version = 0;  // Higher with each write of this node; 0: it has never written one.
   LeaseState state = LeaseState::serving;
+  bool wants_offer = false;  // No name server has answered the owner's latest requests.
   friend bool operator==(const Lease&, const Lease&) = default;
 };
 

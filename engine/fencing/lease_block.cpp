@@ -18,6 +18,7 @@ SharedBytes encode_lease(const Lease& lease) {
   writer.integer(lease.version);
   writer.integer(static_cast<std::uint8_t>(lease.state));
   writer.integer(body_crc(block.span().first(writer.position())));
+  writer.integer<std::uint8_t>(lease.wants_offer);
   return block;
 }
 
@@ -31,6 +32,7 @@ std::optional<Lease> decode_lease(std::span<const std::byte> block) {
   const std::uint32_t checksum = body_crc(block.first(reader.position()));
   if (reader.integer<std::uint32_t>() != checksum || !reader.ok()) return std::nullopt;
   if (lease.state > LeaseState::released) return std::nullopt;
+  lease.wants_offer = reader.integer<std::uint8_t>() == 1;
   return lease;
 }
 

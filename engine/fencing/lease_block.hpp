@@ -1,6 +1,9 @@
 // A lease on the disk: one block, big-endian.
 //
-//   magic "DDLS" (4)  owner's key (8)  version (8)  state (1)  checksum of all that (4)  zeros
+//   magic "DDLS" (4)  owner's key (8)  version (8)  state (1)  checksum of all that (4)
+//   wants an offer (1)  zeros
+//
+// The flag follows the checksum, so that a node without health checks still reads the lease.
 #pragma once
 
 #include <span>

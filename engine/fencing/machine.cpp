@@ -27,6 +27,7 @@ bool was_written(const std::optional<Lease>& lease) { return lease && lease->ver
 }  // namespace
 
 FenceKey FenceMachine::key() const {
+  if (step_ == FenceStep::enrol && offers_) return key_.offer();
   const bool has_bit = !rules_.bugs.has(SeededBug::no_processing_bit) &&
                        !rules_.bugs.has(SeededBug::bit_in_lease_only);
   if (step_ != FenceStep::mark || !has_bit) return key_;
@@ -53,6 +54,10 @@ FenceFinding FenceMachine::take(const StepResult& result) {
   if (finding == FenceFinding::vacant) judge_failback(result.now);
   const FenceState before = state();
   step_ = with_seeded_bugs(step_after(step_, result.outcome, finding), result.outcome);
+  // The disk must not keep moving to a node whose link flaps, or that cannot serve.
+  const bool offer_failed =
+      offers_ && before == FenceState::promoting && state() == FenceState::demoting;
+  if (finding == FenceFinding::cut_off || offer_failed) network_.penalise();
   if (state() != before) {
     misses_.reset();
     doubted_since_.reset();
@@ -75,11 +80,14 @@ FenceFinding FenceMachine::judge_probe(const FenceView& view, const Leases& leas
   // A holder keeps its key: SPDK knows it by the one with which it has acquired.
   key_.incarnation = view.holds() ? view.own->incarnation : highest_incarnation(view, leases) + 1;
   victim_ = view.holder;
+  const bool fit = !view.holds() && is_fit_to_serve(now);
+  const std::optional<Lease>& lease = peers(leases);
+  offers_ = fit && rules_.health && lease && lease->wants_offer && lease->owner == view.holder;
   if (is_vacant(view, leases, now)) return FenceFinding::vacant;
   // A shadow may not write, so a key that keeps changing is its sign of life.
-  const bool wants_back = preferred() && rules_.failback && !view.holds();
+  const bool wants_disk = offers_ || (fit && preferred() && rules_.failback);
   const bool twice = view.former && view.former != view.holder && !view.holds();
-  return !view.own || twice || wants_back ? FenceFinding::unannounced : FenceFinding::none;
+  return !view.own || twice || wants_disk ? FenceFinding::unannounced : FenceFinding::none;
 }
 
 // A lease that is torn, or older than one seen before, is no progress.
@@ -138,12 +146,27 @@ FenceFinding FenceMachine::judge_renewal(const StepResult& result) {
   }
   renewed_ = result.now;
   ENSURE(result.view.has_value());
-  return is_wanted_back(*result.view, result.now) ? FenceFinding::wanted_back : FenceFinding::none;
+  // An offer that has not changed since the previous renewal may be that of a dead node.
+  const std::optional<FenceKey> peer = result.view->peer;
+  const bool moved = std::exchange(peer_, peer) != peer && peer;
+  const bool offered =
+      (moved && peer == peer->offer()) || rules_.bugs.has(SeededBug::yields_without_offer);
+  if (offered && is_cut_off(result.now)) return FenceFinding::cut_off;
+  return moved && is_wanted_back(result.now) ? FenceFinding::wanted_back : FenceFinding::none;
 }
 
-bool FenceMachine::is_wanted_back(const FenceView& view, MonotonicTime now) {
+bool FenceMachine::is_fit_to_serve(MonotonicTime now) const {
+  return !rules_.health || network_.connected(now) ||
+         rules_.bugs.has(SeededBug::offers_while_cut_off);
+}
+
+bool FenceMachine::is_cut_off(MonotonicTime now) const {
+  return rules_.bugs.has(SeededBug::yields_at_first_miss) ? network_.latest_round_failed()
+                                                          : network_.cut_off(now);
+}
+
+bool FenceMachine::is_wanted_back(MonotonicTime now) {
   if (preferred() || !rules_.failback) return false;
-  if (std::exchange(peer_, view.peer) == view.peer || !view.peer) return false;
   if (!peer_back_ || now - peer_moved_ > rules_.window()) peer_back_ = now;
   peer_moved_ = now;
   return now - *peer_back_ >= *failback_;

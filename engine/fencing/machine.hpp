@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "engine/fencing/lease.hpp"
+#include "engine/fencing/reachability.hpp"
 #include "engine/fencing/transitions.hpp"
 #include "engine/types/fence_steps.hpp"
 #include "engine/types/seeded_bugs.hpp"
@@ -37,6 +38,8 @@ struct FenceRules {
   // No command stays in the device for longer, so such a claim counts after this time. None: never.
   // It applies without `claims_wait` too, because a device only attempts to abort a command.
   std::optional<Duration> quiesce = std::nullopt;
+  // A Master yields if only its peer has reached a name server for this long. None: never.
+  std::optional<Duration> health = std::nullopt;
   SeededBugs bugs = {};
 
   Duration window() const { return interval * misses; }
@@ -70,10 +73,14 @@ class FenceMachine {
   // Whether a Master has lost the disk.
   bool is_fenced(const FenceView& view, const Leases& leases) const;
 
+  // With health checks, the prober records each round of requests to the name servers here.
+  Reachability& network() { return network_; }
   // Goes on to the next step.
   FenceFinding take(const StepResult& result);
   // What to write; each has a higher version.
-  Lease next_lease(LeaseState state) { return {key_, ++version_, state}; }
+  Lease next_lease(LeaseState state) {
+    return {key_, ++version_, state, network_.latest_round_failed()};
+  }
   // The same for `release`; none if the node has nothing to release.
   std::optional<Lease> last_lease(const FenceView& view, const Leases& leases);
 
@@ -90,7 +97,10 @@ class FenceMachine {
   bool is_vacant(const FenceView& view, const Leases& leases, MonotonicTime now) const;
   void judge_failback(MonotonicTime now);
   bool is_unconfirmed(const FenceView& view, const Leases& leases) const;
-  bool is_wanted_back(const FenceView& view, MonotonicTime now);
+  // Call it when the peer's key has changed.
+  bool is_wanted_back(MonotonicTime now);
+  bool is_fit_to_serve(MonotonicTime now) const;
+  bool is_cut_off(MonotonicTime now) const;
   // This node has written a lease with the key that holds: that claim was confirmed.
   bool has_tenure(const FenceView& view, const Leases& leases) const;
   FenceStep with_seeded_bugs(FenceStep next, StepOutcome outcome) const;
@@ -107,6 +117,7 @@ class FenceMachine {
   FenceKey key_;  // Plain.
   std::optional<FenceKey> victim_;
   std::uint64_t version_ = 0;
+  Reachability network_{rules_.interval, rules_.health.value_or(Duration())};
 
   // Of a Shadow.
   std::optional<int> misses_;  // None before its first probe.
@@ -114,6 +125,7 @@ class FenceMachine {
   std::pair<std::uint32_t, std::uint64_t> newest_;  // Incarnation and version of the peer's lease.
   std::optional<MonotonicTime> doubted_since_;
   std::optional<Yielded> yielded_;
+  bool offers_ = false;  // Its latest probe found a request for an offer, and it can make one.
 
   // Of a Master.
   MonotonicTime renewed_;

@@ -6,7 +6,9 @@ engine_replication_sources += files(
   'agent_volume.cpp',
   'lease_block.cpp',
   'machine.cpp',
+  'name_server_watch.cpp',
   'probe_area.cpp',
   'prober.cpp',
+  'reachability.cpp',
   'transitions.cpp',
 )

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "engine/fencing/agent_link.hpp"
+#include "engine/fencing/name_server_watch.hpp"
 #include "engine/wire/request_connection.hpp"
 
 namespace drydock {
@@ -35,11 +36,13 @@ class Prober {
         agent_(context.network, configuration.agent_port),
         broker_(context, {context.network.address(), configuration.broker_port}, {}),
         area_(context, std::move(probe_device), configuration.place),
+        watch_(context, configuration.name_servers, configuration.rules.interval),
         tasks_(context.scope) {}
 
   Task<void> run() {
     tasks_.spawn(take_steps());
     tasks_.spawn(show_recovery());
+    if (configuration_.rules.health) tasks_.spawn(watch_.run(machine_.network()));
     [[maybe_unused]] Result<void> asked = co_await context_.terminate.wait();
     tasks_.cancel();
     co_await tasks_.join();
@@ -201,6 +204,7 @@ class Prober {
   AgentLink agent_;
   RequestConnection broker_;
   ProbeArea area_;
+  NameServerWatch watch_;
   Event recovering_;
   TaskScope tasks_;
 };

@@ -18,6 +18,7 @@ struct ProberConfiguration {
   std::uint16_t agent_port = 0;
   std::uint8_t volume = 0;  // As the agent's whitelist has them.
   AgentSecret secret = {};
+  std::vector<Endpoint> name_servers = {};  // The health checks ask these.
 };
 
 // Runs until `context.terminate` is set, and then leaves all as it is: its next life takes that

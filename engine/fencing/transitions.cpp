@@ -81,12 +81,14 @@ static_assert(std::ranges::is_sorted(kSteps, {}, &StepRow::step));
 
 constexpr auto kFindings = std::to_array<FindingRow>({
     {probe, FenceFinding::unannounced, enrol,
-     "it is not registered, or twice, or wants the disk back"},
+     "it is not registered, or twice, or asks for the disk"},
     {probe, FenceFinding::vacant, purge_before, "the lease has expired or was released"},
     {renew, FenceFinding::fenced, stop_process, "the report shows that it does not hold"},
     {renew, FenceFinding::lapsed, stop_service, "no renewal has succeeded for one window"},
     {renew, FenceFinding::wanted_back, stop_service,
      "the preferred node has been back for long enough"},
+    // A clean shutdown would wait for the name servers. The unmount writes the page cache back.
+    {renew, FenceFinding::cut_off, stop_process, "only its peer reaches a name server"},
 });
 
 }  // namespace

@@ -45,7 +45,15 @@ enum class StepOutcome : std::uint8_t {
 inline constexpr std::size_t kStepOutcomes = static_cast<std::size_t>(StepOutcome::count_);
 
 // What a prober concludes from several steps. A finding goes before the outcome of the last one.
-enum class FenceFinding : std::uint8_t { none, unannounced, vacant, fenced, lapsed, wanted_back };
+enum class FenceFinding : std::uint8_t {
+  none,
+  unannounced,
+  vacant,
+  fenced,
+  lapsed,
+  wanted_back,
+  cut_off
+};
 
 constexpr FenceState state_of(FenceStep step) {
   if (step < FenceStep::purge_before) return FenceState::shadow;

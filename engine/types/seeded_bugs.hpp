@@ -64,6 +64,9 @@ enum class SeededBug : std::uint16_t {
   registrants_may_write,
   shadow_may_not_read,
   trusts_listed_key,
+  yields_without_offer,
+  offers_while_cut_off,
+  yields_at_first_miss,
   lease_ignores_data_path,
   // The bugs of Controller mode.
   controller_elects_outside_set,

@@ -55,6 +55,7 @@ struct Volume {
   bool claims_wait = false;  // The disk awaits the commands of a preempted host, and aborts none.
   int links = 1;             // Between each host and the disk.
   bool quiesce = false;      // The scenario says how long the disk keeps a command at most.
+  Duration health = {};      // The window of its health checks, or 0 if it has none.
 };
 
 // A Kubernetes cluster whose pods are the brokers.

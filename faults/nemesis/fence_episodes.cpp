@@ -32,6 +32,12 @@ Fault& add_long(Drawing& drawing, FaultKind kind, const std::string& on) {
   return fault;
 }
 
+// Returns a time between these percentages of the health window.
+Duration health_span(Drawing& drawing, int low, int high) {
+  const Duration span = volume_of(drawing).health * drawing.random().between(low, high) / 100;
+  return std::min(Duration::ms(std::max<std::int64_t>(span.count_ms(), 2)), drawing.arena().hold);
+}
+
 AtCrashPoint at(FenceStep step) { return {crash_point_of(step), 1}; }
 
 FenceStep any_step(Drawing& drawing) {
@@ -144,5 +150,41 @@ void change_identity(Drawing& drawing) {
 }
 
 void destroy_node(Drawing& drawing) { drawing.add(host_destroy, any_node(drawing).host); }
+
+void isolate_node(Drawing& drawing) {
+  const std::string& host = any_node(drawing).host;
+  Fault& cut = drawing.add(net_partition, host);
+  cut.lasts = health_span(drawing, 100, 300);
+  cut.separation.direction =
+      drawing.one_of({CutDirection::both, CutDirection::incoming, CutDirection::outgoing});
+}
+
+void fail_handover(Drawing& drawing) {
+  const Volume& volume = volume_of(drawing);
+  Fault& cut = drawing.add(net_partition, volume.home.host);
+  cut.lasts = health_span(drawing, 200, 300);
+  using enum FenceStep;
+  const FenceStep step = drawing.one_of({enrol, stop_process, unmount, release, claim, mark});
+  const Volume::Node& node = state_of(step) == FenceState::demoting ? volume.home : volume.shadow;
+  const FaultKind kind = drawing.one_of({process_kill, host_power_loss, process_pause, disk_hang});
+  add_long(drawing, kind, node.prober).when = at(step);
+}
+
+void flap_link(Drawing& drawing) {
+  for (int times = drawing.one_of({1, 1, 2, 4}); times > 0; --times) {
+    Fault& cut = drawing.add(net_partition, volume_of(drawing).home.host);
+    cut.lasts = health_span(drawing, 40, 70);
+    drawing.afterwards();
+  }
+}
+
+void stop_name_servers(Drawing& drawing) {
+  const Duration lasts = health_span(drawing, 150, 300);
+  for (const Member& member : drawing.arena().members) {
+    if (member.role != "nameserver") continue;
+    const FaultKind kind = drawing.one_of({process_kill, process_pause});
+    drawing.add(kind, member.name).lasts = lasts;
+  }
+}
 
 }  // namespace drydock::faults::fence_episodes

@@ -30,4 +30,13 @@ void destroy_node(Drawing& drawing);
 // Only the reservation commands of one node fail or hang, mostly in the middle of a takeover.
 void fail_reservations(Drawing& drawing);
 
+// A node loses its network for up to three health windows.
+void isolate_node(Drawing& drawing);
+// A node fails while the master is cut off, or while it gives up the disk.
+void fail_handover(Drawing& drawing);
+// The master's network fails up to four times, each time for less than the health window.
+void flap_link(Drawing& drawing);
+// All name servers stop for longer than the health window.
+void stop_name_servers(Drawing& drawing);
+
 }  // namespace drydock::faults::fence_episodes

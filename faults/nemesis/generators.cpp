@@ -376,6 +376,13 @@ constexpr auto kGenerators = std::to_array<Generator>({
     {"retention", "", 4, slow_unlink},
     {"crashpoint", "", 3, crash_in_save, Brokers::fenced},
     {"fencefault", "", 8, fence_episodes::fail_reservations, Brokers::fenced},
+    // The health checks of fenced brokers. These weights are chosen.
+    {"health", "", 25, fence_episodes::isolate_node, Brokers::with_health_checks},
+    {"health", "", 15, overlapping<fence_episodes::isolate_node, fence_episodes::isolate_node>,
+     Brokers::with_health_checks},
+    {"health", "", 25, fence_episodes::fail_handover, Brokers::with_health_checks},
+    {"health", "", 30, fence_episodes::flap_link, Brokers::with_health_checks},
+    {"health", "", 25, fence_episodes::stop_name_servers, Brokers::with_health_checks},
     // Controller mode. These weights are chosen.
     {"controller", "", 25, controller_episodes::fail_controller, Brokers::with_controllers},
     {"controller", "kill9", 20, overlapping<controller_episodes::fail_controller, kill>,

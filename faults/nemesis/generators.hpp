@@ -13,6 +13,7 @@ namespace drydock::faults {
 enum class Brokers : std::uint8_t {
   unfenced,
   fenced,
+  with_health_checks,   // Fenced.
   several_groups,       // Unfenced, in at least two groups.
   with_consumer_group,  // Unfenced, with consumers that share queues.
   with_controllers,     // Unfenced, in Controller mode.

@@ -20,6 +20,10 @@ bool is_on(std::string_view fault_class, std::uint64_t seed) {
 }
 
 bool is_of_kind(const Arena& arena, Brokers kind) {
+  if (kind == Brokers::with_health_checks) {
+    return std::ranges::any_of(arena.volumes,
+                               [](const Volume& each) { return each.health > Duration(); });
+  }
   if (!arena.volumes.empty()) return kind == Brokers::fenced;
   if (!arena.file_service.clients.empty()) return kind == Brokers::on_shared_fs;
   if (kind == Brokers::with_controllers) return !arena.controllers.empty();

@@ -37,6 +37,7 @@ struct FenceEvent {
     prober_started,
     broker_loading,  // The JVM has started, and the broker begins to load its store.
     step_ended,      // A step of a promotion has succeeded or failed.
+    cut_off,         // The health checks make a master give up the disk. `demoting` follows.
   };
   std::int64_t time_ns = 0;
   Kind kind = Kind::holds;
@@ -66,6 +67,7 @@ struct FenceHistory {
   StageTimes predicted_ns = {};
   bool sync_flush = false;
   std::vector<FenceEvent> events = {};  // In the order in which they happened.
+  std::int64_t handover_ns = 0;         // The predicted time to detect that a master is cut off.
 };
 
 }  // namespace drydock::reports

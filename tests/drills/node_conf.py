@@ -77,6 +77,11 @@ def refused(session: Session) -> None:
         ("disk", "/dev/nvme0n1", "nguid:"),
         ("disk", "serial:x,partition=1", "whole disk"),
         ("target", "nvme", "spec, nvmet, spdk"),
+        ("target", "spdk-25.09", "upgrade SPDK"),
+        ("fencing", {"health": "auto"}, "set namesrvAddr"),
+        ("fencing", {"health": True}, '"auto"'),
+        ("fencing", {"health": "3 s"}, "4 intervals"),
+        ("health_servers", ["127.0.0.9:9876"], "without fencing/health"),
         ("mount", "/srv/..", "absolute path"),
         ("listen", "broker.example:10911", "IPv4"),
         ("prober_metrics", "0.0.0.0:10911", "also used"),
@@ -96,6 +101,12 @@ def refused(session: Session) -> None:
     ]:
         expect(check_node(session, {"a": {**volume, key: value}}), f"/volumes/a/{key}", text)
 
+    local = {**volume, "listen": "0.0.0.0:10911", "fencing": {"health": "auto"},
+             "broker_conf": write_broker_conf(session, "local", "namesrvAddr=127.0.0.1:9876\n")}
+    expect(check_node(session, {"a": local}), "/volumes/a/fencing/health", "is on this node")
+    other = {**local, "listen": "127.0.0.1:10911", "health_servers": ["127.0.0.9:9876"]}
+    printed = check_node(session, {"a": other}).stdout
+    session.check("health_servers replaces namesrvAddr", '"health": "10 s"' in printed and ".9:" in printed)
     hidden = {**volume, "broker_conf": "/srv/a/broker.conf"}
     expect(check_node(session, {"a": hidden}), "/volumes/a/mount", "would hide")
     second = {**volume, "disk": "serial:another", "mount": "/srv/b", "listen": "127.0.0.1:10921",

@@ -156,6 +156,7 @@ unit_tests = {
       'client_slow_brokers.cpp',
       'fencing_agent.cpp',
       'fencing_checkers.cpp',
+      'fencing_health.cpp',
       'fencing_machine.cpp',
       'fencing_reservation.cpp',
       'nameserver_route_table.cpp',

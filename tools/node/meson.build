@@ -2,6 +2,7 @@ real_world_sources += files(
   'audit_log.cpp',
   'brokers.cpp',
   'drill_disk.cpp',
+  'health_servers.cpp',
   'lease_partition.cpp',
   'node_access.cpp',
   'node_check.cpp',

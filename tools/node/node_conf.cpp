@@ -8,8 +8,8 @@
 #include "engine/types/nvme_targets.hpp"
 #include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
-#include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
+#include "scenarios/src/ha/fenced/fence_rules.hpp"
 #include "scenarios/src/ha/fenced/fenced_section.hpp"
 
 namespace drydock::cli {
@@ -55,11 +55,16 @@ void reserve_endpoint(const JsonAt& json, Endpoint at, UsedEndpoints& used) {
   used.emplace_back(at, json.path());
 }
 
-Endpoint read_free_endpoint(const JsonAt& json, UsedEndpoints* used) {
+Endpoint read_node_endpoint(const JsonAt& json) {
   const std::optional<Endpoint> at = parse_endpoint(json.any_text());
   if (!at) json.refuse("must be an IPv4 address and a port, such as 127.0.0.1:10911");
-  reserve_endpoint(json, *at, *used);
   return *at;
+}
+
+Endpoint read_free_endpoint(const JsonAt& json, UsedEndpoints* used) {
+  const Endpoint at = read_node_endpoint(json);
+  reserve_endpoint(json, at, *used);
+  return at;
 }
 
 // A broker also listens for slaves on its port plus 1, and for VIP clients on its port minus 2.
@@ -101,7 +106,7 @@ class NodeReader {
       json.refuse("a volume's name may have only letters, digits, - and _");
     }
     json.allow_only({"disk", "target", "mount", "secret_file", "broker_conf", "behaviour", "listen",
-                     "broker_metrics", "prober_metrics", "fencing"});
+                     "broker_metrics", "prober_metrics", "fencing", "health_servers"});
     NodeVolume volume;
     volume.name = name;
     const bool has_disk = json.require("disk", volume.disk, read_disk_identifier);
@@ -148,18 +153,17 @@ class NodeReader {
   void read_rules(const JsonAt& json, NodeVolume& volume) const {
     scenarios::FencingSpec spec;
     json.with("fencing", [&spec](const JsonAt& fencing) {
-      fencing.allow_only(
-          {"interval", "misses", "recovery_misses", "step_timeout", "failback", "quiesce"});
+      fencing.allow_only({"interval", "misses", "recovery_misses", "step_timeout", "failback",
+                          "quiesce", "health"});
       scenarios::read_fencing_times(fencing, spec);
     });
-    volume.rules = {.self = {kKeyCluster, node_},
-                    .interval = spec.interval,
-                    .misses = spec.misses,
-                    .recovery_misses = spec.recovery_misses,
-                    .step_timeout = spec.step_timeout,
-                    .failback = spec.failback,
-                    .claims_wait = volume.target != "spec",
-                    .quiesce = spec.quiesce};
+    volume.rules = scenarios::fence_rules_of(spec, {kKeyCluster, node_}, volume.target);
+    json.with("health_servers", [&](const JsonAt& list) {
+      if (!spec.health)
+        list.refuse("has no effect without fencing/health; set that to auto", {"fencing"});
+      list.each_item(
+          [&](const JsonAt& item) { volume.health_servers.push_back(read_node_endpoint(item)); });
+    });
   }
 
   NodeConf& conf_;
@@ -177,14 +181,9 @@ Json volume_json(const NodeVolume& volume) {
                {"listen", to_text(volume.listen)}};
   if (volume.broker_metrics) json["broker_metrics"] = to_text(*volume.broker_metrics);
   if (volume.prober_metrics) json["prober_metrics"] = to_text(*volume.prober_metrics);
-  const auto text = [](std::optional<Duration> time) {
-    return time ? scenarios::text_of(*time) : "never";
-  };
-  const FenceRules& rules = volume.rules;
-  json["fencing"] = {
-      {"interval", text(rules.interval)},         {"misses", rules.misses},
-      {"recovery_misses", rules.recovery_misses}, {"step_timeout", text(rules.step_timeout)},
-      {"failback", text(rules.failback)},         {"quiesce", text(rules.quiesce)}};
+  json["fencing"] = scenarios::fencing_times_json(volume.rules);
+  for (const Endpoint server : volume.health_servers)
+    json["health_servers"].push_back(to_text(server));
   return json;
 }
 

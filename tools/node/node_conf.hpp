@@ -31,6 +31,7 @@ struct NodeVolume {
   std::optional<Endpoint> broker_metrics;
   std::optional<Endpoint> prober_metrics;
   FenceRules rules;
+  std::vector<Endpoint> health_servers;  // If there are none, the health checks use namesrvAddr.
 
   on_linux::DeviceId partition(std::uint32_t number) const {
     on_linux::DeviceId id = disk;

@@ -10,6 +10,7 @@
 #include "scenarios/src/readers/input_file.hpp"
 #include "tools/node/audit_log.hpp"
 #include "tools/node/brokers.hpp"
+#include "tools/node/health_servers.hpp"
 #include "tools/node/node_check.hpp"
 #include "tools/node/node_commands.hpp"
 #include "tools/node/node_drill.hpp"
@@ -57,6 +58,7 @@ AgentConfiguration whitelist_of(const NodeConf& conf, NodeUser user) {
                   "another volume has the same secret; give each volume its own");
     }
     check_fenced_broker(conf, volume);
+    health_servers_of(conf, volume);  // It throws if the prober could not start.
     agent.volumes.push_back({.secret = secret,
                              .self = volume.rules.self,
                              .device = volume.name,

@@ -6,8 +6,10 @@
 
 #include "engine/fencing/agent_link.hpp"
 #include "engine/fencing/prober.hpp"
+#include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/readers/input_file.hpp"
+#include "tools/node/health_servers.hpp"
 #include "tools/node/lease_partition.hpp"
 #include "tools/node/node_access.hpp"
 #include "tools/node/node_commands.hpp"
@@ -68,7 +70,8 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
                              .broker_port = volume.listen.port,
                              .agent_port = kAgentPort,
                              .volume = index,
-                             .secret = load_secret(conf, volume)};
+                             .secret = load_secret(conf, volume),
+                             .name_servers = health_servers_of(conf, volume)};
   prober.rules.bugs = drill.bugs;
   // A second prober would stop the first one's broker. Both can open the secret's file to lock it.
   const on_linux::OwnedDescriptor lock(::open(volume.secret_file.c_str(), O_RDONLY | O_CLOEXEC));
@@ -106,6 +109,8 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
   service.program = [&](Context& context) {
     logger.info("started as node {} with a window of {}", volume.rules.self.node,
                 scenarios::text_of(volume.rules.window()));
+    for (const Endpoint server : prober.name_servers)
+      logger.info("the health checks ask the name server {}", to_text(server));
     if (!volume.rules.quiesce) {
       logger.warn(
           "set fencing/quiesce, or an interrupted takeover may {}",

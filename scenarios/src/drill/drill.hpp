@@ -222,6 +222,8 @@ struct FencingSpec {
   std::optional<Duration> quiesce = std::nullopt;   // No command stays in the disk for longer.
   // If true, `start` is the broker's whole start time. Otherwise the timing profile gives it.
   bool start_is_stated = false;
+  std::optional<Duration> health =
+      std::nullopt;  // The window of the health checks, if they are on.
 
   Duration window() const { return interval * misses; }
 };

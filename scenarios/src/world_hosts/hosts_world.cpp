@@ -4,7 +4,7 @@
 
 #include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
-#include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/ha/fenced/fence_rules.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
 #include "scenarios/src/world_hosts/hosts_support.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
@@ -14,16 +14,6 @@ namespace {
 
 // The sessions are read at this interval.
 constexpr Duration kSessionSlice = Duration::ms(10);
-
-Message fencing_json(const scenarios::FencingSpec& fencing) {
-  const auto text = [](std::optional<Duration> time) {
-    return time ? scenarios::text_of(*time) : "never";
-  };
-  return {
-      {"interval", text(fencing.interval)},         {"misses", fencing.misses},
-      {"recovery_misses", fencing.recovery_misses}, {"step_timeout", text(fencing.step_timeout)},
-      {"failback", text(fencing.failback)},         {"quiesce", text(fencing.quiesce)}};
-}
 
 Message join_request(const scenarios::Experiment& experiment, const scenarios::Cell& cell,
                      std::uint64_t seed, const HostsFile& file, std::size_t node) {
@@ -54,7 +44,7 @@ Message join_request(const scenarios::Experiment& experiment, const scenarios::C
            {{"target", drill.shared_disks.front().target},
             {"behaviour", drill.behaviour.preset},
             {"listen", to_text({address, configuration.listen_port})},
-            {"fencing", fencing_json(present(broker.fencing))}}}};
+            {"fencing", scenarios::fencing_times_json(present(broker.fencing))}}}};
 }
 
 // The read-back runs here, on a copy of the store as the node's kernel shows it.

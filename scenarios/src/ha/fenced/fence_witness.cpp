@@ -66,6 +66,7 @@ void FenceWitness::hear(std::size_t node, EventName name, std::int64_t a, std::i
     case EventName::fence_master: state = FenceState::master; return note(Kind::master, node);
     case EventName::fence_demoting:
       state = FenceState::demoting;
+      if (static_cast<FenceFinding>(a) == FenceFinding::cut_off) note(Kind::cut_off, node);
       return note(static_cast<FenceFinding>(a) == FenceFinding::wanted_back ? Kind::yielding
                                                                             : Kind::demoting,
                   node);

@@ -16,6 +16,7 @@ class FencedCluster final : public ClusterRules {
     for (const Topology::Broker& broker : topology.new_brokers) {
       const std::string disk = topology.share_disk(broker, broker.position);
       topology.json["brokers"][broker.name]["fencing"]["disk"] = disk;
+      topology.json["brokers"][broker.name]["fencing"].emplace("health", "auto");
     }
   }
   void describe(const ClusterSpec& /*cluster*/, const GroupSpec& /*group*/,

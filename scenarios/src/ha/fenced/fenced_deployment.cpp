@@ -6,6 +6,7 @@
 #include "engine/fencing/prober.hpp"
 #include "scenarios/src/cluster/programs.hpp"
 #include "scenarios/src/drill/device_path.hpp"
+#include "scenarios/src/ha/fenced/fence_rules.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
 #include "scenarios/src/ha/fenced/takeover_forecast.hpp"
 #include "scenarios/src/ha/fenced/volume_programs.hpp"
@@ -59,6 +60,10 @@ void FencedDeployment::add_fencing(Node& home) {
   history.window_ns = fenced.spec->window().count_ns();
   history.recovery_window_ns = (fenced.spec->interval * fenced.spec->recovery_misses).count_ns();
   history.predicted_ns = forecast_takeover(drill, spec, store, fenced.disk->costs(), start);
+  // The first failed round, the master's renewal and the shadow's probe each come half an interval
+  // late.
+  if (const std::optional<Duration> health = fenced.spec->health)
+    history.handover_ns = (*health + fenced.spec->interval * 3 / 2).count_ns();
   history.sync_flush = store.flush_disk_type == FlushDiskType::sync_flush;
   fenced.witness.emplace(std::move(history), cluster_.world.timeline(), *fenced.disk,
                          std::array{&home.host, &spare.host});
@@ -119,16 +124,14 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   agent.bugs = broker.configuration->store.bugs;
 
   ProberConfiguration its;
-  its.rules = {
-      .self = {static_cast<std::uint16_t>(fenced_.size()), static_cast<std::uint8_t>(node)},
-      .interval = spec.interval,
-      .misses = spec.misses,
-      .recovery_misses = spec.recovery_misses,
-      .step_timeout = spec.step_timeout,
-      .failback = spec.failback,
-      .claims_wait = volume_of(cluster_.drill, spec).target != "spec",
-      .quiesce = spec.quiesce,
-      .bugs = agent.bugs};
+  const Drill& drill = cluster_.drill;
+  const FenceKey self{static_cast<std::uint16_t>(fenced_.size()), static_cast<std::uint8_t>(node)};
+  its.rules = fence_rules_of(spec, self, volume_of(drill, spec).target);
+  its.rules.bugs = agent.bugs;
+  for (std::size_t i = 0; i < drill.name_servers.size(); ++i) {
+    if (is_health_server(drill.name_servers[i], drill.brokers[broker.index]))
+      its.name_servers.push_back(cluster_.name_servers[i]);
+  }
   its.place.canary_file = mount_point_of(spec) + "/canary";
   if (spec.probe_area == ProbeLayout::file)
     its.place.pinned_file = mount_point_of(spec) + kPinnedFile;

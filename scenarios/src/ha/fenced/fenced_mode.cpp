@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/fencing/reachability.hpp"
 #include "engine/types/present.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "reports/expect/metrics.hpp"
@@ -30,7 +31,29 @@ faults::Volume volume_for(const Drill& drill, const BrokerSpec& broker) {
           present(broker.fencing).window(),
           disk.claims_wait(),
           disk.disk.links,
-          present(broker.fencing).quiesce.has_value()};
+          present(broker.fencing).quiesce.has_value(),
+          present(broker.fencing).health.value_or(Duration())};
+}
+
+// Returns true if health checks must leave every disk where it is: either only name servers fail,
+// or all partitions together are shorter than the health window.
+bool is_no_reason_to_move(const Drill& drill, const faults::Plan& plan) {
+  const auto hits_name_server = [&drill](const faults::Fault& fault) {
+    return entry_of(fault.kind).subject == faults::Subject::process &&
+           std::ranges::count(drill.name_servers, fault.on.value, &NameServerSpec::name) > 0;
+  };
+  const bool only_name_servers = std::ranges::all_of(plan.faults, hits_name_server);
+  return std::ranges::all_of(drill.brokers, [&](const BrokerSpec& broker) {
+    const FencingSpec& fencing = present(broker.fencing);
+    if (!fencing.health) return false;
+    if (only_name_servers) return true;
+    Duration silence;
+    for (const faults::Fault& fault : plan.faults) {
+      if (fault.kind != faults::FaultKind::net_partition || !fault.lasts) return false;
+      silence += *fault.lasts + fencing.interval * 3 / 2;  // A round that has begun can fail too.
+    }
+    return silence < *fencing.health;
+  });
 }
 
 // Any two fenced brokers may come to run on one host.
@@ -105,6 +128,14 @@ class FencedMode final : public HaMode {
           "long as a read, and a cache purge as long as its writes; the drill assigns "
           "its ports, and its paths are under " +
           fmt::format("/{}", fmt::join(disks_of(broker), " and /")));
+      const std::optional<Duration> health = present(broker.fencing).health;
+      lines.push_back(
+          broker.name +
+          (health
+               ? ": a master gives up the disk if only its shadow has reached a name server for " +
+                     text_of(*health)
+               : ": a master without a network keeps the disk; health checks need fencing/health, "
+                 "and a name server on a third host"));
     }
     return lines;
   }
@@ -142,13 +173,21 @@ class FencedMode final : public HaMode {
     return all;
   }
 
+  std::vector<std::string> plan_conditions(const Drill& drill,
+                                           const faults::Plan& plan) const override {
+    if (!is_no_reason_to_move(drill, plan)) return {};
+    return {"takeovers = 0"};
+  }
+
   Duration extra_heal_time(const Drill& drill) const override {
     Duration doubt;
+    Duration penalty;  // A node that was cut off waits before it asks for a failback.
     for (const BrokerSpec& broker : drill.brokers) {
+      if (present(broker.fencing).health) penalty = Reachability::kStableUptime;
       doubt = std::max(doubt, time_in_doubt(present(broker.fencing)));
     }
     // If that was in a failback, the next one waits twice as long.
-    return doubt * 3;
+    return doubt * 3 + penalty;
   }
 };
 

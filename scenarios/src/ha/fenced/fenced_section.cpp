@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/fencing/reachability.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/drill/references.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -74,6 +75,18 @@ void check_volume(const JsonAt& json, const SharedDiskSpec& disk, const Drill& d
   }
 }
 
+void check_health_servers(const JsonAt& fencing, const Drill& drill, BrokerSpec& broker) {
+  const auto is_asked = [&broker](const NameServerSpec& each) {
+    return is_health_server(each, broker);
+  };
+  if (!broker.fencing->health || std::ranges::any_of(drill.name_servers, is_asked)) return;
+  broker.fencing->health.reset();
+  if (fencing.at("health").any_text() == "auto") return;
+  fencing.at("health").report(
+      "needs a name server on a host other than the master's and the shadow's; add one",
+      {"/topology/name_servers"});
+}
+
 void refuse_unreached_point(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
   const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
   if (at == nullptr || !is_of_fencing(at->point)) return;
@@ -123,6 +136,18 @@ void read_fencing_times(const JsonAt& json, FencingSpec& fencing) {
       (*fencing.quiesce <= Duration() || *fencing.quiesce > Duration::s(3'600))) {
     json.at("quiesce").report("must be never, or more than 0 s and at most 1 h");
   }
+  // With less, one node could count as connected before the other has seen a name server return.
+  const Duration least = fencing.interval * 4;
+  json.read("health", fencing.health, [least](const JsonAt& value) -> std::optional<Duration> {
+    if (value.any_text() == "auto") return std::max(least, Duration::s(10));
+    if (value.any_text() == "never") return std::nullopt;
+    const bool is_time = value.any_text().find_first_of("0123456789") == 0;
+    if (!is_time || value.duration() < least || value.duration() > Reachability::kStableUptime) {
+      value.refuse(R"(must be "auto", "never", or a time from 4 intervals ()" + text_of(least) +
+                   ") to 10 min");
+    }
+    return value.duration();
+  });
   if (fencing.step_timeout <= fencing.start) {
     const std::string start = text_of(fencing.start);
     json.report("step_timeout must be longer than " +
@@ -133,7 +158,7 @@ void read_fencing_times(const JsonAt& json, FencingSpec& fencing) {
 
 FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill) {
   json.allow_only({"disk", "probe_area", "interval", "misses", "recovery_misses", "step_timeout",
-                   "start", "failback", "quiesce", "store_disk"});
+                   "start", "failback", "quiesce", "health", "store_disk"});
   FencingSpec fencing;
   const bool has_disk = read_fenced_disk(json, host, drill, fencing);
   json.read("probe_area", fencing.probe_area, one_of(kLayouts));
@@ -172,7 +197,7 @@ void complete_fencing(const JsonAt& topology, Drill& drill) {
     topology.at("brokers").report("has more than 64 fenced brokers, which is the limit; use fewer");
   }
   const std::optional<FencingSpec> first = drill.brokers.front().fencing;
-  for (const BrokerSpec& broker : drill.brokers) {
+  for (BrokerSpec& broker : drill.brokers) {
     const JsonAt json = topology.at("brokers").at(broker.name);
     if (!broker.fencing) {
       const bool attaches = shared_disk_of(drill, broker.host) != nullptr;
@@ -181,6 +206,7 @@ void complete_fencing(const JsonAt& topology, Drill& drill) {
                   {kSharedDisks});
       continue;
     }
+    check_health_servers(json.at("fencing"), drill, broker);
     if (broker.role != "master") {
       json.at("role").report("must be master, because a fenced broker has a shadow and no slaves");
     }

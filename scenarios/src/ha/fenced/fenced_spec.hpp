@@ -41,6 +41,11 @@ inline const SharedDiskSpec& volume_of(const Drill& drill, const FencingSpec& fe
   return *std::ranges::find(drill.shared_disks, fencing.disk, &SharedDiskSpec::name);
 }
 
+// A node reaches its own name server without a network, so health checks ask only the others.
+inline bool is_health_server(const NameServerSpec& server, const BrokerSpec& broker) {
+  return server.host != broker.host && server.host != broker.fencing->shadow_host;
+}
+
 // Returns true if `fencing.start` is the brokers' whole start time, for which their agents wait.
 // Otherwise each seed draws the start from the timing profile, and the new process waits for it.
 inline bool start_is_fixed(const Drill& drill) {
