@@ -857,6 +857,13 @@ constexpr MetricDef kFencedBrokers[] = {
      .needs = kFencing | kOutage,
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
+    {.metric = Metric::needless_handovers,
+     .name = "needless_handovers",
+     .description = "Times that the health checks made a master give up the disk, although no "
+                    "network fault was active in the first half of the health window.",
+     .value = fencing_field<&FencingReport::needless_handovers>,
+     .needs = kFencing,
+     .probe = Probe::engine_events},
     {.metric = Metric::masterless,
      .name = "masterless",
      .description = "The longest time without a serving holder after the last fault ended.",

@@ -1,5 +1,6 @@
 checker_sources += files(
   'attempts.cpp',
   'checkers.cpp',
+  'handovers.cpp',
   'takeovers.cpp',
 )

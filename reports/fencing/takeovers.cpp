@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "reports/fencing/attempts.hpp"
+#include "reports/fencing/handovers.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -29,21 +30,17 @@ struct Term {
   std::int64_t served_ns = -1;
   std::int64_t renewed_ns = -1;       // By its Master, for the last time.
   const FenceEvent* acted = nullptr;  // The first step towards the next one.
-  std::int64_t cut_off_ns =
-      -1;  // If the Master was cut off: a time in the middle of its health window.
+  // Its Master gave up the disk because of a network fault that began at this time.
+  std::optional<std::int64_t> cut_off_ns = std::nullopt;
 };
 
-// The first fault since the last renewal; if that renewal was under way, the last one before it. A
-// Master that is cut off keeps renewing, so the network faults of that time count too.
+// The first fault since the last renewal; if that renewal was under way, the last one before it.
 std::int64_t cause_of(const std::vector<FaultFact>& faults, const Term& term) {
+  if (term.cut_off_ns) return std::max(*term.cut_off_ns, term.served_ns);
   const std::int64_t acted_ns = term.acted->time_ns;
   std::int64_t first_since = acted_ns;
   std::int64_t last_before = -1;
   for (const FaultFact& fault : faults) {
-    const bool cuts_off = fault.kind.starts_with("net.") && fault.began_ns >= 0 &&
-                          fault.began_ns <= term.cut_off_ns &&
-                          (fault.ended_ns < 0 || fault.ended_ns > term.cut_off_ns);
-    if (cuts_off) first_since = std::min(first_since, std::max(fault.began_ns, term.served_ns));
     if (!fault.breaks || fault.began_ns < term.served_ns) continue;
     if (fault.began_ns >= term.renewed_ns) {
       first_since = std::min(first_since, fault.began_ns);
@@ -119,7 +116,7 @@ std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
     if (leaves_state(event)) is_master[event.node] = event.kind == master;
     if (term.acted == nullptr) {
       if (event.kind == lease_written && is_master[event.node]) term.renewed_ns = event.time_ns;
-      if (event.kind == cut_off) term.cut_off_ns = event.time_ns - history.handover_ns / 2;
+      if (event.kind == cut_off) term.cut_off_ns = cause_of_handover(history, event, faults);
       if (event.kind == promoting || event.kind == yielding) term.acted = &event;
     }
     if (event.kind != broker_serves || term.acted == nullptr) continue;
@@ -132,7 +129,7 @@ std::vector<FencedTakeover> takeovers_in(const FenceHistory& history,
           simplified(takeover_timeline(history, {term.acted, &event + 1}, faults), began_ns);
       takeovers.push_back({history.broker, history.hosts[event.node], failback, began_ns,
                            spans_of(timeline, began_ns), history.predicted_ns, timeline});
-      if (term.cut_off_ns >= 0) takeovers.back().predicted_ns.front() = history.handover_ns;
+      if (term.cut_off_ns) takeovers.back().predicted_ns.front() = history.handover_ns;
     }
     term = {.served_ns = event.time_ns};
   }

@@ -66,13 +66,14 @@ enum class Metric : std::uint8_t {
   wait_longest,  // These three at the place that goes with them: "wait.journal.longest".
   wait_total,
   wait_count,
-  takeovers,  // These ten are of fenced brokers.
+  takeovers,  // These are of fenced brokers.
   interrupted_recoveries,
   dual_writers,
   unfenced_takeovers,
   blind_renewals,
   ghost_acks,
   loss_beyond_ghost_acks,
+  needless_handovers,
   masterless,
   unreserved,
   two_masters,

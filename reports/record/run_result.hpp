@@ -478,6 +478,7 @@ struct FencingReport {
   std::int64_t lost_with_disk = 0;        // Acknowledged by a broker whose disk is gone for good.
   std::vector<FencedTakeover> takeovers;  // By broker, then by time.
   std::vector<FailedAttempt> failed_attempts = {};  // In the same order.
+  std::int64_t needless_handovers = 0;
   friend bool operator==(const FencingReport&, const FencingReport&) = default;
 };
 

@@ -450,6 +450,7 @@ Json json_of(const FencingReport& fencing) {
           {"unreserved_ns", fencing.unreserved_ns},
           {"two_masters_ns", fencing.two_masters_ns},
           {"lost_with_disk", fencing.lost_with_disk},
+          {"needless_handovers", fencing.needless_handovers},
           {"takeovers", takeovers},
           {"failed_attempts", failed}};
 }
@@ -466,6 +467,7 @@ FencingReport fencing_from(const Json& json) {
   fencing.unreserved_ns = json.at("unreserved_ns");
   fencing.two_masters_ns = json.at("two_masters_ns");
   fencing.lost_with_disk = json.at("lost_with_disk");
+  fencing.needless_handovers = json.value("needless_handovers", 0);
   for (const Json& each : json.at("takeovers")) {
     fencing.takeovers.push_back({each.at("broker"), each.at("host"), each.at("failback"),
                                  each.at("began_ns"), stages_from(each.at("stages_ns")),

@@ -2,8 +2,7 @@
 //
 //   spec    the NVMe specification. Where it is silent: what nvmet does.
 //   nvmet   the Linux kernel's target, 7.3.4, as seen on a real kernel.
-//   spdk    SPDK's NVMe-oF target, as read in its code (lib/nvmf/subsystem.c, a development
-//   version).
+//   spdk    SPDK's NVMe-oF target, as read in its code (lib/nvmf/subsystem.c, snapshot of 2026).
 //           Releases up to 25.09 lack its preempt-and-abort. 26.01 follows a holder's replaced key.
 //
 // Not modelled of SPDK: a refused register command that changes persistence all the same, acquiring

@@ -57,6 +57,8 @@ def unsupported_drills(session: Session) -> None:
     refused(session, "--hosts needs --world linux", {}, DRILL)
     refused(session, "needs a fenced broker", {}, "power-loss", *DESTROY)
     refused(session, "more than one broker", {}, "fenced/pairing", *DESTROY)
+    refused(session, "other than ext4", {}, DRILL, *DESTROY,
+            "--set", 'topology/disks/d1/mount={"type": "xfs"}')
     for text, fault in (
             ("the fault fence.forget", {"do": "fence.forget"}),
             ("with a key such as part", {"do": "disk.hang", "part": "journal"}),

@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "reports/fencing/checkers.hpp"
+#include "reports/fencing/handovers.hpp"
 #include "reports/fencing/takeovers.hpp"
 #include "reports/record/expiry.hpp"
 
@@ -22,6 +23,24 @@ FenceHistory with(const Events& more) {
                     {100, lease_written, 0}, {100, marked, 0},       {100, broker_started, 0}};
   history.events.insert(history.events.end(), more.begin(), more.end());
   return history;
+}
+
+TEST(FenceCheckers, AHandoverNeedsANetworkFaultAndIsTimedFromItsStart) {
+  FenceHistory history = with({{101, broker_serves, 0},
+                               {101, master, 0},
+                               {299, lease_written, 0},
+                               {300, cut_off, 0},
+                               {300, demoting, 0},
+                               {301, promoting, 1},
+                               {305, broker_serves, 1}});
+  history.handover_ns = 20;
+  const FaultFact partition{"net.partition", "a", 280, 400};
+  const FaultFact later{"process.kill", "name-server", 285, 400};
+  EXPECT_EQ(count_needless_handovers(history, {partition, later}), 0);
+  EXPECT_EQ(takeovers_in(history, {partition, later}).at(0).began_ns, 280);
+  EXPECT_EQ(count_needless_handovers(history, {later}), 1);
+  EXPECT_EQ(count_needless_handovers(history, {{"net.partition", "a", 295, 400}}), 1);
+  EXPECT_EQ(count_needless_handovers(history, {{"net.partition", "a", 200, 270}}), 1);
 }
 
 TEST(FenceCheckers, ARecovererMayBePreemptedOnlyWhenItIsDead) {

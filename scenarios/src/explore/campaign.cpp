@@ -251,9 +251,6 @@ DrawnTrial Campaign::make(std::uint64_t seed, const Planner& planner) const {
   trial.scenario.set("/phases/inject", text_of(arena.inject));
   trial.scenario.set("/phases/hold", text_of(arena.hold));
   set_demands(trial.scenario, suspended, drill, cell);
-  for (const std::string& condition : ha_mode_of(drill).plan_conditions(drill, trial.plan)) {
-    trial.scenario.set("/expectations/-/every_run", condition);
-  }
   trial.scenario.set("/phases/heal/at_most", text_of(heal_time_of(drill)));
   set_behaviour(trial);
   return {std::move(trial), drill.id, cell.id, std::move(drawn.generators), std::move(suspended)};

@@ -42,11 +42,6 @@ class HaMode : public HaRules {
   virtual void extend(const Drill& /*drill*/, faults::Arena& /*arena*/) const {}
   // Returns the mode's own kinds of damage that a generated run allows if integrity is suspended.
   virtual std::vector<std::string> damage_without_integrity() const { return {}; }
-  // Returns further expectations that hold for this plan, and for any smaller one.
-  virtual std::vector<std::string> plan_conditions(const Drill& /*drill*/,
-                                                   const faults::Plan& /*plan*/) const {
-    return {};
-  }
   // Returns the mode's expectations for a generated run, given the suspended guarantees.
   virtual std::vector<std::string> conditions(const Drill& /*drill*/,
                                               const faults::Suspensions& /*suspended*/) const {

@@ -75,6 +75,8 @@ expect 'two local nodes survive disk errors' 0 '^PASS' with error "{\"do\": \"di
   --set topology/brokers/broker-a/fencing/interval=3s # Both nodes share this guest's one CPU.
 unset HOSTS
 expect 'a very slow disk causes a takeover' 0 '^PASS' with slow "{\"do\": \"disk.slow\", \"factor\": 15000, $at_once}"
+expect 'with health checks, a partition causes a takeover' 0 '^PASS' \
+  with partition "{\"do\": \"net.partition\", $at_once}" --set topology/brokers/broker-a/fencing/health=auto
 boot_of_a() { ssh node-a cat /proc/sys/kernel/random/boot_id; }
 boot=$(boot_of_a)
 expect 'a node that has lost power gets its broker back' 0 '^PASS' \

@@ -8,6 +8,8 @@
 # has its own connection to the disk, address and mount namespace.
 
 address_of() { if [ "$1" = a ]; then echo 127.0.0.2; else echo 127.0.0.3; fi; }
+# Each node has its own name server. Pausing that one cuts the node off.
+name_server_of() { echo "$(address_of "$1")0:9876"; }
 pid_of() { cat "/tmp/$1/$2.pid"; }
 # on NODE COMMAND...
 on() {
@@ -31,7 +33,7 @@ guide() {
     /src/docs/reference/two-nodes.md >"/tmp/$1/commands"
   test -s "/tmp/$1/commands" &&
     on "$1" env NODE="$(echo "$1" | tr ab 01)" ADDRESS="$(address_of "$1")" DEVICE="$(device_of d1 "$1")" \
-      DISK="$(id_of d1 "$1")" sh -eu "/tmp/$1/commands"
+      DISK="$(id_of d1 "$1")" NAMESRV="$(name_server_of "$1")" sh -eu "/tmp/$1/commands"
 }
 
 # The guest has no systemd. This starts and stops a unit's command as the unit's user.
@@ -89,6 +91,8 @@ mkdir -p /var/log
 make_target d1 128
 for node in a b; do
   make_node $node
+  drydock serve nameserver --listen "$(name_server_of $node)" >/dev/null 2>&1 &
+  echo $! >/tmp/$node/nameserver.pid
   guide $node 'Create the user'
 done
 guide a 'Prepare the disk'
@@ -183,6 +187,16 @@ kill -CONT "$(pid_of a $prober)"
 check 'the reconnected shadow takes over from a killed broker' await in_state a Master
 check 'it has every acknowledged message' has_everything a
 check 'the node of the killed broker becomes the shadow' await in_state b Shadow
+
+kill -STOP "$(pid_of a nameserver)"
+check 'a master that reaches no name server gives up the disk' await logged a $prober.log 'only its peer reaches'
+check 'its shadow takes over' await in_state b Master
+check 'no acknowledged message is lost in that' has_everything b
+await in_state a Shadow
+kill -CONT "$(pid_of a nameserver)"
+kill -KILL "$(broker_of b)"
+await in_state a Master
+await in_state b Shadow
 
 # Both probers pause, because the restart of an agent may take longer than a window in a slow guest.
 kill -STOP "$(pid_of a $prober)" "$(pid_of b $prober)"

@@ -3,6 +3,7 @@
 
 #include "reports/fencing/attempts.hpp"
 #include "reports/fencing/checkers.hpp"
+#include "reports/fencing/handovers.hpp"
 #include "reports/fencing/takeovers.hpp"
 #include "scenarios/src/ha/fenced/fenced_deployment.hpp"
 
@@ -19,6 +20,7 @@ void FencedDeployment::record(const PhaseTimes& times, reports::RunResult& run) 
                       std::back_inserter(report.takeovers));
     std::ranges::move(reports::failed_attempts_in(history),
                       std::back_inserter(report.failed_attempts));
+    report.needless_handovers += reports::count_needless_handovers(history, run.faults);
     report.masterless_ns =
         std::max(report.masterless_ns, reports::masterless_ns(history, calm_ns, times.judge_ns));
     report.unreserved_ns =

@@ -35,27 +35,6 @@ faults::Volume volume_for(const Drill& drill, const BrokerSpec& broker) {
           present(broker.fencing).health.value_or(Duration())};
 }
 
-// Returns true if health checks must leave every disk where it is: either only name servers fail,
-// or all partitions together are shorter than the health window.
-bool is_no_reason_to_move(const Drill& drill, const faults::Plan& plan) {
-  const auto hits_name_server = [&drill](const faults::Fault& fault) {
-    return entry_of(fault.kind).subject == faults::Subject::process &&
-           std::ranges::count(drill.name_servers, fault.on.value, &NameServerSpec::name) > 0;
-  };
-  const bool only_name_servers = std::ranges::all_of(plan.faults, hits_name_server);
-  return std::ranges::all_of(drill.brokers, [&](const BrokerSpec& broker) {
-    const FencingSpec& fencing = present(broker.fencing);
-    if (!fencing.health) return false;
-    if (only_name_servers) return true;
-    Duration silence;
-    for (const faults::Fault& fault : plan.faults) {
-      if (fault.kind != faults::FaultKind::net_partition || !fault.lasts) return false;
-      silence += *fault.lasts + fencing.interval * 3 / 2;  // A round that has begun can fail too.
-    }
-    return silence < *fencing.health;
-  });
-}
-
 // Any two fenced brokers may come to run on one host.
 void make_room(const Drill& drill, std::vector<BrokerConfiguration>& brokers) {
   constexpr std::uint16_t kPortsApart = 10;
@@ -162,7 +141,7 @@ class FencedMode final : public HaMode {
 
   std::vector<std::string> conditions(const Drill& drill,
                                       const faults::Suspensions& suspended) const override {
-    std::vector<std::string> all;
+    std::vector<std::string> all(1, "needless_handovers = 0");
     if (suspended.contains(faults::Guarantee::progress)) return all;
     Duration bound;
     for (const BrokerSpec& broker : drill.brokers) {
@@ -171,12 +150,6 @@ class FencedMode final : public HaMode {
     }
     all.push_back("masterless <= " + text_of(bound));
     return all;
-  }
-
-  std::vector<std::string> plan_conditions(const Drill& drill,
-                                           const faults::Plan& plan) const override {
-    if (!is_no_reason_to_move(drill, plan)) return {};
-    return {"takeovers = 0"};
   }
 
   Duration extra_heal_time(const Drill& drill) const override {
