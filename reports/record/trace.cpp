@@ -68,14 +68,23 @@ constexpr auto kEventFields = std::to_array<EventFields>({
 });
 static_assert(kEventFields.size() == static_cast<std::size_t>(EventName::count_));
 
-// In the order of FenceFinding.
-constexpr auto kFindingNames = std::to_array<std::string_view>(
-    {"none", "unannounced", "vacant", "fenced", "lapsed", "wanted-back"});
+std::string_view finding_name(FenceFinding finding) {
+  switch (finding) {
+    case FenceFinding::unannounced: return "unannounced";
+    case FenceFinding::vacant: return "vacant";
+    case FenceFinding::fenced: return "fenced";
+    case FenceFinding::lapsed: return "lapsed";
+    case FenceFinding::wanted_back: return "wanted-back";
+    case FenceFinding::cut_off: return "cut-off";
+    case FenceFinding::none: break;
+  }
+  return "none";
+}
 
 std::string value_of_field(std::string_view name, std::int64_t value) {
   if (name == "step") return std::string(name_of(static_cast<FenceStep>(value)));
   if (name == "outcome") return std::string(name_of(static_cast<StepOutcome>(value)));
-  if (name == "finding") return std::string(kFindingNames.at(static_cast<std::size_t>(value)));
+  if (name == "finding") return std::string(finding_name(static_cast<FenceFinding>(value)));
   if (name != "address") return std::to_string(value);
   std::string address = std::to_string((value >> 24) & 255);
   for (const int shift : {16, 8, 0}) address += "." + std::to_string((value >> shift) & 255);
