@@ -129,7 +129,8 @@ MetricValue count_takeovers(const RunResult& run, const Expectation&) {
 MetricValue takeover_time(const RunResult& run, const Expectation&) {
   const FencedTakeover* const longest = run.fencing ? longest_takeover(*run.fencing) : nullptr;
   if (longest == nullptr) return std::nullopt;
-  return sum_of(longest->stages_ns);
+  return std::max(sum_of(longest->stages_ns),
+                  run.fencing->health_checks ? run.fencing->isolated_ns : 0);
 }
 
 MetricValue takeover_time_error(const RunResult& run, const Expectation&) {
@@ -841,8 +842,10 @@ constexpr MetricDef kFencedBrokers[] = {
      .probe = Probe::engine_events},
     {.metric = Metric::rto_service,
      .name = "rto.service",
-     .description = "The time from the fault that stopped the lease until the broker serves, for "
-                    "the longest takeover that is not a failback.",
+     .description = "The time from the fault until the broker serves, for the longest takeover "
+                    "that is not a failback; never, if there is none. With health checks, it is at "
+                    "least the time for which the disk stayed on a host that was cut off from all "
+                    "others. Use rto.client for what clients see.",
      .value = takeover_time,
      .unit = Unit::time_or_never,
      .needs = kFencing | kOutage,

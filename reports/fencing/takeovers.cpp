@@ -166,7 +166,8 @@ const FencedTakeover* longest_takeover(const FencingReport& report) {
   return longest;
 }
 
-StageTimeline timeline_of_takeovers(const FencingReport& report, std::int64_t fault_ns,
+StageTimeline timeline_of_takeovers(const FencingReport& report,
+                                    const std::vector<FaultFact>& faults, std::int64_t fault_ns,
                                     std::int64_t served_ns) {
   const auto ended_ns = [](const FencedTakeover& each) {
     return each.began_ns + sum_of(each.stages_ns);
@@ -180,6 +181,11 @@ StageTimeline timeline_of_takeovers(const FencingReport& report, std::int64_t fa
   for (const FencedTakeover& each : report.takeovers) {
     if (last == nullptr || each.broker != last->broker || &each > last) continue;
     timeline.insert(timeline.end(), each.timeline.begin(), each.timeline.end());
+  }
+  for (const FaultFact& fault : faults) {
+    if (timeline.empty() || !isolates(fault, last->host) || fault.ended_ns > served_ns) continue;
+    if (fault.ended_ns > timeline.back().until_ns)
+      timeline.push_back({DetailedStage::fault_duration, fault.ended_ns});
   }
   return timeline;
 }

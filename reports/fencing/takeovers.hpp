@@ -33,7 +33,8 @@ const FencedTakeover* longest_takeover(const FencingReport& report);
 
 // Returns the timeline of the broker whose takeover was the last to end in (fault_ns, served_ns],
 // up to that end. The timeline is empty if no takeover ended in that time.
-StageTimeline timeline_of_takeovers(const FencingReport& report, std::int64_t fault_ns,
+StageTimeline timeline_of_takeovers(const FencingReport& report,
+                                    const std::vector<FaultFact>& faults, std::int64_t fault_ns,
                                     std::int64_t served_ns);
 
 // Puts the moments of the last takeover that ended in (fault_ns, served_ns] into `ends`, if any

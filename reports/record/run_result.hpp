@@ -478,7 +478,10 @@ struct FencingReport {
   std::int64_t lost_with_disk = 0;        // Acknowledged by a broker whose disk is gone for good.
   std::vector<FencedTakeover> takeovers;  // By broker, then by time.
   std::vector<FailedAttempt> failed_attempts = {};  // In the same order.
+  bool health_checks = false;                       // At least one broker has them.
+  std::int64_t handovers = 0;  // Times that the checks made a master give up the disk.
   std::int64_t needless_handovers = 0;
+  std::int64_t isolated_ns = 0;
   friend bool operator==(const FencingReport&, const FencingReport&) = default;
 };
 

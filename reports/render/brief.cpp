@@ -259,12 +259,13 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   add_diagnoses(result, brief);
   add_cause_of_outage(cells, brief);
   add_expected_outages(cells, brief);
-  std::vector<std::string> failed_attempts;
+  std::vector<std::string> takeovers;
   for (const CellResult* cell : cells) {
-    const std::string text = failed_attempts_in_words(*cell);
-    if (!text.empty()) failed_attempts.push_back(cell_prefix(*cell) + text + ".");
+    for (const std::string& text : {failed_attempts_in_words(*cell), handovers_in_words(*cell)}) {
+      if (!text.empty()) takeovers.push_back(cell_prefix(*cell) + text + ".");
+    }
   }
-  add_notes("Takeover", failed_attempts, brief.notes);
+  add_notes("Takeover", takeovers, brief.notes);
   if (deleted > 0) {
     brief.notes.push_back(
         {"Deleted",

@@ -7,6 +7,7 @@
 #include <map>
 #include <vector>
 
+#include "reports/fencing/takeovers.hpp"
 #include "reports/record/numbers.hpp"
 
 namespace drydock::reports {
@@ -67,6 +68,31 @@ std::string longest_stage_in_words(const CellResult& cell) {
       return "planned downtime (assumed)";
   }
   return std::string(words_for(stage));
+}
+
+std::string handovers_in_words(const CellResult& cell) {
+  bool checked = false;
+  bool moved = false;
+  std::int64_t kept_ns = 0;
+  for (const RunResult& run : cell.runs) {
+    if (!run.fencing) continue;
+    checked = run.fencing->health_checks;
+    moved = moved || run.fencing->handovers > 0;
+    const FencedTakeover* const takeover = longest_takeover(*run.fencing);
+    const std::int64_t usual_ns = takeover == nullptr
+                                      ? 0
+                                      : sum_of(takeover->stages_ns) - takeover->stages_ns.front() +
+                                            2 * takeover->predicted_ns.front();
+    if (run.fencing->isolated_ns > usual_ns) kept_ns = std::max(kept_ns, run.fencing->isolated_ns);
+  }
+  if (kept_ns == 0)
+    return moved ? "the master reached no name server, and gave the disk to its shadow" : "";
+  return fmt::format(
+      "the disk stayed on a host without a network for up to {}. {}", duration_text(kept_ns),
+      checked
+          ? "The shadow could not take over, or its own link had not been stable for long enough"
+          : "The health checks are off; they need fencing/health, and a name server on a third "
+            "host");
 }
 
 std::string failed_attempts_in_words(const CellResult& cell) {

@@ -31,5 +31,7 @@ std::string longest_stage_in_words(const CellResult& cell);
 // Returns a text such as "the step 'check' exceeded step_timeout in 2 takeover attempts", or an
 // empty string if no attempt failed.
 std::string failed_attempts_in_words(const CellResult& cell);
+// Says why a network fault has moved a fenced disk, or has not. It is empty if there was none.
+std::string handovers_in_words(const CellResult& cell);
 
 }  // namespace drydock::reports

@@ -451,6 +451,9 @@ Json json_of(const FencingReport& fencing) {
           {"two_masters_ns", fencing.two_masters_ns},
           {"lost_with_disk", fencing.lost_with_disk},
           {"needless_handovers", fencing.needless_handovers},
+          {"health_checks", fencing.health_checks},
+          {"handovers", fencing.handovers},
+          {"isolated_ns", fencing.isolated_ns},
           {"takeovers", takeovers},
           {"failed_attempts", failed}};
 }
@@ -468,6 +471,9 @@ FencingReport fencing_from(const Json& json) {
   fencing.two_masters_ns = json.at("two_masters_ns");
   fencing.lost_with_disk = json.at("lost_with_disk");
   fencing.needless_handovers = json.value("needless_handovers", 0);
+  fencing.health_checks = json.value("health_checks", false);
+  fencing.handovers = json.value("handovers", 0);
+  fencing.isolated_ns = json.value("isolated_ns", std::int64_t{0});
   for (const Json& each : json.at("takeovers")) {
     fencing.takeovers.push_back({each.at("broker"), each.at("host"), each.at("failback"),
                                  each.at("began_ns"), stages_from(each.at("stages_ns")),

@@ -94,6 +94,7 @@ foreach script : [
   'evidence',
   'explain',
   'fenced',
+  'fenced_health',
   'fidelity',
   'fio_output',
   'fix_files',

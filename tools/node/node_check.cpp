@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
 #include "engine/linux/nvme/commands.hpp"
 #include "tools/node/volume_control.hpp"
 #include "tools/support/terminal.hpp"
@@ -29,7 +30,8 @@ Result<void> check_reservations(const NodeConf& conf, const NodeVolume& volume,
   }
   if ((*offered & on_linux::kOffersPersistence) == 0) {
     warn_about(volume,
-               "the disk forgets its reservation when it restarts or loses power; stop both nodes "
+               "warning: the disk forgets its reservation when it restarts or loses power; stop "
+               "both nodes "
                "before you restart it");
   }
   const Result<HostIdentifier> host =
@@ -60,6 +62,16 @@ bool is_disk_ready(const NodeConf& conf, const NodeVolume& volume) {
       if (checked.error() != ErrorCode::permission_denied) return false;
     }
   }
+  if (const auto store = on_linux::find_device(volume.partition(kStorePartition))) {
+    for (const on_linux::MountEntry& mount : on_linux::list_mounts()) {
+      std::error_code ignored;
+      if (mount.number != store->number ||
+          std::filesystem::equivalent(mount.mount_point, volume.mount, ignored))
+        continue;
+      warn_about(volume, "warning: " + store->path + " is mounted at " + mount.mount_point +
+                             "; unmount it, because only the agent may mount it");
+    }
+  }
   const auto partition = find_lease_partition(volume);
   if (!partition) warn_about(volume, partition.error());
   return partition.has_value();
@@ -72,7 +84,8 @@ int print_node_check(const NodeConf& conf) {
   for (const NodeVolume& volume : conf.volumes) {
     if (!is_disk_ready(conf, volume)) status = 1;
     if (!volume.rules.quiesce)
-      warn_about(volume, "set fencing/quiesce, which a takeover needs after an interrupted claim");
+      warn_about(volume,
+                 "warning: set fencing/quiesce, which a takeover needs after an interrupted claim");
   }
   print_plain(node_conf_text(conf));
   return status;

@@ -5,9 +5,9 @@
 
 #include "engine/types/behaviour.hpp"
 #include "engine/types/json_input.hpp"
-#include "engine/types/nvme_targets.hpp"
 #include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/drill/nvme_words.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/fenced/fence_rules.hpp"
 #include "scenarios/src/ha/fenced/fenced_section.hpp"
@@ -55,14 +55,14 @@ void reserve_endpoint(const JsonAt& json, Endpoint at, UsedEndpoints& used) {
   used.emplace_back(at, json.path());
 }
 
-Endpoint read_node_endpoint(const JsonAt& json) {
+Endpoint read_node_endpoint(const JsonAt& json, const std::string& example) {
   const std::optional<Endpoint> at = parse_endpoint(json.any_text());
-  if (!at) json.refuse("must be an IPv4 address and a port, such as 127.0.0.1:10911");
+  if (!at) json.refuse("must be an IPv4 address and a port, such as " + example);
   return *at;
 }
 
 Endpoint read_free_endpoint(const JsonAt& json, UsedEndpoints* used) {
-  const Endpoint at = read_node_endpoint(json);
+  const Endpoint at = read_node_endpoint(json, "127.0.0.1:10911");
   reserve_endpoint(json, at, *used);
   return at;
 }
@@ -114,7 +114,7 @@ class NodeReader {
       if (target.text() == "spdk-25.09")
         target.refuse(
             "has no preempt-and-abort, so no takeover can succeed; upgrade SPDK to 26.01");
-      return scenarios::read_choice(target, {kNvmeTargets.begin(), kNvmeTargets.end()});
+      return scenarios::read_nvme_target(target);
     });
     json.require("mount", volume.mount, read_path);
     json.require("secret_file", volume.secret_file, read_path);
@@ -161,8 +161,10 @@ class NodeReader {
     json.with("health_servers", [&](const JsonAt& list) {
       if (!spec.health)
         list.refuse("has no effect without fencing/health; set that to auto", {"fencing"});
-      list.each_item(
-          [&](const JsonAt& item) { volume.health_servers.push_back(read_node_endpoint(item)); });
+      if (list.json().empty()) list.refuse("is empty; remove it to use namesrvAddr");
+      list.each_item([&](const JsonAt& item) {
+        volume.health_servers.push_back(read_node_endpoint(item, "10.0.0.9:9876"));
+      });
     });
   }
 

@@ -205,7 +205,7 @@ Task<Finding> check_writes_in_flight(Session& session, Draining& draining) {
     co_return Finding{property, Verdict::not_tested,
                       plain +
                           ", so too few were in flight. Repeat the test while the device is "
-                          "slow or busy."};
+                          "slow or busy, for example with a low IOPS limit on the volume."};
   }
   draining = aborts ? Draining::aborts : Draining::waits;
   const char* const how = aborts ? "aborted" : "waited for";

@@ -200,11 +200,14 @@ NvmeDevice named_device(const std::string& label, const std::string& text) {
   const auto refusal = [&label](const std::string& why) {
     return scenarios::InputError(label + ": " + why);
   };
+  if (text.starts_with("nvme")) throw refusal("write /dev/" + text);
   if (text.starts_with('/')) {
     if (const std::optional<NvmeDevice> device = device_at(text)) return *device;
+    if (::access(text.c_str(), F_OK) != 0)
+      throw refusal(text + " does not exist; `lsblk` lists the disks");
     throw refusal(text +
-                  " is not an NVMe device with blocks, such as /dev/nvme0n1; `lsblk` lists them, "
-                  "and `drydock validate disk DIR` tests any other disk");
+                  " is not an NVMe namespace, such as /dev/nvme0n1; `drydock validate disk DIR` "
+                  "tests any other disk");
   }
   const auto id = on_linux::parse_device_id(text);
   if (!id) throw refusal(id.error());

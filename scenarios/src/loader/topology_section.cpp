@@ -1,9 +1,9 @@
 // topology: hosts, links, and which programs run where.
 #include <algorithm>
 
-#include "engine/types/nvme_targets.hpp"
 #include "scenarios/src/drill/did_you_mean.hpp"
 #include "scenarios/src/drill/disk_profile.hpp"
+#include "scenarios/src/drill/nvme_words.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/loader/sections.hpp"
@@ -229,14 +229,8 @@ void read_shared_disk(const JsonAt& json, bool has_brokers, const Drill& drill,
   refuse_reserved(shared.name, json);
   json.allow_only({"profile", "size", "throttle", "io_timeout", "links", "link_loss_timeout",
                    "mount", "attached_to", "mounted_by", "target", "variations"});
-  json.read("target", shared.target, read_choice, Names(kNvmeTargets.begin(), kNvmeTargets.end()),
-            "");
-  json.with("variations", [&shared](const JsonAt& list) {
-    list.each_item([&shared](const JsonAt& item) {
-      shared.variations.push_back(
-          read_choice(item, {kNvmeVariations.begin(), kNvmeVariations.end()}));
-    });
-  });
+  json.read("target", shared.target, read_nvme_target);
+  json.read("variations", shared.variations, read_nvme_variations);
   std::string kernel;
   json.attempt([&] {
     read_attachments(json.at("attached_to"), has_brokers, drill, shared);

@@ -21,6 +21,11 @@ void FencedDeployment::record(const PhaseTimes& times, reports::RunResult& run) 
     std::ranges::move(reports::failed_attempts_in(history),
                       std::back_inserter(report.failed_attempts));
     report.needless_handovers += reports::count_needless_handovers(history, run.faults);
+    report.health_checks = report.health_checks || fenced.spec->health;
+    report.handovers += std::ranges::count(history.events, reports::FenceEvent::Kind::cut_off,
+                                           &reports::FenceEvent::kind);
+    report.isolated_ns =
+        std::max(report.isolated_ns, reports::isolated_ns(history, run.faults, times.judge_ns));
     report.masterless_ns =
         std::max(report.masterless_ns, reports::masterless_ns(history, calm_ns, times.judge_ns));
     report.unreserved_ns =
@@ -75,7 +80,7 @@ void FencedDeployment::refine_stages(const reports::RunResult& run, std::int64_t
 reports::StageTimeline FencedDeployment::failover_timeline(const reports::RunResult& run,
                                                            std::int64_t fault_ns,
                                                            std::int64_t served_ns) const {
-  return reports::timeline_of_takeovers(*run.fencing, fault_ns, served_ns);
+  return reports::timeline_of_takeovers(*run.fencing, run.faults, fault_ns, served_ns);
 }
 
 }  // namespace drydock::scenarios
