@@ -128,7 +128,7 @@ MetricValue count_takeovers(const RunResult& run, const Expectation&) {
 
 MetricValue takeover_time(const RunResult& run, const Expectation&) {
   const FencedTakeover* const longest = run.fencing ? longest_takeover(*run.fencing) : nullptr;
-  if (longest == nullptr) return std::nullopt;
+  if (!run.fencing || longest == nullptr) return std::nullopt;
   return std::max(sum_of(longest->stages_ns),
                   run.fencing->health_checks ? run.fencing->isolated_ns : 0);
 }

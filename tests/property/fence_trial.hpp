@@ -270,7 +270,7 @@ class FenceTrial {
   std::optional<int> device_holder() const {
     const std::optional<sim::ReservationHost> holder = disk_.reservations()->holder();
     if (!holder) return std::nullopt;
-    return holder->identifier[15] - 1;
+    return holder->identifier[7] - 1;
   }
 
   // After each event: who may, then what changed.

@@ -137,10 +137,8 @@ TEST(Nemesis, PromotesTheSlaveOfTheDestroyedMasterAndDrawsTheGeneratorsForGroups
   }
   EXPECT_EQ(failovers, (std::set<std::string>{"ab", "xy"}));
   EXPECT_EQ(std::ssize(drawn), std::ranges::count_if(generators(), [](const Generator& generator) {
-              return generator.of != Brokers::unfenced && generator.of != Brokers::fenced &&
-                     generator.of != Brokers::with_controllers &&
-                     generator.of != Brokers::with_raft && generator.of != Brokers::in_pods &&
-                     generator.of != Brokers::on_shared_fs;
+              return generator.of == Brokers::several_groups ||
+                     generator.of == Brokers::with_consumer_group;
             }));
 }
 

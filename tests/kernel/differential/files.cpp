@@ -201,11 +201,14 @@ TEST(Ext4, AgreesOnAFailedOverwrite) {
                    "fdatasync f'; read f; power-loss; read f");
 }
 
+TEST(Ext4, AgreesOnAFailedAppend) {
+  expect_agreement(kDurable +
+                   "write f 1 b; fail; fsync f; heal; fsync f; read f; power-loss; read f");
+}
+
 // The differences that docs/reference/validation.md lists. Each script differs in its last line.
 TEST(Ext4, DiffersExactlyAsAllowed) {
   const std::pair<std::string, std::string> allowed[] = {
-      // failed-append-keeps-size
-      {"write f 1 b; fail; fsync f; heal; fsync f; read f", "a, but on the kernel a0"},
       // rename-flushes-later-writes
       {"write g 0 b; rename f g; write g 1 c; sync-directory; rename g f; sync-directory",
        "ac, but on the kernel a"},
