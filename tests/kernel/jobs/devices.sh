@@ -35,12 +35,12 @@ expect "QEMU's disk has no reservations, and is sent to validate disk" 0 \
   'QEMU.* serial:pcie-disk.* 16 MiB in blocks of 512 .*over pcie.*no reservations.*multi-attach.*validate disk DIR' \
   inspect /dev/nvme0n1
 expect 'the identifier that it prints works' 0 /dev/nvme0n1 inspect "$(awk '/^Identifier/ { print $2 }' inspected)"
-expect 'a target without reservations is told to enable them' 0 'enable them on its target' inspect "$(id_of plain a)"
+expect 'the advice for a target without reservations is to enable them' 0 'enable them on its target' inspect "$(id_of plain a)"
 expect "the kernel's target has six types and no persistence" 0 \
   "4096 bytes.*over loop.*types 1, 2, 3, 4, 5, 6;.*forgets.* aaaaaaaa0.*No host is registered.*--a $id --b $id --b-host" \
   inspect "$device"
 expect 'another kind of disk is sent to validate disk' 2 'validate disk DIR' inspect /dev/mapper/plain
-expect 'a user without privileges is told to be root' 2 'as root' su nobody -c "drydock validate device --inspect $id"
+expect 'a user without privileges is refused' 2 'as root' su nobody -c "drydock validate device --inspect $id"
 expect "--check refuses QEMU's disk" 2 'node.json:.*/volumes/a/disk.*no Write Exclusive' check_node serial:pcie-disk
 expect '--check refuses a target without reservations' 2 'no Write Exclusive' check_node "$(id_of plain a)"
 expect '--check warns of a disk without persistence' 1 'forgets its reservation' check_node "$id"
