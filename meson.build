@@ -78,10 +78,10 @@ assert(compiler.has_header_symbol('libnvme.h', 'nvme_resv_report_args'),
 sealed_units = ['engine_store', 'engine_replication', 'engine_broker', 'sim']
 # These make up the installed library.
 core_units = ['run', 'drill'] + sealed_units + ['faults', 'checker']
-simulator_units = core_units + ['spec', 'readers']
+simulator_units = core_units + ['spec', 'readers', 'page']
 hot_units = core_units + ['linux', 'render', 'batch']
 # These mostly wait, or run once per command. Optimising them fully would only slow the build.
-cold_units = ['spec', 'readers', 'real_world', 'serve', 'command', 'fidelity', 'embedded']
+cold_units = ['spec', 'readers', 'page', 'real_world', 'serve', 'command', 'fidelity', 'embedded']
 cold_args = compiler.get_id() == 'gcc' and get_option('optimization') == '2' ? ['-Og'] : []
 
 foreach unit : hot_units + cold_units
@@ -114,6 +114,7 @@ endforeach
 product_dep = declare_dependency(link_with: hot_libs + cold_libs + registry_lib, dependencies: system_deps)
 
 subdir('tools/cli')
+subdir('tools/library')
 subdir('tools/install')
 # Before version 1.7, `meson install` builds every test that is defined. So a plain `meson setup`
 # defines none; see tests/native.ini.

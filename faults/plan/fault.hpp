@@ -127,6 +127,8 @@ struct AtCrashPoint {
   // from a stream of `seed`.
   std::uint64_t one_in = 0;
   std::uint64_t seed = 0;
+  // The name of a point in a user's own program. If it is not empty, `point` is unused.
+  std::string own_name = {};
   friend bool operator==(const AtCrashPoint&, const AtCrashPoint&) = default;
 };
 // Returns the first occurrence, counted from 1, that fires if each has a chance of 1 in `one_in`.

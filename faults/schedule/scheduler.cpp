@@ -151,7 +151,7 @@ void Scheduler::arm_crash_point(std::size_t index, ProcessHandle& process) {
     RandomStream random(at.seed, "incarnation/" + std::to_string(armed_[index]->incarnations++));
     at.occurrence = draw_occurrence(random, at.one_in);
   }
-  process.arm(at, armed_[index]->begin);
+  targets_.arm(process, at, armed_[index]->begin);
 }
 
 Undo Scheduler::begin_between(std::size_t index) {

@@ -76,6 +76,10 @@ class Targets {
   virtual ProcessHandle* process(const std::string& name) = 0;
   // Asks a process that is alive to shut down.
   virtual void terminate(const std::string& name) { process(name)->terminate(); }
+  // Runs `wakeup` when the process reaches the crash point, before the process continues.
+  virtual void arm(ProcessHandle& process, const AtCrashPoint& at, Wakeup& wakeup) {
+    process.arm(at, wakeup);
+  }
   // Starts a process again, as its supervisor would. A process that is shutting down starts when it
   // has ended. The call has no effect if the process is running or its host is powered off.
   virtual void restart(const std::string& name) = 0;

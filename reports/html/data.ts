@@ -15,7 +15,7 @@ export interface Timeline {
   series: Series[];
 }
 export interface Lane {
-  kind: "host" | "broker" | "process" | "sync-state-set" | "reservation" | "routes" | "destination";
+  kind: "host" | "broker" | "process" | "program" | "state" | "sync-state-set" | "reservation" | "routes" | "destination";
   name: string;
   changes: [at_ns: number, state: string][];
 }
@@ -109,6 +109,20 @@ export interface Report {
   assumed: string[];
   not_modelled: string[];
   remarks: string[];
+}
+
+/** One run of a user's own programs; see tools/library. */
+export interface OwnRun {
+  page: "own-run";
+  word: string;
+  message: string;
+  /** The C++ expression of the run's plan. */
+  plan: string;
+  faults: Fault[];
+  timeline: Timeline;
+  log: [at_ns: number, source: string, text: string][];
+  /** The number of earlier log lines that the page leaves out. */
+  omitted: number;
 }
 
 export interface Trend {

@@ -1,12 +1,14 @@
 // Reads the page's data and draws it.
 import { repaint } from "./charts";
-import type { Report, Trend } from "./data";
+import type { OwnRun, Report, Trend } from "./data";
+import { showOwnRun } from "./own_run";
 import { showReport } from "./report";
 import { showTrend } from "./trend";
 
 const main = document.querySelector("main") ?? document.body;
-const data = JSON.parse(document.getElementById("data")?.textContent ?? "") as Report | Trend;
+const data = JSON.parse(document.getElementById("data")?.textContent ?? "") as OwnRun | Report | Trend;
 if (data.page === "report") showReport(main, data);
+else if (data.page === "own-run") showOwnRun(main, data);
 else showTrend(main, data);
 repaint(main);
 

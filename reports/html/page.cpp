@@ -6,13 +6,11 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
-#include "reports/html/page_template.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/conf_study.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/monitoring.hpp"
-#include "reports/render/plain_text.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -22,19 +20,6 @@ using Json = nlohmann::json;
 // These bound the size of the page. result.json has every lost message.
 constexpr std::size_t kLostPerCellMax = 100;
 constexpr std::size_t kLostPerPageMax = 2000;
-
-std::string page_with(const Json& data) {
-  std::string page(page_before_data());
-  // Without a literal '<', no text can end the script element that holds the data.
-  for (const char c : plain_text(data.dump(-1, ' ', false, Json::error_handler_t::replace))) {
-    if (c == '<') {
-      page += "\\u003c";
-    } else {
-      page += c;
-    }
-  }
-  return page.append(page_after_data());
-}
 
 // Returns the longer of the run's two outages, 0 without a fault, and -1 if writes never resumed.
 std::int64_t down_ns(const RunResult& run) {
@@ -104,16 +89,9 @@ Json run_json(const RunResult& run, const CellSummary& summary, std::size_t lost
                {"acked", run.loss.acked},
                {"lost", run.loss.read ? Json(run.loss.lost.size()) : Json()},
                {"stages", stages_json(run, summary)},
-               {"faults", Json::array()},
+               {"faults", faults_for_page(run.faults)},
                {"replicas", Json::array()},
                {"messages", Json::array()}};
-  for (const FaultFact& fault : run.faults) {
-    json["faults"].push_back({{"what", fault.what()},
-                              {"target", fault.target},
-                              {"breaks", fault.breaks},
-                              {"began_ns", fault.began_ns},
-                              {"ended_ns", fault.ended_ns}});
-  }
   for (const ReplicaFacts& replica : run.replicas)
     json["replicas"].push_back({{"broker", replica.broker}, {"group", replica.group}});
   for (std::size_t i = 0; i < std::min(lost_max, run.loss.lost.size()); ++i)
@@ -185,23 +163,6 @@ const RunResult* worst_run(const CellResult& cell) {
                       down_ns(run));
   });
   return worst == cell.runs.end() || !worst->has_figures() ? nullptr : &cell.runs.keep(worst);
-}
-
-std::string timeline_to_json(const RunTimeline& timeline) {
-  Json json = {{"step_ns", timeline.step_ns},
-               {"load_ns", timeline.load_ns},
-               {"end_ns", timeline.end_ns},
-               {"lanes", Json::array()},
-               {"series", Json::array()}};
-  for (const TimelineLane& lane : timeline.lanes) {
-    Json changes = Json::array();
-    for (const StateChange& change : lane.changes)
-      changes.push_back(Json::array({change.at_ns, change.state}));
-    json["lanes"].push_back({{"kind", lane.kind}, {"name", lane.name}, {"changes", changes}});
-  }
-  for (const auto& [kind, name, values] : timeline.series)
-    json["series"].push_back({{"kind", kind}, {"name", name}, {"values", values}});
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 std::string render_html(const DrillResult& result, const Brief& brief, const Timelines& timelines) {

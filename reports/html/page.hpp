@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "reports/record/run_timeline.hpp"
+#include "reports/html/page_data.hpp"
 #include "reports/render/brief.hpp"
 
 namespace drydock::reports {
@@ -17,8 +17,6 @@ namespace drydock::reports {
 // Returns the run that the page shows in detail, or null if no run has figures. That is a run that
 // failed, then the one that lost most, then the one with the longest outage.
 const RunResult* worst_run(const CellResult& cell);
-
-std::string timeline_to_json(const RunTimeline& timeline);
 
 // For each cell that has one, the timeline of its worst run as timeline_to_json returns it.
 using Timelines = std::map<CellId, std::string>;

@@ -7,10 +7,14 @@ import { area, line } from "d3-shape";
 
 import { bar, bottomAxis, canvas, figure, fits, repaint, ROW_HEIGHT, rowText } from "./charts";
 import type { Format, Group, Scale, Svg } from "./charts";
-import type { Fault, Lane, Run, Series, Timeline } from "./data";
+import type { Fault, Lane, Series, Timeline } from "./data";
 import { button, el, hint } from "./dom";
 import { bytes, count, moment, roundDuration } from "./format";
 
+/** The part of a run that the charts need besides its timeline. */
+interface Run {
+  faults: Fault[];
+}
 /** A range of time, in nanoseconds. */
 type Span = [from: number, to: number];
 type Interval = [...Span, value: number];
@@ -41,6 +45,8 @@ const LANE_PREFIXES: Record<Lane["kind"], string> = {
   "sync-state-set": "SyncStateSet of ",
   reservation: "Reservation of ",
   process: "",
+  program: "Program ",
+  state: "State of ",
   routes: "Routes in ",
   destination: "Route of ",
 };
@@ -48,6 +54,8 @@ const STATE_STYLES = new Map([
   ["master", "master"],
   ["slave", "slave"],
   ["up", "up"],
+  ["running", "slave"],
+  ["finished", "up"],
   ["starting", "busy"],
   ["stopping", "busy"],
   ["paused", "busy"],
@@ -229,6 +237,7 @@ function drawPanel(
 function look(lane: Lane, state: string, index: number): [words: string, style: string] {
   const alternating = index % 2 === 0 ? "slave" : "up";
   if (lane.kind === "sync-state-set" || lane.kind === "routes") return [state, alternating];
+  if (lane.kind === "state") return [state, state === "" ? "down" : alternating];
   if (lane.kind === "destination") return [state, state === "no route" || state.startsWith("stale: ") ? "down" : "slave"];
   if (lane.kind === "reservation") return state === "none" ? ["not held", "busy"] : [`held by ${state}`, alternating];
   return [lane.kind === "host" && state === "up" ? "powered on" : state, STATE_STYLES.get(state) ?? "down"];

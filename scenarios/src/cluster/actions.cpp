@@ -154,28 +154,11 @@ Undo start_stray_client(ActionState& state, const Hit& hit) {
 }
 
 // Runs a program on the fault's file. The fault misses if the host does not have that file.
-Undo run_on_file(ActionState& state, const Hit& hit, const Program& program) {
+Undo run_on_file(ActionState& state, const Hit& hit) {
   HostHandle& host = state.cluster.world.host(hit.target);
   if (host.destroyed() || !host.has_file(hit.fault.file)) return nullptr;
-  state.cluster.supervisor.run_tool(host, "stray", {program});
+  state.cluster.supervisor.run_tool(host, "stray", {program_of_file_fault(hit)});
   return permanent(true);
-}
-
-Undo remove_file(ActionState& state, const Hit& hit) {
-  return run_on_file(state, hit, [&fault = hit.fault](Context& context) {
-    return run_removal(context, fault.file);
-  });
-}
-
-Undo sync_file(ActionState& state, const Hit& hit) {
-  return run_on_file(
-      state, hit, [&fault = hit.fault](Context& context) { return run_sync(context, fault.file); });
-}
-
-Undo corrupt_file(ActionState& state, const Hit& hit) {
-  return run_on_file(state, hit, [&fault = hit.fault, in_vain = hit.in_vain](Context& context) {
-    return run_damage(context, fault.file, fault.parameters.damage, in_vain);
-  });
 }
 
 Undo reconfigure_broker(ActionState& state, const Hit& hit) {
@@ -205,14 +188,29 @@ constexpr auto kActions = std::to_array<Action>({
     {FaultKind::operator_create_topic, start_topic_creation},
     {FaultKind::operator_delete_topic, start_topic_deletion},
     {FaultKind::net_stray_client, start_stray_client},
-    {FaultKind::fs_remove, remove_file},
-    {FaultKind::fs_sync, sync_file},
-    {FaultKind::fs_corrupt, corrupt_file},
+    {FaultKind::fs_remove, run_on_file},
+    {FaultKind::fs_sync, run_on_file},
+    {FaultKind::fs_corrupt, run_on_file},
     // On Linux, a broker's file is written from the scenario and would not have the new values.
     {.kind = FaultKind::operator_reconfigure, .apply = reconfigure_broker, .on_linux = false},
 });
 
 }  // namespace
+
+Program program_of_file_fault(const Hit& hit) {
+  const faults::Fault& fault = hit.fault;
+  switch (fault.kind) {
+    case FaultKind::fs_remove:
+      return [&fault](Context& context) { return run_removal(context, fault.file); };
+    case FaultKind::fs_sync:
+      return [&fault](Context& context) { return run_sync(context, fault.file); };
+    case FaultKind::fs_corrupt:
+      return [&fault, in_vain = hit.in_vain](Context& context) {
+        return run_damage(context, fault.file, fault.parameters.damage, in_vain);
+      };
+    default: return nullptr;
+  }
+}
 
 Actions::Actions(Cluster& cluster) : state_(std::make_unique<ActionState>(ActionState{cluster})) {}
 

@@ -29,4 +29,7 @@ class Actions {
   std::unique_ptr<ActionState> state_;
 };
 
+// Returns the program that removes, syncs or damages the fault's file, or null for other kinds.
+Program program_of_file_fault(const faults::Hit& hit);
+
 }  // namespace drydock::scenarios

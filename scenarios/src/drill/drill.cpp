@@ -34,6 +34,9 @@ std::string host_named(const Drill& drill, const std::string& name) {
   for (const FenceProgramSpec& program : drill.fence_programs) {
     if (program.name == name) return program.host;
   }
+  for (const OwnProgramSpec& program : drill.own_programs) {
+    if (program.name == name) return program.host;
+  }
   const bool is_host = std::ranges::find(drill.hosts, name, &HostSpec::name) != drill.hosts.end();
   if (is_host) return name;
   for (const ProducerSpec& producer : drill.producers) {

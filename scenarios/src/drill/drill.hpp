@@ -474,6 +474,12 @@ struct BehaviourSpec {
 class HaRules;
 struct AgedStore;
 
+// A program of a user's C++ test (tools/library). A scenario file cannot have one.
+struct OwnProgramSpec {
+  std::string name;
+  std::string host;
+};
+
 struct Drill {
   Source source;
   std::string id;
@@ -512,6 +518,7 @@ struct Drill {
   // `ha`.
   const HaRules* platform = nullptr;
   std::any platform_settings = {};
+  std::vector<OwnProgramSpec> own_programs = {};
 };
 
 // Returns the number of the broker's group.

@@ -56,10 +56,10 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
     return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
-  if (point.one_in > 0) {
-    return {{"crash_point", drydock::name_of(point.point)}, {"one_in", point.one_in}};
-  }
-  return {{"crash_point", drydock::name_of(point.point)}, {"occurrence", point.occurrence}};
+  const std::string_view name =
+      point.own_name.empty() ? drydock::name_of(point.point) : point.own_name;
+  if (point.one_in > 0) return {{"crash_point", name}, {"one_in", point.one_in}};
+  return {{"crash_point", name}, {"occurrence", point.occurrence}};
 }
 
 void print_separation(const faults::Fault& fault, nlohmann::json& json) {

@@ -295,6 +295,11 @@ void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Durat
 
 }  // namespace
 
+void fill_fault_defaults(Json& list) {
+  if (!list.is_array()) return;
+  for (std::size_t i = 0; i < list.size(); ++i) fill_fault(&list[i], i, ClusterShape());
+}
+
 void fill_defaults(const std::string& file, Json& scenario) {
   if (!scenario.is_object()) return;
   fill_heading(file, scenario);

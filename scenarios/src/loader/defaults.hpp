@@ -12,5 +12,7 @@ namespace drydock::scenarios {
 // forms. A complete scenario stays unchanged, and so does its digest. Values of the wrong type are
 // left for the section readers to report.
 void fill_defaults(const std::string& file, Json& scenario);
+// Adds the defaults to a list of faults that stands alone.
+void fill_fault_defaults(Json& list);
 
 }  // namespace drydock::scenarios

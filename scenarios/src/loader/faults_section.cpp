@@ -67,6 +67,7 @@ Names names_for(Subject subject, const Drill& drill) {
   append(names, names_of(drill.fence_programs));
   append(names, names_of(drill.producers));
   append(names, names_of(drill.consumers));
+  append(names, names_of(drill.own_programs));
   if (subject != Subject::process) append(names, names_of(drill.hosts));
   return names;
 }
@@ -144,9 +145,10 @@ BetweenTimes read_between(const JsonAt& json) {
   return between;
 }
 
-CrashPoint read_crash_point(const JsonAt& json) {
+faults::AtCrashPoint read_crash_point(const JsonAt& json, const Drill& drill) {
+  if (!drill.own_programs.empty() && !json.text().empty()) return {.own_name = json.text()};
   const auto point = faults::crash_point_named(json.text());
-  if (point) return *point;
+  if (point) return {.point = *point};
   json.refuse("unknown crash point; see 'drydock list'" + did_you_mean<CrashPoint>(json.text()));
 }
 
@@ -177,8 +179,10 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
   } else if (when.has("crash_point")) {
     when.allow_only({"crash_point", "occurrence", "one_in"});
     const std::uint64_t occurrence = read_occurrence(when);
-    fault.when = faults::AtCrashPoint{read_crash_point(when.at("crash_point")), occurrence,
-                                      read_one_in(when)};
+    faults::AtCrashPoint point = read_crash_point(when.at("crash_point"), drill);
+    point.occurrence = occurrence;
+    point.one_in = read_one_in(when);
+    fault.when = point;
   } else if (when.has("gauge")) {
     fault.when = read_level(when, drill);
   } else if (when.has("after") || when.has("after_end_of")) {
@@ -240,7 +244,7 @@ void refuse_crash_point_without_broker(const JsonAt& json, const FaultSpec& faul
   const BrokerSpec* const broker = by_role ? nullptr : find_broker(drill, fault.on.value);
   const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
   const auto owns_it = [at](const HaMode* mode) { return mode->owns_point(at->point); };
-  if (at == nullptr || std::ranges::any_of(ha_modes(), owns_it)) return;
+  if (at == nullptr || !at->own_name.empty() || std::ranges::any_of(ha_modes(), owns_it)) return;
   const std::vector<std::string> hosts = hosts_at_start(drill, fault.on);
   const bool by_label = fault.on.by == faults::Selector::By::label;
   const auto on_a_host_meant = [&](const BrokerSpec& each) {
@@ -360,6 +364,8 @@ void read_fault(const JsonAt& json, const Drill& drill, Operators operators,
   });
 }
 
+}  // namespace
+
 void read_fault_set(const JsonAt& list, const Drill& drill, std::vector<FaultSpec>& set) {
   if (!list.is_array()) list.refuse(R"(must be an array of faults: [{"do": ...}])");
   const std::vector<JsonAt> items = list.items();
@@ -385,8 +391,6 @@ void read_fault_set(const JsonAt& list, const Drill& drill, std::vector<FaultSpe
     list.report(
         "has only operator actions; add a fault that breaks something, such as operator.restart");
 }
-
-}  // namespace
 
 void read_faults(const JsonAt& faults, Drill& drill) {
   if (!faults.is_object())

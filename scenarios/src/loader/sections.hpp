@@ -46,6 +46,7 @@ void read_phases(const JsonAt& phases, Drill& drill);
 // first.
 EventName read_event(const JsonAt& json);
 std::uint64_t read_occurrence(const JsonAt& when);
+void read_fault_set(const JsonAt& list, const Drill& drill, std::vector<FaultSpec>& set);
 void read_faults(const JsonAt& faults, Drill& drill);
 // Refuses `json`, which selects `host`, if that host has no disk.
 void refuse_diskless(const JsonAt& json, const std::string& host, const Drill& drill);

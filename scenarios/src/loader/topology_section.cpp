@@ -442,7 +442,7 @@ void read_topology(const JsonAt& topology, Drill& drill) {
   topology.with("brokers", read_brokers, drill);
   topology.with("name_servers", read_name_servers, drill);
   for (const char* key : {"links", "name_servers", "object_store"}) {
-    if (has_brokers || !topology.has(key)) continue;
+    if (has_brokers || !drill.own_programs.empty() || !topology.has(key)) continue;
     topology.at(key).report("has no effect without brokers; add /topology/brokers, or remove it",
                             {kBrokerNames});
   }
