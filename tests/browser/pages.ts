@@ -6,6 +6,7 @@ import type { Page } from "playwright-core";
 
 import type { Report } from "../../reports/html/data";
 import { dataOf, differences, moment, type Result } from "./figures";
+import { ownRun } from "./own_run";
 import { barriers, check, checkEqual, drydock, FOLDER, main, open, type Opened, read, ROOT, rowsOf } from "./support";
 
 const MARKUP = `</script><b id="injected">x</b><img src="missing.png"><!--<script>&amp;`;
@@ -273,4 +274,4 @@ function badTrendInput(): void {
   }
 }
 
-void main(mainJob, risks, seededBugs, controllerMode, fencedMode, promotionIncident, userText, combinedReport, trend, badTrendInput);
+void main(mainJob, risks, seededBugs, controllerMode, fencedMode, promotionIncident, userText, combinedReport, trend, badTrendInput, ownRun);

@@ -26,7 +26,7 @@ RULES = {"clang-tidy": "new C++ files pass clang-tidy 19"}
 _SETTINGS = linters.SETTINGS / "clang-tidy.yaml"
 # The build is a unity build, so compile_commands.json has no flags for a single file.
 _MACROS = ("DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES")
-_FLAGS = ("-std=c++2b", "-w", "-I.", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
+_FLAGS = ("-std=c++2b", "-w", "-I.", "-Itools/library", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
           *(f'-D{name}="text"' for name in _MACROS))
 # The shallow mode follows calls only into small functions.
 _ANALYZER = ("--checks=clang-analyzer-core.*,clang-analyzer-cplusplus.*,clang-analyzer-unix.Malloc,"
@@ -79,13 +79,17 @@ def _lint_together(root, paths):
 def _translation_unit(path):
     if path == "tests/drills/catch.hpp":  # Catch2's macros clash with GoogleTest's.
         return path
+    if path.startswith("docs/"):  # Each example is a program.
+        return path
+    if "/library/" in path:  # Its public names would clash with those of other tools and tests.
+        return "library"
     top = path.split("/")[0]
     return "engine" if top in ("sim", "faults") else top
 
 
 def lint(root, paths):
     """Returns the findings in those of `paths` that are C++ and not released."""
-    new = sorted(set(paths) & set(guard.cpp_sources(root)) - set(released_files.read(root)))
+    new = sorted(set(paths) & set(guard.cpp_sources(root, guard.WITH_EXAMPLES)) - set(released_files.read(root)))
     units = sorted(linters.grouped(new, _translation_unit), key=len, reverse=True)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         return [each for found in pool.map(lambda unit: _lint_together(root, unit), units) for each in found]

@@ -442,7 +442,7 @@ class _Linter:
 
 def check(root):
     return lint({path: cpp_text.CppText(guard.read(root, path))
-                 for path in guard.cpp_sources(root)})
+                 for path in guard.cpp_sources(root, guard.WITH_EXAMPLES)})
 
 
 def _story(body, before=""):

@@ -18,6 +18,7 @@ import tap
 
 CPP_SUFFIXES = (".hpp", ".cpp")
 SOURCE_FOLDERS = ("engine", "sim", "faults", "reports", "scenarios", "tools", "tests")
+WITH_EXAMPLES = (*SOURCE_FOLDERS, "docs")
 
 
 @dataclasses.dataclass(frozen=True)

@@ -77,6 +77,29 @@ def check_library(report, prefix, folder):
     report.check("the examples pass", "[  PASSED  ] 3 tests" in output, output)
 
 
+def check_own_code(report, prefix, folder):
+    docs = prefix / "share/doc/drydock/docs"
+    found = {"PKG_CONFIG_PATH": str(next(prefix.rglob("drydock.pc")).parent)}
+    page = (docs / "guide/own-code.md").read_text()
+    examples = re.findall(r"^```cpp\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
+    (folder / "my_test.cpp").write_text("\n".join(examples))
+    step(report, "the examples of docs/guide/own-code.md compile with the command on that page",
+         ["sh", "-c", re.search(r"^g\+\+ .*", page, re.MULTILINE)[0]], folder, **found)
+    output = step(report, "they run", ["./my_test"], folder, RC_PARAMS="seed=1")
+    report.check("they pass", "[  PASSED  ] 3 tests" in output, output)
+    step(report, "blocking code links through pkg-config",
+         ["sh", "-c", 'g++ "$0" $(pkg-config --cflags --libs drydock-blocking sqlite3) && ./a.out FULL 10',
+          docs / "examples/own-code/sqlite.cpp"], folder, **found)
+
+
+def check_cmake(report, prefix, folder):
+    examples = prefix / "share/doc/drydock/docs/examples/own-code"
+    step(report, "CMake finds a package that was moved",
+         ["cmake", "-GNinja", "-S", examples, "-B", "cmake", f"-DCMAKE_PREFIX_PATH={prefix}"], folder)
+    step(report, "CMake builds the examples", ["cmake", "--build", "cmake", "-t", "wal", "sqlite"], folder)
+    step(report, "an example from CMake passes", ["cmake/wal", "fixed", "20"], folder)
+
+
 def check_package(report, package, unpacked):
     fields = step(report, "the package has a control file", ["dpkg-deb", "--field", package], ROOT)
     report.check("the package depends on the shared libraries of the program",
@@ -128,8 +151,8 @@ def install_and_use(report, build, folder):
         step(report, "meson install works",
              ["meson", "install", "-C", build, "--no-rebuild", "--destdir", folder / "staged"], clone)
         (folder / "staged/usr/local").rename(prefix)
-        description = next(prefix.rglob("drydock.pc"))
-        description.write_text(description.read_text().replace("prefix=/usr/local", f"prefix={prefix}"))
+        for description in prefix.rglob("drydock*.pc"):
+            description.write_text(description.read_text().replace("prefix=/usr/local", f"prefix={prefix}"))
     package = step(report, "tools/package works", ["tools/package", "--build", build, "--out", folder],
                    ROOT).strip()
     check_archive(report, folder)
@@ -141,6 +164,8 @@ def install_and_use(report, build, folder):
     check_installation(report, "meson install", prefix, conf)
     check_installation(report, "Debian package", unpacked / "usr", conf)
     check_library(report, prefix, folder)
+    check_own_code(report, prefix, folder)
+    check_cmake(report, unpacked / "usr", folder)
 
 
 def main():

@@ -116,7 +116,7 @@ void PlanGenerator::draw_trigger(RandomStream& random, const faults::Plan& earli
     if (fault.on.value == (of_process ? program : host_named(topology(), program)))
       points.push_back(point);
   }
-  if (!points.empty() && random.chance(1, 3)) {
+  if (!points.empty() && random.chance(2, 5)) {
     const auto [point, count] = one_of(random, points);
     fault.on.value = point.first;
     const std::uint64_t latest = random.chance(1, 4) ? std::min<std::uint64_t>(count, 3) : count;

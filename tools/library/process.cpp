@@ -106,7 +106,8 @@ Endpoint Process::endpoint(const std::string& host, std::uint16_t port) const {
 Task<Result<std::string>> Process::call(std::string host, std::uint16_t port, std::string request,
                                         Duration timeout) {
   library::check_host("Process::call", programs_.declared, host);
-  programs_.recorder.message_sent(slot_.process->id(), request);
+  co_await programs_.reach(slot_, "net.request");
+  programs_.recorder.output(slot_.process->id(), std::as_bytes(std::span(request)));
   const Endpoint server = endpoint(host, port);
   const ConnectOptions options{.deadline = library::deadline_after(now(), timeout)};
   Result<std::unique_ptr<Stream>> stream = co_await context.network.connect(server, options);
@@ -139,15 +140,14 @@ Task<void> Process::answer(std::unique_ptr<Stream> stream, const Handler& handle
   Result<std::string> request = co_await library::receive_message(*stream, kNever);
   if (!request) co_return;
   const std::string reply = co_await handler(*request);
-  programs_.recorder.message_sent(slot_.process->id(), reply);
+  co_await programs_.reach(slot_, "net.reply");
+  programs_.recorder.output(slot_.process->id(), std::as_bytes(std::span(reply)));
   [[maybe_unused]] const Result<void> sent = co_await stream->write(library::framed(reply));
 }
 
 Task<void> Process::crash_point(std::string point) {
   library::check_name("Process::crash_point", point, ". ");
-  if (!programs_.reach(slot_, point)) co_return;
-  log("reaches the crash point " + point);
-  co_await sleep(Duration());
+  return programs_.reach(slot_, std::move(point));
 }
 
 Task<void> Process::crash() {

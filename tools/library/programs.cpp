@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/src/cluster/actions.hpp"
+#include "tools/library/interruptible_files.hpp"
 
 namespace drydock::library {
 namespace {
@@ -24,6 +25,7 @@ Slot::Slot(Programs& its_programs, const DeclaredProgram& its_program)
     : Wakeup(start_slot, EventKind::host, 0),
       programs(its_programs),
       program(its_program),
+      clock(&programs.world.hardware().host(program.host).clock()),
       lane(programs.recorder.add_lane("program", program.name)) {}
 
 Programs::Programs(const Declarations& its_declared, RunRecord& record,
@@ -55,7 +57,11 @@ void Programs::start(Slot& slot) {
 }
 
 Task<void> Programs::run(Slot& slot, Context& context) {
-  Process process(*this, slot, context);
+  const std::unique_ptr<FileSystem> files = interruptible(context.files, slot);
+  Context own{context.scope,    context.clock,    context.random,  context.network,
+              *files,           context.workers,  context.compute, context.chaos,
+              context.observer, context.terminate};
+  Process process(*this, slot, own);
   const SimProgram main =
       slot.program.main;  // What it has captured by value dies with the process.
   co_await main(process);
@@ -70,8 +76,8 @@ void Programs::arm(faults::ProcessHandle& process, const faults::AtCrashPoint& a
   slot.armed.push_back({at.own_name, before + at.occurrence, &wakeup});
 }
 
-bool Programs::reach(Slot& slot, const std::string& point) {
-  if (healed) return false;
+Task<void> Programs::reach(Slot& slot, std::string point) {
+  if (healed) co_return;
   const std::uint64_t count = ++record_.crash_points[{slot.program.name, point}];
   bool fires = false;
   for (const Slot::ArmedPoint& armed : slot.armed) {
@@ -79,7 +85,9 @@ bool Programs::reach(Slot& slot, const std::string& point) {
     world.kernel().post_urgent(*armed.wakeup);
     fires = true;
   }
-  return fires;
+  if (!fires) co_return;
+  recorder.log(slot.program.name, "reaches the crash point " + point);
+  [[maybe_unused]] const Result<void> slept = co_await sleep_for(*slot.clock, Duration());
 }
 
 void Programs::after_event() {

@@ -20,6 +20,7 @@ struct Slot : Wakeup {
 
   Programs& programs;
   const DeclaredProgram& program;
+  const Clock* clock;
   faults::ProcessHandle* process = nullptr;  // The latest incarnation, which may have ended.
   int incarnations = 0;
   bool finished = false;       // Whether the latest incarnation has returned.
@@ -35,8 +36,8 @@ class Programs final : private faults::Targets, private scenarios::WorldListener
 
   // Has no effect if the program is running or its host is down.
   void start(Slot& slot);
-  // Counts a crash point. Returns true if a fault will begin in the next event.
-  bool reach(Slot& slot, const std::string& point);
+  // Counts a crash point, and lets the faults begin that wait for it.
+  Task<void> reach(Slot& slot, std::string point);
   // Records what the last event has changed.
   void after_event();
 

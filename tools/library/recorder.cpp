@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 #include <algorithm>
 
 #include "reports/render/plain_text.hpp"
@@ -15,12 +18,13 @@ constexpr std::int64_t kTimelineSteps = 2'000;
 
 // The details of an event of the kind `user`. The subject of a line is its index in the log.
 constexpr std::uint16_t kLineLogged = 0;
-constexpr std::uint16_t kMessageSent = 1;
+constexpr std::uint16_t kOutput = 1;
 
-void record_text(sim::Kernel& kernel, std::uint16_t detail, std::uint32_t subject,
-                 std::string_view text) {
+void record_content(sim::Kernel& kernel, std::uint16_t detail, std::uint32_t subject,
+                    std::span<const std::byte> content) {
   kernel.fingerprint().record(kernel.now(), EventKind::user, subject, detail);
-  kernel.fingerprint().record_value(static_cast<std::int64_t>(RandomStream(0, text).next()));
+  kernel.fingerprint().record_value(
+      static_cast<std::int64_t>(XXH3_64bits(content.data(), content.size())));
 }
 
 bool is_value(const RunRecord& run, std::size_t index) {
@@ -40,7 +44,7 @@ std::string event_text(const RunRecord& run, std::size_t index) {
   if (process == run.process_names.end()) return sim::describe(event);
   if (kind == EventKind::resume) return time + process->second + " resumes after a wait";
   if (kind != EventKind::user || !is_value(run, index + 1)) return sim::describe(event);
-  return fmt::format("{}{} sends a message with the hash {:016x}", time, process->second,
+  return fmt::format("{}{} sends or writes bytes with the hash {:016x}", time, process->second,
                      static_cast<std::uint64_t>(run.events[index + 1].time_ns));
 }
 
@@ -77,12 +81,13 @@ void Recorder::keep(std::span<const sim::EventRecord> events) {
 
 void Recorder::log(const std::string& source, std::string text) {
   if (finished_) return;
-  record_text(kernel_, kLineLogged, static_cast<std::uint32_t>(record_.log.size()), text);
+  record_content(kernel_, kLineLogged, static_cast<std::uint32_t>(record_.log.size()),
+                 std::as_bytes(std::span(text)));
   record_.log.push_back({Duration::ns(kernel_.now()), source, std::move(text)});
 }
 
-void Recorder::message_sent(ProcessId sender, std::string_view content) {
-  record_text(kernel_, kMessageSent, sender.value(), content);
+void Recorder::output(ProcessId writer, std::span<const std::byte> content) {
+  record_content(kernel_, kOutput, writer.value(), content);
 }
 
 std::size_t Recorder::add_lane(const std::string& kind, const std::string& name) {
@@ -124,6 +129,7 @@ void Recorder::after_event(const std::vector<faults::FaultStatus>& statuses) {
 }
 
 void Recorder::finish() {
+  if (record_.failed()) log("test", "fails");
   if (std::exchange(finished_, true)) return;
   kernel_.fingerprint().set_sink(nullptr);
   keep(kernel_.fingerprint().pending());

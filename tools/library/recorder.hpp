@@ -14,9 +14,9 @@ class Recorder {
  public:
   Recorder(RunRecord& record, scenarios::SimWorld& world);
 
-  // Both calls make the text a part of the fingerprint.
+  // Both calls make the content a part of the fingerprint.
   void log(const std::string& source, std::string text);
-  void message_sent(ProcessId sender, std::string_view content);
+  void output(ProcessId writer, std::span<const std::byte> content);
 
   // Returns the number of a new lane of the timeline.
   std::size_t add_lane(const std::string& kind, const std::string& name);

@@ -5,6 +5,7 @@
 //   assertions, process, simulation, search   the public interface
 //   declarations    from a test's calls to a checked topology and plan
 //   programs        starts and restarts the programs, and resolves the targets of faults
+//   interruptible_files   the crash points and the time of file operations
 //   recorder        the log, the timeline and the events of a run
 //   test_run        the phases of one run
 //   fatal_signals   turns abort() into a finding

@@ -15,7 +15,6 @@ Task<void> serve_log(Process& p, bool fixed) {
   const auto append = [&](std::string record) -> Task<std::string> {
     const std::int64_t offset = std::exchange(end, end + std::ssize(record));
     co_await must(file->write_at(p.worker, offset, to_bytes(record)));
-    co_await p.crash_point("written");
     if (fixed) co_await must(file->sync_data(p.worker));
     co_return "ok";
   };

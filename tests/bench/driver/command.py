@@ -1,7 +1,7 @@
 """tools/bench NAME [--peers] [--repeats N] [--core N] [--build DIR]
 tools/bench explore|classic --against PROGRAM
 tools/bench production [--long]
-tools/bench incidents
+tools/bench incidents|own-code
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
@@ -25,6 +25,7 @@ import incidents
 import linux_io
 import main_job
 import measure
+import own_code
 import page_size
 import production
 import programs
@@ -75,6 +76,7 @@ def list_benchmarks():
     print(f"{'quarterly':12} CPU time of drydock run quarterly, for each mode")
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
     print(f"{'classic':12} explored runs per CPU hour, as a ratio to a build of commit 9c03889 (--against)")
+    print(f"{'own-code':12} runs per CPU second and memory of the examples for <drydock/sim.hpp>")
     print(f"{'linux-io':12} synced appends through the Linux backend, as a ratio to fio")
     print(f"{'rocketmq':12} drydock serve broker against RocketMQ's own broker; has options of its own")
 
@@ -113,9 +115,9 @@ def main(arguments):
         return 0
     of_drydock = ("main-job", "cluster", "aged", "production", "incidents", "report", "quarterly",
                   "explore", "classic")
-    if options.name not in ("all", *of_drydock, "linux-io", *BENCHMARKS):
+    if options.name not in ("all", *of_drydock, "linux-io", "own-code", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all,"
-                    f" {', '.join(of_drydock)}, linux-io")
+                    f" {', '.join(of_drydock)}, linux-io, own-code")
     compares = options.name in ("main-job", "explore", "classic")
     if compares and not (options.against and options.against.is_file()):
         return fail(f"{options.name} needs --against PROGRAM, the path of another build of drydock")
@@ -123,6 +125,12 @@ def main(arguments):
         return fail("--repeats must be at least 1")
     if options.name == "linux-io":
         return measure_linux_io(options)
+    if options.name == "own-code":
+        try:
+            built = programs.build(ROOT, options.build.resolve(), own_code.EXAMPLES)
+        except programs.BuildFailed as failure:
+            return fail(failure)
+        return own_code.measure({name: path for name, (path, _) in built.items()}, ROOT, options.repeats)
     if options.name in of_drydock:
         try:
             drydock = programs.build(ROOT, options.build.resolve(), ["drydock"])["drydock"][0]

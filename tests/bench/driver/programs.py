@@ -36,6 +36,8 @@ def build(root: Path, folder: Path, names):
 
 def folder_of(name):
     """Below the top of sources and builds alike. Nothing includes tools: those programs lie there."""
+    if name.startswith("example-"):
+        return "tests/library"
     return "tools/cli" if name == "drydock" else "tests/bench"
 
 

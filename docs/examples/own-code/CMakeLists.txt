@@ -1,0 +1,13 @@
+cmake_minimum_required(VERSION 3.20)
+project(examples CXX)
+
+find_package(Drydock 0.3 REQUIRED COMPONENTS blocking)
+find_package(SQLite3 REQUIRED)
+
+foreach(name wal lease)
+  add_executable(${name} ${name}.cpp)
+  target_link_libraries(${name} Drydock::drydock)
+endforeach()
+
+add_executable(sqlite sqlite.cpp)
+target_link_libraries(sqlite Drydock::blocking SQLite::SQLite3)
