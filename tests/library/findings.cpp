@@ -76,7 +76,7 @@ TEST(OwnFindings, AKillHitsBetweenTwoBufferedOperations) {
   const auto test = [](Sim& sim) {
     bool saved = false;
     alone_blocking([&saved](Process& p) {
-      require(!saved || block_on(p.read_file("/f")) == "x", "the file is empty");
+      require(!saved || must(block_on(p.read_file("/f"))) == "x", "the file is empty");
       for (const auto file = must(block_on(p.open("/f")));; block_on(p.sleep(Duration::s(1)))) {
         must(block_on(file->truncate(p.worker, 0)));
         must(block_on(file->write_at(p.worker, 0, to_bytes("x"))));

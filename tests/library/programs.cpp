@@ -121,7 +121,7 @@ TEST(OwnPrograms, EveryKindOfTheCatalogueIsAppliedOrRefused) {
   }
 }
 
-// Both compilers run this test. Record the value again when the simulator changes on purpose.
+// The value is the same with g++ and clang. Record it again if the simulator changes on purpose.
 TEST(OwnPrograms, ASeedHasTheSameRunEverywhere) {
   EXPECT_EQ(replay(busy_pair, FaultPlans(busy_pair).of_seed(20)).fingerprint(),
             "32ee1cedc4b87589be5a168d1eb71300");
