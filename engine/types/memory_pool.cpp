@@ -6,6 +6,8 @@
 
 #include "engine/types/memory_pool_exchange.hpp"
 
+extern "C" [[gnu::weak]] int __asan_address_is_poisoned(const volatile void* address);
+
 namespace drydock {
 namespace {
 
@@ -13,17 +15,8 @@ constexpr std::size_t kClassBytes = 64;
 constexpr std::size_t kClassCount = 65;  // The last one holds a page with its header.
 constexpr std::size_t kSlabBytes = 64 * 1024;
 
-#if defined(__SANITIZE_ADDRESS__)
-constexpr bool kBypass = true;
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer)
-constexpr bool kBypass = true;
-#else
-constexpr bool kBypass = false;
-#endif
-#else
-constexpr bool kBypass = false;
-#endif
+// The installed library is built without sanitizers, but a user's program may have them.
+bool bypassed() { return __asan_address_is_poisoned != nullptr; }
 
 struct FreeNode {
   FreeNode* next;
@@ -59,7 +52,7 @@ constinit thread_local MemoryPool pool;
 void* pool_allocate(std::size_t size) {
   pool.in_use += size;
   const std::size_t index = size == 0 ? 0 : (size - 1) / kClassBytes;
-  if (kBypass || index >= kClassCount) return ::operator new(size);
+  if (bypassed() || index >= kClassCount) return ::operator new(size);
   FreeNode* node = pool.free[index];
   if (node == nullptr) [[unlikely]]
     node = refill(index);
@@ -71,7 +64,7 @@ void* pool_allocate(std::size_t size) {
 void pool_free(void* memory, std::size_t size) noexcept {
   pool.in_use -= size;
   const std::size_t index = size == 0 ? 0 : (size - 1) / kClassBytes;
-  if (kBypass || index >= kClassCount) return ::operator delete(memory);
+  if (bypassed() || index >= kClassCount) return ::operator delete(memory);
   pool.free[index] = new (memory) FreeNode{pool.free[index]};
 }
 

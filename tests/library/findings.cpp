@@ -100,6 +100,68 @@ TEST(OwnFindings, ACrashPointOfARecoveryIsHit) {
   expect_shrunk(test, "half repaired", 2);
 }
 
+TEST(OwnFindings, ACrashPointThatFewRunsReachIsHit) {
+  const auto test = [](Sim& sim) {
+    bool inside = false;
+    const bool rare = sim.random("rare").chance(1, 50);
+    alone_blocking([&](Process& p) {
+      require(!std::exchange(inside, true), "half done");
+      if (rare) block_on(p.crash_point("rare"));
+      inside = false;
+    })(sim);
+  };
+  ASSERT_TRUE(explore(test, {.runs = 9}).crash_points.empty());
+  expect_shrunk(test, "half done", 1, {.runs = 500, .faults = {"process.kill"}});
+}
+
+// Appends records of 700 bytes, and restarts after an error.
+void append_records(Process& p) {
+  const auto file = block_on(p.open("/f"));
+  while (
+      file &&
+      block_on((*file)->write_at(p.worker, (*file)->size().value_or(0), SharedBytes::zeros(700))) &&
+      block_on((*file)->sync_data(p.worker))) {
+    block_on(p.sleep(Duration::ms(200)));
+  }
+  block_on(p.crash());
+}
+
+TEST(OwnFindings, AnAppendCanBeTorn) {
+  const SimTest test = alone_blocking([](Process& p) {
+    require(block_on(p.read_file("/f")).value_or("").size() % 700 == 0, "a torn record");
+    append_records(p);
+  });
+  for (const char* kind : {"process.kill", "host.power-loss"})
+    expect_shrunk(test, "a torn record", 1, {.faults = {kind}});
+}
+
+TEST(OwnFindings, ADiskWorksAgainAfterTheHealing) {
+  const auto test = [](Sim& sim) {
+    sim.host("h");
+    sim.program("h", "p", blocking(append_records));
+    sim.verifier("h", blocking([](Process& p) {
+                   const auto file = must(block_on(p.open("/new")));
+                   require(block_on(file->sync_all(p.worker)).has_value(),
+                           "the disk is still broken");
+                 }));
+    sim.run();
+  };
+  for (const char* kind : {"disk.slow", "disk.error", "disk.cut", "fs.read-only"})
+    EXPECT_TRUE(prints(explore(test, {.runs = 500, .faults = {kind}}), "PASS"));
+}
+
+TEST(OwnFindings, ALivelockFails) {
+  const SimTest test = alone([](Process& p) -> Task<void> {
+    for (;;) co_await p.sleep(Duration());
+  });
+  EXPECT_TRUE(prints(replay(test, {}), "FAIL: virtual time has stopped"));
+}
+
+TEST(OwnFindingsDeathTest, ExitIsNoSuccess) {
+  EXPECT_EXIT(explore(at_third_start([] { std::exit(0); })).passed(), ::testing::ExitedWithCode(1),
+              "FaultPlan");
+}
+
 TEST(OwnFindings, ASeedRepeatsItsFailureAlone) {
   const SimTest test = at_third_start([] { require(false, "wrong"); });
   const SearchReport first = explore(test, {.first_seed = 1'000, .shrink_runs = 0});
@@ -138,8 +200,13 @@ TEST(OwnFindings, ASearchThatProvesNothingDoesNotPass) {
   const auto unchecked = [](Sim& sim) {
     sim.host("h");
     sim.program("h", "p", idle);
+    sim.verifier("h", blocking([](Process&) {}));
     sim.run();
   };
+  const SimTest wrong_port =
+      alone_blocking([](Process& p) { p.log(block_on(p.call("h", 1, "")).value_or("")); });
+  EXPECT_TRUE(prints(explore(wrong_port), "never held: a Process::call gets a reply"));
+  EXPECT_THROW(fault_plans(wrong_port), UsageError);
   EXPECT_TRUE(prints(explore(unchecked), "INCONCLUSIVE: the test checked nothing"));
   for (const char* when : {R"("1h")", R"({"crash_point": "nowhere"})"}) {
     EXPECT_TRUE(prints(replay(alone(idle), one_fault("process.kill", "p", when)),

@@ -72,6 +72,17 @@ TEST(OwnMisuse, WrongOptions) {
   }
 }
 
+template <class Main>
+constexpr bool kRunsAsBlockingCode = requires(Main main) { blocking(main); };
+static_assert(kRunsAsBlockingCode<void (*)(Process&)> && !kRunsAsBlockingCode<SimProgram>);
+
+TEST(OwnMisuse, ACancelledSleep) {
+  expect_refused("Process::sleep: its scope was cancelled", alone([](Process& p) {
+                   p.context.scope.cancel();
+                   return idle(p);
+                 }));
+}
+
 TEST(OwnMisuse, AKilledProgramThatKeepsWaiting) {
   const LeaksAllowed leaks;
   expect_refused("try_block_on: a killed program keeps waiting", alone_blocking([](Process&) {

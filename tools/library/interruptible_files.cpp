@@ -4,6 +4,7 @@ namespace drydock::library {
 namespace {
 
 constexpr Duration kSystemCall = Duration::us(5);  // Assumed.
+constexpr const char* kTornWrite = "file.torn-write";
 constexpr const char* kNoPoint = nullptr;
 
 template <class Object, class T, class... Arguments>
@@ -26,7 +27,8 @@ class InterruptibleFile final : public File {
   }
   Task<Result<void>> write_at(Worker& worker, std::int64_t offset, SharedBytes bytes) override {
     slot_.programs.recorder.output(slot_.process->id(), bytes.span());
-    return system_call(slot_, "file.write", *file_, &File::write_at, worker, offset, bytes);
+    return system_call(slot_, "file.write", *this, &InterruptibleFile::write_or_tear, worker,
+                       offset, bytes);
   }
   Task<Result<void>> sync_data(Worker& worker) override {
     return system_call(slot_, "file.sync", *file_, &File::sync_data, worker);
@@ -47,6 +49,26 @@ class InterruptibleFile final : public File {
   std::int64_t direct_alignment() const override { return file_->direct_alignment(); }
 
  private:
+  // Linux copies a write page by page, and a kill stops it between two pages (generic_perform_write
+  // in mm/filemap.c). Writeback can make the first pages durable at any time.
+  Task<Result<void>> write_or_tear(Worker& worker, std::int64_t offset, SharedBytes bytes) {
+    const std::int64_t first = offset / sim::kPageBytes;
+    const std::int64_t last = (offset + std::ssize(bytes) - 1) / sim::kPageBytes;
+    if (offset >= 0 && last > first) {
+      if (slot_.programs.awaited(slot_, kTornWrite)) {
+        const std::int64_t page =
+            slot_.programs.world.kernel().stream(kTornWrite).between(first + 1, last);
+        const SharedBytes start = bytes.slice(0, page * sim::kPageBytes - offset);
+        const Result<void> written = co_await file_->write_at(worker, offset, start);
+        if (!written) co_return written;
+        const Result<void> synced = co_await file_->sync_data(worker);
+        if (!synced) co_return synced;
+      }
+      co_await slot_.programs.reach(slot_, kTornWrite);
+    }
+    co_return co_await file_->write_at(worker, offset, bytes);
+  }
+
   std::unique_ptr<File> file_;
   Slot& slot_;
 };

@@ -41,6 +41,12 @@ FaultKind generated_kind(const std::string& call, const std::string& name) {
                      fmt::join(known, ", ")));
 }
 
+// Returns what a fault hits if it begins at a crash point of this program.
+std::string target_at(FaultKind kind, const std::string& program,
+                      const scenarios::Drill& topology) {
+  return entry_of(kind).subject == Subject::process ? program : host_named(topology, program);
+}
+
 template <class Items>
 auto one_of(RandomStream& random, const Items& items) {
   return items[random.below(items.size())];
@@ -74,8 +80,9 @@ PlanGenerator::PlanGenerator(const std::string& call, const SimTest& test,
 }
 
 void PlanGenerator::learn(std::shared_ptr<const RunRecord> run) {
-  for (const auto& [point, count] : run->crash_points)
-    crash_points_[point] = std::max(crash_points_[point], count);
+  for (const auto& [point, count] : run->crash_points) {
+    if (count > 0) crash_points_[point] = std::max(crash_points_[point], count);
+  }
   first_runs_.push_back(std::move(run));
 }
 
@@ -110,10 +117,8 @@ Duration PlanGenerator::draw_time(RandomStream& random) const {
 void PlanGenerator::draw_trigger(RandomStream& random, const faults::Plan& earlier,
                                  faults::Fault& fault) const {
   std::vector<decltype(crash_points_)::value_type> points;
-  const bool of_process = entry_of(fault.kind).subject == Subject::process;
   for (const auto& point : crash_points_) {
-    const std::string& program = point.first.first;
-    if (fault.on.value == (of_process ? program : host_named(topology(), program)))
+    if (fault.on.value == target_at(fault.kind, point.first.first, topology()))
       points.push_back(point);
   }
   if (!points.empty() && random.chance(2, 5)) {
@@ -155,7 +160,7 @@ void PlanGenerator::draw_members(RandomStream& random, faults::Fault& fault) con
     fault.parameters.link.loss_percent = random.between(1, 30);
   if (has("part") && random.chance(1, 2))
     fault.trouble.part = faults::DiskPart(random.below(faults::kPartsOfEveryDisk));
-  if (has("factor")) fault.trouble.factor = one_of(random, std::array{10, 100, 1'000});
+  if (has("factor")) fault.trouble.factor = one_of(random, std::array{10, 100});
   if (has("times")) fault.trouble.times = random.between(0, 2);
   if (has("late_by") && random.chance(1, 2))
     fault.trouble.late_by = draw_length(random, window_ / 2, 6);
@@ -180,12 +185,37 @@ FaultPlan PlanGenerator::of_seed(std::uint64_t seed) const {
   faults::Plan plan;
   for (std::int64_t count = random.between(1, max_faults_); count > 0; --count) {
     faults::Fault fault{.kind = one_of(random, swarm)};
+    // Slowdowns multiply, and a command keeps its delay. Several would outlast the healing.
+    if (fault.kind == FaultKind::disk_slow &&
+        std::ranges::count(plan.faults, fault.kind, &faults::Fault::kind) > 0)
+      continue;
     fault.on.value = one_of(random, targets_of(fault.kind));
     draw_trigger(random, plan, fault);
     draw_members(random, fault);
     plan.faults.push_back(std::move(fault));
   }
   return plan_of(seed, plan);
+}
+
+std::optional<FaultPlan> PlanGenerator::follow_up(const RunRecord& run) const {
+  if (std::ssize(run.faults.faults) >= max_faults_) return std::nullopt;
+  RandomStream random(run.plan.seed, "own-code/follow-up");
+  std::vector<faults::Fault> candidates;
+  for (const auto& [point, count] : run.crash_points) {
+    if (count == 0 || crash_points_.contains(point)) continue;
+    const faults::AtCrashPoint when{.occurrence = 1 + random.below(count),
+                                    .own_name = point.second};
+    for (const FaultKind kind : kinds_) {
+      const std::string target = target_at(kind, point.first, topology());
+      if (kind == FaultKind::disk_slow || std::ranges::count(targets_of(kind), target) == 0)
+        continue;
+      candidates.push_back({.kind = kind, .on = {.value = point.first}, .when = when});
+    }
+  }
+  if (candidates.empty()) return std::nullopt;
+  faults::Plan plan = run.faults;
+  draw_members(random, plan.faults.emplace_back(one_of(random, candidates)));
+  return plan_of(run.plan.seed, plan);
 }
 
 }  // namespace drydock::library

@@ -19,6 +19,9 @@ class PlanGenerator {
   PlanGenerator(const std::string& call, const SimTest& test, const SearchOptions& options);
 
   FaultPlan of_seed(std::uint64_t seed) const;
+  // If the run has reached a crash point that the first runs did not, returns its plan with one
+  // more fault there.
+  std::optional<FaultPlan> follow_up(const RunRecord& run) const;
   // Returns the runs of the seeds from 0 on. There is at least one.
   const std::vector<std::shared_ptr<const RunRecord>>& first_runs() const { return first_runs_; }
   const scenarios::Drill& topology() const { return first_runs_.front()->topology; }

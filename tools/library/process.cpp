@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "tools/library/assertions.hpp"
 #include "tools/library/programs.hpp"
 #include "tools/library/thread_state.hpp"
 
@@ -10,6 +11,7 @@ namespace library {
 namespace {
 
 constexpr Duration kRestartDelay = Duration::ms(100);
+constexpr const char* kSomeCallSucceeds = "a Process::call gets a reply";
 constexpr std::size_t kReadBytes = 1 << 20;
 
 // A message starts with its length. The end of the stream cannot mark its end, because a killed
@@ -36,7 +38,9 @@ Deadline deadline_after(MonotonicTime now, Duration length) {
   return length >= kNever - now ? kNever : now + std::max(length, Duration());
 }
 
-void check_path(const std::string& call, const std::string& path) {
+void check_path(const std::string& call, const Slot& slot, const std::string& path) {
+  if (slot.programs.world.hardware().machine(slot.program.host).files == nullptr)
+    misuse(call + ": host '" + slot.program.host + "' has no disk; use a host from Sim::host");
   if (!path.starts_with('/')) misuse(call + ": the path '" + path + "' must start with /");
 }
 
@@ -62,7 +66,11 @@ bool Process::healed() const { return programs_.healed; }
 
 Task<void> Process::sleep(Duration length) {
   const Deadline end = library::deadline_after(now(), length);
-  [[maybe_unused]] const Result<void> slept = co_await sleep_until(end);
+  const Result<void> slept = co_await sleep_until(end);
+  if (slept) co_return;
+  library::misuse(
+      "Process::sleep: its scope was cancelled; use sleep_for(), which returns that as an error, "
+      "or destroy the scope");
 }
 
 Task<void> Process::together(std::vector<Task<void>> tasks) {
@@ -72,12 +80,12 @@ Task<void> Process::together(std::vector<Task<void>> tasks) {
 }
 
 Task<Result<std::unique_ptr<File>>> Process::open(std::string path) {
-  library::check_path("Process::open", path);
+  library::check_path("Process::open", slot_, path);
   return context.files.open(worker, std::move(path), {.create = Create::if_missing});
 }
 
 Task<Result<std::string>> Process::read_file(std::string path) {
-  library::check_path("Process::read_file", path);
+  library::check_path("Process::read_file", slot_, path);
   const OpenOptions options{.mode = OpenMode::read_only};
   Result<std::unique_ptr<File>> file = co_await context.files.open(worker, path, options);
   if (!file) co_return file.error();
@@ -106,6 +114,7 @@ Endpoint Process::endpoint(const std::string& host, std::uint16_t port) const {
 Task<Result<std::string>> Process::call(std::string host, std::uint16_t port, std::string request,
                                         Duration timeout) {
   library::check_host("Process::call", programs_.declared, host);
+  sometimes(false, library::kSomeCallSucceeds);
   co_await programs_.reach(slot_, "net.request");
   programs_.recorder.output(slot_.process->id(), std::as_bytes(std::span(request)));
   const Endpoint server = endpoint(host, port);
@@ -114,7 +123,9 @@ Task<Result<std::string>> Process::call(std::string host, std::uint16_t port, st
   if (!stream) co_return stream.error();
   Result<void> sent = co_await (*stream)->write(library::framed(request), options.deadline);
   if (!sent) co_return sent.error();
-  co_return co_await library::receive_message(**stream, options.deadline);
+  Result<std::string> reply = co_await library::receive_message(**stream, options.deadline);
+  sometimes(reply.has_value(), library::kSomeCallSucceeds);
+  co_return reply;
 }
 
 Task<void> Process::serve(std::uint16_t port, Handler handler) {

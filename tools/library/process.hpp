@@ -42,7 +42,8 @@ class Process {
   MonotonicTime now() const { return context.clock.now(); }
   Task<void> sleep(Duration length);
 
-  // Runs the tasks concurrently, and returns when all of them have returned.
+  // Runs the tasks concurrently, and returns when all of them have returned. An exception that
+  // leaves one of them fails the run.
   Task<void> together(std::vector<Task<void>> tasks);
   template <class... Tasks>
   Task<void> together(Task<void> first, Tasks... others) {

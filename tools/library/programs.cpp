@@ -76,6 +76,13 @@ void Programs::arm(faults::ProcessHandle& process, const faults::AtCrashPoint& a
   slot.armed.push_back({at.own_name, before + at.occurrence, &wakeup});
 }
 
+bool Programs::awaited(const Slot& slot, const std::string& point) {
+  return !healed && std::ranges::any_of(slot.armed, [&](const Slot::ArmedPoint& armed) {
+    return armed.name == point &&
+           armed.occurrence == record_.crash_points[{slot.program.name, point}] + 1;
+  });
+}
+
 Task<void> Programs::reach(Slot& slot, std::string point) {
   if (healed) co_return;
   const std::uint64_t count = ++record_.crash_points[{slot.program.name, point}];

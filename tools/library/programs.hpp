@@ -38,6 +38,8 @@ class Programs final : private faults::Targets, private scenarios::WorldListener
   void start(Slot& slot);
   // Counts a crash point, and lets the faults begin that wait for it.
   Task<void> reach(Slot& slot, std::string point);
+  // Returns true if a fault waits for the next time that the program reaches the point.
+  bool awaited(const Slot& slot, const std::string& point);
   // Records what the last event has changed.
   void after_event();
 

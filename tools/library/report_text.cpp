@@ -81,14 +81,14 @@ std::ostream& operator<<(std::ostream& out, const RunReport& report) {
     out << (lines.size() < report.log().size() ? "The end of its log:\n" : "Its log:\n");
     for (const SimLogLine& line : lines) out << line << "\n";
   }
-  return out << report.verdict() << ": " << reports::plain_lines(report.message()) << "\n";
+  return out << report.verdict() << ": " << reports::plain_lines(report.message()) << std::endl;
 }
 
 std::ostream& operator<<(std::ostream& out, const SearchReport& report) {
   const std::string runs = fmt::format("{} run{}", report.runs, report.runs == 1 ? "" : "s");
   if (report.failure)
     return out << fmt::format("Seed {} failed, after {}.\n", report.seed, runs) << *report.failure;
-  library::print_counts(out, "Faults that took effect: ", report.faults);
+  library::print_counts(out, "Faults injected: ", report.faults);
   library::print_counts(out, "Faults at crash points: ", report.crash_points);
   return out << report.verdict << ": " << reports::plain_text(report.message) << " (" << runs
              << ")\n";

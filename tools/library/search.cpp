@@ -66,9 +66,9 @@ class Tally {
   void add(const RunRecord& run) {
     for (const auto& [what, held] : run.sometimes) sometimes_[what] |= held;
     for (const auto& [point, count] : run.crash_points) report_.crash_points[point.second] += 0;
+    checked_ |= run.checked;
     // A fault counts only if the test could have noticed its damage.
     if (run.unfinished || !run.checked) {
-      ++unchecked_;
       if (run.unfinished) why_unchecked_ = run.message;
       return;
     }
@@ -83,7 +83,7 @@ class Tally {
   // Returns why the runs do not justify a pass, or an empty string.
   std::string doubt() const {
     if (!why_unchecked_.empty()) return why_unchecked_;
-    if (unchecked_ == report_.runs) return kCheckedNothing;
+    if (!checked_) return kCheckedNothing;
     const std::string remedy = " took effect; add runs, or hosts and programs that it can hit";
     if (report_.faults.empty()) return "no fault" + remedy;
     for (const auto& [kind, count] : report_.faults) {
@@ -98,7 +98,7 @@ class Tally {
  private:
   SearchReport& report_;
   std::map<std::string, bool> sometimes_;
-  std::int64_t unchecked_ = 0;
+  bool checked_ = false;
   std::string why_unchecked_;
 };
 
@@ -132,6 +132,11 @@ SearchReport explore(const SimTest& test, const SearchOptions& options) {
         known ? plans.first_runs()[seed] : library::run_test(test, plans.of_seed(seed));
     tally.add(*run);
     if (fails(run, report.runs++ % library::kRepeatEvery == 0 || known)) return report;
+    if (const std::optional<FaultPlan> plan = plans.follow_up(*run)) {
+      const library::SharedRecord further = library::run_test(test, *plan);
+      tally.add(*further);
+      if (fails(further, false)) return report;
+    }
   }
   // A failure that the generator has seen counts, even if its seed was not asked for.
   for (const library::SharedRecord& run : plans.first_runs()) {
@@ -142,6 +147,19 @@ SearchReport explore(const SimTest& test, const SearchOptions& options) {
   report.verdict = SimVerdict::pass;
   report.message = "no check failed";
   return report;
+}
+
+void library::refuse_inconclusive(const std::string& call, const SimTest& test,
+                                  SearchOptions options) {
+  options.shrink_runs = 0;
+  const std::int64_t most = options.runs;
+  for (std::int64_t runs = 4;; runs *= 8) {
+    options.runs = std::min(runs, most);
+    const SearchReport report = explore(test, options);
+    if (report.verdict != SimVerdict::inconclusive) return;
+    if (runs >= most)
+      misuse(fmt::format("{}: {} runs prove nothing: {}", call, most, report.message));
+  }
 }
 
 FaultPlans::FaultPlans(const SimTest& test, const SearchOptions& options)

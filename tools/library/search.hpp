@@ -74,7 +74,7 @@ struct SearchOptions {
 struct SearchReport {
   SimVerdict verdict = SimVerdict::inconclusive;
   std::string message = {};
-  std::int64_t runs = 0;                  // Without repetitions and shrinking.
+  std::int64_t runs = 0;                  // The number of seeds.
   std::uint64_t seed = 0;                 // The seed of the last run.
   std::optional<RunReport> failure = {};  // The run that failed, after shrinking.
   // How many faults took effect, by kind, and at each crash point that a program reached.
@@ -100,6 +100,11 @@ class FaultPlans {
  private:
   std::shared_ptr<const library::PlanGenerator> generator_;
 };
+
+namespace library {
+// Searches until the result is conclusive. Throws UsageError if `options.runs` are not enough.
+void refuse_inconclusive(const std::string& call, const SimTest& test, SearchOptions options);
+}  // namespace library
 
 std::ostream& operator<<(std::ostream& out, SimVerdict verdict);
 std::ostream& operator<<(std::ostream& out, const FaultPlan& plan);

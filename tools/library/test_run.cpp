@@ -13,6 +13,8 @@
 namespace drydock::library {
 namespace {
 
+constexpr std::int64_t kEventsInInstantMax = 1'000'000;
+
 std::string type_of_current_exception() {
   const char* const mangled = abi::__cxa_current_exception_type()->name();
   const std::unique_ptr<char, void (*)(void*)> name(
@@ -52,6 +54,7 @@ class PhaseRunner {
     run_until(after(record_.phases.faults));
     programs_.scheduler.heal();
     programs_.healed = true;
+    reset_hosts_with_stopped_files();
 
     const Duration boot =
         std::ranges::max(record_.topology.hosts, {}, &scenarios::HostSpec::boot).boot;
@@ -73,6 +76,20 @@ class PhaseRunner {
  private:
   std::int64_t after(Duration length) const { return kernel_.now() + length.count_ns(); }
 
+  // A disk error can abort the journal or fail a mount. Only a new mount heals that.
+  void reset_hosts_with_stopped_files() {
+    const bool had_errors = std::ranges::count(record_.faults.faults, faults::FaultKind::disk_error,
+                                               &faults::Fault::kind) > 0;
+    for (const auto& machine : programs_.world.hardware().machines()) {
+      if (!machine->has_files()) continue;
+      sim::Mount& mount = machine->files->mount();
+      if (mount.space_now() ? !mount.journal().aborted() : !had_errors) continue;
+      programs_.recorder.log(machine->name(), "is reset to mount its file system again");
+      machine->host->panic();
+      machine->host->restore_power();
+    }
+  }
+
   void inspect() {
     programs_.after_event();
     unwind_if_over(record_);
@@ -84,6 +101,10 @@ class PhaseRunner {
   }
 
   bool step(std::int64_t limit_ns) {
+    if (std::exchange(instant_ns_, kernel_.now()) != kernel_.now()) events_in_instant_ = 0;
+    if (++events_in_instant_ > kEventsInInstantMax)
+      record_.fail("livelock",
+                   "virtual time has stopped; look for a loop whose waits take no time");
     inspect();
     if (kernel_.step(limit_ns)) return true;
     kernel_.run_until(limit_ns);
@@ -97,7 +118,6 @@ class PhaseRunner {
 
   void await_end(const Slot& slot, std::int64_t deadline_ns) {
     const std::string& name = slot.program.name;
-    record_.checked = true;
     while (!slot.finished) {
       if (slot.process == nullptr || slot.process->ending()) {
         record_.unfinished = true;
@@ -113,6 +133,8 @@ class PhaseRunner {
   RunRecord& record_;
   Programs& programs_;
   sim::Kernel& kernel_;
+  std::int64_t instant_ns_ = 0;
+  std::int64_t events_in_instant_ = 0;
 };
 
 void conclude(RunRecord& record) {
@@ -156,8 +178,9 @@ std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan) 
   auto record = std::make_shared<RunRecord>();
   record->plan = plan;
   std::ostringstream last_words;
-  last_words << "drydock: the test crashed under this plan; replay() it in a debugger:\n"
-             << plan << "\n";
+  last_words
+      << "drydock: the test crashed or called exit() under this plan; replay() it in a debugger:\n"
+      << plan << "\n";
   // After an abort, the run's memory is in an unknown state and is not freed.
   auto* run = new TestRun{*record};
   thread_state() = {.run = record.get()};
@@ -171,7 +194,9 @@ std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan) 
   });
   thread_state() = {};
   if (aborted) {
-    record->fail("abort", "abort() was called, as by a failed assert(); see standard error");
+    record->fail("abort",
+                 "abort() was called, as by a failed assert() or by block_on() in a destructor; "
+                 "see standard error");
     if (run != nullptr && run->programs) run->programs->recorder.finish();
   }
   if (!record->usage_error.empty()) throw UsageError(record->usage_error);

@@ -8,7 +8,7 @@
 namespace drydock::library {
 
 inline constexpr const char* kCheckedNothing =
-    "the test checked nothing; add a require(), an invariant, a client or a verifier";
+    "the test checked nothing; it has no invariant, and reached no require()";
 
 struct TestRun {
   // Implements Sim::run.

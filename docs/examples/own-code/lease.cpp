@@ -53,6 +53,7 @@ Task<Result<std::uint64_t>> increment(Process& p, BlockDevice& disk) {
   const std::uint64_t number = std::strtoull(to_text(*old).c_str(), nullptr, 10) + 1;
   std::string block = std::to_string(number);
   block.resize(kBlock);
+  co_await p.crash_point("counter read");
   const auto durably = WriteDurability::force_unit_access;
   const Result<void> done = co_await disk.write(p.worker, kCounterOffset, to_bytes(block), durably);
   if (!done) co_return done.error();

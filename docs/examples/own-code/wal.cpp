@@ -22,10 +22,12 @@ Task<void> serve_log(Process& p, bool fixed) {
 }
 
 Task<void> write_records(Process& p, std::vector<std::string>& acknowledged) {
-  for (int i = 0; !p.healed(); ++i) {
+  for (int i = 0;; ++i) {
+    const bool healed = p.healed();
     const std::string record = "<" + std::to_string(i) + ">";
     const Result<std::string> reply = co_await p.call("server", kPort, record);
     if (reply) acknowledged.push_back(record);
+    if (reply && healed) co_return;  // The run fails if the server never recovers.
     co_await p.sleep(Duration::ms(50));
   }
 }
@@ -45,7 +47,6 @@ int main(int argc, char** argv) {
     sim.client("writer", [&](Process& p) { return write_records(p, acknowledged); });
     sim.verifier("server", [&](Process& p) { return read_back(p, acknowledged); });
     sim.run();
-    sometimes(!acknowledged.empty(), "a record is acknowledged");
   };
   const SearchReport report = explore(test, {.runs = argc > 2 ? std::stoi(argv[2]) : 200});
   std::cout << report;

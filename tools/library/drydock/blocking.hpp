@@ -19,6 +19,14 @@ Task<void> run_blocking(std::function<void()> body);
 // Returns a program, a client or a verifier that runs `main` as blocking code.
 SimProgram blocking(std::function<void(Process&)> main);
 
+// Blocking code must return void. A coroutine would never start, and an error would be ignored.
+template <class Body>
+  requires(!std::is_void_v<std::invoke_result_t<Body>>)
+Task<void> run_blocking(Body must_return_void) = delete;
+template <class Main>
+  requires(!std::is_void_v<std::invoke_result_t<Main, Process&>>)
+SimProgram blocking(Main must_return_void) = delete;
+
 // Unwinds the stack if the process has been killed. Call it after C code that has used
 // try_block_on, before acting on its result.
 void stop_if_killed();

@@ -11,7 +11,9 @@ namespace drydock {
 
 // Returns a generator of the test's plans. They shrink to fewer and simpler faults. The call runs
 // the test a few times, so make it outside the property if the test does not depend on its inputs.
+// It throws UsageError if explore() would be inconclusive.
 inline rc::Gen<FaultPlan> fault_plans(const SimTest& test, const SearchOptions& options = {}) {
+  library::refuse_inconclusive("fault_plans", test, options);
   const FaultPlans plans(test, options);
   return [plans](rc::Random random, int /*size*/) {
     return rc::shrinkable::shrinkRecur(plans.of_seed(random.next() >> 32),
