@@ -89,7 +89,8 @@ def _translation_unit(path):
 
 def lint(root, paths):
     """Returns the findings in those of `paths` that are C++ and not released."""
-    new = sorted(set(paths) & set(guard.cpp_sources(root, guard.WITH_EXAMPLES)) - set(released_files.read(root)))
+    sources = set(guard.cpp_sources(root, guard.WITH_EXAMPLES))
+    new = sorted(set(paths) & sources - set(released_files.read(root)))
     units = sorted(linters.grouped(new, _translation_unit), key=len, reverse=True)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
         return [each for found in pool.map(lambda unit: _lint_together(root, unit), units) for each in found]
