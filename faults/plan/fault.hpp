@@ -27,6 +27,7 @@
 #include "engine/types/time.hpp"
 #include "faults/plan/disk_trouble.hpp"
 #include "faults/plan/parameters.hpp"
+#include "faults/plan/point_name.hpp"
 
 namespace drydock::faults {
 
@@ -128,7 +129,7 @@ struct AtCrashPoint {
   std::uint64_t one_in = 0;
   std::uint64_t seed = 0;
   // The name of a point in a user's own program. If it is not empty, `point` is unused.
-  std::string own_name = {};
+  PointName own_name = {};
   friend bool operator==(const AtCrashPoint&, const AtCrashPoint&) = default;
 };
 // Returns the first occurrence, counted from 1, that fires if each has a chance of 1 in `one_in`.

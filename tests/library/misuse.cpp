@@ -76,6 +76,19 @@ template <class Main>
 constexpr bool kRunsAsBlockingCode = requires(Main main) { blocking(main); };
 static_assert(kRunsAsBlockingCode<void (*)(Process&)> && !kRunsAsBlockingCode<SimProgram>);
 
+TEST(OwnMisuse, ALongCrashPointName) {
+  const auto test = [](std::size_t length) {
+    return alone([length](Process& p) { return p.crash_point(std::string(length, 'x')); });
+  };
+  const auto plan = [](std::size_t length) {
+    return one_fault("process.kill", "p",
+                     R"({"crash_point": ")" + std::string(length, 'x') + "\"}");
+  };
+  EXPECT_TRUE(replay(test(63), plan(63)).passed());
+  expect_refused("Process::crash_point: ", test(64));
+  expect_refused("FaultPlan::faults:", test(63), plan(64));
+}
+
 TEST(OwnMisuse, ACancelledSleep) {
   expect_refused("Process::sleep: its scope was cancelled", alone([](Process& p) {
                    p.context.scope.cancel();

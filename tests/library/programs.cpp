@@ -4,6 +4,12 @@
 
 namespace drydock::library_test {
 
+// Programs that were written against testbed.hpp can copy triggers as bytes, or make them
+// constexpr.
+static_assert(std::is_trivially_copyable_v<faults::Trigger>);
+constexpr faults::AtCrashPoint kConstantTrigger{CrashPoint::store_before_flush, 3};
+static_assert(kConstantTrigger.occurrence == 3);
+
 TEST(OwnPrograms, ARestartLosesCapturedState) {
   const SimTest test = alone([starts = 0](Process& p) mutable {
     p.log("!" + std::to_string(++starts) + "/" + std::to_string(p.incarnation()));

@@ -125,8 +125,8 @@ void PlanGenerator::draw_trigger(RandomStream& random, const faults::Plan& earli
     const auto [point, count] = one_of(random, points);
     fault.on.value = point.first;
     const std::uint64_t latest = random.chance(1, 4) ? std::min<std::uint64_t>(count, 3) : count;
-    fault.when =
-        faults::AtCrashPoint{.occurrence = 1 + random.below(latest), .own_name = point.second};
+    fault.when = faults::AtCrashPoint{.occurrence = 1 + random.below(latest),
+                                      .own_name = faults::PointName(point.second)};
   } else if (!earlier.faults.empty() && random.chance(1, 2)) {
     // These hit a recovery, or two replicas at nearly the same time.
     faults::AfterFault after{.index = earlier.faults.size() - 1};
@@ -204,7 +204,7 @@ std::optional<FaultPlan> PlanGenerator::follow_up(const RunRecord& run) const {
   for (const auto& [point, count] : run.crash_points) {
     if (count == 0 || crash_points_.contains(point)) continue;
     const faults::AtCrashPoint when{.occurrence = 1 + random.below(count),
-                                    .own_name = point.second};
+                                    .own_name = faults::PointName(point.second)};
     for (const FaultKind kind : kinds_) {
       const std::string target = target_at(kind, point.first, topology());
       if (kind == FaultKind::disk_slow || std::ranges::count(targets_of(kind), target) == 0)

@@ -158,6 +158,10 @@ Task<void> Process::answer(std::unique_ptr<Stream> stream, const Handler& handle
 
 Task<void> Process::crash_point(std::string point) {
   library::check_name("Process::crash_point", point, ". ");
+  if (point.size() > faults::PointName::kLengthMax) {
+    library::misuse(fmt::format("Process::crash_point: '{}' is too long; use at most {} characters",
+                                point, faults::PointName::kLengthMax));
+  }
   return programs_.reach(slot_, std::move(point));
 }
 

@@ -72,8 +72,8 @@ void Programs::arm(faults::ProcessHandle& process, const faults::AtCrashPoint& a
   Slot& slot = *running_as(process);
   // An occurrence that was drawn from odds counts from the start of the incarnation.
   const std::uint64_t before =
-      at.one_in > 0 ? record_.crash_points[{slot.program.name, at.own_name}] : 0;
-  slot.armed.push_back({at.own_name, before + at.occurrence, &wakeup});
+      at.one_in > 0 ? record_.crash_points[{slot.program.name, at.own_name.text()}] : 0;
+  slot.armed.push_back({at.own_name.text(), before + at.occurrence, &wakeup});
 }
 
 bool Programs::awaited(const Slot& slot, const std::string& point) {

@@ -76,7 +76,7 @@ class Tally {
       if (run.fault_facts[i].began_ns < 0) continue;
       ++report_.faults[run.fault_facts[i].kind];
       if (const auto* const at = std::get_if<faults::AtCrashPoint>(&run.faults.faults[i].when))
-        ++report_.crash_points[at->own_name];
+        ++report_.crash_points[at->own_name.text()];
     }
   }
 

@@ -56,8 +56,8 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
     return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
-  const std::string_view name =
-      point.own_name.empty() ? drydock::name_of(point.point) : point.own_name;
+  const std::string name =
+      point.own_name.empty() ? std::string(drydock::name_of(point.point)) : point.own_name.text();
   if (point.one_in > 0) return {{"crash_point", name}, {"one_in", point.one_in}};
   return {{"crash_point", name}, {"occurrence", point.occurrence}};
 }

@@ -146,7 +146,11 @@ BetweenTimes read_between(const JsonAt& json) {
 }
 
 faults::AtCrashPoint read_crash_point(const JsonAt& json, const Drill& drill) {
-  if (!drill.own_programs.empty() && !json.text().empty()) return {.own_name = json.text()};
+  if (!drill.own_programs.empty()) {
+    if (json.text().size() > faults::PointName::kLengthMax)
+      json.refuse(fmt::format("must have at most {} characters", faults::PointName::kLengthMax));
+    return {.own_name = faults::PointName(json.text())};
+  }
   const auto point = faults::crash_point_named(json.text());
   if (point) return {.point = *point};
   json.refuse("unknown crash point; see 'drydock list'" + did_you_mean<CrashPoint>(json.text()));
