@@ -155,6 +155,7 @@ class Broker : private FrameServer::Handler,
     if (!groups) co_return failed("the groups can't be loaded", groups.error());
     Result<void> delays = co_await delay_file_.load(worker_);
     if (!delays) co_return failed("the delay offsets can't be loaded", delays.error());
+    schedule_.offsets_loaded();
     if (before_load_) {
       Result<void> ready = co_await before_load_();
       if (!ready) co_return failed("the store can't be loaded", ready.error());
@@ -244,7 +245,8 @@ class Broker : private FrameServer::Handler,
     co_await metadata_.close();
     if (serving_) {  // Else another broker may have the store.
       co_await groups_file_.save(worker_);
-      co_await delay_file_.save(worker_);
+      if (!configuration_.store.behaviour.has(ReleaseRule::stop_skips_delay_offsets))
+        co_await delay_file_.save(worker_);
       co_await topics_file_.save(worker_);
       co_await offsets_file_.save(worker_);
     }

@@ -41,6 +41,7 @@ engine_broker_sources += files(
   'tables/state_checksum.cpp',
   'tables/subscription_groups.cpp',
   'tables/system_topics.cpp',
+  'tables/topic_attributes.cpp',
   'tables/topics.cpp',
   'tiered/tiered_store.cpp',
 )

@@ -29,7 +29,9 @@ std::optional<RegisterBrokerBody> restricted_topics(const RegisterBrokerBody& bo
   if ((allowed & kBoth) == kBoth) return std::nullopt;
   RegisterBrokerBody restricted = body;
   for (TopicConfig& topic : restricted.topics)
-    topic.permissions = is_4_9(broker.release()) ? allowed : topic.permissions & allowed;
+    topic.permissions = has_rule(broker.release(), ReleaseRule::broker_permission_replaces_topics)
+                            ? allowed
+                            : topic.permissions & allowed;
   return restricted;
 }
 

@@ -1,6 +1,7 @@
 #include "engine/broker/slave_metadata.hpp"
 
 #include "engine/runtime/poll_grid.hpp"
+#include "engine/types/known_losses.hpp"
 
 namespace drydock {
 
@@ -28,7 +29,11 @@ SlaveMetadata::SlaveMetadata(Context& context, Endpoint self, const StoreConfigu
       asked_(context.clock.now()) {}
 
 Task<void> SlaveMetadata::run() {
-  const PollGrid looks(context_.clock, context_.random, "metadata-look", kFirstSync, kLook);
+  // RocketMQ 4 asks at every look.
+  const bool often = behaviour_.has(ReleaseRule::slave_copies_metadata_often);
+  if (often) period_ = Duration::ms(1);
+  const PollGrid looks(context_.clock, context_.random, "metadata-look",
+                       often ? Duration::s(3) : kFirstSync, often ? Duration::s(10) : kLook);
   asked_ = asked_ + context_.random.first_tick("metadata", period_, period_) - period_;
   for (bool retries = false;;) {
     // The first look at which more than a period is over.
@@ -87,6 +92,10 @@ Task<bool> SlaveMetadata::pull(Part part) {
   }
   co_await part.file->save(worker_);
   co_return true;
+}
+
+bool SlaveMetadata::take_topics(std::string_view text) {
+  return tables_.topics.follow(text, slave_loses_topics(behaviour_));
 }
 
 bool SlaveMetadata::take_offsets(std::string_view text) {

@@ -74,7 +74,7 @@ class SlaveMetadata {
   Task<void> pull_all();
   // True: this slave now knows what the master knows.
   Task<bool> pull(Part part);
-  bool take_topics(std::string_view text) { return tables_.topics.follow(text); }
+  bool take_topics(std::string_view text);
   bool take_offsets(std::string_view text);
   bool take_delays(std::string_view text) { return tables_.delays.read(text); }
   bool take_groups(std::string_view text) { return tables_.groups.follow(text); }

@@ -58,7 +58,15 @@ std::string unknown_text(std::string_view key, RocketMqRelease release) {
 
 // Reports a key that only other releases have. It is a plain warning unless the key could change
 // the answer of a drill in those releases.
-void note_other_release(std::string_view key, RocketMqRelease release, Notes& notes) {
+void note_other_release(std::string_view key, std::string_view value, RocketMqRelease release,
+                        Notes& notes) {
+  const std::string mode = missing_mode_text(key, release);
+  // Released versions of Drydock only warn for 4.9, and their exit status must be kept.
+  if (!mode.empty() && equal_ignoring_case(trimmed(value), "true") &&
+      !version_of(release).starts_with("4.9.")) {
+    return notes.add_stopping(Severity::error, mode,
+                              "remove the key, or choose such a release with --rocketmq");
+  }
   const bool matters = find_honoured(key) != nullptr || find_refused(key) != nullptr ||
                        std::ranges::count(unsimulated_keys(), key, &UnsimulatedKey::name) > 0;
   notes.add(
@@ -101,7 +109,7 @@ void note_plug_in(const TieredConfiguration& tiered, Notes& notes) {
                        "set its latency and bandwidth in topology.object_store of a scenario");
   } else {
     notes.add(Severity::unsimulated,
-              "Drydock simulates no plug-in except the tiered storage of RocketMQ 5");
+              "Drydock simulates no plug-in except the tiered storage of RocketMQ 5.3 and later");
   }
 }
 
@@ -282,8 +290,9 @@ void check_start(ConfigurationResult& result) {
              "remove the line");
   }
   // BrokerController passes the address on before the store has made its replication client.
-  if (!is_4_9(configuration.release()) && !configuration.ha.is_elected() &&
-      settings.is("brokerRole", "SLAVE") && !settings.get("haMasterAddress").value.empty()) {
+  if (!has_rule(configuration.release(), ReleaseRule::slave_uses_master_address) &&
+      !configuration.ha.is_elected() && settings.is("brokerRole", "SLAVE") &&
+      !settings.get("haMasterAddress").value.empty()) {
     Notes(settings.get("haMasterAddress").line, "haMasterAddress", result.notes)
         .add(Severity::assumed,
              "a slave of RocketMQ 5 never replicates with this key, but Drydock's does",
@@ -336,11 +345,9 @@ BrokerConfiguration defaults_of(RocketMqRelease release) {
     if (key != nullptr && find_key_in(key->name, release) == &difference.row)
       key->set(configuration, difference.row.default_text);
   }
-  if (is_4_9(release)) {
-    // 4.9 lacks these keys, and does not behave like their later defaults.
-    configuration.store.read_uncommitted = true;
+  // A release without this key does not behave like its later default.
+  if (!has_key(release, "autoMessageVersionOnTopicLen"))
     configuration.store.auto_message_version_on_topic_len = false;
-  }
   return configuration;
 }
 
@@ -353,8 +360,12 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
   Notes notes(line, key, into);
   const RocketMqRelease release = configuration.release();
   const KeyState state = state_of(key, release);
-  if (state == KeyState::unknown) return notes.add(Severity::warning, unknown_text(key, release));
-  if (state == KeyState::of_other_release) return note_other_release(key, release, notes);
+  if (state == KeyState::unknown) {
+    // A setting of a drill has no line, and is meant to have an effect.
+    const bool refused = line == 0 && find_old_spelling(key) != nullptr;
+    return notes.add(refused ? Severity::error : Severity::warning, unknown_text(key, release));
+  }
+  if (state == KeyState::of_other_release) return note_other_release(key, value, release, notes);
 
   const ConfigurationProperty& property = *find_key_in(key, release);
   const HonouredKey* const honoured = find_honoured(key);
@@ -385,7 +396,7 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
   } else if (is_access_control_key(key)) {
     if (!equal_ignoring_case(text, "true")) return;
     notes.add_stopping(Severity::assumed, "Drydock assumes that all clients are authorised",
-                       key == "aclEnable" && release >= RocketMqRelease::v5_3_3
+                       key == "aclEnable" && !has_rule(release, ReleaseRule::reads_acl_enable)
                            ? rocketmq_name(release) +
                                  " does not read this key either, so set "
                                  "authenticationEnabled and authorizationEnabled"
@@ -427,10 +438,10 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
           "write \\\\ or / for a backslash in a path");
     } else if (const int last = last_lines[entry.key]; last != entry.line) {
       notes.add(Severity::warning, "line " + std::to_string(last) + " overrides this line");
-    } else if (state_of(entry.key) == KeyState::unknown) {
+    } else if (state_of(entry.key, release) == KeyState::unknown) {
       note_unknown_key(entry, last_lines, release, notes);
     } else if (state_of(entry.key, release) == KeyState::of_other_release) {
-      note_other_release(entry.key, release, notes);
+      note_other_release(entry.key, entry.value, release, notes);
     } else {
       if (entry.utf8_letters && !entry.value.contains('#')) {
         notes.add(Severity::warning,

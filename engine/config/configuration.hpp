@@ -113,6 +113,9 @@ struct BrokerConfiguration {
   TieredConfiguration tiered;
   std::int32_t broker_permission = 6;  // brokerPermission: 4 allows reads, and 2 allows writes.
 
+  bool serves_pulls_as_slave() const {
+    return slave_read_enable || store.behaviour.has(ReleaseRule::slave_always_serves_pulls);
+  }
   RocketMqRelease release() const { return store.behaviour.release(); }
   // A master is 0, whatever brokerId says.
   std::int64_t effective_broker_id() const { return ha.role == BrokerRole::slave ? broker_id : 0; }

@@ -95,8 +95,9 @@ bool set_broker_role(Configuration& configuration, std::string_view value) {
 
 // This accepts every plug-in. set_broker_property reports those that are not simulated.
 bool set_plug_in(Configuration& configuration, std::string_view value) {
-  configuration.tiered.enabled = value == "org.apache.rocketmq.tieredstore.TieredMessageStore" &&
-                                 !is_4_9(configuration.release());
+  configuration.tiered.enabled =
+      value == "org.apache.rocketmq.tieredstore.TieredMessageStore" &&
+      !has_rule(configuration.release(), ReleaseRule::lacks_current_tiered_store);
   return true;
 }
 
@@ -769,6 +770,7 @@ std::span<const RefusedKey> refused_keys() { return kRefused; }
 std::span<const OldSpelling> old_spellings() { return kOldSpellings; }
 
 const HonouredKey* find_honoured(std::string_view name) {
+  if (const OldSpelling* const old = find_old_spelling(name)) name = old->name;
   return find_key(kHonoured, name, &HonouredKey::name);
 }
 const RefusedKey* find_refused(std::string_view name) {
@@ -778,9 +780,16 @@ const OldSpelling* find_old_spelling(std::string_view name) {
   return find_key(kOldSpellings, name, &OldSpelling::old_name);
 }
 
+std::string_view spelling_in(RocketMqRelease release, std::string_view name) {
+  const OldSpelling* const old = find_key(kOldSpellings, name, &OldSpelling::name);
+  return old != nullptr && has_key(release, old->old_name) ? old->old_name : name;
+}
+
 KeyState state_of(std::string_view name, RocketMqRelease release) {
   if (find_key_in(name, release) == nullptr)
-    return find_key_anywhere(name) == nullptr ? KeyState::unknown : KeyState::of_other_release;
+    return find_key_anywhere(name) == nullptr || find_old_spelling(name) != nullptr
+               ? KeyState::unknown
+               : KeyState::of_other_release;
   if (find_honoured(name) != nullptr) return KeyState::honoured;
   return find_refused(name) != nullptr ? KeyState::refused : KeyState::accepted_without_effect;
 }

@@ -47,6 +47,8 @@ std::span<const RefusedKey> refused_keys();
 std::span<const OldSpelling> old_spellings();
 
 // nullptr if the name is not in the list.
+// Returns the old spelling of a key if the release reads that one, and otherwise the key.
+std::string_view spelling_in(RocketMqRelease release, std::string_view name);
 const HonouredKey* find_honoured(std::string_view name);
 const RefusedKey* find_refused(std::string_view name);
 const OldSpelling* find_old_spelling(std::string_view name);

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "engine/config/promise_list.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock {
 
@@ -33,6 +34,8 @@ void add_reading(const Settings& settings, PromiseList& list) {
     list.add({"slaveReadEnable"},
              "A consumer that lags far behind may be sent to a slave, which may have fewer "
              "messages than the master.");
+  } else if (has_rule(settings.release(), ReleaseRule::slave_always_serves_pulls)) {
+    list.add({"slaveReadEnable"}, "Consumers read from a slave only while the master is down.");
   } else if (mode != ReplicationMode::acting_master) {  // That mode's own guarantee names the key.
     list.add({"slaveReadEnable"},
              "Slaves refuse every pull, so nothing can be consumed while the master is down.");

@@ -1,6 +1,7 @@
 #include <cstdint>
 
 #include "engine/config/promise_list.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock {
 
@@ -52,7 +53,7 @@ void add_async_flush(const Settings& settings, PromiseList& list) {
 // S 7.2, 7.3; errors of the flush: S 0.
 void add_sync_flush(const Settings& settings, PromiseList& list) {
   const std::string after_failure =
-      settings.release() >= RocketMqRelease::v5_3_4_snapshot
+      has_rule(settings.release(), ReleaseRule::retries_failed_writes)
           ? "tries again. The retry can succeed without the data, and then the send gets SEND_OK."
           : "still returns SEND_OK.";
   list.add({"flushDiskType"},
@@ -139,13 +140,14 @@ void add_warm_up(const Settings& settings, PromiseList& list) {
 
 // S 8.
 void add_visibility(const Settings& settings, PromiseList& list) {
-  if (is_4_9(settings.release()) || settings.is("readUnCommitted", "true")) {
+  if (settings.is("readUnCommitted", "true")) {
     list.add({"readUnCommitted"},
              "Consumers see messages that are neither flushed nor confirmed, so they may consume a "
              "message that is lost later.");
     return;
   }
-  const bool sync = settings.is("flushDiskType", "SYNC_FLUSH");
+  const bool sync = settings.is("flushDiskType", "SYNC_FLUSH") &&
+                    !has_rule(settings.release(), ReleaseRule::dispatches_unflushed);
   const ReplicationMode mode = replication_mode_of(settings);
   if (mode != ReplicationMode::classic && mode != ReplicationMode::acting_master) return;
   list.add({"flushDiskType", "readUnCommitted"},

@@ -47,7 +47,7 @@ void add_ignored(const Settings& settings, PromiseList& list) {
   }
 }
 
-void add_sync_master_of_4_9(const Settings& settings, PromiseList& list) {
+void add_sync_master_with_one_slave(const Settings& settings, PromiseList& list) {
   list.add({"brokerRole", slave_timeout_key(settings)},
            copies(2) + ", but not that they have flushed it." + too_late(settings));
   list.add({"brokerRole", "haSlaveFallbehindMax"},
@@ -60,7 +60,8 @@ void add_sync_master_of_4_9(const Settings& settings, PromiseList& list) {
 
 // H 1.6, 1.7; S 7.4.
 void add_sync_master(const Settings& settings, PromiseList& list) {
-  if (is_4_9(settings.release())) return add_sync_master_of_4_9(settings, list);
+  if (has_rule(settings.release(), ReleaseRule::sync_master_awaits_one_slave))
+    return add_sync_master_with_one_slave(settings, list);
   const std::int64_t needed = settings.number("inSyncReplicas");
   if (needed <= 1) {
     list.add({"brokerRole", "inSyncReplicas"},
@@ -149,11 +150,9 @@ void add_dledger(const Settings& settings, PromiseList& list) {
   list.add({"enableDLegerCommitLog", "flushDiskType"},
            "SEND_OK means that a majority of the group has the message in memory. DLedger ignores "
            "flushDiskType, so a power loss of all brokers at once can lose acknowledged messages.");
-  if (dledger_damages_queues(Behaviour(settings.release()))) {
-    list.add({"enableDLegerCommitLog"}, std::string(kDamagedQueuesLoss));
-  }
-  // Only in 4.9 does a candidate learn at once that a killed peer will not vote.
-  const std::string seconds = is_4_9(settings.release()) ? "4 to 11" : "6 to 11";
+  list.add({"enableDLegerCommitLog"}, dledger_queue_loss(Behaviour(settings.release())));
+  const std::string seconds =
+      has_rule(settings.release(), ReleaseRule::refused_vote_fails_at_once) ? "4 to 11" : "6 to 11";
   list.add({"enableDLegerCommitLog"},
            "If the master fails, a group of three or more elects another one in " + seconds +
                " s, or later if the followers' logs differ or their votes split. Producers find it "

@@ -57,4 +57,14 @@ std::string releases_with_key(std::string_view name) {
   return versions.size() == 1 ? text : text.append(" to ").append(versions.back());
 }
 
+std::string missing_mode_text(std::string_view key, RocketMqRelease release) {
+  const std::string mode = key == "enableControllerMode"      ? "Controller"
+                           : key == "enableDLegerCommitLog"   ? "DLedger"
+                           : key == "enableSlaveActingMaster" ? "slave-acting-master"
+                                                              : "";
+  if (mode.empty() || has_key(release, key)) return "";
+  return rocketmq_name(release) + " has no " + mode + " mode, which exists in " +
+         releases_with_key(key);
+}
+
 }  // namespace drydock

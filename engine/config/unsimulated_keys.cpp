@@ -1,4 +1,5 @@
 #include "engine/config/unsimulated_keys.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock {
 
@@ -30,11 +31,12 @@ std::span<const UnsimulatedKey> unsimulated_keys() {
        }},
       {"disappearTimeAfterStart", "above 0", "periodic registration starts later", every_drill,
        [](const Settings& s) { return s.number("disappearTimeAfterStart") > 0; }},
-      {"enableAcceleratedRecovery", "true, in 5.5.1",
+      {"enableAcceleratedRecovery", "true, since 5.5.0",
        "recovery does not check the records before the checkpoint", every_drill,
        [](const Settings& s) {
          // Earlier releases use the key only with the RocksDB store.
-         return s.release() >= RocketMqRelease::v5_5_1 && s.is("enableAcceleratedRecovery", "true");
+         return has_rule(s.release(), ReleaseRule::accelerates_file_recovery) &&
+                s.is("enableAcceleratedRecovery", "true");
        }},
       {"enableBuildConsumeQueueConcurrently", "true", "several threads build the ConsumeQueues",
        every_drill,

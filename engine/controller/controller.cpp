@@ -251,7 +251,10 @@ class Controller final : private FrameServer::Handler, private RaftListener {
   Task<void> elect(std::string broker_name) {
     const ControllerRequest request{.code = RequestCode::controller_elect_master,
                                     .broker_name = std::move(broker_name)};
-    for (int attempt = 0; attempt < configuration_.elect_master_max_retry_count; ++attempt) {
+    const int attempts = configuration_.behaviour.has(ReleaseRule::controller_elects_once)
+                             ? 1
+                             : configuration_.elect_master_max_retry_count;
+    for (int attempt = 0; attempt < attempts; ++attempt) {
       const ControllerDecision decision = co_await execute(request);
       if (decision.response.code == ResponseCode::success) co_return;
     }

@@ -144,7 +144,10 @@ class RaftCore {
   void send(RaftMessage message);
   void release_messages();
   bool is_quorum(int count) const { return count > options_.members / 2; }
-  RaftTerm last_term() const { return log_.term_at(log_.last_index()); }
+  RaftTerm last_term() const { return std::max(claimed_term_, log_.term_at(log_.last_index())); }
+  void claim_term();
+  bool elects_slowly() const { return options_.behaviour.has(ReleaseRule::dledger_elects_slowly); }
+  std::optional<RaftVoteResult> compare_logs(const RaftMessage& request) const;
   Progress& progress_of(RaftMember member) { return progress_[static_cast<std::size_t>(member)]; }
   bool keeps_acknowledged_entries() const {
     return options_.behaviour.hardened(BehaviourSwitch::raft_acks_before_sync);
@@ -224,12 +227,15 @@ class RaftCore {
   // 10 ms from `loop_at_` on.
   std::optional<Round> round_;
   Deadline loop_at_;
-  Deadline vote_at_;                  // When a candidate starts its next round.
-  Deadline heartbeat_at_;             // When a leader starts its next round.
-  Deadline step_down_at_;             // From then on, a leader steps down after a failed round.
-  Deadline leader_lost_at_;           // When a follower becomes a candidate.
-  RaftTerm largest_term_ = -1;        // The largest term that this member has heard of.
-  bool raise_term_now_ = false;       // The loop raises the term without starting a round.
+  Deadline vote_at_;             // When a candidate starts its next round.
+  Deadline heartbeat_at_;        // When a leader starts its next round.
+  Deadline step_down_at_;        // From then on, a leader steps down after a failed round.
+  Deadline leader_lost_at_;      // When a follower becomes a candidate.
+  RaftTerm largest_term_ = -1;   // The largest term that this member has heard of.
+  bool raise_term_now_ = false;  // The loop raises the term without starting a round.
+  RaftTerm claimed_term_ = -1;   // See ReleaseRule::dledger_claims_current_term. It is not stored.
+  MonotonicTime vote_began_;
+  Duration vote_cost_;  // The length of the last round of votes, if the release adds it to a pause.
   bool raise_term_for_vote_ = false;  // The next round of votes runs in a new term.
 
   std::vector<Progress> progress_;  // One per member, while this member is the leader.

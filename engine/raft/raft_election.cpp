@@ -75,7 +75,9 @@ void RaftCore::campaign() {
                                 .last_term = last_term()};
   RaftMessage own_vote = answer_vote(own_request);
   const std::int64_t extra_ms = random_.between(0, kVoteIntervalMsMax - 1);
-  start_round(RaftCall::vote, kVoteWaitMin + Duration::ms(extra_ms));
+  vote_began_ = now_;
+  start_round(RaftCall::vote,
+              (elects_slowly() ? Duration::s(3) : kVoteWaitMin) + Duration::ms(extra_ms));
   present(round_).answered = 0;
   present(round_).largest_term =
       last_term();  // It exceeds the current term if the term file was lost.
@@ -148,21 +150,24 @@ bool RaftCore::round_is_decided() const {
 }
 
 void RaftCore::finish_vote_round(const Round& round) {
+  const bool slowly = elects_slowly();
+  if (slowly) vote_cost_ = now_ - vote_began_;
   raise_term_for_vote_ = false;
   if (round.largest_term > vote_.term) {
     raise_term_for_vote_ = true;
     vote_at_ = draw_vote_time();
     become_candidate(round.largest_term);
   } else if (round.other_leader) {
+    raise_term_for_vote_ = slowly;
     vote_at_ = draw_vote_time() + kLeaderTimeout;
   } else if (!is_quorum(round.valid)) {
     vote_at_ = draw_vote_time();
-  } else if (!is_quorum(round.valid - round.better_logs)) {
+  } else if (!slowly && !is_quorum(round.valid - round.better_logs)) {
     vote_at_ = draw_vote_time() + Duration::ms(kVoteIntervalMsMax);
   } else if (is_quorum(round.accepted)) {
     become_leader();
   } else if (!is_quorum(round.accepted + round.not_ready)) {
-    raise_term_for_vote_ = true;
+    raise_term_for_vote_ = !slowly || !is_quorum(round.accepted + round.better_logs);
     vote_at_ = draw_vote_time();
   }
   // In the remaining case the peers are about to adopt this term, and the loop asks again at once.
@@ -185,15 +190,20 @@ RaftMessage RaftCore::answer_vote(const RaftMessage& request) {
   return response;
 }
 
-// The order of the checks is DLedger's: it compares the logs before it looks at the term.
+// Returns the reason to refuse a candidate whose log is worse than this member's.
+std::optional<RaftVoteResult> RaftCore::compare_logs(const RaftMessage& request) const {
+  if (options_.bug == RaftBug::votes_for_stale_log) return std::nullopt;
+  if (request.last_term < last_term()) return RaftVoteResult::expired_log_term;
+  if (request.last_term == last_term() && request.last_index < log_.last_index())
+    return RaftVoteResult::shorter_log;
+  return std::nullopt;
+}
+
+// The order of the checks is DLedger's. Since 0.2, it compares the logs before the terms.
 RaftVoteResult RaftCore::decide_vote(const RaftMessage& request) {
   const bool same_last_term = request.last_term == last_term();
-  if (options_.bug != RaftBug::votes_for_stale_log) {
-    if (request.last_term < last_term()) return RaftVoteResult::expired_log_term;
-    if (same_last_term && request.last_index < log_.last_index()) {
-      return RaftVoteResult::shorter_log;
-    }
-  }
+  const std::optional<RaftVoteResult> stale = compare_logs(request);
+  if (stale && !elects_slowly()) return *stale;
   if (request.term < vote_.term) return RaftVoteResult::expired_vote_term;
   if (request.term > vote_.term) {
     adopt_term_soon(request.term);
@@ -204,6 +214,7 @@ RaftVoteResult RaftCore::decide_vote(const RaftMessage& request) {
     return leader_ != kNoMember ? RaftVoteResult::already_has_leader
                                 : RaftVoteResult::already_voted;
   }
+  if (stale) return *stale;
   if (request.term < last_term()) return RaftVoteResult::term_smaller_than_log;
   if (request.peer != options_.self && is_taking_leadership() && same_last_term &&
       log_.last_index() >= request.last_index) {
@@ -223,7 +234,7 @@ RaftCode RaftCore::answer_heartbeat(const RaftMessage& request) {
   }
   if (leader_ == kNoMember) {
     leader_ = request.peer;
-    raise_term_for_vote_ = false;
+    if (!elects_slowly()) raise_term_for_vote_ = false;
     if (std::exchange(options_.first_vote_delay, {}) > Duration()) vote_at_ = now_;
     // The loop of a real follower drifts, so two followers do not time out at the same instant.
     const std::int64_t phase_ns = random_.between(1, kRoleLoopPeriod.count_ns());
@@ -242,7 +253,7 @@ Deadline RaftCore::draw_vote_time() {
   const std::int64_t wait_ms = is_taking_leadership()
                                    ? random_.between(kTakeIntervalMsMin, kTakeIntervalMsMax - 1)
                                    : random_.between(kVoteIntervalMsMin, kVoteIntervalMsMax - 1);
-  return now_ + Duration::ms(wait_ms);
+  return now_ + vote_cost_ + Duration::ms(wait_ms);
 }
 
 // The term does not change here. Only `campaign` raises it.

@@ -255,9 +255,14 @@ class RaftNode::Driver : private FrameServer::Handler {
     // (NettyRemotingClient.invokeAsync). A candidate therefore waits for a killed peer's vote.
     if (!body && request.call == RaftCall::vote &&
         body.error().code() != ErrorCode::connection_reset &&
-        options_.behaviour.since(RocketMqRelease::v5_3_0)) {
+        !options_.behaviour.has(ReleaseRule::refused_vote_fails_at_once)) {
       co_return;
     }
+    // In DLedger 0.1, only a refused connection completes a failed vote.
+    if (!body && request.call == RaftCall::vote &&
+        body.error().code() != ErrorCode::connection_refused &&
+        options_.behaviour.has(ReleaseRule::dledger_elects_slowly))
+      co_return;
     if (body) {
       std::optional<RaftMessage> decoded = decode_dledger_response(request, as_text(body->span()));
       if (decoded) {

@@ -202,10 +202,12 @@ RaftCode RaftCore::truncate_log(const RaftMessage& request) {
   }
   RaftIndex keep = request.entry.index;
   // A delayed request must not remove entries that the same leader has sent since.
-  if (keeps_acknowledged_entries() && last_term() == vote_.term) keep = log_.last_index();
+  if (keeps_acknowledged_entries() && log_.term_at(log_.last_index()) == vote_.term)
+    keep = log_.last_index();
   if (commits_are_final()) keep = std::max(keep, committed_);
   if (keep < log_.last_index()) last_write_ = log_.truncate_after(keep);
   committed_ = std::min(committed_, keep);
+  claim_term();
   follow_commit(request);
   return RaftCode::success;
 }
@@ -219,8 +221,14 @@ RaftCode RaftCore::put_from_leader(const RaftMessage& request) {
   }
   last_write_ = log_.put(entry);
   committed_ = std::min(committed_, entry.index - 1);
+  claim_term();
   follow_commit(request);
   return RaftCode::success;
+}
+
+void RaftCore::claim_term() {
+  if (options_.behaviour.has(ReleaseRule::dledger_claims_current_term) && !follows_term_rules())
+    claimed_term_ = vote_.term;
 }
 
 void RaftCore::follow_commit(const RaftMessage& request) {

@@ -133,7 +133,7 @@ struct HaConfiguration {
     if (waits_for_set(behaviour)) return controlled.members_min;
     if (controller_mode) return in_sync_replicas;
     if (role != BrokerRole::sync_master) return 1;
-    if (is_4_9(behaviour.release())) return 2;
+    if (behaviour.has(ReleaseRule::sync_master_awaits_one_slave)) return 2;
     const bool never_alone = behaviour.hardened(BehaviourSwitch::ha_sync_waits_for_nobody);
     const std::int32_t copies =
         lowers_copies() ? std::max(controlled.members_min, 1) : in_sync_replicas;

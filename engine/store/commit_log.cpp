@@ -368,7 +368,7 @@ Task<Result<void>> CommitLog::sync(Worker& worker, PhysicalOffset from, Physical
 
 bool CommitLog::failed_flush_advances() const {
   return behaviour_.faithful(BehaviourSwitch::flush_error_advances_position) &&
-         !behaviour_.since(RocketMqRelease::v5_3_4_snapshot);
+         !behaviour_.has(ReleaseRule::retries_failed_writes);
 }
 
 Result<void> CommitLog::flush_failed(PhysicalOffset at, Error error) {

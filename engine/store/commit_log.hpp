@@ -136,6 +136,7 @@ class CommitLog {
   std::int64_t flushed_store_ms() const { return flushed_store_ms_; }
   // The log has a record of that time, which a clock that steps back may not have reached again.
   void note_store_ms(std::int64_t ms) { latest_store_ms_ = std::max(latest_store_ms_, ms); }
+  const Behaviour& behaviour() const { return behaviour_; }
   // A flush failed and the hardened behaviour stopped the log.
   bool stopped() const { return stopped_; }
 

@@ -147,7 +147,7 @@ Result<ConsumeQueue::Appended> ConsumeQueue::write_failed(UnitFile& file,
   if (error.code() == ErrorCode::cancelled) return error;
   context_.observer.log(LogLevel::error, "can't write to " + files_.path_of(file.start));
   if (options_.behaviour.hardened(BehaviourSwitch::queue_write_error_advances_position) ||
-      options_.behaviour.since(RocketMqRelease::v5_3_4_snapshot)) {
+      options_.behaviour.has(ReleaseRule::retries_failed_writes)) {
     return error;
   }
   wrote_unit(file, unit);
@@ -170,7 +170,7 @@ Task<Result<void>> ConsumeQueue::flush(Worker& worker, std::int32_t least_pages)
     if (outcome.error().code() == ErrorCode::cancelled) co_return outcome;
     outcome = flush_failed(outcome.error());
     if (options_.behaviour.hardened(BehaviourSwitch::flush_error_advances_position) ||
-        options_.behaviour.since(RocketMqRelease::v5_3_4_snapshot)) {
+        options_.behaviour.has(ReleaseRule::retries_failed_writes)) {
       co_return outcome;
     }
   }

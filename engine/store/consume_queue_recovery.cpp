@@ -146,7 +146,8 @@ Task<Result<void>> ConsumeQueue::destroy(Worker& worker) {
 
 Task<Result<void>> ConsumeQueue::correct_min(Worker& worker, PhysicalOffset log_start) {
   const Behaviour& behaviour = options_.behaviour;
-  if (is_4_9(behaviour.release()) && behaviour.faithful(BehaviourSwitch::queue_counts_filler) &&
+  if (behaviour.has(ReleaseRule::keeps_expired_minimum) &&
+      behaviour.faithful(BehaviourSwitch::queue_counts_filler) &&
       behaviour.faithful(BehaviourSwitch::queue_gap_shifts_numbers) && has_files()) {
     Result<std::optional<UnitPosition>> live =
         co_await first_live_unit(worker, files_.files().front(), log_start);

@@ -38,11 +38,12 @@ Task<Result<void>> Dispatcher::dispatch(Worker& worker, DispatchRequest request)
 void Dispatcher::note_unit(const DispatchRequest& request, ConsumeQueue::Appended appended) {
   checkpoint_.note_dispatched(request.store_ms, request.unit.physical);
   if (behaviour_.faithful(BehaviourSwitch::checkpoint_ahead_of_queues) &&
-      behaviour_.before(RocketMqRelease::v5_5_1)) {
+      !behaviour_.has(ReleaseRule::checkpoint_has_offset)) {
     checkpoint_.set_logics_ms(request.store_ms);
   }
   // The flush of a replica does not know the times of what it flushes.
-  if (kind_ == LogKind::replica) checkpoint_.set_physical_ms(request.store_ms);
+  if (kind_ == LogKind::replica && !behaviour_.has(ReleaseRule::replica_checkpoint_stays))
+    checkpoint_.set_physical_ms(request.store_ms);
   if (appended == ConsumeQueue::Appended::written) queues_.advanced().set();
 }
 

@@ -83,10 +83,18 @@ Task<void> GroupCommitService::commit() {
 }
 
 Task<bool> GroupCommitService::flush_to(PhysicalOffset end) {
-  for (int i = 0; i < kFlushRetries && log_.flushed_to() < end && !log_.stopped(); ++i) {
+  const bool twice = log_.behaviour().has(ReleaseRule::group_commit_tries_twice);
+  for (int i = 0; i < (twice ? 2 : kFlushRetries) && log_.flushed_to() < end && !log_.stopped();
+       ++i) {
     Result<void> flushed = co_await log_.flush(worker_, 0);
     if (cancelled(flushed)) co_return false;
+    if (i == 1 && log_.behaviour().has(ReleaseRule::second_flush_not_checked) &&
+        !reading_.empty()) {
+      auto& first = static_cast<FlushRequest&>(*reading_.front());
+      if (first.end() == end) first.answer_with(FlushAnswer::timed_out);
+    }
     if (log_.flushed_to() >= end || log_.stopped()) break;
+    if (twice) continue;
     Result<void> slept = co_await sleep_for(context_.clock, kFlushRetryPause);
     if (!slept) co_return false;
   }

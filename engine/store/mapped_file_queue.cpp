@@ -1,5 +1,6 @@
 #include "engine/store/mapped_file_queue.hpp"
 
+#include "engine/types/release_rules.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
 namespace drydock {
@@ -26,7 +27,8 @@ Task<Result<void>> MappedFileQueue<Offset>::load(Worker& worker, RocketMqRelease
   std::erase_if(*entries, [](const FileInfo& info) { return info.is_directory; });
   for (std::size_t i = 0; i < entries->size(); ++i) {
     const FileInfo info = (*entries)[i];
-    if (info.size == 0 && i + 1 == entries->size() && !is_4_9(release)) {
+    if (info.size == 0 && i + 1 == entries->size() &&
+        !has_rule(release, ReleaseRule::empty_file_prevents_start)) {
       Result<void> removed = co_await context_.files.remove(worker, directory_ + "/" + info.name);
       if (!removed) co_return removed;
       continue;

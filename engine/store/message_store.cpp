@@ -50,8 +50,10 @@ VisibleTo visible_to(const StoreConfiguration& configuration) {
       configuration.behaviour.faithful(BehaviourSwitch::ha_ships_unflushed)) {
     return VisibleTo::appended;
   }
-  const bool flushed =
-      configuration.flush_disk_type == FlushDiskType::sync_flush && !configuration.read_uncommitted;
+  const bool flushed = configuration.flush_disk_type == FlushDiskType::sync_flush &&
+                       !configuration.read_uncommitted &&
+                       (configuration.controlled || configuration.dledger ||
+                        !configuration.behaviour.has(ReleaseRule::dispatches_unflushed));
   return flushed ? VisibleTo::flushed : VisibleTo::appended;
 }
 
@@ -60,8 +62,10 @@ VisibleTo visible_to(const StoreConfiguration& configuration) {
 bool dispatches_from_queue_end(const StoreConfiguration& configuration) {
   if (configuration.recheck_reput_offset_from_cq) return true;
   const Behaviour& behaviour = configuration.behaviour;
-  return !configuration.dledger && is_4_9(behaviour.release()) &&
-         behaviour.faithful(BehaviourSwitch::recovery_skips_record_at_queue_end);
+  return behaviour.has(ReleaseRule::start_dispatches_from_queue_end) &&
+         behaviour.faithful(configuration.dledger
+                                ? BehaviourSwitch::dledger_recovery_damages_queues
+                                : BehaviourSwitch::recovery_skips_record_at_queue_end);
 }
 
 LogKind log_kind(const StoreConfiguration& configuration) {
@@ -293,8 +297,11 @@ Task<Result<void>> MessageStore::start() {
   queue_flush_scope_.spawn(queue_flush_.run());
   log_.start(service_scope_);
   // RocketMQ 4.9 writes the checkpoint only after it has flushed all queues or a full index file.
-  if (!is_4_9(configuration_.behaviour.release())) service_scope_.spawn(checkpoint_.run());
+  if (!configuration_.behaviour.has(ReleaseRule::checkpoint_follows_queue_flush))
+    service_scope_.spawn(checkpoint_.run());
   service_scope_.spawn(retention_.run());
+  if (configuration_.behaviour.has(ReleaseRule::watches_disk_separately))
+    service_scope_.spawn(retention_.watch_disk());
   Result<void> created = co_await abort_.create(worker_, context_.scope.process().id());
   if (!created) co_return created;
   phase_ = Phase::serving;
@@ -403,6 +410,8 @@ PutStatus MessageStore::check_sizes(const IncomingMessage& message) const {
 PutStatus MessageStore::check_batch(const IncomingMessage& batch) const {
   const std::string_view delay = find_property(as_text(batch.properties.span()), property::kDelay);
   if ((batch.sys_flag & sys_flag::kTransactionMask) != 0 ||
+      (configuration_.dledger &&
+       configuration_.behaviour.has(ReleaseRule::dledger_blocks_send_thread)) ||
       parse_decimal<std::int32_t>(delay).value_or(0) > 0) {
     return PutStatus::message_illegal;
   }
@@ -489,7 +498,7 @@ Task<BatchPutResult> MessageStore::append_batch(Worker& worker, IncomingMessage 
     co_return result;
   }
   const std::int64_t room = configuration_.mapped_file_size_commit_log - kBlankBytes;
-  if (configuration_.behaviour.since(RocketMqRelease::v5_3_4_snapshot))
+  if (configuration_.behaviour.has(ReleaseRule::drops_batch_properties))
     batch.properties = SharedBytes();
   EncodedBatch encoded =
       encode_batch(content_of(batch), batch.body.span(), std::min(room, kBatchRecordsBytesMax));
@@ -530,7 +539,7 @@ Task<Result<void>> MessageStore::append_raw(Worker& worker, PhysicalOffset at, S
 
 void MessageStore::note_appended(bool wait_store_ok) {
   const bool sync = group_commit_ != nullptr;
-  const bool always = configuration_.behaviour.before(RocketMqRelease::v5_3_2);
+  const bool always = configuration_.behaviour.has(ReleaseRule::every_put_wakes_flush);
   const bool wakes_commit = always || configuration_.wake_commit_when_put_message;
   const bool wakes_flush = always || configuration_.wake_flush_when_put_message;
   // With the pool and ASYNC_FLUSH a put is the commit's matter, and the flush is the commit's.
@@ -552,7 +561,9 @@ Task<PutStatus> MessageStore::await_flush(PutResult placed, bool wait_store_ok) 
   }
   FlushRequest request(placed.offset + placed.bytes);
   group_commit_->submit(request);
-  const Deadline deadline = context_.clock.now() + configuration_.sync_flush_timeout;
+  const Deadline deadline = configuration_.behaviour.has(ReleaseRule::flush_wait_has_no_timeout)
+                                ? kNever
+                                : context_.clock.now() + configuration_.sync_flush_timeout;
   Result<void> answered = co_await request.answered().wait(deadline);
   if (!answered && answered.error().code() == ErrorCode::cancelled) {
     co_return PutStatus::unknown_error;

@@ -1,4 +1,5 @@
 #include "engine/store/put_status.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock {
 
@@ -29,7 +30,8 @@ ResponseCode response_code_of(PutStatus status, RocketMqRelease release) {
     case PutStatus::message_illegal: return ResponseCode::message_illegal;
     case PutStatus::properties_size_exceeded: return ResponseCode::message_illegal;
     case PutStatus::os_page_cache_busy:
-      return is_4_9(release) ? ResponseCode::system_error : ResponseCode::system_busy;
+      return has_rule(release, ReleaseRule::busy_put_is_system_error) ? ResponseCode::system_error
+                                                                      : ResponseCode::system_busy;
     case PutStatus::create_mapped_file_failed: return ResponseCode::system_error;
     case PutStatus::in_sync_replicas_not_enough:
     case PutStatus::unknown_error: return ResponseCode::system_error;

@@ -60,7 +60,7 @@ Task<std::int32_t> QueueFlushService::next_round() {
   const std::int64_t first_ms =
       context_.clock.wall_now().count_ms() + (interval_ - head_start).count_ms();
   const bool checkpoint_waits =
-      behaviour_.since(RocketMqRelease::v5_5_1) &&
+      behaviour_.has(ReleaseRule::checkpoint_has_offset) &&
       checkpoint_.dispatched_offset().value() > checkpoint_.fields().logics_offset;
   if (!queues_.has_unflushed() && !checkpoint_waits && !stop_.is_set()) {
     queues_.advanced().reset();
@@ -100,7 +100,8 @@ Task<bool> QueueFlushService::flush(std::int32_t least_pages, int rounds) {
   const bool exact =
       least_pages == 0 && behaviour_.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
   // Since 5.5, only a periodic thorough flush advances the checkpoint, even if that flush fails.
-  const bool by_offset = behaviour_.since(RocketMqRelease::v5_5_1) && rounds != kRoundsAtStop;
+  const bool by_offset =
+      behaviour_.has(ReleaseRule::checkpoint_has_offset) && rounds != kRoundsAtStop;
   const PhysicalOffset covered = checkpoint_.dispatched_offset();
   const std::int64_t covered_ms =
       exact || by_offset ? checkpoint_.dispatched_ms() : checkpoint_.fields().logics_ms;

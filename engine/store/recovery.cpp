@@ -13,7 +13,7 @@ namespace {
 
 // Whether the queues are taken for complete after an orderly stop.
 bool trusts_queues(const Behaviour& behaviour) {
-  return behaviour.before(RocketMqRelease::v5_3_2) &&
+  return behaviour.has(ReleaseRule::clean_start_trusts_queues) &&
          behaviour.faithful(BehaviourSwitch::recovery_skips_record_at_queue_end);
 }
 
@@ -131,7 +131,7 @@ class Walk {
   // 5.3.0 does not compare the length of a record with the rest of its file. A message fails a
   // later check then, but of a blank record only the magic is looked at.
   Task<Result<bool>> passes_for_blank(LogFilePointer file, std::int64_t at) {
-    if (!options_.behaviour.before(RocketMqRelease::v5_3_2)) co_return false;
+    if (!options_.behaviour.has(ReleaseRule::accepts_overlong_blank)) co_return false;
     if (file->size - at < kBlankBytes) co_return false;
     Result<ByteChain> loaded = co_await file->map->load(worker_, at, kBlankBytes);
     if (!loaded) co_return loaded.error();
@@ -190,7 +190,7 @@ Task<Result<std::size_t>> orderly_start_file(Worker& worker, StoreParts& parts,
   constexpr std::size_t kLastFiles = 3;
   const auto& files = parts.log.files().files();
   if (trusts_queues(options.behaviour)) co_return files.size() - std::min(kLastFiles, files.size());
-  if (!options.behaviour.since(RocketMqRelease::v5_3_4_snapshot)) co_return known;
+  if (!options.behaviour.has(ReleaseRule::clean_start_checks_first_record)) co_return known;
   for (std::size_t i = known; i > 0; --i) {
     const LogFilePointer file = files[i];
     RecordReader reader(worker, file, options.content_check, options.entries.has_value());
@@ -218,7 +218,7 @@ bool may_start_at(std::int64_t store_ms, std::int64_t offset, const StoreParts& 
   if (store_ms == 0) return false;
   if (options.index == IndexNeeds::every_message && store_ms > checkpoint.index_ms) return false;
   if (options.last_stop == StopKind::orderly) return offset <= parts.queues.known_to();
-  if (options.behaviour.before(RocketMqRelease::v5_5_1))
+  if (!options.behaviour.has(ReleaseRule::checkpoint_has_offset))
     return store_ms <= recovery_timestamp(checkpoint, IndexNeeds::nothing);
   return checkpoint.logics_offset > 0 ? offset <= checkpoint.logics_offset
                                       : store_ms <= checkpoint.logics_ms;
@@ -231,7 +231,7 @@ Task<Result<std::size_t>> checked_start_file(Worker& worker, StoreParts& parts,
   constexpr std::size_t kFilesByDefault = 10;
   const auto& files = parts.log.files().files();
   std::size_t earliest = 0;
-  if (options.behaviour.since(RocketMqRelease::v5_4_0) && !options.entries) {
+  if (options.behaviour.has(ReleaseRule::recovery_limits_files) && !options.entries) {
     const std::size_t most =
         options.files_max > 0 ? static_cast<std::size_t>(options.files_max) : kFilesByDefault;
     earliest = files.size() - std::min(most, files.size());
@@ -266,7 +266,7 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
   const auto& files = parts.log.files().files();
   std::vector<PhysicalOffset> starts;
   for (const LogFilePointer& file : files) starts.push_back(file->start);
-  if (options.behaviour.since(RocketMqRelease::v5_3_4) &&
+  if (options.behaviour.has(ReleaseRule::recovery_checks_start_file) &&
       options.behaviour.faithful(BehaviourSwitch::checkpoint_ahead_of_queues) &&
       !options.bugs.has(SeededBug::recovery_starts_at_newest_file)) {
     Result<std::size_t> start = co_await checked_start_file(worker, parts, options);
@@ -296,6 +296,14 @@ Task<Result<std::size_t>> find_start_file(Worker& worker, StoreParts& parts,
 
 bool damages_queues(const RecoveryOptions& options) {
   return options.entries && dledger_damages_queues(options.behaviour);
+}
+
+// Returns true if DLedger's recovery dispatches no record.
+bool skips_walk(const RecoveryOptions& options) {
+  const Behaviour& behaviour = options.behaviour;
+  return options.entries && behaviour.faithful(BehaviourSwitch::dledger_recovery_damages_queues) &&
+         (behaviour.has(ReleaseRule::dledger_recovery_dispatches_nothing) ||
+          behaviour.has(ReleaseRule::dledger_recovery_rejects_records));
 }
 
 // Returns the offset up to which the entries are known to be committed. If recovery does not damage
@@ -336,9 +344,10 @@ Task<Result<bool>> ends_with_unfinished_file(Worker& worker, StoreParts& parts) 
 std::int64_t assumed_queues_end(const StoreParts& parts, const RecoveryOptions& options,
                                 std::int64_t known_to) {
   if (options.bugs.has(SeededBug::recovery_keeps_units_behind_log)) return -1;
-  if (options.behaviour.before(RocketMqRelease::v5_3_4)) return known_to;
+  if (!options.behaviour.has(ReleaseRule::recovery_checks_start_file)) return known_to;
   if (!damages_queues(options)) return parts.queues.known_to();
-  if (options.behaviour.before(RocketMqRelease::v5_5_1) || options.last_stop == StopKind::orderly)
+  if (!options.behaviour.has(ReleaseRule::checkpoint_has_offset) ||
+      options.last_stop == StopKind::orderly)
     return known_to;
   // Source: ConsumeQueueStore.getDispatchFromPhyOffset and truncateDirty.
   return std::min(parts.checkpoint.fields().logics_offset, parts.queues.known_to());
@@ -405,11 +414,12 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
   }
 
   const std::int64_t known_to = parts.queues.known_to();
-  Walk walk(worker, parts, options, known_to, limit);
+  Walk walk(worker, parts, options, known_to, skips_walk(options) ? PhysicalOffset() : limit);
   Result<void> walked = co_await walk.run(*start);
   if (!walked) co_return walked.error();
   const bool flushes_queues =
-      !is_4_9(options.behaviour.release()) ||
+      !options.behaviour.has(ReleaseRule::recovery_leaves_queues_unflushed) ||
+      options.behaviour.legacy_timing() ||
       options.behaviour.hardened(BehaviourSwitch::checkpoint_ahead_of_queues);
   if (after_crash && flushes_queues) {
     Result<void> flushed = co_await parts.queues.flush(worker, 0, kFlushRoundsMax);
@@ -426,7 +436,8 @@ Task<Result<RecoveryResult>> recover_store(Worker& worker, StoreParts& parts,
     result.dispatched_to = file != nullptr ? file->start : parts.log.min_offset();
   }
   if (options.entries) {
-    result.dispatched_to = std::min(result.end, committed_end(options, known_to));
+    const PhysicalOffset committed = committed_end(options, known_to);
+    result.dispatched_to = skips_walk(options) ? committed : std::min(result.end, committed);
     result.end = options.entries->end;
   }
   if (after_crash && options.bugs.has(SeededBug::recovery_appends_behind_hole)) {

@@ -42,6 +42,20 @@ Task<void> RetentionService::run() {
   }
 }
 
+Task<void> RetentionService::watch_disk() {
+  Worker& worker = context_.workers.add("DiskCheckScheduledThread");
+  const PollGrid grid(context_.clock, context_.random, "disk-check", Duration::s(1),
+                      Duration::s(10));
+  for (;;) {
+    Result<void> slept = co_await sleep_until(grid.next_after(context_.clock.now()));
+    if (!slept) co_return;
+    Result<SpaceInfo> space =
+        co_await context_.files.space(worker, configuration_.commit_log_path());
+    const std::optional<std::int32_t> percent = space ? used_percent(*space) : std::nullopt;
+    note_full(flags_.disk_full, percent > retention_.levels.warning_level, percent);
+  }
+}
+
 Task<Result<void>> RetentionService::clean() {
   // With a deleteWhen that is not a list of numbers, RocketMQ's CleanCommitLogService throws in
   // every round, before it looks at the disk.

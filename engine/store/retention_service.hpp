@@ -29,6 +29,8 @@ class RetentionService {
 
   // Until cancelled.
   Task<void> run();
+  // Marks the disk as full or free every 10 s, independently of run(), until it is cancelled.
+  Task<void> watch_disk();
 
   // An operator wants expired files gone now: that is so for the next 20 rounds.
   void delete_manually() { manual_rounds_ = 20; }

@@ -10,8 +10,8 @@ namespace {
 // The default comes first: of names that are equally near to a mistyped one, it is suggested.
 constexpr auto kPresets = std::to_array<std::string_view>(
     {"rocketmq-5.3.3", "rocketmq-5.5.1", "rocketmq-5.4.0", "rocketmq-5.3.4", "rocketmq-5.3.2",
-     "rocketmq-5.3.1", "rocketmq-5.3.0", "rocketmq-4.9.8", "rocketmq-4.9.4",
-     "rocketmq-5.3.4-snapshot", "hardened"});
+     "rocketmq-5.3.1", "rocketmq-5.3.0", "rocketmq-5.2.0", "rocketmq-5.1.4", "rocketmq-4.9.8",
+     "rocketmq-4.9.4", "rocketmq-4.8.0", "rocketmq-4.5.2", "rocketmq-5.3.4-snapshot", "hardened"});
 constexpr std::string_view kFaithfulPrefix = "rocketmq-";
 constexpr std::string_view kHardenedPrefix = "hardened-";
 
@@ -288,6 +288,11 @@ constexpr std::array<BehaviourText, kSwitches> kTexts = {{
      "later",
      "such a send gets FLUSH_SLAVE_TIMEOUT, which says that the message may be stored",
      "scenarios/dledger/windows/failed-but-stored.json", "DLedgerCommitLog"},
+    {"topic.slave-fails-on-attributes",
+     "in 5.3.2 and 5.3.3, a slave deletes its topics when it synchronises, and stops copying at "
+     "the first one with an attribute. After a failover, the new master lacks topics",
+     "a slave copies every topic, as in the other releases",
+     "scenarios/controller/windows/lost-topics.json", "SlaveSynchronize, apache/rocketmq#9403"},
 }};
 
 }  // namespace

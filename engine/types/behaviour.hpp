@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-#include "engine/types/release.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock {
 
@@ -58,6 +58,7 @@ enum class BehaviourSwitch : std::uint16_t {
   dledger_accepts_torn_entry,
   dledger_recovery_damages_queues,
   dledger_timeout_is_error,
+  topic_slave_fails_on_attributes,
   count_,
 };
 
@@ -106,8 +107,7 @@ class Behaviour {
   bool faithful(BehaviourSwitch which) const { return !hardened(which); }
   // A faithful switch does what this release does. A hardened switch takes precedence over it.
   RocketMqRelease release() const { return release_; }
-  bool since(RocketMqRelease release) const { return release_ >= release; }
-  bool before(RocketMqRelease release) const { return release_ < release; }
+  bool has(ReleaseRule rule) const { return has_rule(release_, rule); }
 
   // With legacy timing, the engine waits, retries and saves exactly as in Drydock 0.1, even where
   // RocketMQ differs. It exists so that a stored drydock-repro-2 file replays as it was recorded.

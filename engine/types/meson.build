@@ -8,6 +8,7 @@ engine_store_sources += files(
   'memory_pool.cpp',
   'nearest_name.cpp',
   'release.cpp',
+  'release_rules.cpp',
   'reservation_status.cpp',
   'result.cpp',
   'run_properties.cpp',

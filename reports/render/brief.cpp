@@ -366,6 +366,7 @@ Brief brief_of(const DrillResult& result) {
     describe_study(result, brief);
   } else {
     describe_drill(result, brief);
+    add_notes("Risk", result.facts.risks, brief.notes);
   }
   // The notices on a cluster have assumptions that decide the answer.
   add_notes("Note", result.facts.notices, brief.notes,

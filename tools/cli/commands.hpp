@@ -61,6 +61,7 @@ int list_bugs();
 int list_configuration();
 int list_drills();
 int list_faults();
+int list_releases();
 // The steps of a takeover and their transitions, as docs/reference/fencing.md has them.
 int list_fencing();
 // Prints docs/reference/metrics.md.

@@ -36,6 +36,8 @@ constexpr ListSubject kListSubjects[] = {
     {"faults", "Every kind of fault, with an example", print_subject<list_faults>},
     {"fencing", "The steps of a fenced takeover, as Markdown", print_subject<list_fencing>},
     {"metrics", "The metrics of expectations, as Markdown", print_subject<list_metrics>},
+    {"releases", "The differences between releases of RocketMQ, as Markdown",
+     print_subject<list_releases>},
     {"drills", "The shipped drills, with their titles", print_subject<list_drills>},
     {"cli", "The reference of all commands, as Markdown", print_reference<markdown_reference>},
     {"man", "The manual page", print_reference<man_page>},

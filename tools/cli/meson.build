@@ -6,6 +6,7 @@ cli_sources = files(
   'cluster_arguments.cpp',
   'compare_arguments.cpp',
   'configuration_page.cpp',
+  'releases_page.cpp',
   'confirm.cpp',
   'confirm_arguments.cpp',
   'confirm_plans.cpp',

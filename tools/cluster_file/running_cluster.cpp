@@ -10,6 +10,7 @@
 #include "engine/wire/request_connection.hpp"
 #include "engine/wire/topic_route.hpp"
 #include "scenarios/src/readers/conf_dump.hpp"
+#include "scenarios/src/readers/container_start.hpp"
 #include "scenarios/src/readers/machines.hpp"
 #include "scenarios/src/readers/read_input.hpp"
 #include "scenarios/src/readers/referenced_file.hpp"
@@ -121,16 +122,9 @@ void read_running_cluster(const std::string& name_server, scenarios::ClusterInpu
   const std::vector<AdminServer> brokers = registered_brokers({"the name server", address});
   std::set<std::string> versions;
   for (const AdminServer& broker : brokers) versions.insert(running_version(broker));
-  const std::string& oldest = *versions.begin();
-  const bool supported = release_named(oldest).has_value();
-  const RocketMqRelease other = oldest.starts_with('4') ? RocketMqRelease::v4_9_0 : kDefaultRelease;
-  input.values[scenarios::kReleaseName] = {supported ? oldest : std::string(version_of(other)),
-                                           "--from " + address};
-  if (!supported || versions.size() > 1) {
-    input.missing.push_back(
-        {fmt::format("--from {}: the brokers run {}; choose one supported release with --rocketmq",
-                     address, fmt::join(versions, " and ")),
-         scenarios::kReleaseName});
+  for (const std::string& version : versions) {
+    readers::add_release({version, "--from " + address},
+                         fmt::format("--from {}: the version {}", address, version), input);
   }
   for (const AdminServer& broker : brokers)
     readers::read_dump({broker.address, ask_admin(broker, kGetBrokerConfig)}, input);

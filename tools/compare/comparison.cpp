@@ -196,6 +196,38 @@ std::string grown_stage(const CommonCell& cell) {
   return text;
 }
 
+// Returns the `findings` of one result whose fault the `other` result has tried, without having it
+// among `its` findings.
+std::vector<StoredLoss> absent_from(const StoredResult& other, const std::vector<StoredLoss>& its,
+                                    std::vector<StoredLoss> findings) {
+  std::erase_if(findings, [&](const StoredLoss& loss) {
+    // A cell without a group in its name stands for all groups.
+    const auto is_same = [&loss](const StoredLoss& old) {
+      return old.name == loss.name &&
+             (old.cell == loss.cell || old.cell == old.name || loss.cell == loss.name);
+    };
+    return std::ranges::count(other.faults_selected, loss.name) == 0 ||
+           std::ranges::any_of(its, is_same) || std::ranges::count(other.unanswered, loss.cell) > 0;
+  });
+  return findings;
+}
+
+// Adds the harm that only one result reports, and that no gate measures.
+void note_own_harm(const char* name, const StoredResult& result, const StoredResult& other,
+                   std::vector<std::string>& notes) {
+  // A fault that loses messages is not listed as an outage too.
+  for (const StoredLoss& outage :
+       absent_from(other, other.losses, absent_from(other, other.outages, result.outages))) {
+    notes.push_back(single_line(fmt::format("{}: only in {} do writes never resume if {}.",
+                                            outage.name, name, outage.condition)));
+  }
+  for (const std::string& risk : result.known_losses) {
+    if (std::ranges::count(other.known_losses, risk) == 0)
+      notes.push_back(fmt::format("Only {} reports this known loss, which no gate measures. {}",
+                                  name, single_line(risk)));
+  }
+}
+
 std::vector<std::string> notes_about(const StoredResult& base, const StoredResult& next,
                                      const std::vector<CommonCell>& cells) {
   std::vector<std::string> notes;
@@ -228,11 +260,8 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
   }
   if (!next.losses.empty() && base.faults_selected.empty())
     notes.emplace_back("BASE did not try NEW's loss windows, so they are not compared.");
-  for (const std::string& risk : next.known_losses) {
-    if (std::ranges::count(base.known_losses, risk) == 0)
-      notes.push_back("Only NEW reports this known loss, which no gate measures. " +
-                      single_line(risk));
-  }
+  note_own_harm("NEW", next, base, notes);
+  note_own_harm("BASE", base, next, notes);
   if (base.first_release != next.first_release) {
     notes.push_back(fmt::format(
         "{} is from the first release, in which brokers started and stopped at once. Run the other "
@@ -287,17 +316,9 @@ Comparison comparison_of(const StoredResult& base, const StoredResult& next,
                         .notes = notes_about(base, next, cells),
                         .unsimulated = next.unsimulated,
                         .incomplete = what_is_missing(base, next, cells)};
-  for (const StoredLoss& loss : next.losses) {
-    // A cell without a group in its name stands for all groups.
-    const auto is_same = [&loss](const StoredLoss& old) {
-      return old.name == loss.name &&
-             (old.cell == loss.cell || old.cell == old.name || loss.cell == loss.name);
-    };
-    if (std::ranges::count(base.faults_selected, loss.name) > 0 &&
-        std::ranges::none_of(base.losses, is_same) &&
-        std::ranges::count(base.unanswered, loss.cell) == 0)
-      comparison.opened.push_back(loss);
-  }
+  comparison.opened = absent_from(base, base.losses, next.losses);
+  if (!next.interrupted && next.unsimulated.empty())
+    comparison.closed = absent_from(next, next.losses, base.losses);
   std::vector<GateResult>& results = comparison.results;
   std::set<std::string> uncompared;
   for (const CommonCell& cell : cells) {

@@ -60,6 +60,7 @@ struct Comparison {
   std::string incomplete;  // Why NEW is incomplete, which also makes it inconclusive; or empty.
   // The main job's ungated faults that lose messages in NEW, but did not in BASE.
   std::vector<StoredLoss> opened = {};
+  std::vector<StoredLoss> closed = {};  // Those that lost messages in BASE, but do not in NEW.
 
   int status() const;
 };

@@ -155,6 +155,14 @@ std::vector<std::string> opened_windows(const Comparison& comparison) {
   return lines;
 }
 
+std::vector<std::string> closed_windows(const Comparison& comparison) {
+  std::vector<std::string> lines;
+  lines.reserve(comparison.closed.size());
+  for (const StoredLoss& loss : comparison.closed)
+    lines.push_back(fmt::format("{}: only BASE lost messages if {}.", loss.name, loss.condition));
+  return lines;
+}
+
 std::vector<std::string> all_notes(const Comparison& comparison) {
   std::vector<std::string> notes = comparison.unsimulated;
   notes.insert(notes.end(), comparison.notes.begin(), comparison.notes.end());
@@ -201,6 +209,7 @@ std::string summary_report(const Comparison& comparison, std::size_t width) {
   const GateResult& worst = comparison.results.front();
   if (worst.outcome != Outcome::ok) brief.notes.push_back({"Why", reason_for(comparison, worst)});
   add_labelled(brief, "Opened", opened_windows(comparison));
+  add_labelled(brief, "Closed", closed_windows(comparison));
   add_labelled(brief, "Note", all_notes(comparison));
   return reports::render_brief(brief, width, reports::Colour::off);
 }
@@ -229,6 +238,7 @@ std::string markdown_report(const Comparison& comparison) {
   }
   return text + bullet_list("Changed", comparison.changes) + bullet_list("Why", reasons) +
          bullet_list("Opened", opened_windows(comparison)) +
+         bullet_list("Closed", closed_windows(comparison)) +
          bullet_list("Notes", all_notes(comparison));
 }
 

@@ -121,10 +121,10 @@ StoredResult result_from(const std::string& file, const json& whole) {
     const auto is_gated = [&](const json& cell) {
       return cell.at("id") == "fault=" + risk.at("cell").get<std::string>();
     };
-    if (risk.is_object() && risk.at("harm") == "loss" && risk.at("cell") != "" &&
-        std::ranges::none_of(whole.at("cells"), is_gated))
-      result.losses.push_back(
-          {risk.at("name"), risk.at("cell"), risk.at("condition"), risk.at("replay")});
+    if (risk.is_object() && (risk.at("harm") == "loss" || risk.at("harm") == "stays-down") &&
+        risk.at("cell") != "" && std::ranges::none_of(whole.at("cells"), is_gated))
+      (risk.at("harm") == "loss" ? result.losses : result.outages)
+          .push_back({risk.at("name"), risk.at("cell"), risk.at("condition"), risk.at("replay")});
     if (risk.is_object() && risk.at("harm") == "no-answer")
       result.unanswered.push_back(risk.at("cell"));
   }

@@ -57,6 +57,7 @@ struct StoredResult {
   // only the basic faults.
   std::vector<std::string> faults_selected = {};
   std::vector<StoredLoss> losses = {};
+  std::vector<StoredLoss> outages = {};      // The ungated faults after which writes never resume.
   std::vector<std::string> unanswered = {};  // The ungated cells whose loss is not known.
   bool interrupted = false;
   std::vector<StoredCell> cells;

@@ -32,7 +32,7 @@ public final class ReflectConf {
     // The plug-in for tiered storage repeats these keys of the broker.
     private static final List<String> REPEATED =
         List.of("brokerClusterName", "brokerName", "messageIndexEnable", "storePathRootDir");
-    // The first six are filled from broker.conf, the others from files of their own.
+    // The first seven are filled from broker.conf, the others from files of their own.
     private static final String[] CLASSES = {
         "org.apache.rocketmq.common.BrokerConfig",
         "org.apache.rocketmq.store.config.MessageStoreConfig",
@@ -40,6 +40,7 @@ public final class ReflectConf {
         "org.apache.rocketmq.remoting.netty.NettyClientConfig",
         "org.apache.rocketmq.auth.config.AuthConfig",
         TIERED,
+        "org.apache.rocketmq.tieredstore.common.TieredMessageStoreConfig",  // 5.1 and 5.2
         "org.apache.rocketmq.common.namesrv.NamesrvConfig",
         "org.apache.rocketmq.common.ControllerConfig",
     };
@@ -156,7 +157,7 @@ public final class ReflectConf {
             } catch (ClassNotFoundException absent) {
                 continue;  // RocketMQ 4.9 has no AuthConfig, ControllerConfig or tiered storage.
             }
-            boolean tiered = CLASSES[i].equals(TIERED);
+            boolean tiered = CLASSES[i].contains(".tieredstore.");
             String owner = tiered ? "TieredStoreConfig" : type.getSimpleName();
             Object fresh = type.getDeclaredConstructor().newInstance();
             for (Method method : type.getMethods()) {

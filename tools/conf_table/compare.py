@@ -11,6 +11,7 @@ default follow, unless these releases do not have the key.
 """
 
 import itertools
+import re
 import subprocess
 import sys
 import tempfile
@@ -18,9 +19,9 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 BASE = "5.3.3"
-# These are in the order of RocketMqRelease. The snapshot has the keys of 5.3.3.
-RELEASES = [*(f"4.9.{patch}" for patch in range(9)), *(f"5.3.{patch}" for patch in range(4)),
-            "5.3.4-snapshot", "5.3.4", "5.4.0", "5.5.1"]
+# The releases are the enumerators of RocketMqRelease. The snapshot has the keys of 5.3.3.
+RELEASES = [name.replace("_", ".", 2).replace("_", "-") for name in re.findall(
+    r"^  v(\w+),", (HERE.parents[1] / "engine/types/release.hpp").read_text(), re.MULTILINE)]
 OTHER_FILES = ("NamesrvConfig", "ControllerConfig")
 # BrokerStartup replaces this default in every release.
 SET_BY_START = ("NettyServerConfig", "listenPort")

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "engine/config/release_keys.hpp"
 #include "faults/on_linux/private_network.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
@@ -29,8 +30,9 @@ void remove_unobservable(const scenarios::Drill& drill, scenarios::ScenarioText&
 
 std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
                                               RocketMqRelease release) {
-  std::vector<std::string> known = {"single", "classic", "dledger"};
-  if (!is_4_9(release)) known.emplace_back("controller");
+  std::vector<std::string> known = {"single", "classic"};
+  if (has_key(release, "enableDLegerCommitLog")) known.emplace_back("dledger");
+  if (has_key(release, "enableControllerMode")) known.emplace_back("controller");
   if (names.empty()) names = known;
   std::vector<scenarios::Experiment> modes;
   for (const std::string& name : names) {

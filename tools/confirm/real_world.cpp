@@ -3,11 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <cstring>
 
 #include "engine/config/unsimulated_keys.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 #include "tools/confirm/installation.hpp"
@@ -30,18 +29,10 @@ std::optional<std::string> named_version(std::optional<std::string> rocketmq,
                   *rocketmq, version)));
 }
 
-// Returns the last release of the same major version that is not newer, or else its first.
 std::string nearest_release(const std::string& version) {
-  const auto plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '-'; };
-  std::string nearest;
-  for (int i = 0; i < static_cast<int>(RocketMqRelease::count_); ++i) {
-    const std::string each(version_of(static_cast<RocketMqRelease>(i)));
-    if (!release_named(each) || !version.starts_with(each.substr(0, 2))) continue;
-    if (nearest.empty() || ::strverscmp(each.c_str(), version.c_str()) <= 0) nearest = each;
-  }
-  if (!nearest.empty() && std::ranges::all_of(version, plain)) return nearest;
-  throw InputError(printable(fmt::format(
-      "--world rocketmq: unknown version '{}'; use a version of RocketMQ 4 or 5", version)));
+  if (const auto release = release_for(version)) return std::string(version_of(*release));
+  throw InputError(printable(
+      fmt::format("--world rocketmq: unknown version '{}'; use RocketMQ 4.2 or later", version)));
 }
 
 }  // namespace
@@ -55,10 +46,10 @@ std::string flags_of(const RealOptions& options) {
 std::optional<std::string> simulated_version(const std::optional<std::string>& rocketmq,
                                              const RealOptions& options) {
   std::optional<std::string> version = named_version(rocketmq, options);
-  if (!options.home || !version || release_named(*version)) return version;
-  throw InputError(printable(fmt::format(
-      "--rocketmq-home: RocketMQ {} cannot be simulated; use {}, or drydock run --world rocketmq",
-      *version, kSupportedVersions)));
+  if (!version || release_named(*version)) return version;
+  throw InputError(printable(
+      fmt::format("{}: RocketMQ {} cannot be simulated; use {}, or drydock run --world rocketmq",
+                  options.home ? "--rocketmq-home" : "--rocketmq", *version, kSupportedVersions)));
 }
 
 void choose_world(const std::string& world, RealOptions& options,
@@ -122,6 +113,10 @@ void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& 
   describe_for_linux(experiment, options.disk_dir, true);
   facts.replay += flags_of(options);
   accept_unsimulated_keys(facts);
+  reports::DrillFacts of_simulation;
+  for (const scenarios::Cell& cell : experiment.cells)
+    report_release(drill_of(experiment, cell), of_simulation);
+  for (const std::string& line : of_simulation.notices) std::erase(facts.notices, line);
   const std::string version = real_version(experiment.drill, options);
   facts.notices.insert(
       facts.notices.begin(),

@@ -126,7 +126,7 @@ int lint_conf(const LintConfOptions& options) {
   readers::read_conf_arguments(options.files, input);
   if (input.conf.empty())
     throw scenarios::InputError("the files have no broker settings; add a broker's file");
-  release = release_named(input.values[scenarios::kReleaseName].text).value_or(release);
+  release = release_for(input.values[scenarios::kReleaseName].text).value_or(release);
   LintProblems problems{.warnings = input.warnings};
   const bool several = input.conf.size() > 1;
   scenarios::UserConfigurations files;
@@ -151,6 +151,7 @@ int lint_conf(const LintConfOptions& options) {
   }
   std::vector<std::string> unchecked;
   for (const scenarios::MissingFact& fact : input.missing) unchecked.push_back(fact.text + ".");
+  if (nearest_modelled(release) != release) unchecked.push_back(approximation_text(release));
   print_section(kLossWindowsTitle, scenarios::loss_windows_of(input));
   print_section("Not checked", unchecked);
   check_broker_groups(files, release, problems);

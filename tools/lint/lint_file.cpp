@@ -39,7 +39,7 @@ void collect_problems(const ConfigurationResult& parsed, const std::string& pref
   }
   const BrokerConfiguration& broker = parsed.configuration;
   if (broker.ha.role == BrokerRole::slave && broker.ha.master_address &&
-      !is_4_9(broker.release())) {
+      !has_rule(broker.release(), ReleaseRule::slave_uses_master_address)) {
     problems.warnings.push_back(
         fmt::format("{}with haMasterAddress, a slave never replicates in RocketMQ 5. Remove the "
                     "key; the name servers provide the address.",

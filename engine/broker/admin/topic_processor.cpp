@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/broker/tables/topic_attributes.hpp"
 #include "engine/broker/tiered/tiered_store.hpp"
 
 namespace drydock {
@@ -96,6 +97,13 @@ Task<SharedBytes> TopicProcessor::update(RemotingCommand request) {
                     .topic_sys_flag = header.topic_sys_flag};
   if (header.ordered) topic.kept.emplace("order", "true");
   Topics& topics = parts_.topics.table;
+  if (!header.attributes.empty() &&
+      !parts_.configuration.store.behaviour.has(ReleaseRule::ignores_topic_attributes)) {
+    const auto attributes = altered_attributes(topics.find(header.topic), header.attributes);
+    if (!attributes)
+      co_return encode_answer(request.head, ResponseCode::invalid_parameter, attributes.error());
+    topic.kept.emplace("attributes", *attributes);
+  }
   if (!topics.update(std::move(topic), context_.clock.wall_now().count_ms())) {
     co_return encode_answer(request.head, ResponseCode::system_error,
                             "too many topics, or too much that is kept of them");
@@ -211,7 +219,7 @@ std::string TopicProcessor::refusal(const UpdateTopicHeader& header) const {
       permission::kInherit | permission::kRead | permission::kWrite;
   if ((header.permissions & ~kPermissions) != 0) return "perm names no permission";
   if (std::max(header.read_queues, header.write_queues) > kQueuesMax) return "too many queues";
-  return header.attributes.empty() ? std::string() : "this version keeps no attributes of topics";
+  return "";
 }
 
 SharedBytes TopicProcessor::topic_config(const RemotingCommand& request) const {

@@ -3,7 +3,7 @@
 // `mqadmin` updateTopic, deleteTopic, topicStatus and consumerProgress do; and
 // DELETE_EXPIRED_COMMITLOG.
 //
-// What it does not do: attributes of topics, messages per second in statistics.
+// What it does not do: messages per second in statistics.
 #pragma once
 
 #include <memory>

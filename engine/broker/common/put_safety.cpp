@@ -11,7 +11,14 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
     store_.put_ended(placed);
     co_return flushed;
   }
-  const bool has_own_timeout = configuration_.store.behaviour.since(RocketMqRelease::v4_9_3);
+  const bool in_turn = blocks_thread();
+  PutStatus flushed = PutStatus::put_ok;
+  if (in_turn) {
+    const PutStatus status = co_await store_.await_flush(placed, wait_store_ok);
+    flushed = status;
+  }
+  const bool has_own_timeout =
+      !configuration_.store.behaviour.has(ReleaseRule::copy_wait_uses_flush_timeout);
   const Deadline deadline =
       context_.clock.now() +
       (has_own_timeout ? configuration_.ha.slave_timeout : configuration_.store.sync_flush_timeout);
@@ -19,7 +26,10 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
   const std::int64_t bytes = bugs.has(SeededBug::copy_wait_ends_at_record_start) ? 0 : placed.bytes;
   ReplicaRequest request(placed.offset + bytes, copies, deadline);
   replication_.submit(request);
-  const PutStatus flushed = co_await store_.await_flush(placed, wait_store_ok);
+  if (!in_turn) {
+    const PutStatus status = co_await store_.await_flush(placed, wait_store_ok);
+    flushed = status;
+  }
   Result<void> answered = co_await request.answered().wait();
   store_.put_ended(placed);
   if (!answered) co_return PutStatus::unknown_error;
@@ -29,6 +39,12 @@ Task<PutStatus> PutSafety::wait(PutResult placed, bool wait_store_ok) {
   }
   if (request.answer() == ReplicaAnswer::no_slave) co_return PutStatus::slave_not_available;
   co_return replicated ? flushed : PutStatus::flush_slave_timeout;
+}
+
+bool PutSafety::blocks_thread() const {
+  return configuration_.store.behaviour.has(configuration_.ha.dledger.enabled
+                                                ? ReleaseRule::dledger_blocks_send_thread
+                                                : ReleaseRule::put_blocks_send_thread);
 }
 
 // DLedgerCommitLog ignores waitStoreMsgOK and flushDiskType.
@@ -44,8 +60,9 @@ Task<PutStatus> PutSafety::wait_for_commit(PutResult placed) {
   const Behaviour& behaviour = configuration_.store.behaviour;
   if (behaviour.hardened(BehaviourSwitch::dledger_timeout_is_error))
     co_return PutStatus::flush_slave_timeout;
-  co_return is_4_9(behaviour.release()) ? PutStatus::os_page_cache_busy
-                                        : PutStatus::in_sync_replicas_not_enough;
+  co_return behaviour.has(ReleaseRule::dledger_timeout_is_busy)
+      ? PutStatus::os_page_cache_busy
+      : PutStatus::in_sync_replicas_not_enough;
 }
 
 Task<PutStatus> PutSafety::wait_internal(PutResult placed) {

@@ -21,6 +21,8 @@ class PutSafety {
   // The same for a message that the broker stores by itself and that is in the log: RocketMQ waits
   // for nothing then (internal.writes-not-awaited).
   Task<PutStatus> wait_internal(PutResult placed);
+  // Returns true if a send keeps its thread during wait().
+  bool blocks_thread() const;
 
  private:
   Task<PutStatus> wait_for_commit(PutResult placed);

@@ -17,14 +17,26 @@ constexpr std::int64_t kUnitsAtOnce = 64;
 
 }  // namespace
 
+void ScheduleService::offsets_loaded() {
+  for (std::int32_t level = 1; level <= levels().count(); ++level)
+    own_offsets_[level] = offsets_.of(level);
+}
+
 void ScheduleService::start() {
+  const StoreConfiguration& store = store_.configuration();
+  const bool uses_own =
+      store.dledger && store.behaviour.has(ReleaseRule::promotion_keeps_delay_offsets);
+  const bool corrects = !store.behaviour.has(ReleaseRule::delay_offset_not_corrected) ||
+                        store.behaviour.hardened(BehaviourSwitch::offsets_may_exceed_queue);
   started_ = context_.clock.now();
   running_ = true;
   // After a pause the offsets are another master's, so an unconfirmed delivery no longer applies.
   for (auto& [number, level] : running_levels_) level.unsafe.reset();
   for (std::int32_t level = 1; level <= levels().count(); ++level) {
     const QueueRange known = range(level);
-    note(level, std::clamp(offsets_.of(level), known.min, known.max));
+    const QueueOffset next =
+        std::max(uses_own ? own_offsets_[level] : offsets_.of(level), known.min);
+    note(level, corrects ? std::min(next, known.max) : next);
     if (known.max > offsets_.of(level)) wake(level);
   }
 }
@@ -49,6 +61,7 @@ void ScheduleService::wake(std::int32_t level) {
 
 void ScheduleService::note(std::int32_t level, QueueOffset next) {
   offsets_.set(level, next, context_.clock.wall_now().count_ms());
+  own_offsets_[level] = next;
   changed_.set();
 }
 

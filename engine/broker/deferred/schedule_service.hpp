@@ -40,6 +40,8 @@ class ScheduleService {
   void message_arrived(std::int32_t queue_id);
   // Set when an offset has changed.
   Event& changed() { return changed_; }
+  // The broker calls this when it has read the offsets from its file.
+  void offsets_loaded();
 
  private:
   struct Level {
@@ -64,6 +66,7 @@ class ScheduleService {
   MessageStore& store_;
   PutSafety safety_;
   DelayOffsets& offsets_;
+  std::map<std::int32_t, QueueOffset> own_offsets_;  // These omit what was copied from a master.
   Event changed_;
   MonotonicTime started_;
   bool running_ = false;

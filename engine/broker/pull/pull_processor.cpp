@@ -57,7 +57,7 @@ Task<void> PullProcessor::process(std::shared_ptr<ServerConnection> connection,
                                   RemotingCommand request,
                                   [[maybe_unused]] Semaphore::Permit slot) {
   const PullBroker broker = this_broker();
-  if (broker.is_slave && !broker.slave_read_enable) {
+  if (broker.is_slave && !configuration_.serves_pulls_as_slave()) {
     connection->respond(
         encode_answer(request.head, ResponseCode::system_busy,
                       "[REJECTREQUEST]system busy, start flow control for a while"));
@@ -175,6 +175,9 @@ PullRequest PullProcessor::to_request(const CommandHead& head, const PullMessage
 }
 
 void PullProcessor::commit_offset(const PullMessageHeader& header) {
+  if (this_broker().is_slave &&
+      configuration_.store.behaviour.has(ReleaseRule::slave_always_serves_pulls))
+    return;
   const ConsumerOffsets::Place place{header.consumer_group, header.topic, header.queue_id};
   (void)offsets_.commit(place, header.commit_offset, context_.clock.wall_now().count_ms());
 }

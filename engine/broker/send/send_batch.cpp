@@ -59,7 +59,7 @@ Task<void> SendProcessor::store_batch(std::shared_ptr<ServerConnection> connecti
   const std::int32_t queue_id = batch.queue_id;
   const SharedBytes topic = batch.topic;
   BatchPutResult stored = co_await store_.append_batch(lease.worker(), std::move(batch));
-  lease.release();
+  if (!safety_.blocks_thread()) lease.release();
   if (stored.put.status == PutStatus::put_ok) {
     const PutStatus safe = co_await safety_.wait(stored.put, wait_store_ok);
     stored.put.status = safe;

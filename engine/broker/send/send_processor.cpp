@@ -94,7 +94,7 @@ Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
   const bool no_role = configuration_.broker_id < 0;
   if (slave &&
       (configuration_.ha.has_acting_master() || (no_role && configuration_.ha.controller_mode) ||
-       is_4_9(configuration_.store.behaviour.release()))) {
+       configuration_.store.behaviour.has(ReleaseRule::slave_passes_send_to_store))) {
     // RocketMQ passes the send on to the store, which refuses it. Before a broker's first role, the
     // refusal comes from DLedgerCommitLog, or from the fence of ReplicasManager.
     const Refusal read_only{no_role && configuration_.ha.dledger.enabled
@@ -157,7 +157,7 @@ Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
   }
   const bool wait_store_ok = message.wait_store_ok;
   PutResult result = co_await store_.append(lease.worker(), std::move(message));
-  lease.release();
+  if (!safety_.blocks_thread()) lease.release();
   if (result.status == PutStatus::put_ok) {
     const PutStatus safe = co_await safety_.wait(result, wait_store_ok);
     result.status = safe;

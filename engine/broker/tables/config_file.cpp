@@ -10,7 +10,7 @@ namespace {
 // Since 5.3.4, RocketMQ keeps the old file by renaming it, and syncs the new one.
 bool syncs_config_files(const Behaviour& behaviour) {
   return behaviour.hardened(BehaviourSwitch::config_rewritten_in_place) ||
-         behaviour.since(RocketMqRelease::v5_3_4);
+         behaviour.has(ReleaseRule::syncs_config_files);
 }
 
 // Legacy timing keeps the disk commands with which stored runs were recorded.

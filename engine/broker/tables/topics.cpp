@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "engine/broker/tables/topic_attributes.hpp"
 #include "engine/wire/json_text.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
@@ -75,7 +76,8 @@ std::optional<std::int32_t> Topics::find_or_create(std::string_view topic, std::
   if (closed_.contains(topic)) return std::nullopt;
   const auto found = topics_.find(topic);
   if (found != topics_.end()) return found->second.write_queues;
-  if (!options_.auto_create || model != kAutoCreateTopic) return std::nullopt;
+  if (!options_.auto_create || model != kAutoCreateTopic || !topics_.contains(model))
+    return std::nullopt;
   if (topics_.size() >= kCountMax) return std::nullopt;
   const std::int32_t count = std::clamp(queues_wanted, 0, options_.queue_count);
   add_new(topic, count, now_ms);
@@ -157,10 +159,13 @@ bool Topics::read(std::string_view text) {
   return read && take(topics_, std::move(*read));
 }
 
-bool Topics::follow(std::string_view text) {
+bool Topics::follow(std::string_view text, bool fails_on_attributes) {
   std::optional<RegisterBrokerBody> read = decode_topic_table(text);
   if (!read) return false;
   if (read->data_version == version_) return true;
+  // Each deletion raises the version, so the slave tries again in its next round.
+  if (fails_on_attributes && drop_from_first_attribute(read->topics))
+    read->data_version.counter += std::ssize(topics_) + 1;
   return take({}, std::move(*read));
 }
 

@@ -95,7 +95,8 @@ class Topics : public ConfigContent {
 
   // The topics of the master, of whom this broker is a slave, take the place of all that there are.
   // False, and nothing is changed, if they are no table of topics or too many.
-  bool follow(std::string_view text);
+  // With `fails_on_attributes`, only the topics before the first one with an attribute are kept.
+  bool follow(std::string_view text, bool fails_on_attributes = false);
 
   // The epoch of the last role change. It is kept and registered as the table's stateVersion.
   Epoch epoch() const;

@@ -141,7 +141,8 @@ Task<bool> SwitchMaster::Link::ship_some() {
     if (master_.hardened(BehaviourSwitch::ha_ships_nothing_deleted)) next_ = log.min_offset();
   }
   // Since 5.3.4, a connection notices an epoch that has begun while it was open.
-  if (epoch_ && !epoch_end_ && store_.configuration().behaviour.since(RocketMqRelease::v5_3_4)) {
+  if (epoch_ && !epoch_end_ &&
+      store_.configuration().behaviour.has(ReleaseRule::link_notices_new_epoch)) {
     enter_epoch(entry_at(master_.files_.epochs(), epoch_->start).value_or(0));
   }
   std::int64_t length = shippable();

@@ -151,10 +151,18 @@ void SwitchMaster::install(const ReplicaIds& members, std::int32_t epoch) {
   store_.save_confirm_offset(confirmed_);
 }
 
+void SwitchMaster::resume_at(PhysicalOffset confirmed) {
+  confirmed_ = confirmed;
+  update();
+  store_.save_confirm_offset(confirmed_);
+}
+
 // RocketMQ ignores a proposed replica here, although the controller may already have accepted it.
 bool SwitchMaster::confirms_everything() const {
   const bool strict = hardened(BehaviourSwitch::ha_sync_waits_for_nobody);
-  return !waits_for_set_ || has(SeededBug::confirm_ignores_slaves) ||
+  const bool waits = waits_for_set_ || store_.configuration().behaviour.has(
+                                           ReleaseRule::confirm_always_waits_for_set);
+  return !waits || has(SeededBug::confirm_ignores_slaves) ||
          (strict ? set_.awaited() : set_.members()).size() <= 1;
 }
 

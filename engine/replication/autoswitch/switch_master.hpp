@@ -30,6 +30,8 @@ class SwitchMaster {
 
   // Takes the controller's set, if its epoch is newer.
   void install(const ReplicaIds& members, std::int32_t epoch);
+  // Lowers the confirm offset, which the first install() has set to the end of the log.
+  void resume_at(PhysicalOffset confirmed);
   // Proposes to remove the members that lag.
   void check_members();
   // The event is set when `take_proposal` may have something to return.

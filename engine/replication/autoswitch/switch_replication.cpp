@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <utility>
+#include "engine/types/known_losses.hpp"
 #include "engine/types/present.hpp"
 
 namespace drydock {
@@ -84,8 +85,13 @@ Task<Result<void>> SwitchReplication::promote(std::int32_t epoch) {
   co_await stop_following();
   Result<void> slept = co_await sleep_until(stopped);
   if (!slept) co_return slept;
-  Result<void> complete = co_await complete_log();
-  if (!complete) co_return complete;
+  // Only a master that resumes its epoch has other members in its set.
+  const bool holds_back = reuses_queue_offsets(behaviour) && elected.sync_state_set.size() > 1;
+  const PhysicalOffset confirmed = store_.dispatch().limit();
+  if (!holds_back) {
+    Result<void> complete = co_await complete_log();
+    if (!complete) co_return complete;
+  }
   Result<void> begun = co_await begin_epoch(epoch);
   if (!begun) co_return begun;
   auto master = std::make_unique<SwitchMaster>(context_, configuration_, store_, files_,
@@ -94,6 +100,7 @@ Task<Result<void>> SwitchReplication::promote(std::int32_t epoch) {
   if (!listening) co_return listening;
   master_ = std::move(master);
   master_->install(elected.sync_state_set, elected.sync_state_set_epoch);
+  if (holds_back) master_->resume_at(confirmed);
   manager_.lead(*master_, leading_.emplace(context_.scope));
   store_.become_master();
   configuration_.role = BrokerRole::sync_master;

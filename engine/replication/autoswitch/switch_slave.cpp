@@ -137,7 +137,7 @@ Task<bool> SwitchSlave::take_hello(MasterHello hello) {
     epochs = files_.epochs();
     // Since 5.4.0, AutoSwitchHAClient removes epochs only if the log extends beyond `keep`. It
     // checks that after it has truncated the log, so it removes none.
-    if (store_.configuration().behaviour.before(RocketMqRelease::v5_4_0)) {
+    if (!store_.configuration().behaviour.has(ReleaseRule::slave_keeps_epochs)) {
       truncate_epochs(epochs, *keep);
     }
   }

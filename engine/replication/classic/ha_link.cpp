@@ -45,8 +45,8 @@ Task<void> HaMaster::Link::read_reports() {
     strayed_ = refuses(*report);
     if (strayed_) co_return;
     // From 4.9.3 to 4.9.8, a report beyond the end closes the connection, unless it is the first.
-    const RocketMqRelease release = store_.configuration().behaviour.release();
-    const bool checks = is_4_9(release) && release >= RocketMqRelease::v4_9_3;
+    const bool checks =
+        store_.configuration().behaviour.has(ReleaseRule::report_beyond_end_disconnects);
     if (checks && acknowledged_ && *report > store_.log_end()) co_return;
     acknowledged_ = report;
     reported_.set();

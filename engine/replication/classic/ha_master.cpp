@@ -108,7 +108,7 @@ std::int32_t HaMaster::replicas_in_sync() const {
 }
 
 void HaMaster::submit(ReplicaRequest& request) {
-  if (is_4_9(store_.configuration().behaviour.release()) &&
+  if (store_.configuration().behaviour.has(ReleaseRule::sync_master_awaits_one_slave) &&
       (links_.empty() ||
        request.end() - furthest_report() >= configuration_.slave_fall_behind_max)) {
     return request.answer_with(ReplicaAnswer::no_slave);
@@ -133,12 +133,16 @@ Task<void> HaMaster::answer_requests() {
 
 // Waits until the oldest request is satisfied or given up. False: cancelled.
 Task<bool> HaMaster::settle() {
-  const bool counts_wakeups = store_.configuration().bugs.has(SeededBug::copy_wait_counts_wakeups);
+  const bool five_wakeups =
+      store_.configuration().behaviour.has(ReleaseRule::copy_wait_ends_after_five_wakeups);
+  const bool counts_wakeups =
+      five_wakeups || store_.configuration().bugs.has(SeededBug::copy_wait_counts_wakeups);
   int wakeups = 0;
   while (!requests_.empty()) {
     auto& request = static_cast<ReplicaRequest&>(*requests_.front());
     // RocketMQ 4.9 keeps one offset for all slaves, which never decreases.
-    const bool by_furthest = is_4_9(store_.configuration().behaviour.release());
+    const bool by_furthest =
+        store_.configuration().behaviour.has(ReleaseRule::sync_master_awaits_one_slave);
     if (by_furthest ? furthest_report() >= request.end()
                     : copies_up_to(request.end()) >= request.copies()) {
       request.answer_with(ReplicaAnswer::replicated);
@@ -148,15 +152,18 @@ Task<bool> HaMaster::settle() {
     const bool tired = counts_wakeups && wakeups >= kWakeUpsOfTheBug;
     const bool due = context_.clock.now() >= request.deadline();
     if (tired || due) {
-      context_.observer.check(RunProperty::copy_wait_lasts_to_deadline, due);
+      context_.observer.check(RunProperty::copy_wait_lasts_to_deadline, due || five_wakeups);
       request.answer_with(ReplicaAnswer::timed_out);
       wakeups = 0;
       continue;
     }
     acknowledged_.reset();
-    Result<void> news = co_await acknowledged_.wait(request.deadline());
+    const PhysicalOffset before = five_wakeups ? furthest_report() : PhysicalOffset();
+    const Deadline until =
+        std::min(request.deadline(), five_wakeups ? context_.clock.now() + Duration::s(1) : kNever);
+    Result<void> news = co_await acknowledged_.wait(until);
     if (!news && news.error().code() == ErrorCode::cancelled) co_return false;
-    ++wakeups;
+    if (!five_wakeups || !news || furthest_report() > before) ++wakeups;
   }
   co_return true;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "engine/config/release_keys.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/spec/cluster_rules.hpp"
@@ -140,6 +141,18 @@ Remedies against_unflushed_queues(const Problem& problem) {
   return change;
 }
 
+// Removes the proposals with a key that the user's release does not have.
+std::vector<Remedies> possible_in_release(std::vector<Remedies> all, const Problem& problem) {
+  const RocketMqRelease release = behaviour_in(problem.drill).release();
+  const auto is_missing = [release](const Remedy& remedy) {
+    if (remedy.key == "attempt_timeout")
+      return has_rule(release, ReleaseRule::client_lacks_attempt_timeout);
+    return remedy.of == Remedy::Of::broker_conf && !has_key(release, remedy.key);
+  };
+  std::erase_if(all, [&](const Remedies& each) { return std::ranges::any_of(each, is_missing); });
+  return all;
+}
+
 }  // namespace
 
 std::vector<Remedies> proposals_for(const Problem& problem) {
@@ -157,7 +170,7 @@ std::vector<Remedies> proposals_for(const Problem& problem) {
   }
   if (Remedies change = against_unflushed_queues(problem); !change.empty())
     all.push_back(std::move(change));
-  return all;
+  return possible_in_release(std::move(all), problem);
 }
 
 std::vector<Remedies> all_proposals_for(const Problem& problem) {
@@ -173,8 +186,7 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
     if (lacks) all.push_back({setting(key, value)});
   };
   const std::int64_t copies = 1 + slaves_of(problem.drill, 0);
-  offer(!is_4_9(master.release()) && !master.ha.is_elected() && copies > 2 &&
-            master.ha.in_sync_replicas < copies,
+  offer(!master.ha.is_elected() && copies > 2 && master.ha.in_sync_replicas < copies,
         "inSyncReplicas", std::to_string(copies));
   offer(!store.check_crc_on_recover, "checkCRCOnRecover", "true");
   for (int i = 0; i < static_cast<int>(BehaviourSwitch::count_); ++i) {
@@ -182,14 +194,14 @@ std::vector<Remedies> all_proposals_for(const Problem& problem) {
     if (store.behaviour.hardened(which) || is_withdrawn(which)) continue;
     all.push_back({{Remedy::Of::behaviour, std::string(name_of(which)), "hardened"}});
   }
-  return all;
+  return possible_in_release(std::move(all), problem);
 }
 
 std::vector<Remedies> alternatives_for(const Problem& problem) {
   std::vector<Remedies> all;
   for (const HaMode* const mode : ha_modes())
     std::ranges::move(mode->cluster_rules().alternatives(problem), std::back_inserter(all));
-  return all;
+  return possible_in_release(std::move(all), problem);
 }
 
 }  // namespace drydock::scenarios

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "engine/config/configuration_keys.hpp"
+#include "engine/types/known_losses.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
 namespace drydock::scenarios {
@@ -23,7 +25,8 @@ class GroupText {
  public:
   GroupText(const BoundDrill& bound, const Topology& topology, std::size_t number,
             const Json& given)
-      : traits_(traits_of(bound.cluster, bound.cluster.groups[number])) {
+      : traits_(traits_of(bound.cluster, bound.cluster.groups[number])),
+        release_(bound.cluster.release) {
     const ClusterSpec& cluster = bound.cluster;
     const GroupSpec& group = cluster.groups[number];
     const std::vector<Topology::Broker>& brokers = topology.groups[number];
@@ -60,6 +63,7 @@ class GroupText {
         {"successor", traits_.has_successor},
         {"promotion", !traits_.rejoin_steps.empty()},
         {"elections", cluster.replication->elects_masters()},
+        {"lost-topics", slave_loses_topics(Behaviour(cluster.release)) ? kLostTopics : ""},
         {"restarts", traits_.restarts_broker},
         {"control-plane", topology.has_control_plane},
         {"one-name-server", topology.json.at("name_servers").size() == 1},
@@ -105,7 +109,7 @@ class GroupText {
       } else if (key == "merge" && part.is_object()) {
         result.update(part);
       } else {
-        result[text(key)] = std::move(part);
+        result[text(std::string(spelling_in(release_, key)))] = std::move(part);
       }
     }
     return result;
@@ -200,6 +204,7 @@ class GroupText {
   }
 
   GroupTraits traits_;
+  RocketMqRelease release_;
   Json variables_;
 };
 

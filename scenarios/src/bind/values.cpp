@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/config/release_keys.hpp"
 #include "scenarios/src/bind/bind.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -134,7 +135,7 @@ void Fitter::put_release() {
   if (stating("/rocketmq") > 0 || std::ranges::any_of(stated_, has_other_preset)) {
     return note("The release", "the drill names one");
   }
-  if (stating("/topology/controllers") > 0 && is_4_9(cluster_.release)) {
+  if (stating("/topology/controllers") > 0 && !has_key(cluster_.release, "enableControllerMode")) {
     return note("The release", "it has no Controller mode");
   }
   at("/rocketmq") = cluster_.values.at(kReleaseName).json();

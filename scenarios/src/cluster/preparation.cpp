@@ -33,6 +33,7 @@ ClusterSetup setup_of(const Cluster& cluster, const Node& master) {
   }
   for (const TopicSpec& topic : cluster.drill.topics) {
     setup.topics[topic.name] = topic.queues;
+    setup.attributes[topic.name] = topic.attributes;
     if (std::ranges::count(topic.groups, master.group) == 0) setup.topics.erase(topic.name);
   }
   setup.name_servers = cluster.name_servers;

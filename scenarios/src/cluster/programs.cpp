@@ -40,14 +40,15 @@ void draw_times(const Cluster& cluster, const BrokerSpec& spec, Node& broker) {
                       pre_touch_time(timing, spec.jvm.pre_touch ? spec.jvm.heap_bytes : 0);
   const Duration stop = draw_time(timing.broker_stop, cluster.seed, "stop/" + spec.name);
   // In 4.9 the store sleeps for 1 s, and no service waits before it.
-  broker.exit_time = is_4_9(broker.configuration->store.behaviour.release())
+  broker.exit_time = broker.configuration->store.behaviour.has(ReleaseRule::short_shutdown)
                          ? std::max(stop - Duration::s(1), Duration())
                          : std::clamp(stop - kStoreSleep, Duration(), kClientWait);
   broker.configuration->replication_at_stop = stop - broker.exit_time;
 }
 
 bool loses_first_registration(const Cluster& cluster, const Node& broker) {
-  if (broker.incarnations == 0 || is_4_9(broker.configuration->store.behaviour.release())) {
+  if (broker.incarnations == 0 ||
+      broker.configuration->store.behaviour.has(ReleaseRule::first_registration_arrives)) {
     return false;
   }
   RandomStream random(cluster.seed, "timing/registration/" + broker.name);
@@ -201,6 +202,8 @@ ProgramSpec producer_program(Cluster& cluster, const ProducerSpec& spec,
 void add_servers(Cluster& cluster) {
   for (const NameServerSpec& spec : cluster.drill.name_servers) {
     NameServerConfiguration configuration;
+    if (behaviour_in(cluster.drill).has(ReleaseRule::name_server_scans_slowly))
+      configuration.scan_not_active_broker_interval = Duration::s(10);
     configuration.routes.remembers_epochs =
         behaviour_in(cluster.drill).hardened(BehaviourSwitch::route_last_master_wins);
     cluster.name_servers.push_back(

@@ -18,7 +18,8 @@ constexpr Duration kCheckpointMargin = Duration::s(3);
 
 // Returns how far the checkpoint is behind the log just before it next advances.
 Duration checkpoint_lag(const StoreConfiguration& store) {
-  if (store.behaviour.since(RocketMqRelease::v5_5_1) || is_4_9(store.behaviour.release()))
+  if (store.behaviour.has(ReleaseRule::checkpoint_has_offset) ||
+      store.behaviour.has(ReleaseRule::checkpoint_follows_queue_flush))
     return store.flush_consume_queue_thorough_interval;
   return store.flush_disk_type == FlushDiskType::sync_flush
              ? Duration::s(1)
@@ -113,16 +114,16 @@ std::int64_t AgedLayout::scanned_messages(StopKind last_stop) const {
   const Behaviour& behaviour = store_.behaviour;
   const bool crash = last_stop == StopKind::crash;
   std::int64_t from = crash ? checkpointed_message() : messages_ - 1;
-  if (crash && behaviour.before(RocketMqRelease::v5_5_1))
+  if (crash && !behaviour.has(ReleaseRule::checkpoint_has_offset))
     from -= written_during(kCheckpointMargin, shape_);
-  if (!crash && behaviour.before(RocketMqRelease::v5_3_2))
+  if (!crash && behaviour.has(ReleaseRule::clean_start_trusts_queues))
     from -= (kRecoveredFiles - 1) * per_file_;
   if (store_.message_index_enable && store_.message_index_safe &&
-      (crash || behaviour.since(RocketMqRelease::v5_3_4))) {
+      (crash || behaviour.has(ReleaseRule::recovery_checks_start_file))) {
     from = std::min(from, messages_in_full_indexes() - 1);
   }
   std::int64_t file = std::max<std::int64_t>(from, 0) / per_file_;
-  if (behaviour.since(RocketMqRelease::v5_4_0)) {
+  if (behaviour.has(ReleaseRule::recovery_limits_files)) {
     const std::int32_t most = store_.commit_log_recover_max_num;
     file = std::max(
         file, log_files() - (most > 0 ? most : StoreConfiguration().commit_log_recover_max_num));

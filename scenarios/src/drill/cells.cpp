@@ -9,7 +9,6 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
-#include "engine/types/known_losses.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
@@ -20,6 +19,7 @@
 #include "scenarios/src/drill/effective.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/drill/promises.hpp"
+#include "scenarios/src/drill/release_findings.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -536,6 +536,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   report_withdrawn_switches(drill, facts);
   for (const Cell& cell : experiment.cells) {
     if (cell.variant != nullptr) report_withdrawn_switches(*cell.variant, facts);
+    report_release(cell.variant != nullptr ? *cell.variant : drill, facts);
     report_aged_store(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
     report_ignored_master_addresses(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
   }
@@ -555,11 +556,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
     for (BrokerConfiguration& master : masters) apply(master, settings, "--set", facts);
     facts.configuration = durability_settings(masters.front());
     facts.promises = promises_of(drill, masters);
-    const BrokerConfiguration& first = masters.front();
-    if (first.ha.controller_mode && shrinks_set_early(first.store.behaviour))
-      facts.risks.emplace_back(kEarlyShrinkLoss);
-    if (first.store.dledger && dledger_damages_queues(first.store.behaviour))
-      facts.risks.emplace_back(kDamagedQueuesLoss);
+    report_known_losses(drill, masters.front(), facts);
   }
   for (const BrokerSpec& broker : drill.brokers) {
     const std::string& group = drill.groups[static_cast<std::size_t>(broker.group)];

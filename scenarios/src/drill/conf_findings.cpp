@@ -183,7 +183,9 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
 
 bool ignores_master_address(const Drill& drill, const BrokerConfiguration& slave) {
   const bool hardened = drill.behaviour.preset.starts_with("hardened");
-  return slave.ha.master_address && !is_4_9(slave.release()) && !hardened && !drill.timing.legacy;
+  return slave.ha.master_address &&
+         !has_rule(slave.release(), ReleaseRule::slave_uses_master_address) && !hardened &&
+         !drill.timing.legacy;
 }
 
 void report_ignored_master_addresses(const Drill& drill, const Cell& cell,

@@ -247,6 +247,7 @@ struct TopicSpec {
   std::string name;
   int queues = faults::kDefaultTopicQueues;  // On each group.
   std::vector<std::int32_t> groups = {};     // The numbers of the broker groups that carry it.
+  std::string attributes = {};               // In the form of mqadmin updateTopic -a.
 };
 
 // A program that the HA mode adds, such as a node agent.
@@ -469,6 +470,7 @@ struct BehaviourSpec {
   std::vector<std::pair<std::string, std::string>> set;  // Switch, "faithful" or "hardened".
   std::vector<std::string> bugs;                         // Planted on purpose.
   std::map<BuggifySite, std::int64_t> buggify;           // How often a site fires, in percent.
+  std::string version = {};  // The key "rocketmq" as written. Drydock may not know that release.
 };
 
 class HaRules;

@@ -46,7 +46,8 @@ std::map<std::string, std::string> durability_settings(const BrokerConfiguration
        std::to_string(store.flush_commit_log_thorough_interval.count_ms())},
       {"mappedFileSizeCommitLog", std::to_string(store.mapped_file_size_commit_log)},
       {"syncFlushTimeout", std::to_string(store.sync_flush_timeout.count_ms())}};
-  if (is_4_9(configuration.release())) settings.erase("inSyncReplicas");
+  if (has_rule(configuration.release(), ReleaseRule::sync_master_awaits_one_slave))
+    settings.erase("inSyncReplicas");
   return settings;
 }
 

@@ -137,7 +137,7 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
                 Json& job) {
   const bool cells_differ = !further_part(names).empty();
   if (cells_differ) job["title"] = "Faults and loss windows of your cluster";
-  if (cells_differ) job["topics"] = {{"if", "group"}};  // A window declares its topic there.
+  if (cells_differ) job["topics"] = Json::object();  // A cell can declare its topic there.
   if (thin && !cells_differ) job["load"]["producers"]["producer"]["thin"] = thin_load(0, 4);
   for (const std::string& name : names) {
     const Json& entry = catalogue().at(name);

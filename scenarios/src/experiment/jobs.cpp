@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/config/configuration_keys.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/types/present.hpp"
 #include "scenarios/src/bind/cluster.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -32,7 +33,10 @@ UserConfigurations default_cluster_files(RocketMqRelease release) {
   for (int i = 1; i <= 3; ++i) {
     std::string text =
         "brokerName=broker-a\nnamesrvAddr=10.0.0.1:9876;10.0.0.2:9876;10.0.0.3:9876\n";
-    if (is_4_9(release)) {
+    if (!has_key(release, "enableDLegerCommitLog")) {
+      text += fmt::format("flushDiskType=SYNC_FLUSH\nbrokerId={}\nbrokerRole={}\n", i - 1,
+                          i == 1 ? "SYNC_MASTER" : "SLAVE");
+    } else if (!has_key(release, "enableControllerMode")) {
       text += fmt::format(
           "enableDLegerCommitLog=true\ndLegerGroup=broker-a\ndLegerSelfId=n{}\n"
           "dLegerPeers=n1-10.0.1.1:40911;n2-10.0.1.2:40911;n3-10.0.1.3:40911\n",

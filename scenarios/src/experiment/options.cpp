@@ -40,6 +40,7 @@ constexpr ValueFlag kValueFlags[] = {
 
 std::string known_version(const std::string& version) {
   if (const auto release = release_named(version)) return std::string(version_of(*release));
+  if (release_for(version)) return version;
   throw InputError(reports::plain_text(
       fmt::format("--rocketmq: unknown version '{}'; use {}", version, kSupportedVersions)));
 }

@@ -54,8 +54,9 @@ void read_heading(const JsonAt& root, Drill& drill) {
 
 // The version replaces the release of the preset, and leaves its switches.
 void read_release(const JsonAt& version, Drill& drill) {
-  const std::optional<RocketMqRelease> release = release_named(version.text());
+  const std::optional<RocketMqRelease> release = release_for(version.text());
   if (!release) version.refuse(fmt::format("unknown version; use {}", kSupportedVersions));
+  drill.behaviour.version = version.text();
   drill.behaviour.preset = Behaviour::preset_on(drill.behaviour.preset, *release);
 }
 

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "engine/broker/tables/system_topics.hpp"
+#include "engine/broker/tables/topic_attributes.hpp"
 #include "engine/broker/tables/topics.hpp"
 #include "scenarios/src/drill/did_you_mean.hpp"
 #include "scenarios/src/loader/sections.hpp"
@@ -26,6 +27,19 @@ std::vector<std::int32_t> read_topic_groups(const JsonAt& list, const Drill& dri
     numbers.push_back(number);
   });
   return numbers;
+}
+
+std::string read_topic_attributes(const JsonAt& object) {
+  if (!object.is_object()) object.refuse(R"(must be an object such as {"message.type": "FIFO"})");
+  std::string request;
+  object.each_member([&request](const std::string& name, const JsonAt& value) {
+    std::string change = "+" + name + "=" + value.text();
+    std::ranges::replace(change, ',', ' ');  // A comma would begin another change.
+    if (const auto altered = altered_attributes(nullptr, change); !altered)
+      value.refuse(altered.error());
+    request += (request.empty() ? "" : ",") + change;
+  });
+  return request;
 }
 
 // A producer that names its broker gets no route, so it uses its own number of queues.
@@ -52,7 +66,8 @@ TopicSpec read_declared_topic(const std::string& name, const JsonAt& json, const
   topic.groups.resize(drill.groups.size());
   std::iota(topic.groups.begin(), topic.groups.end(), 0);
   json.attempt([&] {
-    json.allow_only({"queues", "groups"});
+    json.allow_only({"queues", "groups", "attributes"});
+    json.read("attributes", topic.attributes, read_topic_attributes);
     json.read("queues", topic.queues, &JsonAt::count, 1, faults::kTopicQueuesMax);
     json.read("groups", topic.groups, read_topic_groups, drill);
     check_direct_producers(json, topic, drill);

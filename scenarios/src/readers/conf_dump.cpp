@@ -87,8 +87,10 @@ void note_unprinted_keys(const DumpedBroker& broker, ClusterInput& input) {
         {broker.name + ": these are the keys of RocketMQ 4; name the release with --rocketmq",
          kReleaseName});
   }
+  const auto version = input.values.find(kReleaseName);
+  const auto release = release_for(version == input.values.end() ? "" : version->second.text);
   for (const std::string& key : needed) {
-    if (broker.entries.contains(key)) continue;
+    if (broker.entries.contains(key) || (release && !has_key(*release, key))) continue;
     input.missing.push_back({fmt::format("{0}: does not show {1}; add --set {1}=VALUE, or give the "
                                          "whole output of `mqadmin getBrokerConfig`",
                                          broker.name, key),

@@ -275,17 +275,6 @@ StartedProcess started_process(const Container& container, const ShellTrace& tra
   return process;
 }
 
-RocketMqRelease nearest_release(const std::string& version) {
-  if (!version.starts_with("4.") && !version.starts_with("5.")) return kDefaultRelease;
-  for (int i = 0;; ++i) {
-    const auto release = static_cast<RocketMqRelease>(i);
-    const bool last = version[0] == '4' ? release == RocketMqRelease::v4_9_8
-                                        : i + 1 == static_cast<int>(RocketMqRelease::count_);
-    if (last || (release != RocketMqRelease::v5_3_4_snapshot && version_of(release) >= version))
-      return release;
-  }
-}
-
 }  // namespace
 
 bool is_at_or_below(const std::string& path, const std::string& directory) {
@@ -327,25 +316,29 @@ ContainerStart read_container_start(const Container& container) {
   return result;
 }
 
+void add_release(const SourcedValue& version, const std::string& subject, ClusterInput& input) {
+  const std::optional<RocketMqRelease> release = release_for(version.text);
+  const bool too_old = version.text.starts_with("4.");
+  const std::string used(
+      version_of(release.value_or(too_old ? RocketMqRelease() : kDefaultRelease)));
+  const bool exact = release_named(version.text).has_value();
+  const SourcedValue own{used, version.source + (exact ? "" : " (assumed)")};
+  const SourcedValue& known = input.values.emplace(kReleaseName, own).first->second;
+  if ((exact && known.text == used) || known.source == "--rocketmq" ||
+      std::ranges::count(input.missing, std::string(kReleaseName), &MissingFact::supplied_by) > 0)
+    return;
+  input.missing.push_back(
+      {fmt::format("{} {}, so {} is assumed; choose the release with --rocketmq", subject,
+                   exact ? "differs from another broker's" : "is not a release that Drydock knows",
+                   known.text),
+       kReleaseName});
+}
+
 void add_release_and_heap(const Container& container, const StartedProcess& broker,
                           ClusterInput& input) {
   const SourcedValue& image = container.image;
-  const std::string version = image_name_of(image.text).version;
-  const std::optional<RocketMqRelease> exact = release_named(version);
-  const std::string used(version_of(exact.value_or(nearest_release(version))));
-  const SourcedValue own{used, image.source + (exact ? ": image" : ": assumed for the image")};
-  const SourcedValue& known = input.values.emplace(kReleaseName, own).first->second;
-  if ((!exact || known.text != used) && !known.source.starts_with("--") &&
-      std::ranges::none_of(input.missing, [](const MissingFact& fact) {
-        return fact.supplied_by == kReleaseName;
-      })) {
-    input.missing.push_back(
-        {fmt::format(
-             "{}: the tag of the image {} {}, so {} is assumed; choose the release with --rocketmq",
-             image.source, image.text,
-             exact ? "differs from another broker's" : "is not a supported release", known.text),
-         kReleaseName});
-  }
+  add_release({image_name_of(image.text).version, image.source + ": image"},
+              image.source + ": the tag of the image " + image.text, input);
   if (!broker.heap || input.values.contains("jvm/heap")) return;
   // The image's script adds the other flags, so only the heap size is known.
   ClusterInput jvm;

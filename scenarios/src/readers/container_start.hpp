@@ -69,4 +69,8 @@ ContainerStart read_container_start(const Container& container);
 void add_release_and_heap(const Container& container, const StartedProcess& broker,
                           ClusterInput& input);
 
+// Takes the release that an image or a running broker names. If it is unknown, or differs from an
+// earlier one, a missing fact about `subject` asks for --rocketmq.
+void add_release(const SourcedValue& version, const std::string& subject, ClusterInput& input);
+
 }  // namespace drydock::readers

@@ -177,7 +177,7 @@ void complete_brokers(Manifest& manifest, const ClusterInput& given) {
     for (BrokerPod& pod : workload.pods) {
       ClusterInput own{.values = given.values};
       add_release_and_heap({.image = pod.image}, pod, own);
-      pod.release = release_named(own.values[kReleaseName].text).value_or(kDefaultRelease);
+      pod.release = release_for(own.values[kReleaseName].text).value_or(kDefaultRelease);
       identify_broker(pod, spaces.size() > 1 ? workload.space : "", pods.size() == 1);
       pod.volume = store_volume(manifest.objects, workload, pod);
     }

@@ -1,4 +1,5 @@
 #include "scenarios/src/readers/store_paths.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock::readers {
 
@@ -9,9 +10,9 @@ StorePaths store_paths_of(const scenarios::UserConfiguration& file, RocketMqRele
   if (paths.root.empty()) paths.root = "~/store";
   if (!paths.log.empty()) return paths;
   // Up to 4.9.3, the default in MessageStoreConfig does not follow storePathRootDir.
-  paths.log = dledger                              ? paths.root
-              : release <= RocketMqRelease::v4_9_3 ? "~/store/commitlog"
-                                                   : paths.root + "/commitlog";
+  paths.log = dledger                                                 ? paths.root
+              : has_rule(release, ReleaseRule::log_path_ignores_root) ? "~/store/commitlog"
+                                                                      : paths.root + "/commitlog";
   return paths;
 }
 

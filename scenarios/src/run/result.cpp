@@ -257,7 +257,7 @@ std::string unreadable_slave(const Cluster& cluster, const reports::RunResult& r
       if (!reports::is_hit_at(replica, run, time_ns)) return "";
     } else if (cluster.events.store_facts(life.broker, time_ns).appended_to > offset &&
                !reports::is_hit_at(replica, run, time_ns)) {
-      if (cluster.cell.brokers[life.broker].slave_read_enable) return "";
+      if (cluster.cell.brokers[life.broker].serves_pulls_as_slave()) return "";
       if (slave.empty()) slave = replica.broker;
     }
   }

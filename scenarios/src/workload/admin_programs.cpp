@@ -50,8 +50,9 @@ bool accepted(const Result<RemotingCommand>& answer) {
   return answer && answer->head.code == static_cast<std::int32_t>(ResponseCode::success);
 }
 
-SharedBytes update_of(const TopicConfig& topic, Writes writes) {
+SharedBytes update_of(const TopicConfig& topic, Writes writes, std::string_view attributes = {}) {
   UpdateTopicHeader header;
+  header.attributes = attributes;
   header.topic = topic.topic;
   header.read_queues = topic.read_queues;
   header.write_queues = topic.write_queues;
@@ -114,13 +115,14 @@ Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std:
   }
 }
 
-Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues) {
+Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues,
+                       std::map<std::string, std::string> attributes) {
   for (const auto& entry : queues) {
     TopicConfig topic;
     topic.topic = entry.first;
     topic.read_queues = topic.write_queues = entry.second;
     topic.permissions = permission::kRead;
-    const SharedBytes update = update_of(topic, Writes::allowed);
+    const SharedBytes update = update_of(topic, Writes::allowed, attributes[entry.first]);
     Result<RemotingCommand> made = co_await insist(context, broker, update);
     if (!made) co_return;
   }
@@ -133,7 +135,7 @@ Task<void> set_up_broker(Context& context, ClusterSetup setup, std::function<voi
     Result<RemotingCommand> made = co_await insist(context, setup.broker, update);
     if (!made) co_return;
   }
-  co_await make_topics(context, setup.broker, setup.topics);
+  co_await make_topics(context, setup.broker, setup.topics, setup.attributes);
   created();
   for (const Endpoint name_server : setup.name_servers) {
     co_await await_routes(context, name_server, setup);

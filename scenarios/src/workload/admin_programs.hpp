@@ -17,14 +17,16 @@ enum class Writes : std::uint8_t { forbidden, allowed };
 Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std::string> topics,
                                 Writes writes);
 // updateTopic: so many queues for each. It returns a moment later, when name servers have heard.
-Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues);
+Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues,
+                       std::map<std::string, std::string> attributes = {});
 
 // What an operator creates on one master before clients use it.
 struct ClusterSetup {
   Endpoint broker;
   std::string broker_name;
-  std::map<std::string, int> topics;  // The number of queues of each topic.
-  std::vector<std::string> groups;    // Consumer groups.
+  std::map<std::string, int> topics;              // The number of queues of each topic.
+  std::map<std::string, std::string> attributes;  // The argument of updateTopic -a, by topic.
+  std::vector<std::string> groups;                // Consumer groups.
   std::vector<Endpoint> name_servers;
 };
 // Runs updateSubGroup and updateTopic, calls `created`, and repeats topicRoute until every name

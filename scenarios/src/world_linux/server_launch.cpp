@@ -184,7 +184,8 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
   // In release 5, a slave with this key never replicates: BrokerController passes the address on
   // before DefaultHAService has a client, and then ignores the name servers' answers. So the key is
   // passed on only if the user has set it.
-  if (!names_master && !is_4_9(store.behaviour.release())) values.erase("haMasterAddress");
+  if (!names_master && !store.behaviour.has(ReleaseRule::slave_uses_master_address))
+    values.erase("haMasterAddress");
   values["storePathRootDir"] = on_linux::path_in_root(host.root, store.store_path_root);
   values["storePathCommitLog"] = on_linux::path_in_root(host.root, store.commit_log_path());
   if (store.dledger) {

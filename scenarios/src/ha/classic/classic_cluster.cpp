@@ -35,7 +35,7 @@ std::string why_no_promotion(const GroupSpec& group) {
     return fmt::format("Without the master, too few brokers are left for minInSyncReplicas={}.",
                        copies);
   }
-  if (is_4_9(group.master.release()))
+  if (has_rule(group.master.release(), ReleaseRule::sync_master_awaits_one_slave))
     return "A promoted SYNC_MASTER has no slave left, so every send gets SLAVE_NOT_AVAILABLE.";
   return fmt::format("Without the master, too few brokers are left for inSyncReplicas={}.", copies);
 }
@@ -69,7 +69,8 @@ Remedies waiting_for_a_slave(const Problem& problem) {
         [](const auto& master) { return master.ha.lowers_copies(); });
   // In 4.9, a SYNC_MASTER always waits for one slave.
   offer("inSyncReplicas", "2", [](const auto& master) {
-    return master.ha.in_sync_replicas < 2 && !is_4_9(master.release());
+    return master.ha.in_sync_replicas < 2 &&
+           !has_rule(master.release(), ReleaseRule::sync_master_awaits_one_slave);
   });
   return problem.with_slaves(std::move(remedies), 1);
 }
@@ -81,7 +82,10 @@ void add_implied_slaves(ClusterSpec& cluster, GroupSpec& group) {
   const HaConfiguration& ha = group.master.ha;
   const bool several = cluster.has_several_groups();
   const bool waits = ha.role == BrokerRole::sync_master;
-  const int least = waits && (!several || is_4_9(cluster.release)) ? 2 : 1;
+  const int least =
+      waits && (!several || has_rule(cluster.release, ReleaseRule::sync_master_awaits_one_slave))
+          ? 2
+          : 1;
   const bool added =
       add_slaves(cluster, group, std::max({least, ha.in_sync_replicas, ha.total_replicas}) - 1,
                  "inSyncReplicas and totalReplicas");
@@ -128,7 +132,7 @@ class ClassicCluster final : public ClusterRules {
   }
   std::optional<ModeExample> example(RocketMqRelease release) const override {
     return ModeExample{1, 2,
-                       is_4_9(release)
+                       has_rule(release, ReleaseRule::sync_master_awaits_one_slave)
                            ? "brokerRole=SYNC_MASTER\n"
                            : "brokerRole=SYNC_MASTER\ntotalReplicas=3\ninSyncReplicas=2\n"};
   }
@@ -155,7 +159,8 @@ class ClassicCluster final : public ClusterRules {
     if (group.slaves == 0) return;
 
     std::string role = ha.role == BrokerRole::sync_master ? "SYNC_MASTER" : "ASYNC_MASTER";
-    if (ha.role == BrokerRole::sync_master && !is_4_9(cluster.release))
+    if (ha.role == BrokerRole::sync_master &&
+        !has_rule(cluster.release, ReleaseRule::sync_master_awaits_one_slave))
       role += fmt::format(", inSyncReplicas={}", ha.in_sync_replicas);
     traits.words =
         fmt::format("1 master, {}, {}, {}", reports::counted(group.slaves, "slave"), flush, role);

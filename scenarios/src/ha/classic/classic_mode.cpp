@@ -20,7 +20,7 @@ std::string promise_of_replicas(const HaConfiguration& ha, RocketMqRelease relea
     return "brokerRole=ASYNC_MASTER: the master waits for no slave, so messages can be lost if its "
            "host is destroyed";
   }
-  if (is_4_9(release)) {
+  if (has_rule(release, ReleaseRule::sync_master_awaits_one_slave)) {
     return "brokerRole=SYNC_MASTER: SEND_OK means that the master and one slave have the message "
            "in "
            "their page caches, so it should survive the destruction of one host";

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "engine/config/release_keys.hpp"
 #include "engine/types/known_losses.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
@@ -50,7 +51,7 @@ class ControllerCluster final : public ClusterRules {
   }
   bool is_selected_by(const HaConfiguration& ha) const override { return ha.controller_mode; }
   std::optional<ModeExample> example(RocketMqRelease release) const override {
-    if (is_4_9(release)) return std::nullopt;
+    if (!has_key(release, "enableControllerMode")) return std::nullopt;
     return ModeExample{2, 1, "enableControllerMode=true\nallAckInSyncStateSet=true\n"};
   }
 
@@ -123,6 +124,8 @@ class ControllerCluster final : public ClusterRules {
           "With enableElectUncleanMaster=true, a slave that is out of sync is elected.";
     if (safe && shrinks_set_early(Behaviour(cluster.release)))
       traits.facts["early-shrink"] = kEarlyShrinkLoss;
+    if (reuses_queue_offsets(Behaviour(cluster.release)))
+      traits.facts["reused-offsets"] = kReusedOffsetsLoss;
   }
   std::string words(const ClusterSpec& cluster) const override {
     return reports::counted(controller_count(cluster), "controller");
@@ -158,11 +161,11 @@ class ControllerCluster final : public ClusterRules {
   std::vector<Remedies> alternatives(const Problem& problem) const override {
     const BrokerConfiguration& first = master_of(problem.drill, problem.cell);
     if (first.ha.controller_mode) {
-      if (!shrinks_set_early(first.store.behaviour)) return {};
+      if (!shrinks_set_early(first.store.behaviour) && !reuses_queue_offsets(first.store.behaviour))
+        return {};
       return {{{Remedy::Of::release, "", std::string(version_of(RocketMqRelease::v5_3_4))}}};
     }
-    if (is_4_9(first.release()) || first.ha.is_elected() ||
-        !ha_mode_of(problem.drill).cluster_rules().allows_slaves())
+    if (first.ha.is_elected() || !ha_mode_of(problem.drill).cluster_rules().allows_slaves())
       return {};
     Remedies move = {
         setting("enableControllerMode", "true"),

@@ -7,6 +7,7 @@
 #include "engine/config/property_value.hpp"
 #include "engine/types/known_losses.hpp"
 #include "reports/expect/metrics.hpp"
+#include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/ha/controller/controlled_deployment.hpp"
 #include "scenarios/src/ha/controller/controller_section.hpp"
 #include "scenarios/src/ha/registry.hpp"
@@ -123,9 +124,10 @@ class ControllerMode final : public HaMode {
   void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers,
                  const IsGiven& is_given) const override {
     const Behaviour behaviour = behaviour_in(drill);
-    if (is_4_9(behaviour.release()) || behaviour.legacy_timing()) {
+    require_mode(drill, "/topology/controllers", "enableControllerMode");
+    if (behaviour.legacy_timing()) {
       throw InputError(drill.source.at("/topology/controllers") +
-                       ": Controller mode needs RocketMQ 5, and timing other than legacy");
+                       ": Controller mode needs timing other than legacy");
     }
     for (std::size_t i = 0; i < brokers.size(); ++i) {
       BrokerConfiguration& broker = brokers[i];

@@ -5,6 +5,7 @@
 
 #include "engine/config/configuration_line.hpp"
 #include "engine/config/property_value.hpp"
+#include "engine/config/release_keys.hpp"
 #include "engine/types/known_losses.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/spec/cluster_rules.hpp"
@@ -75,7 +76,8 @@ class DLedgerCluster final : public ClusterRules {
     return {"enableDLegerCommitLog", "dLeger", "preferredLeaderId"};
   }
   bool is_selected_by(const HaConfiguration& ha) const override { return ha.dledger.enabled; }
-  std::optional<ModeExample> example(RocketMqRelease /*release*/) const override {
+  std::optional<ModeExample> example(RocketMqRelease release) const override {
+    if (!has_key(release, "enableDLegerCommitLog")) return std::nullopt;
     return ModeExample{3, 2, "enableDLegerCommitLog=true\n"};
   }
   void complete(ClusterSpec& cluster) const override {
@@ -89,7 +91,8 @@ class DLedgerCluster final : public ClusterRules {
     if (!cluster.has_several_groups()) traits.facts["leader"] = "role:master";
     traits.facts["no-controller"] = "DLedger brokers elect their master without a controller.";
     if (dledger_damages_queues(Behaviour(cluster.release)))
-      traits.facts["damaged-queues"] = kDamagedQueuesLoss;
+      traits.facts["damaged-queues"] = dledger_queue_loss(Behaviour(cluster.release));
+    traits.facts["queue-gaps"] = dledger_queue_loss(Behaviour(cluster.release));
     traits.kill_gap.clear();
     traits.power_gap = traits.blackout_gap = "DLedger acknowledges before the message is on disk.";
     if (group.slaves == 0) return;

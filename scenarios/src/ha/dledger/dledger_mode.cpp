@@ -8,6 +8,7 @@
 #include "engine/types/known_losses.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/drill/json_at.hpp"
+#include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/ha/dledger/dledger_deployment.hpp"
 #include "scenarios/src/ha/ha_mode.hpp"
 
@@ -104,6 +105,7 @@ class DLedgerMode final : public HaMode {
 
   void configure(const Drill& drill, std::vector<BrokerConfiguration>& brokers,
                  const IsGiven& is_given) const override {
+    require_mode(drill, "/topology/dledger", "enableDLegerCommitLog");
     if (behaviour_in(drill).legacy_timing()) {
       throw InputError(drill.source.at("/topology/dledger") +
                        ": DLedger mode needs timing other than legacy");
@@ -130,7 +132,8 @@ class DLedgerMode final : public HaMode {
         syncs ? "on disk"
               : "in their page caches, whatever flushDiskType says, so it should "
                 "survive the loss of a minority; they flush every 10 ms")};
-    if (dledger_damages_queues(master.store.behaviour)) all.emplace_back(kDamagedQueuesLoss);
+    if (std::string loss = dledger_queue_loss(master.store.behaviour); !loss.empty())
+      all.push_back(std::move(loss));
     return all;
   }
 

@@ -71,7 +71,7 @@ pid_t JavaServer::start() {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
     awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave && !broker_->ha.is_elected() &&
-                     !is_4_9(broker_->store.behaviour.release());
+                     !broker_->store.behaviour.has(ReleaseRule::slave_uses_master_address);
     port_ = broker_->listen_port;
     const DLedgerConfiguration& dledger = broker_->ha.dledger;
     const std::string& id = broker_->store.dledger_self_id;

@@ -174,7 +174,7 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
   }
   if (Reason why = why_not_behaviour(drill.behaviour)) return why;
   if (drill.name_servers.empty() && drill.brokers.size() > drill.groups.size() &&
-      !is_4_9(behaviour_in(drill).release())) {
+      !behaviour_in(drill).has(ReleaseRule::slave_uses_master_address)) {
     return "a slave without name servers, because RocketMQ 5 does not use haMasterAddress";
   }
   const Phases& phases = drill.phases;
