@@ -9,6 +9,14 @@
 
 namespace drydock {
 
+// Describes a rule that loses messages. The text is empty if the release does not have the rule.
+inline std::string loss_by_rule(const Behaviour& behaviour, ReleaseRule rule) {
+  if (!behaviour.has(rule)) return "";
+  return rocketmq_name(behaviour.release())
+      .append(": ")
+      .append(release_rules()[static_cast<std::size_t>(rule)].text);
+}
+
 // Returns true if a master in Controller mode removes a slave from its own SyncStateSet as soon as
 // their connection closes. Source: AutoSwitchHAService.removeConnection.
 inline bool shrinks_set_early(const Behaviour& behaviour) {

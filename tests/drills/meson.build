@@ -119,6 +119,8 @@ foreach script : [
   'quarterly',
   'real_disk',
   'real_outcomes',
+  'release_choice',
+  'release_rules',
   'releases',
   'restart_rules',
   'risks',

@@ -62,17 +62,17 @@ def versions(session):
     conf = write(session, "broker.conf", SYNC)
     for command in (["run", "--conf", conf], ["run", "power-loss"], ["check", "power-loss"], ["explore"],
                     ["why", "power-loss"], ["lint-conf", conf], ["store", "recover", "."]):
-        done = session.run(*command, "--rocketmq", "5.2.0")
+        done = session.run(*command, "--rocketmq", "4.1.0")
         session.check(f"{' '.join(command)}: an unknown version gives one line with the supported ones",
                       done.returncode == 2 and done.stderr.count("\n") == 1
-                      and "4.9.0 to 4.9.8, 5.3.0 to 5.3.4, 5.4.0 or 5.5.1" in done.stderr, done.stderr)
+                      and "4.2.0 to 5.5.1" in done.stderr, done.stderr)
     for version in [*(f"4.9.{n}" for n in range(9)), *(f"5.3.{n}" for n in range(5)), "5.4.0", "5.5.1"]:
         session.expect(f"{version} is supported", ["lint-conf", conf, "--rocketmq", version], 0,
                        f"Guarantees of RocketMQ {version}")
     session.expect("4.9.x is the last 4.9 release", ["check", "power-loss", "--rocketmq", "4.9.x"], 0,
                    '"rocketmq": "4.9.8"')
     session.expect("a scenario's unknown version is refused",
-                   ["check", drill(session, {}, [], rocketmq="6.0")], 2, "/rocketmq: unknown version")
+                   ["check", drill(session, {}, [], rocketmq="3.5.8")], 2, "/rocketmq: unknown version")
 
 
 def keys(session):
@@ -81,15 +81,15 @@ def keys(session):
         return " ".join(done.stdout.split())
 
     for version, text, wanted in [
-            ("4.9.4", "inSyncReplicas=2", "RocketMQ 4.9.4 ignores this key, which exists in 5.3.0 to 5.5.1"),
+            ("4.9.4", "inSyncReplicas=2", "RocketMQ 4.9.4 ignores this key, which exists in 5.0.0 to 5.5.1"),
             ("4.9.4", "enableControllerMode=true", "true ignored by this release"),
             ("4.9.4", "haSlaveFallbehindMax=1", "1 268435456 honoured"),
             ("4.9.4", "transactionCheckInterval=1000", "1000 60000 honoured"),
             ("4.9.4", SYNC, "answers SLAVE_NOT_AVAILABLE"),
-            ("4.9.4", SYNC, "Consumers see messages that are neither flushed nor confirmed"),
+            ("4.9.4", SYNC, "Consumers see messages before they are flushed"),
             ("5.3.3", "brokerRole=SLAVE\nbrokerId=1\nhaMasterAddress=127.0.0.1:1", "never replicates"),
             ("4.9.2", "slaveTimeout=1", "exists in 4.9.3 to 5.5.1"),
-            ("5.3.3", "haSlaveFallbehindMax=1", "exists in 4.9.0 to 4.9.8"),
+            ("5.3.3", "haSlaveFallbehindMax=1", "exists in 4.2.0 to 4.9.8"),
             ("5.3.3", "writeWithoutMmap=true", "ignored by this release"),
             ("5.3.4", "writeWithoutMmap=true", "true false not simulated"),
             ("4.9.4", "recheckReputOffsetFromCq=true", "ignored by this release"),

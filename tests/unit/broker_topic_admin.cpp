@@ -192,7 +192,7 @@ TEST(BrokerTopicAdmin, TopicsOfTheSystemAndOddOnesAreRefused) {
   odd = topic_of("orders", 65'536);
   EXPECT_TRUE(is(ask(update(odd)), ResponseCode::invalid_parameter));
   odd = topic_of("orders", 1);
-  odd.attributes = "+message.type=FIFO";
+  odd.attributes = "+cleanup.policy=COMPACTION";
   EXPECT_TRUE(is(ask(update(odd)), ResponseCode::invalid_parameter));
   odd = topic_of("orders", -1);
   EXPECT_TRUE(is(ask(update(odd)), ResponseCode::system_error));

@@ -143,6 +143,7 @@ unit_tests = {
       'broker_runtime_info.cpp',
       'broker_serve.cpp',
       'broker_slave_metadata.cpp',
+      'broker_topic_attributes.cpp',
       'broker_topic_admin.cpp',
       'broker_topic_deletion.cpp',
       'broker_transactions.cpp',

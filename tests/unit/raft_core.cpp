@@ -142,6 +142,33 @@ TEST(RaftSwitches, AnEntryOfAnEarlierTermIsCommittedByCountingOrNot) {
   }
 }
 
+// Source: DLedgerMmapFileStore.appendAsFollower of DLedger 0.1 and 0.2.2.
+TEST(RaftReleases, AFollowerThatIsCatchingUpCanWinOnlyWithTheFirstDLedger) {
+  for (const RocketMqRelease release : {RocketMqRelease::v4_5_2, RocketMqRelease::v4_8_0}) {
+    RaftGroup group({.members = 3, .behaviour = Behaviour(release)}, 1);
+    const RaftMember first = settle(group);
+    const RaftMember lagging = (first + 1) % 3;
+    const RaftMember second = (first + 2) % 3;
+    group.kill(lagging);
+    ASSERT_TRUE(group.append(first, "x"));
+    const RaftIndex last = group.append(first, "y").value();
+    group.run_for(Duration::s(5));
+    ASSERT_EQ(group.core(first).committed(), last);
+    // The second leader copies x to the lagging member, but not y.
+    group.kill(first);
+    group.drops = [last](const RaftMessage& message) {
+      return message.call == RaftCall::append && message.entry.index == last;
+    };
+    group.restart(lagging);
+    group.run_for(Duration::s(60));
+    ASSERT_TRUE(group.leads(second));
+    group.kill(second);
+    group.restart(first);
+    group.run_for(Duration::s(60));
+    EXPECT_EQ(group.leader(), release == RocketMqRelease::v4_5_2 ? lagging : first);
+  }
+}
+
 TEST(RaftSwitches, AFollowerWithALargerTermAndAShorterLogRejoinsOrNot) {
   for (const bool hardened : {false, true}) {
     RaftGroup group({.members = 3, .behaviour = hardened ? hardened_raft() : Behaviour()}, 1);

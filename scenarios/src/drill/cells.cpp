@@ -536,9 +536,11 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   report_withdrawn_switches(drill, facts);
   for (const Cell& cell : experiment.cells) {
     if (cell.variant != nullptr) report_withdrawn_switches(*cell.variant, facts);
-    report_release(cell.variant != nullptr ? *cell.variant : drill, facts);
-    report_aged_store(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
-    report_ignored_master_addresses(cell.variant != nullptr ? *cell.variant : drill, cell, facts);
+    const Drill& own = cell.variant != nullptr ? *cell.variant : drill;
+    report_release(own, facts);
+    report_aged_store(own, cell, facts);
+    report_ignored_master_addresses(own, cell, facts);
+    if (!own.brokers.empty()) report_known_losses(own, master_of(own, cell), facts);
   }
   facts.id = drill.id;
   facts.title = drill.title;
@@ -556,7 +558,6 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
     for (BrokerConfiguration& master : masters) apply(master, settings, "--set", facts);
     facts.configuration = durability_settings(masters.front());
     facts.promises = promises_of(drill, masters);
-    report_known_losses(drill, masters.front(), facts);
   }
   for (const BrokerSpec& broker : drill.brokers) {
     const std::string& group = drill.groups[static_cast<std::size_t>(broker.group)];

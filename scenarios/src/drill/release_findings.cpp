@@ -5,6 +5,7 @@
 #include "engine/config/release_keys.hpp"
 #include "engine/types/known_losses.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
+#include "scenarios/src/drill/ha_rules.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -47,26 +48,15 @@ void report_known_losses(const Drill& drill, const BrokerConfiguration& master,
                          reports::DrillFacts& facts) {
   const Behaviour& behaviour = master.store.behaviour;
   const bool slaves = drill.brokers.size() > drill.groups.size();
-  const bool controlled = master.ha.controller_mode;
-  const auto add = [&facts](bool applies, std::string_view text) {
-    if (applies && !text.empty()) add_once(facts.risks, std::string(text));
-  };
-  const auto add_rule = [&](bool applies, ReleaseRule rule) {
-    add(applies && behaviour.has(rule),
-        rocketmq_name(behaviour.release())
-            .append(": ")
-            .append(release_rules()[static_cast<std::size_t>(rule)].text));
-  };
-  add(controlled && shrinks_set_early(behaviour), kEarlyShrinkLoss);
-  add(controlled && slaves && reuses_queue_offsets(behaviour), kReusedOffsetsLoss);
-  add(master.store.dledger, dledger_queue_loss(behaviour));
-  add(slaves && slave_loses_topics(behaviour) && may_have_attributes(drill), kLostTopics);
-  add_rule(master.store.dledger && slaves &&
-               behaviour.faithful(BehaviourSwitch::raft_commits_earlier_terms),
-           ReleaseRule::dledger_claims_current_term);
-  add_rule(true, ReleaseRule::clean_start_keeps_stale_entries);
-  add_rule(slaves && !master.store.dledger, ReleaseRule::slave_skips_partial_record);
-  add_rule(controlled, ReleaseRule::first_controller);
+  std::vector<std::string> losses = drill.ha->known_losses(master);
+  losses.push_back(loss_by_rule(behaviour, ReleaseRule::clean_start_keeps_stale_entries));
+  if (slaves && !drill.ha->elects_masters())
+    losses.push_back(loss_by_rule(behaviour, ReleaseRule::slave_skips_partial_record));
+  if (slaves && slave_loses_topics(behaviour) && may_have_attributes(drill))
+    losses.emplace_back(kLostTopics);
+  for (std::string& loss : losses) {
+    if (!loss.empty()) add_once(facts.risks, std::move(loss));
+  }
 }
 
 }  // namespace drydock::scenarios

@@ -142,6 +142,13 @@ class ControllerMode final : public HaMode {
     check_classic_start(drill, brokers);
   }
 
+  std::vector<std::string> known_losses(const BrokerConfiguration& master) const override {
+    const Behaviour& behaviour = master.store.behaviour;
+    return {std::string(shrinks_set_early(behaviour) ? kEarlyShrinkLoss : ""),
+            std::string(reuses_queue_offsets(behaviour) ? kReusedOffsetsLoss : ""),
+            loss_by_rule(behaviour, ReleaseRule::first_controller)};
+  }
+
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
     std::vector<std::string> all;

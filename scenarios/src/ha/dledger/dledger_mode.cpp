@@ -124,6 +124,14 @@ class DLedgerMode final : public HaMode {
   }
 
   bool obeys_flush_type() const override { return false; }
+  std::vector<std::string> known_losses(const BrokerConfiguration& master) const override {
+    const Behaviour& behaviour = master.store.behaviour;
+    const bool trusts_claims = master.ha.dledger.peers.size() > 1 &&
+                               behaviour.faithful(BehaviourSwitch::raft_commits_earlier_terms);
+    return {dledger_queue_loss(behaviour),
+            trusts_claims ? loss_by_rule(behaviour, ReleaseRule::dledger_claims_current_term) : ""};
+  }
+
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
     const bool syncs = master.store.behaviour.hardened(BehaviourSwitch::raft_acks_before_sync);

@@ -15,7 +15,7 @@ import org.apache.rocketmq.common.message.Message;
 
 /**
  * Runs one producer or consumer of a drill with RocketMQ's own client. It uses only classes that
- * releases 4.9 to 5.5 have in the same package.
+ * releases 4.5 to 5.5 have in the same package.
  *
  * <p>The program prints "ready" and reads one line with its settings, as properties between tabs.
  * Each further input line is the key of a send. java_client.hpp describes the output.
