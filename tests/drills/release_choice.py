@@ -76,6 +76,8 @@ def upgrade(session):
     for pattern in ("Opened .*cut-from-controllers: .* Closed", "Closed .*new-log-file: ",
                     "topic-attributes: only in BASE"):
         session.check(f"compare reports '{pattern}'", re.search(pattern, words), words)
+    again = Answer(session, "5.3.3", "--conf", CONTROLLED, "--seed=1", "--set", "flushDiskType=SYNC_FLUSH")
+    session.check("a run replaces a large earlier result", again.status == 0, again.shown)
     path = session.folder / "5.5.1/result.json"
     result = json.loads(path.read_text())
     result["faults_selected"].remove("new-log-file")

@@ -32,7 +32,7 @@ def scenario(*plan, conf=None, topology=None, consumer=None, warm="5 s", hold="2
 ROWS = [
     ("put-blocks-send-thread", "4.5.2", "4.8.0",
      scenario(fault("process.pause", "b", "2 s"), conf={"brokerRole": "SYNC_MASTER"}, topology=PAIR),
-     "busy-queue"),
+     "system-busy"),
     ("copy-wait-ends-after-five-wakeups", "4.5.2", "4.6.0",
      scenario(fault("process.pause", "b", "7 s"), topology=PAIR,
               conf={"brokerRole": "SYNC_MASTER", "syncFlushTimeout": 10000}), "flush-slave-timeout"),
