@@ -39,10 +39,11 @@ inline bool dledger_damages_queues(const Behaviour& behaviour) {
 // Describes how a DLedger broker loses ConsumeQueue entries. The text is empty if it does not.
 inline std::string dledger_queue_loss(const Behaviour& behaviour) {
   if (behaviour.hardened(BehaviourSwitch::dledger_recovery_damages_queues)) return "";
-  const std::string cause = behaviour.has(ReleaseRule::dledger_recovery_dispatches_nothing)
-                                ? "After a power loss, a DLedger broker's ConsumeQueues can lack "
-                                  "acked messages (apache/rocketmq#7355)."
-                            : behaviour.has(ReleaseRule::dledger_recovery_rejects_records)
+  if (behaviour.has(ReleaseRule::dledger_recovery_dispatches_nothing)) {
+    return "After a power loss, a DLedger broker's ConsumeQueues can lack acked messages "
+           "(apache/rocketmq#7355). Consumers miss them when it leads again.";
+  }
+  const std::string cause = behaviour.has(ReleaseRule::dledger_recovery_rejects_records)
                                 ? "A killed DLedger broker drops a whole CommitLog file's messages "
                                   "from its ConsumeQueues (apache/rocketmq#8032)."
                                 : "A killed DLedger broker can drop acked messages from its "

@@ -73,7 +73,7 @@ std::string unknown_version_text(std::string_view version) {
   const std::optional<RocketMqRelease> used = release_for(version);
   if (!used || release_named(version)) return "";
   const std::string number(version_of(*used));
-  return "Drydock does not know RocketMQ " + std::string(version) + ", so it uses " + number +
+  return "Drydock does not know RocketMQ " + std::string(version) + "; the nearest is " + number +
          ". Choose a release with --rocketmq, such as --rocketmq " + number + ".";
 }
 

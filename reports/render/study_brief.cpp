@@ -155,7 +155,9 @@ void add_causes(const std::vector<Risk>& risks, const ConfStudy& study, Brief& b
   std::vector<std::string> causes;
   std::map<std::string, std::set<std::string>> groups;
   for (const Risk& risk : risks) {
-    if (risk.why.empty() || (risk.needs > 1 && risks.front().needs == 1)) continue;
+    const bool detail =
+        risk.needs > 1 && risks.front().needs == 1 && risk.kind != RiskKind::stays_down;
+    if (risk.why.empty() || detail) continue;
     if (!groups.contains(risk.why)) causes.push_back(risk.why);
     const auto fault = std::ranges::find(study.faults, risk.cell, &StudiedFault::cell);
     groups[risk.why].insert(fault == study.faults.end() ? "" : fault->group);
@@ -250,6 +252,8 @@ std::string verdict_of(const Risk& worst) {
                                                              : "stop writes for good";
   if (worst.kind == RiskKind::no_answer)
     return fmt::format("no loss was seen, but there is no answer for --faults {}.", worst.name);
+  if (worst.needs > 1 && worst.kind == RiskKind::stays_down)
+    return fmt::format("writes can stop for good if {}.", worst.condition);
   if (worst.needs > 1) return fmt::format("several faults must combine to {}.", harm);
   return fmt::format("one fault can {}: {}.", harm, worst.condition);
 }

@@ -25,7 +25,7 @@ def one_rule(session):
     for version, status, used, nearest in (
             ("4.2.0", 0, "4.2.0", "4.5.2"), ("4.5.2", 0, "4.5.2", None), ("4.7", 0, "4.7.1", "4.8.0"),
             ("5.0.0", 0, "5.0.0", "5.1.4"), ("5.2.0", 0, "5.2.0", None), ("4.9.10", 4, "4.9.8", None),
-            ("5.10.0", 4, "5.5.1", None), ("6.0.0", 4, "5.5.1", None)):
+            ("5.10.0", 4, "5.5.1", None), ("6.0", 4, "5.5.1", None)):
         for source in ([compose(session, version)], ["project/b.conf", "--rocketmq", version]):
             answer = Answer(session, "out", "--conf", *source, *QUICK)
             named = re.findall(r"nearest modelled release, ([\d.]+)\.", answer.words)
@@ -68,6 +68,27 @@ def fixes(session):
                       len(files) > 1 and done.returncode == 0 and "ignore" not in done.stdout, done.stdout)
 
 
+def log_path(session):
+    """Up to 4.9.3, storePathRootDir does not move the CommitLog to the pod's volume."""
+    old = ["--rocketmq=4.8.0", "--faults=basic", "--seed=1"]
+    manifest = ROOT / "docs/examples/k8s/broker.yaml"
+    session.expect("a flag does not hide that", ["run", "--conf", manifest, "--pod-volume=movable", *old], 4,
+                   "storePathCommitLog")
+    session.run("run", "--conf", manifest, *old, "--fix-out", "fix")
+    session.expect("the fix moves the log", ["run", "--conf", "fix", "--pod-volume=movable", *old], 0)
+
+
+def other_commands(session):
+    old = ["--rocketmq=5.0.0"]
+    session.run("run", "--conf", CONTROLLED, *old, *QUICK, "--out", "out")
+    for command, texts in ((["why", "power-loss", "--conf", CONTROLLED, "--seed=1", *old], ["#5663"]),
+                           (["explore", "--mode=controller", "--runs=1", *old], ["#5663"]),
+                           (["lint-conf", CONTROLLED, *old], ["#5663"]), (["compare", "out", "out"], [])):
+        words = " ".join(session.run(*command).stdout.split())
+        session.check(f"{command[0]} says what the model lacks",
+                      all(text in words for text in ["not modelled in full", *texts]), words)
+
+
 def upgrade(session):
     for version in ("5.3.3", "5.5.1"):
         Answer(session, version, "--conf", CONTROLLED, "--rocketmq", version, "--seed=1",
@@ -94,4 +115,4 @@ def page(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(one_rule, missing_modes, old_spelling, fixes, upgrade, page))
+    sys.exit(main(one_rule, missing_modes, old_spelling, fixes, log_path, other_commands, upgrade, page))

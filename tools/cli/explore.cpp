@@ -381,7 +381,7 @@ int explore(const ExploreOptions& given) {
   if (!options.remote.collects()) return explore_remotely(exploration);
   print_cluster_warnings(facts);
   for (const std::string& note : facts.notices) {
-    if (options.experiment.names_cluster())
+    if (options.experiment.names_cluster() && std::ranges::count(release_caveats(facts), note) == 0)
       print_plain(reports::paragraph("note", printable(note), 14, terminal_width()));
   }
   return unless_guessed(

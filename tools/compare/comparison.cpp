@@ -260,6 +260,11 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
   }
   if (!next.losses.empty() && base.faults_selected.empty())
     notes.emplace_back("BASE did not try NEW's loss windows, so they are not compared.");
+  for (const std::string& version : std::set{base.rocketmq, next.rocketmq}) {
+    const RocketMqRelease release = release_named(version).value_or(kDefaultRelease);
+    if (next.world != "rocketmq" && nearest_modelled(release) != release)
+      notes.push_back(approximation_text(release));
+  }
   note_own_harm("NEW", next, base, notes);
   note_own_harm("BASE", base, next, notes);
   if (base.first_release != next.first_release) {

@@ -110,6 +110,7 @@ StoredResult result_from(const std::string& file, const json& whole) {
       .replay = whole.at("replay"),
       .version = whole.at("drydock"),
       .digest = whole.at("scenario_digest"),
+      .rocketmq = whole.value("rocketmq", ""),
       .first_release = !whole.contains("world"),
       .scenario = whole.contains("scenario") ? whole.at("scenario").dump() : "",
       .main_settings = main_settings.dump(),

@@ -46,6 +46,7 @@ struct StoredResult {
   std::string replay;
   std::string version;
   std::string digest;
+  std::string rocketmq = {};
   bool first_release = false;  // The file has the fields of Drydock 0.1.0 only.
   // The effective scenario as JSON. It is empty if the release did not record it.
   std::string scenario;

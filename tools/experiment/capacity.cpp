@@ -259,6 +259,7 @@ int capacity(const CapacityOptions& options) {
     for (const auto* const lines : {&sample.facts.ignored_values, &sample.facts.unsimulated}) {
       for (const std::string& line : *lines) text += note("WARNING", line);
     }
+    for (const std::string& line : release_caveats(sample.facts)) text += note("Release", line);
     if (!capacity.warning().empty()) text += note("WARNING", capacity.warning());
     if (!sample.facts.unsimulated.empty()) status = kInconclusive;
     text +=

@@ -33,7 +33,8 @@ Observation observation_of(const reports::StudiedFault& fault, reports::CellResu
           .needs = fault.needs,
           .defect = fault.gap.empty() ? fault.defect : "",
           .basic = basic,
-          .window = fault.tier == reports::FaultTier::window,
+          // An outage that needs several conditions does not decide between fixes.
+          .window = fault.tier == reports::FaultTier::window || fault.needs > 1,
           .variant = fault.variant,
           .may_lose = basic && !fault.gap.empty(),
           .experiment = std::move(experiment),

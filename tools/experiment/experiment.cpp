@@ -91,6 +91,16 @@ void print_cluster_warnings(const reports::DrillFacts& facts) {
     for (const std::string& line : *lines)
       print_plain(reports::paragraph("WARNING", printable(line), 14, terminal_width()));
   }
+  for (const std::string& line : release_caveats(facts))
+    print_plain(reports::paragraph("release", line, 14, terminal_width()));
+}
+
+std::vector<std::string> release_caveats(const reports::DrillFacts& facts) {
+  std::vector<std::string> lines = facts.risks;
+  const std::string approximation =
+      approximation_text(release_named(facts.rocketmq).value_or(kDefaultRelease));
+  if (std::ranges::count(facts.notices, approximation) > 0) lines.push_back(approximation);
+  return lines;
 }
 
 int unless_guessed(int status, const reports::DrillFacts& facts) {

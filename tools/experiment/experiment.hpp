@@ -29,6 +29,8 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options,
 
 // Prints the warnings about the cluster, for a command that has no place for them in its summary.
 void print_cluster_warnings(const reports::DrillFacts& facts);
+// Returns the known losses of the release, and the notice that it is not modelled in full.
+std::vector<std::string> release_caveats(const reports::DrillFacts& facts);
 // Returns `status`, except that a success which rests on a guess is inconclusive.
 int unless_guessed(int status, const reports::DrillFacts& facts);
 

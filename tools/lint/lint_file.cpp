@@ -79,8 +79,7 @@ ConfigurationResult check_broker_file(const scenarios::UserConfiguration& file,
   }
   note_unsimulated(parsed);
   collect_problems(parsed, prefix, problems);
-  const readers::StorePaths paths = readers::store_paths_of(file, release);
-  if (paths.log.starts_with('~') && !paths.root.starts_with('~')) {
+  if (readers::leaves_log_behind(file, release)) {
     problems.warnings.push_back(
         fmt::format("{}in {}, storePathRootDir does not move the CommitLog out of the home "
                     "directory. Set storePathCommitLog too.",

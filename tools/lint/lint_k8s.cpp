@@ -5,6 +5,7 @@
 #include "reports/render/layout.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/src/readers/conf_directory.hpp"
+#include "scenarios/src/readers/container_start.hpp"
 #include "scenarios/src/readers/input_file.hpp"
 #include "scenarios/src/readers/manifest.hpp"
 #include "scenarios/src/readers/read_input.hpp"
@@ -72,6 +73,22 @@ void add_conf_warnings(const readers::Manifest& manifest, readers::ManifestLint&
   report("", problems);
 }
 
+void add_release_doubts(const readers::Manifest& manifest, readers::ManifestLint& lint) {
+  std::set<std::string> lines;
+  for (const readers::BrokerWorkload& workload : manifest.brokers) {
+    for (const readers::BrokerPod& pod : workload.pods) {
+      scenarios::ClusterInput own;
+      readers::add_release_and_heap({.image = pod.image}, pod, own);
+      lines.insert(own.missing.empty()
+                       ? approximation_text(pod.release)
+                       : printable(fmt::format("The release of {} is not known, so {} is assumed.",
+                                               pod.image.text, version_of(pod.release))));
+    }
+  }
+  lines.erase("");
+  lint.unchecked.insert(lint.unchecked.end(), lines.begin(), lines.end());
+}
+
 // Standard input cannot be read twice, and a manifest that `run` refuses can still be checked.
 std::string possible_losses(const std::vector<std::string>& paths) {
   if (std::ranges::count(paths, "-") > 0) return "";
@@ -92,6 +109,7 @@ int lint_k8s(const LintK8sOptions& options) {
   const readers::Manifest manifest = manifest_at(options.files);
   readers::ManifestLint lint = readers::lint_manifest(manifest);
   add_conf_warnings(manifest, lint);
+  add_release_doubts(manifest, lint);
   print_plain(possible_losses(options.files));
   print_plain(readers::lint_report(manifest, lint, terminal_width()));
   if (options.strict && !lint.warnings.empty())

@@ -57,6 +57,11 @@ ServedConfiguration read_broker_conf(const std::string& file, ConfUse use,
 RocketMqRelease release_of(const std::optional<std::string>& version) {
   if (!version) return kDefaultRelease;
   if (const auto release = release_named(*version)) return *release;
+  if (const auto nearest = release_for(*version)) {
+    throw scenarios::InputError(
+        fmt::format("--rocketmq: Drydock does not know {}; the nearest known release is {}",
+                    *version, version_of(*nearest)));
+  }
   throw scenarios::InputError(printable(
       fmt::format("--rocketmq: unknown version '{}'; use {}", *version, kSupportedVersions)));
 }

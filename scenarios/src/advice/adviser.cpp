@@ -92,7 +92,7 @@ std::string why_no_fix(const Observations& before, std::size_t tried) {
     return fmt::format("Of {} simulated, none did better.",
                        reports::counted(static_cast<std::int64_t>(tried), "change"));
   const bool harmed = any([](const Observation& seen) {
-    return !seen.is_safe() || (seen.harm.stays_down && !seen.window) ||
+    return !seen.is_safe() || (seen.harm.stays_down && (!seen.window || seen.variant)) ||
            seen.result.verdict == reports::Verdict::safety;
   });
   if (harmed) return "No setting is known that would help.";

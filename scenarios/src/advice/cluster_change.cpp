@@ -148,6 +148,8 @@ class ClusterEdit {
         values_in(without_secrets(before_.groups.front().files.master.text))["storePathRootDir"];
     if (!root.starts_with('/') || root.contains(' ')) root = "/home/rocketmq/store";
     keys_.emplace_back("storePathRootDir", root);
+    if (has_rule(before_.release, ReleaseRule::log_path_ignores_root))
+      keys_.emplace_back("storePathCommitLog", root + "/commitlog");
     for (const auto& [key, folder] : {std::pair("storePathCommitLog", "/commitlog"),
                                       std::pair("storePathDLedgerCommitLog", "/dledger")}) {
       const auto is_outside = [&root, key](const UserConfiguration& file) {

@@ -264,6 +264,10 @@ std::vector<std::string> loss_windows_of(const ClusterInput& input) {
       lines.push_back(
           fmt::format("{}{}: {}.", fault.name, fault.seen_on_rocketmq ? "*" : "", fault.condition));
     }
+    if (!lines.empty()) {
+      const Assembled job = assemble_main_job({}, spec_of(input), faults_selected("basic"));
+      std::ranges::copy(job.experiment.facts.risks, std::back_inserter(lines));
+    }
   } catch (const InputError&) {
     lines.emplace_back("They are not known, because these files cannot be simulated.");
   }

@@ -16,6 +16,7 @@
 #include "scenarios/src/readers/input_file.hpp"
 #include "scenarios/src/readers/machines.hpp"
 #include "scenarios/src/readers/read_input.hpp"
+#include "scenarios/src/readers/store_paths.hpp"
 #include "scenarios/src/world_sim/modelled.hpp"
 #include "sim/profiles/profile_reader.hpp"
 
@@ -40,7 +41,8 @@ constexpr ValueFlag kValueFlags[] = {
 
 std::string known_version(const std::string& version) {
   if (const auto release = release_named(version)) return std::string(version_of(*release));
-  if (release_for(version)) return version;
+  // The suffix keeps a version such as 5.9 from being read as a number.
+  if (release_for(version)) return version + (std::ranges::count(version, '.') == 1 ? ".x" : "");
   throw InputError(reports::plain_text(
       fmt::format("--rocketmq: unknown version '{}'; use {}", version, kSupportedVersions)));
 }
@@ -150,6 +152,22 @@ void separate_hosts(ClusterInput& input) {
   std::erase_if(input.notices, settled);
 }
 
+// A volume that a flag names, or that was imported for another release, may not hold the CommitLog.
+void doubt_log_volume(ClusterInput& input) {
+  if (!input.values.contains(kPodVolumeName) || !input.values.contains(kReleaseName)) return;
+  const std::string& volume = input.values.at(kPodVolumeName).text;
+  const auto release = release_for(input.values.at(kReleaseName).text);
+  if (!release || (volume != "movable" && volume != "local")) return;
+  for (const UserConfiguration& file : input.conf) {
+    if (!readers::leaves_log_behind(file, *release)) continue;
+    return input.missing.push_back(
+        {fmt::format("{}: {} keeps the CommitLog in ~/store/commitlog in spite of "
+                     "storePathRootDir, so it may not be on the volume. Set storePathCommitLog.",
+                     file.file, rocketmq_name(*release)),
+         "storePathCommitLog"});
+  }
+}
+
 }  // namespace
 
 std::string checked_profile(const std::string& path, std::string text) {
@@ -234,6 +252,7 @@ ClusterSpec read_cluster(const ClusterOptions& options) {
     input.missing.push_back(
         {"--set " + text + ": say with --pod-volume what this path is on.", kPodVolumeName});
   }
+  if (options.pod_volume || (options.cluster && options.rocketmq)) doubt_log_volume(input);
   std::erase_if(input.missing, [&](const MissingFact& fact) {
     return flagged.contains(fact.supplied_by) ||
            (options.ha == "none" && fact.supplied_by == kPodVolumeName) ||

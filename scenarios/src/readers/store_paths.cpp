@@ -16,4 +16,9 @@ StorePaths store_paths_of(const scenarios::UserConfiguration& file, RocketMqRele
   return paths;
 }
 
+bool leaves_log_behind(const scenarios::UserConfiguration& file, RocketMqRelease release) {
+  const StorePaths paths = store_paths_of(file, release);
+  return paths.log.starts_with('~') && !paths.root.starts_with('~');
+}
+
 }  // namespace drydock::readers

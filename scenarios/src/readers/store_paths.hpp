@@ -14,4 +14,8 @@ struct StorePaths {
 };
 StorePaths store_paths_of(const scenarios::UserConfiguration& file, RocketMqRelease release);
 
+// Returns true if the file moves the store, but the release leaves the CommitLog in the home
+// directory.
+bool leaves_log_behind(const scenarios::UserConfiguration& file, RocketMqRelease release);
+
 }  // namespace drydock::readers
