@@ -359,9 +359,10 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
                          std::string_view value, int line, std::vector<ConfigurationNote>& into) {
   Notes notes(line, key, into);
   const RocketMqRelease release = configuration.release();
+  // A setting of a drill has no line, and is meant to have an effect.
+  if (line == 0) key = spelling_in(release, key);
   const KeyState state = state_of(key, release);
   if (state == KeyState::unknown) {
-    // A setting of a drill has no line, and is meant to have an effect.
     const bool refused = line == 0 && find_old_spelling(key) != nullptr;
     return notes.add(refused ? Severity::error : Severity::warning, unknown_text(key, release));
   }

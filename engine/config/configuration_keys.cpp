@@ -835,7 +835,8 @@ std::string_view nearest_key(std::string_view key) {
     if (is_of_broker_conf(property.owner)) nearest.consider(property.name);
   }
   for (const PropertyDifference& difference : property_differences()) {
-    if (difference.exists) nearest.consider(difference.row.name);
+    if (difference.exists && find_old_spelling(difference.row.name) == nullptr)
+      nearest.consider(difference.row.name);
   }
   return nearest.name();
 }

@@ -42,7 +42,9 @@ void Dispatcher::note_unit(const DispatchRequest& request, ConsumeQueue::Appende
     checkpoint_.set_logics_ms(request.store_ms);
   }
   // The flush of a replica does not know the times of what it flushes.
-  if (kind_ == LogKind::replica && !behaviour_.has(ReleaseRule::replica_checkpoint_stays))
+  if (kind_ == LogKind::replica &&
+      (!behaviour_.has(ReleaseRule::replica_checkpoint_stays) ||
+       behaviour_.hardened(BehaviourSwitch::checkpoint_ahead_of_queues)))
     checkpoint_.set_physical_ms(request.store_ms);
   if (appended == ConsumeQueue::Appended::written) queues_.advanced().set();
 }

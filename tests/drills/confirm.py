@@ -93,7 +93,7 @@ def distributions(session):
             (lib / f"rocketmq-{name}-{version}.jar").touch()
         return ["--rocketmq-home", version]
 
-    refused(session, "an unknown version is refused", [*KILL, "--rocketmq", "6.0.0"], "unknown version")
+    refused(session, "an unknown version is refused", [*KILL, "--rocketmq", "6.0.0"], "cannot be simulated")
     refused(session, "a home without jars is refused", [*KILL, "--rocketmq-home", "."], "has no rocketmq")
     refused(session, "an unknown distribution is refused", [*KILL, *home_of("3.2.6")], "cannot be simulated")
     refused(session, "the two versions must be equal", [*KILL, *home_of("5.3.1"), "--rocketmq", "5.3.3"],

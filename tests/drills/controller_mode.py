@@ -217,7 +217,7 @@ def bad_input(session):
         ("transientStorePoolEnable=true", "no transient pool"),
         ("enableControllerMode=false", "would never use the controllers"),
         (f"faults/plan={reconfigure(False)}", "a return from Controller mode is not simulated"),
-        ("/rocketmq=4.9.4", "needs RocketMQ 5"),
+        ("/rocketmq=4.9.4", "has no Controller mode"),
     ):
         session.expect(f"{change} is refused", ["run", drill, "--set", change], 2, text)
     classic = ROOT / "scenarios/power-loss.json"

@@ -176,7 +176,7 @@ def guesses(session: Session) -> None:
     )
     for files in ({"b.conf": "flushDiskType=${FLUSH}\n"}, compose(a=mounting("variable"))):
         equal(session, f"a variable in {[*files]}", missing(imported(session, files)), ["flushDiskType"])
-    old = compose(a=mounting("m") | {"image": "apache/rocketmq:4.4.0"})
+    old = compose(a=mounting("m") | {"image": "apache/rocketmq:4.1.0"})
     equal(session, "an unsupported tag", missing(imported(session, old)), ["rocketmq"])
     equal(session, "--rocketmq supplies it", missing(imported(session, old, *old, "--rocketmq=4.9.4")), [])
 

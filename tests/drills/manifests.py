@@ -218,7 +218,7 @@ def guesses(session: Session) -> None:
         ("an unknown condition", scripted("ask && sed -i s/=SYNC/=ASYNC/ b"), "--set flushDiskType"),
         ("an unknown storage class", EXAMPLE, "--pod-volume"),
         ("a store in memory", with_volume("emptyDir: {medium: Memory}"), "a power loss erases it"),
-        ("an unsupported tag", EXAMPLE.replace("5.3.3", "5.1.4"), "5.3.0 is assumed"),
+        ("an unsupported tag", EXAMPLE.replace("5.3.3", "5.9.0"), "5.5.1 is assumed"),
         ("an unknown home directory", own_image, "--set storePathRootDir=/data/store"),
         ("a missing controller", EXAMPLE.replace("flushDiskType=SYNC_FLUSH", CONTROLLED), "controller=FILE"),
     ):

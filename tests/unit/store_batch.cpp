@@ -193,7 +193,7 @@ TEST(StoreBatch, LaterReleasesLeaveTheCommonPropertiesOut) {
     std::vector<SharedBytes> keep;
     const std::vector<RecordView> views = views_of(broker.get(0), keep);
     ASSERT_EQ(views.size(), 1u);
-    const bool later = world.configuration.behaviour.since(RocketMqRelease::v5_3_4_snapshot);
+    const bool later = world.configuration.behaviour.release() >= RocketMqRelease::v5_3_4_snapshot;
     const std::string common(later ? "" : kCommon);
     EXPECT_EQ(as_text(views[0].properties), "KEYS\x01k1\x02" + common) << preset;
   }

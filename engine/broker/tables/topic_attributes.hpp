@@ -1,4 +1,4 @@
-// Pure: the attributes of topics, such as message.type. Source: AttributeUtil and TopicAttributes.
+// The attributes of topics, such as message.type. Source: AttributeUtil and TopicAttributes.
 #pragma once
 
 #include <expected>

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/config/configuration_keys.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/advice/addresses.hpp"
@@ -203,7 +204,8 @@ volumeMounts:  # in the broker's container, instead of any mount at or below thi
       if (file.file.empty()) file.file = "master.conf";
       if (grows && !sets_key(file, "brokerName")) set("brokerName", name);
       for (const auto& [key, value] : keys_) {
-        if (position == 0 || key != "brokerRole") set(key, value);
+        if (position == 0 || key != "brokerRole")
+          set(std::string(spelling_in(before_.release, key)), value);
       }
       const ClusterRules& rules = before_.replication->cluster_rules();
       for (const auto& [key, value] :

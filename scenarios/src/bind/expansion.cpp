@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "engine/config/configuration_keys.hpp"
 #include "engine/types/known_losses.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
@@ -25,8 +24,7 @@ class GroupText {
  public:
   GroupText(const BoundDrill& bound, const Topology& topology, std::size_t number,
             const Json& given)
-      : traits_(traits_of(bound.cluster, bound.cluster.groups[number])),
-        release_(bound.cluster.release) {
+      : traits_(traits_of(bound.cluster, bound.cluster.groups[number])) {
     const ClusterSpec& cluster = bound.cluster;
     const GroupSpec& group = cluster.groups[number];
     const std::vector<Topology::Broker>& brokers = topology.groups[number];
@@ -109,7 +107,7 @@ class GroupText {
       } else if (key == "merge" && part.is_object()) {
         result.update(part);
       } else {
-        result[text(std::string(spelling_in(release_, key)))] = std::move(part);
+        result[text(key)] = std::move(part);
       }
     }
     return result;
@@ -204,7 +202,6 @@ class GroupText {
   }
 
   GroupTraits traits_;
-  RocketMqRelease release_;
   Json variables_;
 };
 

@@ -109,7 +109,7 @@ Undo start_topic_creation(ActionState& state, const Hit& hit) {
       {hit.fault.parameters.topic, hit.fault.parameters.queues}};
   state.cluster.supervisor.run_tool(master.host, "admin",
                                     {[port = master.endpoint(), queues](Context& context) {
-                                      return make_topics(context, port, queues);
+                                      return make_topics(context, port, queues, {});
                                     }});
   return permanent(true);
 }

@@ -48,9 +48,10 @@ void report_known_losses(const Drill& drill, const BrokerConfiguration& master,
                          reports::DrillFacts& facts) {
   const Behaviour& behaviour = master.store.behaviour;
   const bool slaves = drill.brokers.size() > drill.groups.size();
-  std::vector<std::string> losses = drill.ha->known_losses(master);
+  std::vector<std::string> losses;
+  if (drill.ha != nullptr) losses = drill.ha->known_losses(master);
   losses.push_back(loss_by_rule(behaviour, ReleaseRule::clean_start_keeps_stale_entries));
-  if (slaves && !drill.ha->elects_masters())
+  if (slaves && !master.ha.is_elected())
     losses.push_back(loss_by_rule(behaviour, ReleaseRule::slave_skips_partial_record));
   if (slaves && slave_loses_topics(behaviour) && may_have_attributes(drill))
     losses.emplace_back(kLostTopics);

@@ -18,7 +18,7 @@ Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std:
                                 Writes writes);
 // updateTopic: so many queues for each. It returns a moment later, when name servers have heard.
 Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues,
-                       std::map<std::string, std::string> attributes = {});
+                       std::map<std::string, std::string> attributes);
 
 // What an operator creates on one master before clients use it.
 struct ClusterSetup {

@@ -75,6 +75,10 @@ ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
   const nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
   ConfValues values = scenario.value("conf", nlohmann::json::object()).value(broker, ConfValues());
   for (const auto& [key, value] : cell.settings) values[key] = value;
+  for (const OldSpelling& key : old_spellings()) {
+    if (auto entry = values.extract(std::string(key.name)))
+      values[std::string(spelling_in(cell.brokers.front().release(), key.name))] = entry.mapped();
+  }
   return values;
 }
 

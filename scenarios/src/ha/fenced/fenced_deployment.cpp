@@ -186,7 +186,7 @@ void FencedDeployment::make_topics_of(Fenced& fenced) {
   const Node& home = *fenced.brokers[0];
   fenced.making_topics = &cluster_.supervisor.run_tool(
       home.host, "admin", {[port = home.endpoint(), &fenced](Context& context) {
-        return make_topics(context, port, fenced.topics);
+        return make_topics(context, port, fenced.topics, {});
       }});
 }
 
