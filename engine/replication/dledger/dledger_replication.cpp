@@ -128,9 +128,9 @@ bool DLedgerReplication::may_serve() const {
 
 Task<void> DLedgerReplication::follow_roles(RoleChanger& changer) {
   const std::int64_t id = dledger_broker_id(options_.self_id).value_or(1);
-  // Until its first change to a slave, RocketMQ's store has the default role of a master. It then
-  // takes sends as soon as it leads, without waiting for the next check.
-  Duration look = Duration::ms(1);
+  // A broker that is alone never becomes a slave in RocketMQ. It takes sends as soon as it leads,
+  // without waiting for the next check.
+  const Duration look = options_.peers.size() == 1 ? Duration::ms(1) : kCatchUpLook;
   for (;;) {
     Result<void> woken = co_await role_changed_.wait();
     if (!woken) co_return;
@@ -140,7 +140,6 @@ Task<void> DLedgerReplication::follow_roles(RoleChanger& changer) {
     const bool stays = was_master && has_bug(SeededBug::deposed_leader_stays_master);
     if (!stays && (was_master || node_.role() == RaftRole::follower)) {
       co_await changer.change_role(BrokerRole::slave, epoch, id);
-      look = kCatchUpLook;
     }
     while (node_.is_leader() && !leads_ && !role_changed_.is_set()) {
       if (may_serve()) co_await changer.change_role(BrokerRole::sync_master, epoch, id);
