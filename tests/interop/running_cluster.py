@@ -19,9 +19,12 @@ DERIVED = ("ThreadPoolNums", "haListenPort", "listenPort", "bitMapLength", "rock
 # A dump keeps these defaults, because other releases have different ones.
 DEFAULTS = {
     "aclEnable": "false",
+    "dataReadAheadEnable": "true",
     "flushCommitLogTimed": "true",
     "registerBrokerTimeoutMills": "24000",
     "transactionCheckInterval": "30000",
+    "transactionCheckMax": "15",
+    "transactionTimeOut": "6000",
 }
 
 
