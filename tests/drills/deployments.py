@@ -76,7 +76,7 @@ services:
   database: {image: postgres, environment: {POSTGRES_PASSWORD: hunter2}}
   master:
     <<: *image
-    command: sh mqbroker -n a:9876;b:9876 -c /etc/mq/master.conf
+    command: sh mqbroker -n "a:9876;b:9876" -c /etc/mq/master.conf
     env_file: jvm.env
     volumes: ["./conf:/etc/mq/", "data:/mq/store"]
   slave:
@@ -248,7 +248,7 @@ def assumptions(session: Session) -> None:
         (["m"], 0, "assumes 1 slave"),
         (["c"], 0, "controllers have default settings"),
         (["c"], 0, "controllerAddr has only loopback"),
-        (["d"], 0, "dLegerPeers has only loopback"),
+        (["d"], 0, "One host runs 3 processes"),
         (["app"], 2, "is a client's file; add a broker's"),
         (["m", "--ha=fenced", "--disk=sata-ssd"], 2, "drydock: --disk: the mode of --ha"),
     ):
@@ -262,6 +262,8 @@ def shared_addresses(session: Session) -> None:
     for address in ("192.0.2.1", "mq-1.example", "127.0.0.1", "localhost", "0.0.0.0", "::1", "${IP}"):
         line = f"brokerIP1={address}\n"
         wanted = f"address {address}" if address.startswith(("192", "mq")) else None
+        if address in ("127.0.0.1", "localhost", "::1"):
+            wanted = "the loopback address"
         cluster = imported(session, {"m": MASTER + line, "s": SLAVE + line})
         equal(session, f"two brokers at {address}", machines(cluster), [wanted] * 2)
     text = "brokerIP1=h1\nnamesrvAddr=h1:9876;h2:9876\nenableControllerMode=true\n"

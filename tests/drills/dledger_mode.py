@@ -123,7 +123,8 @@ def damaged_log(session):
 
 def main_job(session):
     done = session.expect("a directory gives the group",
-                          ["run", "--conf", EXAMPLE, "--seed", SEEDS, "--expect", "acked_loss = 0"],
+                          ["run", "--conf", EXAMPLE, "--separate-hosts", "--seed", SEEDS,
+                           "--expect", "acked_loss = 0"],
                           0, "3 brokers, DLedger mode")
     session.check("the summary and the verdict name the loss that these faults do not show",
                   "#9084" in done.stdout and "known loss" in done.stdout, done.stdout)
@@ -138,9 +139,9 @@ def main_job(session):
                    "assumes 3 brokers")
     session.expect("and with RocketMQ 4.9", ["run", "--conf", one, "--seed", "1", "--rocketmq", "4.9.4"], 0)
     session.expect("files with different peers get a warning",
-                   ["run", "--conf", one, "--conf", EXAMPLE / "broker-n1.conf", "--seed", "1"], 0,
-                   "correct the files")
-    one.write_text(text.replace(";n2-127.0.0.1:40913", ""))
+                   ["run", "--conf", one, "--conf", EXAMPLE / "broker-n1.conf", "--separate-hosts",
+                    "--seed", "1"], 0, "correct the files")
+    one.write_text(named.replace(";n2-mq2.example:40913", ""))
     done = session.expect("a group of two loses nothing, but cannot replace a destroyed master",
                           ["run", "--conf", one, "--seed", SEEDS, "--expect", "acked_loss = 0"], 0,
                           "never resumed")

@@ -216,6 +216,9 @@ def guesses(session: Session) -> None:
     for name, text, flag in (
         ("an unknown value", scripted("echo flushDiskType=$(ask) >>b"), "--set flushDiskType"),
         ("an unknown condition", scripted("ask && sed -i s/=SYNC/=ASYNC/ b"), "--set flushDiskType"),
+        ("a script in the image", scripted("/configure.sh"), "the command configure.sh"),
+        ("a changed file of the image", scripted("/configure.sh; cp ../conf/broker.conf b"), "--as-read"),
+        ("an unknown editor", scripted("perl -pi -e x b"), "the command perl"),
         ("an unknown storage class", EXAMPLE, "--pod-volume"),
         ("a store in memory", with_volume("emptyDir: {medium: Memory}"), "a power loss erases it"),
         ("an unsupported tag", EXAMPLE.replace("5.3.3", "5.9.0"), "5.5.1 is assumed"),
@@ -226,9 +229,6 @@ def guesses(session: Session) -> None:
         session.check(f"{name} is a missing fact", flag in missing, missing)
     for name, text in (
         ("a missing ConfigMap", EXAMPLE.split("---")[1]),
-        ("a script in the image", scripted("/configure.sh")),
-        ("a changed file of the image", scripted("/configure.sh; cp ../conf/broker.conf b")),
-        ("an unknown editor", scripted("perl -pi -e x b")),
         ("an unknown group", scripted("echo brokerName=$(ask) >>b", TWO)),
     ):
         done = session.run("import", "--k8s", "-", "--out", "no.json", input=text)

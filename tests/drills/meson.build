@@ -117,6 +117,8 @@ foreach script : [
   'placement',
   'playbooks',
   'quarterly',
+  'reader_doubts',
+  'reader_originals',
   'real_disk',
   'real_outcomes',
   'release_choice',

@@ -65,7 +65,7 @@ def modes(session: Session) -> None:
         ("single", ["--conf", EXAMPLES / "broker.conf"], "--p-ppp"),
         ("classic", write_classic(session, "brokerRole=SYNC_MASTER\ninSyncReplicas=2", 2), "p-ppppp"),
         ("groups", ["--conf", EXAMPLES / "two-groups"], "p-pFppp"),
-        ("dledger", ["--conf", EXAMPLES / "dledger"], "p-Fpppp"),
+        ("dledger", ["--conf", EXAMPLES / "dledger", "--separate-hosts"], "p-Fpppp"),
     ):
         done = session.run("run", "quarterly", *options, *SEEDS, *QUICK, "--json")
         drills = json.loads(done.stdout)["drills"]
@@ -215,7 +215,7 @@ def long_stall(session: Session) -> None:
         "no slave was elected, and writes did not resume until the old master returned" in report,
         report,
     )
-    report = lag_report(session, 0, "--conf", EXAMPLES / "dledger")
+    report = lag_report(session, 0, "--conf", EXAMPLES / "dledger", "--separate-hosts")
     session.check("it does not say so after an election", "did not resume" not in report, report)
 
 

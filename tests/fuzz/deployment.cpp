@@ -46,7 +46,7 @@ int try_input(const std::uint8_t* data, std::size_t size) {
         readers::read_compose({file}, other_file, given, input);
         break;
       case readers::FileKind::dump: readers::read_dump(file, input); break;
-      case readers::FileKind::client: readers::read_spring_client(file, input); break;
+      case readers::FileKind::client: readers::read_spring_client({file}, {}, input); break;
       default: readers::refuse_unknown_file(file);
     }
     readers::place_on_machines(input);

@@ -28,6 +28,9 @@ void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options) 
       "the manifests, or else movable)");
   command.add_flag("--separate-hosts", options.separate_hosts,
                    "Give every process its own host, even if the files put several on one");
+  command.add_flag("--as-read", options.as_read,
+                   "Assume that the commands and keys that Drydock does not understand in your "
+                   "deployment change nothing. The answer still lists them");
   add("--disk", options.disk, "FILE",
       "Disk profile of the brokers: a name such as sata-ssd, or a file from drydock calibrate "
       "(default: the drill's, usually local-nvme)");

@@ -6,6 +6,7 @@
 #include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/src/readers/conf_directory.hpp"
 #include "scenarios/src/readers/container_start.hpp"
+#include "scenarios/src/readers/file_kind.hpp"
 #include "scenarios/src/readers/input_file.hpp"
 #include "scenarios/src/readers/manifest.hpp"
 #include "scenarios/src/readers/read_input.hpp"
@@ -22,7 +23,8 @@ readers::Manifest manifest_at(const std::vector<std::string>& paths) {
   std::vector<scenarios::Source> manifests;
   scenarios::ClusterInput given;
   const auto add = [&](const scenarios::UserConfiguration& file) {
-    if (readers::is_manifest({file.file, file.text}) || !scenarios::is_broker_file(file)) {
+    if (readers::file_kind({file.file, file.text}) == readers::FileKind::manifest ||
+        !scenarios::is_broker_file(file)) {
       manifests.push_back({file.file, file.text});
     } else {
       given.conf.push_back(file);

@@ -139,6 +139,19 @@ GroupTraits traits_with(const ClusterSpec& cluster, const GroupSpec& group,
   return traits;
 }
 
+// Files that contradict each other may be completed by a script that was not understood.
+std::vector<GroupFiles> group_files_of(const ClusterSpec& cluster) {
+  try {
+    return group_files(cluster.conf, cluster.settings);
+  } catch (const InputError& error) {
+    const auto doubt = std::ranges::find(cluster.missing, kAsReadFlag, &MissingFact::supplied_by);
+    if (doubt == cluster.missing.end()) throw;
+    throw InputError(
+        single_line(fmt::format("{}. A possible cause is {}", error.what(),
+                                doubt->text.substr(0, doubt->text.rfind(", or add")))));
+  }
+}
+
 }  // namespace
 
 const ClusterRules& HaMode::cluster_rules() const {
@@ -190,8 +203,13 @@ ClusterSpec with_groups(ClusterSpec cluster) {
     throw InputError("--conf: " + cluster.controller.file +
                      " is a controller's file; add a broker's file with another --conf");
   }
-  for (GroupFiles& files : group_files(cluster.conf, cluster.settings)) {
+  for (GroupFiles& files : group_files_of(cluster)) {
     GroupSpec& group = cluster.groups.emplace_back(GroupSpec{std::move(files)});
+    if (group.files.name.starts_with("group") &&
+        group.files.name != value_of(group.file(0), "brokerName") &&
+        cluster.conf.size() > group.files.slaves.size() + 1)
+      add_once(cluster.notices,
+               fmt::format("{} is the broker group of {}.", group.files.name, group.file(0).file));
     for (int i = 0; i <= std::ssize(group.files.slaves); ++i)
       group.machines.push_back(group.file(i).machine);
   }

@@ -152,6 +152,15 @@ void separate_hosts(ClusterInput& input) {
   std::erase_if(input.notices, settled);
 }
 
+void accept_as_read(ClusterInput& input) {
+  std::erase_if(input.missing, [&input](const MissingFact& fact) {
+    if (fact.supplied_by != kAsReadFlag) return false;
+    input.notices.push_back(
+        fmt::format("Accepted as read: {}.", fact.text.substr(0, fact.text.rfind("; "))));
+    return true;
+  });
+}
+
 // A volume that a flag names, or that was imported for another release, may not hold the CommitLog.
 void doubt_log_volume(ClusterInput& input) {
   if (!input.values.contains(kPodVolumeName) || !input.values.contains(kReleaseName)) return;
@@ -253,13 +262,14 @@ ClusterSpec read_cluster(const ClusterOptions& options) {
         {"--set " + text + ": say with --pod-volume what this path is on.", kPodVolumeName});
   }
   if (options.pod_volume || (options.cluster && options.rocketmq)) doubt_log_volume(input);
+  if (options.as_read) accept_as_read(input);
   std::erase_if(input.missing, [&](const MissingFact& fact) {
     return flagged.contains(fact.supplied_by) ||
            (options.ha == "none" && fact.supplied_by == kPodVolumeName) ||
            std::ranges::count(options.set, fact.supplied_by) > 0 ||
            std::ranges::count(given.keys, fact.supplied_by, &Settings::value_type::first) > 0;
   });
-  readers::warn_of_loopback(input);
+  readers::doubt_loopback(input);
   if (options.separate_hosts) separate_hosts(input);
   if (!input.values.empty()) check_values(input);
   ClusterSpec cluster = spec_of(std::move(input), given.keys);
@@ -281,6 +291,7 @@ std::string text_of(const ClusterOptions& options) {
   for (const std::string& file : options.conf) add("--conf", file);
   for (const ValueFlag& each : kValueFlags) add(each.flag, options.*each.member);
   if (options.separate_hosts) text += " --separate-hosts";
+  if (options.as_read) text += " --as-read";
   const Given given = given_of(options);
   text += set_options({.source = {.set = given.paths}}, given.keys);
   for (const std::string& condition : options.expect) add("--expect", condition);

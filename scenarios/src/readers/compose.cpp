@@ -39,6 +39,14 @@ std::optional<ComposeMount> mount_at(const ComposeService& service, const std::s
   return std::nullopt;
 }
 
+// Returns a name for the place on the host that has `path`, or an empty string.
+std::string host_place(const ComposeService& service, const std::string& path) {
+  const ComposeMount mount = mount_at(service, path).value_or(ComposeMount());
+  const bool in_project = !mount.host_path.empty() && !is_at_or_below(mount.host_path, ".") &&
+                          mount.host_path[0] != '/';
+  return (in_project ? "./" : "") + mount.host_path + mount.volume;
+}
+
 // A file of the same name in the project is probably the one that is meant. The fact stays missing,
 // so the answer cannot be a pass.
 void use_copy_in_project(const ComposeService& service, const std::string& project,
@@ -55,15 +63,20 @@ void use_copy_in_project(const ComposeService& service, const std::string& proje
 }
 
 std::vector<StartedProcess> processes_in(const ComposeService& service, const std::string& project,
-                                         const FileFinder& host, ComposeBudget& budget) {
+                                         const FileFinder& host, ComposeBudget& budget,
+                                         ContainerStart& start) {
   Container container = service.container;
-  for (const auto& mount : service.mounts) container.mounts.push_back(mount.first);
+  for (const auto& [path, mount] : service.mounts) {
+    container.mounts.push_back(path);
+    if (mount.read_only) container.read_only.insert(path);
+  }
+  container.locate = std::bind_front(host_place, std::cref(service));
   container.mounted_file = [&](const std::string& path) -> std::optional<scenarios::Source> {
     const std::optional<ComposeMount> mount = mount_at(service, path);
     if (!mount) return std::nullopt;
     return mount->host_path.empty() ? mount->content : host(mount->host_path);
   };
-  const ContainerStart start = read_container_start(container);
+  start = read_container_start(container);
   budget.spend(start.work);
   const FileFinder inside = [&](const std::string& path) {
     return start.written.contains(path) ? start.written.at(path) : container.mounted_file(path);
@@ -72,7 +85,8 @@ std::vector<StartedProcess> processes_in(const ComposeService& service, const st
   for (StartedProcess process : start.processes) {
     using enum StartedProcess::Kind;
     process.conf.machine = service.machine;
-    if (process.kind == broker && !process.missing.empty() &&
+    if (process.kind == broker &&
+        std::ranges::count(process.missing, "", &MissingFact::supplied_by) > 0 &&
         !scenarios::is_broker_file(process.conf))
       use_copy_in_project(service, project, host, process);
     scenarios::UserConfigurations files = {process.conf};
@@ -112,54 +126,39 @@ void drop_inactive_services(const std::string& project, std::vector<ComposeProce
   });
 }
 
-// The first broker that uses each store, by the machine and the place on it.
-using ComposeStores = std::map<std::pair<std::string, std::string>, std::string>;
-
-void check_compose_store(const ComposeProcess& broker, ComposeStores& stores, ClusterInput& input) {
-  const Container& container = broker.service->container;
-  const auto mount_of = [&broker](const std::string& path) {
-    return mount_at(*broker.service, std::filesystem::path(path).lexically_normal().string());
-  };
-  const std::string log = scenarios::value_of(broker.started.conf, "storePathCommitLog");
-  std::vector<std::string> roots = {scenarios::value_of(broker.started.conf, "storePathRootDir")};
-  if (roots.front().empty()) {
-    roots = {broker.started.home};
-    if (broker.started.home.empty()) roots = {"/home/rocketmq", "/root"};
-    for (std::string& root : roots) root += "/store";
-  }
-  std::set<std::string> places;
-  for (const std::string& root : roots) {
-    for (const std::string& path : {root, log.empty() ? root + "/commitlog" : log}) {
-      const ComposeMount mount = mount_of(path).value_or(ComposeMount());
-      if (mount.in_memory)
-        return input.missing.push_back({container.place + ": " + kStoreInMemory});
-      places.insert(mount.host_path + mount.volume);
+void check_compose_broker(const ComposeProcess& broker, SharedResources& shared,
+                          ClusterInput& input) {
+  const ComposeService& service = *broker.service;
+  const std::string subject = service.container.place + ": " + service.container.name;
+  const std::string known = broker.started.home;
+  const auto release = release_for(input.values[kReleaseName].text).value_or(kDefaultRelease);
+  std::vector<std::string> lost;
+  Words resources;
+  for (const std::string& home : known.empty() ? Words{"/home/rocketmq", "/root"} : Words{known}) {
+    std::string& unmounted = lost.emplace_back();
+    for (const std::string& path : store_directories(broker.started, release, home)) {
+      const std::optional<ComposeMount> mount = mount_at(service, path);
+      if (mount && mount->in_memory)
+        return input.missing.push_back({service.container.place + ": " + kStoreInMemory});
+      if (!mount && unmounted.empty() && !has_placeholder(path))
+        unmounted = path.substr(0, path.find('#'));
+      resources.push_back(store_resource(host_place(service, path)));
     }
   }
-  const std::string& machine = broker.service->machine;
-  for (const std::string& place : places) {
-    if (place.empty() || machine.empty() || place.contains(kUnknownText) || has_placeholder(place))
-      continue;
-    const auto [first, added] = stores.emplace(std::pair(machine, place), container.name);
-    if (added) continue;
-    scenarios::add_once(
-        input.warnings,
-        fmt::format("{}: {} and {} both keep their store in {}, which only one broker can use. "
-                    "Drills give each its own store. Mount a separate volume for each.",
-                    container.place, first->second, container.name, place));
-    break;
-  }
-  const auto is_lost = [&mount_of](const std::string& path) {
-    return !path.empty() && !has_placeholder(path) && !mount_of(path);
-  };
-  const std::string lost = std::ranges::all_of(roots, is_lost) ? roots.front() : log;
-  if (!is_lost(lost)) return;
+  for (const std::string& port : service.published_ports)
+    resources.push_back("publish the port " + port);
+  if (service.host_network)
+    std::ranges::move(port_resources(broker.started.conf), std::back_inserter(resources));
+  shared.claim(service.machine, service.container.place, service.container.name, resources, input);
+  if (broker.started.lacks_name_server)
+    scenarios::add_once(input.warnings, subject + kNoNameServer);
+  if (std::ranges::count(lost, "") > 0) return;
   scenarios::add_once(
       input.warnings,
       fmt::format(
           "{}: the store of {} is lost with its container, because {} is on no volume. Drills "
           "do not remove containers. Mount a volume there.",
-          container.place, container.name, lost.substr(0, lost.find('#'))));
+          service.container.place, service.container.name, lost.front()));
 }
 
 // Returns true if a swarm decides whether the two services run on one node.
@@ -185,7 +184,7 @@ void check_swarm_placement(const std::vector<ComposeProcess>& processes, Cluster
 }
 
 void add_compose_broker(ComposeProcess broker, scenarios::UserConfigurations& given,
-                        ComposeStores& stores, ClusterInput& input) {
+                        SharedResources& shared, ClusterInput& input) {
   StartedProcess& started = broker.started;
   const auto has_name = [&](const auto& file) {
     return file.target == broker.service->container.name;
@@ -196,14 +195,16 @@ void add_compose_broker(ComposeProcess broker, scenarios::UserConfigurations& gi
   if (file != given.end()) {
     started.conf = {file->file, file->text, "", started.conf.machine};
     started.missing.clear();
+    started.lacks_name_server = false;
     given.erase(file);
   }
-  if (started.missing.empty()) check_compose_store(broker, stores, input);
+  add_release_and_heap(broker.service->container, started, input);
+  if (std::ranges::count(started.missing, "", &MissingFact::supplied_by) == 0)
+    check_compose_broker(broker, shared, input);
   for (MissingFact& fact : started.missing) {
     if (fact.text.ends_with("--conf")) fact.text += " " + broker.service->container.name + "=FILE";
     input.missing.push_back(std::move(fact));
   }
-  add_release_and_heap(broker.service->container, started, input);
   input.conf.push_back(started.conf);
 }
 
@@ -221,15 +222,27 @@ void add_compose_server(StartedProcess server, bool needs_file, ClusterInput& in
 
 }  // namespace
 
-void read_compose(const std::vector<scenarios::Source>& files, const FileFinder& host,
+void read_compose(const std::vector<scenarios::Source>& files, const FileFinder& finder,
                   scenarios::UserConfigurations& given, ClusterInput& input) {
+  for (const scenarios::Source& file : files) doubt_reconfiguration(file, input.missing);
+  const FileFinder host = [&](const std::string& path) {
+    std::optional<scenarios::Source> file = finder(path);
+    if (file) doubt_reconfiguration(*file, input.missing);
+    return file;
+  };
   const std::string& project = files.front().file;
   const std::vector<ComposeService> services = parse_compose(files, host);
   check_broker_count(project, services.size());
   ComposeBudget budget{project};
   std::vector<ComposeProcess> processes;
+  std::vector<ContainerStart> starts;
   for (const ComposeService& service : services) {
-    const std::vector<StartedProcess> started = processes_in(service, project, host, budget);
+    const std::vector<StartedProcess> started =
+        processes_in(service, project, host, budget, starts.emplace_back());
+    const bool matters = !started.empty() || service.container.image.text.contains("/rocketmq:");
+    if (matters && !service.refusal.empty())
+      throw scenarios::InputError(single_line(service.refusal));
+    if (matters) std::ranges::copy(service.doubts, std::back_inserter(starts.back().doubts));
     if (started.empty()) {
       input.ignored.push_back(
           fmt::format("{}: the service {}", service.container.place, service.container.name));
@@ -240,12 +253,23 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
     }
   }
   drop_inactive_services(project, processes, input);
+  doubt_shared_files(starts, input.missing);
+  std::set<std::string> stopped;
+  for (const ComposeProcess& process : processes) {
+    if (!process.service->restarts) stopped.insert(process.service->container.name);
+  }
+  if (!stopped.empty()) {
+    input.warnings.push_back(
+        fmt::format("{}: nothing restarts {} after a crash or a reboot, but drills do, so real "
+                    "outages are longer. Add restart: unless-stopped.",
+                    project, fmt::join(stopped, " or ")));
+  }
   const bool has_controller_file = std::ranges::any_of(input.conf, scenarios::is_controller_file);
   bool controlled = std::ranges::none_of(processes, &ComposeProcess::is_broker);
-  ComposeStores stores;
+  SharedResources shared;
   for (const ComposeProcess& process : processes) {
     if (!process.is_broker()) continue;
-    add_compose_broker(process, given, stores, input);
+    add_compose_broker(process, given, shared, input);
     controlled = controlled || is_controlled(input.conf.back());
     input.lists_all_brokers = true;
   }

@@ -20,6 +20,8 @@ struct ComposeMount {
   std::optional<scenarios::Source> content;  // A config that the Compose file has inline.
   bool in_memory = false;
   std::string volume;  // The name of a named volume, with the path in it.
+  bool read_only = false;
+  std::string target;  // As the file spells it.
 };
 
 struct ComposeService {
@@ -30,10 +32,25 @@ struct ComposeService {
   std::map<std::string, std::string> node_labels;  // What a swarm's constraints require of a node.
   bool one_per_node = false;
   std::string inactive_profile;  // It is set if the service starts only with that profile.
+  std::vector<std::string> published_ports;
+  bool host_network = false;
+  bool restarts = false;
+  // These two matter only if the service runs RocketMQ.
+  std::vector<MissingFact> doubts;
+  std::string refusal;
 };
 
-// Returns true if the file changes the services of another file, and cannot be used alone.
-bool is_compose_override(const scenarios::Source& file);
+// `docker compose up` reads the first file that exists of each list.
+inline constexpr const char* kComposeNames =
+    "compose.yaml compose.yml docker-compose.yml docker-compose.yaml";
+inline constexpr const char* kOverrideNames =
+    "compose.override.yml compose.override.yaml docker-compose.override.yml "
+    "docker-compose.override.yaml";
+
+bool has_default_name(const std::string& path);
+
+// Returns false if `file` is a project of its own, and true if it is a further file after `first`.
+bool extends_project(const scenarios::Source& first, const scenarios::Source& file);
 
 // `files` are those of one project, and later ones override earlier ones. Throws
 // scenarios::InputError.
@@ -43,7 +60,7 @@ std::vector<ComposeService> parse_compose(const std::vector<scenarios::Source>& 
 // Adds the project to `input`. A broker takes the file out of `given` whose target is its service.
 // If its own file cannot be read, it takes the first without a target. Throws
 // scenarios::InputError.
-void read_compose(const std::vector<scenarios::Source>& files, const FileFinder& host,
+void read_compose(const std::vector<scenarios::Source>& files, const FileFinder& finder,
                   scenarios::UserConfigurations& given, ClusterInput& input);
 
 }  // namespace drydock::readers

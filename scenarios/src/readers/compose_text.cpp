@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <utility>
 
 #include "engine/config/property_value.hpp"
 #include "engine/types/json_input.hpp"
@@ -41,16 +42,26 @@ void ComposeBudget::spend(std::size_t bytes) {
       file + ": the project is too large, counting its references; keep only RocketMQ's services"));
 }
 
-std::string Interpolation::substitute(std::string_view expression, int depth) {
+void Interpolation::refuse(const char* why) const {
+  throw scenarios::InputError(
+      single_line(fmt::format("{}: {}, or {}", place, why, kUseComposeConfig)));
+}
+
+std::string Interpolation::substitute(std::string_view expression, int depth) const {
   const std::string name(leading_variable(expression));
   std::string_view rest = expression.substr(name.size());
-  const auto found = variables.find(name);
-  bool set = found != variables.end();
+  const ComposeVariables& scope =
+      earlier == nullptr || variables.contains(name) ? variables : *earlier;
+  const auto found = scope.find(name);
+  bool set = found != scope.end();
   if (rest.starts_with(':')) {
     set = set && !found->second.text.empty();
     rest.remove_prefix(1);
   }
-  if (depth == kComposeDefaultsMax) return {kUnknownText};
+  if (name.empty() || (!rest.empty() && rest.find_first_of("+-?") != 0))
+    refuse("Compose has no such form of ${...}; write $$ for the shell's $");
+  if (depth == kComposeDefaultsMax || (set && found->second.text == kUnknownWord))
+    return kUnknownWord;
   if (rest.starts_with('+')) return set ? expand(rest.substr(1), depth + 1) : "";
   if (!set)
     return rest.starts_with('-') ? expand(rest.substr(1), depth + 1) : std::string{kUnknownText};
@@ -58,7 +69,7 @@ std::string Interpolation::substitute(std::string_view expression, int depth) {
   return found->second.text;
 }
 
-std::string Interpolation::expand(std::string_view text, int depth) {
+std::string Interpolation::expand(std::string_view text, int depth) const {
   budget.spend(text.size());
   std::string result;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -78,50 +89,59 @@ std::string Interpolation::expand(std::string_view text, int depth) {
   return result;
 }
 
-void Interpolation::read_env(const scenarios::Source& file, ComposeVariables& into) {
+void Interpolation::read_env(const scenarios::Source& file, ComposeVariables& into) const {
   budget.spend(file.text.size());
-  int number = 0;
-  for (std::string_view line : trimmed_lines(file.text)) {
-    ++number;
-    if (line.starts_with("export ")) line.remove_prefix(line.find(' '));
+
+  const std::vector<std::string> lines = trimmed_lines(file.text);
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const Interpolation own{budget, variables, fmt::format("{}:{}", file.file, i + 1), &into};
+    std::string_view line = lines[i];
+    if (line.empty() || line.starts_with('#')) continue;
+    if (line.starts_with("export ") || line.starts_with("export\t")) line.remove_prefix(7);
     const std::size_t equals = line.find_first_of("=:");
-    if (line.starts_with('#') || equals == line.npos) continue;
-    std::string_view value = trimmed(line.substr(equals + 1));
-    const bool literal = value.starts_with('\'');
-    if (literal || value.starts_with('"')) {
-      const std::size_t end = value.find(value[0], 1);
-      value = end == value.npos ? std::string_view(&kUnknownText, 1) : value.substr(1, end - 1);
-    } else {
-      value = trimmed(value.substr(0, value.find(" #")));
+    const std::string name(trimmed(line.substr(0, equals)));
+    std::string value =
+        equals == line.npos ? "$" + name : std::string(trimmed(line.substr(equals + 1)));
+    const bool quoted = value[0] == '\'' || value[0] == '"';
+    std::size_t end = quoted ? 1 : std::min(value.find(" #"), value.size());
+    for (; quoted; end += value[end] == '\\' ? 2U : 1U) {
+      while (end >= value.size() && i + 1 < lines.size()) value += "\n" + lines[++i];
+      if (end >= value.size() || value[end] == value[0]) break;
     }
-    SourcedValue read{literal ? std::string(value) : expand(value),
-                      fmt::format("{}:{}", file.file, number)};
-    into[std::string(trimmed(line.substr(0, equals)))] = std::move(read);
+    const std::size_t next = value.find_first_not_of(" \t", end + 1);
+    if (name.contains(' ') ||
+        (quoted && (end >= value.size() || (next != value.npos && value[next] != '#'))))
+      own.refuse("is not NAME=VALUE; check the quotes");
+    const std::string text(quoted ? value.substr(1, end - 1) : trimmed(value.substr(0, end)));
+    into[name] = {quoted && text.find_first_of("\\\n") != text.npos ? kUnknownWord
+                  : value[0] == '\''                                ? text
+                                                                    : own.expand(text),
+                  own.place};
   }
 }
 
-std::vector<std::string> compose_words(std::string_view command) {
+std::vector<std::string> take_compose_words(std::string& command) {
   std::vector<std::string> words;
   bool in_word = false;
   char quote = '\0';
-  for (std::size_t at = 0; at < command.size(); ++at) {
+  std::size_t at = 0;
+  for (; at < command.size() && (quote != '\0' || !std::string_view(";&|<>").contains(command[at]));
+       ++at) {
     const char c = command[at];
-    if (quote == '\0' && std::isspace(static_cast<unsigned char>(c)) != 0) {
-      in_word = false;
-      continue;
-    }
-    if (!in_word) words.emplace_back();
-    in_word = true;
-    const bool escape = c == '\\' && at + 1 < command.size() && quote != '\'' &&
-                        (quote == '\0' || command[at + 1] == '"' || command[at + 1] == '\\');
-    if (escape) {
-      words.back() += command[++at];
+    const bool began =
+        std::exchange(in_word, quote != '\0' || !std::string_view(" \t\r\n").contains(c));
+    if (!in_word) continue;
+    if (!began) words.emplace_back();
+    if (c == '\\' && quote != '\'') {
+      const char next = command[++at];
+      words.back() += next == 'n' ? '\n' : next == 't' ? '\t' : next;
     } else if (quote == '\0' ? c == '"' || c == '\'' : c == quote) {
       quote = quote == '\0' ? c : '\0';
     } else {
       words.back() += c;
     }
   }
+  command.erase(0, at);
   return words;
 }
 

@@ -11,6 +11,8 @@
 
 namespace drydock::readers {
 
+inline constexpr const char* kUseComposeConfig = "give the output of `docker compose config`";
+
 using ComposeVariables = std::map<std::string, SourcedValue>;
 
 // Limits the work for one project, because references can multiply the input.
@@ -23,22 +25,21 @@ struct ComposeBudget {
 
 // Replaces variables. One that has neither a value nor a default becomes kUnknownText, because the
 // shell that starts Compose may set it. The calls throw scenarios::InputError beyond the limits.
-class Interpolation {
- public:
-  explicit Interpolation(std::string file) : budget{std::move(file)} {}
+struct Interpolation {
+  ComposeBudget& budget;
+  const ComposeVariables& variables;
+  std::string place = {};
+  const ComposeVariables* earlier = nullptr;  // The lines of an .env file that were read so far.
 
-  std::string expand(std::string_view text, int depth = 0);
-  // Adds the lines of an .env file to `into`, which can be `variables`.
-  void read_env(const scenarios::Source& file, ComposeVariables& into);
-
-  ComposeBudget budget;
-  ComposeVariables variables;
-
- private:
-  std::string substitute(std::string_view expression, int depth);
+  std::string expand(std::string_view text, int depth = 0) const;
+  std::string substitute(std::string_view expression, int depth) const;
+  [[noreturn]] void refuse(const char* why) const;
+  // Adds the lines of an .env file to `into`.
+  void read_env(const scenarios::Source& file, ComposeVariables& into) const;
 };
 
-// Splits a command into words. Compose removes quotes as a shell does, but starts no shell.
-std::vector<std::string> compose_words(std::string_view command);
+// Splits a command into words. Compose removes quotes, but starts no shell. It stops at an operator
+// of the shell, and `command` keeps the rest from there.
+std::vector<std::string> take_compose_words(std::string& command);
 
 }  // namespace drydock::readers

@@ -4,11 +4,13 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <set>
 
 #include "engine/config/property_value.hpp"
 #include "reports/render/plain_text.hpp"
+#include "scenarios/src/readers/compose.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
 #include "scenarios/src/readers/fix_directory.hpp"
 #include "scenarios/src/readers/input_file.hpp"
@@ -70,6 +72,12 @@ struct IgnoredEntries {
 
 using FoundFiles = std::map<std::string, std::string>;  // The texts, by relative path.
 
+bool mentions_broker(const FoundFiles::value_type& file) {
+  const std::string text = with_plain_blanks(file.second);
+  return text.contains("mqbroker") || text.contains("broker.conf") ||
+         (text.contains("rocketmq") && text.contains("broker"));
+}
+
 class DirectoryScan {
  public:
   explicit DirectoryScan(const std::string& path) : root_(path) { list(""); }
@@ -81,16 +89,19 @@ class DirectoryScan {
       const std::string file = (root_ / name).string();
       std::error_code error;
       if (!has_extension(name, extensions) || std::filesystem::is_other(file, error)) continue;
-      // A large file of data, or a broken link to one, is no reason to refuse the directory.
-      if (!has_extension(name, {".conf", ".properties", ".yml", ".yaml"}) &&
-          std::filesystem::file_size(file, error) > kConfigurationBytesMax)
-        continue;
-      const scenarios::Source source{file, read_file(file)};
+      // Another program's file is no input, and its size is no reason for a refusal.
+      std::string start(
+          std::min<std::uintmax_t>(std::filesystem::file_size(file, error), kConfigurationBytesMax),
+          '\0');
+      const bool readable = std::ifstream(file).read(start.data(), std::ssize(start)).good();
       opened_.insert(name);
-      bytes_ += std::ssize(source.text);
+      if (readable ? std::ranges::count(kinds, file_kind({file, start})) == 0
+                   : has_extension(name, {".json", ".txt", ".out"}))
+        continue;
+      found[name] = read_file(file);
+      bytes_ += std::ssize(found[name]);
       if (bytes_ > kWrittenInputBytesMax)
         refuse("its files are too large together; name each file");
-      if (std::ranges::count(kinds, file_kind(source)) > 0) found[name] = source.text;
     }
     return found;
   }
@@ -161,23 +172,29 @@ class DirectoryScan {
   std::int64_t bytes_ = 0;
 };
 
-bool mentions_broker(const FoundFiles::value_type& file) {
-  const std::string& text = file.second;
-  return text.contains("mqbroker") || (text.contains("rocketmq") && text.contains("broker"));
-}
-
-// Returns the file that `docker compose up` would use, or the only one with a broker.
-FoundFiles compose_file_in(DirectoryScan& scan) {
+// Returns the files that `docker compose up` would use, or the only one with a broker.
+scenarios::UserConfigurations compose_files_in(DirectoryScan& scan) {
   FoundFiles found = scan.find({".yml", ".yaml"}, {FileKind::compose});
-  std::erase_if(found, [](const auto& file) {
-    return !mentions_broker(file) && !file.second.contains("include:") &&
-           !file.second.contains("extends:");
-  });
-  for (const char* name :
-       {"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"}) {
-    if (found.contains(name)) return {*found.find(name)};
+  const auto matters = [](const FoundFiles::value_type& file) {
+    std::string text = with_plain_blanks(file.second);
+    std::erase_if(text, [](char c) { return c == ' ' || c == '"'; });
+    return mentions_broker(file) || (text.contains("/rocketmq:") && text.contains(".sh")) ||
+           text.contains("include:") || text.contains("extends:");
+  };
+  scenarios::UserConfigurations project;
+  bool wanted = false;
+  for (const char* list : {kComposeNames, kOverrideNames}) {
+    const Words names = split_at(list, ' ');
+    const auto name =
+        std::ranges::find_if(names, [&](const auto& each) { return found.contains(each); });
+    if (name == names.end()) break;
+    project.push_back(scan.result({*found.find(*name)}).files.front());
+    wanted = wanted || matters(*found.find(*name));
   }
-  if (found.size() <= 1) return found;
+  if (wanted) return project;
+  std::erase_if(found, std::not_fn(matters));
+  if (found.size() <= 1)
+    return found.empty() ? scenarios::UserConfigurations() : scan.result(found).files;
   scan.refuse(fmt::format(
       "has several Compose files, such as {} and {}; name each one that you use with --conf, and "
       "add --conf SERVICE=FILE for a broker's file that is not at the mounted path",
@@ -199,22 +216,20 @@ ConfDirectory read_deployment_directory(const std::string& path) {
   DirectoryScan scan(path);
   if (is_fix_directory(path))
     return scan.result(scan.find({".conf"}, {broker, addresses, controller}));
-  if (const FoundFiles project = compose_file_in(scan); !project.empty())
-    return {.files = scan.result(project).files};
+  if (const auto project = compose_files_in(scan); !project.empty()) return {.files = project};
   FoundFiles found =
       scan.find({".conf", ".properties"}, {broker, controller, broker_container, dump});
   if (found.empty()) found = scan.find({".txt", ".out"}, {dump});
   if (found.empty()) {
     DirectoryScan tree = scan;
     tree.descend();
-    found = tree.find({".yml", ".yaml"}, {manifest});
-    if (found.empty()) found = tree.find({".json"}, {manifest});
+    found = tree.find({".yml", ".yaml", ".json"}, {manifest});
     // Brokers' files elsewhere in the tree may be another cluster, or may replace a ConfigMap.
     if (!found.empty() && !tree.find({".conf", ".properties"}, {broker}).empty())
       scan.refuse(kAmbiguous);
     return found.empty() ? scan.result(found) : tree.result(found);
   }
-  FoundFiles manifests = scan.find({".yml", ".yaml"}, {manifest});
+  FoundFiles manifests = scan.find({".yml", ".yaml", ".json"}, {manifest});
   const auto has_settings = [](const auto& file) {
     const auto has = [&file](const char* word) { return file.second.contains(word); };
     return has("ConfigMap") && (has("brokerName") || has("brokerRole") || has("flushDiskType"));

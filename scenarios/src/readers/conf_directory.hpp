@@ -16,7 +16,7 @@ struct ConfDirectory {
 bool is_directory(const std::string& path);
 
 // Reads every kind of file that --conf accepts. Of a Compose project it returns only the Compose
-// file, which names the others. Only manifests can be in subdirectories, and hidden files are not
+// files, which name the others. Only manifests can be in subdirectories, and hidden files are not
 // read. Throws scenarios::InputError if there is no such file, or if one cannot be read.
 ConfDirectory read_deployment_directory(const std::string& path);
 

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/controller_conf.hpp"
@@ -12,6 +13,7 @@
 #include "engine/config/property_value.hpp"
 #include "engine/types/release.hpp"
 #include "scenarios/src/readers/shell_trace.hpp"
+#include "scenarios/src/readers/store_paths.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
 namespace drydock::readers {
@@ -62,15 +64,16 @@ std::string operator_conf_path(const Container& container) {
 
 // Java takes user.home from /etc/passwd, not from the variable HOME.
 std::string image_user_home(const Container& container) {
-  if (container.runs_as_root || operator_conf_path(container).starts_with("/root/")) return "/root";
-  return image_name_of(container.image.text).official ? "/home/rocketmq" : "";
+  if (is_among(container.user, "root 0") || operator_conf_path(container).starts_with("/root/"))
+    return "/root";
+  const bool own_user = container.user.empty() || is_among(container.user, "rocketmq 3000");
+  return own_user && image_name_of(container.image.text).official ? "/home/rocketmq" : "";
 }
 
 std::optional<scenarios::Source> file_in_image(const Container& container, const std::string& home,
                                                const std::string& path) {
   std::map<std::string, scenarios::Source> found;
   const auto consider = [&](const std::string& candidate) {
-    if (!container.mounted_file) return;
     if (const auto file = container.mounted_file(candidate)) found.emplace(candidate, *file);
   };
   bool mounted = false;
@@ -111,9 +114,12 @@ Container with_image(const Container& given) {
   Words& command = container.command;
   if (const std::string path = operator_conf_path(given); !path.empty())
     command = {"sh", "-c", kOperatorStart, "sh", path};
+  else if (!image.official && !is_among(image.name, "alpine bash busybox"))
+    container.has_unknown_variables = true;
   if (image.official && !command.empty() && command[0] == "./docker-entrypoint.sh")
     command.erase(command.begin());
-  if (image.official && command.empty()) command = {variable_text(given.environment, "NODE_ROLE")};
+  if (image.official && command.empty())
+    command = split_at(variable_text(given.environment, "NODE_ROLE"), ' ');
   if (command.empty()) return container;
   if (command[0] == "broker" || command[0] == "controller") command[0].insert(0, "mq");
   if (command[0] == "nameserver") command[0] = "mqnamesrv";
@@ -177,10 +183,11 @@ std::string last_flag(const std::string& flags, const std::string& start) {
 void read_started_jvm(const Container& container, const TracedStart& start,
                       StartedProcess& process) {
   const bool official = image_name_of(container.image.text).official;
-  const auto take = [&process](const SourcedValue& flags, bool with_heap) {
+  const auto take = [&process](const SourcedValue& flags, bool with_heap, bool trusted = true) {
     const std::string home = last_flag(flags.text, "-Duser.home=");
     const std::string heap = last_flag(flags.text, "-Xmx");
-    if (!home.empty()) process.home = home.contains(kUnknownText) ? "" : home;
+    if (!home.empty()) process.home = home.contains(kUnknownText) || !trusted ? "" : home;
+    if (trusted && flags.text.starts_with(kUnknownText) && home.empty()) process.home.clear();
     if (!heap.empty() && with_heap) process.heap = {heap, flags.source + ": -Xmx" + heap};
   };
   process.home = image_user_home(container);
@@ -188,10 +195,13 @@ void read_started_jvm(const Container& container, const TracedStart& start,
     return take({fmt::format("{}", fmt::join(start.words, " ")), container.place}, true);
   if (official) process.heap = {"2g", container.image.source + ": the image's default"};
   for (const auto& [name, value] : start.variables) {
-    const bool early = name == "JAVA_OPT" || name == "JAVA_TOOL_OPTIONS";
-    if (!official || early || name == "HEAP_OPTS") take(value, !early);
+    if (!official && !is_among(name, "JAVA_OPT JAVA_TOOL_OPTIONS")) take(value, true, false);
   }
-  if (start.variables.contains("JAVA_OPT_EXT")) take(start.variables.at("JAVA_OPT_EXT"), true);
+  for (const std::string name :
+       {"JAVA_TOOL_OPTIONS", "JAVA_OPT", "HEAP_OPTS", "JAVA_OPT_EXT", "_JAVA_OPTIONS"}) {
+    if (start.variables.contains(name))
+      take(start.variables.at(name), !is_among(name, "JAVA_OPT JAVA_TOOL_OPTIONS"));
+  }
 }
 
 bool decides_the_answer(const std::string& key) {
@@ -232,7 +242,8 @@ std::string take_started_conf(const Container& container, const ShellTrace& trac
   if (start.words.empty() || start.words[0] == "mqproxy")
     return "the image or a script that is not in the files configures it";
   const auto differs = [&start](const TracedStart& other) {
-    return other.kind == start.kind && other.words != start.words;
+    return other.kind == start.kind &&
+           (other.words != start.words || other.directory != start.directory);
   };
   if (!start.certain && std::ranges::any_of(trace.starts, differs))
     return "its script chooses a command when it runs";
@@ -242,40 +253,147 @@ std::string take_started_conf(const Container& container, const ShellTrace& trac
         take_known_lines(container, *start.conf, trace.written.contains(start.conf->file), process);
     return whole ? "" : "its script builds them from files or programs that Drydock cannot read";
   }
-  if (!process.conf_path.empty() && !process.conf_path.contains(kUnknownText))
-    return process.conf_path + " is not in the files";
-  for (std::size_t i = start.words.size() - 1; i > 0 && !start.words[i].ends_with("Startup"); --i) {
-    const std::string& word = start.words[i];
-    if (start.words[i - 1] != "-n" && (word.contains(kUnknownText) || word.contains('$') ||
-                                       word.starts_with("-c") || word == "-bc"))
-      return "the files do not show its options";
+  if (process.conf_path.contains(kUnknownText)) return "the files do not show its options";
+  return process.conf_path.empty() ? "" : process.conf_path + " is not in the files";
+}
+
+// Of two -c, RocketMQ 4 takes the first and the script of RocketMQ 5 the last.
+void doubt_options(const Words& words, std::set<std::string>& doubts) {
+  int files = 0;
+  for (std::size_t i = words.size(); i-- > 1 && !words[i].ends_with("Startup");) {
+    const std::string name = words[i].substr(0, words[i].find_first_of("= "));
+    if (is_among(words[i - 1], "-n --namesrvAddr -c --configFile -pc")) continue;
+    if (name.contains(kUnknownText) || name.contains('$'))
+      doubts.insert("a variable among the options");
+    else if (is_among(name, "-c --configFile")
+                 ? ++files > 1
+                 : name.starts_with('-') && !is_among(name, "-n --namesrvAddr --enable-proxy -pc"))
+      doubts.insert(fmt::format("the {}option {}", files > 1 ? "second " : "", name));
   }
-  return "";
+}
+
+// People often replace runbroker.sh only for its heap size.
+void doubt_replaced_programs(const Container& container, std::set<std::string>& doubts) {
+  for (const std::string& mount : container.mounts) {
+    const std::string name = mount.substr(mount.rfind('/') + 1);
+    const auto script = name == "runbroker.sh" ? container.mounted_file(mount) : std::nullopt;
+    if (script ? script->text.contains("user.home") || script->text.contains(".conf ")
+               : is_among(name, "mqbroker runbroker.sh docker-entrypoint.sh") ||
+                     (name.starts_with("rocketmq-") && name.ends_with(".jar")))
+      doubts.insert("the mounted " + name);
+  }
 }
 
 StartedProcess started_process(const Container& container, const ShellTrace& trace,
                                const TracedStart& start) {
   StartedProcess process{.kind = start.kind,
                          .conf_path = option_value(start.words, "-c", "--configFile"),
+                         .directory = start.directory,
                          .receives_sigterm = start.receives_sigterm};
   process.conf.file = fmt::format("{} ({})", container.place, container.name);
   const std::string why = take_started_conf(container, trace, start, process);
-  if (!why.empty() && (start.kind != ProcessKind::name_server || !process.conf_path.empty())) {
+  std::set<std::string> doubts = trace.doubts;
+  doubt_options(start.words, doubts);
+  doubt_replaced_programs(container, doubts);
+  const std::string unread =
+      doubts.empty() ? ""
+                     : fmt::format("Drydock does not understand {}", fmt::join(doubts, " or "));
+  const bool matters = start.kind != ProcessKind::name_server || !process.conf_path.empty();
+  if (matters && !why.empty()) {
     process.missing = {
-        {fmt::format("{}: the settings of {} are unknown, because {}; give its file with --conf",
-                     container.place, container.name, why)}};
+        {fmt::format("{}: the settings of {} are unknown, because {}{}; give its file with --conf",
+                     container.place, container.name, why, doubts.empty() ? "" : ". " + unread)}};
+  } else if (matters && !doubts.empty()) {
+    add_doubt(process.missing,
+              fmt::format("{}: {} in the start of {}", container.place, unread, container.name));
   }
   read_started_jvm(container, start, process);
   const std::string stated = scenarios::value_of(process.conf, "namesrvAddr");
   std::string servers = option_value(start.words, "-n", "--namesrvAddr");
   if (servers.empty() && stated.empty()) servers = variable_text(start.variables, "NAMESRV_ADDR");
+  process.lacks_name_server = servers.empty() && process.missing.empty() &&
+                              !container.has_unknown_variables &&
+                              !(start.conf && start.conf->text.contains("amesrvAddr")) &&
+                              !variable_text(start.variables, "JAVA_OPT_EXT").contains("namesrv");
   if (start.kind == ProcessKind::broker && servers.contains(':') && servers != stated &&
       !servers.contains(kUnknownText) && !servers.contains('\n'))
     process.conf.text += "namesrvAddr=" + servers + "\n";
   return process;
 }
 
+// Another program's script or file can exceed the limits, which is no reason for a refusal.
+ShellTrace trace_within_limits(const Container& container) {
+  try {
+    return trace_command(with_image(container));
+  } catch (const scenarios::InputError&) {
+    if (container.image.text.contains("rocketmq") || kind_by_names(container, false)) throw;
+    return {.doubts = {"such a large script or file"}, .work = kShellWorkMax};
+  }
+}
+
+void add_shared_paths(const Container& container, const ShellTrace& trace, ContainerStart& start) {
+  for (const auto& [path, file] : trace.written) start.changes.insert(container.locate(path));
+  for (const std::string& path : container.mounts) {
+    if (!start.understood && !container.read_only.contains(path))
+      start.changes.insert(container.locate(path));
+  }
+  for (const StartedProcess& process : start.processes) {
+    for (const std::string& path : trace.read) start.uses.insert(container.locate(path));
+    if (process.kind != ProcessKind::broker) continue;
+    for (const std::string& path : store_directories(process, kDefaultRelease, process.home))
+      start.uses.insert(container.locate(path));
+  }
+  start.changes.erase("");
+}
+
 }  // namespace
+
+void add_doubt(std::vector<MissingFact>& facts, const std::string& what,
+               const std::string& remedy) {
+  const std::string text = fmt::format("{}; {}, or add {} if that has no effect on the brokers",
+                                       what, remedy, kAsReadFlag);
+  if (std::ranges::count(facts, text, &MissingFact::text) == 0)
+    facts.push_back({text, kAsReadFlag});
+}
+
+void doubt_shared_files(const std::vector<ContainerStart>& starts,
+                        std::vector<MissingFact>& doubts) {
+  for (const ContainerStart& start : starts) {
+    for (const ContainerStart& other : starts) {
+      for (const std::string& path : other.uses) {
+        if (&start == &other ||
+            std::ranges::none_of(start.changes, std::bind_front(is_at_or_below, path)))
+          continue;
+        add_doubt(doubts,
+                  fmt::format("{} can change {}, which RocketMQ uses in another container",
+                              start.subject, path),
+                  "mount it read-only there");
+        break;
+      }
+    }
+    for (const MissingFact& fact : start.doubts) {
+      if (std::ranges::count(doubts, fact.text, &MissingFact::text) == 0) doubts.push_back(fact);
+    }
+  }
+}
+
+void doubt_reconfiguration(const scenarios::Source& file, std::vector<MissingFact>& doubts) {
+  for (const std::string& line : trimmed_lines(file.text)) {
+    if (!line.starts_with('#') && line.contains("updateBrokerConfig"))
+      return add_doubt(doubts, file.file + ": Drydock does not apply mqadmin updateBrokerConfig");
+  }
+}
+
+Words store_directories(const StartedProcess& broker, RocketMqRelease release,
+                        const std::string& home) {
+  const StorePaths stated = store_paths_of(broker.conf, release);
+  Words paths = split_at(stated.root + "," + stated.log, ',');
+  for (std::string& path : paths) {
+    if (path.starts_with('~')) path.replace(0, 1, home);
+    path = (std::filesystem::path(broker.directory) / path / "").lexically_normal().parent_path();
+  }
+  return paths;
+}
 
 bool is_at_or_below(const std::string& path, const std::string& directory) {
   return (path + "/").starts_with(directory.ends_with('/') ? directory : directory + "/");
@@ -286,18 +404,32 @@ bool is_memory_path(const std::string& path) {
 }
 
 ContainerStart read_container_start(const Container& container) {
-  ShellTrace trace = trace_command(with_image(container));
+  ShellTrace trace = trace_within_limits(container);
+  const bool understood =
+      trace.doubts.empty() && (!container.command.empty() || !trace.starts.empty());
   std::optional<ProcessKind> named = kind_by_names(container, false);
   std::string evidence;
-  if (!named && trace.starts.empty() && (container.command.empty() || !trace.complete)) {
+  if (!named && trace.starts.empty() && !understood) {
     evidence = mounted_broker_file(container, trace.work);
     named = kind_by_names(container, !evidence.empty());
   }
-  const bool hidden = trace.starts.empty() || (!trace.complete && named == ProcessKind::broker);
+  const bool hidden = trace.starts.empty() || (!understood && named == ProcessKind::broker);
   if (named && hidden && std::ranges::count(trace.starts, *named, &TracedStart::kind) == 0)
     trace.starts.push_back(
         {.kind = *named, .variables = container.environment, .receives_sigterm = true});
-  ContainerStart result{.written = trace.written, .work = trace.work};
+  ContainerStart result{.subject = container.place + ": " + container.name,
+                        .written = trace.written,
+                        .work = trace.work,
+                        .understood = understood};
+  const bool unnamed = trace.starts.empty() && !trace.doubts.empty() &&
+                       image_name_of(container.image.text).name == "rocketmq";
+  if (unnamed)
+    add_doubt(result.doubts,
+              fmt::format("{} may start a broker with {}", result.subject, *trace.doubts.begin()));
+  if (trace.moves_files &&
+      std::ranges::count(trace.starts, ProcessKind::broker, &TracedStart::kind) > 0)
+    add_doubt(result.doubts, result.subject + " may remove or move its store when it starts",
+              "check the script");
   std::map<ProcessKind, std::size_t> uncertain;
   for (const TracedStart& start : trace.starts) {
     // Starts under unknown conditions are alternatives. The last one has seen every change.
@@ -306,6 +438,7 @@ ContainerStart read_container_start(const Container& container) {
     if (index == result.processes.size()) result.processes.emplace_back();
     result.processes[index] = started_process(container, trace, start);
   }
+  add_shared_paths(container, trace, result);
   if (evidence.empty() || named != ProcessKind::broker) return result;
   result.processes.front().suspected = true;
   result.processes.front().missing = {

@@ -28,10 +28,12 @@ struct Container {
   std::vector<std::string> mounts;  // The absolute paths of mounted files and directories.
   // Returns the mounted file at an absolute path, or nothing if the input does not have it.
   std::function<std::optional<scenarios::Source>(const std::string& path)> mounted_file;
-  std::set<std::string> read_only;     // The mounted files that a script cannot change.
+  // Returns a name for a mounted path that is the same in all containers, or an empty string.
+  std::function<std::string(const std::string& path)> locate;
+  std::set<std::string> read_only;     // The mounted paths that a script cannot change.
   bool has_unknown_variables = false;  // Otherwise a variable outside `environment` is empty.
-  bool runs_as_root = false;
-  std::string own_name;  // The container's name, if `name` is that of its pod.
+  std::string user;                    // It is empty for the image's own.
+  std::string own_name;                // The container's name, if `name` is that of its pod.
 };
 
 struct StartedProcess {
@@ -43,16 +45,34 @@ struct StartedProcess {
   std::string conf_path;             // The argument of -c.
   std::vector<MissingFact> missing;  // It is empty if all of `conf` that matters is known.
   std::optional<SourcedValue> heap;
-  std::string home;              // The JVM's user.home. It is empty if only the image knows it.
+  std::string home;       // The JVM's user.home. It is empty if only the image knows it.
+  std::string directory;  // The working directory.
+  bool lacks_name_server = false;
   bool receives_sigterm = true;  // False if a shell that does not forward it is in between.
   bool suspected = false;        // True if only a mounted file suggests that this is a broker.
 };
 
 struct ContainerStart {
+  std::string subject;                    // "FILE:LINE: NAME"
   std::vector<StartedProcess> processes;  // Empty for a dashboard, a proxy or another program.
   std::map<std::string, scenarios::Source> written;  // The files that its script writes, by path.
-  std::size_t work = 0;  // The approximate number of bytes that were read or copied.
+  std::size_t work = 0;             // The approximate number of bytes that were read or copied.
+  std::vector<MissingFact> doubts;  // These remain if the user gives the broker's file.
+  // What its RocketMQ processes depend on, and what it can change, as `locate` names them.
+  std::set<std::string> uses;
+  std::set<std::string> changes;
+  bool understood = true;
 };
+
+// Adds a doubt for each container that can change a file or a store that another one uses.
+void doubt_shared_files(const std::vector<ContainerStart>& starts,
+                        std::vector<MissingFact>& doubts);
+// Adds a doubt if the text changes a running broker's settings.
+void doubt_reconfiguration(const scenarios::Source& file, std::vector<MissingFact>& doubts);
+
+// Returns the absolute paths of the store and then of the CommitLog, with `home` for user.home.
+Words store_directories(const StartedProcess& broker, RocketMqRelease release,
+                        const std::string& home);
 
 // Returns true if `path` is `directory` or is below it.
 bool is_at_or_below(const std::string& path, const std::string& directory);

@@ -29,6 +29,23 @@ bool has_line_start(const std::string& text, const std::string& start) {
   return text.starts_with(start) || text.contains("\n" + start) || text.contains("\r" + start);
 }
 
+// Returns the first words of the lines that are indented least so far, in lower case. A YAML key
+// keeps its colon. This also works for a template, which is not valid YAML.
+std::set<std::string> outer_words(std::string text) {
+  for (char& c : text)
+    c = c == '\r' ? '\n' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  std::set<std::string> words;
+  std::size_t least = text.npos;
+  for (std::string line : split_at(text, '\n')) {
+    const std::size_t indent = line.find_first_not_of(" \t");
+    std::erase_if(line, [](char c) { return std::string_view(" \t\"'").contains(c); });
+    if (line.empty() || std::string_view("#-%{").contains(line[0]) || indent > least) continue;
+    least = indent;
+    words.insert(line.substr(0, line.find_first_of(":.=") + 1));
+  }
+  return words;
+}
+
 bool is_name_server_line(const PropertyLine& line) {
   if (line.key == "listenPort") return line.value == "9876";
   const auto owners = find_properties(line.key);
@@ -52,8 +69,8 @@ FileKind properties_kind(const scenarios::Source& file, const std::string& text)
   if (scenarios::is_broker_file(user)) return FileKind::broker;
   if (scenarios::is_controller_file(user)) return FileKind::controller;
   const std::vector<PropertyLine> lines = read_properties(text);
-  const auto is_client = [](const PropertyLine& line) { return line.key.starts_with("rocketmq."); };
-  if (std::ranges::any_of(lines, is_client)) return FileKind::client;
+  if (outer_words(text).contains("rocketmq.") || text.contains("\nrocketmq."))
+    return FileKind::client;
   if (file.file.substr(file.file.rfind('/') + 1).starts_with("namesrv") ||
       std::ranges::any_of(lines, is_name_server_line))
     return FileKind::name_server;
@@ -94,25 +111,35 @@ bool is_nested_yaml(const std::string& text) {
     if (code.empty()) continue;
     if (opened && (line[0] == '-' || (code.data() != line.data() && code.contains(':'))))
       return true;
-    opened = code.ends_with(':') && code.find_first_of("= ") == code.npos &&
-             state_of(code.substr(0, code.size() - 1)) == KeyState::unknown;
+    const std::string_view name = trimmed(code.substr(0, code.size() - 1));
+    opened = code.ends_with(':') && name.find_first_of("= ") == name.npos &&
+             state_of(name) == KeyState::unknown;
   }
   return false;
 }
 
 FileKind file_kind(const scenarios::Source& file) {
-  const std::string text = utf8_text(file.text);
+  const std::string text = with_plain_blanks(file.text);
   if (text.starts_with("#!/")) return FileKind::unknown;
-  const bool json = is_json_object(text);
-  if (has_line_start(text, "services:") || has_line_start(text, "include:"))
+  if (is_json_object(text)) {
+    return text.contains("apiVersion")     ? FileKind::manifest
+           : text.contains("\"services\"") ? FileKind::compose
+                                           : FileKind::unknown;
+  }
+  const std::set<std::string> words = outer_words(text);
+  const auto has = [&words](const char* list) {
+    return std::ranges::any_of(words,
+                               [list](const std::string& word) { return is_among(word, list); });
+  };
+  const bool nested = is_nested_yaml(text);
+  if (has("rocketmq: rocketmq.") && (nested || has("rocketmq:")) &&
+      (text.contains("roducer") || text.contains("name-server")))
+    return FileKind::client;
+  if (has("kind: apiversion:") || is_kustomization_file(file.file)) return FileKind::manifest;
+  if (has("services: include: configs: volumes:") || file.file.contains(".override.y"))
     return FileKind::compose;
-  if (is_manifest(file)) return FileKind::manifest;
-  if (json) return text.contains("\"services\"") ? FileKind::compose : FileKind::unknown;
   if (is_dump(text)) return FileKind::dump;
-  if (!is_nested_yaml(text)) return properties_kind(file, text);
-  const bool client = (has_line_start(text, "rocketmq:") || has_line_start(text, "rocketmq.")) &&
-                      (text.contains("producer") || text.contains("name-server"));
-  return client ? FileKind::client : FileKind::unknown;
+  return nested ? FileKind::unknown : properties_kind(file, utf8_text(file.text));
 }
 
 void refuse_unknown_file(const scenarios::Source& file) {

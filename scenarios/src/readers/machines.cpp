@@ -8,7 +8,10 @@
 #include <set>
 
 #include "engine/config/property_value.hpp"
+#include "engine/wire/remoting_command.hpp"
+#include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/readers/referenced_file.hpp"
+#include "scenarios/src/readers/shell_text.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 #include "scenarios/src/spec/controller_file.hpp"
 
@@ -16,6 +19,8 @@ namespace drydock::readers {
 namespace {
 
 constexpr std::size_t kListedProcessesMax = 64;
+constexpr const char* kLoopbackMachine = "the loopback address";
+constexpr const char* kImpliedMember = "\n# This member has no file of its own.\n";
 
 // Returns an empty string if the host can mean another machine for each process.
 std::string machine_at(std::string host) {
@@ -26,7 +31,8 @@ std::string machine_at(std::string host) {
       host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.:_-") == host.npos;
   // This also covers 0.0.0.0, :: and a masked address such as x.x.x.x.
   const bool unspecified = host.find_first_not_of("0.:x") == host.npos;
-  return !plain || unspecified || is_loopback_host(host) ? "" : "address " + host;
+  if (is_loopback_host(host)) return kLoopbackMachine;
+  return !plain || unspecified ? "" : "address " + host;
 }
 
 std::string uncommented_value(const scenarios::UserConfiguration& file, std::string_view key) {
@@ -37,7 +43,6 @@ std::string uncommented_value(const scenarios::UserConfiguration& file, std::str
 struct ListedProcess {
   std::string id;
   std::string machine;
-  bool loopback = false;
 };
 
 // Reads a list of HOST:PORT. DLedger's lists have ID-HOST:PORT.
@@ -51,7 +56,7 @@ std::vector<ListedProcess> listed_processes(const scenarios::UserConfiguration& 
     const std::string id = part.substr(0, part.find('-'));
     if (key.ends_with("Peers")) part.erase(0, id.size() + 1);
     const std::string host = part.substr(0, part.rfind(':'));
-    processes.push_back({id, machine_at(host), is_loopback_host(host)});
+    processes.push_back({id, machine_at(host)});
   }
   return processes;
 }
@@ -94,8 +99,8 @@ void add_dledger_members(scenarios::UserConfigurations& files) {
       if (!known.insert(identity(file, member.id)).second ||
           std::ranges::count_if(files, in_group) >= std::ssize(members))
         continue;
-      files.push_back(
-          {file.file + " (" + member.id + ")", text + "\ndLegerSelfId=" + member.id + "\n", ""});
+      files.push_back({file.file + " (" + member.id + ")",
+                       text + "\ndLegerSelfId=" + member.id + kImpliedMember, ""});
       check_broker_count(file.file, files.size());
     }
   }
@@ -120,13 +125,49 @@ class MachineNames {
   std::map<std::string, std::string> same_as_;
 };
 
-void place_broker(scenarios::UserConfiguration& file, MachineNames& names) {
+// Returns a key with which the broker reaches its peers only through loopback, or an empty string.
+// A name server counts only if another broker has to find this one there.
+std::string loopback_key(const scenarios::UserConfiguration& file, bool with_name_servers) {
+  for (const auto& [key, used] : {std::pair("dLegerPeers", dledger_members(file).size() > 1),
+                                  {"controllerAddr", is_controlled(file)},
+                                  {"haMasterAddress", true},
+                                  {"namesrvAddr", with_name_servers}}) {
+    const std::vector<ListedProcess> listed = listed_processes(file, key);
+    if (used && !listed.empty() &&
+        std::ranges::count(listed, kLoopbackMachine, &ListedProcess::machine) == std::ssize(listed))
+      return key;
+  }
+  return "";
+}
+
+void place_broker(scenarios::UserConfiguration& file, const scenarios::UserConfigurations& files,
+                  MachineNames& names) {
   std::vector<std::string> addresses = {machine_at(uncommented_value(file, "brokerIP1"))};
   const std::string self = uncommented_value(file, "dLegerSelfId");
   for (const ListedProcess& member : dledger_members(file)) {
     if (member.id == self) addresses.push_back(member.machine);
   }
+  const bool alone = std::ranges::count_if(files, std::not_fn(scenarios::is_controller_file)) == 1;
+  if (alone && addresses[0] == kLoopbackMachine) addresses[0].clear();
+  if (file.machine.empty() && addresses[0].empty() && addresses.back().empty() &&
+      !loopback_key(file, !alone).empty())
+    addresses.emplace_back(kLoopbackMachine);
   for (const std::string& address : addresses) names.join(file.machine, address);
+}
+
+// Brokers at one address may be in containers, so only a stated store counts.
+void check_shared_addresses(ClusterInput& input) {
+  SharedResources shared;
+  for (const scenarios::UserConfiguration& file : input.conf) {
+    if (scenarios::is_controller_file(file) || file.text.ends_with(kImpliedMember)) continue;
+    Words resources = port_resources(file);
+    if (!input.lists_all_brokers)
+      resources.push_back(store_resource(uncommented_value(file, "storePathRootDir")));
+    const std::string scope =
+        input.lists_all_brokers ? machine_at(uncommented_value(file, "brokerIP1")) : file.machine;
+    shared.claim(scope, "On one host (unless you add --separate-hosts)", file.file, resources,
+                 input);
+  }
 }
 
 // Adds the servers that the longest list in the files has beyond those in `machines`.
@@ -173,7 +214,7 @@ void place_on_machines(ClusterInput& input) {
     if (scenarios::is_controller_file(file)) continue;
     // A file that is given for several brokers does not have the address of each.
     if (std::ranges::count(input.conf, file.file, &scenarios::UserConfiguration::file) == 1)
-      place_broker(file, names);
+      place_broker(file, input.conf, names);
     machines.push_back(&file.machine);
   }
   std::vector<std::string> name_servers = input.name_servers;
@@ -197,6 +238,7 @@ void place_on_machines(ClusterInput& input) {
   };
   keep(name_servers, input.name_servers);
   keep(controllers, input.controllers);
+  check_shared_addresses(input);
 }
 
 bool is_controlled(const scenarios::UserConfiguration& file) {
@@ -211,20 +253,52 @@ void require_controllers(const std::string& place, ClusterInput& input) {
       {place + ": the deployment has no controller; add its files, or --conf controller=FILE"});
 }
 
-void warn_of_loopback(ClusterInput& input) {
+void doubt_loopback(ClusterInput& input) {
   for (const scenarios::UserConfiguration& file : input.conf) {
-    const bool controlled = is_controlled(file);
-    const std::vector<ListedProcess> listed =
-        controlled ? listed_processes(file, "controllerAddr") : dledger_members(file);
-    if (!file.machine.empty() || listed.size() < (controlled ? 1U : 2U) ||
-        !std::ranges::all_of(listed, &ListedProcess::loopback))
-      continue;
-    return input.warnings.push_back(
-        fmt::format("{}: {} has only loopback addresses, which suggests one machine, but drills "
-                    "assume separate hosts. Add --separate-hosts to confirm that, or give the "
-                    "machine's own address.",
-                    file.file, controlled ? "controllerAddr" : "dLegerPeers"));
+    const std::string key = loopback_key(file, false);
+    const bool together =
+        !file.machine.empty() &&
+        (input.lists_all_brokers ||
+         std::ranges::count(input.conf, file.machine, &scenarios::UserConfiguration::machine) > 1);
+    if (key.empty() || together) continue;
+    return input.missing.push_back({fmt::format(
+        "{}: {} has only loopback addresses, which means one host, but drills put its peers on "
+        "others. Give every broker's file with its real addresses, or add --separate-hosts.",
+        file.file, key)});
   }
+}
+
+void SharedResources::claim(const std::string& scope, const std::string& place,
+                            const std::string& broker, const Words& resources,
+                            ClusterInput& input) {
+  std::set<char> reported;  // The first letter distinguishes the kinds of resources.
+  for (const std::string& resource : std::set(resources.begin(), resources.end())) {
+    if (scope.empty() || resource.empty() || resource.contains(kUnknownText) ||
+        has_placeholder(resource))
+      continue;
+    const auto [first, added] = owners.emplace(std::pair(scope, resource), broker);
+    if (added || !reported.insert(resource[0]).second) continue;
+    scenarios::add_once(input.warnings,
+                        fmt::format("{}: {} and {} both {}, which only one broker can do. Drills "
+                                    "give each its own; do the same.",
+                                    place, first->second, broker, resource));
+  }
+}
+
+// A broker also listens on listenPort - 2, and for slaves on listenPort + 1 by default.
+Words port_resources(const scenarios::UserConfiguration& file) {
+  const std::string stated = uncommented_value(file, "listenPort");
+  const int port = parse_decimal<std::uint16_t>(stated.empty() ? "10911" : stated).value_or(0);
+  if (port == 0) return {};
+  Words resources;
+  for (const int offset :
+       {0, -2, dledger_members(file).empty() && !scenarios::sets_key(file, "haListenPort") ? 1 : 0})
+    resources.push_back(fmt::format("use the port {} (see listenPort)", port + offset));
+  return resources;
+}
+
+std::string store_resource(const std::string& path) {
+  return path.empty() ? "" : "keep their store in " + path;
 }
 
 // Two addresses can mean one name server, so loose files get only a note.

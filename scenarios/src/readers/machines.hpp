@@ -23,8 +23,25 @@ bool is_controlled(const scenarios::UserConfiguration& file);
 // Adds a missing fact if a deployment has brokers in Controller mode, but no controller.
 void require_controllers(const std::string& place, ClusterInput& input);
 
-// Warns if brokers that are placed on separate hosts reach each other only through loopback.
-void warn_of_loopback(ClusterInput& input);
+// Adds a missing fact if drills would separate peers that reach each other only through loopback.
+void doubt_loopback(ClusterInput& input);
+
+inline constexpr const char* kNoNameServer =
+    " has no name server, so no client finds it. Drills give it one. Set namesrvAddr or "
+    "NAMESRV_ADDR.";
+
+inline constexpr const char* kOtherNameServers =
+    "The deployment starts no name server. Drills assume that those run on other hosts.";
+
+// Warns of ports and stores that two brokers need. A resource is a phrase such as "use the port 1".
+struct SharedResources {
+  std::map<std::pair<std::string, std::string>, std::string> owners;  // By scope and resource.
+
+  void claim(const std::string& scope, const std::string& place, const std::string& broker,
+             const std::vector<std::string>& resources, ClusterInput& input);
+};
+std::vector<std::string> port_resources(const scenarios::UserConfiguration& file);
+std::string store_resource(const std::string& path);
 
 // Reports replicas that have no name server in common.
 void check_name_servers(ClusterInput& input);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 
 #include "engine/config/property_value.hpp"
 #include "scenarios/src/readers/machines.hpp"
@@ -20,22 +21,38 @@ void collect_objects(const Yaml& value, std::vector<Yaml>& objects) {
   for (const Yaml& item : value["items"].items()) collect_objects(item, objects);
 }
 
-// Kustomize finds its file by the name, so `kind` is optional in it.
-bool is_kustomization_file(const std::string& path) {
-  return ("/" + path).ends_with("/kustomization.yaml") ||
-         ("/" + path).ends_with("/kustomization.yml");
-}
-
-// Patches and generators change the objects, so the files beside them are not the deployment.
-void refuse_kustomization(const Yaml& object) {
-  if (object["kind"].text() != "Kustomization" && !(object && is_kustomization_file(*object.file)))
-    return;
-  for (const Yaml& member : object.members()) {
-    const std::string& key = member.key;
-    if (key.starts_with("patch") || key.starts_with("repl") || key.ends_with("Generator") ||
-        key == "images" || key == "components" || key == "helmCharts" || key == "transformers")
-      member.refuse("Drydock does not apply " + key + "; use the output of `kubectl kustomize`");
+// The files beside a Kustomization are the deployment only if it lists exactly those, unchanged.
+void check_kustomizations(const std::vector<Yaml>& objects, std::vector<MissingFact>& doubts) {
+  constexpr const char* kRemedy = "use the output of `kubectl kustomize`";
+  const auto normal = [](const std::string& path) {
+    return std::filesystem::path(path + "/").lexically_normal().string();
+  };
+  std::set<std::string> given;
+  std::set<std::string> listed;
+  for (const Yaml& object : objects) {
+    if (!object) continue;
+    const bool lists =
+        object["kind"].text() == "Kustomization" || is_kustomization_file(*object.file);
+    given.insert(normal(*object.file + (lists ? "/.." : "")));
+    if (!lists) continue;
+    listed.insert(normal(*object.file + "/.."));
+    for (const Yaml& member : object.members()) {
+      if (!is_among(
+              member.key,
+              "apiVersion commonAnnotations commonLabels kind labels metadata namespace resources"))
+        member.refuse(fmt::format("Drydock does not apply {}; {}", member.key, kRemedy));
+    }
+    for (const Yaml& item : object["resources"].items())
+      listed.insert(normal(*object.file + "/../" + item.text()));
   }
+  Words odd;
+  std::ranges::set_symmetric_difference(given, listed, std::back_inserter(odd));
+  for (std::string& path : odd) path.pop_back();
+  if (!listed.empty() && !odd.empty())
+    add_doubt(doubts,
+              fmt::format("The Kustomization and the files that were read differ in {}",
+                          fmt::join(odd, ", ")),
+              kRemedy);
 }
 
 std::optional<PodOwner> pod_owner_of(ManifestObjects& objects, const Yaml& object) {
@@ -44,8 +61,9 @@ std::optional<PodOwner> pod_owner_of(ManifestObjects& objects, const Yaml& objec
                  object["spec"]};
   // An export can have both an object and the objects that it has created.
   for (const Yaml& parent : object["metadata"]["ownerReferences"].items()) {
-    if (objects.find(parent["kind"].text(), parent["name"].text(), owner.space) ||
-        parent["kind"].text() == "ReplicaSet")
+    const std::string name = parent["name"].text();
+    if (objects.find(parent["kind"].text(), name, owner.space) ||
+        objects.find("Deployment", name.substr(0, name.rfind('-')), owner.space))
       return std::nullopt;
   }
   owner.of_operator = object["apiVersion"].text().starts_with("rocketmq.apache.org/") &&
@@ -101,6 +119,12 @@ void add_pods_of(const PodOwner& owner, Manifest& manifest) {
   if (pod_processes(objects, owner, 0).empty() ||
       objects.find(owner.object["kind"].text(), owner.name, owner.space).node != owner.object.node)
     return;
+  const std::string kind = owner.object["kind"].text();
+  if (kind.empty())
+    owner.object.refuse("this object has no kind; add it in lower case, and not as Kind");
+  if (!owner.of_operator && !is_among(kind, "DaemonSet Deployment Pod ReplicaSet StatefulSet"))
+    add_doubt(objects.doubts,
+              owner.object.place() + ": Drydock does not understand the kind " + kind);
   const Yaml size = stated_replicas(objects, owner);
   const std::int64_t count = size.number(1) * (1 + owner.spec["replicaPerGroup"].number(0));
   const std::int64_t first = owner.object["spec"]["ordinals"]["start"].number(0);
@@ -128,6 +152,7 @@ void use_given_files(scenarios::UserConfigurations files, const std::vector<Brok
     const scenarios::UserConfiguration& file = files[i % files.size()];
     pods[i]->conf = {file.file, file.text, file.target, pods[i]->conf.machine};
     pods[i]->missing.clear();
+    pods[i]->lacks_name_server = false;
   }
 }
 
@@ -137,8 +162,8 @@ void identify_broker(BrokerPod& pod, const std::string& space, bool alone) {
                   [](const MissingFact& fact) { return fact.supplied_by == "brokerName"; });
   for (const MissingFact& fact : pod.missing) {
     const std::string& key = fact.supplied_by;
-    if (key.empty() || (!alone && (key == "brokerName" || key == "brokerId" ||
-                                   key == "brokerRole" || key == "dLegerSelfId")))
+    if (key.empty() || (!alone && is_among(key, "brokerName brokerId brokerRole dLegerSelfId")) ||
+        (!alone && key == kAsReadFlag && pod.doubt.empty()))
       pod.doubt = fact.text;
   }
   // RocketMQ's default is the host name, so such a pod is a group of its own.
@@ -180,6 +205,7 @@ void complete_brokers(Manifest& manifest, const ClusterInput& given) {
       pod.release = release_for(own.values[kReleaseName].text).value_or(kDefaultRelease);
       identify_broker(pod, spaces.size() > 1 ? workload.space : "", pods.size() == 1);
       pod.volume = store_volume(manifest.objects, workload, pod);
+      if (!pod.volume.node.empty()) pod.conf.machine = "the node " + pod.volume.node;
     }
   }
   number_groups(pods);
@@ -194,10 +220,13 @@ Yaml ManifestObjects::find(const std::string& kind, const std::string& name,
   for (auto entry = first; entry != last; ++entry) {
     spend(entry->second, 64);
     const std::string own = entry->second["metadata"]["namespace"].text();
-    if (own == space && found && *found.file != *entry->second.file &&
-        found["metadata"]["namespace"].text() == own)
-      ambiguous.insert(fmt::format("{} and {} both define {}", found.place(), entry->second.place(),
-                                   entry->first));
+    const bool same = found["metadata"]["namespace"].text() == own;
+    if (found &&
+        (same ? own == space && *found.file != *entry->second.file : space.empty() || own.empty()))
+      add_doubt(doubts,
+                fmt::format("{} and {} both define {}", found.place(), entry->second.place(),
+                            entry->first),
+                "give only the objects that you apply with --conf");
     if (own == space || (!found && (own.empty() || space.empty()))) found = entry->second;
   }
   return found;
@@ -211,13 +240,23 @@ void ManifestObjects::spend(const Yaml& place, std::size_t bytes) {
 
 Manifest parse_manifest(const std::vector<scenarios::Source>& files, const ClusterInput& given) {
   std::vector<Yaml> objects;
-  for (const scenarios::Source& file : files) {
-    for (const Yaml& document : parse_yaml(file.file, file.text))
-      collect_objects(document, objects);
-  }
   Manifest manifest;
+  for (const scenarios::Source& file : files) {
+    doubt_reconfiguration(file, manifest.objects.doubts);
+    try {
+      for (const Yaml& document : parse_yaml(file.file, file.text))
+        collect_objects(document, objects);
+    } catch (const scenarios::InputError&) {
+      // Another service's template is no reason for a refusal.
+      const std::string text =
+          file.file.substr(file.file.rfind('/') + 1) + with_plain_blanks(file.text);
+      if (files.size() == 1 || text.contains("roker") || text.contains("rocketmq") ||
+          text.contains("kustom") || text.contains("kind: PersistentVolume"))
+        throw;
+    }
+  }
+  check_kustomizations(objects, manifest.objects.doubts);
   for (const Yaml& object : objects) {
-    refuse_kustomization(object);
     manifest.objects.by_name.emplace(
         object["kind"].text() + "/" + object["metadata"]["name"].text(), object);
   }
@@ -234,12 +273,8 @@ Manifest parse_manifest(const std::vector<scenarios::Source>& files, const Clust
           "the output of `kubectl get statefulset,configmap -o yaml`");
 }
 
-bool is_manifest(const scenarios::Source& file) {
-  if (is_kustomization_file(file.file)) return true;
-  return std::ranges::any_of(trimmed_lines(file.text), [](const std::string& line) {
-    return line.starts_with("kind:") || line.starts_with("apiVersion:") ||
-           line.contains("\"apiVersion\"");
-  });
+bool is_kustomization_file(const std::string& path) {
+  return is_among(path.substr(path.rfind('/') + 1), "kustomization.yaml kustomization.yml");
 }
 
 }  // namespace drydock::readers

@@ -23,8 +23,8 @@
 
 namespace drydock::readers {
 
-// Returns true if the text looks like Kubernetes objects, or like a template of them.
-bool is_manifest(const scenarios::Source& file);
+// Kustomize finds its file by the name, so `kind` is optional in it.
+bool is_kustomization_file(const std::string& path);
 
 // Adds the deployment to `input`. Its values and its brokers' files win, if it has any. `files`
 // must not be empty. Throws scenarios::InputError.
@@ -34,7 +34,7 @@ void read_manifests(const std::vector<scenarios::Source>& files, ClusterInput& i
 struct ManifestObjects {
   std::multimap<std::string, Yaml> by_name;
   std::size_t work_left = std::size_t{64} << 20;  // In bytes; references can multiply the input.
-  std::set<std::string> ambiguous;  // It describes the objects that were used and are in two files.
+  std::vector<MissingFact> doubts;
 
   // An object without a namespace matches any namespace.
   Yaml find(const std::string& kind, const std::string& name, const std::string& space = "");
@@ -63,12 +63,16 @@ struct StoreVolume {
   bool keeps_log = false;         // True if only the files beside the CommitLog are lost.
   std::string assumed_root = {};  // The store's path, if only the image can confirm it.
   bool in_memory = false;
+  std::string node = {};  // The only node that has the volume, if that is known.
+  std::string name = {};  // Pods with the same name and path in it share their store.
 };
 
 struct PodProcess : StartedProcess {
   Yaml container;
   std::string pod;
   SourcedValue image;
+  std::string network;      // Processes with the same one need different ports.
+  std::string store_place;  // "VOLUME/PATH"
 };
 
 struct BrokerPod : PodProcess {

@@ -122,7 +122,16 @@ void add_least_durable_volume(const BrokerPods& pods, ClusterInput& input) {
 }
 
 void add_process_values(const BrokerPods& pods, ClusterInput& input) {
+  SharedResources shared;
   for (const BrokerPod* pod : pods) {
+    const std::string place = pod->container.place();
+    const std::string path =
+        pod->store_place.substr(std::min(pod->store_place.find('/'), pod->store_place.size()));
+    if (!pod->volume.name.empty())
+      shared.claim("storage", place, pod->pod, {store_resource(pod->volume.name + path)}, input);
+    shared.claim(pod->network, place, pod->conf.file, port_resources(pod->conf), input);
+    if (pod->lacks_name_server)
+      scenarios::add_once(input.warnings, place + ": this broker" + kNoNameServer);
     add_release_and_heap({.place = pod->container.place(), .image = pod->image}, *pod, input);
     if (stops_cleanly(*pod)) continue;
     input.values.insert(
@@ -144,7 +153,8 @@ void add_pod_files(const BrokerPods& pods, ClusterInput& input) {
   input.lists_all_brokers = true;
   std::map<std::string, const BrokerPod*> by_name;
   for (const BrokerPod* pod : pods) {
-    if (!pod->doubt.empty()) throw scenarios::InputError(single_line(pod->doubt));
+    if (!pod->doubt.empty() && !pod->doubt.contains(kAsReadFlag))
+      throw scenarios::InputError(single_line(pod->doubt));
     const BrokerPod* first =
         by_name.emplace(scenarios::value_of(pod->conf, "brokerName"), pod).first->second;
     if (first->group != pod->group && given == 0) {
@@ -225,17 +235,13 @@ void note_name_server_in_pod(ClusterInput& input) {
 
 void add_unused_fields(const BrokerWorkload& workload, ClusterInput& findings) {
   if (workload.of_operator) return;
-  const std::set<std::string> used = {"args",         "command",
-                                      "containers",   "env",
-                                      "envFrom",      "image",
-                                      "name",         "livenessProbe",
-                                      "startupProbe", "ports",
-                                      "tolerations",  "volumeMounts",
-                                      "volumes",      "terminationGracePeriodSeconds"};
+  const char* const used =
+      "args command containers env envFrom image livenessProbe name ports startupProbe "
+      "terminationGracePeriodSeconds tolerations volumeMounts volumes";
   std::vector<std::string> unused;
   for (const Yaml& part : {workload.spec, workload.container}) {
     for (const Yaml& member : part.members()) {
-      if (!used.contains(member.key))
+      if (!is_among(member.key, used))
         unused.push_back(fmt::format("{} (line {})", member.key, member.line));
     }
   }
@@ -291,8 +297,8 @@ void read_manifests(const std::vector<scenarios::Source>& files, ClusterInput& i
   add_process_values(pods, input);
   add_least_durable_volume(pods, input);
   add_manifest_values(manifest, input);
-  for (const std::string& both : manifest.objects.ambiguous)
-    input.missing.push_back({both + "; give only the files that you apply with --conf"});
+  std::ranges::copy(manifest.objects.doubts, std::back_inserter(input.missing));
+  if (manifest.name_servers.empty()) input.notices.emplace_back(kOtherNameServers);
   const ManifestLint lint = lint_manifest(manifest);
   add_placement_doubts(manifest, lint, input);
   note_name_server_in_pod(input);

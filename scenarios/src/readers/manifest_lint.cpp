@@ -152,6 +152,10 @@ bool avoids(const BrokerWorkload& one, const BrokerWorkload& other) {
                            one.spec["topologySpreadConstraints"]}) {
     for (const Yaml& item : list.items()) {
       const Yaml term = item["podAffinityTerm"] ? item["podAffinityTerm"] : item;
+      const std::span<const Yaml> spaces = term["namespaces"].items();
+      if (spaces.empty() ? !term["namespaceSelector"].members().empty()
+                         : std::ranges::count(spaces, other.space, &Yaml::text) == 0)
+        continue;
       // A larger skew permits two replicas on one node.
       if (selects(term["labelSelector"], other) && term["maxSkew"].number(1) == 1) return true;
     }
@@ -241,6 +245,7 @@ std::string lost_store_text(const StoreVolume& volume) {
 
 ManifestLint lint_manifest(const Manifest& manifest) {
   ManifestLint lint;
+  for (const MissingFact& fact : manifest.objects.doubts) lint.unchecked.push_back(fact.text + ".");
   for (const BrokerWorkload& workload : manifest.brokers) {
     lint_probes(workload, lint);
     lint_grace_period(workload, lint);

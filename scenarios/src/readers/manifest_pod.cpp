@@ -12,6 +12,25 @@
 namespace drydock::readers {
 namespace {
 
+// These keys are read, or cannot change a broker's settings, its store or its placement.
+constexpr const char* kPodKeys =
+    "affinity automountServiceAccountToken containers dnsConfig dnsPolicy enableServiceLinks "
+    "hostAliases hostNetwork hostname imagePullSecrets initContainers "
+    "nodeName nodeSelector preemptionPolicy priority priorityClassName readinessGates "
+    "restartPolicy schedulerName securityContext serviceAccount serviceAccountName "
+    "shareProcessNamespace subdomain "
+    "terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes";
+constexpr const char* kContainerKeys =
+    "args command env envFrom image imagePullPolicy lifecycle livenessProbe name ports "
+    "readinessProbe resources restartPolicy securityContext startupProbe stdin "
+    "terminationMessagePath terminationMessagePolicy tty volumeMounts workingDir";
+constexpr const char* kOperatorKeys =
+    "affinity allowRestart brokerImage clusterMode containerSecurityContext env hostNetwork "
+    "hostPath imagePullPolicy imagePullSecrets nameServers nodeSelector podAnnotations "
+    "priorityClassName "
+    "replicaPerGroup replicationMode resources scalePodName securityContext serviceAccountName "
+    "size storageMode tolerations volumeClaimTemplates volumes";
+
 struct PodText {
   Yaml where;
   std::string text;
@@ -49,17 +68,12 @@ class PodReader {
 
   std::vector<PodProcess> read() {
     if (workload_.of_operator) read_operator_pod();
-    for (const Yaml& init : workload_.spec["initContainers"].items()) {
-      describe(init);
-      for (const auto& [path, file] : follow_start(init).written) {
-        const std::string shared = path_in_volume(init, path);
-        if (!shared.empty()) initialised_[shared] = file;
-      }
+    std::vector<ContainerStart> starts;
+    for (const std::string_view list : {"initContainers", "containers"}) {
+      for (const Yaml& spec : workload_.spec[list].items())
+        starts.push_back(read_container(spec, list != "containers" && !spec["restartPolicy"]));
     }
-    for (const Yaml& spec : workload_.spec["containers"].items()) {
-      describe(spec);
-      for (const StartedProcess& process : follow_start(spec).processes) add(spec, process);
-    }
+    doubt_shared_files(starts, objects_.doubts);
     // A sidecar often mounts the files of the broker in its pod.
     const auto is_broker = [](const PodProcess& each) {
       return each.kind == StartedProcess::Kind::broker && !each.suspected;
@@ -70,12 +84,39 @@ class PodReader {
   }
 
  private:
+  ContainerStart read_container(const Yaml& spec, bool init) {
+    describe(spec);
+    if (init) container_.name = name_ + "/" + container_.own_name;
+    ContainerStart start = follow_start(spec);
+    if (init) {
+      for (const auto& [path, file] : start.written)
+        initialised_[path_in_volume(spec, path)] = file;
+      initialised_.erase("");
+      return start.understood ? ContainerStart()
+                              : ContainerStart{.subject = start.subject, .changes = start.changes};
+    }
+    for (const StartedProcess& process : start.processes) add(spec, process);
+    if (start.processes.empty()) return start;
+    workload_.spec.doubt_other_keys(kPodKeys, objects_.doubts);
+    spec.doubt_other_keys(kContainerKeys, objects_.doubts);
+    for (const Yaml& hook : spec["lifecycle"].members()) {
+      container_.command = {"nohup"};
+      for (const Yaml& word : hook["exec"]["command"].items())
+        container_.command.push_back(word.text());
+      if (const ContainerStart own = follow_start(spec); !own.understood || !own.written.empty())
+        add_doubt(objects_.doubts,
+                  hook.place() + ": Drydock does not follow this hook " + hook.key);
+    }
+    return start;
+  }
+
   PodTexts entries_of(const char* kind, const Yaml& name) {
     const Yaml object = objects_.find(kind, name.text(), workload_.space);
     PodTexts entries;
-    for (const std::string_view part : {"data", "stringData"}) {
+    for (const std::string_view part : {"binaryData", "data", "stringData"}) {
       for (const Yaml& entry : object[part].members()) {
-        PodText text{entry, entry.text(), kind == std::string_view("Secret") && part == "data"};
+        PodText text{entry, entry.text(),
+                     part == (kind == std::string_view("Secret") ? "data" : "binaryData")};
         objects_.spend(entry, kEntryBytes + entry.key.size() + text.text.size());
         if (text.encoded) {
           const std::vector<unsigned char> bytes = YAML::DecodeBase64(text.text);
@@ -116,22 +157,22 @@ class PodReader {
 
   void read_variables(const Yaml& spec) {
     auto& variables = container_.environment;
-    const bool of_node = workload_.spec["hostNetwork"].text() == "true";
-    const Yaml host = kind_ == "StatefulSet" ? Yaml() : workload_.spec["hostname"];
-    variables["HOSTNAME"] = {of_node ? kUnknownWord : host ? host.text() : name_, spec.place()};
     for (const Yaml& source : spec["envFrom"].items()) {
       objects_.spend(source, kEntryBytes);
       const PodTexts entries = source["secretRef"]
                                    ? entries_of("Secret", source["secretRef"]["name"])
                                    : entries_of("ConfigMap", source["configMapRef"]["name"]);
-      if (entries.empty()) container_.has_unknown_variables = true;
+      container_.has_unknown_variables |= entries.empty();
+      if (entries.empty()) variables.clear();  // The unknown source can replace them.
       for (const auto& [key, entry] : entries)
         variables[source["prefix"].text() + key] = {entry.text, entry.where.place()};
     }
     for (const Yaml& variable : spec["env"].items()) {
       const Yaml from = variable["valueFrom"];
-      const Yaml reference = from["configMapKeyRef"];
-      PodText value = entries_of("ConfigMap", reference["name"])[reference["key"].text()];
+      const Yaml secret = from["secretKeyRef"];
+      const Yaml reference = secret ? secret : from["configMapKeyRef"];
+      PodText value =
+          entries_of(secret ? "Secret" : "ConfigMap", reference["name"])[reference["key"].text()];
       if (!value.where)
         value = {variable["value"], from ? field_value(from["fieldRef"]["fieldPath"].text())
                                          : expanded(variable["value"])};
@@ -149,7 +190,10 @@ class PodReader {
       PodTexts entries = entries_of(secret ? "Secret" : "ConfigMap",
                                     reference[reference["secretName"] ? "secretName" : "name"]);
       objects_.spend(source, kEntryBytes);
-      if (reference["items"].items().empty()) files.merge(entries);
+      if (reference && entries.empty()) files.clear();  // The last source wins.
+      for (const auto& [key, entry] : entries) {
+        if (reference["items"].items().empty()) files[key] = entry;
+      }
       for (const Yaml& item : reference["items"].items()) {
         const PodText& entry = entries[item["key"].text()];
         objects_.spend(item, kEntryBytes + entry.text.size());
@@ -179,13 +223,16 @@ class PodReader {
   }
 
   void mount_volume(const Yaml& volume, const std::string& root, const std::string& part) {
-    container_.mounts.push_back(normal_pod_path(root));
+    container_.mounts.push_back(root);
+    if (volume["configMap"] || volume["secret"] || volume["projected"])
+      container_.read_only.insert(root);
+    objects_.spend(volume, files_.size());
+    std::erase_if(files_, [&root](const auto& file) { return is_at_or_below(file.first, root); });
     for (auto& [path, file] : files_of_volume(volume)) {
       objects_.spend(volume, root.size());
-      if (part.empty())
-        files_.emplace(normal_pod_path(fmt::format("{}/{}", root, path)), std::move(file));
-      else if (part == path)
-        files_[normal_pod_path(root)] = std::move(file);
+      if (part.empty() || (path + "/").starts_with(part + "/"))
+        files_[normal_pod_path(fmt::format("{}/{}", root, path.substr(part.size())))] =
+            std::move(file);
     }
   }
 
@@ -197,8 +244,7 @@ class PodReader {
                   .place = spec.place(),
                   .image = {image.text(), image.place()},
                   .working_directory = spec["workingDir"].text(),
-                  .runs_as_root =
-                      (user ? user : workload_.spec["securityContext"]["runAsUser"]).text() == "0",
+                  .user = (user ? user : workload_.spec["securityContext"]["runAsUser"]).text(),
                   .own_name = spec["name"].text()};
     if (workload_.spec["containers"].items().size() > 1)
       container_.name += "/" + container_.own_name;
@@ -209,17 +255,33 @@ class PodReader {
     }
     for (const Yaml& port : spec["ports"].items())
       container_.ports.push_back(port["containerPort"].text());
-    for (const Yaml& mount : spec["volumeMounts"].items()) {
+    std::map<std::string, Yaml> mounts;  // An inner mount comes later, and hides the outer one.
+    for (const Yaml& mount : spec["volumeMounts"].items())
+      mounts[normal_pod_path(mount["mountPath"].text())] = mount;
+    for (const auto& [root, mount] : mounts) {
+      if (mount["readOnly"].text() == "true") container_.read_only.insert(root);
       Yaml source{.file = mount.file, .line = mount.line};
       for (const Yaml& volume : workload_.spec["volumes"].items()) {
         objects_.spend(mount, kEntryBytes);
         if (volume["name"].text() == mount["name"].text()) source = volume;
       }
-      mount_volume(source, mount["mountPath"].text(), sub_path_of(mount));
+      mount_volume(source, root, sub_path_of(mount));
     }
+    // The runtime sets this variable, so the kubelet does not replace $(HOSTNAME).
+    const Yaml host = kind_ == "StatefulSet" ? Yaml() : workload_.spec["hostname"];
+    container_.environment.insert({"HOSTNAME",
+                                   {on_host_network() ? kUnknownWord
+                                    : host            ? host.text()
+                                                      : name_,
+                                    spec.place()}});
   }
 
+  bool on_host_network() const { return workload_.spec["hostNetwork"].text() == "true"; }
+
   ContainerStart follow_start(const Yaml& spec) {
+    container_.locate = [this, spec](const std::string& path) {
+      return path_in_volume(spec, path);
+    };
     for (const auto& [path, file] : files_) container_.read_only.insert(path);
     container_.mounted_file = [this,
                                spec](const std::string& path) -> std::optional<scenarios::Source> {
@@ -249,7 +311,11 @@ class PodReader {
     }
     const Yaml node = pinned_node(workload_.spec);
     process.conf.machine = node ? "the node " + node.text() : "the pod " + name_;
-    processes_.push_back({std::move(process), spec, name_, container_.image});
+    process.lacks_name_server &= !workload_.of_operator;  // The operator finds its NameService.
+    const std::string store = store_directories(process, kDefaultRelease, process.home).front();
+    processes_.push_back({process, spec, name_, container_.image,
+                          on_host_network() ? process.conf.machine : name_,
+                          path_in_volume(spec, store)});
   }
 
   // The source is getBrokerStatefulSet in apache/rocketmq-operator.
@@ -276,9 +342,16 @@ class PodReader {
                                    {"enableControllerMode", {elected ? "true" : "", ""}},
                                    {"controllerAddr", {"controller:9878", ""}}});
     const std::span<const Yaml> volumes = spec["volumes"].items();
-    mount_volume(volumes.empty() ? spec : volumes.front(),
-                 std::string(kOperatorHome) + "/rocketmq/broker/conf/broker-common.conf",
-                 "broker-common.conf");
+    const std::string path =
+        std::string(kOperatorHome) + "/rocketmq/broker/conf/broker-common.conf";
+    mount_volume(volumes.empty() ? spec : volumes.front(), path, "broker-common.conf");
+    spec.doubt_other_keys(kOperatorKeys, objects_.doubts);
+    if (const Yaml mode = spec["replicationMode"]; mode && volumes.empty()) {
+      files_[path] = {mode, "brokerRole=" + mode.text() + "_MASTER"};
+      add_doubt(objects_.doubts, mode.place() +
+                                     ": this early operator keeps all other settings in its image, "
+                                     "so RocketMQ's defaults were used");
+    }
     for (const StartedProcess& process : follow_start(spec).processes) add(spec, process);
   }
 

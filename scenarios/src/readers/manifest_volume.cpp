@@ -11,8 +11,9 @@ namespace {
 
 using VolumeKind = StoreVolume::Kind;
 
-bool contains_any(std::string_view text, std::initializer_list<const char*> parts) {
-  return std::ranges::any_of(parts, [text](const char* part) { return text.contains(part); });
+bool contains_any(std::string_view text, const char* words) {
+  return std::ranges::any_of(split_at(words, ' '),
+                             [text](const auto& word) { return text.contains(word); });
 }
 
 // Returns the innermost mount that contains `path`.
@@ -40,8 +41,7 @@ Yaml only_node_of(const Yaml& selector) {
   if (terms.size() != 1) return {};
   for (const char* list : {"matchExpressions", "matchFields"}) {
     for (const Yaml& rule : terms.front()[list].items()) {
-      if (contains_any(rule["key"].text() + " ",
-                       {"/hostname ", "/node ", "/nodename ", "metadata.name "}) &&
+      if (contains_any(rule["key"].text() + "$", "/hostname$ /node$ /nodename$ metadata.name$") &&
           rule["operator"].text() == "In" && rule["values"].items().size() == 1)
         return rule["values"].items().front();
     }
@@ -51,31 +51,15 @@ Yaml only_node_of(const Yaml& selector) {
 
 // Only a driver that is known to attach its volumes over the network counts as movable.
 VolumeKind kind_of_driver(std::string_view driver) {
-  if (contains_any(driver, {"iscsi",
-                            "nfs",
-                            "nvmeof",
-                            "ceph",
-                            "rbd",
-                            "glusterfs",
-                            "cinder",
-                            "ebs.csi.aws.com",
-                            "efs.csi.aws.com",
-                            "aws-ebs",
-                            "pd.csi.storage.gke.io",
-                            "filestore.csi.storage.gke.io",
-                            "gce-pd",
-                            "disk.csi.azure.com",
-                            "file.csi.azure.com",
-                            "azure-disk",
-                            "azure-file",
-                            "diskplugin.csi.alibabacloud.com",
-                            "nasplugin.csi.alibabacloud.com",
-                            "com.tencent.cloud.csi.cbs",
-                            "com.tencent.cloud.csi.cfs"}))
+  if (contains_any(
+          driver,
+          "iscsi nfs nvmeof ceph rbd glusterfs cinder ebs.csi.aws.com efs.csi.aws.com aws-ebs "
+          "pd.csi.storage.gke.io filestore.csi.storage.gke.io gce-pd disk.csi.azure.com "
+          "file.csi.azure.com azure-disk azure-file diskplugin.csi.alibabacloud.com "
+          "nasplugin.csi.alibabacloud.com com.tencent.cloud.csi.cbs com.tencent.cloud.csi.cfs"))
     return VolumeKind::movable;
-  return contains_any(driver, {"local", "hostpath", "no-provisioner", "lvm", "zfs"})
-             ? VolumeKind::local
-             : VolumeKind::unknown;
+  return contains_any(driver, "local hostpath no-provisioner lvm zfs") ? VolumeKind::local
+                                                                       : VolumeKind::unknown;
 }
 
 StoreVolume volume_on_node(const Yaml& source, const std::string& what) {
@@ -85,7 +69,51 @@ StoreVolume volume_on_node(const Yaml& source, const std::string& what) {
           .in_memory = is_memory_path(source["path"].text())};
 }
 
-StoreVolume volume_of_claim(ManifestObjects& objects, const Yaml& claim) {
+StoreVolume persistent_volume(const Yaml& bound) {
+  const Yaml spec = bound["spec"];
+  const Yaml node = only_node_of(spec["nodeAffinity"]["required"]);
+  StoreVolume volume{VolumeKind::movable, bound,
+                     "the store is on a PersistentVolume that is not local"};
+  if (const Yaml own = spec["csi"] ? spec["csi"]["driver"] : spec["flexVolume"]["driver"])
+    volume = {kind_of_driver(own.text()), own,
+              "the store's PersistentVolume has the driver " + own.text()};
+  if (node)
+    volume = {VolumeKind::local, node, "only one node can attach the store's PersistentVolume"};
+  for (const char* key : {"local", "hostPath"}) {
+    if (spec[key]) volume = volume_on_node(spec[key], fmt::format("{} PersistentVolume", key));
+  }
+  volume.node = node.text();
+  return volume;
+}
+
+// Returns the volume that is reserved for the claim, or the least durable one that it can get.
+std::optional<StoreVolume> bound_volume(const ManifestObjects& objects, const Yaml& spec,
+                                        const std::string& claim,
+                                        const std::string& storage_class) {
+  std::optional<StoreVolume> worst;
+  for (const auto& [key, object] : objects.by_name) {
+    if (!key.starts_with("PersistentVolume/")) continue;
+    const Yaml reserved = object["spec"]["claimRef"]["name"];
+    StoreVolume own = persistent_volume(object);
+    if (spec["volumeName"] ? key.ends_with("/" + spec["volumeName"].text())
+                           : reserved && reserved.text() == claim)
+      return own;
+    const auto lacks = [&object](const Yaml& label) {
+      return object["metadata"]["labels"][label.key].text() != label.text();
+    };
+    if (reserved || spec["volumeName"] || storage_class.empty() ||
+        object["spec"]["storageClassName"].text() != storage_class ||
+        std::ranges::any_of(spec["selector"]["matchLabels"].members(), lacks))
+      continue;
+    if (worst && worst->node != own.node) own.node = worst->node = "";
+    if (!worst || own.kind > worst->kind) worst = own;
+  }
+  return worst;
+}
+
+// A StatefulSet appends `suffix` to the name of its template.
+StoreVolume volume_of_claim(ManifestObjects& objects, const Yaml& claim,
+                            const std::string& suffix = "") {
   objects.spend(claim, 16 * objects.by_name.size());
   const Yaml spec = claim["spec"];
   Yaml named = spec["storageClassName"];
@@ -99,25 +127,10 @@ StoreVolume volume_of_claim(ManifestObjects& objects, const Yaml& claim) {
   const std::string name = named.text();
   const Yaml provisioner = objects.find("StorageClass", name)["provisioner"];
   const std::string driver = provisioner.text();
-  Yaml bound = objects.find("PersistentVolume", spec["volumeName"].text());
-  for (const auto& [key, object] : objects.by_name) {
-    if (bound || name.empty() || (provisioner && !driver.ends_with("no-provisioner"))) break;
-    if (key.starts_with("PersistentVolume/") && object["spec"]["storageClassName"].text() == name)
-      bound = object;
-  }
-  if (bound) {
-    for (const char* key : {"local", "hostPath"}) {
-      if (!bound["spec"][key]) continue;
-      return volume_on_node(bound["spec"][key], fmt::format("{} PersistentVolume", key));
-    }
-    if (const Yaml node = only_node_of(bound["spec"]["nodeAffinity"]["required"]))
-      return {VolumeKind::local, node, "only one node can attach the store's PersistentVolume"};
-    if (const Yaml own = bound["spec"]["csi"]["driver"]) {
-      return {kind_of_driver(own.text()), own,
-              "the store's PersistentVolume has the driver " + own.text()};
-    }
-    return {VolumeKind::movable, bound, "the store is on a PersistentVolume that is not local"};
-  }
+  const bool dynamic = provisioner && !driver.ends_with("no-provisioner");
+  if (const auto bound = bound_volume(objects, spec, claim["metadata"]["name"].text() + suffix,
+                                      dynamic ? "" : name))
+    return *bound;
   if (provisioner) {
     return {kind_of_driver(driver), named,
             fmt::format("the storage class {} has the provisioner {}", name, driver)};
@@ -131,13 +144,20 @@ StoreVolume volume_of_claim(ManifestObjects& objects, const Yaml& claim) {
   return {VolumeKind::unknown, named, fmt::format("the StorageClass {} is not in the files", name)};
 }
 
-StoreVolume volume_of_mount(ManifestObjects& objects, const PodOwner& workload, const Yaml& mount) {
+// Sets `shared_name` if other pods can mount the same volume.
+StoreVolume volume_of_mount(ManifestObjects& objects, const PodOwner& workload, const Yaml& mount,
+                            const BrokerPod& pod, std::string& shared_name) {
   const std::string name = mount["name"].text();
   for (const Yaml& claim : workload.object["spec"]["volumeClaimTemplates"].items()) {
-    if (claim["metadata"]["name"].text() == name) return volume_of_claim(objects, claim);
+    if (claim["metadata"]["name"].text() == name)
+      return volume_of_claim(objects, claim, "-" + pod.pod);
   }
   for (const Yaml& volume : workload.spec["volumes"].items()) {
     if (volume["name"].text() != name) continue;
+    shared_name = volume["persistentVolumeClaim"]["claimName"].text() +
+                  volume["nfs"]["server"].text() + volume["nfs"]["path"].text();
+    if (volume["hostPath"])
+      shared_name = pod.conf.machine + ":" + volume["hostPath"]["path"].text();
     if (volume["hostPath"]) return volume_on_node(volume["hostPath"], "hostPath volume");
     for (const char* key : {"emptyDir", "ephemeral"}) {
       if (volume[key].key.empty()) continue;
@@ -187,13 +207,14 @@ StoreVolume store_volume(ManifestObjects& objects, const PodOwner& owner, const 
   const bool unknown_path = std::ranges::any_of(pod.missing, [](const MissingFact& fact) {
     return fact.supplied_by.empty() || fact.supplied_by.starts_with("storePath");
   });
-  const auto volume_at = [&](std::string path) -> StoreVolume {
-    const bool assumed = pod.home.empty() && path.starts_with('~');
-    if (path.starts_with('~')) path.replace(0, 1, home);
+  const StorePaths stated = store_paths_of(pod.conf, pod.release);
+  std::string shared_name;
+  const auto volume_at = [&](const std::string& path, const std::string& written) -> StoreVolume {
+    const bool assumed = pod.home.empty() && written.starts_with('~');
     if (owner.of_operator && is_at_or_below(path, std::string(kOperatorHome) + "/store"))
       return volume_of_operator(objects, owner.spec);
     if (const Yaml mount = mount_of(pod.container, path)) {
-      StoreVolume found = volume_of_mount(objects, owner, mount);
+      StoreVolume found = volume_of_mount(objects, owner, mount, pod, shared_name);
       if (assumed) found.assumed_root = home + "/store";
       return found;
     }
@@ -203,18 +224,28 @@ StoreVolume store_volume(ManifestObjects& objects, const PodOwner& owner, const 
     return {VolumeKind::container, pod.container,
             "no volume is mounted at " + (assumed ? "the store in the home directory" : path)};
   };
-  const StorePaths paths = store_paths_of(pod.conf, pod.release);
-  StoreVolume volume = volume_at(paths.root);
+  const Words paths = store_directories(pod, pod.release, home);
+  StoreVolume volume = volume_at(paths.front(), stated.root);
   volume.keeps_log = true;
-  for (const std::string& path : split_at(paths.log, ',')) {
-    const StoreVolume own = volume_at(path);
+  volume.name = shared_name;
+  for (const std::string& path : std::span(paths).subspan(1)) {
+    StoreVolume own = volume_at(path, stated.log);
+    own.name = volume.name;
+    own.in_memory = volume.in_memory |= own.in_memory;
     if (own.kind >= volume.kind) volume = own;
     if (own.kind >= VolumeKind::pod) volume.keeps_log = false;
   }
   // A pod that is tied to one node cannot move, whatever its volume is.
   const Yaml node = pinned_node(owner.spec);
   if (!node || volume.kind >= VolumeKind::local) return volume;
-  return {VolumeKind::local, node, "the pod is pinned to one node", false, volume.assumed_root};
+  return {VolumeKind::local,
+          node,
+          "the pod is pinned to one node",
+          false,
+          volume.assumed_root,
+          false,
+          "",
+          volume.name};
 }
 
 }  // namespace drydock::readers

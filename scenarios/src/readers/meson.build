@@ -21,7 +21,6 @@ readers_sources += files(
   'properties_text.cpp',
   'read_input.cpp',
   'referenced_file.cpp',
-  'shell_pattern.cpp',
   'shell_syntax.cpp',
   'shell_text.cpp',
   'shell_trace.cpp',

@@ -9,6 +9,7 @@
 #include "reports/render/plain_text.hpp"
 #include "scenarios/src/readers/broker_container.hpp"
 #include "scenarios/src/readers/compose.hpp"
+#include "scenarios/src/readers/compose_text.hpp"
 #include "scenarios/src/readers/conf_directory.hpp"
 #include "scenarios/src/readers/conf_dump.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
@@ -43,20 +44,28 @@ struct DeferredFiles {
   scenarios::UserConfigurations containers;
   std::vector<std::vector<scenarios::Source>> projects;
   std::vector<scenarios::Source> manifests;
+  std::vector<scenarios::Source> clients;
 };
 
 [[noreturn]] void refuse_argument(const std::string& argument, const std::string& why) {
   throw scenarios::InputError(reports::plain_text(fmt::format("--conf {}: {}", argument, why)));
 }
 
-// `docker compose up` adds compose.override.yaml to compose.yaml.
 void add_compose_file(const scenarios::Source& file, DeferredFiles& deferred) {
-  if (deferred.projects.empty() || !is_compose_override(file)) deferred.projects.emplace_back();
+  if (deferred.projects.empty() || !extends_project(deferred.projects.back().front(), file))
+    deferred.projects.emplace_back();
   deferred.projects.back().push_back(file);
-  for (const char* extension : {".override.yml", ".override.yaml"}) {
-    if (const auto more =
-            file_if_present(std::filesystem::path(file.file).replace_extension(extension)))
-      deferred.projects.back().push_back(*more);
+}
+
+// A file that is named alone can mean `docker compose up`, which adds an override file, or -f.
+void doubt_override_file(std::filesystem::path path, ClusterInput& input) {
+  const std::string stem = path.stem();
+  const std::string names =
+      has_default_name(path) ? kOverrideNames : stem + ".override.yml " + stem + ".override.yaml";
+  for (const std::string& name : split_at(names, ' ')) {
+    if (file_if_present(path.replace_filename(name)))
+      return add_doubt(input.missing, path.string() + " was not read, as with `docker compose -f`",
+                       "name it too with --conf");
   }
 }
 
@@ -72,7 +81,7 @@ void add_by_kind(const scenarios::UserConfiguration& user, FileKind kind, Deferr
       return input.ignored.push_back(user.file + ": a name server's settings are not simulated");
     case FileKind::broker_container: return deferred.containers.push_back(user);
     case FileKind::dump: return read_dump(file, input);
-    case FileKind::client: return read_spring_client(file, input);
+    case FileKind::client: return deferred.clients.push_back(file);
     case FileKind::compose: return add_compose_file(file, deferred);
     case FileKind::manifest: return deferred.manifests.push_back(file);
     case FileKind::unknown: refuse_unknown_file(file);
@@ -99,8 +108,15 @@ void add_compose_projects(const DeferredFiles& deferred, ClusterInput& input) {
   scenarios::UserConfigurations given = input.conf;
   std::erase_if(given, scenarios::is_controller_file);
   std::erase_if(input.conf, std::not_fn(scenarios::is_controller_file));
-  for (const auto& project : deferred.projects)
+  for (const auto& project : deferred.projects) {
+    if (project.size() == 1) doubt_override_file(project[0].file, input);
+    if (has_default_name(deferred.projects[0][0].file) && !has_default_name(project[0].file))
+      add_doubt(input.missing,
+                project[0].file + " was read as another machine's project, and was not merged",
+                kUseComposeConfig);
     read_compose(project, file_if_present, given, input);
+  }
+  if (input.name_servers.empty()) input.notices.emplace_back(kOtherNameServers);
   std::ranges::move(given, std::back_inserter(input.conf));
   require_controllers(deferred.projects[0][0].file, input);
   if (!std::ranges::all_of(input.conf, scenarios::is_controller_file)) return;
@@ -163,7 +179,7 @@ void note_stores_in_memory(ClusterInput& input) {
   for (const scenarios::UserConfiguration& file : input.conf) {
     for (const char* key :
          {"storePathRootDir", "storePathCommitLog", "storePathDLedgerCommitLog"}) {
-      if (is_memory_path(scenarios::value_of(file, key)))
+      if (std::ranges::any_of(split_at(scenarios::value_of(file, key), ','), is_memory_path))
         input.missing.push_back({file.file + ": " + kStoreInMemory, key});
     }
   }
@@ -192,6 +208,7 @@ void read_conf_arguments(const std::vector<std::string>& arguments, ClusterInput
     }
     input.conf.back().target = user.target;
   }
+  read_spring_client(deferred.clients, arguments, input);
   if (stored || arguments.empty()) return;
   for (const auto& container : deferred.containers) add_contained_brokers(container, input);
   add_compose_projects(deferred, input);

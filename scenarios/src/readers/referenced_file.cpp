@@ -11,7 +11,8 @@ namespace drydock::readers {
 
 std::optional<scenarios::Source> file_if_present(const std::string& path) {
   std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error)) return std::nullopt;
+  const bool regular = std::filesystem::is_regular_file(path, error);
+  if (!regular && error != std::errc::too_many_symbolic_link_levels) return std::nullopt;
   return scenarios::Source{path, read_file(path)};
 }
 

@@ -12,9 +12,9 @@ class ShellParser {
  public:
   explicit ShellParser(std::string text) : text_(std::move(text)) { take(); }
 
-  std::optional<ShellCommand> script() {
+  std::expected<ShellCommand, std::string> script() {
     ShellCommand all = list();
-    if (failed_ || !token_.empty()) return std::nullopt;
+    if (failed_ || !token_.empty()) return std::unexpected("the shell syntax near " + sign_);
     return all;
   }
 
@@ -39,6 +39,7 @@ class ShellParser {
           "&>>", "&>", ">>", ">&",  ">",   "<",  ";",   "&",   "|",  "(",   ")",   "\n"}) {
       if (at_ == start && ahead(sign)) at_ += sign.size();
     }
+    if (at_ > start && text_[start] != '\n') sign_ = text_.substr(start, at_ - start);
     is_word_ = at_ == start && at_ < text_.size();
     while (is_word_ && at_ < text_.size() && !std::string_view(" \t\n;&|<>()").contains(text_[at_]))
       at_ = shell_part_end(text_, at_);
@@ -63,7 +64,7 @@ class ShellParser {
          !at_any({"", "then", "elif", "else", "fi", "do", "done", "esac", "}", ")", ";;"});
          skip_lines()) {
       ShellCommand next = joined(Kind::chain);
-      if (accept("&")) next = {.kind = Kind::subshell, .parts = {next}};
+      if (accept("&")) next = {.kind = Kind::background, .parts = {next}};
       all.parts.push_back(std::move(next));
     }
     return all;
@@ -115,10 +116,8 @@ class ShellParser {
 
   ShellCommand loop() {
     ShellCommand result{.kind = Kind::loop};
-    if (take() == "for") {
-      result.words.push_back(take());
-      while (!at_any({"do", ""})) take();
-    }
+    const bool counts = take() == "for";
+    while (counts && is_word_ && token_ != "do") result.words.push_back(take());
     result.parts.push_back(list());
     expect("do");
     result.parts.push_back(list());
@@ -152,14 +151,16 @@ class ShellParser {
       // Parentheses do not end a regular expression.
       const std::size_t end = std::min(text_.find(" ]]", at_), text_.size());
       if (token_ == "=~" && end > at_) {
-        result.words.push_back(
-            std::exchange(token_, '"' + text_.substr(at_ + 1, end - at_ - 1) + '"'));
+        result.words.push_back(std::exchange(token_, text_.substr(at_ + 1, end - at_ - 1)));
         at_ = end;
       }
       result.words.push_back(take());
     }
     if (!is_word_ && !redirection(result)) fail();
     while (is_word_ || redirection(result)) {
+      // The number of another descriptor, as in 3>FILE.
+      if (token_.find_first_not_of("0123456789") == token_.npos && (ahead(">") || ahead("<")))
+        fail();
       if (is_word_) result.words.push_back(take());
     }
     return token_ == "(" && result.words.size() == 1 ? function(result.words[0]) : result;
@@ -168,13 +169,21 @@ class ShellParser {
   bool redirection(ShellCommand& command) {
     if (is_word_ || (!token_.contains('<') && !token_.contains('>'))) return false;
     const std::string sign = take();
-    if (!is_word_ || sign == "<<<") {
+    const bool of_errors = sign.starts_with('2');
+    const bool repeated = sign.contains('<')
+                              ? command.document || !command.input.empty()
+                              : !(of_errors ? command.errors : command.output).empty();
+    if (!is_word_ || sign == "<<<" || repeated ||
+        (sign.ends_with('&') && token_ != (of_errors ? "1" : "2"))) {
       fail();
     } else if (sign.starts_with("<<")) {
       command.document = cut_document(token_, sign.ends_with('-'));
     } else if (sign == "<") {
       command.input = token_;
-    } else if (!sign.starts_with('2')) {
+    } else if (of_errors) {
+      command.errors = token_;
+    } else {
+      if (sign.starts_with('&')) command.errors = "1";
       command.output = sign.ends_with('&') ? "/dev/null" : token_;
       command.appends = sign.ends_with(">>");
     }
@@ -205,6 +214,7 @@ class ShellParser {
   std::string text_;
   std::size_t at_ = 0;  // The index after `token_`.
   std::string token_;
+  std::string sign_ = "the start";  // The last operator. A word may be a secret.
   bool is_word_ = false;
   bool failed_ = false;
   int depth_ = 0;
@@ -226,7 +236,7 @@ std::size_t shell_part_end(std::string_view text, std::size_t at, int depth) {
   return std::min(at + 1, text.size());
 }
 
-std::optional<ShellCommand> parse_shell(std::string text) {
+std::expected<ShellCommand, std::string> parse_shell(std::string text) {
   std::erase(text, '\r');
   return ShellParser(std::move(text)).script();
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,11 +17,12 @@ struct ShellCommand {
     simple,
     list,
     subshell,
+    background,
     pipeline,
     chain,  // `words` has the && or || between each two parts.
     negation,
     branch,    // The parts are the condition, the `then` list and perhaps the `else` list.
-    loop,      // `words` has the variable of a `for` loop.
+    loop,      // `words` has what follows `for`.
     choice,    // `words` has the subject of a `case`. Each part has its patterns as words.
     function,  // `words` has the name.
   };
@@ -29,12 +31,13 @@ struct ShellCommand {
   std::vector<ShellCommand> parts = {};
   std::string input = {};   // The word after <.
   std::string output = {};  // The word after > or >>.
+  std::string errors = {};  // The word after 2>. It is "1" if errors go to the output.
   bool appends = false;
   std::optional<std::string> document = {};  // A here-document, which still has to be expanded.
 };
 
-// Returns nothing if the script has other syntax, or is nested too deeply.
-std::optional<ShellCommand> parse_shell(std::string text);
+// If the script has other syntax, or is nested too deeply, the error names the operator there.
+std::expected<ShellCommand, std::string> parse_shell(std::string text);
 
 // Returns the index after the character, escape, quotation or substitution that starts at `at`.
 std::size_t shell_part_end(std::string_view text, std::size_t at, int depth = 0);

@@ -26,6 +26,7 @@ struct ShellResult {
   std::string output = {};
 };
 
+inline constexpr std::size_t kShellWorkMax = std::size_t{8} << 20;
 // Limits the bytes and steps for one container, because a short script can multiply them.
 struct ShellBudget {
   std::string place;
@@ -44,6 +45,8 @@ struct PatternMatch {
 PatternMatch find_pattern(const std::string& pattern, PatternSyntax syntax, const std::string& text,
                           ShellBudget& budget);
 
+// `list` has words that are separated by blanks.
+bool is_among(const std::string& word, std::string_view list);
 // Returns the parts between the separators, without an empty last one.
 Words split_at(const std::string& text, char separator);
 
@@ -65,6 +68,8 @@ struct TextFilter {
   Words files;
 };
 std::optional<TextFilter> text_filter_of(const Words& words);
-ShellResult filtered(const TextFilter& filter, const std::string& input, ShellBudget& budget);
+// Returns nothing for a script of sed that is not understood.
+std::optional<ShellResult> filtered(const TextFilter& filter, const std::string& input,
+                                    ShellBudget& budget);
 
 }  // namespace drydock::readers

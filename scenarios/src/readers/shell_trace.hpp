@@ -2,7 +2,8 @@
 // No program is run and no file is written.
 //
 // What cannot be worked out becomes kUnknownText. If a condition is unknown, both branches are
-// followed, and every variable and line that they change becomes unknown.
+// followed, and every variable and line that they change becomes unknown. A command or a form that
+// is not listed here is skipped, and reported as a doubt.
 #pragma once
 
 #include <map>
@@ -21,12 +22,15 @@ struct TracedStart {
   std::optional<scenarios::Source> conf;  // The file of the option -c at that moment.
   bool certain = true;                    // False if it depends on an unknown condition.
   bool receives_sigterm = false;
+  std::string directory = {};
 };
 
 struct ShellTrace {
   std::vector<TracedStart> starts;
   std::map<std::string, scenarios::Source> written;
-  bool complete = true;  // False if an unknown program or script may start something.
+  std::set<std::string> read;    // The paths of the mounted files that were used.
+  std::set<std::string> doubts;  // What was not understood, such as "the command perl".
+  bool moves_files = false;      // True if such a command can remove or redirect the store.
   std::size_t work = 0;
 };
 

@@ -9,6 +9,8 @@ namespace {
 constexpr int kExpansionDepthMax = 16;
 
 std::string arithmetic_with_names(const std::string& text, const WordExpander& expander) {
+  if (text.contains('=') || text.contains("++") || text.contains("--"))
+    expander.doubt("an assignment in $((...))");
   Words words;
   for (std::size_t at = 0; (at = text.find_first_not_of(' ', at)) != text.npos;) {
     const std::size_t length = variable_name_length(std::string_view(text).substr(at));
@@ -24,7 +26,7 @@ std::string_view first_word_part(std::string_view rest, WordExpander::Context co
   using enum WordExpander::Context;
   if (rest.size() == 1) return rest;
   if (rest[0] == '$') {
-    if (context != envsubst && std::string_view("0123456789@*#?!$").contains(rest[1]))
+    if (context != envsubst && std::string_view("0123456789@*#?!$-[").contains(rest[1]))
       return rest.substr(0, 2);
     if (const std::size_t name = variable_name_length(rest.substr(1)))
       return rest.substr(0, name + 1);
@@ -53,6 +55,7 @@ std::string WordExpander::substitution(std::string_view part, int depth) const {
                                  *this);
   const std::size_t open = part[0] == '`' ? 1 : 2;
   const std::string inner(part.substr(open, part.size() - open - 1));
+  if (part[0] == '`' && inner.contains('\\')) doubt("a backslash between backticks");
   if (part[0] == '`' || part[1] == '(') {
     const std::string output = output_of(inner);
     return output.substr(0, output.find_last_not_of('\n') + 1);
@@ -61,11 +64,22 @@ std::string WordExpander::substitution(std::string_view part, int depth) const {
   const std::size_t length = variable_name_length(inner);
   if (length == inner.size() || inner == "@" || inner.starts_with("BASH_REMATCH["))
     return variable(inner);
-  if (length == 0) return kUnknownWord;
-  const std::string value = variable(inner.substr(0, length));
-  const std::string rest = text(inner.substr(length), Context::word, depth);
-  if (rest.starts_with(":-")) return value.empty() ? rest.substr(2) : value;
-  return without_affix(value, rest, budget);
+  std::string value = variable(inner.substr(0, length));
+  const std::string rest = inner.substr(length);
+  if (length > 0 && (rest[0] == '#' || rest[0] == '%'))
+    return without_affix(value, pattern(rest, Context::word, depth), budget);
+  if (!rest.starts_with(":-") && rest.find_first_of("=(`") != rest.npos)
+    doubt("an assignment or a command in ${...}");
+  if (!rest.starts_with(":-") || rest.find_first_of("'\\~") != rest.npos) return kUnknownWord;
+  return value.empty() ? text(rest.substr(2), Context::word, depth) : value;
+}
+
+std::string WordExpander::pattern(const std::string& word, Context context, int depth) const {
+  const std::string whole = text(word, context, depth);
+  const bool quoted = word.find_first_of(context == Context::word ? "'\"\\" : "'\" ") != word.npos;
+  return quoted && (context != Context::word || whole.find_first_of("*?[\\") != whole.npos)
+             ? kUnknownWord
+             : whole;
 }
 
 std::string WordExpander::text(std::string_view word, Context context, int depth) const {
@@ -74,7 +88,13 @@ std::string WordExpander::text(std::string_view word, Context context, int depth
   std::string result;
   for (std::string_view part; !word.empty(); word.remove_prefix(part.size())) {
     part = first_word_part(word, context);
-    if (part.size() == 1 || part[0] == '\\') {
+    const bool unquoted = context <= Context::fields && part.size() == 1;
+    if (unquoted && result.empty() && word.starts_with("~/")) {
+      result = variable("HOME");
+    } else if (unquoted &&
+               (part == "~" || part == "{" || word.starts_with("$'") || word.starts_with("$\""))) {
+      result += kUnknownText;
+    } else if (part.size() == 1 || part[0] == '\\') {
       if (part != "\\\n") result += part.back();
     } else if (part[0] == '\'') {
       result += part.substr(1, part.size() - 2);
@@ -89,11 +109,14 @@ std::string WordExpander::text(std::string_view word, Context context, int depth
 }
 
 Words WordExpander::fields(const std::string& word) const {
-  const bool all = word == "\"$@\"" || word == "\"${@}\"";
-  Words words = split_at(text(all ? "$@" : word, Context::fields), '\0');
+  Words words = split_at(text(word, Context::fields), '\0');
   std::erase(words, "");
-  if (words.empty() && !all && (word.starts_with('"') || word.starts_with('\'')))
-    words.emplace_back();
+  if (word.find_first_of("'\"") != word.npos) return words.empty() ? Words{""} : words;
+  // A word with an equals sign is a script of sed or a setting, and matches no file.
+  for (std::string& each : words) {
+    if (each.find_first_of("*?") != each.npos && !each.contains('=') && word != "\\*")
+      each.insert(0, kUnknownWord);
+  }
   return words;
 }
 

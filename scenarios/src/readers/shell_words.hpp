@@ -24,9 +24,13 @@ struct WordExpander {
   ShellBudget& budget;
   std::function<std::string(const std::string& name)> variable;
   std::function<std::string(const std::string& script)> output_of;
+  std::function<void(const std::string& construct)> doubt;
 
   std::string text(std::string_view word, Context context = Context::word, int depth = 0) const;
   Words fields(const std::string& word) const;
+  // A pattern is unknown if it has both quotes and special characters.
+  std::string pattern(const std::string& word, Context context = Context::word,
+                      int depth = 0) const;
   // `part` starts with $ or a backtick.
   std::string substitution(std::string_view part, int depth) const;
 };

@@ -10,6 +10,7 @@
 namespace drydock::readers {
 
 using scenarios::ClusterInput;
+using scenarios::kAsReadFlag;
 using scenarios::kDiskName;
 using scenarios::kPodVolumeName;
 using scenarios::kReleaseName;
@@ -19,6 +20,11 @@ using scenarios::SourcedValue;
 inline constexpr const char* kStoreInMemory =
     "a store is in memory, so a power loss erases it. That is not simulated; put it on a disk.";
 
+// Adds a missing fact that --as-read supplies, unless `facts` has it. `remedy` is another way out.
+void add_doubt(
+    std::vector<MissingFact>& facts, const std::string& what,
+    const std::string& remedy = "give only the output of `mqadmin getBrokerConfig` with --conf");
+
 // Reads a broker's command line, or the output of `jcmd PID VM.flags`. The last of several equal
 // flags counts, as in HotSpot. Throws scenarios::InputError.
 void read_jvm_flags(const std::string& file, const std::string& text, ClusterInput& findings);
@@ -27,10 +33,13 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
 // memory if the user gave it. Throws scenarios::InputError.
 void read_sysctl(const std::string& file, const std::string& text, ClusterInput& findings);
 
-// Reads the producer's time-out and retries from a Spring application's properties or YAML. Throws
-// scenarios::InputError.
-void read_spring_client(const scenarios::Source& file, ClusterInput& input);
+// Reads the producer's time-out and retries from a Spring application's properties or YAML. The
+// file of a profile counts as active if it is in `named`. Throws scenarios::InputError.
+void read_spring_client(const std::vector<scenarios::Source>& files,
+                        const std::vector<std::string>& named, ClusterInput& input);
 
+// Returns `text` in UTF-8, with spaces for the no-break spaces of a copy from a web page.
+std::string with_plain_blanks(const std::string& text);
 // Returns the lines of `text` in UTF-8, without the blanks around them.
 std::vector<std::string> trimmed_lines(const std::string& text);
 

@@ -46,16 +46,30 @@ void flatten_yaml(const Yaml& mapping, const std::string& prefix,
   }
 }
 
-std::vector<PropertyLine> spring_lines(const scenarios::Source& file) {
-  std::string text = utf8_text(file.text);
-  // Text from a web page has no-break spaces, which would hide a key.
-  for (std::size_t at = 0; (at = text.find("\u00a0", at)) != text.npos;) text.replace(at, 2, "  ");
-  if (!is_nested_yaml(text)) return read_properties(text);
+struct SpringLine : PropertyLine {
+  std::string file;
+  bool in_profile = false;
+};
+
+void add_spring_lines(const scenarios::Source& file, bool in_profile,
+                      std::vector<SpringLine>& lines) {
+  std::string text = with_plain_blanks(file.text);
   // Maven replaces @name@ before Spring reads the file, and YAML does not allow it.
   std::ranges::replace(text, '@', '$');
-  std::vector<PropertyLine> lines;
-  for (const Yaml& document : parse_yaml(file.file, text)) flatten_yaml(document, "", lines);
-  return lines;
+  std::vector<std::vector<PropertyLine>> documents;
+  if (is_nested_yaml(text) || file.file.ends_with(".yml") || file.file.ends_with(".yaml")) {
+    for (const Yaml& document : parse_yaml(file.file, text))
+      flatten_yaml(document, "", documents.emplace_back());
+  } else {
+    documents.push_back(read_properties(text));
+  }
+  for (const std::vector<PropertyLine>& document : documents) {
+    const bool limited = std::ranges::any_of(document, [](const PropertyLine& line) {
+      return line.key == "spring.profiles" || line.key.starts_with("spring.config.activate");
+    });
+    for (const PropertyLine& line : document)
+      lines.push_back({line, file.file, in_profile || limited});
+  }
 }
 
 // Returns the value as a scenario spells it. The words for a switch are those that Spring accepts.
@@ -84,15 +98,30 @@ bool may_affect_sends(std::string key) {
           key.contains("attempt"));
 }
 
-void add_spring_value(const SpringKey& key, const std::string& place, std::string_view value,
-                      ClusterInput& input) {
+void add_spring_value(const SpringKey& key, const SpringLine& line,
+                      const std::vector<SpringLine>& lines, ClusterInput& input) {
+  const std::string place = fmt::format("{}:{}", line.file, line.line);
+  if (std::ranges::count(input.missing, key.value_name, &MissingFact::supplied_by) > 0) return;
   const auto lacks = [&](const std::string& why) {
     input.missing.push_back(
         {fmt::format("{}: {} {}; give it with {}", place, key.key, why, key.flag), key.value_name});
   };
-  if (value.starts_with("${") && value.ends_with('}') && value.contains(':'))
-    value = value.substr(0, value.size() - 1).substr(value.find(':') + 1);
-  if (has_placeholder(value)) return lacks("is a variable");
+  std::string value(trimmed(line.value));
+  bool in_profile = line.in_profile;
+  if (value.starts_with("${") && value.ends_with('}')) {
+    const std::size_t end = value.find_first_of(":}");
+    const std::string name = value.substr(2, end - 2);
+    if (value[end] == ':') value = value.substr(end + 1, value.size() - end - 2);
+    for (int found = 0; const SpringLine& other : lines) {
+      if (!is_same_spring_key(other.key, name)) continue;
+      value = trimmed(other.value);
+      in_profile = in_profile || other.in_profile || ++found > 1;
+    }
+  }
+  if (value.contains('$') || has_placeholder(value)) return lacks("is a variable");
+  const auto stated = input.values.find(key.value_name);
+  if (in_profile && (stated == input.values.end() || value != trimmed(line.value)))
+    return lacks("depends on the active profile");
   const SourcedValue read{spring_value(key, place, value), place};
   const SourcedValue& known = input.values.emplace(key.value_name, read).first->second;
   if (known.text != read.text) lacks("has another value in " + known.source);
@@ -100,28 +129,35 @@ void add_spring_value(const SpringKey& key, const std::string& place, std::strin
 
 }  // namespace
 
-void read_spring_client(const scenarios::Source& file, ClusterInput& input) {
+void read_spring_client(const std::vector<scenarios::Source>& files,
+                        const std::vector<std::string>& named, ClusterInput& input) {
+  if (files.empty()) return;
+  std::vector<SpringLine> lines;
+  for (const scenarios::Source& file : files)
+    add_spring_lines(
+        file, file.file.contains("/application-") && std::ranges::count(named, file.file) == 0,
+        lines);
+  std::ranges::stable_sort(lines, {}, &SpringLine::in_profile);
   std::vector<std::string> taken;
   std::set<std::string> unread;
-  for (const PropertyLine& line : spring_lines(file)) {
-    const std::string place = fmt::format("{}:{}", file.file, line.line);
+  for (const SpringLine& line : lines) {
     const auto* const key = std::ranges::find_if(
         kSpringKeys, [&](const SpringKey& each) { return is_same_spring_key(each.key, line.key); });
     if (key != std::end(kSpringKeys)) {
-      add_spring_value(*key, place, trimmed(line.value), input);
+      add_spring_value(*key, line, lines, input);
       if (std::ranges::count(taken, key->key) == 0) taken.emplace_back(key->key);
       continue;
     }
     const std::string name = name_in_key(line.key);
     if (may_affect_sends(name)) unread.insert(name);
     if (name.starts_with("rocketmq."))
-      input.ignored.push_back(fmt::format("{}: not simulated: {}", place, name));
+      input.ignored.push_back(fmt::format("{}:{}: not simulated: {}", line.file, line.line, name));
   }
   if (taken.empty()) taken.emplace_back("neither a time-out nor retries");
   input.notices.push_back(fmt::format(
       "{} is a client's file. It gives {}. Not read: {}{}what only the application's code can set, "
       "such as sendLatencyFaultEnable and sendMsgMaxTimeoutPerRequest.",
-      file.file, fmt::join(taken, " and "), fmt::join(unread, ", "),
+      files.back().file, fmt::join(taken, " and "), fmt::join(unread, ", "),
       unread.empty() ? "" : ", and "));
 }
 

@@ -136,8 +136,17 @@ void add_kernel(const SysctlLine& line, ClusterInput& findings) {
 
 }  // namespace
 
+std::string with_plain_blanks(const std::string& text) {
+  std::string plain;
+  for (const char c : utf8_text(text)) {
+    plain += c;
+    if (plain.ends_with("\u00a0")) plain.replace(plain.size() - 2, 2, " ");
+  }
+  return plain;
+}
+
 std::vector<std::string> trimmed_lines(const std::string& text) {
-  std::string unified = utf8_text(text);
+  std::string unified = with_plain_blanks(text);
   if (!unified.contains('\n')) std::ranges::replace(unified, '\r', '\n');
   std::vector<std::string> lines;
   std::istringstream stream(unified);

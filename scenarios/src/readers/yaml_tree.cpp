@@ -12,6 +12,7 @@
 
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/drill.hpp"
+#include "scenarios/src/readers/shell_text.hpp"
 
 namespace drydock::readers {
 
@@ -22,6 +23,7 @@ struct YamlNode {
   std::vector<Yaml> children;
   int block_line = 0;
   std::size_t size = 0;  // Its approximate size in bytes if all aliases were written out.
+  bool tagged = false;
 };
 
 namespace {
@@ -30,6 +32,8 @@ constexpr std::size_t kYamlValueBytes = 64;
 constexpr std::size_t kYamlBytesMax = std::size_t{32} << 20;
 // yaml-cpp buffers all tokens of a flow collection before it reports the first one.
 constexpr std::size_t kYamlFlowMarksMax = 250'000;
+
+bool is_local_tag(const std::string& tag) { return tag.size() > 1 && tag[0] == '!'; }
 
 bool has_helm_value(std::string_view text) {
   const std::size_t open = text.find("{{");
@@ -127,7 +131,7 @@ class YamlBuilder final : public YAML::EventHandler {
     spend(value, node != nullptr ? node->size : kYamlValueBytes);
     add(std::move(value), YAML::NullAnchor);
   }
-  void OnScalar(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& text) override {
     Yaml value = at(mark);
     if (has_helm_value(text)) refuse_syntax(mark, "unexpected {{");
@@ -138,17 +142,18 @@ class YamlBuilder final : public YAML::EventHandler {
                        std::string_view(line).substr(column, 100).contains('|');
     value.node = std::make_shared<YamlNode>(YamlNode{.text = text,
                                                      .block_line = block ? value.line + 1 : 0,
-                                                     .size = kYamlValueBytes + text.size()});
+                                                     .size = kYamlValueBytes + text.size(),
+                                                     .tagged = is_local_tag(tag)});
     spend(value, value.node->size);
     add(std::move(value), anchor);
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value /*style*/) override {
-    open(mark, anchor, YamlNode::Kind::list);
+    open(mark, anchor, {.kind = YamlNode::Kind::list, .tagged = is_local_tag(tag)});
   }
-  void OnMapStart(const YAML::Mark& mark, const std::string& /*tag*/, YAML::anchor_t anchor,
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value /*style*/) override {
-    open(mark, anchor, YamlNode::Kind::mapping);
+    open(mark, anchor, {.kind = YamlNode::Kind::mapping, .tagged = is_local_tag(tag)});
   }
   void OnSequenceEnd() override { close(); }
   void OnMapEnd() override { close(); }
@@ -179,17 +184,18 @@ class YamlBuilder final : public YAML::EventHandler {
     if (!open_.empty()) return open_.back().node.children.push_back(std::move(value));
     if (value) documents.push_back(std::move(value));
   }
-  void open(const YAML::Mark& mark, YAML::anchor_t anchor, YamlNode::Kind kind) {
+  void open(const YAML::Mark& mark, YAML::anchor_t anchor, YamlNode node) {
     if (open_.size() == kJsonDepthMax) {
       at(mark).refuse(fmt::format("has more than {} levels of nesting; check that it is a manifest",
                                   kJsonDepthMax));
     }
-    open_.push_back({mark, anchor, spent_, {.kind = kind}});
+    open_.push_back({mark, anchor, spent_, std::move(node)});
     spend(at(mark), kYamlValueBytes);
   }
   void close() {
     Collection done = std::move(open_.back());
     open_.pop_back();
+    done.node.tagged |= std::ranges::any_of(done.node.children, &Yaml::has_tag);
     if (done.node.kind == YamlNode::Kind::mapping) done.node.children = paired(done.node.children);
     done.node.size = spent_ - done.spent_before;
     Yaml value = at(done.mark);
@@ -212,8 +218,8 @@ class YamlBuilder final : public YAML::EventHandler {
         members[value.key] = value;
         continue;
       }
-      const bool several = value && value.node->kind == YamlNode::Kind::list;
-      for (const Yaml& merged : several ? value.items() : std::span<const Yaml>(&value, 1)) {
+      for (const Yaml& merged :
+           value.is_list() ? value.items() : std::span<const Yaml>(&value, 1)) {
         for (const Yaml& member : merged.members()) members.emplace(member.key, member);
       }
     }
@@ -263,6 +269,21 @@ std::int64_t Yaml::number(std::int64_t missing) const {
 }
 
 int Yaml::block_line() const { return node ? node->block_line : 0; }
+
+bool Yaml::is_list() const { return node && node->kind == YamlNode::Kind::list; }
+bool Yaml::has_tag() const { return node && node->tagged; }
+
+void Yaml::doubt_other_keys(std::string_view known, std::vector<MissingFact>& doubts) const {
+  std::vector<std::string> others;
+  for (const Yaml& member : members()) {
+    if (member.key.contains("\u00a0"))
+      member.refuse("a no-break space cannot indent or separate; use spaces");
+    if (!is_among(member.key, known) && !member.key.starts_with("x-")) others.push_back(member.key);
+  }
+  if (others.empty()) return;
+  add_doubt(doubts, fmt::format("{}: Drydock does not understand the key {}",
+                                (*this)[others[0]].place(), fmt::join(others, " or ")));
+}
 
 std::string Yaml::place() const { return fmt::format("{}:{}", file ? *file : "", line); }
 

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "scenarios/src/readers/sources.hpp"
+
 namespace drydock::readers {
 
 struct YamlNode;
@@ -32,6 +34,10 @@ struct Yaml {
   std::int64_t number(std::int64_t missing) const;
   // Returns the line on which the text of a literal block starts, or 0 for any other value.
   int block_line() const;
+  bool is_list() const;
+  bool has_tag() const;  // Returns true if it or a part of it has a tag such as !reset.
+  // Adds a doubt for each member that is not among the words of `known` and is no x- extension.
+  void doubt_other_keys(std::string_view known, std::vector<MissingFact>& doubts) const;
 
   std::string place() const;  // "FILE:LINE"
   // Throws scenarios::InputError with one line.

@@ -32,6 +32,9 @@ struct MissingFact {
   std::string supplied_by = {};
 };
 
+// This flag supplies the facts that are missing because a reader does not understand something.
+inline constexpr const char* kAsReadFlag = "--as-read";
+
 struct ClusterInput {
   std::string file;         // The name of the cluster file, if there is one.
   UserConfigurations conf;  // One for each broker, and the files of the controllers.

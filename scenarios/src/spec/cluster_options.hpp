@@ -26,6 +26,7 @@ struct ClusterOptions {
   std::optional<std::string> boot_time = {};
   std::optional<std::string> operator_delay = {};
   std::vector<std::string> expect = {};  // Conditions that must hold in every run.
+  bool as_read = false;
 
   bool names_cluster() const { return !conf.empty() || cluster || ha; }
   bool sets_times() const { return timing || boot_time || operator_delay; }

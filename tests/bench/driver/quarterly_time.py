@@ -30,6 +30,7 @@ def measure(drydock: Path, root: Path) -> int:
     for mode, files in MODES.items():
         with tempfile.TemporaryDirectory() as out:
             command = [str(drydock), "run", "quarterly", "--out", out, *(f"--conf={file}" for file in files)]
+            command += ["--separate-hosts"] if mode == "dledger" else []
             before = children_cpu_s()
             done = subprocess.run(command, cwd=root, capture_output=True, text=True, check=False)
             seconds[mode] = children_cpu_s() - before
