@@ -8,7 +8,6 @@
 #include <set>
 
 #include "engine/config/property_value.hpp"
-#include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/readers/broker_container.hpp"
 #include "scenarios/src/readers/compose_text.hpp"
@@ -63,7 +62,7 @@ void use_copy_in_project(const ComposeService& service, const std::string& proje
 }
 
 std::vector<StartedProcess> processes_in(const ComposeService& service, const std::string& project,
-                                         const FileFinder& host, ComposeBudget& budget,
+                                         const FileFinder& host, WorkBudget& budget,
                                          ContainerStart& start) {
   Container container = service.container;
   for (const auto& [path, mount] : service.mounts) {
@@ -111,9 +110,8 @@ void drop_inactive_services(const std::string& project, std::vector<ComposeProce
     if (process.is_broker()) profiles.insert(process.service->inactive_profile);
   }
   if (profiles.size() > 1 && !profiles.contains("")) {
-    throw scenarios::InputError(single_line(
-        fmt::format("{}: the brokers are in the profiles {}; set COMPOSE_PROFILES in .env", project,
-                    fmt::join(profiles, " and "))));
+    refuse_input(fmt::format("{}: the brokers are in the profiles {}; set COMPOSE_PROFILES in .env",
+                             project, fmt::join(profiles, " and ")));
   }
   std::erase_if(processes, [&](const ComposeProcess& process) {
     const std::string& profile = process.service->inactive_profile;
@@ -233,15 +231,14 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
   const std::string& project = files.front().file;
   const std::vector<ComposeService> services = parse_compose(files, host);
   check_broker_count(project, services.size());
-  ComposeBudget budget{project};
+  WorkBudget budget = compose_budget(project);
   std::vector<ComposeProcess> processes;
   std::vector<ContainerStart> starts;
   for (const ComposeService& service : services) {
     const std::vector<StartedProcess> started =
         processes_in(service, project, host, budget, starts.emplace_back());
     const bool matters = !started.empty() || service.container.image.text.contains("/rocketmq:");
-    if (matters && !service.refusal.empty())
-      throw scenarios::InputError(single_line(service.refusal));
+    if (matters && !service.refusal.empty()) refuse_input(service.refusal);
     if (matters) std::ranges::copy(service.doubts, std::back_inserter(starts.back().doubts));
     if (started.empty()) {
       input.ignored.push_back(
@@ -253,7 +250,6 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
     }
   }
   drop_inactive_services(project, processes, input);
-  doubt_shared_files(starts, input.missing);
   std::set<std::string> stopped;
   for (const ComposeProcess& process : processes) {
     if (!process.service->restarts) stopped.insert(process.service->container.name);
@@ -273,6 +269,7 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
     controlled = controlled || is_controlled(input.conf.back());
     input.lists_all_brokers = true;
   }
+  doubt_shared_files(starts, input.missing);
   check_swarm_placement(processes, input);
   for (const ComposeProcess& process : processes) {
     if (!process.is_broker())

@@ -47,8 +47,6 @@ inline constexpr const char* kOverrideNames =
     "compose.override.yml compose.override.yaml docker-compose.override.yml "
     "docker-compose.override.yaml";
 
-bool has_default_name(const std::string& path);
-
 // Returns false if `file` is a project of its own, and true if it is a further file after `first`.
 bool extends_project(const scenarios::Source& first, const scenarios::Source& file);
 

@@ -5,7 +5,6 @@
 #include <deque>
 #include <filesystem>
 
-#include "engine/types/json_input.hpp"
 #include "scenarios/src/readers/compose.hpp"
 #include "scenarios/src/readers/compose_text.hpp"
 #include "scenarios/src/readers/machines.hpp"
@@ -42,23 +41,16 @@ std::vector<Yaml> one_or_more(const Yaml& value) {
 // Returns the member of an entry in the long syntax, or the entry itself in the short one.
 Yaml long_or_short(const Yaml& entry, const char* key) { return entry[key] ? entry[key] : entry; }
 
-std::string joined_path(const std::filesystem::path& folder, const std::string& path) {
-  std::string joined = (folder / path).lexically_normal().string();
-  if (joined.size() > 1 && joined.ends_with('/')) joined.pop_back();
-  return joined;
-}
-
 class ComposeReader {
  public:
   ComposeReader(const std::vector<scenarios::Source>& files, const FileFinder& host)
-      : host_(host), project_(files.front().file), budget_{project_} {
-    const std::filesystem::path folder = std::filesystem::path(project_).parent_path();
+      : host_(host), project_(files.front().file), budget_(compose_budget(project_)) {
     std::error_code unknown;
     here_ = std::filesystem::current_path(unknown);
-    const ComposeVariables shell = {{"PWD", {joined_path(here_, folder), project_}}};
-    const ComposeVariables* const variables = scope_of(shell, {joined_path(folder, ".env")});
-    for (const scenarios::Source& file : files) add_document(load(file, {folder, variables}), 0);
-    check_listed_files(files, folder);
+    const Document project =
+        project_at(project_, {{"PWD", {joined_path(here_ / project_, ".."), ""}}});
+    for (const scenarios::Source& file : files) add_document(load(file, project), 0);
+    check_listed_files(files, project.folder);
   }
 
   std::vector<ComposeService> services() {
@@ -76,15 +68,14 @@ class ComposeReader {
     Yaml root = {};
   };
 
-  // The variables of the including project win over those of the files.
-  const ComposeVariables* scope_of(const ComposeVariables& outer, const Words& paths) {
+  // The variables of the including project win over those of the .env file.
+  Document project_at(const std::string& path, const ComposeVariables& outer) {
     ComposeVariables& scope = scopes_.emplace_back();
-    for (const std::string& path : paths) {
-      if (const auto file = host_(path)) Interpolation{budget_, outer}.read_env(*file, scope);
-    }
+    if (const auto file = host_(joined_path(path, "../.env")))
+      Interpolation{budget_, outer}.read_env(*file, scope);
     for (const auto& [name, value] : outer)
       budget_.spend(name.size() + (scope[name] = value).text.size());
-    return &scope;
+    return {joined_path(path, ".."), &scope};
   }
 
   // COMPOSE_FILE replaces the default file. A file of another name, such as the output of
@@ -96,13 +87,13 @@ class ComposeReader {
     std::vector<std::string> listed = list_parts(variable.text, ':');
     for (std::string& name : listed) name = joined_path(folder, name);
     const auto path_of = [](const scenarios::Source& file) { return joined_path("", file.file); };
-    const bool applies =
-        has_default_name(project_) || std::ranges::count(listed, path_of(files.front())) > 0;
+    const bool applies = is_among(last_path_part(project_), kComposeNames) ||
+                         std::ranges::count(listed, path_of(files.front())) > 0;
     if (!applies || listed.empty() || std::ranges::equal(listed, files, {}, {}, path_of)) return;
-    throw scenarios::InputError(single_line(fmt::format(
+    refuse_input(fmt::format(
         "{}: COMPOSE_FILE selects other files than those that were read; {}, or each of "
         "its files with --conf",
-        variable.source, kUseComposeConfig)));
+        variable.source, kUseComposeConfig));
   }
 
   static Yaml last(const Layers& layers, std::initializer_list<const char*> path) {
@@ -169,18 +160,12 @@ class ComposeReader {
   }
 
   void include(const Yaml& entry, int depth) {
+    entry.doubt_other_keys("path", doubts_, kUseComposeConfig);
     Document document{};
     for (const Yaml& path : one_or_more(long_or_short(entry, "path"))) {
       const scenarios::Source file = referenced(path);
-      if (document.variables == nullptr) {
-        const Yaml folder = entry["project_directory"];
-        document.folder = folder ? host_path(folder, text(folder)) : joined_path(file.file, "..");
-        Words files;
-        for (const Yaml& env : one_or_more(entry["env_file"]))
-          files.push_back(referenced(env).file);
-        if (files.empty()) files.push_back(joined_path(document.folder, ".env"));
-        document.variables = scope_of(*document_of(entry).variables, files);
-      }
+      if (document.variables == nullptr)
+        document = project_at(file.file, *document_of(entry).variables);
       add_document(load(file, document), depth + 1);
     }
   }
@@ -281,7 +266,7 @@ class ComposeReader {
       const std::size_t colon = whole.rfind(":/");
       if (colon != whole.npos) source = whole.substr(0, colon);
       target = whole.substr(colon + 1);
-      mount.read_only = target.contains(":ro") || target.contains(",ro");
+      mount.read_only = contains_any(target, ":ro ,ro");
       if (colon != whole.npos || !whole.contains(kUnknownText))
         target = target.substr(0, target.find(':'));
     }
@@ -439,7 +424,7 @@ class ComposeReader {
 
   const FileFinder& host_;
   std::string project_;
-  ComposeBudget budget_;
+  WorkBudget budget_;
   std::filesystem::path here_;
   std::deque<ComposeVariables> scopes_;  // The first one is that of the project itself.
   std::vector<MissingFact> doubts_;
@@ -450,10 +435,6 @@ class ComposeReader {
 
 }  // namespace
 
-bool has_default_name(const std::string& path) {
-  return is_among(path.substr(path.rfind('/') + 1), kComposeNames);
-}
-
 bool extends_project(const scenarios::Source& first, const scenarios::Source& file) {
   const std::filesystem::path base = joined_path("", first.file);
   const std::filesystem::path path = joined_path("", file.file);
@@ -463,7 +444,7 @@ bool extends_project(const scenarios::Source& first, const scenarios::Source& fi
   };
   const Yaml earlier = services_of(first);
   const Yaml own = services_of(file);
-  bool separate = has_default_name(path) ||
+  bool separate = is_among(last_path_part(path), kComposeNames) ||
                   (base.parent_path() != path.parent_path() && !own.members().empty());
   for (const Yaml& service : own.members()) {
     const Yaml namesake = earlier[service.key];

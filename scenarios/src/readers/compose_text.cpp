@@ -3,25 +3,15 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "engine/config/property_value.hpp"
-#include "engine/types/json_input.hpp"
-#include "scenarios/src/readers/shell_text.hpp"
+#include "scenarios/src/readers/shell_words.hpp"
 
 namespace drydock::readers {
 namespace {
 
-constexpr std::size_t kComposeBytesMax = std::size_t{64} << 20;
-constexpr std::size_t kComposeStepBytes = 64;
 constexpr int kComposeDefaultsMax = 16;
-
-std::string_view leading_variable(std::string_view text) {
-  const auto is_letter = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
-  if (text.empty() || std::isdigit(static_cast<unsigned char>(text[0])) != 0) return {};
-  return {text.begin(), std::ranges::find_if_not(text, is_letter)};
-}
 
 // Returns the text between the brace that `text` starts with and the one that closes it.
 std::string_view braced_expression(std::string_view text) {
@@ -35,20 +25,12 @@ std::string_view braced_expression(std::string_view text) {
 
 }  // namespace
 
-void ComposeBudget::spend(std::size_t bytes) {
-  spent_bytes += kComposeStepBytes + bytes;
-  if (spent_bytes <= kComposeBytesMax) return;
-  throw scenarios::InputError(single_line(
-      file + ": the project is too large, counting its references; keep only RocketMQ's services"));
-}
-
 void Interpolation::refuse(const char* why) const {
-  throw scenarios::InputError(
-      single_line(fmt::format("{}: {}, or {}", place, why, kUseComposeConfig)));
+  refuse_input(fmt::format("{}: {}, or {}", place, why, kUseComposeConfig));
 }
 
 std::string Interpolation::substitute(std::string_view expression, int depth) const {
-  const std::string name(leading_variable(expression));
+  const std::string name(expression.substr(0, variable_name_length(expression)));
   std::string_view rest = expression.substr(name.size());
   const ComposeVariables& scope =
       earlier == nullptr || variables.contains(name) ? variables : *earlier;
@@ -78,7 +60,7 @@ std::string Interpolation::expand(std::string_view text, int depth) const {
       const std::string_view expression = braced_expression(rest);
       result += substitute(expression, depth);
       at += expression.size() + 2;
-    } else if (const std::string_view name = leading_variable(rest); !name.empty()) {
+    } else if (const auto name = rest.substr(0, variable_name_length(rest)); name >= "A") {
       result += substitute(name, depth);
       at += name.size();
     } else {

@@ -15,18 +15,16 @@ inline constexpr const char* kUseComposeConfig = "give the output of `docker com
 
 using ComposeVariables = std::map<std::string, SourcedValue>;
 
-// Limits the work for one project, because references can multiply the input.
-struct ComposeBudget {
-  std::string file;
-  std::size_t spent_bytes = 0;
-
-  void spend(std::size_t bytes);  // Throws scenarios::InputError.
-};
+inline WorkBudget compose_budget(const std::string& file) {
+  return {
+      file + ": the project is too large, counting its references; keep only RocketMQ's services",
+      std::size_t{64} << 20, 64};
+}
 
 // Replaces variables. One that has neither a value nor a default becomes kUnknownText, because the
 // shell that starts Compose may set it. The calls throw scenarios::InputError beyond the limits.
 struct Interpolation {
-  ComposeBudget& budget;
+  WorkBudget& budget;
   const ComposeVariables& variables;
   std::string place = {};
   const ComposeVariables* earlier = nullptr;  // The lines of an .env file that were read so far.

@@ -74,7 +74,7 @@ using FoundFiles = std::map<std::string, std::string>;  // The texts, by relativ
 
 bool mentions_broker(const FoundFiles::value_type& file) {
   const std::string text = with_plain_blanks(file.second);
-  return text.contains("mqbroker") || text.contains("broker.conf") ||
+  return contains_any(text, "mqbroker broker.conf") ||
          (text.contains("rocketmq") && text.contains("broker"));
 }
 
@@ -179,7 +179,7 @@ scenarios::UserConfigurations compose_files_in(DirectoryScan& scan) {
     std::string text = with_plain_blanks(file.second);
     std::erase_if(text, [](char c) { return c == ' ' || c == '"'; });
     return mentions_broker(file) || (text.contains("/rocketmq:") && text.contains(".sh")) ||
-           text.contains("include:") || text.contains("extends:");
+           contains_any(text, "include: extends:");
   };
   scenarios::UserConfigurations project;
   bool wanted = false;
@@ -231,8 +231,8 @@ ConfDirectory read_deployment_directory(const std::string& path) {
   }
   FoundFiles manifests = scan.find({".yml", ".yaml", ".json"}, {manifest});
   const auto has_settings = [](const auto& file) {
-    const auto has = [&file](const char* word) { return file.second.contains(word); };
-    return has("ConfigMap") && (has("brokerName") || has("brokerRole") || has("flushDiskType"));
+    return file.second.contains("ConfigMap") &&
+           contains_any(file.second, "brokerName brokerRole flushDiskType");
   };
   if (std::ranges::any_of(manifests, has_settings)) scan.refuse(kAmbiguous);
   if (std::ranges::any_of(manifests, mentions_broker)) found.merge(manifests);

@@ -15,7 +15,6 @@
 #include "engine/config/redaction.hpp"
 #include "engine/config/release_keys.hpp"
 #include "engine/config/unsimulated_keys.hpp"
-#include "engine/types/json_input.hpp"
 #include "engine/wire/remoting_command.hpp"
 #include "scenarios/src/readers/properties_text.hpp"
 #include "scenarios/src/readers/referenced_file.hpp"
@@ -39,7 +38,7 @@ std::string dump_heading(std::string_view line) {
 }
 
 bool is_identity_key(const std::string& key) {
-  return key == "brokerName" || key == "brokerId" || key == "brokerRole" || key == "dLegerSelfId";
+  return is_among(key, "brokerName brokerId brokerRole dLegerSelfId");
 }
 
 // A dump does not name its release, so a key with an effect is left out only if its value is the
@@ -105,8 +104,8 @@ void add_dumped_broker(DumpedBroker broker, ClusterInput& input) {
     if (says_something(entry)) kept.push_back(entry);
   }
   if (kept.empty()) {
-    throw scenarios::InputError(single_line(
-        broker.name + ": has no broker settings; repeat the command when every broker is running"));
+    refuse_input(broker.name +
+                 ": has no broker settings; repeat the command when every broker is running");
   }
   note_unprinted_keys(broker, input);
   input.conf.push_back({broker.name, properties_text(kept), ""});
@@ -141,9 +140,9 @@ void read_dump(const scenarios::Source& dump, ClusterInput& input) {
                              std::string(trimmed(line.substr(equals + 1)))};
     PropertyLine& known = brokers.back().entries[entry.key];
     if (known.line > 0 && known.value != entry.value && is_identity_key(entry.key)) {
-      throw scenarios::InputError(single_line(
+      refuse_input(
           fmt::format("{}:{}: line {} has another {}; keep each broker's output in its own file",
-                      dump.file, number, known.line, entry.key)));
+                      dump.file, number, known.line, entry.key));
     }
     known = entry;
   }

@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/controller_conf.hpp"
@@ -150,7 +149,7 @@ std::string mounted_broker_file(const Container& container, std::size_t& work) {
 
 // This is the only evidence if the image or an unknown script decides what runs.
 std::optional<ProcessKind> kind_by_names(const Container& container, bool mounts_broker_file) {
-  const std::string image = container.image.text.substr(container.image.text.rfind('/') + 1);
+  const std::string image = last_path_part(container.image.text);
   const std::string names =
       (container.own_name.empty() ? container.name : container.own_name) + " " + image;
   const std::string command = fmt::format("{}", fmt::join(container.command, " "));
@@ -158,17 +157,15 @@ std::optional<ProcessKind> kind_by_names(const Container& container, bool mounts
     return std::ranges::count(container.ports, port) > 0;
   };
   if (command.contains("mqbroker") && !command.contains("rmqbroker")) return ProcessKind::broker;
-  for (const char* other : {"exporter", "dashboard", "console", "proxy", "rocketmq-operator"}) {
-    if (names.contains(other)) return std::nullopt;
-  }
+  if (contains_any(names, "exporter dashboard console proxy rocketmq-operator"))
+    return std::nullopt;
   if (has_port("10911")) return ProcessKind::broker;
   if ((!mounts_broker_file && !container.image.text.contains("rocketmq")) ||
       command.contains("mqadmin"))
     return std::nullopt;
   if (names.contains("broker")) return ProcessKind::broker;
   if (names.contains("controller")) return ProcessKind::controller;
-  if (names.contains("namesrv") || names.contains("nameserv") || has_port("9876"))
-    return ProcessKind::name_server;
+  if (contains_any(names, "namesrv nameserv") || has_port("9876")) return ProcessKind::name_server;
   return mounts_broker_file ? std::optional(ProcessKind::broker) : std::nullopt;
 }
 
@@ -206,9 +203,9 @@ void read_started_jvm(const Container& container, const TracedStart& start,
 
 bool decides_the_answer(const std::string& key) {
   if (is_location_key(key))
-    return key == "brokerName" || key == "brokerId" || key == "dLegerPeers" ||
-           key == "dLegerSelfId" || key == "haMasterAddress" || key == "storePathRootDir" ||
-           key == "storePathCommitLog";
+    return is_among(key,
+                    "brokerName brokerId dLegerPeers dLegerSelfId haMasterAddress storePathRootDir "
+                    "storePathCommitLog");
   return state_of(key) == KeyState::honoured || state_of(key) == KeyState::refused ||
          (is_controller_key(key) && !key.starts_with("controller"));
 }
@@ -255,33 +252,6 @@ std::string take_started_conf(const Container& container, const ShellTrace& trac
   }
   if (process.conf_path.contains(kUnknownText)) return "the files do not show its options";
   return process.conf_path.empty() ? "" : process.conf_path + " is not in the files";
-}
-
-// Of two -c, RocketMQ 4 takes the first and the script of RocketMQ 5 the last.
-void doubt_options(const Words& words, std::set<std::string>& doubts) {
-  int files = 0;
-  for (std::size_t i = words.size(); i-- > 1 && !words[i].ends_with("Startup");) {
-    const std::string name = words[i].substr(0, words[i].find_first_of("= "));
-    if (is_among(words[i - 1], "-n --namesrvAddr -c --configFile -pc")) continue;
-    if (name.contains(kUnknownText) || name.contains('$'))
-      doubts.insert("a variable among the options");
-    else if (is_among(name, "-c --configFile")
-                 ? ++files > 1
-                 : name.starts_with('-') && !is_among(name, "-n --namesrvAddr --enable-proxy -pc"))
-      doubts.insert(fmt::format("the {}option {}", files > 1 ? "second " : "", name));
-  }
-}
-
-// People often replace runbroker.sh only for its heap size.
-void doubt_replaced_programs(const Container& container, std::set<std::string>& doubts) {
-  for (const std::string& mount : container.mounts) {
-    const std::string name = mount.substr(mount.rfind('/') + 1);
-    const auto script = name == "runbroker.sh" ? container.mounted_file(mount) : std::nullopt;
-    if (script ? script->text.contains("user.home") || script->text.contains(".conf ")
-               : is_among(name, "mqbroker runbroker.sh docker-entrypoint.sh") ||
-                     (name.starts_with("rocketmq-") && name.ends_with(".jar")))
-      doubts.insert("the mounted " + name);
-  }
 }
 
 StartedProcess started_process(const Container& container, const ShellTrace& trace,
@@ -348,55 +318,15 @@ void add_shared_paths(const Container& container, const ShellTrace& trace, Conta
 
 }  // namespace
 
-void add_doubt(std::vector<MissingFact>& facts, const std::string& what,
-               const std::string& remedy) {
-  const std::string text = fmt::format("{}; {}, or add {} if that has no effect on the brokers",
-                                       what, remedy, kAsReadFlag);
-  if (std::ranges::count(facts, text, &MissingFact::text) == 0)
-    facts.push_back({text, kAsReadFlag});
-}
-
-void doubt_shared_files(const std::vector<ContainerStart>& starts,
-                        std::vector<MissingFact>& doubts) {
-  for (const ContainerStart& start : starts) {
-    for (const ContainerStart& other : starts) {
-      for (const std::string& path : other.uses) {
-        if (&start == &other ||
-            std::ranges::none_of(start.changes, std::bind_front(is_at_or_below, path)))
-          continue;
-        add_doubt(doubts,
-                  fmt::format("{} can change {}, which RocketMQ uses in another container",
-                              start.subject, path),
-                  "mount it read-only there");
-        break;
-      }
-    }
-    for (const MissingFact& fact : start.doubts) {
-      if (std::ranges::count(doubts, fact.text, &MissingFact::text) == 0) doubts.push_back(fact);
-    }
-  }
-}
-
-void doubt_reconfiguration(const scenarios::Source& file, std::vector<MissingFact>& doubts) {
-  for (const std::string& line : trimmed_lines(file.text)) {
-    if (!line.starts_with('#') && line.contains("updateBrokerConfig"))
-      return add_doubt(doubts, file.file + ": Drydock does not apply mqadmin updateBrokerConfig");
-  }
-}
-
 Words store_directories(const StartedProcess& broker, RocketMqRelease release,
                         const std::string& home) {
   const StorePaths stated = store_paths_of(broker.conf, release);
   Words paths = split_at(stated.root + "," + stated.log, ',');
   for (std::string& path : paths) {
     if (path.starts_with('~')) path.replace(0, 1, home);
-    path = (std::filesystem::path(broker.directory) / path / "").lexically_normal().parent_path();
+    path = joined_path(broker.directory, path);
   }
   return paths;
-}
-
-bool is_at_or_below(const std::string& path, const std::string& directory) {
-  return (path + "/").starts_with(directory.ends_with('/') ? directory : directory + "/");
 }
 
 bool is_memory_path(const std::string& path) {

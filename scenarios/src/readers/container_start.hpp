@@ -64,6 +64,9 @@ struct ContainerStart {
   bool understood = true;
 };
 
+// These add the names of the options and of the mounted programs that are not understood.
+void doubt_options(const Words& words, std::set<std::string>& doubts);
+void doubt_replaced_programs(const Container& container, std::set<std::string>& doubts);
 // Adds a doubt for each container that can change a file or a store that another one uses.
 void doubt_shared_files(const std::vector<ContainerStart>& starts,
                         std::vector<MissingFact>& doubts);
@@ -73,9 +76,6 @@ void doubt_reconfiguration(const scenarios::Source& file, std::vector<MissingFac
 // Returns the absolute paths of the store and then of the CommitLog, with `home` for user.home.
 Words store_directories(const StartedProcess& broker, RocketMqRelease release,
                         const std::string& home);
-
-// Returns true if `path` is `directory` or is below it.
-bool is_at_or_below(const std::string& path, const std::string& directory);
 
 // Returns true if Linux keeps the files at this path in memory.
 bool is_memory_path(const std::string& path);

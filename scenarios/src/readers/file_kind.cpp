@@ -71,7 +71,7 @@ FileKind properties_kind(const scenarios::Source& file, const std::string& text)
   const std::vector<PropertyLine> lines = read_properties(text);
   if (outer_words(text).contains("rocketmq.") || text.contains("\nrocketmq."))
     return FileKind::client;
-  if (file.file.substr(file.file.rfind('/') + 1).starts_with("namesrv") ||
+  if (last_path_part(file.file).starts_with("namesrv") ||
       std::ranges::any_of(lines, is_name_server_line))
     return FileKind::name_server;
   // The reader of a broker.conf refuses a file beyond its limits, and names them.
@@ -133,9 +133,10 @@ FileKind file_kind(const scenarios::Source& file) {
   };
   const bool nested = is_nested_yaml(text);
   if (has("rocketmq: rocketmq.") && (nested || has("rocketmq:")) &&
-      (text.contains("roducer") || text.contains("name-server")))
+      (contains_any(text, "roducer name-server")))
     return FileKind::client;
-  if (has("kind: apiversion:") || is_kustomization_file(file.file)) return FileKind::manifest;
+  if (has("kind: apiversion:") || is_among(last_path_part(file.file), kKustomizationNames))
+    return FileKind::manifest;
   if (has("services: include: configs: volumes:") || file.file.contains(".override.y"))
     return FileKind::compose;
   if (is_dump(text)) return FileKind::dump;
@@ -143,9 +144,8 @@ FileKind file_kind(const scenarios::Source& file) {
 }
 
 void refuse_unknown_file(const scenarios::Source& file) {
-  throw scenarios::InputError(
-      single_line(fmt::format("{}: has no broker settings. It seems to be {}", file.file,
-                              seeming_content(utf8_text(file.text)))));
+  refuse_input(fmt::format("{}: has no broker settings. It seems to be {}", file.file,
+                           seeming_content(utf8_text(file.text))));
 }
 
 }  // namespace drydock::readers

@@ -4,7 +4,6 @@
 #include <array>
 #include <sstream>
 
-#include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/readers/sources.hpp"
@@ -21,7 +20,7 @@ constexpr auto kSizeFlags = std::to_array<std::pair<std::string_view, const char
      {"-XX:MaxDirectMemorySize=", "jvm/direct"}});
 
 [[noreturn]] void refuse_flags(const std::string& place, const std::string& why) {
-  throw scenarios::InputError(single_line(place + ": " + why));
+  refuse_input(place + ": " + why);
 }
 
 // HotSpot accepts digits with an optional k, m, g or t.
@@ -49,8 +48,6 @@ std::vector<std::string> words_of(std::string line) {
   // /proc/PID/cmdline separates words with NUL. YAML and JSON lists have commas and brackets.
   std::ranges::replace_if(
       line, [](char c) { return c == '\0' || std::string_view("\"',[]").contains(c); }, ' ');
-  // Text from a web page or a chat has no-break spaces.
-  for (std::size_t at = 0; (at = line.find("\u00a0", at)) != line.npos;) line.replace(at, 2, " ");
   std::vector<std::string> words;
   std::istringstream stream(line);
   for (std::string word; stream >> word && !word.starts_with('#');) {

@@ -189,7 +189,23 @@ void add_listed_servers(const scenarios::UserConfigurations& files,
   }
 }
 
+std::vector<std::string*> all_machines(ClusterInput& input) {
+  std::vector<std::string*> machines;
+  for (scenarios::UserConfiguration& file : input.conf) machines.push_back(&file.machine);
+  for (std::string& machine : input.name_servers) machines.push_back(&machine);
+  for (std::string& machine : input.controllers) machines.push_back(&machine);
+  return machines;
+}
+
 }  // namespace
+
+void clear_unshared_machines(ClusterInput& input) {
+  std::map<std::string, int> processes;
+  for (const std::string* machine : all_machines(input)) ++processes[*machine];
+  for (std::string* machine : all_machines(input)) {
+    if (processes[*machine] == 1) machine->clear();
+  }
+}
 
 bool is_loopback_host(std::string_view host) {
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
@@ -209,35 +225,22 @@ std::vector<std::string> list_parts(std::string_view list, char separator) {
 void place_on_machines(ClusterInput& input) {
   if (!input.lists_all_brokers) add_dledger_members(input.conf);
   MachineNames names;
-  std::vector<std::string*> machines;
   for (scenarios::UserConfiguration& file : input.conf) {
     if (scenarios::is_controller_file(file)) continue;
     // A file that is given for several brokers does not have the address of each.
     if (std::ranges::count(input.conf, file.file, &scenarios::UserConfiguration::file) == 1)
       place_broker(file, input.conf, names);
-    machines.push_back(&file.machine);
   }
-  std::vector<std::string> name_servers = input.name_servers;
-  std::vector<std::string> controllers = input.controllers;
-  add_listed_servers(input.conf, {"namesrvAddr"}, names, name_servers);
+  const std::pair stated(!input.name_servers.empty(), !input.controllers.empty());
+  add_listed_servers(input.conf, {"namesrvAddr"}, names, input.name_servers);
   add_listed_servers(input.conf, {"controllerDLegerPeers", "jRaftInitConf", "controllerAddr"},
-                     names, controllers);
-  for (std::string& machine : name_servers) machines.push_back(&machine);
-  for (std::string& machine : controllers) machines.push_back(&machine);
-
-  std::map<std::string, int> processes;
-  for (std::string* machine : machines) {
-    *machine = names.find(*machine);
-    ++processes[*machine];
+                     names, input.controllers);
+  for (std::string* machine : all_machines(input)) *machine = names.find(*machine);
+  clear_unshared_machines(input);
+  for (auto [known, list] :
+       {std::pair(stated.first, &input.name_servers), {stated.second, &input.controllers}}) {
+    if (!known && std::ranges::count(*list, "") == std::ssize(*list)) list->clear();
   }
-  for (std::string* machine : machines) {
-    if (processes[*machine] == 1) machine->clear();
-  }
-  const auto keep = [](const std::vector<std::string>& found, std::vector<std::string>& list) {
-    if (!list.empty() || std::ranges::count(found, "") < std::ssize(found)) list = found;
-  };
-  keep(name_servers, input.name_servers);
-  keep(controllers, input.controllers);
   check_shared_addresses(input);
 }
 

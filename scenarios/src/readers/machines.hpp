@@ -16,6 +16,7 @@ bool is_loopback_host(std::string_view host);
 // Gives processes with one address the same machine, and keeps together those that have the same
 // machine already. A process that shares nothing ends up without a machine.
 void place_on_machines(ClusterInput& input);
+void clear_unshared_machines(ClusterInput& input);
 
 // Returns true for the file of a broker in Controller mode.
 bool is_controlled(const scenarios::UserConfiguration& file);

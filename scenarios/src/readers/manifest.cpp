@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "engine/config/property_value.hpp"
 #include "scenarios/src/readers/machines.hpp"
@@ -24,18 +23,15 @@ void collect_objects(const Yaml& value, std::vector<Yaml>& objects) {
 // The files beside a Kustomization are the deployment only if it lists exactly those, unchanged.
 void check_kustomizations(const std::vector<Yaml>& objects, std::vector<MissingFact>& doubts) {
   constexpr const char* kRemedy = "use the output of `kubectl kustomize`";
-  const auto normal = [](const std::string& path) {
-    return std::filesystem::path(path + "/").lexically_normal().string();
-  };
   std::set<std::string> given;
   std::set<std::string> listed;
   for (const Yaml& object : objects) {
     if (!object) continue;
-    const bool lists =
-        object["kind"].text() == "Kustomization" || is_kustomization_file(*object.file);
-    given.insert(normal(*object.file + (lists ? "/.." : "")));
+    const bool lists = object["kind"].text() == "Kustomization" ||
+                       is_among(last_path_part(*object.file), kKustomizationNames);
+    given.insert(joined_path(*object.file + (lists ? "/.." : "")));
     if (!lists) continue;
-    listed.insert(normal(*object.file + "/.."));
+    listed.insert(joined_path(*object.file + "/.."));
     for (const Yaml& member : object.members()) {
       if (!is_among(
               member.key,
@@ -43,11 +39,10 @@ void check_kustomizations(const std::vector<Yaml>& objects, std::vector<MissingF
         member.refuse(fmt::format("Drydock does not apply {}; {}", member.key, kRemedy));
     }
     for (const Yaml& item : object["resources"].items())
-      listed.insert(normal(*object.file + "/../" + item.text()));
+      listed.insert(joined_path(*object.file + "/../" + item.text()));
   }
   Words odd;
   std::ranges::set_symmetric_difference(given, listed, std::back_inserter(odd));
-  for (std::string& path : odd) path.pop_back();
   if (!listed.empty() && !odd.empty())
     add_doubt(doubts,
               fmt::format("The Kustomization and the files that were read differ in {}",
@@ -67,7 +62,7 @@ std::optional<PodOwner> pod_owner_of(ManifestObjects& objects, const Yaml& objec
       return std::nullopt;
   }
   owner.of_operator = object["apiVersion"].text().starts_with("rocketmq.apache.org/") &&
-                      (kind == "Broker" || kind == "NameService" || kind == "Controller");
+                      (is_among(kind, "Broker NameService Controller"));
   if (owner.of_operator || kind == "Pod") return owner;
   owner.spec = object["spec"]["template"]["spec"];
   if (!owner.spec || kind == "Job") return std::nullopt;
@@ -143,7 +138,7 @@ void add_pods_of(const PodOwner& owner, Manifest& manifest) {
 void use_given_files(scenarios::UserConfigurations files, const std::vector<BrokerPod*>& pods) {
   std::erase_if(files, scenarios::is_controller_file);
   for (std::size_t i = 0; i < std::min(pods.size(), files.size()); ++i) {
-    const std::string end = "/" + pods[i]->conf_path.substr(pods[i]->conf_path.rfind('/') + 1);
+    const std::string end = "/" + last_path_part(pods[i]->conf_path);
     const auto matches = [&end](const auto& file) { return ("/" + file.file).ends_with(end); };
     if (std::ranges::count_if(files, matches) == 1)
       std::swap(files[i], *std::ranges::find_if(files, matches));
@@ -248,11 +243,8 @@ Manifest parse_manifest(const std::vector<scenarios::Source>& files, const Clust
         collect_objects(document, objects);
     } catch (const scenarios::InputError&) {
       // Another service's template is no reason for a refusal.
-      const std::string text =
-          file.file.substr(file.file.rfind('/') + 1) + with_plain_blanks(file.text);
-      if (files.size() == 1 || text.contains("roker") || text.contains("rocketmq") ||
-          text.contains("kustom") || text.contains("kind: PersistentVolume"))
-        throw;
+      const std::string text = last_path_part(file.file) + with_plain_blanks(file.text);
+      if (files.size() == 1 || contains_any(text, "roker rocketmq kustom PersistentVolume")) throw;
     }
   }
   check_kustomizations(objects, manifest.objects.doubts);
@@ -271,10 +263,6 @@ Manifest parse_manifest(const std::vector<scenarios::Source>& files, const Clust
           "no StatefulSet, Deployment or Broker resource runs a RocketMQ broker; add the broker's "
           "manifest, or use "
           "the output of `kubectl get statefulset,configmap -o yaml`");
-}
-
-bool is_kustomization_file(const std::string& path) {
-  return is_among(path.substr(path.rfind('/') + 1), "kustomization.yaml kustomization.yml");
 }
 
 }  // namespace drydock::readers

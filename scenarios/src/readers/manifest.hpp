@@ -24,7 +24,7 @@
 namespace drydock::readers {
 
 // Kustomize finds its file by the name, so `kind` is optional in it.
-bool is_kustomization_file(const std::string& path);
+inline constexpr const char* kKustomizationNames = "kustomization.yaml kustomization.yml";
 
 // Adds the deployment to `input`. Its values and its brokers' files win, if it has any. `files`
 // must not be empty. Throws scenarios::InputError.

@@ -5,7 +5,6 @@
 #include <functional>
 #include <set>
 
-#include "engine/types/json_input.hpp"
 #include "engine/types/release.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/readers/machines.hpp"
@@ -153,8 +152,7 @@ void add_pod_files(const BrokerPods& pods, ClusterInput& input) {
   input.lists_all_brokers = true;
   std::map<std::string, const BrokerPod*> by_name;
   for (const BrokerPod* pod : pods) {
-    if (!pod->doubt.empty() && !pod->doubt.contains(kAsReadFlag))
-      throw scenarios::InputError(single_line(pod->doubt));
+    if (!pod->doubt.empty() && !pod->doubt.contains(kAsReadFlag)) refuse_input(pod->doubt);
     const BrokerPod* first =
         by_name.emplace(scenarios::value_of(pod->conf, "brokerName"), pod).first->second;
     if (first->group != pod->group && given == 0) {
@@ -186,17 +184,6 @@ void add_pod_controllers(const Manifest& manifest, ClusterInput& input) {
     std::ranges::copy(each.missing, std::back_inserter(input.missing));
     if (!each.conf.text.empty())
       input.conf.push_back({each.conf.file, each.conf.text, "controller"});
-  }
-}
-
-void clear_unshared_machines(ClusterInput& input) {
-  std::map<std::string, std::vector<std::string*>> users;
-  for (scenarios::UserConfiguration& file : input.conf)
-    users[file.machine].push_back(&file.machine);
-  for (std::string& machine : input.name_servers) users[machine].push_back(&machine);
-  for (std::string& machine : input.controllers) users[machine].push_back(&machine);
-  for (const auto& [name, places] : users) {
-    if (places.size() == 1) places.front()->clear();
   }
 }
 

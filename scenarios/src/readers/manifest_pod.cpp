@@ -3,7 +3,6 @@
 #include <yaml-cpp/binary.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
@@ -45,12 +44,6 @@ scenarios::Source source_of_entry(const PodText& file) {
   const int line = file.encoded ? 0 : file.where.block_line();
   return {line > 0 ? *file.where.file : file.where.place(),
           std::string(static_cast<std::size_t>(std::max(line - 1, 0)), '\n') + file.text};
-}
-
-std::string normal_pod_path(const std::string& path) {
-  std::string normal = std::filesystem::path(path + "/").lexically_normal().string();
-  if (normal.ends_with('/')) normal.pop_back();
-  return normal;
 }
 
 class PodReader {
@@ -212,11 +205,11 @@ class PodReader {
     std::string found;
     std::size_t longest = 0;
     for (const Yaml& mount : spec["volumeMounts"].items()) {
-      const std::string root = normal_pod_path(mount["mountPath"].text());
+      const std::string root = joined_path(mount["mountPath"].text());
       if (!is_at_or_below(path, root) || root.size() < longest || root.size() > path.size())
         continue;
       longest = root.size();
-      found = normal_pod_path(
+      found = joined_path(
           fmt::format("{}/{}/{}", mount["name"].text(), sub_path_of(mount), path.substr(longest)));
     }
     return found;
@@ -231,8 +224,7 @@ class PodReader {
     for (auto& [path, file] : files_of_volume(volume)) {
       objects_.spend(volume, root.size());
       if (part.empty() || (path + "/").starts_with(part + "/"))
-        files_[normal_pod_path(fmt::format("{}/{}", root, path.substr(part.size())))] =
-            std::move(file);
+        files_[joined_path(fmt::format("{}/{}", root, path.substr(part.size())))] = std::move(file);
     }
   }
 
@@ -257,7 +249,7 @@ class PodReader {
       container_.ports.push_back(port["containerPort"].text());
     std::map<std::string, Yaml> mounts;  // An inner mount comes later, and hides the outer one.
     for (const Yaml& mount : spec["volumeMounts"].items())
-      mounts[normal_pod_path(mount["mountPath"].text())] = mount;
+      mounts[joined_path(mount["mountPath"].text())] = mount;
     for (const auto& [root, mount] : mounts) {
       if (mount["readOnly"].text() == "true") container_.read_only.insert(root);
       Yaml source{.file = mount.file, .line = mount.line};

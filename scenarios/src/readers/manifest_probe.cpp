@@ -19,8 +19,7 @@ std::string handler_command(const Yaml& handler) {
 const char* send_probe_flaw(const std::string& command) {
   if (!command.contains("SEND_OK") || command.contains("|| true"))
     return "mqadmin exits with status 0 even if the send fails";
-  const bool queue =
-      command.contains(" -i ") || command.contains("--qid") || command.contains("sendMsgStatus");
+  const bool queue = command.contains(" -i ") || contains_any(command, "--qid sendMsgStatus");
   return queue && (command.contains(" -b ") || command.contains("--broker"))
              ? ""
              : "without -b and -i, any broker can take the message";
@@ -53,7 +52,7 @@ std::optional<PodProbe> probe_of(const BrokerWorkload& workload, const char* key
   const Yaml probe = workload.container[key];
   if (probe.members().empty()) return std::nullopt;
   const std::string command = handler_command(probe);
-  const bool sends = command.contains("sendMessage") || command.contains("sendMsgStatus");
+  const bool sends = contains_any(command, "sendMessage sendMsgStatus");
   const std::string flaw = sends ? send_probe_flaw(command) : "";
   std::string kind;
   if (probe["tcpSocket"] || command.contains("/dev/tcp/") || command.contains("nc -z"))

@@ -11,11 +11,6 @@ namespace {
 
 using VolumeKind = StoreVolume::Kind;
 
-bool contains_any(std::string_view text, const char* words) {
-  return std::ranges::any_of(split_at(words, ' '),
-                             [text](const auto& word) { return text.contains(word); });
-}
-
 // Returns the innermost mount that contains `path`.
 Yaml mount_of(const Yaml& container, const std::string& path) {
   Yaml best;

@@ -60,8 +60,9 @@ void add_compose_file(const scenarios::Source& file, DeferredFiles& deferred) {
 // A file that is named alone can mean `docker compose up`, which adds an override file, or -f.
 void doubt_override_file(std::filesystem::path path, ClusterInput& input) {
   const std::string stem = path.stem();
-  const std::string names =
-      has_default_name(path) ? kOverrideNames : stem + ".override.yml " + stem + ".override.yaml";
+  const std::string names = is_among(last_path_part(path), kComposeNames)
+                                ? kOverrideNames
+                                : stem + ".override.yml " + stem + ".override.yaml";
   for (const std::string& name : split_at(names, ' ')) {
     if (file_if_present(path.replace_filename(name)))
       return add_doubt(input.missing, path.string() + " was not read, as with `docker compose -f`",
@@ -110,7 +111,8 @@ void add_compose_projects(const DeferredFiles& deferred, ClusterInput& input) {
   std::erase_if(input.conf, std::not_fn(scenarios::is_controller_file));
   for (const auto& project : deferred.projects) {
     if (project.size() == 1) doubt_override_file(project[0].file, input);
-    if (has_default_name(deferred.projects[0][0].file) && !has_default_name(project[0].file))
+    if (is_among(last_path_part(deferred.projects[0][0].file), kComposeNames) &&
+        !is_among(last_path_part(project[0].file), kComposeNames))
       add_doubt(input.missing,
                 project[0].file + " was read as another machine's project, and was not merged",
                 kUseComposeConfig);

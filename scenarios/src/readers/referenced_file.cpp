@@ -4,7 +4,6 @@
 
 #include <filesystem>
 
-#include "engine/types/json_input.hpp"
 #include "scenarios/src/readers/input_file.hpp"
 
 namespace drydock::readers {
@@ -31,9 +30,9 @@ std::optional<scenarios::Source> copy_beside(const std::string& neighbour, const
 void check_broker_count(const std::string& file, std::size_t count) {
   constexpr std::size_t kCountMax = 256;
   if (count <= kCountMax) return;
-  throw scenarios::InputError(single_line(fmt::format(
+  refuse_input(fmt::format(
       "{}: describes more than {} processes, which is the limit; give a part of the cluster", file,
-      kCountMax)));
+      kCountMax));
 }
 
 }  // namespace drydock::readers

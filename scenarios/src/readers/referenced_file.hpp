@@ -6,6 +6,7 @@
 #include <string>
 
 #include "scenarios/src/drill/drill.hpp"
+#include "scenarios/src/readers/reader_text.hpp"
 
 namespace drydock::readers {
 

@@ -4,13 +4,10 @@
 #include <cstdint>
 #include <expected>
 #include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
+
+#include "scenarios/src/readers/reader_text.hpp"
 
 namespace drydock::readers {
-
-using Words = std::vector<std::string>;
 
 struct ShellCommand {
   enum class Kind : std::uint8_t {

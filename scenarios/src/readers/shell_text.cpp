@@ -6,10 +6,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <sstream>
-
-#include "engine/types/json_input.hpp"
-#include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::readers {
 namespace {
@@ -57,7 +53,7 @@ std::string take_until(std::string_view& rest, char delimiter) {
   return part;
 }
 
-std::string sed_replacement(const std::string& text, const Words& groups, ShellBudget& budget) {
+std::string sed_replacement(const std::string& text, const Words& groups, WorkBudget& budget) {
   std::string result;
   for (std::size_t at = 0; at < text.size(); ++at) {
     std::string part = text[at] == '&' ? groups[0] : text.substr(at, 1);
@@ -74,7 +70,7 @@ std::string sed_replacement(const std::string& text, const Words& groups, ShellB
 
 // Only the commands /PATTERN/d and s/PATTERN/TEXT/ are known.
 std::optional<std::string> sed_line(std::string_view script, PatternSyntax syntax, std::string line,
-                                    ShellBudget& budget) {
+                                    WorkBudget& budget) {
   budget.spend(script.size());
   std::string old;
   const bool uncertain = line.contains(kUnknownText);
@@ -127,15 +123,8 @@ std::string field_of_line(const TextFilter& filter, const std::string& line) {
 
 }  // namespace
 
-void ShellBudget::spend(std::size_t amount) {
-  spent += amount;
-  if (spent <= kShellWorkMax) return;
-  throw scenarios::InputError(single_line(
-      place + ": the start script or its values are too large; give only the brokers' files"));
-}
-
 PatternMatch find_pattern(const std::string& pattern, PatternSyntax syntax, const std::string& text,
-                          ShellBudget& budget) {
+                          WorkBudget& budget) {
   budget.spend(8 * pattern.size() + text.size() * (1 + text.size() / 64) + 1);
   if (pattern.size() > kPatternBytesMax || pattern.contains(kUnknownText)) return {Truth::unknown};
   if (syntax == PatternSyntax::glob)
@@ -154,18 +143,7 @@ PatternMatch find_pattern(const std::string& pattern, PatternSyntax syntax, cons
   return match;
 }
 
-bool is_among(const std::string& word, std::string_view list) {
-  return !word.contains(' ') && fmt::format(" {} ", list).contains(" " + word + " ");
-}
-
-Words split_at(const std::string& text, char separator) {
-  Words parts;
-  std::istringstream stream(text);
-  for (std::string part; std::getline(stream, part, separator);) parts.push_back(part);
-  return parts;
-}
-
-std::string without_affix(const std::string& value, const std::string& rest, ShellBudget& budget) {
+std::string without_affix(const std::string& value, const std::string& rest, WorkBudget& budget) {
   if ((rest[0] != '#' && rest[0] != '%') || value.contains(kUnknownText)) return kUnknownWord;
   const bool prefix = rest[0] == '#';
   const bool longest = rest[1] == rest[0];
@@ -276,7 +254,7 @@ std::optional<TextFilter> text_filter_of(const Words& words) {
 }
 
 std::optional<ShellResult> filtered(const TextFilter& filter, const std::string& input,
-                                    ShellBudget& budget) {
+                                    WorkBudget& budget) {
   if (filter.program == "cat") return ShellResult{Truth::yes, input};
   const auto has = [&filter](char flag) { return filter.flags.contains(flag); };
   const PatternSyntax syntax =

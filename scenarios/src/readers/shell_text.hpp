@@ -27,13 +27,6 @@ struct ShellResult {
 };
 
 inline constexpr std::size_t kShellWorkMax = std::size_t{8} << 20;
-// Limits the bytes and steps for one container, because a short script can multiply them.
-struct ShellBudget {
-  std::string place;
-  std::size_t spent = 0;
-
-  void spend(std::size_t amount);  // Throws scenarios::InputError at the limit.
-};
 
 enum class PatternSyntax : std::uint8_t { glob, basic, extended };
 struct PatternMatch {
@@ -43,15 +36,10 @@ struct PatternMatch {
 };
 // A glob has to match the whole text.
 PatternMatch find_pattern(const std::string& pattern, PatternSyntax syntax, const std::string& text,
-                          ShellBudget& budget);
-
-// `list` has words that are separated by blanks.
-bool is_among(const std::string& word, std::string_view list);
-// Returns the parts between the separators, without an empty last one.
-Words split_at(const std::string& text, char separator);
+                          WorkBudget& budget);
 
 // Applies the rest of ${NAME#PATTERN}, and of the forms with ##, % and %%.
-std::string without_affix(const std::string& value, const std::string& rest, ShellBudget& budget);
+std::string without_affix(const std::string& value, const std::string& rest, WorkBudget& budget);
 // The words are numbers and operators in turn.
 std::string arithmetic_of(const Words& words);
 // Evaluates the arguments of `test` that compare strings or numbers.
@@ -70,6 +58,6 @@ struct TextFilter {
 std::optional<TextFilter> text_filter_of(const Words& words);
 // Returns nothing for a script of sed that is not understood.
 std::optional<ShellResult> filtered(const TextFilter& filter, const std::string& input,
-                                    ShellBudget& budget);
+                                    WorkBudget& budget);
 
 }  // namespace drydock::readers

@@ -33,8 +33,6 @@ constexpr const char* kImplicitVariables =
     "OLDPWD OPTIND OSTYPE PATH "
     "PIPESTATUS PPID PWD RANDOM SECONDS SHELL SHLVL TERM UID USER FUNCNAME _ [";
 
-std::string last_path_part(const std::string& path) { return path.substr(path.rfind('/') + 1); }
-
 std::optional<StartedProcess::Kind> started_kind(const Words& words) {
   using enum StartedProcess::Kind;
   if (words[0] == "mqproxy" && is_among(option_value(words, "-pm", "--proxyMode"), "local LOCAL"))
@@ -69,7 +67,9 @@ class ShellTracer {
  public:
   explicit ShellTracer(const Container& container)
       : container_(container),
-        budget_{container.place},
+        budget_{container.place +
+                    ": the start script or its values are too large; give only the brokers' files",
+                kShellWorkMax},
         shell_{.variables = container.environment, .directory = container.working_directory} {
     for (const auto& [name, value] : container.environment) shell_.exported.insert(name);
   }
@@ -92,10 +92,8 @@ class ShellTracer {
     Words arguments = {};
     std::map<std::string, const ShellCommand*> functions = {};
     bool first_process = true;  // The container's runtime sends SIGTERM to this one.
-    bool exports_all = false;
     bool stops_on_error = false;
     bool may_have_failed = false;
-    bool in_background = false;
     Truth exited = Truth::no;
     Truth returned = Truth::no;
   };
@@ -130,7 +128,7 @@ class ShellTracer {
 
   void assign(const std::string& name, std::string value, bool exports = false) {
     if (is_among(name, "IFS CDPATH BASH_ENV")) doubt("the variable " + name);
-    const bool hidden = !shell_.exported.contains(name) && (exports || shell_.exports_all);
+    const bool hidden = !shell_.exported.contains(name) && exports;
     if (in_doubt() && (hidden || variable(name) != value)) value = kUnknownWord;
     shell_.variables[name] = {value, container_.place};
     if (hidden) shell_.exported.insert(name);
@@ -169,7 +167,7 @@ class ShellTracer {
              std::size_t since = SIZE_MAX) {
     const std::string path = absolute(word);
     if (is_among(path, "/dev/null /dev/stderr") || path.starts_with("/dev/tcp/") ||
-        word.ends_with(".log"))
+        contains_any(word + "$", ".log$ .out$ .pid$"))
       return;
     const auto contains_path = std::bind_front(is_at_or_below, path);
     if (path == kUnknownWord || path.starts_with("/dev/") ||
@@ -183,8 +181,7 @@ class ShellTracer {
     if (const auto mounted = container_.mounted_file(path)) aliases_.insert(mounted->file);
     if (appends) text.insert(0, text.starts_with(kUnknownText) ? before + "\n" : before);
     budget_.spend(text.size());
-    trace_.written[path] = {path,
-                            in_doubt() || shell_.in_background ? either_text(before, text) : text};
+    trace_.written[path] = {path, in_doubt() ? either_text(before, text) : text};
     removed_.erase(path);
     last_write_ = last_use_[path] = step_;
   }
@@ -261,6 +258,7 @@ class ShellTracer {
       write(expander_.text(command.errors), kUnknownWord);
     std::tie(shell_.exited, shell_.returned) = after;
     pipeline_step_ = outer;
+    if (command.kind == Kind::background && last_write_ > step) doubt("a write in the background");
     --depth_;
     return result;
   }
@@ -297,10 +295,7 @@ class ShellTracer {
         case Kind::background:
         case Kind::subshell:
         case Kind::pipeline:
-          result = in_child([&] {
-            shell_.in_background |= command.kind == Kind::background;
-            return follow(part, i == 0 ? kUnknownWord : result.output);
-          });
+          result = in_child([&] { return follow(part, i == 0 ? kUnknownWord : result.output); });
           if (last != Truth::yes) result.success = Truth::unknown;  // It depends on pipefail.
           break;
         case Kind::chain:
@@ -390,7 +385,6 @@ class ShellTracer {
       drop_unexported();
       shell_.functions.clear();
       shell_.first_process = first_process;
-      shell_.exports_all = options.contains('a');
       shell_.stops_on_error =
           options.contains('e') || (text.starts_with("#!") && text.find(" -") < text.find('\n'));
       shell_.arguments.assign(words.begin() + (inline_script && words.size() > 1 ? 2 : 1),
@@ -408,7 +402,7 @@ class ShellTracer {
       letters += *word == "errexit"                           ? "e"
                  : is_among(*word, "pipefail nounset xtrace") ? "x"
                                                               : *word;
-    if (letters.find_first_not_of("-+acelouvx") != letters.npos ||
+    if (letters.find_first_not_of("-+celouvx") != letters.npos ||
         (letters.contains("--") && words[0] == "set"))
       doubt("these options of " + words[0]);
     words.erase(words.begin(), word);
@@ -467,8 +461,7 @@ class ShellTracer {
           in_doubt() || first.empty() || first[0] == '-' ? kUnknownWord : absolute(first);
     if (name == "set") {
       const std::string options = take_options(words);
-      if (!words.empty() || (options.contains('a') && in_doubt())) return doubt("this use of set");
-      if (options.contains('a')) shell_.exports_all = options.starts_with('-');
+      if (!words.empty()) return doubt("this use of set");
       if (options.contains('e') && options.contains('-')) shell_.stops_on_error = true;
     }
     if (name == "trap" &&
@@ -602,7 +595,7 @@ class ShellTracer {
   }
 
   const Container& container_;
-  ShellBudget budget_;
+  WorkBudget budget_;
   Shell shell_;
   WordExpander expander_{budget_, [this](const std::string& name) { return variable(name); },
                          [this](const std::string& text) {

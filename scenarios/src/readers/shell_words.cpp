@@ -9,7 +9,7 @@ namespace {
 constexpr int kExpansionDepthMax = 16;
 
 std::string arithmetic_with_names(const std::string& text, const WordExpander& expander) {
-  if (text.contains('=') || text.contains("++") || text.contains("--"))
+  if (text.contains('=') || contains_any(text, "++ --"))
     expander.doubt("an assignment in $((...))");
   Words words;
   for (std::size_t at = 0; (at = text.find_first_not_of(' ', at)) != text.npos;) {

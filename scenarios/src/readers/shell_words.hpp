@@ -21,7 +21,7 @@ struct WordExpander {
     envsubst,  // Only $NAME and ${NAME} are replaced.
   };
 
-  ShellBudget& budget;
+  WorkBudget& budget;
   std::function<std::string(const std::string& name)> variable;
   std::function<std::string(const std::string& script)> output_of;
   std::function<void(const std::string& construct)> doubt;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/src/readers/reader_text.hpp"
 #include "scenarios/src/spec/cluster_input.hpp"
 
 namespace drydock::readers {
@@ -20,10 +21,12 @@ using scenarios::SourcedValue;
 inline constexpr const char* kStoreInMemory =
     "a store is in memory, so a power loss erases it. That is not simulated; put it on a disk.";
 
+inline constexpr const char* kUseDump =
+    "give --conf the output of `mqadmin getBrokerConfig` instead";
+
 // Adds a missing fact that --as-read supplies, unless `facts` has it. `remedy` is another way out.
-void add_doubt(
-    std::vector<MissingFact>& facts, const std::string& what,
-    const std::string& remedy = "give only the output of `mqadmin getBrokerConfig` with --conf");
+void add_doubt(std::vector<MissingFact>& facts, const std::string& what,
+               const std::string& remedy = kUseDump);
 
 // Reads a broker's command line, or the output of `jcmd PID VM.flags`. The last of several equal
 // flags counts, as in HotSpot. Throws scenarios::InputError.
@@ -37,10 +40,5 @@ void read_sysctl(const std::string& file, const std::string& text, ClusterInput&
 // file of a profile counts as active if it is in `named`. Throws scenarios::InputError.
 void read_spring_client(const std::vector<scenarios::Source>& files,
                         const std::vector<std::string>& named, ClusterInput& input);
-
-// Returns `text` in UTF-8, with spaces for the no-break spaces of a copy from a web page.
-std::string with_plain_blanks(const std::string& text);
-// Returns the lines of `text` in UTF-8, without the blanks around them.
-std::vector<std::string> trimmed_lines(const std::string& text);
 
 }  // namespace drydock::readers

@@ -7,7 +7,6 @@
 
 #include "engine/config/properties_file.hpp"
 #include "engine/config/property_value.hpp"
-#include "engine/types/json_input.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
 #include "scenarios/src/readers/sources.hpp"
 #include "scenarios/src/readers/yaml_tree.hpp"
@@ -79,9 +78,9 @@ std::string spring_value(const SpringKey& key, const std::string& place, std::st
   if (key.unit == nullptr && (is("false") || is("off") || is("no") || is("0"))) return "false";
   if (key.unit != nullptr && !value.empty() && value.find_first_not_of("0123456789") == value.npos)
     return fmt::format("{}{}", value, key.unit);
-  throw scenarios::InputError(single_line(fmt::format(
+  refuse_input(fmt::format(
       "{}: {} must be {}", place, key.key,
-      key.unit == nullptr ? "true or false" : "a whole number, without quotes or a unit")));
+      key.unit == nullptr ? "true or false" : "a whole number, without quotes or a unit"));
 }
 
 // A wrong separator, such as a full-width colon, leaves the value in the key. It may be a secret.
@@ -94,8 +93,7 @@ std::string name_in_key(const std::string& key) {
 bool may_affect_sends(std::string key) {
   for (char& c : key) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return key.contains("rocketmq") && key.contains("producer") &&
-         (key.contains("retry") || key.contains("timeout") || key.contains("latency") ||
-          key.contains("attempt"));
+         (contains_any(key, "retry timeout latency attempt"));
 }
 
 void add_spring_value(const SpringKey& key, const SpringLine& line,

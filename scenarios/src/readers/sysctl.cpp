@@ -4,10 +4,8 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <sstream>
 
 #include "engine/config/property_value.hpp"
-#include "engine/types/json_input.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/readers/sources.hpp"
@@ -30,7 +28,7 @@ struct SysctlLine {
 using SysctlLines = std::map<std::string, SysctlLine>;  // By key; the last line counts.
 
 [[noreturn]] void refuse_sysctl(const std::string& source, const std::string& why) {
-  throw scenarios::InputError(single_line(source + ": " + why));
+  refuse_input(source + ": " + why);
 }
 
 SysctlLines sysctl_lines(const std::string& file, const std::string& text) {
@@ -135,24 +133,6 @@ void add_kernel(const SysctlLine& line, ClusterInput& findings) {
 }
 
 }  // namespace
-
-std::string with_plain_blanks(const std::string& text) {
-  std::string plain;
-  for (const char c : utf8_text(text)) {
-    plain += c;
-    if (plain.ends_with("\u00a0")) plain.replace(plain.size() - 2, 2, " ");
-  }
-  return plain;
-}
-
-std::vector<std::string> trimmed_lines(const std::string& text) {
-  std::string unified = with_plain_blanks(text);
-  if (!unified.contains('\n')) std::ranges::replace(unified, '\r', '\n');
-  std::vector<std::string> lines;
-  std::istringstream stream(unified);
-  for (std::string line; std::getline(stream, line);) lines.emplace_back(trimmed(line));
-  return lines;
-}
 
 void read_sysctl(const std::string& file, const std::string& text, ClusterInput& findings) {
   const SysctlLines lines = sysctl_lines(file, text);

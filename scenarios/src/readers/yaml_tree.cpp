@@ -273,7 +273,8 @@ int Yaml::block_line() const { return node ? node->block_line : 0; }
 bool Yaml::is_list() const { return node && node->kind == YamlNode::Kind::list; }
 bool Yaml::has_tag() const { return node && node->tagged; }
 
-void Yaml::doubt_other_keys(std::string_view known, std::vector<MissingFact>& doubts) const {
+void Yaml::doubt_other_keys(std::string_view known, std::vector<MissingFact>& doubts,
+                            const char* remedy) const {
   std::vector<std::string> others;
   for (const Yaml& member : members()) {
     if (member.key.contains("\u00a0"))
@@ -281,15 +282,15 @@ void Yaml::doubt_other_keys(std::string_view known, std::vector<MissingFact>& do
     if (!is_among(member.key, known) && !member.key.starts_with("x-")) others.push_back(member.key);
   }
   if (others.empty()) return;
-  add_doubt(doubts, fmt::format("{}: Drydock does not understand the key {}",
-                                (*this)[others[0]].place(), fmt::join(others, " or ")));
+  add_doubt(doubts,
+            fmt::format("{}: Drydock does not understand the key {}", (*this)[others[0]].place(),
+                        fmt::join(others, " or ")),
+            remedy);
 }
 
 std::string Yaml::place() const { return fmt::format("{}:{}", file ? *file : "", line); }
 
-void Yaml::refuse(const std::string& why) const {
-  throw scenarios::InputError(single_line(place() + ": " + why));
-}
+void Yaml::refuse(const std::string& why) const { refuse_input(place() + ": " + why); }
 
 std::vector<Yaml> parse_yaml(const std::string& file, std::string_view bytes) {
   std::string text = with_joined_surrogates(utf8_text(bytes));

@@ -37,7 +37,8 @@ struct Yaml {
   bool is_list() const;
   bool has_tag() const;  // Returns true if it or a part of it has a tag such as !reset.
   // Adds a doubt for each member that is not among the words of `known` and is no x- extension.
-  void doubt_other_keys(std::string_view known, std::vector<MissingFact>& doubts) const;
+  void doubt_other_keys(std::string_view known, std::vector<MissingFact>& doubts,
+                        const char* remedy = kUseDump) const;
 
   std::string place() const;  // "FILE:LINE"
   // Throws scenarios::InputError with one line.

@@ -1,0 +1,73 @@
+// Finds what can change a broker outside its start script, and reports it as missing facts.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "scenarios/src/readers/container_start.hpp"
+
+namespace drydock::readers {
+
+void add_doubt(std::vector<MissingFact>& facts, const std::string& what,
+               const std::string& remedy) {
+  const std::string text = fmt::format("{}; {}, or add {} if that has no effect on the brokers",
+                                       what, remedy, kAsReadFlag);
+  if (std::ranges::count(facts, text, &MissingFact::text) == 0)
+    facts.push_back({text, kAsReadFlag});
+}
+
+// Of two -c, RocketMQ 4 takes the first and the script of RocketMQ 5 the last.
+void doubt_options(const Words& words, std::set<std::string>& doubts) {
+  int files = 0;
+  for (std::size_t i = words.size(); i-- > 1 && !words[i].ends_with("Startup");) {
+    const std::string name = words[i].substr(0, words[i].find_first_of("= "));
+    if (is_among(words[i - 1], "-n --namesrvAddr -c --configFile -pc")) continue;
+    if (name.contains(kUnknownText) || name.contains('$'))
+      doubts.insert("a variable among the options");
+    else if (is_among(name, "-c --configFile")
+                 ? ++files > 1
+                 : name.starts_with('-') && !is_among(name, "-n --namesrvAddr --enable-proxy -pc"))
+      doubts.insert(fmt::format("the {}option {}", files > 1 ? "second " : "", name));
+  }
+}
+
+// People often replace runbroker.sh only for its heap size.
+void doubt_replaced_programs(const Container& container, std::set<std::string>& doubts) {
+  for (const std::string& mount : container.mounts) {
+    const std::string name = last_path_part(mount);
+    const auto script = name == "runbroker.sh" ? container.mounted_file(mount) : std::nullopt;
+    if (script ? script->text.contains("user.home") || script->text.contains(".conf ")
+               : is_among(name, "mqbroker runbroker.sh docker-entrypoint.sh") ||
+                     (name.starts_with("rocketmq-") && name.ends_with(".jar")))
+      doubts.insert("the mounted " + name);
+  }
+}
+
+void doubt_shared_files(const std::vector<ContainerStart>& starts,
+                        std::vector<MissingFact>& doubts) {
+  for (const ContainerStart& start : starts) {
+    for (const ContainerStart& other : starts) {
+      for (const std::string& path : other.uses) {
+        if (&start == &other ||
+            std::ranges::none_of(start.changes, std::bind_front(is_at_or_below, path)))
+          continue;
+        add_doubt(doubts,
+                  fmt::format("{} can change {}, which RocketMQ uses in another container",
+                              start.subject, path),
+                  "mount it read-only there");
+        break;
+      }
+    }
+    for (const MissingFact& fact : start.doubts) {
+      if (std::ranges::count(doubts, fact.text, &MissingFact::text) == 0) doubts.push_back(fact);
+    }
+  }
+}
+
+void doubt_reconfiguration(const scenarios::Source& file, std::vector<MissingFact>& doubts) {
+  for (const std::string& line : trimmed_lines(file.text)) {
+    if (!line.starts_with('#') && line.contains("updateBrokerConfig"))
+      return add_doubt(doubts, file.file + ": Drydock does not apply mqadmin updateBrokerConfig");
+  }
+}
+
+}  // namespace drydock::readers
