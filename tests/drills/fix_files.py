@@ -146,7 +146,7 @@ def deployments(session: Session) -> None:
     project(session, "one", "b.conf", more="tmpfs: /home/rocketmq/store/commitlog, ")
     fixed = Fixed(session, "one", "power-loss")
     session.check("a missing fact stays missing", fixed.test("power-loss").returncode == 4, fixed.shown)
-    project(session, "one", "b.conf", command="sh -c 'sed -i /flush/d /b.conf; sh mqbroker -c /b.conf'")
+    project(session, "one", "b.conf", command="sh -c 'sed /flush/d /b.conf >/b; sh mqbroker -c /b'")
     fixed = Fixed(session, "one", "power-loss")
     session.check("a script that would undo the patch prevents it",
                   "fix-cluster.json" in fixed.files and "fix.patch" not in fixed.files, fixed.shown)

@@ -67,7 +67,8 @@ RARE = {
         sed s/1/2/ b.conf > b.conf   sed s/1/2/ b.conf > n.conf && mv n.conf b.conf   rm -f <F>
         sed -i.bak s/1/2/ <F>   sed -ir 's/1+/2/' <F>   sed -ri 's/(1|2)0/\15/g' <F>   sed -i 1d <F>
         sed -i '$a <K>=<N>' <F>   sed -i -e s/1/2/ -e s/2/3/2 <F>   sed -n 'w b.conf' t.conf
-        sed -i 's/=\(.\)/=\1\1/' <F>   awk '{print > "b.conf"}' t.conf   cp -n t.conf b.conf   cp -r $C/more/. .
+        sed -i 's/=\(.\)/=\1\1/' <F>   awk '{print > "b.conf"}' t.conf   cp -n t.conf b.conf
+        cp -r $C/more/. .
         cp $C/more/b.conf .   cp $C/more/* .   ln -sf t.conf b.conf   echo b.conf | xargs sed -i s/1/2/
         find . -name b.conf -exec sed -i s/1/2/ {} +   ( cd $C/more; <S> )   pushd $C/more   cd $C/more
         ( f() { A=9; } )   echo 'echo <K>=<N> >> b.conf' | bash   bash -c 'echo <K>=1$B$1 >> b.conf' x <N>

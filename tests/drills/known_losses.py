@@ -14,7 +14,7 @@ def reports(session: Session) -> None:
         for drills in (["quarterly/failover", "quarterly/controller"], ["quarterly/failover"], []):
             for release in (safe, affected):
                 done = session.run("run", *drills, "--conf", ROOT / "docs/examples" / mode, *SMALL,
-                                   "--rocketmq", release, "--out", release)
+                                   "--separate-hosts", "--rocketmq", release, "--out", release)
                 session.check(f"{drills or 'the main job'}, {mode}, {release}: names the loss if it applies",
                               done.returncode in (0, 1) and (loss in done.stdout) == (release == affected),
                               done.stdout + done.stderr)

@@ -7,7 +7,7 @@ import base64
 import json
 import sys
 
-from command_test import main
+from command_test import ROOT, main
 from deployments import MASTER, SLAVE, STORE, compose, equal, imported, machines, missing, mounting
 from deployments import refused, reported, setting, values, write
 
@@ -32,10 +32,15 @@ def compose_doubts(session):
         ({"command": "mqbroker -n a:1;b:1 -c /c/b.conf"}, "unquoted ';'"),
         ({"command": "mqbroker -c /c/b.conf -c /x"}, "second option -c"),
         ({"command": "./mqbroker-own -c /c/b.conf"}, "the command mqbroker-own"),
-        ({"volumes": ["./c:/c", "./x:/bin/mqbroker"]}, "the mounted mqbroker"),
-        (script(f"rm -rf {STORE}/*"), "may remove or move its store"),
+        ({"volumes": ["./c:/c", "./x:/bin/mqbroker"]}, "the replaced mqbroker"),
+        ({"volumes": ["./c:/c", "./c/b.conf:/bin/runbroker.sh"]}, "the replaced runbroker.sh"),
+        ({"command": f"sh -c 'mqbroker -c /c/b.conf || rm -r {STORE}'"}, "its store"),
+        (script(f"trap 'rm -r {STORE}' EXIT"), "its store"),
+        ({"environment": ["JAVA_OPT_EXT=-Duser.home=/dev/shm"]}, "in memory"),
+        ({"environment": ["LD_PRELOAD=x.so"]}, "LD_PRELOAD"),
+        (script(f"rm -rf {STORE}/*"), "its store"),
         (script("mqadmin updateBrokerConfig -k a -v b"), "updateBrokerConfig"),
-        (script("echo a=b >>/c/b.conf") | mounting("c/b.conf"), "read-only file /c/b.conf"),
+        (script("echo a=b >>/c/b.conf") | mounting("c/b.conf"), "/c/b.conf, which is mounted read-only"),
         (script("sed -i s/a/b/ /c/b.conf") | {"volumes": ["./c/b.conf:/c/b.conf"]}, "this use of sed"),
         (script("echo flushDiskType=$${F:-SYNC_FLUSH} >>/c/b.conf") | {"image": "x:5.3.3"}, "flushDiskType"),
         (script("echo storePathRootDir=s >>/c/b.conf; cd /m") | {"tmpfs": "/m"}, "in memory"),
@@ -45,6 +50,8 @@ def compose_doubts(session):
     for command, wanted in (("sed -i s/a/b/ /d/b.conf", True), ("/tune", True), ("chown 1 /d", False)):
         files = compose(a=SOUND, init={"image": "busybox", "command": command, "volumes": ["./c:/d"]})
         reported(session, f"another service runs {command}", files, "missing", "init can change", wanted)
+    files = compose(a=SOUND, init={"image": "busybox", "command": "/tune", "volumes_from": ["a"]})
+    reported(session, "another service borrows the mounts", files, "missing", "volumes_from")
 
 
 def accepting(session):
@@ -64,7 +71,8 @@ def broken_clusters(session):
     write(session, {"c/b.conf": MASTER, "s": SLAVE, "moved": "storePathRootDir=/d\n"})
     for keys, text in (
         ({"restart": "no"}, "nothing restarts a or b"),
-        ({"environment": {}}, "has no name server"),
+        ({"environment": {}}, "reaches no name server"),
+        ({"environment": ["NAMESRV_ADDR=localhost:9876"]}, "reaches no name server"),
         ({"ports": ["10911:10911"]}, "both publish the port 10911"),
         ({"network_mode": "host"}, "both use the port"),
     ):
@@ -78,8 +86,11 @@ def broken_clusters(session):
     for line, shared in (("localhost:9876", True), ("localhost:9876;n:9876", False)):
         files = {"m": f"{MASTER}namesrvAddr={line}\n", "s": f"{SLAVE}namesrvAddr={line}\n"}
         equal(session, f"one host with {line}", all(machines(imported(session, files))), shared)
-    write(session, {"m": MASTER, "s": SLAVE + "haMasterAddress=127.0.0.1:10912\n"})
-    session.expect("a master on loopback", ["check", "--conf=m", "--conf=s"], 0, "only loopback")
+    for line in ("haMasterAddress=127.0.0.1:10912", "brokerIP2=127.0.0.1"):
+        write(session, {"m": MASTER, "s": SLAVE + line})
+        session.expect(line, ["check", "--conf=m", "--conf=s"], 0, "only loopback")
+    run = ["run", "--conf", ROOT / "docs/examples/dledger", "--faults=destroyed", "--seed=1", "--fix-out=f"]
+    session.expect("peers on loopback are lost together", [*run, "--expect=acked_loss=0"], 1, "To test")
 
 
 def item(kind, name, space=None, **members):
@@ -129,7 +140,7 @@ def manifest_forms(session):
     rule = {"key": "kubernetes.io/hostname", "operator": "In", "values": ["a"]}
     pin = {"nodeAffinity": {"required": {"nodeSelectorTerms": [{"matchExpressions": [rule]}]}}}
     specs = {"a": {"claimRef": {"name": "backup"}}, "b": pin, "c": pin}
-    disks = [item("PersistentVolume", n, spec=spec | {"storageClassName": "disk"}) for n, spec in specs.items()]
+    disks = [item("PersistentVolume", n, spec=specs[n] | {"storageClassName": "disk"}) for n in specs]
     cluster = imported(session, manifest(nameless, pair, *disks))
     equal(session, "volumes on one node", machines(cluster), ["the node a"] * 2)
 
@@ -138,7 +149,11 @@ def manifest_doubts(session):
     init = {"name": "i", "command": ["/tune"], "volumeMounts": [{"name": "store", "mountPath": "/s"}]}
     home = {"image": "own/mq:5.3.3", "env": [{"name": "JAVA_OPTS", "value": "-Duser.home=/home/rocketmq"}]}
     old = item("Broker", "b", spec={"replicationMode": "SYNC"}, apiVersion="rocketmq.apache.org/v1alpha1")
+    own = {"env": [{"name": "P", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}]}
+    own |= {"command": ["mqbroker"], "volumeMounts": [{"mountPath": STORE, "subPathExpr": "$(P)"}]}
+    own["volumeMounts"][0]["name"] = "store"
     for objects, text in (
+        ([brokers(None, own) | {"kind": "Deployment"}], "an empty store"),
         ([brokers(initContainers=[init])], "mq-0/i can change"),
         ([brokers(runtimeClassName="x")], "the key runtimeClassName"),
         ([brokers(None, {"lifecycle": {"preStop": {"exec": {"command": ["/wipe"]}}}})], "hook preStop"),
@@ -152,10 +167,12 @@ def manifest_doubts(session):
     for resources, wanted in (("m.json", []), ("m.json, ../base", ["--as-read"]), ("", ["--as-read"])):
         files = manifest(brokers()) | {"kustomization.yaml": f"resources: [{resources}]\n"}
         equal(session, f"a Kustomization of [{resources}]", missing(imported(session, files, ".")), wanted)
+    files = {"d/m.json": manifest(brokers())["m.json"], "d/app/kustomization.yaml": "namePrefix: x\n"}
+    equal(session, "another Kustomization", set(missing(imported(session, files, "d"))), {"--as-read"})
     sources = [{"configMapRef": {"name": name}} for name in ("env", "absent")]
     for name in ("b", "HOSTNAME"):
         keys = {"command": ["mqbroker", "-c", f"/c/$({name})"], "envFrom": sources}
-        refused(session, manifest(settings("env", "b"), brokers(None, keys)), f"$({name}) is not in the files")
+        refused(session, manifest(settings("env", "b"), brokers(None, keys)), f"$({name}) is not in")
 
 
 def spring_forms(session):

@@ -93,7 +93,8 @@ def project_case(rng, folder):
     services = json.loads(done.stdout)["services"] if done.returncode == 0 else {}
     found = []
     for service in services.values():
-        found += [value_in_container(folder, service, services)] * service.get("deploy", {}).get("replicas", 1)
+        replicas = service.get("deploy", {}).get("replicas", 1)
+        found += [value_in_container(folder, service, services)] * replicas
     return read(folder, *project.named or "."), {KEY: sorted(each for each in found if each is not None)}
 
 

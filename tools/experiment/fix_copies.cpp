@@ -94,8 +94,9 @@ scenarios::UserConfigurations write_fix_copies(const std::string& directory,
           readers::cluster_file_json(copy, fixed.cluster.release)
                   .dump(1, ' ', false, scenarios::Json::error_handler_t::replace) +
               "\n");
-    const std::string part =
-        first_difference(fixed.cluster, scenarios::read_cluster({.conf = {directory}}));
+    const std::string part = first_difference(
+        fixed.cluster, scenarios::read_cluster(
+                           {.conf = {directory}, .separate_hosts = fixed.options.separate_hosts}));
     if (!part.empty())
       throw scenarios::InputError("the copies differ from the simulated fix in " + part);
   } catch (const scenarios::InputError& error) {

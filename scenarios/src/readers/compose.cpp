@@ -84,6 +84,9 @@ std::vector<StartedProcess> processes_in(const ComposeService& service, const st
   for (StartedProcess process : start.processes) {
     using enum StartedProcess::Kind;
     process.conf.machine = service.machine;
+    const std::string servers = scenarios::value_of(process.conf, "namesrvAddr");
+    process.lacks_name_server |= is_loopback_host(servers) && !servers.contains(';') &&
+                                 service.network_mode.empty() && start.processes.size() == 1;
     if (process.kind == broker &&
         std::ranges::count(process.missing, "", &MissingFact::supplied_by) > 0 &&
         !scenarios::is_broker_file(process.conf))
@@ -128,15 +131,19 @@ void check_compose_broker(const ComposeProcess& broker, SharedResources& shared,
                           ClusterInput& input) {
   const ComposeService& service = *broker.service;
   const std::string subject = service.container.place + ": " + service.container.name;
-  const std::string known = broker.started.home;
+  Words homes = {"/home/rocketmq", "/root"};  // An unknown image can have any of these.
+  for (const auto& [path, mount] : service.mounts) {
+    if (path.ends_with("/store")) homes.push_back(path + "/..");
+  }
+  if (!broker.started.home.empty()) homes = {broker.started.home};
   const auto release = release_for(input.values[kReleaseName].text).value_or(kDefaultRelease);
   std::vector<std::string> lost;
   Words resources;
-  for (const std::string& home : known.empty() ? Words{"/home/rocketmq", "/root"} : Words{known}) {
+  for (const std::string& home : homes) {
     std::string& unmounted = lost.emplace_back();
     for (const std::string& path : store_directories(broker.started, release, home)) {
       const std::optional<ComposeMount> mount = mount_at(service, path);
-      if (mount && mount->in_memory)
+      if (mount ? mount->in_memory : is_memory_path(path))
         return input.missing.push_back({service.container.place + ": " + kStoreInMemory});
       if (!mount && unmounted.empty() && !has_placeholder(path))
         unmounted = path.substr(0, path.find('#'));
@@ -145,7 +152,7 @@ void check_compose_broker(const ComposeProcess& broker, SharedResources& shared,
   }
   for (const std::string& port : service.published_ports)
     resources.push_back("publish the port " + port);
-  if (service.host_network)
+  if (service.network_mode == "host")
     std::ranges::move(port_resources(broker.started.conf), std::back_inserter(resources));
   shared.claim(service.machine, service.container.place, service.container.name, resources, input);
   if (broker.started.lacks_name_server)
@@ -239,7 +246,8 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
         processes_in(service, project, host, budget, starts.emplace_back());
     const bool matters = !started.empty() || service.container.image.text.contains("/rocketmq:");
     if (matters && !service.refusal.empty()) refuse_input(service.refusal);
-    if (matters) std::ranges::copy(service.doubts, std::back_inserter(starts.back().doubts));
+    if (matters || service.borrows_mounts)
+      std::ranges::copy(service.doubts, std::back_inserter(starts.back().doubts));
     if (started.empty()) {
       input.ignored.push_back(
           fmt::format("{}: the service {}", service.container.place, service.container.name));

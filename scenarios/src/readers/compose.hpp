@@ -33,8 +33,9 @@ struct ComposeService {
   bool one_per_node = false;
   std::string inactive_profile;  // It is set if the service starts only with that profile.
   std::vector<std::string> published_ports;
-  bool host_network = false;
+  std::string network_mode;
   bool restarts = false;
+  bool borrows_mounts = false;
   // These two matter only if the service runs RocketMQ.
   std::vector<MissingFact> doubts;
   std::string refusal;

@@ -397,7 +397,7 @@ class ComposeReader {
     service.container.image = {text(image), image ? image.place() : place};
     service.container.working_directory = text(last(layers, {"working_dir"}));
     service.doubts = doubts_;
-    service.host_network = text(last(layers, {"network_mode"})) == "host";
+    service.network_mode = text(last(layers, {"network_mode"}));
     read_replicas(layers, service);
     read_placement(layers, service);
     service.inactive_profile = inactive_profile(layers);
@@ -409,6 +409,7 @@ class ComposeReader {
       read_mounts(layer, service);
       layer.doubt_other_keys(kServiceKeys, service.doubts);
       layer["deploy"].doubt_other_keys(kDeployKeys, service.doubts);
+      service.borrows_mounts |= layer["volumes_from"].is_list();
       if (layer.has_tag()) service.refusal = layer.place() + ": " + kTagRefusal;
     }
     for (const Yaml& entry : appended(layers, {"ports"})) {

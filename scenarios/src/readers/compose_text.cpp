@@ -93,7 +93,7 @@ void Interpolation::read_env(const scenarios::Source& file, ComposeVariables& in
     const std::size_t next = value.find_first_not_of(" \t", end + 1);
     if (name.contains(' ') ||
         (quoted && (end >= value.size() || (next != value.npos && value[next] != '#'))))
-      own.refuse("is not NAME=VALUE; check the quotes");
+      own.refuse("this line is not NAME=VALUE; check the quotes");
     const std::string text(quoted ? value.substr(1, end - 1) : trimmed(value.substr(0, end)));
     into[name] = {quoted && text.find_first_of("\\\n") != text.npos ? kUnknownWord
                   : value[0] == '\''                                ? text

@@ -264,7 +264,9 @@ StartedProcess started_process(const Container& container, const ShellTrace& tra
   const std::string why = take_started_conf(container, trace, start, process);
   std::set<std::string> doubts = trace.doubts;
   doubt_options(start.words, doubts);
-  doubt_replaced_programs(container, doubts);
+  for (const std::string& path : container.mounts) doubt_replaced_program(path, doubts);
+  for (const auto& [path, file] : trace.written) doubt_replaced_program(path, doubts);
+  if (start.variables.contains("LD_PRELOAD")) doubts.insert("LD_PRELOAD");
   const std::string unread =
       doubts.empty() ? ""
                      : fmt::format("Drydock does not understand {}", fmt::join(doubts, " or "));
@@ -347,7 +349,7 @@ ContainerStart read_container_start(const Container& container) {
   if (named && hidden && std::ranges::count(trace.starts, *named, &TracedStart::kind) == 0)
     trace.starts.push_back(
         {.kind = *named, .variables = container.environment, .receives_sigterm = true});
-  ContainerStart result{.subject = container.place + ": " + container.name,
+  ContainerStart result{.subject = container.place + ": the container " + container.name,
                         .written = trace.written,
                         .work = trace.work,
                         .understood = understood};
@@ -358,7 +360,8 @@ ContainerStart read_container_start(const Container& container) {
               fmt::format("{} may start a broker with {}", result.subject, *trace.doubts.begin()));
   if (trace.moves_files &&
       std::ranges::count(trace.starts, ProcessKind::broker, &TracedStart::kind) > 0)
-    add_doubt(result.doubts, result.subject + " may remove or move its store when it starts",
+    add_doubt(result.doubts,
+              result.subject + " removes, moves or links files, which may include its store",
               "check the script");
   std::map<ProcessKind, std::size_t> uncertain;
   for (const TracedStart& start : trace.starts) {

@@ -64,9 +64,9 @@ struct ContainerStart {
   bool understood = true;
 };
 
-// These add the names of the options and of the mounted programs that are not understood.
+// These add the names of the options and of the replaced programs that are not understood.
 void doubt_options(const Words& words, std::set<std::string>& doubts);
-void doubt_replaced_programs(const Container& container, std::set<std::string>& doubts);
+void doubt_replaced_program(const std::string& path, std::set<std::string>& doubts);
 // Adds a doubt for each container that can change a file or a store that another one uses.
 void doubt_shared_files(const std::vector<ContainerStart>& starts,
                         std::vector<MissingFact>& doubts);

@@ -30,16 +30,11 @@ void doubt_options(const Words& words, std::set<std::string>& doubts) {
   }
 }
 
-// People often replace runbroker.sh only for its heap size.
-void doubt_replaced_programs(const Container& container, std::set<std::string>& doubts) {
-  for (const std::string& mount : container.mounts) {
-    const std::string name = last_path_part(mount);
-    const auto script = name == "runbroker.sh" ? container.mounted_file(mount) : std::nullopt;
-    if (script ? script->text.contains("user.home") || script->text.contains(".conf ")
-               : is_among(name, "mqbroker runbroker.sh docker-entrypoint.sh") ||
-                     (name.starts_with("rocketmq-") && name.ends_with(".jar")))
-      doubts.insert("the mounted " + name);
-  }
+void doubt_replaced_program(const std::string& path, std::set<std::string>& doubts) {
+  const std::string name = last_path_part(path);
+  if (is_among(name, "mqbroker runbroker.sh docker-entrypoint.sh") ||
+      (name.starts_with("rocketmq-") && name.ends_with(".jar")))
+    doubts.insert("the replaced " + name);
 }
 
 void doubt_shared_files(const std::vector<ContainerStart>& starts,
@@ -50,10 +45,12 @@ void doubt_shared_files(const std::vector<ContainerStart>& starts,
         if (&start == &other ||
             std::ranges::none_of(start.changes, std::bind_front(is_at_or_below, path)))
           continue;
-        add_doubt(doubts,
-                  fmt::format("{} can change {}, which RocketMQ uses in another container",
-                              start.subject, path),
-                  "mount it read-only there");
+        add_doubt(
+            doubts,
+            fmt::format(
+                "{} can change the file or volume {}, which RocketMQ uses in another container",
+                start.subject, path),
+            "mount it read-only there");
         break;
       }
     }

@@ -127,10 +127,12 @@ class MachineNames {
 
 // Returns a key with which the broker reaches its peers only through loopback, or an empty string.
 // A name server counts only if another broker has to find this one there.
-std::string loopback_key(const scenarios::UserConfiguration& file, bool with_name_servers) {
+std::string loopback_key(const scenarios::UserConfiguration& file, bool several,
+                         bool with_name_servers) {
   for (const auto& [key, used] : {std::pair("dLegerPeers", dledger_members(file).size() > 1),
                                   {"controllerAddr", is_controlled(file)},
-                                  {"haMasterAddress", true},
+                                  {"haMasterAddress", several},
+                                  {"brokerIP2", several},
                                   {"namesrvAddr", with_name_servers}}) {
     const std::vector<ListedProcess> listed = listed_processes(file, key);
     if (used && !listed.empty() &&
@@ -150,7 +152,7 @@ void place_broker(scenarios::UserConfiguration& file, const scenarios::UserConfi
   const bool alone = std::ranges::count_if(files, std::not_fn(scenarios::is_controller_file)) == 1;
   if (alone && addresses[0] == kLoopbackMachine) addresses[0].clear();
   if (file.machine.empty() && addresses[0].empty() && addresses.back().empty() &&
-      !loopback_key(file, !alone).empty())
+      !loopback_key(file, !alone, !alone).empty())
     addresses.emplace_back(kLoopbackMachine);
   for (const std::string& address : addresses) names.join(file.machine, address);
 }
@@ -258,7 +260,7 @@ void require_controllers(const std::string& place, ClusterInput& input) {
 
 void doubt_loopback(ClusterInput& input) {
   for (const scenarios::UserConfiguration& file : input.conf) {
-    const std::string key = loopback_key(file, false);
+    const std::string key = loopback_key(file, input.conf.size() > 1, false);
     const bool together =
         !file.machine.empty() &&
         (input.lists_all_brokers ||
@@ -282,8 +284,8 @@ void SharedResources::claim(const std::string& scope, const std::string& place,
     const auto [first, added] = owners.emplace(std::pair(scope, resource), broker);
     if (added || !reported.insert(resource[0]).second) continue;
     scenarios::add_once(input.warnings,
-                        fmt::format("{}: {} and {} both {}, which only one broker can do. Drills "
-                                    "give each its own; do the same.",
+                        fmt::format("{}: {} and {} both {}, so only one of them can start. Drills "
+                                    "ignore this conflict. Change it for one broker.",
                                     place, first->second, broker, resource));
   }
 }

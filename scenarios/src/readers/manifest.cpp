@@ -32,11 +32,18 @@ void check_kustomizations(const std::vector<Yaml>& objects, std::vector<MissingF
     given.insert(joined_path(*object.file + (lists ? "/.." : "")));
     if (!lists) continue;
     listed.insert(joined_path(*object.file + "/.."));
+    // One in a subdirectory may belong to another service.
+    const bool outermost = std::ranges::all_of(objects, [&object](const Yaml& each) {
+      return each.file->starts_with(object.file->substr(0, object.file->rfind('/') + 1));
+    });
     for (const Yaml& member : object.members()) {
-      if (!is_among(
+      if (is_among(
               member.key,
               "apiVersion commonAnnotations commonLabels kind labels metadata namespace resources"))
+        continue;
+      if (outermost)
         member.refuse(fmt::format("Drydock does not apply {}; {}", member.key, kRemedy));
+      add_doubt(doubts, member.place() + ": Drydock does not apply " + member.key, kRemedy);
     }
     for (const Yaml& item : object["resources"].items())
       listed.insert(joined_path(*object.file + "/../" + item.text()));

@@ -304,10 +304,16 @@ class PodReader {
     const Yaml node = pinned_node(workload_.spec);
     process.conf.machine = node ? "the node " + node.text() : "the pod " + name_;
     process.lacks_name_server &= !workload_.of_operator;  // The operator finds its NameService.
-    const std::string store = store_directories(process, kDefaultRelease, process.home).front();
+    Words places = store_directories(process, kDefaultRelease, process.home);
+    for (std::string& place : places) {
+      place = path_in_volume(spec, place);
+      if (place.contains(kUnknownText) || (kind_ == "Deployment" && place.contains(name_)))
+        add_doubt(objects_.doubts,
+                  spec.place() + ": a new pod may get another path, and so an empty store",
+                  "use a fixed path");
+    }
     processes_.push_back({process, spec, name_, container_.image,
-                          on_host_network() ? process.conf.machine : name_,
-                          path_in_volume(spec, store)});
+                          on_host_network() ? process.conf.machine : name_, places.front()});
   }
 
   // The source is getBrokerStatefulSet in apache/rocketmq-operator.

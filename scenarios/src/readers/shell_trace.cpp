@@ -63,6 +63,19 @@ std::string either_text(const std::string& before, const std::string& after) {
   return text;
 }
 
+// Removes the name of `set` or of a shell, and its options. Returns the letters of those.
+std::string take_options(Words& words, std::set<std::string>& doubts) {
+  std::string letters;
+  auto word = words.begin() + 1;
+  for (; word != words.end() && (word->find_first_of("-+") == 0 || letters.ends_with('o')); ++word)
+    letters += *word == "errexit" ? "e" : is_among(*word, "pipefail nounset xtrace") ? "x" : *word;
+  if (letters.find_first_not_of("-+acelouvx") != letters.npos ||
+      (letters.contains("--") && words[0] == "set"))
+    doubts.insert(words[0] + " " + letters);
+  words.erase(words.begin(), word);
+  return letters;
+}
+
 class ShellTracer {
  public:
   explicit ShellTracer(const Container& container)
@@ -92,6 +105,7 @@ class ShellTracer {
     Words arguments = {};
     std::map<std::string, const ShellCommand*> functions = {};
     bool first_process = true;  // The container's runtime sends SIGTERM to this one.
+    bool exports_all = false;
     bool stops_on_error = false;
     bool may_have_failed = false;
     Truth exited = Truth::no;
@@ -128,7 +142,7 @@ class ShellTracer {
 
   void assign(const std::string& name, std::string value, bool exports = false) {
     if (is_among(name, "IFS CDPATH BASH_ENV")) doubt("the variable " + name);
-    const bool hidden = !shell_.exported.contains(name) && exports;
+    const bool hidden = !shell_.exported.contains(name) && (exports || shell_.exports_all);
     if (in_doubt() && (hidden || variable(name) != value)) value = kUnknownWord;
     shell_.variables[name] = {value, container_.place};
     if (hidden) shell_.exported.insert(name);
@@ -170,9 +184,10 @@ class ShellTracer {
         contains_any(word + "$", ".log$ .out$ .pid$"))
       return;
     const auto contains_path = std::bind_front(is_at_or_below, path);
-    if (path == kUnknownWord || path.starts_with("/dev/") ||
-        std::ranges::any_of(container_.read_only, contains_path))
-      return void(doubt("a write to the unknown or read-only file " + word));
+    if (path == kUnknownWord || path.starts_with("/dev/"))
+      return void(doubt("a write to a device or to an unknown path"));
+    if (std::ranges::any_of(container_.read_only, contains_path))
+      return void(doubt("a write to " + path + ", which is mounted read-only,"));
     if (last_use_[path] >= since) doubt("a command that both uses and writes " + word);
     const bool is_new =
         removed_.contains(path) || (path.starts_with("/tmp/") && !file(path) &&
@@ -372,7 +387,7 @@ class ShellTracer {
       return called(words, [&] { return follow(*shell_.functions.at(words[0]), kUnknownWord); });
     if (is_among(words[0], kShellCommands)) return builtin(words);
     const bool shell = is_among(last_path_part(words[0]), "sh bash ash dash");
-    const std::string options = shell ? take_options(words) : "";
+    const std::string options = shell ? take_options(words, trace_.doubts) : "";
     if (words.empty()) return doubt("a shell that reads its input");
     const std::string path = std::exchange(words[0], last_path_part(words[0]));
     const bool inline_script = options.contains('c');
@@ -384,6 +399,7 @@ class ShellTracer {
       const std::string text = inline_script ? path : content(path);
       drop_unexported();
       shell_.functions.clear();
+      shell_.exports_all = options.contains('a');
       shell_.first_process = first_process;
       shell_.stops_on_error =
           options.contains('e') || (text.starts_with("#!") && text.find(" -") < text.find('\n'));
@@ -391,22 +407,6 @@ class ShellTracer {
                               words.end());
       return script(text, inline_script);
     });
-  }
-
-  // Removes the name of `set` or of a shell, and its options. Returns the letters of those.
-  std::string take_options(Words& words) {
-    std::string letters;
-    auto word = words.begin() + 1;
-    for (; word != words.end() && (word->find_first_of("-+") == 0 || letters.ends_with('o'));
-         ++word)
-      letters += *word == "errexit"                           ? "e"
-                 : is_among(*word, "pipefail nounset xtrace") ? "x"
-                                                              : *word;
-    if (letters.find_first_not_of("-+celouvx") != letters.npos ||
-        (letters.contains("--") && words[0] == "set"))
-      doubt("these options of " + words[0]);
-    words.erase(words.begin(), word);
-    return letters;
   }
 
   // Follows a function or a sourced file, with the arguments after the first word.
@@ -432,7 +432,7 @@ class ShellTracer {
           {kind, words, shell_.variables,
            path.empty() || removed_.contains(absolute(path)) ? std::nullopt : file(path),
            !in_doubt(), traps_ || (first_process && words[0] == "java"), shell_.directory});
-      return ShellResult();
+      return unknown();
     });
   }
 
@@ -460,13 +460,17 @@ class ShellTracer {
       shell_.directory =
           in_doubt() || first.empty() || first[0] == '-' ? kUnknownWord : absolute(first);
     if (name == "set") {
-      const std::string options = take_options(words);
-      if (!words.empty()) return doubt("this use of set");
+      const std::string options = take_options(words, trace_.doubts);
+      if (!words.empty() || (options.contains('a') && in_doubt())) return doubt("this use of set");
+      if (options.contains('a')) shell_.exports_all = options.starts_with('-');
       if (options.contains('e') && options.contains('-')) shell_.stops_on_error = true;
     }
-    if (name == "trap" &&
-        has(shell_.first_process ? "DEBUG ERR RETURN" : "DEBUG ERR RETURN EXIT 0"))
-      return doubt("this trap");
+    if (const std::size_t step = step_; name == "trap" && first != "-") {
+      ++conditions_;
+      in_child([&] { return script(first); });
+      --conditions_;
+      if (last_write_ > step || has("DEBUG ERR RETURN")) doubt("this use of trap");
+    }
     if (name == "trap" && shell_.first_process && has("TERM SIGTERM 15")) {
       traps_ = true;
       for (TracedStart& started : trace_.starts) started.receives_sigterm = true;
