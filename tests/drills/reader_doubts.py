@@ -133,6 +133,9 @@ def manifest_forms(session):
     ):
         cluster = imported(session, manifest(*objects) | {"app.yaml": "kind: {{ .Values.kind }}\n"}, ".")
         equal(session, name, (setting(cluster, "flushDiskType"), missing(cluster)), (["ASYNC_FLUSH"], []))
+    text = manifest(brokers())["m.json"]
+    refused(session, {"m.json": f"```\n{text}\n```"}, "m.json:1: invalid", ".")
+    equal(session, "any list", len(imported(session, {"m.json": text.replace("List", "list")})["conf"]), 1)
     pair = brokers({"configMap": {"name": "any"}}, replicas=2)
     nameless = settings("any", "flushDiskType=SYNC_FLUSH")
     reported(session, "pods on one share", manifest(nameless, pair), "warnings", "both keep")

@@ -207,14 +207,13 @@ class ComposeReader {
   void read_env_file(const Yaml& entry, ComposeVariables outer, ComposeService& service) {
     Container& container = service.container;
     const Yaml path = long_or_short(entry, "path");
+    entry.doubt_other_keys("path required", service.doubts, kUseComposeConfig);
     for (const auto& [name, value] : scopes_.front())
       budget_.spend(name.size() + (outer[name] = value).text.size());
     try {
       const auto file = host_(host_path(path, text(path)));
-      if (file && !entry["format"])
-        return Interpolation{budget_, outer}.read_env(*file, container.environment);
-      if (!file && entry["required"].text() == "false" && !text(path).contains(kUnknownText))
-        return;
+      if (file) return Interpolation{budget_, outer}.read_env(*file, container.environment);
+      if (entry["required"].text() == "false" && !text(path).contains(kUnknownText)) return;
     } catch (const scenarios::InputError& error) {
       service.refusal = error.what();
     }

@@ -121,7 +121,7 @@ bool is_nested_yaml(const std::string& text) {
 FileKind file_kind(const scenarios::Source& file) {
   const std::string text = with_plain_blanks(file.text);
   if (text.starts_with("#!/")) return FileKind::unknown;
-  if (is_json_object(text)) {
+  if (is_json_object(text) || (file.file.ends_with(".json") && text.contains("apiVersion"))) {
     return text.contains("apiVersion")     ? FileKind::manifest
            : text.contains("\"services\"") ? FileKind::compose
                                            : FileKind::unknown;

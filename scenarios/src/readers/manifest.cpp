@@ -16,7 +16,8 @@ constexpr std::int64_t kBrokerPodsMax = 256;
 constexpr std::size_t kBrokerWorkloadsMax = 64;
 
 void collect_objects(const Yaml& value, std::vector<Yaml>& objects) {
-  if (!value["kind"].text().ends_with("List")) return objects.push_back(value);
+  if (!value["kind"].text().ends_with("List") && !value["items"].is_list())
+    return objects.push_back(value);
   for (const Yaml& item : value["items"].items()) collect_objects(item, objects);
 }
 
