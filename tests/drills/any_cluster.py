@@ -135,7 +135,7 @@ def one_rule(session):
 
 
 def shared_host(session):
-    for address, more, expected in (("192.0.2.1", [], {"destroyed"}), ("127.0.0.1", [], set()),
+    for address, more, expected in (("192.0.2.1", [], {"destroyed"}), ("127.0.0.1", [], {"destroyed"}),
                                     ("192.0.2.1", ["--separate-hosts"], set())):
         common = SYNC + f"brokerName=a\ninSyncReplicas=2\nbrokerIP1={address}\n"
         write(session, {f"three/{i}.conf": common + f"brokerId={i}\nbrokerRole={role}\n"

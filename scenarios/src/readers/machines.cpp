@@ -165,8 +165,9 @@ void check_shared_addresses(ClusterInput& input) {
     Words resources = port_resources(file);
     if (!input.lists_all_brokers)
       resources.push_back(store_resource(uncommented_value(file, "storePathRootDir")));
-    const std::string scope =
-        input.lists_all_brokers ? machine_at(uncommented_value(file, "brokerIP1")) : file.machine;
+    const std::string address = uncommented_value(file, "brokerIP1");
+    if (input.lists_all_brokers && machine_at(address).empty()) continue;
+    const std::string scope = input.lists_all_brokers ? address : file.machine;
     shared.claim(scope, "On one host (unless you add --separate-hosts)", file.file, resources,
                  input);
   }
@@ -294,7 +295,7 @@ void SharedResources::claim(const std::string& scope, const std::string& place,
 Words port_resources(const scenarios::UserConfiguration& file) {
   const std::string stated = uncommented_value(file, "listenPort");
   const int port = parse_decimal<std::uint16_t>(stated.empty() ? "10911" : stated).value_or(0);
-  if (port == 0) return {};
+  if (port == 0 || !machine_at(uncommented_value(file, "bindAddress")).empty()) return {};
   Words resources;
   for (const int offset :
        {0, -2, dledger_members(file).empty() && !scenarios::sets_key(file, "haListenPort") ? 1 : 0})
