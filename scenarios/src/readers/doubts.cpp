@@ -15,7 +15,7 @@ void add_doubt(std::vector<MissingFact>& facts, const std::string& what,
     facts.push_back({text, kAsReadFlag});
 }
 
-// Of two -c, RocketMQ 4 takes the first and the script of RocketMQ 5 the last.
+// A second -c is reported, because the start script of the release decides which one counts.
 void doubt_options(const Words& words, std::set<std::string>& doubts) {
   int files = 0;
   for (std::size_t i = words.size(); i-- > 1 && !words[i].ends_with("Startup");) {
