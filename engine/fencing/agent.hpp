@@ -2,6 +2,7 @@
 // docs/reference/fencing.md tells why each step is there.
 //
 //   key, lease, transitions, machine   the decisions; pure
+//   watchdog                           when a broker must be dead; pure
 //   lease_block, probe_area            the lease on the disk, and the proof that goes before it
 //   prober, agent_link                 one process for each broker and host: it follows the machine
 //   agent, agent_volume, agent_reservation   one process for each host: it carries steps out

@@ -41,6 +41,7 @@ struct FenceRules {
   // A Master yields if only its peer has reached a name server for this long. None: never.
   std::optional<Duration> health = std::nullopt;
   SeededBugs bugs = {};
+  bool watchdog = false;  // The broker is killed before its lease can expire; see watchdog.hpp.
 
   Duration window() const { return interval * misses; }
 };

@@ -4,6 +4,7 @@
 
 #include "engine/fencing/agent_link.hpp"
 #include "engine/fencing/name_server_watch.hpp"
+#include "engine/fencing/watchdog.hpp"
 #include "engine/wire/request_connection.hpp"
 
 namespace drydock {
@@ -46,6 +47,7 @@ class Prober {
     [[maybe_unused]] Result<void> asked = co_await context_.terminate.wait();
     tasks_.cancel();
     co_await tasks_.join();
+    if (configuration_.tear_down) co_await tear_down();
     co_await broker_.close();
     co_await area_.close();
   }
@@ -53,6 +55,24 @@ class Prober {
  private:
   MonotonicTime now() const { return context_.clock.now(); }
   Duration interval() const { return configuration_.rules.interval; }
+
+  // A clean shutdown of RocketMQ and the unmount can take longer than a window.
+  Task<void> tear_down() {
+    TaskScope lease(context_.scope);
+    if (machine_.state() == FenceState::master) lease.spawn(keep_lease());
+    co_await configuration_.tear_down();
+    lease.cancel();
+    co_await lease.join();
+  }
+
+  Task<void> keep_lease() {
+    const Deadline end = now() + configuration_.rules.step_timeout;
+    while (now() < end) {
+      Result<void> written = co_await write_lease(LeaseState::processing, end);
+      Result<void> slept = co_await sleep_for(context_.clock, interval());
+      if (!written || !slept) co_return;
+    }
+  }
 
   Task<void> take_steps() {
     Deadline deadline = kNever;
@@ -110,6 +130,10 @@ class Prober {
   // The agent's part of the step, then the prober's own.
   Task<Result<void>> take_step(StepResult& result, Deadline deadline) {
     if (now() >= deadline) co_return ErrorCode::timed_out;
+    if (machine_.step() == FenceStep::unmark) {
+      expiry_.end_recovery(now());
+      if (!set_watchdog()) co_return ErrorCode::io_error;
+    }
     Result<FenceView> view = co_await ask_agent(deadline);
     if (!view) co_return view.error();
     result.view = *view;
@@ -137,15 +161,30 @@ class Prober {
   }
 
   Task<Result<void>> write_lease(LeaseState state, Deadline deadline) {
-    return area_.write(machine_.next_lease(state), deadline);
+    const MonotonicTime began = now();
+    const Lease lease = machine_.next_lease(state);
+    Result<void> written = co_await area_.write(lease, deadline);
+    if (!written) co_return written;
+    expiry_.lease_written(machine_.step(), began, now());
+    if (!set_watchdog()) co_return ErrorCode::io_error;
+    co_return written;
+  }
+
+  bool set_watchdog() const {
+    const bool on = configuration_.rules.watchdog;
+    return configuration_.set_watchdog(on ? expiry_.time() : kNever) || !on;
   }
 
   Task<Result<void>> ask_broker(Deadline deadline) {
-    SharedBytes request =
-        encode_command(request_head(RequestCode::check_store_health, 0), NoFields(), {}, {});
+    if (configuration_.readiness) co_return co_await configuration_.readiness(deadline);
+    const bool asks_store = configuration_.asks_store;
+    const RequestCode code =
+        asks_store ? RequestCode::check_store_health : RequestCode::get_broker_runtime_info;
+    SharedBytes request = encode_command(request_head(code, 0), NoFields(), {}, {});
     Result<RemotingCommand> answer = co_await broker_.ask(std::move(request), deadline);
     if (!answer && answer.error() == ErrorCode::timed_out) co_return answer.error();
-    if (!answer || !answer->is(ResponseCode::success)) co_return ErrorCode::io_error;
+    if (!answer || (asks_store && !answer->is(ResponseCode::success)))
+      co_return ErrorCode::io_error;
     co_return Result<void>();
   }
 
@@ -201,6 +240,7 @@ class Prober {
   Context& context_;
   const ProberConfiguration& configuration_;
   FenceMachine machine_;
+  WatchdogExpiry expiry_{configuration_.rules};
   AgentLink agent_;
   RequestConnection broker_;
   ProbeArea area_;

@@ -1,6 +1,8 @@
 // The prober: takes the steps that its machine names, and tells it how they ended.
 #pragma once
 
+#include <functional>
+
 #include "engine/fencing/agent_protocol.hpp"
 #include "engine/fencing/machine.hpp"
 #include "engine/fencing/probe_area.hpp"
@@ -19,11 +21,20 @@ struct ProberConfiguration {
   std::uint8_t volume = 0;  // As the agent's whitelist has them.
   AgentSecret secret = {};
   std::vector<Endpoint> name_servers = {};  // The health checks ask these.
+  // If true, the broker must report a healthy store. RocketMQ has no request for that, so otherwise
+  // any answer to GET_BROKER_RUNTIME_INFO counts.
+  bool asks_store = true;
+  // If set, this replaces the request to the broker. Errors: timed_out, io_error.
+  std::function<Task<Result<void>>(Deadline)> readiness;
+  // Passes a new expiry to the watchdog, or kNever if that is off. Returns false if it cannot.
+  std::function<bool(Deadline)> set_watchdog = [](Deadline) { return false; };
+  // If set, this runs when the prober is terminated. A Master keeps its lease meanwhile.
+  std::function<Task<void>()> tear_down;
 };
 
-// Runs until `context.terminate` is set, and then leaves all as it is: its next life takes that
-// down. `probe_device` is all that it has of any device. Emits `fence_step` after each step, and
-// then the event of the state that it enters, if it does.
+// Runs until `context.terminate` is set, and then calls `tear_down`. The next prober removes
+// what is left. `probe_device` is all that it has of any device. Emits `fence_step` after each
+// step, and then the event of the state that it enters, if it does.
 Task<void> run_prober(Context& context, ProberConfiguration configuration,
                       std::unique_ptr<BlockDevice> probe_device);
 

@@ -224,6 +224,7 @@ struct FencingSpec {
   bool start_is_stated = false;
   std::optional<Duration> health =
       std::nullopt;  // The window of the health checks, if they are on.
+  bool watchdog = false;
 
   Duration window() const { return interval * misses; }
 };

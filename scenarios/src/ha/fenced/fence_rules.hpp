@@ -19,11 +19,12 @@ inline FenceRules fence_rules_of(const FencingSpec& spec, FenceKey self, std::st
           .failback = spec.failback,
           .claims_wait = target != "spec",
           .quiesce = spec.quiesce,
-          .health = spec.health};
+          .health = spec.health,
+          .watchdog = spec.watchdog};
 }
 
 // Takes a FencingSpec or FenceRules, and returns the section that read_fencing_times reads. It
-// omits health checks that are off, so that a version without them accepts it.
+// omits health checks and a watchdog that are off, so that a version without them accepts it.
 template <class Settings>
 nlohmann::ordered_json fencing_times_json(const Settings& fencing) {
   const auto text = [](std::optional<Duration> time) { return time ? text_of(*time) : "never"; };
@@ -32,6 +33,7 @@ nlohmann::ordered_json fencing_times_json(const Settings& fencing) {
       {"recovery_misses", fencing.recovery_misses}, {"step_timeout", text(fencing.step_timeout)},
       {"failback", text(fencing.failback)},         {"quiesce", text(fencing.quiesce)}};
   if (fencing.health) json["health"] = text(fencing.health);
+  if (fencing.watchdog) json["watchdog"] = true;
   return json;
 }
 

@@ -16,7 +16,8 @@ class FencedCluster final : public ClusterRules {
     for (const Topology::Broker& broker : topology.new_brokers) {
       const std::string disk = topology.share_disk(broker, broker.position);
       topology.json["brokers"][broker.name]["fencing"]["disk"] = disk;
-      topology.json["brokers"][broker.name]["fencing"].emplace("health", "auto");
+      for (const char* const key : {"health", "watchdog"})
+        topology.json["brokers"][broker.name]["fencing"].emplace(key, "auto");
     }
   }
   void describe(const ClusterSpec& /*cluster*/, const GroupSpec& /*group*/,
@@ -25,7 +26,9 @@ class FencedCluster final : public ClusterRules {
     // The shadow fences the old host before that host has written its page cache.
     traits.kill_gap = traits.power_gap;
     traits.facts["late-acks"] = traits.risk =
-        "RocketMQ answers SEND_OK after a failed flush, so a fenced broker can lose messages.";
+        "RocketMQ answers SEND_OK after a failed flush, so a broker that outlives its lease can "
+        "lose messages. "
+        "The watchdog prevents that, unless it is off or its host freezes.";
   }
 };
 

@@ -8,6 +8,7 @@
 #include "scenarios/src/drill/device_path.hpp"
 #include "scenarios/src/ha/fenced/fence_rules.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
+#include "scenarios/src/ha/fenced/simulated_watchdog.hpp"
 #include "scenarios/src/ha/fenced/takeover_forecast.hpp"
 #include "scenarios/src/ha/fenced/volume_programs.hpp"
 #include "scenarios/src/ha/moving_broker.hpp"
@@ -136,6 +137,12 @@ void FencedDeployment::add_prober(Fenced& fenced, std::size_t node) {
   if (spec.probe_area == ProbeLayout::file)
     its.place.pinned_file = mount_point_of(spec) + kPinnedFile;
   its.broker_port = broker.configuration->listen_port;
+  its.asks_store = broker.configuration->store.behaviour.hardened(
+      BehaviourSwitch::flush_error_advances_position);
+  its.set_watchdog = [&fenced, node](Deadline expiry) {
+    fenced.watchdogs[node] = expiry;
+    return true;
+  };
   its.agent_port = agent.port;
   its.volume = static_cast<std::uint8_t>(agent.volumes.size());
   RandomStream secrets = storage_.random(name + "/secret");
@@ -221,6 +228,12 @@ ProcessId FencedDeployment::launch(std::size_t index, std::size_t node) {
   if (counts) remove_tenant_files(fenced, node);
   fenced.witness->note(Kind::broker_started, node);
   cluster_.supervisor.launch(broker);
+  if (fenced.spec->watchdog) {
+    const Program watchdog = [&fenced, node, &process = *broker.process](Context& context) {
+      return run_watchdog(context, fenced.watchdogs[node], fenced.spec->interval, process);
+    };
+    cluster_.supervisor.run_tool(broker.host, "watchdog", {watchdog});
+  }
   return broker.process->id();
 }
 

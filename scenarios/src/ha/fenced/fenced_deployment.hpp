@@ -59,6 +59,7 @@ class FencedDeployment final : public Deployment {
     std::array<Node*, 2> probers = {};
     std::array<Agent*, 2> agents = {};
     std::array<std::size_t, 2> grants = {};  // Its places in the agents' whitelists.
+    std::array<Deadline, 2> watchdogs = {};  // Their expiries.
     std::optional<FenceWitness> witness;
     std::vector<std::string> ended_fills;  // The files of the disk.fill faults that have ended.
 

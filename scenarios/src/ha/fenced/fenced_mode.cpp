@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/fencing/reachability.hpp"
+#include "engine/fencing/watchdog.hpp"
 #include "engine/types/present.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "reports/expect/metrics.hpp"
@@ -12,6 +13,7 @@
 #include "scenarios/src/ha/fenced/fenced_deployment.hpp"
 #include "scenarios/src/ha/fenced/fenced_section.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
+#include "scenarios/src/ha/fenced/simulated_watchdog.hpp"
 #include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
@@ -115,6 +117,12 @@ class FencedMode final : public HaMode {
                      text_of(*health)
                : ": a master without a network keeps the disk; health checks need fencing/health, "
                  "and a name server on a third host"));
+      if (const FencingSpec& fencing = present(broker.fencing); fencing.watchdog) {
+        lines.push_back(fmt::format(
+            "{}: a watchdog expires {} after the latest renewal, and needs {} to kill the broker",
+            broker.name, text_of(watchdog_time(fencing.interval, fencing.misses)),
+            text_of(kWatchdogReaction)));
+      }
     }
     return lines;
   }

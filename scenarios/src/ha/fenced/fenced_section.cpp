@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "engine/fencing/reachability.hpp"
+#include "engine/fencing/watchdog.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/drill/references.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -148,6 +149,16 @@ void read_fencing_times(const JsonAt& json, FencingSpec& fencing) {
     }
     return value.duration();
   });
+  const bool fits = fencing.misses >= kWatchdogMissesMin;
+  json.read("watchdog", fencing.watchdog, [fits](const JsonAt& value) {
+    if (value.any_text() == "auto") return fits;
+    if (!value.json().is_boolean()) value.refuse(R"(must be true, false or "auto")");
+    return value.json().get<bool>();
+  });
+  if (fencing.watchdog && !fits) {
+    json.at("misses").report(
+        "must be at least 3 for the watchdog; raise it, or set watchdog to false");
+  }
   if (fencing.step_timeout <= fencing.start) {
     const std::string start = text_of(fencing.start);
     json.report("step_timeout must be longer than " +
@@ -158,7 +169,7 @@ void read_fencing_times(const JsonAt& json, FencingSpec& fencing) {
 
 FencingSpec read_fencing(const JsonAt& json, const std::string& host, const Drill& drill) {
   json.allow_only({"disk", "probe_area", "interval", "misses", "recovery_misses", "step_timeout",
-                   "start", "failback", "quiesce", "health", "store_disk"});
+                   "start", "failback", "quiesce", "health", "watchdog", "store_disk"});
   FencingSpec fencing;
   const bool has_disk = read_fenced_disk(json, host, drill, fencing);
   json.read("probe_area", fencing.probe_area, one_of(kLayouts));
