@@ -2,7 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
+#include <sched.h>
 #include <signal.h>
 #include <spawn.h>
 #include <sys/prctl.h>
@@ -68,8 +68,8 @@ struct flock whole_file_lock() {
   return lock;
 }
 
-// Runs between fork and exec, where only async-signal-safe calls are allowed. Returns an errno
-// value.
+// Runs between clone and exec, where only async-signal-safe calls are allowed. The C library's
+// setuid would wait for threads that the child does not have. Returns an errno value.
 int become_daemon(char* const* arguments, DaemonIdentity identity) {
   const struct flock lock = whole_file_lock();
   if (::fcntl(identity.lock, F_SETLK, &lock) != 0) return EBUSY;
@@ -77,8 +77,8 @@ int become_daemon(char* const* arguments, DaemonIdentity identity) {
   sigset_t none;
   sigemptyset(&none);
   if (::fcntl(identity.lock, F_SETFD, 0) == 0 && ::setsid() >= 0 && ::chdir("/") == 0 &&
-      ::setgroups(0, nullptr) == 0 && ::setgid(identity.group) == 0 &&
-      ::setuid(identity.user) == 0 && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+      ::syscall(SYS_setgroups, 0, nullptr) == 0 && ::syscall(SYS_setgid, identity.group) == 0 &&
+      ::syscall(SYS_setuid, identity.user) == 0 && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
       ::sigprocmask(SIG_SETMASK, &none, nullptr) == 0) {
     ::execv(arguments[0], arguments);
   }
@@ -93,7 +93,7 @@ Spawned spawn_daemon(const ProcessSpec& spec, DaemonIdentity identity) {
   const OwnedDescriptor from_child(ends[0]);
   OwnedDescriptor to_parent(ends[1]);
   Spawned result;
-  result.pid = ::fork();
+  result.pid = static_cast<pid_t>(::syscall(SYS_clone, CLONE_NEWPID | SIGCHLD, 0, 0, 0, 0));
   if (result.pid < 0) return {errno};
   if (result.pid == 0) {
     const int number = become_daemon(arguments.data(), identity);

@@ -11,7 +11,8 @@
 
 namespace drydock::on_linux {
 
-// How a daemon runs: as another user, in a session of its own, and holding a lock.
+// How a daemon runs: as another user, as the first process of a new PID namespace, and holding a
+// lock.
 struct DaemonIdentity {
   std::uint32_t user = 0;
   std::uint32_t group = 0;

@@ -121,6 +121,47 @@ def refused(session: Session) -> None:
     expect(check_node(session, {"a": volume}, user="no-such-user"), "/user", "useradd")
 
 
+def applications(session: Session) -> None:
+    store = "storePathRootDir=/srv/a/s\nstorePathCommitLog=/srv/a/log\nflushDiskType=SYNC_FLUSH\n"
+    file = write_broker_conf(session, "real.conf", store + "aclEnable=true\n")
+    start = {"start": ["/bin/sh", "-c", file]}
+    volume = {**valid_volume(session), "broker_conf": file, "application": start}
+    done = check_node(session, {"a": volume})
+    printed = json.loads(done.stdout)["volumes"]["a"]
+    session.check("an application has a watchdog, and may have settings that Drydock's broker lacks",
+                  printed["fencing"]["watchdog"] and printed["application"]["stop_signal"] == "SIGTERM")
+    session.check("the printed file means the same",
+                  check_node(session, {"a": printed}).stdout == done.stdout)
+    for keys, lines, status, text in [
+        ({"application": "/bin/sh"}, "", 2, "/application"),
+        ({"application": {"start": "/bin/sh -c x"}}, "", 2, "must be a list"),
+        ({"application": {"start": ["sh"]}}, "", 2, "absolute path"),
+        ({"application": {"start": ["/bin/sh", None]}}, "", 2, "must be a string"),
+        ({"application": {"start": ["/no/such"]}}, "", 2, "/application/start: /no/such: No such file"),
+        ({"application": {"start": ["/srv/a/run"]}}, "", 2, "would hide"),
+        ({"application": {**start, "ready": [file]}}, "", 2, "Permission denied"),
+        ({"application": {**start, "stop_signal": "TERM"}}, "", 2, "one of SIGTERM"),
+        ({"behaviour": "hardened"}, "", 2, "only to Drydock's own broker"),
+        ({"fencing": {"misses": 2}}, "", 2, "at least 3"),
+        ({"fencing": {"watchdog": "off"}}, "", 2, "true, false"),
+        ({}, "storePathRootDir=/srv/ab", 2, "set storePathRootDir"),
+        ({}, "storePathCommitLog=/srv/a/../log", 2, "set storePathCommitLog"),
+        ({}, "storePathCommitLog=/srv/a/log,/data", 2, "set storePathCommitLog"),
+        ({}, "listenPort=10921", 2, "set listenPort=10911"),
+        ({}, "enableControllerMode=true", 2, "a master"),
+        ({}, "brokerRole=SLAVE", 2, "a master"),
+        ({}, "flushDiskType=SYNC_FLUSH # safe", 1, "loses unflushed messages"),
+        ({"fencing": {"watchdog": False}}, "", 1, "set fencing/watchdog"),
+        ({"application": {"start": ["/bin/sh"]}}, "", 1, "passes -c"),
+    ]:
+        write_broker_conf(session, "real.conf", store + lines)
+        changed = check_node(session, {"a": {**volume, **keys}})
+        session.check(f"{lines or keys}: {text}".replace("#", ""),
+                      changed.returncode == status and text in changed.stderr and text not in done.stderr,
+                      changed.stderr)
+    session.expect("a keeper needs its namespace", ["serve", "keeper", "{}"], 2, "only an agent")
+
+
 def units(session: Session) -> None:
     def verify(old: str, new: str) -> str:
         for unit in (ROOT / "tools" / "install").glob("*.service"):
@@ -137,4 +178,4 @@ def units(session: Session) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(accepted, refused, units))
+    sys.exit(main(accepted, refused, applications, units))

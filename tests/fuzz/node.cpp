@@ -10,7 +10,10 @@ std::vector<std::string> seeds() {
   return {R"({"node": 1, "user": "u", "run_dir": "/r", "agent_metrics": "10.0.0.1:5560",
       "volumes": {"a": {"disk": "eui64:0123456789abcdef,namespace=2", "target": "nvmet",
       "mount": "/srv/a/", "secret_file": "/s", "broker_conf": "/b", "listen": "10.0.0.1:10911",
-      "broker_metrics": "10.0.0.1:5557", "fencing": {"interval": "0.5 s", "quiesce": "2m"}}}})"};
+      "broker_metrics": "10.0.0.1:5557", "fencing": {"interval": "0.5 s", "quiesce": "2m"}}}})",
+          R"({"node": 0, "volumes": {"a": {"disk": "serial:x", "target": "spec", "mount": "/a",
+      "secret_file": "/s", "fencing": {"watchdog": false, "misses": 2},
+      "application": {"start": ["/p", "-c", ""], "ready": ["/r"], "stop_signal": "SIGINT"}}}})"};
 }
 
 int try_input(const std::uint8_t* data, std::size_t size) {

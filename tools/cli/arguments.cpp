@@ -215,9 +215,10 @@ void add_serve_agent(CLI::App& serve, Chosen& chosen) {
       "Check the file and its disks, print the settings with their defaults, and exit");
   command->footer(
       "The agent runs as root. At the request of a prober, it reserves, checks and mounts a disk "
-      "that the file lists, and starts its broker as an unprivileged user. It records every "
+      "that the file lists, and starts its broker or other application as an unprivileged user. It "
+      "records every "
       "request in an audit log. SIGINT or SIGTERM stops the agent, but not its brokers. "
-      "docs/reference/two-nodes.md describes the file.\n"
+      "docs/reference/fencing.md describes the file.\n"
       "Exit status: 0 after a clean shutdown; 1 if --check finds a disk missing or unprepared; 2 "
       "if it could not start, for example because the file is invalid, or if --check finds a disk "
       "without reservations.\n"
@@ -241,6 +242,20 @@ void add_serve_prober(CLI::App& serve, Chosen& chosen) {
       "Exit status: 0 after a clean shutdown; 1 if the broker could not be stopped or the disk "
       "could not be unmounted; 2 if it could not start.\n"
       "Example: drydock serve prober broker-a");
+}
+
+void add_serve_keeper(CLI::App& serve, Chosen& chosen) {
+  CLI::App* const command = serve.add_subcommand(
+      "keeper", "For internal use: the agent runs each application under this");
+  const auto options = options_for<ServeKeeperOptions>(command, chosen, serve_keeper);
+  command->add_option("job", options->job, "The command and its settings")
+      ->type_name("JSON")
+      ->required();
+  command->footer(
+      "It sends the stop signal to all processes of the application, and kills them when the "
+      "watchdog expires.\n"
+      "Exit status: 0 after a requested stop; 1 after any other end; 2 if no agent has started "
+      "it.");
 }
 
 void add_serve_host(CLI::App& serve, Chosen& chosen) {
@@ -270,6 +285,7 @@ void add_serve(CLI::App& app, Chosen& chosen) {
   add_serve_controller(*serve, chosen);
   add_serve_agent(*serve, chosen);
   add_serve_prober(*serve, chosen);
+  add_serve_keeper(*serve, chosen);
   add_serve_host(*serve, chosen);
 }
 

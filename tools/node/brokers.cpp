@@ -2,25 +2,27 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 
 #include "engine/wire/endpoint_text.hpp"
+#include "tools/node/application.hpp"
+#include "tools/node/keeper.hpp"
 
 namespace drydock::cli {
 namespace {
 
-ProcessSpec broker_command(const NodeVolume& volume) {
-  ProcessSpec command{
-      std::filesystem::read_symlink("/proc/self/exe"),
-      {"serve", "broker", "--conf", volume.broker_conf, "--store", volume.mount + "/store",
-       "--listen", to_text(volume.listen), "--behaviour", volume.behaviour}};
-  if (volume.broker_metrics) {
-    command.arguments.push_back("--metrics=" + to_text(*volume.broker_metrics));
-  }
-  return command;
+std::vector<std::string> own_broker_arguments(const NodeVolume& volume) {
+  std::vector<std::string> words = {"serve",       "broker",
+                                    "--conf",      volume.broker_conf,
+                                    "--store",     volume.mount + "/store",
+                                    "--listen",    to_text(volume.listen),
+                                    "--behaviour", volume.behaviour};
+  if (volume.broker_metrics) words.push_back("--metrics=" + to_text(*volume.broker_metrics));
+  return words;
 }
 
 }  // namespace
@@ -38,27 +40,42 @@ on_linux::OwnedDescriptor open_lock_file(const NodeConf& conf, const std::string
 
 NodeBrokers::NodeBrokers(on_linux::LinuxExecutor& executor, on_linux::Operations& operations,
                          const NodeConf& conf, NodeUser user, Observer& observer)
-    : LinuxProcesses(executor, operations), user_(user), observer_(observer) {
+    : LinuxProcesses(executor, operations),
+      conf_(conf),
+      program_(std::filesystem::read_symlink("/proc/self/exe")),
+      user_(user),
+      observer_(observer) {
   for (const NodeVolume& volume : conf.volumes) {
-    brokers_[volume.name] = {broker_command(volume),
+    brokers_[volume.name] = {&volume, own_broker_arguments(volume),
                              open_lock_file(conf, volume.name + ".broker.lock"), std::nullopt};
+    const on_linux::OwnedDescriptor expiry = open_lock_file(conf, watchdog_file(volume));
+    if (::posix_fallocate(expiry.get(), 0, kWatchdogFileBytes) != 0 ||
+        ::fchown(expiry.get(), user.id, user.group) != 0) {
+      conf.refuse("/run_dir", "cannot hold the watchdog's file; choose another directory");
+    }
   }
 }
 
 Task<Result<ProcessId>> NodeBrokers::start(ProcessSpec spec) {
   Broker& broker = brokers_.at(spec.program);
   const on_linux::DaemonIdentity identity{user_.id, user_.group, broker.lock.get()};
-  ProcessSpec command = broker.command;
-  command.arguments.push_back("--epoch=" + spec.arguments.at(0));
-  Result<ProcessId> started = co_await start_daemon(command, identity);
+  std::vector<std::string> command = broker.volume->application.start;
+  if (broker.volume->runs_own_broker()) {
+    command = broker.arguments;
+    command.insert(command.begin(), program_);
+    command.push_back("--epoch=" + spec.arguments.at(0));
+  }
+  const ProcessSpec keeper{program_, keeper_arguments(conf_, *broker.volume, command)};
+  Result<ProcessId> started = co_await start_daemon(keeper, identity);
   if (started) {
     broker.process = *started;
-    observer_.log(LogLevel::info, fmt::format("{}: started the broker as process {}", spec.program,
-                                              started->value()));
+    observer_.log(LogLevel::info,
+                  fmt::format("{}: started {}; its keeper is process {}", spec.program,
+                              command_text(command), started->value()));
   } else {
     observer_.log(LogLevel::error,
-                  fmt::format("{}: cannot run {} as user {}: {}", spec.program,
-                              broker.command.program, user_.id, name_of(started.error().code())));
+                  fmt::format("{}: cannot run {} as user {} in a PID namespace: {}", spec.program,
+                              program_, user_.id, name_of(started.error().code())));
   }
   co_return started;
 }

@@ -23,7 +23,7 @@ class DrillDisk {
   // Only reads. It throws unless the disk is empty and unused, and has room for the store.
   void check(std::int64_t store_bytes) const;
   // Calls `check`, and then makes the partitions and the file system of
-  // docs/reference/two-nodes.md.
+  // docs/guide/fencing.md.
   void prepare(std::int64_t store_bytes) const;
   // If the disk has the label, clears its reservations and erases its partition table.
   void erase() const;

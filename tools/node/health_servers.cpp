@@ -5,9 +5,8 @@
 
 #include <memory>
 
-#include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
-#include "tools/support/broker_conf.hpp"
+#include "tools/node/application.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -38,13 +37,12 @@ std::vector<Endpoint> health_servers_of(const NodeConf& conf, const NodeVolume& 
   std::vector<Endpoint> servers = volume.health_servers;
   const std::string place =
       "/volumes/" + volume.name + (servers.empty() ? "/fencing/health" : "/health_servers");
+  if (servers.empty()) servers = read_fenced_broker(conf, volume).name_servers;
   if (servers.empty()) {
-    const RocketMqRelease release = present(Behaviour::preset(volume.behaviour)).release();
-    servers =
-        read_broker_conf(volume.broker_conf, ConfUse::serve, release).configuration.name_servers;
+    conf.refuse(place,
+                "needs the IPv4 address of a name server; set namesrvAddr in the volume's "
+                "broker_conf, or set health_servers");
   }
-  if (servers.empty())
-    conf.refuse(place, "needs a name server; set namesrvAddr in " + volume.broker_conf);
   for (const Endpoint server : servers) {
     if (!is_on_node(server, volume.listen)) continue;
     conf.refuse(place, "the name server " + to_text(server) +

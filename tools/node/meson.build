@@ -1,8 +1,10 @@
 real_world_sources += files(
+  'application.cpp',
   'audit_log.cpp',
   'brokers.cpp',
   'drill_disk.cpp',
   'health_servers.cpp',
+  'keeper.cpp',
   'lease_partition.cpp',
   'node_access.cpp',
   'node_check.cpp',

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 #include "engine/linux/nvme/commands.hpp"
+#include "tools/node/application.hpp"
 #include "tools/node/volume_control.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -77,12 +78,35 @@ bool is_disk_ready(const NodeConf& conf, const NodeVolume& volume) {
   return partition.has_value();
 }
 
+void warn_of_loss(const NodeConf& conf, const NodeVolume& volume) {
+  if (volume.runs_own_broker()) return;
+  if (!volume.rules.watchdog)
+    warn_about(volume,
+               "warning: a fenced RocketMQ acknowledges messages that are lost; set "
+               "fencing/watchdog to true");
+  const std::string& file = volume.broker_conf;
+  if (file.empty()) {
+    return warn_about(
+        volume, "warning: only data below " + volume.mount +
+                    " survives a takeover; for RocketMQ, set broker_conf to have that checked");
+  }
+  if (!command_text(volume.application.start).contains(printable(file)))
+    warn_about(
+        volume,
+        "warning: the store is on the shared disk only if the start command passes -c " + file);
+  if (read_fenced_broker(conf, volume).store.flush_disk_type != FlushDiskType::sync_flush)
+    warn_about(
+        volume,
+        "warning: a takeover loses unflushed messages; set flushDiskType=SYNC_FLUSH in " + file);
+}
+
 }  // namespace
 
 int print_node_check(const NodeConf& conf) {
   int status = 0;
   for (const NodeVolume& volume : conf.volumes) {
     if (!is_disk_ready(conf, volume)) status = 1;
+    warn_of_loss(conf, volume);
     if (!volume.rules.quiesce)
       warn_about(volume,
                  "warning: set fencing/quiesce, which a takeover needs after an interrupted claim");

@@ -77,6 +77,57 @@ Endpoint read_broker_endpoint(const JsonAt& json, UsedEndpoints* used) {
   return at;
 }
 
+constexpr std::array<scenarios::Word<int>, 7> kStopSignals = {{{"SIGTERM", SIGTERM},
+                                                               {"SIGINT", SIGINT},
+                                                               {"SIGQUIT", SIGQUIT},
+                                                               {"SIGHUP", SIGHUP},
+                                                               {"SIGUSR1", SIGUSR1},
+                                                               {"SIGUSR2", SIGUSR2},
+                                                               {"SIGKILL", SIGKILL}}};
+
+std::vector<std::string> read_command_words(const JsonAt& json) {
+  if (!json.json().is_array() || json.json().empty()) {
+    json.refuse(
+        R"(must be a list of a program and its arguments, such as ["/bin/sh", "-c", "..."])");
+  }
+  std::vector<std::string> words;
+  for (const JsonAt& word : json.items()) {
+    if (!word.json().is_string()) word.refuse("must be a string; put it in quotes");
+    words.push_back(words.empty() ? read_path(word) : word.any_text());
+    if (words.back().contains('\0'))
+      word.refuse("has a zero byte, which no argument can have; remove it");
+  }
+  return words;
+}
+
+void read_application(const JsonAt& volume, NodeApplication& application) {
+  volume.with("application", [&](const JsonAt& json) {
+    json.allow_only({"start", "ready", "stop_signal"});
+    json.require("start", application.start, read_command_words);
+    json.read("ready", application.ready, read_command_words);
+    json.read("stop_signal", application.stop_signal, scenarios::one_of(kStopSignals));
+    for (const char* const key : {"behaviour", "broker_metrics"}) {
+      if (!volume.has(key)) continue;
+      volume.at(key).report(
+          "applies only to Drydock's own broker; remove it, or remove application");
+    }
+  });
+}
+
+// An application with a readiness command need not be a broker.
+bool reads_broker_key(const JsonAt& volume, const char* key) {
+  return volume.has(key) || !volume.has("application") ||
+         !volume.at("application").json().contains("ready");
+}
+
+Json application_json(const NodeApplication& application) {
+  Json json = {{"start", application.start}};
+  if (!application.ready.empty()) json["ready"] = application.ready;
+  json["stop_signal"] =
+      std::ranges::find(kStopSignals, application.stop_signal, &scenarios::Word<int>::value)->text;
+  return json;
+}
+
 class NodeReader {
  public:
   explicit NodeReader(NodeConf& conf) : conf_(conf) {}
@@ -106,7 +157,8 @@ class NodeReader {
       json.refuse("a volume's name may have only letters, digits, - and _");
     }
     json.allow_only({"disk", "target", "mount", "secret_file", "broker_conf", "behaviour", "listen",
-                     "broker_metrics", "prober_metrics", "fencing", "health_servers"});
+                     "broker_metrics", "prober_metrics", "fencing", "health_servers",
+                     "application"});
     NodeVolume volume;
     volume.name = name;
     const bool has_disk = json.require("disk", volume.disk, read_disk_identifier);
@@ -118,8 +170,13 @@ class NodeReader {
     });
     json.require("mount", volume.mount, read_path);
     json.require("secret_file", volume.secret_file, read_path);
-    json.require("broker_conf", volume.broker_conf, read_path);
-    for (const std::string& file : {volume.secret_file, volume.broker_conf}) {
+    read_application(json, volume.application);
+    if (reads_broker_key(json, "broker_conf"))
+      json.require("broker_conf", volume.broker_conf, read_path);
+    const auto program = [](const auto& command) { return command.empty() ? "" : command.front(); };
+    for (const std::string& file :
+         {volume.secret_file, volume.broker_conf, program(volume.application.start),
+          program(volume.application.ready)}) {
       if (volume.mount.empty() || !file.starts_with(volume.mount + "/")) continue;
       json.at("mount").report("would hide " + file + "; keep that file elsewhere");
     }
@@ -142,7 +199,8 @@ class NodeReader {
   }
 
   void read_addresses(const JsonAt& json, NodeVolume& volume) {
-    const bool listens = json.require("listen", volume.listen, read_broker_endpoint, &endpoints_);
+    const bool listens = reads_broker_key(json, "listen") &&
+                         json.require("listen", volume.listen, read_broker_endpoint, &endpoints_);
     json.read("prober_metrics", volume.prober_metrics, read_free_endpoint, &endpoints_);
     if (json.read("broker_metrics", volume.broker_metrics, read_free_endpoint, &endpoints_) &&
         listens && present(volume.broker_metrics).address != volume.listen.address) {
@@ -152,9 +210,10 @@ class NodeReader {
 
   void read_rules(const JsonAt& json, NodeVolume& volume) const {
     scenarios::FencingSpec spec;
+    spec.watchdog = !volume.runs_own_broker();
     json.with("fencing", [&spec](const JsonAt& fencing) {
       fencing.allow_only({"interval", "misses", "recovery_misses", "step_timeout", "failback",
-                          "quiesce", "health"});
+                          "quiesce", "health", "watchdog"});
       scenarios::read_fencing_times(fencing, spec);
     });
     volume.rules = scenarios::fence_rules_of(spec, {kKeyCluster, node_}, volume.target);
@@ -177,13 +236,17 @@ Json volume_json(const NodeVolume& volume) {
   Json json = {{"disk", on_linux::to_string(volume.disk)},
                {"target", volume.target},
                {"mount", volume.mount},
-               {"secret_file", volume.secret_file},
-               {"broker_conf", volume.broker_conf},
-               {"behaviour", volume.behaviour},
-               {"listen", to_text(volume.listen)}};
+               {"secret_file", volume.secret_file}};
+  if (!volume.broker_conf.empty()) json["broker_conf"] = volume.broker_conf;
+  if (volume.runs_own_broker()) json["behaviour"] = volume.behaviour;
+  if (volume.listen.port != 0) json["listen"] = to_text(volume.listen);
   if (volume.broker_metrics) json["broker_metrics"] = to_text(*volume.broker_metrics);
   if (volume.prober_metrics) json["prober_metrics"] = to_text(*volume.prober_metrics);
   json["fencing"] = scenarios::fencing_times_json(volume.rules);
+  if (!volume.runs_own_broker()) {
+    json["fencing"]["watchdog"] = volume.rules.watchdog;
+    json["application"] = application_json(volume.application);
+  }
   for (const Endpoint server : volume.health_servers)
     json["health_servers"].push_back(to_text(server));
   return json;

@@ -1,6 +1,7 @@
 // The configuration file of a node. It contains no secret.
 #pragma once
 
+#include <csignal>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,13 @@ inline constexpr std::uint16_t kAgentPort = 0;
 inline constexpr std::uint32_t kStorePartition = 1;
 inline constexpr std::uint32_t kLeasePartition = 2;
 
+// A program that runs instead of Drydock's broker. A command is a path and its arguments.
+struct NodeApplication {
+  std::vector<std::string> start;
+  std::vector<std::string> ready;  // If it is empty, the prober asks a broker at `listen`.
+  int stop_signal = SIGTERM;
+};
+
 // A shared disk and the broker that runs on it.
 struct NodeVolume {
   std::string name;
@@ -32,7 +40,10 @@ struct NodeVolume {
   std::optional<Endpoint> prober_metrics;
   FenceRules rules;
   std::vector<Endpoint> health_servers;  // If there are none, the health checks use namesrvAddr.
+  NodeApplication
+      application;  // With a readiness command, `broker_conf` and `listen` may be empty.
 
+  bool runs_own_broker() const { return application.start.empty(); }
   on_linux::DeviceId partition(std::uint32_t number) const {
     on_linux::DeviceId id = disk;
     id.partition = number;

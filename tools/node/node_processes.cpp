@@ -42,6 +42,7 @@ void NodeProcesses::start(const std::string& role) {
 }
 
 void NodeProcesses::signal(const std::string& role, int number) const {
+  if (role == "keeper") ::syscall(SYS_pidfd_send_signal, keeper_.get(), number, nullptr, 0);
   if (!processes_.contains(role)) return;
   ::syscall(SYS_pidfd_send_signal, processes_.at(role).pidfd.get(), number, nullptr, 0);
 }
@@ -53,6 +54,7 @@ void NodeProcesses::release(const std::string& role) const {
 
 bool NodeProcesses::kill_all() const {
   for (const auto& [role, process] : processes_) signal(role, SIGKILL);
+  signal("keeper", SIGKILL);
   return !processes_.empty();
 }
 
@@ -98,6 +100,7 @@ void NodeProcesses::read_channel(std::vector<Message>& notices) {
     if (notice.at("is") == "started") {
       if (processes_.contains("broker")) notices.push_back({{"is", "ended"}, {"role", "broker"}});
       processes_["broker"] = {open_pidfd(notice.at("pid"))};
+      keeper_ = open_pidfd(notice.at("keeper"));
     }
     notices.push_back(std::move(notice));
   }

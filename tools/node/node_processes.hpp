@@ -39,6 +39,7 @@ class NodeProcesses {
   std::string directory_;
   on_linux::OwnedDescriptor channel_;
   faults::Pipe output_ = faults::polled_pipe();
+  on_linux::OwnedDescriptor keeper_;  // A pidfd. Only `signal` knows the role "keeper".
   std::string unread_output_;
   std::map<std::string, Process> processes_;  // By role.
 };

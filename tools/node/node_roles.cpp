@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <fstream>
 
 #include "engine/fencing/lease_block.hpp"
 #include "engine/linux/nvme/commands.hpp"
@@ -114,7 +115,14 @@ class DrillChaos final : public Chaos {
 
 int run_drill_broker(const ServeHostOptions& options, const Message& setup,
                      const scenarios::ServerSetup& server, BrokerConfiguration configuration) {
-  write_notice(server.channel, {{"is", "started"}, {"role", "broker"}, {"pid", ::getpid()}});
+  // /proc has the ids that are valid outside of the keeper's namespace.
+  std::ifstream status("/proc/self/status");
+  Message started = {{"is", "started"}, {"role", "broker"}};
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("Pid:")) started["pid"] = std::stoi(line.substr(4));
+    if (line.starts_with("PPid:")) started["keeper"] = std::stoi(line.substr(5));
+  }
+  write_notice(server.channel, started);
   cli::make_fenced_master(configuration, options.epoch);
   on_linux::LinuxWorld world(
       {.seed = server.seed, .log_sink = [](std::string_view, LogLevel, const std::string&) {}});

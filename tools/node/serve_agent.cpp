@@ -6,8 +6,8 @@
 #include <filesystem>
 
 #include "engine/fencing/agent.hpp"
-#include "engine/types/present.hpp"
 #include "scenarios/src/readers/input_file.hpp"
+#include "tools/node/application.hpp"
 #include "tools/node/audit_log.hpp"
 #include "tools/node/brokers.hpp"
 #include "tools/node/health_servers.hpp"
@@ -16,7 +16,6 @@
 #include "tools/node/node_drill.hpp"
 #include "tools/node/node_service.hpp"
 #include "tools/node/volume_control.hpp"
-#include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -37,16 +36,6 @@ class FileAccessAs {
   FileAccessAs& operator=(const FileAccessAs&) = delete;
 };
 
-// A shadow would otherwise find a mistake in this file only when it has to take over.
-void check_fenced_broker(const NodeConf& conf, const NodeVolume& volume) {
-  const RocketMqRelease release = present(Behaviour::preset(volume.behaviour)).release();
-  const HaConfiguration ha =
-      read_broker_conf(volume.broker_conf, ConfUse::serve, release).configuration.ha;
-  if (ha.role != BrokerRole::slave && !ha.is_elected()) return;
-  conf.refuse("/volumes/" + volume.name + "/broker_conf",
-              "a fenced broker must be a master without a controller or DLedger; change that file");
-}
-
 AgentConfiguration whitelist_of(const NodeConf& conf, NodeUser user) {
   const FileAccessAs prober_and_broker(user);
   AgentConfiguration agent{.port = kAgentPort};
@@ -57,7 +46,9 @@ AgentConfiguration whitelist_of(const NodeConf& conf, NodeUser user) {
       conf.refuse("/volumes/" + volume.name + "/secret_file",
                   "another volume has the same secret; give each volume its own");
     }
-    check_fenced_broker(conf, volume);
+    // A shadow would otherwise find these mistakes only when it has to take over.
+    read_fenced_broker(conf, volume);
+    check_commands(conf, volume);
     health_servers_of(conf, volume);  // It throws if the prober could not start.
     agent.volumes.push_back({.secret = secret,
                              .self = volume.rules.self,

@@ -9,7 +9,9 @@
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/readers/input_file.hpp"
+#include "tools/node/application.hpp"
 #include "tools/node/health_servers.hpp"
+#include "tools/node/keeper.hpp"
 #include "tools/node/lease_partition.hpp"
 #include "tools/node/node_access.hpp"
 #include "tools/node/node_commands.hpp"
@@ -23,6 +25,8 @@ namespace {
 
 constexpr std::array kTearDownSteps = {FenceStep::stop_service, FenceStep::stop_process,
                                        FenceStep::unmount};
+// systemd kills a unit 90 s after it has asked it to stop.
+constexpr Duration kCleanStopMax = Duration::s(60);
 
 std::uint8_t volume_index(const NodeConf& conf, const std::string& name) {
   std::vector<std::string> names;
@@ -35,20 +39,28 @@ std::uint8_t volume_index(const NodeConf& conf, const std::string& name) {
 
 // A prober that is asked to stop also stops its broker and unmounts the disk. Otherwise that broker
 // would keep running without supervision after the peer has taken the disk.
-Task<void> probe_then_tear_down(Context& context, const ProberConfiguration& prober,
-                                std::unique_ptr<BlockDevice> leases, bool& torn_down) {
-  co_await run_prober(context, prober, std::move(leases));
+Task<void> tear_down_volume(Context& context, const ProberConfiguration& prober, bool& torn_down) {
   AgentLink agent(context.network, prober.agent_port);
   for (const FenceStep step : kTearDownSteps) {
     const AgentRequest request{prober.secret, prober.volume, step, prober.rules.self};
     const bool polite = step == FenceStep::stop_service;
-    const Duration limit = polite ? prober.rules.window() : prober.rules.step_timeout;
+    const Duration limit = polite ? std::max(prober.rules.window(),
+                                             std::min(prober.rules.step_timeout / 2, kCleanStopMax))
+                                  : prober.rules.step_timeout;
     Result<FenceView> done = co_await agent.ask(request, context.clock.now() + limit);
     torn_down = done.has_value();
     const std::string_view outcome = done ? "done" : name_of(done.error().code());
     context.observer.log(done ? LogLevel::info : LogLevel::warning,
                          fmt::format("shutdown: {}: {}", name_of(step), outcome));
   }
+}
+
+std::string readiness_hint(const NodeVolume& volume) {
+  const NodeApplication& application = volume.application;
+  return fmt::format("; {} did not {}; see the agent's log",
+                     volume.runs_own_broker() ? "the broker" : command_text(application.start),
+                     application.ready.empty() ? "answer at " + to_text(volume.listen)
+                                               : "pass " + command_text(application.ready));
 }
 
 }  // namespace
@@ -71,7 +83,8 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
                              .agent_port = kAgentPort,
                              .volume = index,
                              .secret = load_secret(conf, volume),
-                             .name_servers = health_servers_of(conf, volume)};
+                             .name_servers = health_servers_of(conf, volume),
+                             .asks_store = volume.runs_own_broker()};
   prober.rules.bugs = drill.bugs;
   // A second prober would stop the first one's broker. Both can open the secret's file to lock it.
   const on_linux::OwnedDescriptor lock(::open(volume.secret_file.c_str(), O_RDONLY | O_CLOEXEC));
@@ -83,7 +96,7 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
   spdlog::logger logger =
       make_node_logger(volume.name, std::make_shared<spdlog::sinks::stderr_sink_st>());
   if (options.verbose) logger.set_level(spdlog::level::debug);
-  StepLog steps(logger);
+  StepLog steps(logger, readiness_hint(volume));
   const Clock* clock = nullptr;
   on_linux::LinuxWorld world(
       {.seed = on_linux::draw_seed(),
@@ -96,6 +109,12 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
            }});
   clock = &world.clock();
 
+  prober.set_watchdog = [&](Deadline expiry) {
+    if (set_watchdog(conf, volume, expiry)) return true;
+    if (volume.rules.watchdog) logger.error("cannot set the watchdog; restart the agent");
+    return false;
+  };
+  ReadinessCommand readiness(volume);
   bool torn_down = false;
   NodeService service;
   service.chaos = drill.chaos;
@@ -119,7 +138,10 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
     auto leases =
         std::make_unique<LeasePartition>(world.operations(), volume.partition(kLeasePartition),
                                          context.observer, drill.lease_written);
-    return probe_then_tear_down(context, prober, std::move(leases), torn_down);
+    if (!volume.application.ready.empty())
+      prober.readiness = [&](Deadline deadline) { return readiness.run(context, deadline); };
+    prober.tear_down = [&] { return tear_down_volume(context, prober, torn_down); };
+    return run_prober(context, prober, std::move(leases));
   };
   run_node_service(world, world.spawn("prober"), service);
   if (torn_down) {

@@ -28,6 +28,7 @@ void StepLog::step_ended(FenceStep step, StepOutcome outcome, MonotonicTime now)
     hint = step == FenceStep::renew ? "; the reservation, the broker or the disk has failed"
                                     : "; see the agent's log";
   }
+  if (step == FenceStep::ready && outcome != StepOutcome::ok) hint = not_ready_.c_str();
   if (outcome == StepOutcome::agent_lost) hint = "; check that the agent runs and admits this user";
   logger_.log(repeated ? spdlog::level::debug : level, "step {} {} +{} ms{}", name_of(step),
               name_of(outcome), (now - std::exchange(previous_end_, now)).count_ms(), hint);

@@ -16,7 +16,9 @@ namespace drydock::cli {
 // state, such as a routine renewal, gets the level debug.
 class StepLog {
  public:
-  explicit StepLog(spdlog::logger& logger) : logger_(logger) {}
+  // `not_ready` is appended to the line of a failed step `ready`.
+  StepLog(spdlog::logger& logger, std::string not_ready)
+      : logger_(logger), not_ready_(std::move(not_ready)) {}
 
   void event(EventName name, std::int64_t a, std::int64_t b, MonotonicTime now);
   std::string metrics() const;
@@ -28,6 +30,7 @@ class StepLog {
   void state_entered(FenceState state, FenceFinding finding);
 
   spdlog::logger& logger_;
+  std::string not_ready_;
   FenceState state_ = state_of(kFirstStep);
   MonotonicTime previous_end_;
   std::array<std::optional<StepOutcome>, kFenceSteps> outcomes_in_state_ = {};

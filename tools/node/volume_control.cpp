@@ -36,7 +36,7 @@ std::expected<on_linux::NvmeDevice, std::string> find_lease_partition(const Node
   if (!disk) return std::unexpected(disk.error().message);
   return std::unexpected(disk->path +
                          " has no partition 2 named drydock-lease; check the disk's identifier, or "
-                         "prepare the disk as docs/reference/two-nodes.md shows");
+                         "prepare the disk as docs/guide/fencing.md shows");
 }
 
 VolumeControl::VolumeControl(on_linux::LinuxWorld& world, on_linux::LinuxProcess& process,

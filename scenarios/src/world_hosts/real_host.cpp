@@ -135,7 +135,7 @@ faults::ProcessHandle& RealHost::spawn(const std::string& role, ProcessId id,
       *all_.emplace_back(std::make_unique<RemoteProcess>(*this, role, id, std::move(spec)));
   alive_[role] = &process;
   if (role != "broker") present(session_).send({{"do", "start"}, {"role", role}});
-  if (freezes_ > 0) process.stop_or_continue();
+  if (freezes_ > 0) signal_all_again();
   return process;
 }
 
@@ -227,6 +227,10 @@ void RealHost::fetch(const std::string& path) {
 
 void RealHost::signal_all_again() {
   for (const auto& [role, process] : alive_) process->stop_or_continue();
+  if (!powered()) return;
+  // The watchdog freezes with its host.
+  present(session_).send(
+      {{"do", "signal"}, {"role", "keeper"}, {"number", freezes_ > 0 ? SIGSTOP : SIGCONT}});
 }
 
 faults::Undo RealHost::freeze() {
