@@ -193,7 +193,9 @@ class Prober {
     for (;;) {
       Result<void> healthy = co_await ask_broker(deadline);
       if (healthy) co_return healthy;
-      Result<void> slept = co_await sleep_for(context_.clock, kProberPause);
+      // A long interval indicates a slow host, on which these requests would delay the start.
+      const Duration pause = std::max(kProberPause, interval() / 20);
+      Result<void> slept = co_await sleep_for(context_.clock, pause);
       if (!slept || now() >= deadline) co_return ErrorCode::timed_out;
       Result<FenceView> there = co_await ask_agent(deadline);
       if (!there) co_return there.error();

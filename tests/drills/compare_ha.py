@@ -49,6 +49,7 @@ def comparison(session: Session) -> None:
         "the replicated modes lose nothing",
         all(row[mode] == 0 for row in loss.values() for mode in REPLICATED),
     )
+    check("the watchdog keeps fenced from losing messages in a hang", loss["io-hang"]["fenced"] == 0)
     plans = set()
     for mode in REPLICATED + ONE_COPY:
         cells = {cell["id"]: cell["runs"] for cell in read(session, f"out/{mode}/result.json")["cells"]}

@@ -94,6 +94,16 @@ def silence(drydock):
                   and all(re.search(rf"^{step}( +[\d,]+){{4}}$", text, re.M) for step in steps), text)
 
 
+def watchdog(drydock):
+    """The watchdog's kills break no invariant and no time bound."""
+    drill = json.loads(re.sub(r"(?m)^\s*//.*", "", (ROOT / "scenarios/modes/fenced.json").read_text()))
+    for broker in drill["topology"]["brokers"].values():
+        broker["fencing"]["watchdog"] = True
+    runs = size(200, 2000)
+    drydock.expect(f"{runs} runs with watchdogs find nothing",
+                   ["explore", drydock.write("watchdog.json", drill), "--runs", runs], 0, rf"failed +0 of {runs}")
+
+
 def controls(drydock):
     """Exploration finds each negative control, and each has a small drill."""
     bugs = [line.split(":")[0] for line in drydock.run("list", "bugs").stdout.splitlines()]
@@ -182,4 +192,4 @@ def refusals(drydock):
 
 
 if __name__ == "__main__":
-    sys.exit(main(drills, start_times, silence, controls, registries, page, refusals))
+    sys.exit(main(drills, start_times, silence, watchdog, controls, registries, page, refusals))

@@ -9,7 +9,7 @@ import sys
 
 from command_test import main, sizes
 from whole_job import catalogue, write
-from window_causes import CLUSTERS
+from window_causes import CLUSTERS, NO_WATCHDOG
 
 PRODUCER = "load/producers/producer/"
 # No flush or writeback of the queues may fall between the new file and the power loss.
@@ -29,8 +29,8 @@ CASES = [
     ("failed-flush", "single", [], None),
     ("all-flushes-fail", "controlled", [], None),
     ("slow-disk", "controlled", [], None),
-    ("slow-disk", "single", ["--ha=fenced"], None),
-    ("prober-paused", "single", ["--ha=fenced"], None),
+    ("slow-disk", "single", NO_WATCHDOG, None),
+    ("prober-paused", "single", NO_WATCHDOG, None),
     ("site-between-sends", "controlled", ["--set=flushDiskType=ASYNC_FLUSH"], None),
     ("site-power-loss", "controlled", [], None),
     ("dead-candidate", "controlled", [], None),

@@ -9,6 +9,7 @@ from command_test import Session, main, sizes
 from whole_job import CONTROLLED, DLEDGER, Answer, catalogue, write
 
 SYNC = "flushDiskType=SYNC_FLUSH"
+NO_WATCHDOG = ["--ha=fenced", "--set=topology/brokers/master/fencing/watchdog=false"]
 CLUSTERS = {
     "single": ("brokerName=a", SYNC),
     "one-copy": ("brokerName=a", SYNC, "brokerRole=SYNC_MASTER", "totalReplicas=2"),
@@ -30,7 +31,9 @@ WINDOWS = {
     "failed-flush": ("single", [], hardened("flush.error-advances-position")),
     "read-only": ("single", [], hardened("flush.error-advances-position")),
     "failed-journal": ("single", [], hardened("flush.error-advances-position")),
-    "prober-paused": ("single", ["--ha=fenced"], hardened("flush.error-advances-position")),
+    "prober-paused": ("single", NO_WATCHDOG, hardened("flush.error-advances-position")),
+    "host-paused": ("single", ["--ha=fenced"], hardened("flush.error-advances-position")),
+    "disk-errors": ("single", ["--ha=fenced"], hardened("flush.error-advances-position")),
     "paused": ("controlled", ["--rocketmq=5.5.1"], hardened("ha.sync-waits-for-nobody")),
     "lost-majority": ("dledger", [], hardened("raft.acks-before-sync")),
     "all-flushes-fail": ("controlled", [], hardened("flush.error-advances-position")),

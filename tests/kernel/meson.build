@@ -15,6 +15,7 @@ subdir('differential')
 
 # job: the targets that its line `# programs:` names
 kernel_jobs = {
+  'application': [drydock_exe],
   'contract': [kernel_contract_exe],
   'devices': [drydock_exe, pcie_imitation],
   'differential': [differential_exe],
@@ -29,6 +30,7 @@ long_kernel_jobs = {
   'hosts-faults': [drydock_exe],
   'hosts-long': [drydock_exe],
   'multipath': [kernel_contract_exe],
+  'rocketmq': [drydock_exe, interop_driver],
 }
 
 foreach name, programs : kernel_jobs + long_kernel_jobs
@@ -36,5 +38,5 @@ foreach name, programs : kernel_jobs + long_kernel_jobs
   test('kernel-' + name, python3,
     args: [files('run.py'), '--build', meson.project_build_root(), name],
     depends: programs,
-    protocol: 'tap', suite: name in ['devices', 'validate'] ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 2400)
+    protocol: 'tap', suite: name in ['application', 'devices', 'validate'] ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 2400)
 endforeach

@@ -6,6 +6,7 @@ comment lines in it say what it needs:
     # programs: PATH...   programs in the build directory; they are put into /bin
     # tools: NAME...      programs of this machine, in addition to TOOLS in initramfs.py
     # files: PATH...      files or folders of the repository; they are put below /src
+    # rocketmq: PATH      where to put RocketMQ; see rocketmq.py
     # kernel: WORD...     more arguments for the kernel
     # qemu: WORD...       more arguments for QEMU
     # nodes: HOST...      more guests, which the job reaches with `ssh node-HOST`; see network.py
@@ -26,6 +27,7 @@ import tempfile
 from pathlib import Path
 
 import network
+import rocketmq
 from guest import Guest
 from initramfs import Initramfs, installed
 from kernel import InfrastructureError, Kernel, cached_kernel
@@ -55,6 +57,8 @@ def initramfs_for(job: Path, kernel: Kernel, build: Path) -> Initramfs:
             raise InfrastructureError(f"{job.name} needs {name}, which is not in the repository")
         for file in filter(Path.is_file, [ROOT / name, *(ROOT / name).rglob("*")]):
             initramfs.add(f"/src/{file.relative_to(ROOT)}", file.read_bytes())
+    for home in header(job, "rocketmq"):
+        rocketmq.add_files(initramfs, build, home)
     return initramfs
 
 

@@ -160,6 +160,7 @@ unit_tests = {
       'fencing_health.cpp',
       'fencing_machine.cpp',
       'fencing_reservation.cpp',
+      'fencing_watchdog.cpp',
       'nameserver_route_table.cpp',
       'nameserver_serve.cpp',
       'replication_classic.cpp',

@@ -1,82 +1,14 @@
-# shellcheck shell=dash
+# shellcheck shell=dash disable=SC2154
 # programs: tools/cli/drydock
-# tools: groupadd install setpriv useradd
-# files: docs/reference/two-nodes.md tools/install/drydock-agent.service tools/install/drydock-prober@.service
+# tools: groupadd install setpriv tune2fs useradd
+# files: docs/guide/fencing.md tools/install/drydock-agent.service tools/install/drydock-prober@.service
+# files: tests/kernel/guest
 # limit: 600
 #
-# Sets up two nodes with the commands of docs/reference/two-nodes.md, and moves the broker between them. Each node
-# has its own connection to the disk, address and mount namespace.
+# Sets up two nodes with the commands of docs/guide/fencing.md, and moves Drydock's broker between them.
+# shellcheck source=/dev/null
+. /src/tests/kernel/guest/local-nodes.sh
 
-address_of() { if [ "$1" = a ]; then echo 127.0.0.2; else echo 127.0.0.3; fi; }
-# Each node has its own name server. Pausing that one cuts the node off.
-name_server_of() { echo "$(address_of "$1")0:9876"; }
-pid_of() { cat "/tmp/$1/$2.pid"; }
-# on NODE COMMAND...
-on() {
-  local node="$1"
-  shift
-  nsenter -t "$(pid_of "$node" namespace)" -m env LOGS="$OUT/$node" PIDS="/tmp/$node" "$@"
-}
-
-make_node() {
-  mkdir "/tmp/$1" "$OUT/$1"
-  attach d1 "$1"
-  cp -a /etc "/tmp/$1/etc"
-  unshare -m sh -c "mount --bind /tmp/$1/etc /etc && mount -t tmpfs -o mode=755 none /run &&
-    mount --bind $OUT/$1 /var/log && echo \$\$ >/tmp/$1/namespace.pid && exec sleep 9999" &
-  wait_for 60 test -s "/tmp/$1/namespace.pid"
-}
-
-# guide NODE HEADING: runs the commands below that heading.
-guide() {
-  awk -v heading="## $2" '/^## / { here = $0 == heading } /^```/ { code = here && /sh$/; next } code' \
-    /src/docs/reference/two-nodes.md >"/tmp/$1/commands"
-  test -s "/tmp/$1/commands" &&
-    on "$1" env NODE="$(echo "$1" | tr ab 01)" ADDRESS="$(address_of "$1")" DEVICE="$(device_of d1 "$1")" \
-      DISK="$(id_of d1 "$1")" NAMESRV="$(name_server_of "$1")" sh -eu "/tmp/$1/commands"
-}
-
-# The guest has no systemd. This starts and stops a unit's command as the unit's user.
-cat >/bin/systemctl <<'END'
-#!/bin/sh -eu
-if [ "$1" = stop ]; then exec kill "$(cat "$PIDS/$2.pid")"; fi
-shift 2
-for unit; do
-  file=/src/tools/install/$(echo "$unit" | sed 's/@.*/@/').service
-  user=$(sed -n 's/^User=//p' "$file")
-  /bin/setpriv --reuid "${user:-root}" --regid "${user:-root}" --clear-groups --no-new-privs \
-    $(sed -n "s/%i/${unit#*@}/; s/^ExecStart=//p" "$file") >>"$LOGS/$unit.log" 2>&1 &
-  echo $! >"$PIDS/$unit.pid"
-done
-END
-chmod +x /bin/systemctl
-
-prober=drydock-prober@broker-a
-audit=drydock/audit.log
-trap 'tail -n 100 "$OUT"/?/drydock-*.log' EXIT
-# await COMMAND...: polls less often than wait_for, which would take the guest's one CPU from the nodes.
-await() { wait_for 90 or_pause "$@"; }
-or_pause() { "$@" || ! usleep 200000; }
-logged() { grep -Eqs -- "$3" "$OUT/$1/$2"; }
-metrics() { wget -qO- "http://$(address_of "$1"):$2/metrics"; }
-in_state() { awk -v wanted="$2" '$4 == "state" { last = $5 } END { exit last !~ wanted }' "$OUT/$1/$prober.log"; }
-broker_of() { sed -n 's/.*started the broker as process //p' "$OUT/$1/$audit" | tail -n 1; }
-is_gone() { ! grep -qs '^State:.[^Z]' "/proc/$1/status"; }
-is_idle() { is_gone "$(broker_of "$1")" && ! on "$1" grep -q /srv/broker-a /proc/mounts; }
-acked_at_least() { [ -e "/tmp/acked-$2" ] && [ "$(wc -l <"/tmp/acked-$2")" -ge "$1" ]; }
-# send NODE FIRST_KEY COUNT: replaces the shell, so that a background job has the sender's process id.
-send() {
-  exec drydock send --to "$(address_of "$1"):10911" --topic orders --keys "$2" --count "$3" --in-flight 4 \
-    --body-size 200B --timeout 60s --acked "/tmp/acked-$2"
-}
-send_all() { (send "$@"); }
-consume() { drydock consume --broker "$(address_of "$1"):10911" --topic orders --timeout 60s >/tmp/consumed; }
-# Takes files of acknowledgements. A message must be there with its key and its CommitLog offset.
-none_missing() {
-  awk 'FILENAME == "/tmp/consumed" { stored[$1, $4]; next } { ++acked } !(($1, $2) in stored) { ++missing }
-    END { print acked " acknowledged, " missing + 0 " missing"; exit missing || !acked }' /tmp/consumed "$@"
-}
-has_everything() { consume "$1" && none_missing /tmp/acked-*; }
 # stranger USER NAME SED_SCRIPT: starts a prober on node b with an edited file and /tmp/NAME.secret.
 stranger() {
   sed "/prober_metrics/d; s|/etc/drydock/broker-a.secret|/tmp/$2.secret|; $3" /tmp/b/etc/drydock/node.json >"/tmp/$2.json"
@@ -87,7 +19,6 @@ stranger() {
   stranger=$!
 }
 
-mkdir -p /var/log
 make_target d1 128
 for node in a b; do
   make_node $node
@@ -98,6 +29,9 @@ done
 guide a 'Prepare the disk'
 for node in a b; do
   guide $node 'Configure each node'
+  guide $node "Optional: use Drydock's broker"
+  # The checks need a broker that outlives its lease.
+  sed -i 's/"watchdog": true/"watchdog": false/' /tmp/$node/etc/drydock/node.json
   # The default files are larger than this disk.
   printf '%s\n' mappedFileSizeCommitLog=4194304 mappedFileSizeConsumeQueue=60000 maxHashSlotNum=1000 \
     maxIndexNum=20000 >>/tmp/$node/etc/drydock/broker-a.conf
@@ -208,8 +142,7 @@ expect 'a restarted agent finds the running broker' 0 'broker_running.* 1$' metr
 guide a 'Stop a node'
 kill -CONT "$(pid_of a $prober)"
 check 'a stopped prober ends cleanly' await logged a $prober.log 'stopped cleanly'
-check 'the broker shuts down cleanly, unless that takes longer than a window' \
-  grep -E '^stopped cleanly|stop-service:? time' "$OUT/a/drydock-agent.log" "$OUT/a/$prober.log"
+check 'the broker shuts down cleanly' logged a drydock-agent.log '^stopped cleanly'
 check 'no broker and no mount are left' is_idle a
 
 # While node b waits for its window, node a gets a disk that has partitions of somebody else.
@@ -221,7 +154,7 @@ before=$(md5sum </run/targets/d2/image)
 sed -i "s/$(nguid_of d1)/$(nguid_of d2)/" /tmp/a/etc/drydock/node.json
 on a systemctl stop drydock-agent
 await is_gone "$(pid_of a drydock-agent)"
-guide a 'Start each node'
+on a systemctl enable --now drydock-agent $prober
 check 'an unprepared disk is reported' await logged a $audit 'no partition 2 named drydock-lease'
 check 'a step on it is refused' await logged a $audit 'unmount, incarnation 0: device_gone'
 kill -KILL "$(pid_of a $prober)"

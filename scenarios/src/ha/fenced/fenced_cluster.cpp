@@ -25,10 +25,11 @@ class FencedCluster final : public ClusterRules {
     describe_moving_store(traits);
     // The shadow fences the old host before that host has written its page cache.
     traits.kill_gap = traits.power_gap;
-    traits.facts["late-acks"] = traits.risk =
-        "RocketMQ answers SEND_OK after a failed flush, so a broker that outlives its lease can "
-        "lose messages. "
-        "The watchdog prevents that, unless it is off or its host freezes.";
+    traits.facts["late-acks"] =
+        "RocketMQ answers SEND_OK after a failed flush, until a watchdog or its prober kills it.";
+    traits.risk =
+        "Even with the watchdog, RocketMQ loses messages after disk errors, and in some runs in "
+        "which its whole host freezes.";
   }
 };
 
