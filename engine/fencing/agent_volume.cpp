@@ -48,6 +48,10 @@ Task<Result<FenceView>> AgentVolume::carry_out(AgentRequest request, std::uint64
   if (!changed) co_return changed.error();
   if (!reports(request.step)) co_return FenceView();
   Result<FenceView> view = co_await disks_.front().reservation->look();
+  // A readiness check can pass without the application, if it finds a stale file or another server.
+  if (request.step == FenceStep::renew && view && view->holds() &&
+      !powers_.process_of(grant_.program))
+    co_return ErrorCode::not_found;
   co_return view;
 }
 

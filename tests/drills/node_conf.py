@@ -124,7 +124,7 @@ def refused(session: Session) -> None:
 def applications(session: Session) -> None:
     store = "storePathRootDir=/srv/a/s\nstorePathCommitLog=/srv/a/log\nflushDiskType=SYNC_FLUSH\n"
     file = write_broker_conf(session, "real.conf", store + "aclEnable=true\n")
-    start = {"start": ["/bin/sh", "-c", file]}
+    start = {"start": ["/bin/sh", "/opt/mqbroker", "-c", file]}
     volume = {**valid_volume(session), "broker_conf": file, "application": start}
     done = check_node(session, {"a": volume})
     printed = json.loads(done.stdout)["volumes"]["a"]
@@ -141,6 +141,9 @@ def applications(session: Session) -> None:
         ({"application": {"start": ["/srv/a/run"]}}, "", 2, "would hide"),
         ({"application": {**start, "ready": [file]}}, "", 2, "Permission denied"),
         ({"application": {**start, "stop_signal": "TERM"}}, "", 2, "one of SIGTERM"),
+        ({"application": {"start": ["/usr/bin/env", "A=b", "/no/such"]}}, "", 2, "/no/such: No such file"),
+        ({"application": {"start": ["/bin/sh", "/opt/mqbroker", file]}}, "", 2, "pass it -c"),
+        ({}, "brokerIP1=127.0.0.11", 1, "brokerIP1 is not"),
         ({"behaviour": "hardened"}, "", 2, "only to Drydock's own broker"),
         ({"fencing": {"misses": 2}}, "", 2, "at least 3"),
         ({"fencing": {"watchdog": "off"}}, "", 2, "true, false"),

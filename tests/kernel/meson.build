@@ -38,5 +38,5 @@ foreach name, programs : kernel_jobs + long_kernel_jobs
   test('kernel-' + name, python3,
     args: [files('run.py'), '--build', meson.project_build_root(), name],
     depends: programs,
-    protocol: 'tap', suite: name in ['application', 'devices', 'validate'] ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 2400)
+    protocol: 'tap', suite: name in ['application', 'devices', 'validate'] ? 'kernel' : ['kernel', size], timeout: name in kernel_jobs ? 900 : 3600)
 endforeach

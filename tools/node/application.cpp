@@ -38,7 +38,7 @@ BrokerConfiguration read_for_rocketmq(const NodeConf& conf, const NodeVolume& vo
     const std::string path = std::filesystem::path(values[key] + "/").lexically_normal();
     if (path.starts_with(volume.mount + "/") && !path.contains(',')) continue;
     refuse("a takeover would lose a store that is not on the shared disk",
-           fmt::format("set {} to one directory below {}", key, volume.mount));
+           fmt::format("set {} to a single directory inside {}", key, volume.mount));
   }
   for (const std::string key : {"enableDLegerCommitLog", "enableControllerMode"}) {
     if (equal_ignoring_case(values[key], "true"))
@@ -50,6 +50,13 @@ BrokerConfiguration read_for_rocketmq(const NodeConf& conf, const NodeVolume& vo
            fmt::format("set listenPort={}", volume.listen.port));
   }
   return broker;
+}
+
+// Returns the command's program, or the first word after `env` and its variables.
+const std::string& main_program(const std::vector<std::string>& command) {
+  const auto next = std::find_if(command.begin() + 1, command.end(),
+                                 [](const std::string& word) { return !word.contains('='); });
+  return command.front() == "/usr/bin/env" && next != command.end() ? *next : command.front();
 }
 
 // The child is not collected, so its id stays valid as that of its process group.
@@ -70,13 +77,15 @@ BrokerConfiguration read_fenced_broker(const NodeConf& conf, const NodeVolume& v
           : read_for_rocketmq(conf, volume);
   if (broker.ha.role != BrokerRole::slave && !broker.ha.is_elected()) return broker;
   conf.refuse("/volumes/" + volume.name + "/broker_conf",
-              "a fenced broker must be a master without a controller or DLedger; change that file");
+              "a fenced broker must be a master without a controller or DLedger; change " +
+                  volume.broker_conf);
 }
 
 void check_commands(const NodeConf& conf, const NodeVolume& volume) {
   const auto check = [&](const char* key, const std::vector<std::string>& command) {
     if (command.empty()) return;
-    const std::string& program = command.front();
+    const std::string& program = main_program(command);
+    if (!program.starts_with('/')) return;
     int error = ::faccessat(AT_FDCWD, program.c_str(), X_OK, AT_EACCESS) == 0 ? 0 : errno;
     if (error == 0 && std::filesystem::is_directory(program)) error = EISDIR;
     if (error == 0) return;
@@ -86,6 +95,19 @@ void check_commands(const NodeConf& conf, const NodeVolume& volume) {
   };
   check("start", volume.application.start);
   check("ready", volume.application.ready);
+  const std::vector<std::string>& start = volume.application.start;
+  const auto is_mqbroker = [](const std::string& word) { return word.ends_with("mqbroker"); };
+  const auto passes_file = [&volume](const std::string& option, const std::string& file) {
+    std::error_code ignored;
+    return (option == "-c" || option == "--configFile") &&
+           std::filesystem::equivalent(file, volume.broker_conf, ignored);
+  };
+  if (std::ranges::any_of(start, is_mqbroker) &&
+      std::ranges::adjacent_find(start, passes_file) == start.end()) {
+    conf.refuse(
+        "/volumes/" + volume.name + "/application/start",
+        "mqbroker could keep its store on this node; pass it -c and the volume's broker_conf");
+  }
 }
 
 std::string command_text(const std::vector<std::string>& command) {
@@ -104,7 +126,8 @@ Task<Result<void>> ReadinessCommand::run(Context& context, Deadline deadline) {
   // The prober has no other children than the commands that earlier calls have killed.
   while (::waitpid(-1, nullptr, WNOHANG) > 0) {
   }
-  deadline = std::min(deadline, context.clock.now() + volume_.rules.window());
+  const MonotonicTime began = context.clock.now();
+  deadline = std::min(deadline, began + volume_.rules.window());
   const std::vector<std::string>& command = volume_.application.ready;
   const on_linux::OwnedDescriptor null(::open("/dev/null", O_RDWR | O_CLOEXEC));
   const pid_t child = faults::start_child({.program = command.front(),
@@ -127,6 +150,13 @@ Task<Result<void>> ReadinessCommand::run(Context& context, Deadline deadline) {
   }
   if (std::exchange(failure_, failure) != failure && !failure.empty()) {
     context.observer.log(LogLevel::warning, "not ready: " + command_text(command) + " " + failure);
+  }
+  const bool slow = context.clock.now() - began > volume_.rules.interval;
+  if (!std::exchange(slow_, slow) && slow) {
+    context.observer.log(LogLevel::warning,
+                         command_text(command) +
+                             " took longer than an interval, which can cause a takeover; use a "
+                             "faster command, or raise fencing/interval");
   }
   if (failure.empty()) co_return Result<void>();
   co_return ended ? ErrorCode::io_error : ErrorCode::timed_out;

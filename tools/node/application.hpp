@@ -11,7 +11,8 @@ namespace drydock::cli {
 // Throws InputError if a broker with these settings cannot be fenced.
 BrokerConfiguration read_fenced_broker(const NodeConf& conf, const NodeVolume& volume);
 
-// Throws InputError if the caller cannot execute a command of the volume's application.
+// Throws InputError if the caller cannot execute a command of the volume's application, or if
+// mqbroker would not read `broker_conf`.
 void check_commands(const NodeConf& conf, const NodeVolume& volume);
 
 // These two return parts of a log line. `status` is that of waitpid(2).
@@ -29,6 +30,7 @@ class ReadinessCommand {
  private:
   const NodeVolume& volume_;
   std::string failure_;
+  bool slow_ = false;
 };
 
 }  // namespace drydock::cli

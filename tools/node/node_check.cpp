@@ -78,7 +78,7 @@ bool is_disk_ready(const NodeConf& conf, const NodeVolume& volume) {
   return partition.has_value();
 }
 
-void warn_of_loss(const NodeConf& conf, const NodeVolume& volume) {
+void warn_about_application(const NodeConf& conf, const NodeVolume& volume) {
   if (volume.runs_own_broker()) return;
   if (!volume.rules.watchdog)
     warn_about(volume,
@@ -94,7 +94,12 @@ void warn_of_loss(const NodeConf& conf, const NodeVolume& volume) {
     warn_about(
         volume,
         "warning: the store is on the shared disk only if the start command passes -c " + file);
-  if (read_fenced_broker(conf, volume).store.flush_disk_type != FlushDiskType::sync_flush)
+  const BrokerConfiguration broker = read_fenced_broker(conf, volume);
+  if (broker.broker_ip1 != 0 && volume.listen.address != 0 &&
+      broker.broker_ip1 != volume.listen.address)
+    warn_about(volume,
+               "warning: brokerIP1 is not the address of listen; check that it leads to this node");
+  if (broker.store.flush_disk_type != FlushDiskType::sync_flush)
     warn_about(
         volume,
         "warning: a takeover loses unflushed messages; set flushDiskType=SYNC_FLUSH in " + file);
@@ -106,7 +111,7 @@ int print_node_check(const NodeConf& conf) {
   int status = 0;
   for (const NodeVolume& volume : conf.volumes) {
     if (!is_disk_ready(conf, volume)) status = 1;
-    warn_of_loss(conf, volume);
+    warn_about_application(conf, volume);
     if (!volume.rules.quiesce)
       warn_about(volume,
                  "warning: set fencing/quiesce, which a takeover needs after an interrupted claim");

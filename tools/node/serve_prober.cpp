@@ -49,7 +49,11 @@ Task<void> tear_down_volume(Context& context, const ProberConfiguration& prober,
                                   : prober.rules.step_timeout;
     Result<FenceView> done = co_await agent.ask(request, context.clock.now() + limit);
     torn_down = done.has_value();
-    const std::string_view outcome = done ? "done" : name_of(done.error().code());
+    std::string_view outcome = done ? "done" : name_of(done.error().code());
+    if (!done && done.error() == ErrorCode::permission_denied)
+      outcome = "failed; see the agent's log";
+    if (!done && done.error() == ErrorCode::timed_out && polite)
+      outcome = "timed out, so the application is killed";
     context.observer.log(done ? LogLevel::info : LogLevel::warning,
                          fmt::format("shutdown: {}: {}", name_of(step), outcome));
   }
@@ -148,7 +152,10 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
     logger.info("stopped cleanly");
     return 0;
   }
-  logger.error("stopped, but the broker may still run; start the agent and the prober again");
+  logger.error(
+      "stopped, but {0} may still be mounted; check that the agent runs, end what `fuser -vm {0}` "
+      "lists, and start the prober again",
+      volume.mount);
   return 1;
 }
 

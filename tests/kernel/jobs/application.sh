@@ -60,6 +60,7 @@ kill -STOP "$(pid_of a "$prober")"
 kill -KILL "$(keeper_of a)"
 check 'no process outlives its watchdog' await no_process "$daemon"
 kill -CONT "$(pid_of a "$prober")"
+check 'a dead application loses the disk, although its readiness command succeeds' await in_state a Shadow
 serves_again
 
 rm -f /tmp/signalled

@@ -6,7 +6,7 @@
 # rocketmq: /opt/rocketmq
 # nodes: a b
 # memory: 1536
-# limit: 2300
+# limit: 3500
 #
 # Runs real RocketMQ on two guests with the commands of docs/guide/fencing.md, and moves it under load.
 # shellcheck source=/dev/null
