@@ -45,7 +45,7 @@ load() {
   sender=$!
   await acked_at_least 100 "$2"
 }
-stop_load() { kill "$sender" && wait "$sender" || true; }
+stop_load() { if kill "$sender"; then wait "$sender" || true; fi; }
 
 start_network
 drydock serve nameserver --listen 10.77.1.1:9876 >/dev/null 2>&1 &

@@ -39,7 +39,7 @@ for node in a b; do
 done
 await in_state a Master
 check 'node 0 becomes the first master, and node 1 its shadow' await in_state b Shadow
-for pid in "$(pid_of a $prober)" "$(broker_of a)"; do
+for pid in "$(pid_of a "$prober")" "$(broker_of a)"; do
   expect "the $(tr '\0' '\n' <"/proc/$pid/cmdline" | sed -n 3p) runs as the user, without capabilities" \
     0 '^Uid:(.970){4} Gid:(.970){4} Groups:[^0-9]* CapPrm:.0+ $' \
     sh -c "grep -E '^(Uid|Gid|Groups|CapPrm)' /proc/$pid/status | tr '\n' ' '"
@@ -53,7 +53,7 @@ send a 1 1000000 >/dev/null &
 sender=$!
 await acked_at_least 100 1
 dmesg -c >/dev/null
-kill -STOP "$(pid_of a $prober)" "$(pid_of a drydock-agent)" "$(broker_of a)"
+kill -STOP "$(pid_of a "$prober")" "$(pid_of a drydock-agent)" "$(broker_of a)"
 kill $sender
 check 'the shadow takes over from a frozen master' await in_state b Master
 check 'the new master has every acknowledged message' has_everything b
@@ -75,32 +75,32 @@ expect 'the disk has rejected a write of its file system' 0 \
 expect 'the disk still rejects writes after the thaw' 1 'Invalid exchange' \
   dd if="/dev/$disk" of="/dev/$disk" bs=4k count=1 iflag=direct oflag=direct
 wait $sender || true
-kill -CONT "$(pid_of a drydock-agent)" "$(pid_of a $prober)"
+kill -CONT "$(pid_of a drydock-agent)" "$(pid_of a "$prober")"
 check 'the thawed node demotes itself' await in_state a Shadow
 check 'its broker and its mount are gone' is_idle a
 
 # The shadow's disk gets new device files. Its prober pauses, so that it cannot take over from a master
 # that the following checks slow down.
-kill -STOP "$(pid_of a $prober)"
+kill -STOP "$(pid_of a "$prober")"
 detach d1 a
 attach d1 a
 
 broker=$(broker_of b)
 cat /proc/sys/kernel/random/uuid >/tmp/secret.secret
 stranger 970 secret ''
-check 'a wrong secret is refused' await logged b $audit 'refused: wrong secret'
+check 'a wrong secret is refused' await logged b "$audit" 'refused: wrong secret'
 kill -KILL $stranger
 cp /tmp/b/etc/drydock/broker-a.secret /tmp/user.secret
 stranger 65534 user 's/"node"/"user": "nobody", &/'
 await logged b user.log 'stop-process agent-lost'
-expect 'another user cannot open the socket' 1 '' logged b $audit 'user 65534'
+expect 'another user cannot open the socket' 1 '' logged b "$audit" 'user 65534'
 on b chmod 666 /run/drydock/agent.sock
-check 'on an open socket, that user is refused despite the right secret' await logged b $audit 'refused: user 65534'
+check 'on an open socket, that user is refused despite the right secret' await logged b "$audit" 'refused: user 65534'
 kill -KILL $stranger
 cp /tmp/b/etc/drydock/broker-a.secret /tmp/volume.secret
 first='"disk": "serial:x", "target": "spec", "mount": "/x", "secret_file": "/x", "broker_conf": "/x"'
 stranger 970 volume "s|\"broker-a\": {|\"first\": {$first, \"listen\": \"127.0.0.9:9009\"}, &|"
-check 'a volume that is not on the list is refused' await logged b $audit 'refused: no such volume'
+check 'a volume that is not on the list is refused' await logged b "$audit" 'refused: no such volume'
 kill -KILL $stranger
 expect 'a second agent is refused' 2 'another agent' on b drydock serve agent
 expect 'a second prober is refused' 2 'is running' on b su -s /bin/sh drydock -c 'drydock serve prober broker-a'
@@ -117,13 +117,13 @@ expect 'the metrics show the master' 0 'prober_state.*"Master"} 1$' metrics b 55
 expect 'the metrics count the refusals' 0 'requests_total.*"refused"} [1-9]' metrics b 5560
 
 kill -KILL "$broker"
-kill -CONT "$(pid_of a $prober)"
+kill -CONT "$(pid_of a "$prober")"
 check 'the reconnected shadow takes over from a killed broker' await in_state a Master
 check 'it has every acknowledged message' has_everything a
 check 'the node of the killed broker becomes the shadow' await in_state b Shadow
 
 kill -STOP "$(pid_of a nameserver)"
-check 'a master that reaches no name server gives up the disk' await logged a $prober.log 'only its peer reaches'
+check 'a master that reaches no name server gives up the disk' await logged a "$prober.log" 'only its peer reaches'
 check 'its shadow takes over' await in_state b Master
 check 'no acknowledged message is lost in that' has_everything b
 await in_state a Shadow
@@ -133,20 +133,20 @@ await in_state a Master
 await in_state b Shadow
 
 # Both probers pause, because the restart of an agent may take longer than a window in a slow guest.
-kill -STOP "$(pid_of a $prober)" "$(pid_of b $prober)"
+kill -STOP "$(pid_of a "$prober")" "$(pid_of b "$prober")"
 kill -KILL "$(pid_of a drydock-agent)"
 await is_gone "$(pid_of a drydock-agent)"
 on a systemctl enable --now drydock-agent
 await sh -c "[ \$(grep -c 'started on' $OUT/a/$audit) = 2 ]"
 expect 'a restarted agent finds the running broker' 0 'broker_running.* 1$' metrics a 5560
 guide a 'Stop a node'
-kill -CONT "$(pid_of a $prober)"
-check 'a stopped prober ends cleanly' await logged a $prober.log 'stopped cleanly'
+kill -CONT "$(pid_of a "$prober")"
+check 'a stopped prober ends cleanly' await logged a "$prober.log" 'stopped cleanly'
 check 'the broker shuts down cleanly' logged a drydock-agent.log '^stopped cleanly'
 check 'no broker and no mount are left' is_idle a
 
 # While node b waits for its window, node a gets a disk that has partitions of somebody else.
-kill -CONT "$(pid_of b $prober)"
+kill -CONT "$(pid_of b "$prober")"
 make_target d2 16
 attach d2 a
 partition d2 a
@@ -154,10 +154,10 @@ before=$(md5sum </run/targets/d2/image)
 sed -i "s/$(nguid_of d1)/$(nguid_of d2)/" /tmp/a/etc/drydock/node.json
 on a systemctl stop drydock-agent
 await is_gone "$(pid_of a drydock-agent)"
-on a systemctl enable --now drydock-agent $prober
-check 'an unprepared disk is reported' await logged a $audit 'no partition 2 named drydock-lease'
-check 'a step on it is refused' await logged a $audit 'unmount, incarnation 0: device_gone'
-kill -KILL "$(pid_of a $prober)"
+on a systemctl enable --now drydock-agent "$prober"
+check 'an unprepared disk is reported' await logged a "$audit" 'no partition 2 named drydock-lease'
+check 'a step on it is refused' await logged a "$audit" 'unmount, incarnation 0: device_gone'
+kill -KILL "$(pid_of a "$prober")"
 check 'the other node takes over from a stopped one' await in_state b Master
 check 'it has every acknowledged message too' has_everything b
 check 'the unprepared disk is unchanged' \
