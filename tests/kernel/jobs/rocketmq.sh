@@ -69,7 +69,8 @@ await in_state a Master
 # shellcheck disable=SC2016
 expect 'RocketMQ runs as the user' 0 '^Uid:(.970){4}' ssh node-a 'grep Uid /proc/$(pidof java)/status'
 
-send_all a 1 1
+# The first send creates the topic and loads many classes, so it can time out.
+await drydock send --to "$(address_of a):10911" --topic orders --timeout 60s
 ssh node-a sync
 
 load a 1000000

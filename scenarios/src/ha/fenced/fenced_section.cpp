@@ -151,9 +151,10 @@ void read_fencing_times(const JsonAt& json, FencingSpec& fencing) {
   });
   const bool fits = fencing.misses >= kWatchdogMissesMin;
   json.read("watchdog", fencing.watchdog, [fits](const JsonAt& value) {
-    if (value.any_text() == "auto") return fits;
-    if (!value.json().is_boolean()) value.refuse(R"(must be true, false or "auto")");
-    return value.json().get<bool>();
+    const std::string word = value.any_text();  // --set replaces "auto" by a string.
+    if (word == "auto") return fits;
+    if (word != "true" && word != "false") value.refuse(R"(must be true, false or "auto")");
+    return word == "true";
   });
   if (fencing.watchdog && !fits) {
     json.at("misses").report(
