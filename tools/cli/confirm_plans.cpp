@@ -11,7 +11,6 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
-#include <set>
 
 #include "engine/linux/descriptor.hpp"
 #include "engine/types/file_format.hpp"
@@ -32,12 +31,7 @@ namespace {
 
 using scenarios::InputError;
 
-// A blind plan can show what the simulator neither covers nor predicts.
-constexpr int kBlindOneIn = 3;
-constexpr int kPlanCandidates = 4;
-constexpr int kPlanCandidatesMax = 100;
-// A predicted loss counts as much as this many new features.
-constexpr std::int64_t kLossScore = 20;
+constexpr int kPlanCandidatesMax = 200;
 
 struct ChosenPlan {
   std::string name;     // "plan-7"
@@ -46,49 +40,30 @@ struct ChosenPlan {
 };
 
 // The choice depends only on simulated runs, so each shard and each resumed command makes the same.
-class PlanChooser {
- public:
-  PlanChooser(const RealPlans& plans, std::optional<int> jobs) : plans_(plans), pool_({jobs, {}}) {}
-
-  ChosenPlan next(std::uint64_t seed) {
-    const bool blind = RandomStream(seed, "blind-plan").chance(1, kBlindOneIn);
-    std::vector<std::pair<scenarios::DrawnTrial, scenarios::Outcome>> candidates;
-    for (int i = 0; std::ssize(candidates) < (blind ? 1 : kPlanCandidates); ++i) {
-      if (i == kPlanCandidatesMax)
-        throw InputError(
-            "the simulator gives no answer for this cluster; drydock explore says why");
-      scenarios::DrawnTrial drawn = plans_.draw(seed, i);
-      scenarios::Outcome outcome = pool_.run(drawn.trial);
-      // A run in which a fault misses or the store cannot be read is not compared.
-      if (outcome.lost >= 0 && std::ranges::count(outcome.faults_began_ns, -1) == 0)
-        candidates.emplace_back(std::move(drawn), std::move(outcome));
-    }
-    const auto& [drawn, outcome] = *std::ranges::max_element(
-        candidates, {}, [this](const auto& each) { return score_of(each.second); });
-    covered_.insert(outcome.features.begin(), outcome.features.end());
-    const char* const preference = loses(outcome) ? "predicted loss" : "coverage";
-    const std::string summary = printable(drawn.drill) + ", " + (blind ? "blind" : preference);
-    scenarios::ScenarioText drill = drawn.trial.drill();
-    drill.set("/format", kDrillFormat);
-    return {fmt::format("plan-{}", seed), summary,
-            fmt::format("// Generated ({}). Run it with drydock confirm FILE --spread 0s\n{}",
-                        summary, drill.readable())};
+// A blind plan can show a loss that the simulator misses, and the others one that it invents.
+ChosenPlan choose_plan(const RealPlans& plans, std::uint64_t seed, TrialPool& pool) {
+  const std::uint64_t turn = seed - 1;
+  const bool blind = (turn / plans.clusters() + turn % plans.clusters()) % 2 == 0;
+  std::optional<scenarios::DrawnTrial> chosen;
+  bool found = false;
+  for (int i = 0; i < kPlanCandidatesMax && !found; ++i) {
+    scenarios::DrawnTrial drawn = plans.draw(seed, i);
+    const scenarios::Outcome outcome = pool.run(drawn.trial);
+    // A run in which a fault misses or the store cannot be read is not compared.
+    if (outcome.lost < 0 || std::ranges::count(outcome.faults_began_ns, -1) > 0) continue;
+    found = blind || outcome.lost + outcome.excused > 0;
+    if (found || !chosen) chosen = std::move(drawn);
   }
-
- private:
-  static bool loses(const scenarios::Outcome& outcome) {
-    return outcome.lost + outcome.excused > 0;
-  }
-
-  std::int64_t score_of(const scenarios::Outcome& outcome) const {
-    const auto is_new = [this](const std::string& feature) { return !covered_.contains(feature); };
-    return std::ranges::count_if(outcome.features, is_new) + (loses(outcome) ? kLossScore : 0);
-  }
-
-  const RealPlans& plans_;
-  TrialPool pool_;
-  std::set<std::string> covered_;
-};
+  if (!chosen)
+    throw InputError("the simulator gives no answer for this cluster; drydock explore says why");
+  const char* const aim = found ? "predicted loss" : "no loss found";
+  const std::string summary = printable(chosen->drill) + ", " + (blind ? "blind" : aim);
+  scenarios::ScenarioText drill = chosen->trial.drill();
+  drill.set("/format", kDrillFormat);
+  return {fmt::format("plan-{}", seed), summary,
+          fmt::format("// Generated ({}). Run it with drydock confirm FILE --spread 0s\n{}",
+                      summary, drill.readable())};
+}
 
 // read_file is not used, because it would protect the file as an input.
 std::string content_of_state(const std::string& file) {
@@ -251,9 +226,10 @@ int confirm_plans(const ConfirmOptions& options) {
     find_rocketmq(version, options.real.home);
     fmt::print(stderr, "drydock: each plan takes 1 to 5 min on RocketMQ {}\n", version);
   }
-  PlanChooser chooser(generator, options.jobs);
+  TrialPool pool({options.jobs, {}});
   std::vector<ChosenPlan> plans;
-  for (std::uint64_t i = 0; i < seeds.count(); ++i) plans.push_back(chooser.next(seeds.first + i));
+  for (std::uint64_t i = 0; i < seeds.count(); ++i)
+    plans.push_back(choose_plan(generator, seeds.first + i, pool));
   for (ChosenPlan& plan : plans) plan.drill.insert(0, origin);
   if (options.remote.wanted() && !confirm_in_shards(plans, out, options)) return 0;
   return report_plans(plans, out, options);

@@ -19,6 +19,7 @@ class RealPlans {
   void check_machine(const RealOptions& options) const;
   // Returns one of the candidates for a seed. Consecutive seeds take the clusters in turn.
   scenarios::DrawnTrial draw(std::uint64_t seed, int candidate) const;
+  std::size_t clusters() const { return campaigns_.size(); }
   const scenarios::Campaign& campaign() const { return campaigns_.front(); }
 
  private:
