@@ -63,20 +63,28 @@ ControllerDecision decide_alteration(const ControllerView& view, const ReplicaGr
                            .ids = asked.sync_state_set});
 }
 
-// Returns the live broker with the highest epoch, then the highest offset, then the smallest
-// priority, then the smallest id. Returns 0 if none is alive. RocketMQ narrows the difference of
-// two offsets to 32 bits, so it can prefer a broker that lags by more than 2 GiB.
+// Prefers the higher epoch, then the higher offset, then the smaller priority.
+bool is_better_candidate(const BrokerHeartbeat& a, const BrokerHeartbeat& b,
+                         const Behaviour& behaviour) {
+  if (a.epoch != b.epoch) return a.epoch > b.epoch;
+  if (a.max_offset == b.max_offset) return a.election_priority < b.election_priority;
+  if (!behaviour.has(ReleaseRule::election_narrows_offsets)) return a.max_offset > b.max_offset;
+  const auto lag =
+      static_cast<std::uint32_t>(b.max_offset) - static_cast<std::uint32_t>(a.max_offset);
+  return static_cast<std::int32_t>(lag) < 0;
+}
+
+// Returns the best live broker, or 0 if none is alive. Among equal ones, the smallest id wins.
 std::int64_t best_candidate(const ControllerView& view, const ReplicaGroup& group,
                             const BrokerIds& ids) {
-  const auto rank = [](const LiveBroker* broker) {
-    const BrokerHeartbeat& heartbeat = broker->heartbeat;
-    return std::tuple(heartbeat.epoch, heartbeat.max_offset,
-                      -std::int64_t{heartbeat.election_priority});
-  };
   const LiveBroker* best = nullptr;
   for (const std::int64_t id : ids) {
     const LiveBroker* const broker = view.alive(group, id);
-    if (broker != nullptr && (best == nullptr || rank(broker) > rank(best))) best = broker;
+    if (broker == nullptr) continue;
+    if (best == nullptr ||
+        is_better_candidate(broker->heartbeat, best->heartbeat, view.rules.behaviour)) {
+      best = broker;
+    }
   }
   return best != nullptr ? best->id : 0;
 }

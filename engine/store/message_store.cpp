@@ -68,6 +68,27 @@ bool dispatches_from_queue_end(const StoreConfiguration& configuration) {
                                 : BehaviourSwitch::recovery_skips_record_at_queue_end);
 }
 
+// At the end of recovery, ConsumeQueue.correctMinOffset reads the last entry of each queue's last
+// file. It throws if that file has none, unless the queue ends at offset 0 (apache/rocketmq#9728).
+Result<void> check_last_queue_files(Context& context, const ConsumeQueues& queues,
+                                    const StoreConfiguration& configuration) {
+  const Behaviour& behaviour = configuration.behaviour;
+  if (!behaviour.has(ReleaseRule::unused_queue_file_prevents_start) || behaviour.legacy_timing() ||
+      behaviour.hardened(BehaviourSwitch::queue_keeps_unit_of_zeros))
+    return {};
+  if (configuration.truncate_at) return {};  // RocketMQ truncates without loading the store again.
+  for (const ConsumeQueue* const queue : queues.by_name()) {
+    const UnitFile* const last = queue->files().last();
+    if (last == nullptr || last->wrote > 0 || last->start == UnitPosition()) continue;
+    context.observer.log(LogLevel::error, queue->files().path_of(last->start) +
+                                              " has no entries, so " +
+                                              rocketmq_name(behaviour.release()) +
+                                              " cannot load the store; remove that file");
+    return ErrorCode::invalid_argument;
+  }
+  return {};
+}
+
 LogKind log_kind(const StoreConfiguration& configuration) {
   return configuration.replica ? LogKind::replica : LogKind::own;
 }
@@ -161,6 +182,8 @@ Task<Result<void>> MessageStore::load() {
   StoreParts parts{context_, log_, queues_, checkpoint_, dispatcher_};
   Result<RecoveryResult> recovered = co_await recover_store(worker_, parts, options);
   if (!recovered) co_return recovered.error();
+  Result<void> checked = check_last_queue_files(context_, queues_, configuration_);
+  if (!checked) co_return checked;
   if (options.confirmed) save_confirm_offset(recovered->dispatched_to);
   Result<void> secured = co_await secure_end(last_stop, *recovered);
   if (!secured) co_return secured;

@@ -101,6 +101,11 @@ TEST_F(ControllerDecisions, CandidatesAreRankedByEpochThenOffsetThenPriority) {
   EXPECT_EQ(winner({.epoch = 1, .max_offset = 9}, {.epoch = 2, .max_offset = 1}), 3);
   EXPECT_EQ(winner({.max_offset = 1, .election_priority = 0}, {.max_offset = 2}), 3);
   EXPECT_EQ(winner({.election_priority = 2}, {.election_priority = 1}), 3);
+  constexpr std::int64_t kGibibyte = 1 << 30;
+  EXPECT_EQ(winner({.max_offset = 1}, {.max_offset = 3 * kGibibyte}), 2);
+  EXPECT_EQ(winner({.max_offset = 1}, {.max_offset = 5 * kGibibyte}), 3);
+  rules.behaviour = Behaviour(RocketMqRelease::v5_5_1);
+  EXPECT_EQ(winner({.max_offset = 1}, {.max_offset = 3 * kGibibyte}), 3);
 }
 
 TEST_F(ControllerDecisions, ADesignatedBrokerReplacesALiveMasterIfItIsInTheSet) {

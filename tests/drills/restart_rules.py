@@ -37,6 +37,22 @@ def unconfirmed_records(session):
     session.expect("a killed master does not serve its unconfirmed records", command(session, drill), 0)
 
 
+def empty_queue_file(session):
+    """The last record is erased, and so is the last entry of each queue. One of them began a file."""
+    erased = [("commitlog", 0, 250784, 2000), ("consumequeue/drill/1", 2000, 0, 20),
+              ("consumequeue/drill/0", 0, 1980, 20)]
+    plan = [fault("fs.corrupt", "a", 1, file=f"/store/{folder}/{name:020}", offset=offset, size=size,
+                  damage="zeros") for folder, name, offset, size in erased]
+    drill = {"topology": {"name_servers": {"ns": {}}, "brokers": {"a": {}}}, "timing": FAST,
+             "conf": {"a": {"mappedFileSizeConsumeQueue": 2000}}, "allow": ["acked_loss", "corruption"],
+             "load": {"producers": {"p": {"rate": 100, "in_flight": 128, "queues": 2, "messages": 201}}},
+             "phases": {"warm": "5 s", "inject": "6 s", "hold": "10 s"},
+             "faults": {"plan": [fault("process.kill", "a", 0, 3), *plan]}}
+    for version, failures in (("4.9.8", "= 0"), ("5.3.3", ">= 1"), ("5.5.1", "= 0")):
+        session.expect(f"an empty last queue file in {version}: failed_starts {failures}",
+                       [*command(session, drill, version), "--expect", f"failed_starts {failures}"], 0)
+
+
 def events_of(session, drill, version="5.3.3"):
     """Returns the times of a run's events in seconds, by name."""
     session.run(*command(session, drill, version), "--out", "out")
@@ -98,4 +114,5 @@ def two_silent_slaves(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(unconfirmed_records, late_controller, epochs, replaced_log, two_silent_slaves))
+    sys.exit(main(unconfirmed_records, empty_queue_file, late_controller, epochs, replaced_log,
+                  two_silent_slaves))

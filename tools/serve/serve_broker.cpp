@@ -51,6 +51,9 @@ BrokerConfiguration configuration_of(const ServeBrokerOptions& options, Endpoint
       read_broker_conf(options.conf, ConfUse::serve, behaviour->release());
   BrokerConfiguration configuration = served.configuration;
   configuration.store.behaviour = *behaviour;
+  // A user's store must open even if a crash has left a queue's last file without entries.
+  configuration.store.behaviour.set(BehaviourSwitch::queue_keeps_unit_of_zeros,
+                                    BehaviourValue::hardened);
   if (options.epoch) make_fenced_master(configuration, *options.epoch);
   if (listen.port != 0) configuration.listen_port = listen.port;
   if (options.store) {
