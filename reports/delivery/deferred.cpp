@@ -40,6 +40,10 @@ DeferredSend follow_send(const SendRecord& send, std::optional<std::int64_t> del
   return fate;
 }
 
+std::int64_t shortest_delay_ms(const ProducerRecord& producer, const DeferredRules& rules) {
+  return producer.delay_ms > 0 ? producer.delay_ms : rules.level(producer.delay_level).shortest_ms;
+}
+
 void note_lateness(std::optional<std::int64_t>& longest_ns, std::int64_t lateness_ns) {
   longest_ns = std::max(longest_ns.value_or(0), lateness_ns);
 }
@@ -147,22 +151,24 @@ RetryReport DeferredChecker::check_retries(const History& history, const FinalSt
 DeferredReport DeferredChecker::check(const History& history, FinalStore& store,
                                       const DeferredRules& rules) const {
   const HeldCopies held(history, store, rules);
+  DeferredReport report;
   DelayReport delays;
   TransactionReport transactions{.checks = checks_};
   for (const SendRecord& send : history.sends) {
     const ProducerRecord& producer = history.producers.at(send.producer);
     if (!producer.defers()) continue;
     const DeferredSend fate = follow_send(send, delivered_ns(send.key), held);
-    const bool withheld =
-        producer.transactional
-            ? count_transaction(fate, transactions)
-            : count_delayed(fate, rules.level(producer.delay_level).shortest_ms, delays);
+    const bool withheld = producer.transactional
+                              ? count_transaction(fate, transactions)
+                              : count_delayed(fate, shortest_delay_ms(producer, rules), delays);
     if (withheld) store.withheld.push_back(send.key);
+    if (withheld && producer.delay_ms > 0 && fate.acked()) ++report.undecided;
   }
-  DeferredReport report;
+  report.pops = pops_.check(history, store);
+  report.undecided += report.pops.value_or(PopReport()).waiting;
   if (retry_counts_) report.retries = check_retries(history, store, held, rules.judged_ns);
   for (const ProducerRecord& producer : history.producers) {
-    if (producer.delay_level > 0) report.delays = delays;
+    if (producer.delay_level > 0 || producer.delay_ms > 0) report.delays = delays;
     if (producer.transactional) report.transactions = transactions;
   }
   return report;

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "reports/delivery/held_copies.hpp"
+#include "reports/delivery/pop.hpp"
 
 namespace drydock::reports {
 
@@ -30,6 +31,8 @@ class DeferredChecker {
   // Records a delivery of a delayed or transactional message.
   void delivered(std::uint64_t key, std::int64_t at_ns) { delivered_ns_.try_emplace(key, at_ns); }
   void checked_back() { ++checks_; }
+  PopChecker& pops() { return pops_; }
+  const PopChecker& pops() const { return pops_; }
 
   // Call it before the other checkers read the store. It removes the brokers' own records from
   // `store.copies`, and fills in `store.withheld`.
@@ -55,6 +58,7 @@ class DeferredChecker {
   std::map<std::pair<std::uint32_t, QueueKey>, std::int64_t> retry_offsets_;
   std::map<std::uint64_t, std::int64_t> delivered_ns_;  // The first delivery of each key.
   std::int64_t checks_ = 0;
+  PopChecker pops_;
 };
 
 }  // namespace drydock::reports

@@ -45,7 +45,8 @@ std::size_t DeliveryChecker::find(std::uint64_t key, Wanted wanted) const {
 
 bool DeliveryChecker::got_from(std::uint32_t consumer, QueueKey queue, std::uint64_t key) const {
   const auto there = [&](const Sighting& seen) {
-    return seen.consumer == consumer && seen.queue == queue;
+    return seen.consumer == consumer &&
+           (seen.queue == queue || seen.queue == QueueKey{queue.broker_group, kAnyQueue});
   };
   return find(key, there) != kNone;
 }

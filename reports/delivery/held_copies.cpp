@@ -12,7 +12,8 @@ using HeldKind = DeferredRecord::Kind;
 std::uint64_t held_key(const HeldCopy& held) { return held.copy.key; }
 
 bool is_queued_by_broker(const HeldCopy& held) {
-  return held.record.kind == HeldKind::scheduled || held.record.kind == HeldKind::half;
+  return held.record.kind == HeldKind::scheduled || held.record.kind == HeldKind::half ||
+         held.record.kind == HeldKind::timed;
 }
 
 // Returns true if two copies of one key stand for the same attempt and the same retry.
@@ -62,13 +63,20 @@ void match_successors(std::span<HeldCopy> copies, ProgressByQueue& progress) {
   }
 }
 
-bool is_left_behind(const HeldCopy& held, const QueueProgress& queue, const DeferredRules& rules) {
-  if (held.copy.queue_offset < queue.passed_offset) return true;
-  const std::int64_t wait_ms = held.record.kind == HeldKind::half
-                                   ? rules.check_ms
-                                   : rules.level(std::max(held.copy.queue_id, 0) + 1).longest_ms;
-  return std::min(held.record.age_ms, rules.calm_ms) > wait_ms + HeldCopies::kStallMs &&
-         queue.idle_ms > HeldCopies::kStallMs;
+std::int64_t wait_ms_of(const HeldCopy& held, const History& history, const DeferredRules& rules) {
+  if (held.record.kind == HeldKind::half) return rules.check_ms;
+  if (held.record.kind == HeldKind::timed)
+    return history.producers.at(history.sends[held.copy.key - 1].producer).delay_ms;
+  return rules.level(std::max(held.copy.queue_id, 0) + 1).longest_ms;
+}
+
+bool is_left_behind(const HeldCopy& held, const QueueProgress& queue, const History& history,
+                    const DeferredRules& rules) {
+  if (held.record.kind != HeldKind::timed && held.copy.queue_offset < queue.passed_offset)
+    return true;
+  const std::int64_t wait_ms = wait_ms_of(held, history, rules);
+  return std::min(held.record.age_ms, rules.calm_ms) > wait_ms + kOverdueMs &&
+         queue.idle_ms > kOverdueMs;
 }
 
 // The broker group and queue offset of each half message that an op message names.
@@ -85,7 +93,9 @@ std::vector<HeldCopy> take_held(const History& history, FinalStore& store, Ended
     if (found != records.end()) {
       const DeferredRecord& record = *found->second;
       for (const std::int64_t half : record.ended_halves) ended.emplace(copy.group, half);
-      const bool sound = copy.intact && copy.in_queue && history.has(copy.key);
+      // The timer wheel has its own index of the log.
+      const bool sound =
+          copy.intact && (copy.in_queue || record.kind == HeldKind::timed) && history.has(copy.key);
       if (sound) held.push_back({record, copy});
       if (record.kind != HeldKind::released) {
         if (sound || (record.kind == HeldKind::op && !copy.torn_properties)) continue;
@@ -115,7 +125,7 @@ HeldCopies::HeldCopies(const History& history, FinalStore& store, const Deferred
     if (!held.pending) continue;
     const bool has_ended = held.record.kind == HeldKind::half &&
                            ended.contains({held.copy.group, held.copy.queue_offset});
-    held.pending = !has_ended && !is_left_behind(held, progress[held.copy.queue], rules);
+    held.pending = !has_ended && !is_left_behind(held, progress[held.copy.queue], history, rules);
   }
 }
 

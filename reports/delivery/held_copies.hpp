@@ -3,8 +3,9 @@
 // A broker works through each delay level, and through the half messages, in queue order. A copy is
 // therefore pending unless one of these shows that it is not:
 //   - The broker has moved it on, or an op message has ended its transaction.
-//   - The broker has moved on a later copy of the same queue, so it has skipped this one.
-//   - It is overdue by kStallMs, and the queue has made no progress for as long.
+//   - The broker has moved on a later copy of the same queue, so it has skipped this one. This
+//     does not apply to the timer wheel, which has no order.
+//   - It is overdue by kOverdueMs, and the queue has made no progress for as long.
 #pragma once
 
 #include <map>
@@ -42,8 +43,6 @@ struct HeldCopy {
 
 class HeldCopies {
  public:
-  static constexpr std::int64_t kStallMs = 30'000;
-
   // Takes the brokers' own records out of `store.copies`, so that the other checkers see only the
   // topics of clients. Damaged and unknown records stay there, to be reported.
   HeldCopies(const History& history, FinalStore& store, const DeferredRules& rules);

@@ -3,4 +3,5 @@ checker_sources += files(
   'delivery.cpp',
   'held_copies.cpp',
   'ledger.cpp',
+  'pop.cpp',
 )

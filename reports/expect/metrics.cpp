@@ -8,6 +8,7 @@
 #include "reports/evidence/disk_figures.hpp"
 #include "reports/expect/failover_metrics.hpp"
 #include "reports/expect/kubernetes_metrics.hpp"
+#include "reports/expect/pop_metrics.hpp"
 #include "reports/expect/recovery_metrics.hpp"
 #include "reports/fencing/takeovers.hpp"
 #include "reports/latency/latency.hpp"
@@ -422,7 +423,7 @@ std::string_view workload_for(std::optional<RetryReport> DeferredReport::* /*par
   return "needs a consumer with the key 'fails'";
 }
 std::string_view workload_for(std::optional<DelayReport> DeferredReport::* /*part*/) {
-  return "needs a producer with the key 'delay_level'";
+  return "needs a producer with the key 'delay_level', or with 'delay' and --world rocketmq";
 }
 std::string_view workload_for(std::optional<TransactionReport> DeferredReport::* /*part*/) {
   return "needs a producer with the key 'transaction'";
@@ -487,20 +488,20 @@ constexpr MetricDef kDeferred[] = {
      .unmeasured = why_not_deferred<&DeferredReport::retries>},
     {.metric = Metric::delayed_waiting,
      .name = "delayed.waiting",
-     .description = "Acknowledged delayed messages that are still waiting in their delay level.",
+     .description = "Acknowledged delayed or timed messages that the broker still holds back.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::waiting>,
      .needs = kStore,
      .unmeasured = why_not_deferred<&DeferredReport::delays>},
     {.metric = Metric::delayed_stranded,
      .name = "delayed.stranded",
-     .description = "The part of `acked_loss` that is stored in a delay level, where the broker "
-                    "has skipped it or has stalled.",
+     .description = "The part of `acked_loss` that is stored in a delay level or the timer's "
+                    "topic, where the broker has skipped it or has stalled.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::stranded>,
      .needs = kStore,
      .unmeasured = why_not_deferred<&DeferredReport::delays>},
     {.metric = Metric::delayed_early,
      .name = "delayed.early",
-     .description = "Delayed messages that a consumer got before their delay had passed.",
+     .description = "Delayed or timed messages that a consumer got before their delay had passed.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::early>,
      .needs = kStore,
      .unmeasured = why_not_deferred<&DeferredReport::delays>},
@@ -898,6 +899,7 @@ constexpr MetricFamily kFamilies[] = {
     {"Messages", kMessages},
     {"Consumers", kConsumers},
     {"Retries, delayed messages and transactions", kDeferred},
+    {"Pop consumers", kPopMetrics},
     {"Sends", kSends},
     {"Outage", kOutages},
     {"Recovery", kRecoveryMetrics},
@@ -1060,6 +1062,8 @@ std::span<const Metric> damage_metrics() {
                                                  Metric::retry_lost,
                                                  Metric::delayed_early,
                                                  Metric::transaction_leaked,
+                                                 Metric::pop_lost,
+                                                 Metric::pop_early,
                                                  Metric::properties_broken,
                                                  Metric::stale_reads,
                                                  Metric::foreign_writes,

@@ -332,8 +332,9 @@ std::string unreachable(const LossMechanism& m) {
             ", but damaged";
   }
   if (m.stranded > 0) {
-    text += "; " + lost_messages(m.stranded) + are(m.stranded) +
-            " stored in a delay level or in the half topic, where no consumer reads";
+    text +=
+        "; " + lost_messages(m.stranded) + are(m.stranded) +
+        " stored in a delay level, the timer's topic or the half topic, where no consumer reads";
   }
   if (m.lost_in_log == 0) return text;
   return text + "; " + lost_messages(m.lost_in_log) + are(m.lost_in_log) +

@@ -36,8 +36,11 @@ Lines lines_of(const History& history, const FinalStore& store) {
     const std::uint32_t index = next++;
     const std::optional<SendRecord> send = history.find(copy.key);
     if (!copy.key_known || !send || !copy.in_queue) continue;
-    // Transactions reach the queue in the order of their commits.
-    if (!history.producers.empty() && history.producers[send->producer].transactional) continue;
+    // Transactions reach the queue in the order of their commits, and the timer wheel has no order.
+    if (!history.producers.empty()) {
+      const ProducerRecord& producer = history.producers[send->producer];
+      if (producer.transactional || producer.delay_ms > 0) continue;
+    }
     Line& line = lines[{send->producer, copy.group, copy.queue_id}];
     line.copies.push_back(index);
     if (place(copy) < std::pair(line.last_index, line.last_offset)) line.sorted = false;

@@ -1,5 +1,5 @@
 // What is recorded about messages that reach a consumer later: retries of failed messages, delayed
-// messages and transactions.
+// messages, transactions and popped messages.
 #pragma once
 
 #include <cstdint>
@@ -9,17 +9,21 @@
 
 namespace drydock::reports {
 
+// A message counts as lost when it is overdue by this time, and its broker has been idle as long.
+inline constexpr std::int64_t kOverdueMs = 30'000;
+
 // A record that a broker keeps in one of its own topics, or has moved from there to a client's
 // topic. FinalStore::copies has the same record under the same group and offset.
 struct DeferredRecord {
   enum class Kind : std::uint8_t {
     scheduled,    // It waits in the queue of its delay level.
     half,         // It waits for the end of its transaction.
-    op,           // It names half messages whose transactions have ended.
+    op,           // It is no message. It ends transactions, or records a pop or its ACK.
     discarded,    // It is a half message that the broker has stopped checking.
     retry,        // It is in a consumer group's retry topic.
     dead_letter,  // It is in a consumer group's dead-letter topic.
     released,     // It is a delayed or committed message in the topic to which it was sent.
+    timed,        // It waits in the timer wheel.
   };
   Kind kind = Kind::scheduled;
   std::int32_t group = 0;  // The broker group.
@@ -64,12 +68,29 @@ struct TransactionReport {
   friend bool operator==(const TransactionReport&, const TransactionReport&) = default;
 };
 
+// The figures are summed over the consumer groups.
+struct PopReport {
+  std::int64_t processed = 0;
+  std::int64_t returned = 0;
+  std::int64_t repeated = 0;
+  std::int64_t waiting = 0;
+  std::int64_t early = 0;
+  std::int64_t lost = 0;
+  std::optional<std::int64_t> lateness_ns;
+
+  friend bool operator==(const PopReport&, const PopReport&) = default;
+};
+
 // A part is unset if the drill has no such workload. reports/expect/metrics.cpp defines the
 // figures.
 struct DeferredReport {
   std::optional<RetryReport> retries;
   std::optional<DelayReport> delays;
   std::optional<TransactionReport> transactions;
+  std::optional<PopReport> pops;
+  // The timed and popped messages that are still waiting. The store does not show whether they will
+  // come, so they make the run inconclusive.
+  std::int64_t undecided = 0;
 
   friend bool operator==(const DeferredReport&, const DeferredReport&) = default;
 };

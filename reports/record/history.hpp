@@ -108,10 +108,11 @@ struct ProducerRecord {
   std::string topic = {};
   std::int32_t delay_level = 0;
   bool transactional = false;
-  std::int64_t sends = 0;  // Counted over all its incarnations.
+  std::int64_t sends = 0;     // Counted over all its incarnations.
+  std::int64_t delay_ms = 0;  // It is above zero for timed messages.
 
   // Returns true if a broker copies its messages to their queues some time after the send.
-  bool defers() const { return delay_level > 0 || transactional; }
+  bool defers() const { return delay_level > 0 || delay_ms > 0 || transactional; }
 };
 
 // Identifies one queue of a topic. Every broker group numbers its queues from 0.
@@ -143,6 +144,9 @@ struct ConsumerRecord {
     return topic == of_topic && (broker_group < 0 || broker_group == queue.broker_group);
   }
 };
+
+// The queue of a message that a pop consumer gets from its retry topic.
+inline constexpr std::int32_t kAnyQueue = -1;
 
 // A message that a consumer was given.
 struct DeliveryRecord {

@@ -43,11 +43,21 @@ constexpr DeferredPart<TransactionReport, 5> kTransactionPart{
       {"stranded", &TransactionReport::stranded},
       {"leaked", &TransactionReport::leaked}}},
     &TransactionReport::lateness_ns};
+constexpr DeferredPart<PopReport, 6> kPopPart{"pops",
+                                              &DeferredReport::pops,
+                                              {{{"processed", &PopReport::processed},
+                                                {"returned", &PopReport::returned},
+                                                {"repeated", &PopReport::repeated},
+                                                {"waiting", &PopReport::waiting},
+                                                {"early", &PopReport::early},
+                                                {"lost", &PopReport::lost}}},
+                                              &PopReport::lateness_ns};
 
 void for_each_deferred_part(const auto& visit) {
   visit(kRetryPart);
   visit(kDelayPart);
   visit(kTransactionPart);
+  visit(kPopPart);
 }
 
 // Returns the sums over the cell's runs and the longest lateness, or nothing if no run has the

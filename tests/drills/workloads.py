@@ -139,10 +139,31 @@ def refusals(session):
             ({"transaction": {}, "broker": "a", "queues": 2}, {}, "needs a route from name servers"),
             ({"transaction": {"checks": 2}}, {}, "has no effect"),
             ({}, {"fails": {}, "ordered": True}, "not supported for an ordered consumer"),
+            ({"delay": "5 s", "delay_level": 1}, {}, "cannot be combined with delay_level"),
+            ({"delay": "2 h"}, {}, "must be 1 s to 1 h"),
+            ({}, {"pop": {}, "ordered": True}, "cannot be combined with ordered"),
+            ({}, {"pop": {}, "batch": 33}, "at most 32 for a pop consumer"),
             ({}, {"fails": {"after": "1 h"}}, "must be shorter than the load")):
         session.expect(text, ["check", save(session, drill(producer, {"c": consumer}))], 2, text)
     session.expect("a metric without its workload gives no answer",
                    ["run", save(session, drill()), "--expect", "retry.lost = 0"], 4, "'fails'")
+
+
+def only_on_rocketmq(session):
+    for name, scenario in (("timer wheel", drill({"delay": "1 s"})),
+                           ("Pop consumption", drill(consumers={"c": {"pop": {}}})),
+                           ("RocksDB", drill(conf={"storeType": "defaultRocksDB"})),
+                           ("writeWithoutMmap", drill(conf={"writeWithoutMmap": True}))):
+        done = session.run("run", save(session, scenario), "--rocketmq", "5.5.1", "--json")
+        line, = json.loads(done.stdout)["unsimulated"]
+        session.check(f"{name} is named, and makes the answer inconclusive",
+                      done.returncode == 4 and name in line and "--world rocketmq" in line, line)
+    for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
+        session.expect(f"the simulator does not answer {path.name}", ["run", path], 4)
+    session.expect("confirm has nothing to compare", ["confirm", "rocketmq/pop"], 2, "--world rocketmq")
+    session.expect("RocketMQ 4 would ignore the delay",
+                   ["run", "rocketmq/timed", "--world", "rocketmq", "--rocketmq", "4.9.8"], 2,
+                   "before RocketMQ 5.0")
 
 
 def examples(session):
@@ -151,4 +172,4 @@ def examples(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(retries, delays, transactions, producers, refusals, examples))
+    sys.exit(main(retries, delays, transactions, producers, refusals, only_on_rocketmq, examples))

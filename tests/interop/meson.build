@@ -61,6 +61,12 @@ test('interop-power-loss', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
 
+test('interop-pop-and-timers', python3,
+  args: files('pop_and_timers.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
+
 test('interop-known-losses', python3,
   args: files('known_losses.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

@@ -5,8 +5,10 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "drills"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "remote"))
 from command_test import main, sizes
 from linux_world import needs_root
+from real_slurm import RealSlurm
 
 # With this interval, no flush happens to fall between the last message and the power loss.
 DRILL = ["run", "windows/async-flush", "--world", "rocketmq", "--seed", 1, "--json",
@@ -40,11 +42,13 @@ def generated_plan(session):
     if not needs_root(session, "a generated plan on RocketMQ"):
         return
     words = ["confirm", "--explore", "--mode", "single", "--seed", 1, "--sim-seed", "1..10", "--out", "out"]
-    first = session.run(*words)
+    with RealSlurm() as slurm:
+        slurm.start()
+        first = session.run(*words, "--on", "slurm", "--shards", 1, env=slurm.environment)
     file = session.folder / "out/plan-1/confirm.json"
     result = json.loads(file.read_text())
     cell, = result["cells"]
-    session.check("a generated plan is compared", first.returncode in (0, 1) and cell["real"][0]["answered"],
+    session.check("a shard compares a plan", first.returncode in (0, 1) and cell["real"][0]["answered"],
                   first.stdout + first.stderr)
     cell["differences"] = ["acked_loss"]
     file.write_text(json.dumps(result))

@@ -208,6 +208,7 @@ unit_tests = {
       'reports_loss_kinds.cpp',
       'reports_order.cpp',
       'reports_packed_table.cpp',
+      'reports_pop.cpp',
       'reports_provenance.cpp',
       'reports_render.cpp',
       'reports_rto.cpp',

@@ -68,12 +68,11 @@ TEST_F(DeferredMessages, ADelayedMessageThatTheBrokerHasSkippedIsLost) {
 
 TEST_F(DeferredMessages, ADelayedMessageInAStalledLevelIsLost) {
   history.producers[0].delay_level = 1;
-  rules.calm_ms = kDelayMs + HeldCopies::kStallMs + 1;
+  rules.calm_ms = kDelayMs + kOverdueMs + 1;
   add_all(Kind::scheduled);
   store.deferred[0].age_ms = rules.calm_ms;
   EXPECT_EQ(check().delays,
-            (DelayReport{
-                .waiting = 2, .stranded = 1, .held_ns = (HeldCopies::kStallMs + 1) * 1'000'000}));
+            (DelayReport{.waiting = 2, .stranded = 1, .held_ns = (kOverdueMs + 1) * 1'000'000}));
 }
 
 TEST_F(DeferredMessages, AMessageThatWasRolledBackMustNotReachItsQueue) {

@@ -4,11 +4,10 @@
 
 #include <algorithm>
 
-#include "engine/config/unsimulated_keys.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
-#include "scenarios/src/world_linux/server_launch.hpp"
 #include "tools/confirm/installation.hpp"
 #include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"
@@ -75,14 +74,8 @@ void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
 }
 
 void accept_unsimulated_keys(reports::DrillFacts& facts) {
-  std::vector<std::string> keys = {"storeType"};
-  for (const UnsimulatedKey& key : unsimulated_keys()) keys.emplace_back(key.name);
-  std::erase_if(facts.unsimulated, [&keys](const std::string& line) {
-    return std::ranges::any_of(keys, [&line](const std::string& key) {
-      return (line.contains(key + "=") || line.contains(" " + key + ": ")) &&
-             scenarios::reaches_rocketmq(key);
-    });
-  });
+  std::erase_if(facts.unsimulated,
+                [](const std::string& line) { return line.ends_with(scenarios::kUseRocketMq); });
 }
 
 void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& options) {

@@ -31,7 +31,7 @@ std::string real_version(const scenarios::Drill& drill, const RealOptions& optio
 void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
                                     const scenarios::Cell& cell, const RealOptions& options);
 
-// Removes the warnings about settings that RocketMQ gets, although the simulator lacks them.
+// Removes the warnings about settings and workloads that only the simulator lacks.
 void accept_unsimulated_keys(reports::DrillFacts& facts);
 
 // Checks a drill for --world rocketmq, and updates its facts. It leaves out the cells that are

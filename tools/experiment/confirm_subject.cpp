@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "tools/batch/repro_file.hpp"
@@ -84,6 +85,8 @@ void select_cells(const ConfirmOptions& options, const std::vector<reports::Repr
     const auto failure = std::ranges::find(recorded, cell.id, &reports::ReproRun::cell);
     if (!std::ranges::all_of(wanted, matches) || (!recorded.empty() && failure == recorded.end()))
       continue;
+    if (const auto lines = real_only_workloads(drill_of(subject.experiment, cell)); !lines.empty())
+      throw scenarios::InputError("there is nothing to compare. " + lines.front());
     CellToConfirm chosen{cell,
                          options.own_programs
                              ? std::nullopt

@@ -10,11 +10,16 @@ using DeferredKind = reports::DeferredRecord::Kind;
 
 constexpr std::string_view kRetryPrefix = "%RETRY%";
 constexpr std::string_view kDeadLetterPrefix = "%DLQ%";
+constexpr std::string_view kOpHalfTopic = "RMQ_SYS_TRANS_OP_HALF_TOPIC";
+constexpr std::string_view kRevivePrefix = "rmq_sys_REVIVE_LOG_";
 
 std::optional<DeferredKind> deferred_kind_of(std::string_view topic, std::string_view real_topic) {
+  if (topic.starts_with(kRevivePrefix) || real_topic.starts_with(kRevivePrefix))
+    return DeferredKind::op;
+  if (topic == "rmq_sys_wheel_timer") return DeferredKind::timed;
   if (topic == "SCHEDULE_TOPIC_XXXX") return DeferredKind::scheduled;
   if (topic == "RMQ_SYS_TRANS_HALF_TOPIC") return DeferredKind::half;
-  if (topic == "RMQ_SYS_TRANS_OP_HALF_TOPIC") return DeferredKind::op;
+  if (topic == kOpHalfTopic) return DeferredKind::op;
   if (topic == "TRANS_CHECK_MAX_TIME_TOPIC") return DeferredKind::discarded;
   if (topic.starts_with(kRetryPrefix)) return DeferredKind::retry;
   if (topic.starts_with(kDeadLetterPrefix)) return DeferredKind::dead_letter;
@@ -48,7 +53,8 @@ std::vector<std::int64_t> offsets_in_op(std::span<const std::byte> body) {
 std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& record,
                                                           std::int64_t now_ms) {
   const std::string_view real_topic = property(record.properties, "REAL_TOPIC");
-  const std::optional<DeferredKind> kind = deferred_kind_of(record.topic, real_topic);
+  std::optional<DeferredKind> kind = deferred_kind_of(record.topic, real_topic);
+  if (!kind && !property(record.properties, "TIMER_OUT_MS").empty()) kind = DeferredKind::released;
   if (!kind) return std::nullopt;
   const std::string_view destination = kind == DeferredKind::scheduled ? real_topic : record.topic;
   reports::DeferredRecord deferred{.kind = *kind,
@@ -56,7 +62,7 @@ std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& r
                                    .consumer_group = std::string(consumer_group_in(destination)),
                                    .reconsume_times = record.reconsume_times,
                                    .age_ms = now_ms - std::max<std::int64_t>(record.store_ms, 0)};
-  if (kind == DeferredKind::op) deferred.ended_halves = offsets_in_op(record.body);
+  if (record.topic == kOpHalfTopic) deferred.ended_halves = offsets_in_op(record.body);
   return deferred;
 }
 

@@ -11,6 +11,7 @@
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/config/unsimulated_keys.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -76,8 +77,9 @@ bool can_affect(const UnsimulatedKey& key, const Drill& drill) {
 // Returns true if the key switches a feature on, no simulation reads it, and no other warning or
 // notice covers it.
 bool is_silently_unread(const std::string& key, const drydock::Settings& all) {
-  return state_of(key, all.release()) == KeyState::accepted_without_effect && all.is(key, "true") &&
-         !is_location_key(key) && !is_access_control_key(key) &&
+  return state_of(key, all.release()) == KeyState::accepted_without_effect &&
+         (all.is(key, "true") || all.is(key, "POP")) && !is_location_key(key) &&
+         !is_access_control_key(key) &&
          std::ranges::count(unsimulated_keys(), std::string_view(key), &UnsimulatedKey::name) ==
              0 &&
          !all.is(key, drydock::Settings({}, all.release()).get(key).value);
@@ -107,8 +109,8 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
         note.severity == no_start) {
       add_once(facts.ignored_values, std::move(sentence));
     } else if (note.severity == unsimulated) {
+      if (note.key == "storeType") sentence += kUseRocketMq;
       add_once(facts.unsimulated, std::move(sentence));
-
     } else if (note.severity == assumed) {
       // Several keys and files can lead to the same assumption.
       const auto states_it = [&note](const std::string& line) { return line.contains(note.text); };
@@ -158,6 +160,8 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
                         reports::DrillFacts& facts) {
   std::set<std::string> unread;
   for (const Cell& cell : cells) {
+    const Drill& own = cell.variant == nullptr ? drill : *cell.variant;
+    for (std::string& line : real_only_workloads(own)) add_once(facts.unsimulated, std::move(line));
     for (std::size_t i = 0; i < files.size(); ++i) {
       const std::vector<Setting> given =
           settings_in_cell(drill.brokers[i], files[i], cell, settings);
@@ -167,12 +171,13 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
       }
       for (const UnsimulatedKey& key : unsimulated_keys()) {
         if (!all.is_given(key.name) || !key.matters(all)) continue;
-        if (!can_affect(key, cell.variant == nullptr ? drill : *cell.variant)) continue;
+        if (!can_affect(key, own)) continue;
         const Setting setting = all.get(key.name);
         const std::string place =
             setting.line > 0 ? fmt::format("{}: line {}: ", files[i].file, setting.line) : "";
-        add_once(facts.unsimulated, fmt::format("{}{}={} is not simulated ({}).", place,
-                                                setting.key, setting.value, key.effect));
+        add_once(facts.unsimulated,
+                 fmt::format("{}{}={} is not simulated ({}).{}", place, setting.key, setting.value,
+                             key.effect, kUseRocketMq));
       }
     }
   }

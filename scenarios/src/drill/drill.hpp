@@ -281,7 +281,8 @@ struct ProducerSpec {
   std::int32_t delay_level = 0;
   std::optional<TransactionSpec> transaction = std::nullopt;
   std::optional<ThinLoad> thin = std::nullopt;
-  bool retry_not_stored = false;  // retryAnotherBrokerWhenNotStoreOK
+  bool retry_not_stored = false;                 // retryAnotherBrokerWhenNotStoreOK
+  std::optional<Duration> delay = std::nullopt;  // It sends timed messages (TIMER_DELAY_MS).
 };
 
 // How a consumer of orders deals with those that come again: scenarios/src/workload/inventory.hpp.
@@ -318,6 +319,7 @@ struct ConsumerSpec {
   std::optional<InventorySpec> inventory = std::nullopt;  // None: it only reads.
   std::optional<FailureSpec> fails = std::nullopt;
   bool reads_retries = false;  // True if any member of its group has `fails`.
+  std::optional<PopSpec> pop = std::nullopt;
 };
 
 // The key and some body: see scenarios/src/workload/records.hpp.

@@ -45,4 +45,12 @@ struct FailureSpec {
   int max_reconsume_times = kDefaultReconsumeTimes;
 };
 
+// A consumer that pops messages and acknowledges each one.
+struct PopSpec {
+  Duration invisible = Duration::s(10);
+  std::int64_t unacked_percent = 10;  // These messages are acknowledged only when they come back.
+
+  friend bool operator==(const PopSpec&, const PopSpec&) = default;
+};
+
 }  // namespace drydock::scenarios

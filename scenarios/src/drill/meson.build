@@ -16,6 +16,7 @@ drill_sources += files(
   'problems.cpp',
   'promises.cpp',
   'references.cpp',
+  'real_only.cpp',
   'release_findings.cpp',
   'scenario_text.cpp',
   'timing.cpp',

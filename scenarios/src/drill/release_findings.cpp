@@ -16,7 +16,8 @@ bool may_have_attributes(const Drill& drill) {
                              [](const TopicSpec& topic) { return !topic.attributes.empty(); }) ||
          std::ranges::any_of(drill.producers,
                              [](const ProducerSpec& producer) {
-                               return producer.transaction || producer.delay_level > 0;
+                               return producer.transaction || producer.delay ||
+                                      producer.delay_level > 0;
                              }) ||
          std::ranges::any_of(drill.consumers, &ConsumerSpec::ordered);
 }

@@ -96,7 +96,7 @@ ConsumerStart read_consumer_start(const JsonAt& json) {
 
 void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consumer) {
   json.allow_only({"host", "broker", "topic", "batch", "after", "pause", "ordered", "inventory",
-                   "group", "from", "fails"});
+                   "group", "from", "fails", "pop"});
   consumer.group = consumer.name;
   consumer.rebalances = json.read("group", consumer.group, read_consumer_group);
   json.read("from", consumer.from, read_consumer_start);
@@ -108,6 +108,7 @@ void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consume
   json.read("pause", consumer.pause, &JsonAt::duration);
   json.read("inventory", consumer.inventory, read_inventory);
   read_consumer_failures(json, consumer);
+  read_consumer_pop(json, consumer);
   consumer.broker =
       read_broker_of(json, drill, "reading directly from a slave is not supported yet");
   if (json.has("topic")) return;
@@ -131,6 +132,7 @@ void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& produce
                    "burst",
                    "attempt_timeout",
                    "resend",
+                   "delay",
                    "delay_level",
                    "transaction",
                    "route_poll",
@@ -190,6 +192,7 @@ void check_group_member(const JsonAt& json, const ConsumerSpec& member, const Co
   };
   demand_same(member.topic == first.topic, "topic");
   demand_same(member.ordered == first.ordered, "ordered");
+  demand_same(member.pop == first.pop, "pop");
   demand_same(member.from == first.from, "from");
   const auto idempotence = [](const ConsumerSpec& consumer) {
     return consumer.inventory ? std::optional(consumer.inventory->idempotence) : std::nullopt;

@@ -75,6 +75,21 @@ FailureSpec read_failures(const JsonAt& json) {
   return fails;
 }
 
+Duration read_real_wait(const JsonAt& json) {
+  const Duration time = json.duration();
+  if (time < Duration::s(1) || time > Duration::s(3600))
+    json.refuse("must be 1 s to 1 h, because a run waits for this time");
+  return time;
+}
+
+PopSpec read_pop(const JsonAt& json) {
+  json.allow_only({"invisible", "unacked"});
+  PopSpec pop;
+  json.read("invisible", pop.invisible, read_real_wait);
+  json.read("unacked", pop.unacked_percent, &JsonAt::percent);
+  return pop;
+}
+
 }  // namespace
 
 void read_bodies(const JsonAt& json, ProducerSpec& producer) {
@@ -123,6 +138,19 @@ void read_producer_options(const JsonAt& json, ProducerSpec& producer) {
             static_cast<std::int64_t>(DelayLevels::kCountMax));
   if (json.read("transaction", producer.transaction, read_transaction))
     check_transaction(json, producer);
+  if (json.read("delay", producer.delay, read_real_wait) &&
+      (producer.delay_level > 0 || producer.transaction))
+    json.at("delay").report("cannot be combined with delay_level or transaction; remove one key");
+}
+
+void read_consumer_pop(const JsonAt& json, ConsumerSpec& consumer) {
+  constexpr int kPopBatchMax = 32;  // PopMessageProcessor
+  if (!json.read("pop", consumer.pop, read_pop)) return;
+  if (consumer.ordered || consumer.fails || consumer.inventory || consumer.from != ConsumerStart())
+    json.at("pop").report(
+        "cannot be combined with ordered, fails, inventory or from; remove one key");
+  if (consumer.batch > kPopBatchMax)
+    json.at("batch").report(fmt::format("must be at most {} for a pop consumer", kPopBatchMax));
 }
 
 void read_consumer_failures(const JsonAt& json, ConsumerSpec& consumer) {

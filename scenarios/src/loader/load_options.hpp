@@ -11,5 +11,7 @@ void read_bodies(const JsonAt& json, ProducerSpec& producer);
 void read_producer_options(const JsonAt& json, ProducerSpec& producer);
 // Reads `fails`. The consumer's other keys must have been read.
 void read_consumer_failures(const JsonAt& json, ConsumerSpec& consumer);
+// Reads `pop`. The consumer's other keys must have been read.
+void read_consumer_pop(const JsonAt& json, ConsumerSpec& consumer);
 
 }  // namespace drydock::scenarios

@@ -9,6 +9,7 @@
 #include "engine/types/behaviour.hpp"
 #include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/loader/counts.hpp"
@@ -104,6 +105,8 @@ Drill read_drill(const Source& source, const Json& json) {
     root.with("load", read_load, drill);
     root.with("topics", read_topics, drill);
     root.with("phases", read_phases, drill);
+    // The last message can be delayed, and then be invisible, before the quiet time begins.
+    drill.phases.settle.at_most += quiet_time_of(drill) * 3;
     root.with("faults", read_faults, drill);
     root.with("matrix", read_matrix, drill);
     root.with("expectations", read_expectations, drill);

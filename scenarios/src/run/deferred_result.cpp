@@ -65,6 +65,9 @@ void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::Fin
       cluster.recorder.history(), store, deferred_rules(cluster.cell, times, run));
   if (!store.read) return;
   run.deferred = report;
+  if (const std::string error = cluster.recorder.deferred().pops().error();
+      report.undecided > 0 && !error.empty())
+    add_to_note(run, "the last pop failed: " + error);
   if (report.delays && report.delays->stranded > 0) {
     add_to_note(run, "the broker has stored " +
                          reports::counted(report.delays->stranded, "delayed message") +

@@ -150,7 +150,8 @@ bool DrillRun::ends_early() {
   if (phase_ == Phase::start) return cluster_.brokers_serving() && cluster_.shared_disks_mounted();
   if (phase_ == Phase::prepare) return preparation_->done();
   if (phase_ == Phase::settle)
-    return !cluster_.producers_running() && cluster_.deployment->settled();
+    return !cluster_.producers_running() && cluster_.deployment->settled() &&
+           cluster_.recorder.is_quiet(times_.settle_ns);
   if (phase_ == Phase::judge) return !read_back_->running();
   if (waiting_for_restarts_) {
     if (!ending_early_ && healing_->healed() && cluster_.brokers_serving()) {

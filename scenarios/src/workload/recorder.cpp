@@ -25,7 +25,9 @@ std::uint32_t Recorder::producer(const std::string& name, Duration timeout,
   return index;
 }
 
-void Recorder::defers(std::uint32_t producer, std::int32_t delay_level, bool transactional) {
+void Recorder::defers(std::uint32_t producer, std::int32_t delay_level, bool transactional,
+                      Duration delay) {
+  history_.producers.at(producer).delay_ms = delay.count_ms();
   history_.producers.at(producer).delay_level = delay_level;
   history_.producers.at(producer).transactional = transactional;
 }

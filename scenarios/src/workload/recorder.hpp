@@ -2,6 +2,7 @@
 // known even if the client dies.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -33,7 +34,16 @@ class Recorder {
   // The number of a producer in the history: the same for all lives of one name.
   std::uint32_t producer(const std::string& name, Duration timeout, const std::string& topic = "");
   // Records that the brokers hold this producer's messages back.
-  void defers(std::uint32_t producer, std::int32_t delay_level, bool transactional);
+  void defers(std::uint32_t producer, std::int32_t delay_level, bool transactional,
+              Duration delay = {});
+  // Keeps the phase `settle` going until `time` has passed, after its start and after this call.
+  void await_quiet(Duration time) {
+    quiet_ = time;
+    active_ns_ = now_();
+  }
+  bool is_quiet(std::int64_t settle_ns) const {
+    return now_() >= std::max(settle_ns, active_ns_) + quiet_.count_ns();
+  }
   // A new logical send; returns its key. Keys count from 1 over all clients of the run.
   std::uint64_t invoked(std::uint32_t producer, std::int64_t body_bytes);
   void completed(std::uint64_t key, const SendOutcome& outcome);
@@ -92,6 +102,8 @@ class Recorder {
   std::int64_t latest_acked_invocation_ns_ = -1;
   std::map<std::int32_t, std::int64_t> latest_acked_by_group_ns_;
   std::int64_t completed_ = 0;
+  Duration quiet_;
+  std::int64_t active_ns_ = 0;
   std::size_t first_open_ = 0;  // All sends before this index have ended.
   std::optional<std::int64_t> load_began_ns_;
 };

@@ -12,6 +12,7 @@
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
+#include "engine/config/unsimulated_keys.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
 
@@ -88,7 +89,8 @@ bool has_effect_in_drydock(const std::string& key) {
 
 // A key that Drydock does not know is safe if its value is a number or a boolean.
 bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
-  if (has_effect_in_drydock(key) || key == "storeType" || key == "configManagerVersion")
+  if (has_effect_in_drydock(key) || key == "storeType" ||
+      std::ranges::count(unsimulated_keys(), std::string_view(key), &UnsimulatedKey::name) > 0)
     return true;
   if (is_location_key(key) || is_access_control_key(key) || is_secret_key(key)) return false;
   const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
@@ -123,8 +125,6 @@ std::string escaped_property(const std::string& value) {
   }
   return text;
 }
-
-bool reaches_rocketmq(const std::string& key) { return is_safe_for_rocketmq(key, "true"); }
 
 std::string address_text(std::uint32_t address) {
   const std::string endpoint = to_text(Endpoint{address, 0});

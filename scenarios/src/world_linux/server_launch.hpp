@@ -46,9 +46,6 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
                              const std::string& broker, const BrokerConfiguration& configuration,
                              const HostPlace& host);
 
-// Returns true if that file has the user's value of this key.
-bool reaches_rocketmq(const std::string& key);
-
 // Returns the value as a Java properties file needs it.
 std::string escaped_property(const std::string& value);
 // Returns the address in dotted form.

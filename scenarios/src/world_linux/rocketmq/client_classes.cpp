@@ -20,6 +20,7 @@ void compile_client(const RocketMqInstall& install, const ScratchDirectory& scra
   words.insert(words.end(), {"-cp", install.class_path, "com.sun.tools.javac.Main"});
   words.insert(words.end(), {"-proc:none", "-nowarn", "--release", "11", "-d", "classes"});
   for (const EmbeddedBytes& source : java_client_sources()) {
+    if (source.name == "PopConsumer.java" && install.version.starts_with("4.")) continue;
     write_whole_file(fmt::format("{}/{}", directory, source.name), source.content);
     words.emplace_back(source.name);
   }

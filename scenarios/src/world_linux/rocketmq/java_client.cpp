@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <chrono>
 #include <csignal>
 #include <map>
 #include <stdexcept>
@@ -12,6 +13,7 @@
 #include "engine/client/send_outcome.hpp"
 #include "engine/types/present.hpp"
 #include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/workload/producer_program.hpp"
 #include "scenarios/src/world_linux/rocketmq/client_classes.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
@@ -45,6 +47,8 @@ ClientSettings settings_of(const ProducerSpec& spec, const Drill& /*drill*/, con
           {"thin_rate", fmt::to_string(std::min(thin.rate_per_second, spec.rate_per_second))},
           {"full_from_ns", fmt::to_string(thin.full_from.count_ns())},
           {"full_to_ns", fmt::to_string(thin.full_to.count_ns())},
+          {"delay_level", fmt::to_string(spec.delay_level)},
+          {"delay_ms", fmt::to_string(spec.delay.value_or(Duration()).count_ms())},
           {"in_flight", fmt::to_string(spec.in_flight)},
           {"timeout_ms", fmt::to_string(spec.timeout.count_ms())},
           {"retries", fmt::to_string(spec.retries)},
@@ -66,7 +70,10 @@ ClientSettings settings_of(const ConsumerSpec& spec, const Drill& drill, const C
   for (const TopicSpec& topic : drill.topics) {
     if (topic.name == spec.topic) queues = topic.queues;
   }
-  return {{"kind", "consumer"},
+  const PopSpec pop = spec.pop.value_or(PopSpec());
+  return {{"kind", spec.pop ? "pop" : "consumer"},
+          {"invisible_ms", fmt::to_string(pop.invisible.count_ms())},
+          {"unacked_percent", fmt::to_string(pop.unacked_percent)},
           {"group", spec.group},
           {"topic", spec.topic},
           {"queues", fmt::to_string(queues)},
@@ -146,12 +153,15 @@ JavaClient::JavaClient(std::unique_ptr<Jvm> jvm, on_linux::LinuxExecutor& execut
       executor_(executor),
       name_(std::move(name)),
       program_(std::move(program)),
-      settings_(settings_line(program_, drill, cell)) {}
+      settings_(settings_line(program_, drill, cell)),
+      quiet_time_(quiet_time_of(drill)) {}
 
 pid_t JavaClient::start() {
   if (const auto* const spec = std::get_if<ProducerSpec>(&program_.spec)) {
     number_ = program_.recorder->producer(spec->name, spec->timeout, spec->topic);
+    program_.recorder->defers(number_, spec->delay_level, false, spec->delay.value_or(Duration()));
   }
+  program_.recorder->await_quiet(quiet_time_);
   jvm_->write(settings_);
   ReadinessListener& listener = *this;
   watch_.emplace(executor_, jvm_->output(), listener).await_readable();
@@ -199,8 +209,15 @@ bool JavaClient::take_line(const std::string& line, std::string& keys) {
     const ConsumerSpec& spec = std::get<ConsumerSpec>(program_.spec);
     number_ = recorder.consumer(spec.name, spec.topic, spec.rebalances ? spec.group : "",
                                 program_.destination.broker);
+    if (spec.pop) {
+      recorder.deferred().pops().expect(recorder.history().first_member(number_),
+                                        spec.pop->invisible.count_ns());
+    }
   } else if (word == "received") {
-    take_delivery(fields);
+    recorder.delivered(read_delivery(fields));
+    recorder.await_quiet(quiet_time_);
+  } else if (word == "pop") {
+    take_pop(fields);
   } else {
     return word == "ready";
   }
@@ -235,14 +252,44 @@ void JavaClient::take_outcome(std::istringstream& fields) {
                                   outcome.physical_offset->value()));
 }
 
-void JavaClient::take_delivery(std::istringstream& fields) {
+reports::DeliveryRecord JavaClient::read_delivery(std::istringstream& fields) const {
   reports::DeliveryRecord delivery{.consumer = number_};
   std::string broker;
   fields >> delivery.key >> broker >> delivery.queue_id >> delivery.queue_offset >>
       delivery.physical_offset;
+  delivery.broker_group =
+      program_.recorder->broker_group_at(parse_endpoint(broker).value_or(Endpoint()));
+  return delivery;
+}
+
+void JavaClient::take_pop(std::istringstream& fields) {
+  std::string broker;
+  std::int64_t began_ns = 0;
+  std::string result;
+  fields >> broker >> began_ns >> result;
   Recorder& recorder = *program_.recorder;
-  delivery.broker_group = recorder.broker_group_at(parse_endpoint(broker).value_or(Endpoint()));
-  recorder.delivered(delivery);
+  reports::PopChecker& checker = recorder.deferred().pops();
+  const std::int64_t now_ns = recorder.now_ns();
+  const std::chrono::nanoseconds monotonic = std::chrono::steady_clock::now().time_since_epoch();
+  const reports::PopRequest request{
+      recorder.history().first_member(number_),
+      recorder.broker_group_at(parse_endpoint(broker).value_or(Endpoint())),
+      now_ns - (monotonic.count() - began_ns), now_ns};
+  if (result == "empty") return checker.found_nothing(request);
+  recorder.await_quiet(quiet_time_);
+  if (result == "interrupted") {
+    std::string error;
+    std::getline(fields >> std::ws, error);
+    return checker.interrupted(request, std::move(error));
+  }
+  reports::PoppedMessage message;
+  fields >> std::boolalpha >> message.revived >> message.processed;
+  reports::DeliveryRecord delivery = read_delivery(fields);
+  message.key = delivery.key;
+  if (message.revived) delivery.queue_id = reports::kAnyQueue;
+  // The return of an unacknowledged message is wanted, so it is no repeated delivery.
+  const bool returned = checker.popped(request, message, recorder.history());
+  if (!returned || !message.revived) recorder.delivered(delivery);
 }
 
 void JavaClient::signalled(int number) {

@@ -8,8 +8,11 @@
 //   route QUEUES                                     the route of the topic has changed
 //   consuming                                        the consumer starts
 //   received KEY BROKER QUEUE QUEUE_OFFSET OFFSET    the consumer was given a message
+//   pop BROKER BEGAN empty                           a pop request has found nothing
+//   pop BROKER BEGAN interrupted ERROR               it has failed, or the master has changed
+//   pop BROKER BEGAN got REVIVED PROCESSED KEY ...   it has brought a message, as in `received`
 //
-// RESULT is a response code or the name of a SendDetail.
+// RESULT is a response code or the name of a SendDetail. BEGAN is a time of CLOCK_MONOTONIC.
 #pragma once
 
 #include <memory>
@@ -47,13 +50,15 @@ class JavaClient final : public ChildProgram, private on_linux::ReadinessListene
   bool take_line(const std::string& line, std::string& keys);
   void take_attempt(std::istringstream& fields);
   void take_outcome(std::istringstream& fields);
-  void take_delivery(std::istringstream& fields);
+  reports::DeliveryRecord read_delivery(std::istringstream& fields) const;
+  void take_pop(std::istringstream& fields);
 
   std::unique_ptr<Jvm> jvm_;
   on_linux::LinuxExecutor& executor_;
   std::string name_;
   ClientProgram program_;
   std::string settings_;
+  Duration quiet_time_;
   std::optional<on_linux::DescriptorWatch> watch_;
   std::uint32_t number_ = 0;  // In the history.
   SendOutcome outcome_;       // Has the attempts since the last `done`.

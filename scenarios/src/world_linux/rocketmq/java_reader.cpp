@@ -20,7 +20,8 @@ namespace {
 using ConsumedOffsets = std::map<std::int32_t, std::optional<std::set<std::int64_t>>>;
 
 bool is_of_load(const Drill& drill, const reports::StoredQueue& queue) {
-  return std::ranges::count(drill.producers, queue.topic, &ProducerSpec::topic) > 0;
+  return queue.topic == "SCHEDULE_TOPIC_XXXX" ||
+         std::ranges::count(drill.producers, queue.topic, &ProducerSpec::topic) > 0;
 }
 
 std::string reader_settings(const Drill& drill, Endpoint broker, const reports::FinalStore& store) {

@@ -28,6 +28,11 @@ final class Consumer {
             DefaultMQPushConsumer consumer = create(client, nameServers);
             try {
                 consumer.start();
+                if (pops(client)) {
+                    // Only release 5 can compile this class.
+                    ((Client.Job) Class.forName("drydock.PopConsumer").getDeclaredConstructors()[0]
+                        .newInstance(client, consumer)).run();
+                }
                 client.sleep(Long.MAX_VALUE);
                 return;
             } catch (IllegalStateException error) {
@@ -39,6 +44,10 @@ final class Consumer {
         }
     }
 
+    private static boolean pops(Client client) {
+        return client.text("kind").equals("pop");
+    }
+
     private static DefaultMQPushConsumer create(Client client, String nameServers) throws MQClientException {
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(client.text("group"));
         consumer.setNamesrvAddr(nameServers);
@@ -46,7 +55,7 @@ final class Consumer {
         consumer.setPullBatchSize(client.integer("batch"));
         consumer.setConsumeThreadMin(1);
         consumer.setConsumeThreadMax(1);
-        consumer.subscribe(client.text("topic"), "*");
+        if (!pops(client)) consumer.subscribe(client.text("topic"), "*");
         if (client.flag("ordered")) {
             consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
                 report(messages);
@@ -84,13 +93,17 @@ final class Consumer {
     }
 
     private static void report(List<MessageExt> messages) {
-        for (MessageExt message : messages) {
-            InetSocketAddress broker = (InetSocketAddress) message.getStoreHost();
-            String key = message.getKeys();
-            Client.print("received " + (key != null && key.matches("[0-9]{1,18}") ? key : "0")
-                + " " + broker.getAddress().getHostAddress() + ":" + broker.getPort()
-                + " " + message.getQueueId() + " " + message.getQueueOffset()
-                + " " + message.getCommitLogOffset());
-        }
+        for (MessageExt message : messages) Client.print("received " + describe(message));
+    }
+
+    static long keyOf(MessageExt message) {
+        String key = message.getKeys();
+        return key != null && key.matches("[0-9]{1,18}") ? Long.parseLong(key) : 0;
+    }
+
+    static String describe(MessageExt message) {
+        InetSocketAddress broker = (InetSocketAddress) message.getStoreHost();
+        return keyOf(message) + " " + broker.getAddress().getHostAddress() + ":" + broker.getPort()
+            + " " + message.getQueueId() + " " + message.getQueueOffset() + " " + message.getCommitLogOffset();
     }
 }

@@ -98,6 +98,8 @@ final class Producer implements SendMessageHook {
         Message message = new Message(topic, bodyOf(key, client.integer("body_bytes")));
         message.setKeys(Long.toString(key));
         message.setWaitStoreMsgOK(client.flag("wait_store_ok"));
+        if (client.integer("delay_level") > 0) message.setDelayTimeLevel(client.integer("delay_level"));
+        if (client.number("delay_ms") > 0) message.getProperties().put("TIMER_DELAY_MS", client.text("delay_ms"));
         lines.set(new StringBuilder());
         String result;
         try {

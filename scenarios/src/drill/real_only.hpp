@@ -1,0 +1,19 @@
+// The workloads that only real RocketMQ serves: timed messages and pop consumers.
+#pragma once
+
+#include "scenarios/src/drill/drill.hpp"
+
+namespace drydock::scenarios {
+
+// This ends each line of DrillFacts::unsimulated that does not apply to a run on RocketMQ.
+inline constexpr std::string_view kUseRocketMq =
+    " Test it with drydock run DRILL --world rocketmq.";
+
+// Returns a line for DrillFacts::unsimulated for each such workload of the drill.
+std::vector<std::string> real_only_workloads(const Drill& drill);
+
+// Returns how long nothing must arrive after the load before their missing messages count as lost.
+// It is zero if the drill has no such workload.
+Duration quiet_time_of(const Drill& drill);
+
+}  // namespace drydock::scenarios
