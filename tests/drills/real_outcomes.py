@@ -30,7 +30,7 @@ def differences(record, simulated):
     return sorted(name for name in set(record["outcomes"]).union(*simulated) if not agrees(name))
 
 
-def unexplained(session, record, batches=("1", "2..3", "4..10", "11..30", "31..100")):
+def unexplained(session, record, batches=("1", "2..3", "4..10", "11..30", "31..100", "101..200")):
     """Simulates more seeds until every outcome has occurred. Returns the names of the others."""
     drill = record.get("drill") or "--faults=" + record["entry"]["name"]
     if not isinstance(drill, str):
