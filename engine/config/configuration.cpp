@@ -390,7 +390,11 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
                          "set enableSlaveActingMaster=false");
     }
   } else if (const RefusedKey* const refused = find_refused(key)) {
-    if (!equal_ignoring_case(text, refused->value)) return;
+    if (!equal_ignoring_case(text, refused->value)) {
+      if (key == "storeType" && !text.empty() && !equal_ignoring_case(text, "default"))
+        notes.add(Severity::suspect, "RocketMQ uses RocksDB only with the value defaultRocksDB");
+      return;
+    }
     // The RocksDB store has an ordinary CommitLog, so --world rocketmq can judge it.
     notes.add_stopping(key == "storeType" ? Severity::unsimulated : Severity::refused,
                        std::string(refused->mode) + " is not supported yet");

@@ -197,13 +197,12 @@ void find_damage_of_deferred(const RunResult& run, const std::vector<Expectation
   find(Metric::retry_lost, "retry-lost", "sent back by a consumer and never delivered again");
   find(Metric::delayed_early, "delayed-early", "delivered before the delay had passed");
   find(Metric::transaction_leaked, "transaction-leaked", "released without a commit");
-  find(Metric::pop_lost, "pop-lost", "stored, but never processed by a pop consumer");
+  find(Metric::pop_lost, "pop-lost",
+       "that the broker stopped offering to a pop consumer without an ACK");
   find(Metric::pop_early, "pop-early", "popped again before the invisible time had passed");
   if (run.deferred.undecided > 0) {
     findings.add(Verdict::inconclusive, "still-waiting",
-                 counted(run.deferred.undecided, "message") +
-                     " in the timer wheel or for a pop consumer had not arrived when the run "
-                     "ended; lengthen phases.settle");
+                 "timed or popped messages have not arrived");
   }
 }
 

@@ -246,6 +246,7 @@ std::int64_t& place_at_fault(const RunResult& run, const LostMessage& message, L
   }
   if (message.behind_last_flush) return m.lost_behind_last_flush;
   if (message.copies.empty()) {
+    if (run.missing_probes.contains(Probe::engine_events)) return m.lost_untold;
     return run.fault_took_effect() && !run.replicas.empty() ? m.lost_sent_later : m.lost_untold;
   }
   switch (message.copies[master]) {

@@ -150,7 +150,7 @@ def refusals(session):
 
 
 def only_on_rocketmq(session):
-    for name, scenario in (("timer wheel", drill({"delay": "1 s"})),
+    for name, scenario in (("timer wheel", drill({"delay": "1 s"}, READER)),
                            ("Pop consumption", drill(consumers={"c": {"pop": {}}})),
                            ("RocksDB", drill(conf={"storeType": "defaultRocksDB"})),
                            ("writeWithoutMmap", drill(conf={"writeWithoutMmap": True}))):
@@ -160,6 +160,10 @@ def only_on_rocketmq(session):
                       done.returncode == 4 and name in line and "--world rocketmq" in line, line)
     for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
         session.expect(f"the simulator does not answer {path.name}", ["run", path], 4)
+    session.expect("timed messages need a consumer", ["check", save(session, drill({"delay": "1 s"}))], 2,
+                   "only a consumer notices")
+    session.expect("a wrong store type is reported",
+                   ["run", save(session, drill()), "--set", "storeType=rocksdb"], 0, "defaultRocksDB")
     session.expect("confirm has nothing to compare", ["confirm", "rocketmq/pop"], 2, "--world rocketmq")
     session.expect("RocketMQ 4 would ignore the delay",
                    ["run", "rocketmq/timed", "--world", "rocketmq", "--rocketmq", "4.9.8"], 2,

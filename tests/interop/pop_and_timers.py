@@ -1,6 +1,7 @@
-"""Pop consumers, and timed and delayed messages, on Apache RocketMQ."""
+"""Pop consumers, and timed and delayed messages, on Apache RocketMQ and on an own build."""
 
 import json
+import os
 import sys
 from pathlib import Path
 
@@ -18,12 +19,12 @@ DRILL = {
 }
 
 
-def run(session, *options):
-    (session.folder / "drill.json").write_text(json.dumps(DRILL))
+def run(session, *options, **changes):
+    (session.folder / "drill.json").write_text(json.dumps(DRILL | changes))
     done = session.run("run", "drill.json", "--world", "rocketmq", "--seed", 1, "--json", *options)
     assert done.stdout, done.stderr
     result, = json.loads(done.stdout)["cells"][0]["runs"]
-    return done.returncode, result["metrics"], result["note"]
+    return done.returncode, result.get("metrics"), result["note"]
 
 
 def sound_broker(session):
@@ -43,5 +44,26 @@ def stopped_timer(session):
                   metrics["pop.lost"] > 0 == metrics["pop.returned"], str(metrics))
 
 
+def refused_timers(session):
+    load = DRILL["load"] | {"consumers": {"reader": {"topic": "later"}}}
+    status, _, note = run(session, "--set", "timerWheelEnable=false", load=load)
+    session.check("refused timed messages give no PASS", status == 4 and "timed has not" in note, note)
+
+
+def own_build(session):
+    """The build is a renamed release, which the earlier parts have downloaded."""
+    cache = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache"))
+    (session.folder / "build/lib").mkdir(parents=True)
+    for jar in map(Path, (cache / "drydock/rocketmq-5.3.3/class-path").read_text().split(":")):
+        (session.folder / "build/lib" / jar.name.replace("5.3.3", "5.9.0-SNAPSHOT")).symlink_to(jar)
+    home = ["--rocketmq-home", "build", "--set", "phases/warm=1s"]
+    load = {"producers": {"p": {"rate": 5}}}
+    status, _, note = run(session, *home, "--set", "newKey=true", load=load)
+    session.check("a key that the build ignores gives no PASS", status == 3 and "newKey=true" in note, note)
+    (session.folder / "new.conf").write_text("newKey=true\n")
+    status, metrics, note = run(session, *home, "--conf", "new.conf", load=load)
+    session.check("neither does a key that it does not get", status == 4 and metrics["acked_loss"] == 0, note)
+
+
 if __name__ == "__main__":
-    sys.exit(main(sound_broker, stopped_timer))
+    sys.exit(main(sound_broker, stopped_timer, refused_timers, own_build))

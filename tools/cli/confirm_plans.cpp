@@ -14,6 +14,7 @@
 
 #include "engine/linux/descriptor.hpp"
 #include "engine/types/file_format.hpp"
+#include "engine/types/version.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "tools/batch/trial_pool.hpp"
@@ -190,7 +191,7 @@ int report_plans(const std::vector<ChosenPlan>& plans, const std::string& out,
   const char* const without_difference = tally.unanswered > 0 ? "INCONCLUSIVE" : "AGREE";
   print(fmt::format(
       "\n{}: the outcomes agree in {} of {}, and {} gave no answer.\n"
-      "Losses that no simulated run shows: {}.\n",
+      "Plans with a loss on RocketMQ, but in no simulated run: {}.\n",
       tally.disagree > 0 ? "DISAGREE" : without_difference, tally.agree,
       reports::counted(std::ssize(plans), "plan"), tally.unanswered, tally.missed_losses));
   if (tally.disagree > 0) print("The drills are in " + path_word(out + "/disagreements") + ".\n");
@@ -217,8 +218,8 @@ int confirm_plans(const ConfirmOptions& options) {
   }
   // A stored result is used only if its plan has the same text, including this line.
   const std::string origin =
-      printable(fmt::format("// Drydock {}; --sim-seed {}{}", experiments.front().facts.version,
-                            options.simulated_seeds, flags_of(options.real))) +
+      printable(fmt::format("// Drydock {}; --sim-seed {}{}", kVersion, options.simulated_seeds,
+                            flags_of(options.real))) +
       "\n";
   const RealPlans generator(std::move(experiments), false);
   if (!options.remote.wanted()) {

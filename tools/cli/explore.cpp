@@ -15,7 +15,6 @@
 #include "tools/batch/run_database.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/search_commands.hpp"
-#include "tools/confirm/installation.hpp"
 #include "tools/confirm/real_plans.hpp"
 #include "tools/confirm/real_runs.hpp"
 #include "tools/remote/shards.hpp"
@@ -305,12 +304,12 @@ int explore_rocketmq(ExploreOptions options) {
   const std::string version = real_version(experiments.front().drill, options.real);
   const std::string subject = subject_of(experiments, options) + "; on real RocketMQ " + version;
   reports::DrillFacts facts = experiments.front().facts;
-  accept_unsimulated_keys(facts);
+  accept_unsimulated_keys(facts, options.real);
   const RealPlans plans(std::move(experiments), options.unlimited);
   std::optional<RealRuns> runs;
   if (!options.remote.wanted() || options.remote.as_shard) {
     plans.check_machine(options.real);
-    runs.emplace(find_rocketmq(version, options.real.home), options.real.disk_dir);
+    runs.emplace(install_of(version, options.real), options.real.disk_dir);
   }
   const auto run = [&](std::uint64_t seed) {
     scenarios::DrawnTrial drawn = plans.draw(seed, 0);
@@ -358,7 +357,7 @@ std::vector<scenarios::Experiment> experiments_to_explore(const ExploreOptions& 
 
 int explore(const ExploreOptions& given) {
   ExploreOptions options = given;
-  choose_world(options.world, options.real, options.experiment.rocketmq);
+  choose_world(options.world, options.real, options.experiment);
   if (options.world == "rocketmq") return explore_rocketmq(options);
   // The release of --preset also decides how the keys are read, unless --rocketmq names another.
   const std::optional<Behaviour> preset = Behaviour::preset(options.preset.value_or(""));

@@ -240,7 +240,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
 
 int run(const RunOptions& given) {
   RunOptions options = given;
-  choose_world(options.world, options.real, options.experiment.rocketmq);
+  choose_world(options.world, options.real, options.experiment);
   const scenarios::ClusterSpec cluster = read_cluster(options.experiment);
   std::vector<std::string> drills;
   for (const std::string& argument : given.drills) {

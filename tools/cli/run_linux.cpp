@@ -13,7 +13,6 @@
 #include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "tools/batch/runs.hpp"
-#include "tools/confirm/installation.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -110,7 +109,7 @@ Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions o
   for (const scenarios::Cell& cell : experiment.cells) {
     if (given.world != "rocketmq") break;
     installs[cell.id] =
-        find_rocketmq(real_version(drill_of(experiment, cell), given.real), given.real.home);
+        install_of(real_version(drill_of(experiment, cell), given.real), given.real);
     prepare_rocketmq(installs[cell.id], scratch);
   }
   options.run = [&](const scenarios::Cell& cell, std::uint64_t seed) {

@@ -4,10 +4,13 @@
 
 #include <algorithm>
 
+#include "engine/config/configuration_keys.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
+#include "scenarios/src/world_linux/server_launch.hpp"
 #include "tools/confirm/installation.hpp"
 #include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"
@@ -34,10 +37,32 @@ std::string nearest_release(const std::string& version) {
       fmt::format("--world rocketmq: unknown version '{}'; use RocketMQ 4.2 or later", version)));
 }
 
+bool may_have_new_keys(const RealOptions& options) {
+  return options.home || (options.version && !release_named(*options.version));
+}
+
+// Returns true if the argument of --set has a key that no known release has.
+bool take_new_key(const std::string& text, RealOptions& options) {
+  const std::string key = text.substr(0, text.find('='));
+  if (key == text || key.contains('/') || state_of(key) != KeyState::unknown ||
+      find_old_spelling(key) != nullptr)
+    return false;
+  const std::string value = text.substr(key.size() + 1);
+  if (!scenarios::is_safe_for_rocketmq(key, value)) {
+    throw InputError(printable(fmt::format(
+        "--set {}: a real run takes no unknown path, port or secret; use a number or a word",
+        key)));
+  }
+  options.new_keys.emplace_back(key, value);
+  return true;
+}
+
 }  // namespace
 
 std::string flags_of(const RealOptions& options) {
   std::string flags = options.disk_dir.empty() ? "" : " --disk-dir " + path_word(options.disk_dir);
+  for (const auto& [key, value] : options.new_keys)
+    flags += " --set " + reports::shell_word(fmt::format("{}={}", key, value));
   if (options.home) return flags + " --rocketmq-home " + path_word(*options.home);
   return options.version ? flags + " --rocketmq " + *options.version : flags;
 }
@@ -52,15 +77,24 @@ std::optional<std::string> simulated_version(const std::optional<std::string>& r
 }
 
 void choose_world(const std::string& world, RealOptions& options,
-                  std::optional<std::string>& rocketmq) {
+                  scenarios::ClusterOptions& cluster) {
   if (world == "sim" && !options.disk_dir.empty())
     throw InputError("--disk-dir has no effect in the simulator; remove it, or add --world");
   if (world != "rocketmq") {
     if (options.home) throw InputError("--rocketmq-home needs --world rocketmq");
     return;
   }
-  options.version = named_version(rocketmq, options);
-  if (options.version) rocketmq = nearest_release(*options.version);
+  options.version = named_version(cluster.rocketmq, options);
+  if (options.version) cluster.rocketmq = nearest_release(*options.version);
+  if (may_have_new_keys(options))
+    std::erase_if(cluster.set,
+                  [&](const std::string& text) { return take_new_key(text, options); });
+}
+
+scenarios::RocketMqInstall install_of(const std::string& version, const RealOptions& options) {
+  scenarios::RocketMqInstall install = find_rocketmq(version, options.home);
+  install.new_keys = options.new_keys;
+  return install;
 }
 
 std::string real_version(const scenarios::Drill& drill, const RealOptions& options) {
@@ -73,9 +107,18 @@ void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
     throw InputError(printable(*why));
 }
 
-void accept_unsimulated_keys(reports::DrillFacts& facts) {
+void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& options) {
   std::erase_if(facts.unsimulated,
                 [](const std::string& line) { return line.ends_with(scenarios::kUseRocketMq); });
+  std::erase_if(facts.warnings, [](const std::string& line) {
+    return line.contains("Drydock does not use this key");
+  });
+  for (const std::string& line : facts.warnings) {
+    if (may_have_new_keys(options) && line.contains("does not know this key"))
+      facts.unsimulated.push_back(line +
+                                  ". So your build does not get it; remove it from the file, and "
+                                  "use --set if your build has it.");
+  }
 }
 
 void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& options) {
@@ -105,7 +148,8 @@ void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& 
     facts.replay.erase(at, flag.size());
   describe_for_linux(experiment, options.disk_dir, true);
   facts.replay += flags_of(options);
-  accept_unsimulated_keys(facts);
+  accept_unsimulated_keys(facts, options);
+  facts.rocketmq = options.version.value_or(facts.rocketmq);
   reports::DrillFacts of_simulation;
   for (const scenarios::Cell& cell : experiment.cells)
     report_release(drill_of(experiment, cell), of_simulation);

@@ -5,6 +5,8 @@
 #include <string>
 
 #include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/experiment/options.hpp"
+#include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
 namespace drydock::cli {
 
@@ -13,6 +15,7 @@ struct RealOptions {
   std::string disk_dir;
   // The version to run in place of the drill's own. `choose_world` sets it.
   std::optional<std::string> version;
+  scenarios::Settings new_keys;  // The keys of --set that only the real broker can know.
 };
 
 // Returns the options as they would end a command line.
@@ -23,16 +26,18 @@ std::optional<std::string> simulated_version(const std::optional<std::string>& r
                                              const RealOptions& options);
 
 // Refuses the options that `world` has no use for. With the world "rocketmq", any version can run:
-// `rocketmq` then becomes the nearest release whose keys Drydock knows.
+// `cluster` then gets the nearest release that Drydock knows, and loses the `new_keys`.
 void choose_world(const std::string& world, RealOptions& options,
-                  std::optional<std::string>& rocketmq);
+                  scenarios::ClusterOptions& cluster);
 std::string real_version(const scenarios::Drill& drill, const RealOptions& options);
+scenarios::RocketMqInstall install_of(const std::string& version, const RealOptions& options);
 
 void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
                                     const scenarios::Cell& cell, const RealOptions& options);
 
-// Removes the warnings about settings and workloads that only the simulator lacks.
-void accept_unsimulated_keys(reports::DrillFacts& facts);
+// Removes the warnings about settings and workloads that only the simulator lacks. Adds one for
+// the keys of a file that the build may have, but does not get.
+void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& options);
 
 // Checks a drill for --world rocketmq, and updates its facts. It leaves out the cells that are
 // about Drydock's own switches.

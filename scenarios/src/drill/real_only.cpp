@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "engine/config/release_keys.hpp"
 #include "reports/record/deferred.hpp"
+#include "scenarios/src/drill/cells.hpp"
 
 namespace drydock::scenarios {
 
@@ -12,6 +14,10 @@ std::vector<std::string> real_only_workloads(const Drill& drill) {
   std::vector<std::string> lines;
   for (const ProducerSpec& producer : drill.producers) {
     if (!producer.delay) continue;
+    if (std::ranges::count(drill.consumers, producer.topic, &ConsumerSpec::topic) == 0) {
+      throw InputError(drill.source.at("/load/producers/" + producer.name + "/delay") +
+                       ": only a consumer notices an early message; add one for this topic");
+    }
     lines.push_back(
         fmt::format("The timer wheel is not simulated, so {} sends without its delay.{}",
                     producer.name, kUseRocketMq));
@@ -21,10 +27,17 @@ std::vector<std::string> real_only_workloads(const Drill& drill) {
     lines.push_back(fmt::format("Pop consumption is not simulated, so {} pulls instead.{}",
                                 consumer.name, kUseRocketMq));
   }
+  if (!lines.empty() && !has_key(behaviour_in(drill).release(), "timerWheelEnable")) {
+    throw InputError(drill.source.at("/load") +
+                     ": there are no pop consumers or timed messages before RocketMQ 5.0; choose a "
+                     "later release");
+  }
   return lines;
 }
 
-Duration quiet_time_of(const Drill& drill) {
+namespace {
+
+Duration shortest_quiet_time(const Drill& drill) {
   constexpr Duration kLastRequests = Duration::s(5);
   Duration longest;
   for (const ProducerSpec& producer : drill.producers)
@@ -34,6 +47,17 @@ Duration quiet_time_of(const Drill& drill) {
   }
   if (longest == Duration()) return longest;
   return longest + Duration::ms(reports::kOverdueMs) + kLastRequests;
+}
+
+}  // namespace
+
+// The last message can be delayed, and then be invisible, before the quiet time begins.
+Duration settle_extension_of(const Drill& drill) { return shortest_quiet_time(drill) * 3; }
+
+Duration quiet_time_of(const Drill& drill) {
+  const Duration shortest = shortest_quiet_time(drill);
+  if (shortest == Duration()) return shortest;
+  return std::max(shortest, drill.phases.settle.at_most - settle_extension_of(drill));
 }
 
 }  // namespace drydock::scenarios

@@ -9,8 +9,12 @@ namespace drydock::scenarios {
 inline constexpr std::string_view kUseRocketMq =
     " Test it with drydock run DRILL --world rocketmq.";
 
-// Returns a line for DrillFacts::unsimulated for each such workload of the drill.
+// Returns a line for DrillFacts::unsimulated for each such workload of the drill. Throws InputError
+// if no world can check it.
 std::vector<std::string> real_only_workloads(const Drill& drill);
+
+// Returns the time that the loader adds to the phase `settle` for them.
+Duration settle_extension_of(const Drill& drill);
 
 // Returns how long nothing must arrive after the load before their missing messages count as lost.
 // It is zero if the drill has no such workload.

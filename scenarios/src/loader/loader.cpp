@@ -105,8 +105,7 @@ Drill read_drill(const Source& source, const Json& json) {
     root.with("load", read_load, drill);
     root.with("topics", read_topics, drill);
     root.with("phases", read_phases, drill);
-    // The last message can be delayed, and then be invisible, before the quiet time begins.
-    drill.phases.settle.at_most += quiet_time_of(drill) * 3;
+    drill.phases.settle.at_most += settle_extension_of(drill);
     root.with("faults", read_faults, drill);
     root.with("matrix", read_matrix, drill);
     root.with("expectations", read_expectations, drill);

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -43,6 +44,46 @@ void add_to_note(reports::RunResult& run, const std::string& remark) {
   run.note = run.note.empty() ? remark : run.note + "; " + remark;
 }
 
+// Returns a timed producer or a pop consumer that had nothing to check, or an empty name.
+std::string idle_real_only_client(const Cluster& cluster) {
+  const reports::History& history = cluster.recorder.history();
+  for (const ProducerSpec& spec : cluster.drill.producers) {
+    const auto is_its_ack = [&](const reports::SendRecord& send) {
+      return send.outcome == reports::SendOutcome::acked &&
+             history.producers.at(send.producer).name == spec.name;
+    };
+    if (spec.delay && std::ranges::none_of(history.sends, is_its_ack)) return spec.name;
+  }
+  for (const ConsumerSpec& spec : cluster.drill.consumers) {
+    const auto is_served_member = [&spec](const reports::ConsumerRecord& each) {
+      return each.first_ns >= 0 && (each.name == spec.name || each.group == spec.group);
+    };
+    if (spec.pop && std::ranges::none_of(history.consumers, is_served_member)) return spec.name;
+  }
+  return "";
+}
+
+// Leaves the run undecided if its timed messages or pop consumers were not tested, and says why.
+void explain_real_only(const Cluster& cluster, reports::RunResult& run) {
+  const Duration quiet = quiet_time_of(cluster.drill);
+  if (quiet == Duration()) return;
+  reports::DeferredReport& report = run.deferred;
+  const std::string error = cluster.recorder.deferred().pops().error();
+  if (!run.missing_probes.contains(reports::Probe::engine_events)) {
+    ++report.undecided;
+    add_to_note(run, "they need --world rocketmq");
+  } else if (report.undecided > 0 && !error.empty()) {
+    add_to_note(run, "the last pop failed: " + error);
+  } else if (const std::string idle = idle_real_only_client(cluster); !idle.empty()) {
+    ++report.undecided;
+    add_to_note(run, idle + " has not transferred any message");
+  } else if (report.undecided > 0 || report.pops.value_or(reports::PopReport()).lost > 0 ||
+             report.delays.value_or(reports::DelayReport()).stranded > 0) {
+    add_to_note(run, "to wait longer for late messages, set phases.settle above " +
+                         reports::duration_text(quiet.count_ns()));
+  }
+}
+
 }  // namespace
 
 bool all_messages_sent(const Cluster& cluster) {
@@ -65,9 +106,7 @@ void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::Fin
       cluster.recorder.history(), store, deferred_rules(cluster.cell, times, run));
   if (!store.read) return;
   run.deferred = report;
-  if (const std::string error = cluster.recorder.deferred().pops().error();
-      report.undecided > 0 && !error.empty())
-    add_to_note(run, "the last pop failed: " + error);
+  explain_real_only(cluster, run);
   if (report.delays && report.delays->stranded > 0) {
     add_to_note(run, "the broker has stored " +
                          reports::counted(report.delays->stranded, "delayed message") +

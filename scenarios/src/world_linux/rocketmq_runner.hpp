@@ -18,6 +18,7 @@ struct RocketMqInstall {
   std::string class_path;  // The broker, the name server, the client and their dependencies.
   std::string version;     // For example "5.3.3".
   std::string cache;       // A writable directory, which keeps the compiled client between runs.
+  Settings new_keys = {};  // Drydock does not know these keys, so each broker must log them.
 };
 
 // One measured start or stop of a server.

@@ -12,7 +12,6 @@
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
-#include "engine/config/unsimulated_keys.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
 
@@ -87,20 +86,6 @@ bool has_effect_in_drydock(const std::string& key) {
   return find_honoured(key) != nullptr && !is_location_key(key);
 }
 
-// A key that Drydock does not know is safe if its value is a number or a boolean.
-bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
-  if (has_effect_in_drydock(key) || key == "storeType" ||
-      std::ranges::count(unsimulated_keys(), std::string_view(key), &UnsimulatedKey::name) > 0)
-    return true;
-  if (is_location_key(key) || is_access_control_key(key) || is_secret_key(key)) return false;
-  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
-  if (key.ends_with("Port") || !std::ranges::all_of(key, is_plain)) return false;
-  const std::span<const ConfigurationProperty> known = find_properties(key);
-  if (!known.empty()) return known.front().type != PropertyType::text;
-  return value == "true" || value == "false" ||
-         value.find_first_not_of("0123456789") == std::string::npos;
-}
-
 std::string properties_text(const ConfValues& values) {
   std::string text;
   for (const auto& [key, value] : values) {
@@ -124,6 +109,21 @@ std::string escaped_property(const std::string& value) {
     text += byte < ' ' || c == '\\' ? fmt::format("\\u{:04x}", byte) : std::string(1, c);
   }
   return text;
+}
+
+bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
+  if (has_effect_in_drydock(key)) return true;
+  if (is_location_key(key) || is_access_control_key(key) || is_secret_key(key) ||
+      key.ends_with("Port"))
+    return false;
+  const std::span<const ConfigurationProperty> known = find_properties(key);
+  if (!known.empty() && known.front().type != PropertyType::text) return true;
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == ';';
+  };
+  const bool fraction = std::ranges::count(value, '.') == 1 && value.size() > 1 &&
+                        value.find_first_not_of("0123456789.") == std::string::npos;
+  return std::ranges::all_of(key, is_plain) && (fraction || std::ranges::all_of(value, is_plain));
 }
 
 std::string address_text(std::uint32_t address) {

@@ -51,4 +51,7 @@ std::string escaped_property(const std::string& value);
 // Returns the address in dotted form.
 std::string address_text(std::uint32_t address);
 
+// Returns false if the setting can be a secret, or can name a path or an address outside the run.
+bool is_safe_for_rocketmq(const std::string& key, const std::string& value);
+
 }  // namespace drydock::scenarios

@@ -31,8 +31,11 @@ JavaServer::JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec
 
 // The options are those of RocketMQ's runbroker.sh, without the garbage collector's log.
 std::vector<std::string> JavaServer::broker_arguments(const std::string& file) const {
-  write_whole_file(file, rocketmq_conf_of(all_.experiment, all_.cell, spec_.node, present(broker_),
-                                          {host_.address(), host_.root()}));
+  std::string conf = rocketmq_conf_of(all_.experiment, all_.cell, spec_.node, present(broker_),
+                                      {host_.address(), host_.root()});
+  for (const auto& [key, value] : all_.environment.install.new_keys)
+    conf += fmt::format("{}={}\n", key, value);
+  write_whole_file(file, conf);
   const JvmSpec& jvm = *spec_.jvm;
   return {fmt::format("-Xms{}", jvm.heap_bytes),
           fmt::format("-Xmx{}", jvm.heap_bytes),
@@ -70,6 +73,7 @@ std::vector<std::string> JavaServer::controller_arguments(const std::string& fil
 pid_t JavaServer::start() {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
+    unlogged_keys_ = all_.environment.install.new_keys;
     awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave && !broker_->ha.is_elected() &&
                      !broker_->store.behaviour.has(ReleaseRule::slave_uses_master_address);
     port_ = broker_->listen_port;
@@ -130,7 +134,16 @@ void JavaServer::await_master(std::string_view line) {
 void JavaServer::take_line(std::string_view line) {
   crashed_ = crashed_ || line.starts_with("# A fatal error has been detected");
   const auto port = text_after(line, "drydock: listening on port ");
+  // BrokerStartup logs every setting. It ignores an unknown key or a malformed value.
+  std::erase_if(unlogged_keys_, [line](const auto& setting) {
+    return line == fmt::format("INFO {}={} ", setting.first, setting.second);
+  });
   if (port && leading_number(*port) == port_) {
+    if (!unlogged_keys_.empty()) {
+      throw std::runtime_error(fmt::format(
+          "--set {}={}: the broker has not logged this setting; check the key and its value",
+          unlogged_keys_.front().first, unlogged_keys_.front().second));
+    }
     serving_ = true;
     using Step = ProcessTime::Step;
     if (controller_ == nullptr)

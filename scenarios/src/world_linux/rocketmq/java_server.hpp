@@ -91,7 +91,8 @@ class JavaServer final : public ChildProgram {
   std::optional<int> connect_attempts_;  // Failed ones, counted from the first registration.
   bool crashed_ = false;
   bool told_to_end_ = false;
-  int failed_tables_ = 0;  // In the slave's current round of copying metadata.
+  Settings unlogged_keys_;  // The part of RocketMqInstall::new_keys that the broker has not logged.
+  int failed_tables_ = 0;   // In the slave's current round of copying metadata.
 };
 
 }  // namespace drydock::scenarios

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -33,9 +34,9 @@ std::string logback_configuration(std::string_view level) {
 }
 
 std::string host_name() {
-  std::array<char, 256> name = {};
-  ::gethostname(name.data(), name.size() - 1);
-  return name.data();
+  utsname system = {};
+  ::uname(&system);
+  return system.nodename;
 }
 
 std::vector<std::string> common_options(const JvmEnvironment& environment, const LinuxHost& host) {

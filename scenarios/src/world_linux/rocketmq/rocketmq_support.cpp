@@ -5,11 +5,9 @@
 #include <array>
 #include <set>
 
-#include "engine/config/release_keys.hpp"
 #include "faults/on_linux/linux_injector.hpp"
 #include "scenarios/src/cluster/actions.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
-#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
@@ -76,9 +74,6 @@ Reason why_not_programs(const Drill& drill) {
   if (!drill.shared_disks.empty()) return "shared disks";
   if (std::string what = outer_mode_of(drill).only_simulated(drill); !what.empty()) return what;
   if (!drill.writers.empty() || !drill.readers.empty()) return "bare writers and readers";
-  if (!real_only_workloads(drill).empty() &&
-      !has_key(behaviour_in(drill).release(), "timerWheelEnable"))
-    return "pop consumers and timed messages before RocketMQ 5.0";
   for (const ConsumerSpec& consumer : drill.consumers) {
     if (consumer.inventory) return "a consumer with an inventory";
     if (consumer.from != ConsumerStart()) return "a consumer that skips the backlog";
@@ -86,10 +81,6 @@ Reason why_not_programs(const Drill& drill) {
   }
   for (const ProducerSpec& producer : drill.producers) {
     if (Reason why = why_not_producer(producer)) return why;
-    // Only a consumer notices an early message.
-    if (producer.delay &&
-        std::ranges::count(drill.consumers, producer.topic, &ConsumerSpec::topic) == 0)
-      return "timed messages whose topic has no consumer";
   }
   return std::nullopt;
 }
