@@ -60,7 +60,7 @@ def own_build(session):
     load = {"producers": {"p": {"rate": 5}}}
     status, _, note = run(session, *home, "--set", "newKey=true", load=load)
     session.check("a key that the build ignores gives no PASS", status == 3 and "newKey=true" in note, note)
-    (session.folder / "new.conf").write_text("newKey=true\n")
+    (session.folder / "new.conf").write_text("flushDiskType=SYNC_FLUSH\nnewKey=true\n")
     status, metrics, note = run(session, *home, "--conf", "new.conf", load=load)
     session.check("neither does a key that it does not get", status == 4 and metrics["acked_loss"] == 0, note)
 

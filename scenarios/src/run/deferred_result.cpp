@@ -69,7 +69,8 @@ void explain_real_only(const Cluster& cluster, reports::RunResult& run) {
   if (quiet == Duration()) return;
   reports::DeferredReport& report = run.deferred;
   const std::string error = cluster.recorder.deferred().pops().error();
-  if (!run.missing_probes.contains(reports::Probe::engine_events)) {
+  const auto is_timed = [](const reports::ProducerRecord& each) { return each.delay_ms > 0; };
+  if (!report.pops && std::ranges::none_of(cluster.recorder.history().producers, is_timed)) {
     ++report.undecided;
     add_to_note(run, "they need --world rocketmq");
   } else if (report.undecided > 0 && !error.empty()) {
