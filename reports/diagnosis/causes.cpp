@@ -30,7 +30,9 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"missing-topic", "Create the topic on the master with mqadmin updateTopic."},
     {"no-permission", "Restore the write permission of the broker and the topic."},
     {"failed-write", "Repair or replace the disk, and then reboot the host."},
-    {"process-death", "Remove the cause of the crash, which is usually a full or failing disk."},
+    {"process-death",
+     "Remove the cause of the crash, which is usually a full or failing disk. JDK 17 can lose "
+     "messages instead of crashing; jvm/jdk in a drill simulates that."},
     {"out-of-memory", "Use a smaller heap or transient pool, or give the host more memory."},
     {"out-of-files", "Raise the broker's limit of open files (ulimit -n)."},
     {"failed-start",

@@ -56,6 +56,7 @@ struct JvmOptions {
   // The time from one safepoint to the next clean-up safepoint. 0: the JVM has no clean-up to do.
   Duration guaranteed_interval;
   bool crashes_on_failed_copy = true;          // See `copy_failed`.
+  bool drops_failed_writes = false;            // See the method of this name.
   Duration cleanup_pause = Duration::us(400);  // Of a safepoint without a collection.
   bool waits_for_mapped = true;                // See the invariants.
   std::string gc_log;     // Its file, if it is on a disk of the host; written in each collection.
@@ -88,6 +89,8 @@ class Jvm {
   // A bulk copy to or from a mapped file has raised SIGBUS. HotSpot 8 and 11 cannot resume from
   // inside their copy routines, so the process is killed (apache/rocketmq#3511).
   void copy_failed();
+  // HotSpot 17 skips a write that raises SIGBUS, and throws only after the caller has gone on.
+  bool drops_failed_writes() const { return options_.drops_failed_writes; }
   bool crashed() const { return crashed_; }
 
   // Java's direct memory, touched at once. False: an OutOfMemoryError ("Direct buffer memory"),

@@ -5,6 +5,12 @@
 namespace drydock::sim {
 namespace {
 
+Task<Result<void>> without_write_error(Task<Result<void>> write) {
+  Result<void> written = co_await std::move(write);
+  if (!written && written.error().code() == ErrorCode::cancelled) co_return written;
+  co_return Result<void>();
+}
+
 class JvmFile final : public File {
  public:
   JvmFile(Jvm& jvm, std::unique_ptr<File> file) : jvm_(jvm), file_(std::move(file)) {}
@@ -48,7 +54,8 @@ class JvmMappedFile final : public MappedFile {
     return file_->try_store(worker, offset, bytes);
   }
   Task<Result<void>> store(Worker& worker, std::int64_t offset, SharedBytes bytes) override {
-    return jvm_.mapped(worker, file_->store(worker, offset, std::move(bytes)));
+    Task<Result<void>> write = jvm_.mapped(worker, file_->store(worker, offset, std::move(bytes)));
+    return jvm_.drops_failed_writes() ? without_write_error(std::move(write)) : std::move(write);
   }
   ByteChain try_load(std::int64_t offset, std::int64_t length) override {
     return file_->try_load(offset, length);

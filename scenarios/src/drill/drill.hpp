@@ -198,6 +198,7 @@ struct JvmSpec {
   bool states_safepoint_interval = false;                      // The scenario sets that interval.
   std::string gc_log;                                          // Files; empty: not on the disk.
   std::string perf_data;
+  bool jdk_17 = false;  // It does not notice a failed write to a mapped file in time.
 };
 
 // Where the leases of a fenced broker are.

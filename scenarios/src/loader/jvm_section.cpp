@@ -47,7 +47,7 @@ void read_direct_memory(const JsonAt& json, const HostSpec& host, JvmSpec& jvm) 
 
 JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   json.allow_only({"heap", "young", "direct", "transient_pool", "pre_touch", "allocation",
-                   "young_pause", "safepoint_interval", "gc_log", "perf_data"});
+                   "young_pause", "safepoint_interval", "gc_log", "perf_data", "jdk"});
   JvmSpec jvm;
   read_generations(json, jvm);
   read_direct_memory(json, host, jvm);
@@ -63,6 +63,11 @@ JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   if (jvm.safepoint_interval > Duration() && jvm.safepoint_interval < kIntervalMin) {
     json.at("safepoint_interval").report("must be at least 10 ms, or 0 s for none");
   }
+  json.with("jdk", [&jvm](const JsonAt& jdk) {
+    const std::string version = jdk.scalar();
+    if (version != "8" && version != "11" && version != "17") jdk.refuse("must be 8, 11 or 17");
+    jvm.jdk_17 = version == "17";
+  });
   json.read("gc_log", jvm.gc_log, read_path);
   if (json.read("perf_data", jvm.perf_data, read_path) && jvm.perf_data == jvm.gc_log) {
     json.at("perf_data").report("must be another file than gc_log");

@@ -43,6 +43,8 @@ sim::JvmOptions jvm_options(const JvmSpec& spec, const Behaviour& behaviour) {
   options.crashes_on_failed_copy =
       behaviour.faithful(BehaviourSwitch::jvm_crashes_on_mapped_error) &&
       !behaviour.legacy_timing();
+  if (spec.jdk_17)
+    options.drops_failed_writes = std::exchange(options.crashes_on_failed_copy, false);
   options.waits_for_mapped = behaviour.faithful(BehaviourSwitch::jvm_safepoint_coupling);
   options.gc_log = spec.gc_log;
   options.perf_data = spec.perf_data;
