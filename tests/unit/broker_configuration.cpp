@@ -138,12 +138,13 @@ TEST(BrokerConfiguration, EachKindOfLineHasItsSeverity) {
       {"brokerRole=SLAVE", no_start},
       {"haListenPort=10911", no_start},
       {"storePathRootDir=/a\nstorePathCommitLog=/a/./b/..", no_start},
+      {"storeType=other", suspect},
       {"storeType=DEFAULTROCKSDB", unsimulated}};
   for (const auto& [line, severity] : cases)
     EXPECT_EQ(severities(line), std::vector{severity}) << line;
   for (const std::string_view line :
        {"namesrvAddr=", "haMasterAddress=", "brokerId=-1", "haListenPort=-1", "inSyncReplicas=+2",
-        "diskMaxUsedSpaceRatio=120", "maxMessageSize=104857600", "storeType=other"}) {
+        "diskMaxUsedSpaceRatio=120", "maxMessageSize=104857600", "storeType=default"}) {
     EXPECT_EQ(notes(parse_broker_configuration(line)), "") << line;
   }
 }
