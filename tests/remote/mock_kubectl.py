@@ -7,6 +7,7 @@ It keeps its Jobs in the directory $MOCK. The file script.json there can have th
     programs  for a shard's number, another program to run
     pending   if true, the pods never start, because their image is missing
     outages   the numbers of the `get` calls that fail, from 1
+    refusals  the numbers of the `create` calls that fail
 """
 
 import json
@@ -28,6 +29,8 @@ def shards_of(job):
 def create():
     if "reject" in SCRIPT:
         sys.exit(SCRIPT["reject"])
+    if (FOLDER / "calls").read_text().count(" create ") in SCRIPT.get("refusals", ()):
+        sys.exit("the server is restarting")
     job = json.load(sys.stdin)
     container, = job["spec"]["template"]["spec"]["containers"]
     failed = False

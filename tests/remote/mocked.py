@@ -50,11 +50,13 @@ def own_files(session):
     explore = ["explore", "./-drill.json", "--conf", f"{ODD}/broker.conf", "--unlimited"]
     arguments = [*explore, "--runs", 10, "--shards", 4, *KUBERNETES, "--store", "runs.db",
                  "--engine-option=--namespace=drills"]
-    environment = mock(session, lose={"2": 1, "4": 2}, outages=[2])
+    environment = mock(session, lose={"2": 1, "4": 2}, outages=[2], refusals=[2, 3, 4, 5])
     first = session.run(*arguments, env=environment)
     session.check("only the lost shards are submitted again, also after an outage of the server",
                   submissions(session) == ["1,2,3,4", "2,4", "4"] and "unreachable" in first.stderr,
                   first.stderr)
+    session.check("a failed resubmission is retried, and is not counted as an attempt",
+                  "not resubmitted, retrying" in first.stderr and first.returncode != 2, first.stderr)
     expected = local_shards(session, explore, (3, 3, 2, 2))
     session.check("with the user's own files, the merged runs equal those of the same shards run locally",
                   recorded(session.folder / "runs.db") == expected)
@@ -146,6 +148,16 @@ def interrupted(session):
                   begun and shard.returncode == 130 and left == ["plan.txt", "shard-1.progress"], str(left))
 
 
+def other_cluster(session):
+    scripts = {"squeue": "", "sbatch": 'echo "[$SBATCH_CLUSTERS] [$SLURM_CLUSTERS]" >&2; exit 1'}
+    for name, line in scripts.items():
+        (session.folder / name).write_text(f"#!/bin/sh\n{line}\n")
+        (session.folder / name).chmod(0o755)
+    refused(session, "sbatch gets only the choice of a cluster that squeue also reads",
+            ["explore", "--on", "slurm"], r"\[\] \[b\]",
+            env={"PATH": str(session.folder), "SBATCH_CLUSTERS": "a", "SLURM_CLUSTERS": "b"})
+
+
 def dry_run(session):
     done = session.run("explore", *KUBERNETES, "--shards", 5, "--jobs", 4, "--store", "runs.db", "--dry-run",
                        env=NO_CLIENTS)
@@ -158,6 +170,11 @@ def dry_run(session):
     session.expect("--dry-run prints a job array", ["explore", "--on", "slurm", "--dry-run"], 0,
                    "#SBATCH --array=1-8\n", env=NO_CLIENTS)
     slurm = ["explore", "--on", "slurm"]
+    limited = ["--shards", 1000, "--max-running", 50, "--dry-run"]
+    session.expect("--max-running limits the array", [*slurm, *limited], 0, "--array=1-1000%50\n",
+                   env=NO_CLIENTS)
+    session.expect("--max-running limits the Job", ["explore", *KUBERNETES, *limited], 0,
+                   '"parallelism": 50,', env=NO_CLIENTS)
     (session.folder / "text").write_text("This is not a database.\n" * 9)
     for arguments, pattern in (
             (slurm, "sbatch is not on PATH"),
@@ -187,4 +204,4 @@ def dry_run(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(own_files, same_report, lost_for_good, interrupted, dry_run))
+    sys.exit(main(own_files, same_report, lost_for_good, interrupted, other_cluster, dry_run))

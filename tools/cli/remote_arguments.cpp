@@ -60,6 +60,10 @@ CLI::Option* add_remote(CLI::App& command, RemoteOptions& options, std::vector<s
                       "Number of shards. Each gets --jobs cores, or one")
           ->check(CLI::Range(1, kShardsMax, "N"))
           ->capture_default_str(),
+      command
+          .add_option("--max-running", options.max_running,
+                      "Number of shards that may run at once (default: all)")
+          ->check(CLI::Range(1, kShardsMax, "N")),
       command.add_option("--retries", options.retries, "How often a lost shard is submitted again")
           ->check(CLI::Range(0, 100, "N"))
           ->capture_default_str(),

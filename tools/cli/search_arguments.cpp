@@ -188,6 +188,9 @@ void add_sensitivity(CLI::App& app, Chosen& chosen) {
   add_repeated(*command, "--bug", options->bugs,
                "Seeded bug to search for (see drydock list bugs). Can be repeated (default: all)")
       ->type_name("BUG");
+  command->add_option("--first-seed", options->first_seed, "Seed of the first run for each bug")
+      ->check(any_count())
+      ->capture_default_str();
   command->add_option("--runs", options->runs, "Maximum number of runs for each bug")
       ->check(any_count())
       ->capture_default_str();

@@ -67,6 +67,7 @@ struct WhyOptions {
 struct SensitivityOptions {
   std::vector<std::string> bugs;  // None: all.
   std::int64_t runs = 10'000;
+  std::uint64_t first_seed = 1;
   std::string shrink_for = "60 s";
   std::optional<std::string> out;
   PoolOptions pool;

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cmath>
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
@@ -30,9 +31,11 @@ bool is_due_to_bug(scenarios::Trial sound, const scenarios::Outcome& outcome,
   return pool.run(sound).verdict == reports::Verdict::pass;
 }
 
-Hunt hunt_in(const scenarios::Campaign& campaign, const TrialPool& pool, std::int64_t runs_max) {
+Hunt hunt_in(const scenarios::Campaign& campaign, const TrialPool& pool,
+             const SensitivityOptions& options) {
+  const std::int64_t runs_max = options.runs;
   Hunt hunt;
-  Explorer explorer(campaign, pool);
+  Explorer explorer(campaign, pool, {.first = options.first_seed});
   Progress progress(runs_max);
   while (hunt.runs < runs_max) {
     std::vector<ExploredRun> round = explorer.next_round(runs_max - hunt.runs, progress);
@@ -81,10 +84,12 @@ int sensitivity(const SensitivityOptions& options) {
   print_row("seeded bug", {"runs", "CPU", "faults", "shrunk", "CPU"}, "signature");
   std::vector<std::int64_t> runs;
   std::int64_t found = 0;
+  double mean_log_ns = 0;
   for (const std::string& bug : bugs) {
     const std::vector<scenarios::Experiment> modes = modes_named(modes_for({bug}));
-    const Hunt hunt = hunt_in(scenarios::campaign_of(modes, {.bugs = {bug}}), pool, options.runs);
+    const Hunt hunt = hunt_in(scenarios::campaign_of(modes, {.bugs = {bug}}), pool, options);
     runs.push_back(hunt.found ? hunt.runs : options.runs + 1);
+    mean_log_ns += std::log1p(hunt.cpu_ns) / static_cast<double>(bugs.size());
     if (!hunt.found) {
       print_row(bug, {count_text(hunt.runs), duration_text(hunt.cpu_ns), "", "", ""}, "NOT FOUND");
       continue;
@@ -104,7 +109,10 @@ int sensitivity(const SensitivityOptions& options) {
             (still_due ? "" : "; THE SHRUNK RUN ALSO FAILS WITHOUT THE BUG"));
   }
   const std::int64_t median = reports::quantile(runs, 50);
-  print("\n" + count_text(found) + " of " + count_text(std::ssize(bugs)) + " found; median " +
+  const bool missed = std::ranges::max(runs) > options.runs;
+  print(std::string("\nCPU time to find a bug: ") + (missed ? "more than " : "") +
+        duration_text(std::llround(std::expm1(mean_log_ns))) + " (geometric mean)\n");
+  print(count_text(found) + " of " + count_text(std::ssize(bugs)) + " found; median " +
         (median > options.runs ? "more than " : "") +
         reports::counted(std::min(median, options.runs), "run") + "\n");
   return found == std::ssize(bugs) ? 0 : kDamageFound;

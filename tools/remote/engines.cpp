@@ -94,7 +94,8 @@ std::vector<char*> client_environment() {
   for (char** variable = environ; *variable != nullptr; ++variable) {
     const std::string_view text = *variable;
     const bool hides = text.starts_with("SQUEUE_") || text.starts_with("SBATCH_JOB_NAME=") ||
-                       text.starts_with("SBATCH_ARRAY_INX=") || text.starts_with("SBATCH_WAIT=");
+                       text.starts_with("SBATCH_ARRAY_INX=") || text.starts_with("SBATCH_WAIT=") ||
+                       text.starts_with("SBATCH_CLUSTERS=");
     if (!hides) kept.push_back(*variable);
   }
   kept.push_back(nullptr);
@@ -175,9 +176,10 @@ class SlurmEngine : public ShardEngine {
 
   std::string job_text(const std::set<int>& shards) const override {
     std::string text = fmt::format(
-        "#!/bin/bash\n#SBATCH --job-name={}\n#SBATCH --array={}\n#SBATCH --cpus-per-task={}\n"
+        "#!/bin/bash\n#SBATCH --job-name={}\n#SBATCH --array={}{}\n#SBATCH --cpus-per-task={}\n"
         "#SBATCH --output=\"{}/shard-%a.log\"\n#SBATCH --open-mode=append\n",
-        job_.name, shard_list(shards), job_.cores, job_.work);
+        job_.name, shard_list(shards),
+        job_.running_max ? fmt::format("%{}", *job_.running_max) : "", job_.cores, job_.work);
     for (const std::string& option : options_) text += fmt::format("#SBATCH \"{}\"\n", option);
     return text + fmt::format("cd {} || exit\nexec {} {} --as-shard=\"$SLURM_ARRAY_TASK_ID\"\n",
                               shell_word(fs::current_path().string()), shell_word(program_),
@@ -304,7 +306,8 @@ class KubernetesEngine : public ShardEngine {
         {"spec",
          {{"completionMode", "Indexed"},
           {"completions", shards.size()},
-          {"parallelism", shards.size()},
+          {"parallelism",
+           std::min<std::int64_t>(std::ssize(shards), job_.running_max.value_or(INT32_MAX))},
           // A failed pod does not stop the others, and only Drydock counts the attempts.
           {"backoffLimitPerIndex", 0},
           {"ttlSecondsAfterFinished", kKeepFinishedSeconds},

@@ -15,6 +15,7 @@ struct ShardJob {
   std::string work;                    // The work directory.
   std::vector<std::string> arguments;  // The arguments of drydock, except for --as-shard.
   int cores = 1;
+  std::optional<int> running_max;  // The number of shards that may run at once.
 };
 
 class ShardEngine {

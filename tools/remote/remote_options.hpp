@@ -11,6 +11,7 @@ namespace drydock::cli {
 struct RemoteOptions {
   std::string engine;  // --on: "slurm" or "kubernetes". If it is empty, the command runs locally.
   int shards = 8;
+  std::optional<int> max_running;
   int retries = 3;
   std::optional<std::string> work;
   bool dry_run = false;

@@ -109,9 +109,9 @@ class ShardDisplay {
 // Waits for the shards, and submits those that have no result and that the engine does not list.
 class ShardCollector {
  public:
-  ShardCollector(const WorkDirectory& directory, const ShardEngine& engine, int count, int retries,
-                 std::optional<std::int64_t> runs)
-      : directory_(directory), engine_(engine), count_(count), retries_(retries), runs_(runs) {}
+  ShardCollector(const WorkDirectory& directory, const ShardEngine& engine, int count,
+                 const RemoteOptions& options, std::optional<std::int64_t> runs)
+      : directory_(directory), engine_(engine), count_(count), options_(options), runs_(runs) {}
 
   void collect() {
     // Without this line, old results could be taken for new ones.
@@ -149,14 +149,18 @@ class ShardCollector {
       if (queue->shards.contains(shard)) {
         ++queued;
         attempts_.try_emplace(shard, 1);  // An earlier command may have submitted it.
-      } else if (attempts_[shard] <= retries_) {
+      } else if (attempts_[shard] <= options_.retries) {
         missing.insert(shard);
       }
     }
-    if (!missing.empty()) {
+    // The engines limit each job by itself, so a second job must wait until the limit has room.
+    const bool has_room =
+        queued == 0 || queued + std::ssize(missing) <= options_.max_running.value_or(count_);
+    if (!missing.empty() && has_room) {
       submit(missing);
       return false;
     }
+    refused_since_.reset();
     show(static_cast<int>(finished.size()), queued, *queue);
     if (queued == 0) check_all_finished(finished);
     return queued == 0;
@@ -175,9 +179,20 @@ class ShardCollector {
     }
   }
 
+  // The engine has accepted a lost shard before, so a failure to submit it again may be an outage.
+  // The next poll lists the jobs first, and thus finds one that was accepted despite the error.
   void submit(const std::set<int>& shards) {
-    const std::string job = engine_.submit(shards);
     const bool again = attempts_[*shards.begin()] > 0;
+    std::string job;
+    try {
+      job = engine_.submit(shards);
+    } catch (const InputError& error) {
+      if (!refused_since_) refused_since_ = ShardClock::now();
+      if (!again || ShardClock::now() - *refused_since_ > kEngineOutageMax) throw;
+      display_.show("not resubmitted, retrying", error.what());
+      return;
+    }
+    refused_since_.reset();
     for (const int shard : shards) ++attempts_[shard];
     display_.say(again ? "resubmitted" : "submitted",
                  fmt::format("shard{} {} of {} as job {}", shards.size() == 1 ? "" : "s",
@@ -235,13 +250,14 @@ class ShardCollector {
   const WorkDirectory& directory_;
   const ShardEngine& engine_;
   int count_;
-  int retries_;
+  const RemoteOptions& options_;
   std::optional<std::int64_t> runs_;
   InterruptScope interrupts_;
   ShardDisplay display_;
   std::map<int, int> attempts_;  // By shard.
   ShardClock::time_point started_ = ShardClock::now();
-  std::optional<ShardClock::time_point> answered_;  // When the engine last listed its queue.
+  std::optional<ShardClock::time_point> answered_;       // When the engine last listed its queue.
+  std::optional<ShardClock::time_point> refused_since_;  // Since when submissions have failed.
 };
 
 ShardJob job_of(const RemoteOptions& options, const WorkDirectory& directory, int count,
@@ -254,7 +270,8 @@ ShardJob job_of(const RemoteOptions& options, const WorkDirectory& directory, in
     }
     throw InputError(name + ": the shards cannot read a pipe; save it as a file");
   }
-  ShardJob job{directory.job_name(), directory.path(), options.arguments, cores};
+  ShardJob job{directory.job_name(), directory.path(), options.arguments, cores,
+               options.max_running};
   job.arguments.insert(job.arguments.end(),
                        {fmt::format("--jobs={}", cores), "--on=" + options.engine,
                         fmt::format("--shards={}", count), "--work=" + directory.path()});
@@ -288,7 +305,7 @@ std::optional<std::vector<std::string>> run_shards(const RemoteOptions& options,
   directory.create();
   directory.lock();
   directory.remove_files(".refused");
-  ShardCollector(directory, *engine, count, options.retries, work.runs).collect();
+  ShardCollector(directory, *engine, count, options, work.runs).collect();
   directory.remove_files(".part");
   std::vector<std::string> files;
   for (const int shard : all) files.push_back(directory.result(shard));
