@@ -62,7 +62,7 @@ ReadRecords read_records(const SharedBytes& records, const MessageQueue& queue,
     message.record = share(bytes);
     message.body = share(view.body);
     message.properties = share(view.properties);
-    if (!tags.contains(message.property(property::kTags))) return;
+    if (!tags.contains_all() && !tags.contains(message.property(property::kTags))) return;
     const RecordFault fault = inflate_body(message.body, view.sys_flag, room_bytes);
     if (fault != RecordFault::none) return note(bytes, view, fault);
     read.messages.push_back(std::move(message));

@@ -37,9 +37,9 @@ void add_queues(MessageQueues& queues, const std::string& broker_name, std::int3
   }
 }
 
-std::optional<Endpoint> master_of_group(const BrokerData& group) {
-  const auto master = group.addresses.find(0);
-  return master == group.addresses.end() ? std::nullopt : parse_endpoint(master->second);
+std::optional<Endpoint> master_of_group(const auto& addresses) {
+  const auto master = addresses.find(0);
+  return master == addresses.end() ? std::nullopt : master->second;
 }
 
 }  // namespace
@@ -96,7 +96,11 @@ std::vector<std::string> RouteCache::topics() const {
 bool RouteCache::update(const std::string& topic, TopicRoute route) {
   Entry& entry = topics_[topic];
   if (entry.route == route) return false;
-  for (const BrokerData& group : route.brokers) groups_[group.broker_name] = group;
+  for (const BrokerData& group : route.brokers) {
+    Addresses& addresses = groups_[group.broker_name];
+    addresses.clear();
+    for (const auto& [id, text] : group.addresses) addresses.emplace(id, parse_endpoint(text));
+  }
   entry.queues = std::make_shared<MessageQueues>(writable_queues(route));
   entry.readable = std::make_shared<MessageQueues>(readable_queues(route));
   entry.route = std::move(route);
@@ -120,19 +124,19 @@ std::shared_ptr<const MessageQueues> RouteCache::readable(std::string_view topic
 
 std::optional<Endpoint> RouteCache::broker_of(std::string_view broker_name, std::int64_t id) const {
   const auto group = groups_.find(broker_name);
-  if (group == groups_.end() || group->second.addresses.empty()) return std::nullopt;
-  const auto& addresses = group->second.addresses;
+  if (group == groups_.end() || group->second.empty()) return std::nullopt;
+  const auto& addresses = group->second;
   auto found = addresses.find(id);
   if (found == addresses.end() && id != 0) found = addresses.find(id + 1);
   if (found == addresses.end()) found = addresses.begin();
-  return parse_endpoint(found->second);
+  return found->second;
 }
 
 std::vector<Endpoint> RouteCache::brokers() const {
   std::vector<Endpoint> all;
   for (const auto& [name, group] : groups_) {
-    for (const auto& [id, address] : group.addresses) {
-      if (const std::optional<Endpoint> broker = parse_endpoint(address)) all.push_back(*broker);
+    for (const auto& [id, broker] : group) {
+      if (broker) all.push_back(*broker);
     }
   }
   return all;

@@ -69,7 +69,9 @@ class RouteCache {
     std::shared_ptr<const MessageQueues> readable = std::make_shared<MessageQueues>();
   };
   std::map<std::string, Entry, std::less<>> topics_;
-  std::map<std::string, BrokerData, std::less<>> groups_;  // As the latest route has them.
+  // By broker id. An address is missing if it cannot be parsed.
+  using Addresses = std::map<std::int64_t, std::optional<Endpoint>>;
+  std::map<std::string, Addresses, std::less<>> groups_;  // As the latest route has them.
 };
 
 // Goes round a list of queues. After a failure it avoids the broker that was used last, if another

@@ -1,6 +1,7 @@
 #include "engine/nameserver/name_server.hpp"
 
 #include <bit>
+#include <deque>
 
 #include "engine/runtime/join.hpp"
 #include "engine/runtime/poll_grid.hpp"
@@ -71,6 +72,19 @@ class NameServer : private FrameServer::Handler {
                          "a field of the header is missing or of no use");
   }
 
+  // A broker repeats its registration, so the last few small bodies are not parsed again.
+  std::optional<RegisterBrokerBody> decode_body(std::span<const std::byte> body, BodyForm form) {
+    constexpr std::size_t kKeptMax = 8;
+    constexpr std::size_t kKeptBytesMax = 256 << 10;
+    if (form != BodyForm::json || body.size() > kKeptBytesMax)
+      return decode_register_broker_body(body, form);
+    for (const auto& [text, decoded] : bodies_) {
+      if (text == as_text(body)) return decoded;
+    }
+    if (bodies_.size() == kKeptMax) bodies_.pop_front();
+    return bodies_.emplace_back(as_text(body), decode_register_broker_body(body, form)).second;
+  }
+
   SharedBytes register_broker(const RemotingCommand& request, std::uint64_t connection) {
     BrokerRegistration registration{.connection = connection};
     RegisterBrokerHeader& header = registration.header;
@@ -83,7 +97,7 @@ class NameServer : private FrameServer::Handler {
     }
     if (!body.empty()) {
       const BodyForm form = header.compressed ? BodyForm::compressed : BodyForm::json;
-      auto decoded = decode_register_broker_body(body, form);
+      auto decoded = decode_body(body, form);
       if (!decoded) {
         return encode_answer(request.head, ResponseCode::system_error, "the topics can't be read");
       }
@@ -193,6 +207,7 @@ class NameServer : private FrameServer::Handler {
   Context& context_;
   NameServerConfiguration configuration_;
   RouteTable table_;
+  std::deque<std::pair<std::string, std::optional<RegisterBrokerBody>>> bodies_;
   std::uint64_t stale_registrations_ = 0;
   MonotonicTime looking_at_ = kNever;
   Event earlier_;

@@ -53,18 +53,34 @@ constexpr auto kBase64Values = [] {
   return values;
 }();
 
+// The two digits for each value of twelve bits.
+constexpr auto kBase64Pairs = [] {
+  std::array<std::array<char, 2>, 4096> pairs{};
+  for (std::size_t i = 0; i < pairs.size(); ++i)
+    pairs[i] = {kBase64Digits[i / 64], kBase64Digits[i % 64]};
+  return pairs;
+}();
+
+// For each position in a group of four digits, the bits that a character stands for. They are in
+// the three high bytes. The low byte is set if the character is no digit.
+constexpr auto kBase64Bits = [] {
+  std::array<std::array<std::uint32_t, 256>, 4> bits{};
+  for (std::size_t i = 0; i < 4; ++i) {
+    for (std::size_t c = 0; c < 256; ++c)
+      bits[i][c] = kBase64Values[c] == 64 ? 1 : std::uint32_t{kBase64Values[c]} << (26 - 6 * i);
+  }
+  return bits;
+}();
+
 // fastjson writes a byte array in Base64 (RFC 4648).
 std::string to_base64(std::span<const std::byte> bytes) {
   std::string text((bytes.size() + 2) / 3 * 4, '=');
   char* out = text.data();
-  for (; bytes.size() >= 3; bytes = bytes.subspan(3), out += 4) {
-    const std::uint32_t group = std::to_integer<std::uint32_t>(bytes[0]) << 16 |
-                                std::to_integer<std::uint32_t>(bytes[1]) << 8 |
-                                std::to_integer<std::uint32_t>(bytes[2]);
-    out[0] = kBase64Digits[group >> 18];
-    out[1] = kBase64Digits[group >> 12 & 63];
-    out[2] = kBase64Digits[group >> 6 & 63];
-    out[3] = kBase64Digits[group & 63];
+  for (; bytes.size() >= 8; bytes = bytes.subspan(6)) {
+    const auto word = read_big_endian<std::uint64_t>(bytes.data());
+#pragma GCC unroll 4
+    for (int shift = 52; shift >= 16; shift -= 12, out += 2)
+      std::memcpy(out, kBase64Pairs[word >> shift & 4095].data(), 2);
   }
   std::uint32_t bits = 0;
   int count = 0;
@@ -78,17 +94,16 @@ std::string to_base64(std::span<const std::byte> bytes) {
 
 std::optional<SharedBytes> from_base64(std::string_view text) {
   while (text.ends_with('=')) text.remove_suffix(1);
-  std::string bytes(text.size() * 6 / 8, '\0');
-  char* out = bytes.data();
-  for (; text.size() >= 4; text.remove_prefix(4), out += 3) {
-    const auto value = [text](std::size_t i) -> std::uint32_t {
-      return kBase64Values[static_cast<unsigned char>(text[i])];
+  SharedBytes bytes = SharedBytes::allocate(text.size() * 6 / 8);
+  std::byte* out = bytes.writable().data();
+  // Each step writes one byte too many, which the next group overwrites.
+  for (; text.size() >= 8; text.remove_prefix(4), out += 3) {
+    const auto value = [text](std::size_t i) {
+      return kBase64Bits[i][static_cast<unsigned char>(text[i])];
     };
-    if ((value(0) | value(1) | value(2) | value(3)) >= 64) return std::nullopt;
-    const std::uint32_t group = value(0) << 18 | value(1) << 12 | value(2) << 6 | value(3);
-    out[0] = static_cast<char>(group >> 16);
-    out[1] = static_cast<char>(group >> 8);
-    out[2] = static_cast<char>(group);
+    const std::uint32_t group = value(0) | value(1) | value(2) | value(3);
+    if ((group & 1) != 0) return std::nullopt;
+    write_big_endian(out, group);
   }
   std::uint32_t bits = 0;
   int count = 0;
@@ -96,9 +111,9 @@ std::optional<SharedBytes> from_base64(std::string_view text) {
     const std::uint32_t value = kBase64Values[static_cast<unsigned char>(digit)];
     if (value == 64) return std::nullopt;
     bits = bits << 6 | value;
-    for (count += 6; count >= 8; count -= 8) *out++ = static_cast<char>(bits >> (count - 8));
+    for (count += 6; count >= 8; count -= 8) *out++ = static_cast<std::byte>(bits >> (count - 8));
   }
-  return SharedBytes::copy_of(bytes);
+  return bytes;
 }
 
 std::int32_t code_of_call(RaftCall call) { return kCallCodes[static_cast<std::size_t>(call)]; }

@@ -90,6 +90,14 @@ class SharedBytes {
     part.size_ = static_cast<std::uint32_t>(length);
     return part;
   }
+  // Returns the whole block of which this is a part. It must not be empty.
+  SharedBytes whole_block() const {
+    SharedBytes whole(*this);
+    whole.data_ -= std::exchange(whole.offset_, 0);
+    whole.size_ = static_cast<std::uint32_t>(block().bytes);
+    return whole;
+  }
+  std::size_t offset_in_block() const { return offset_; }
 
  private:
   struct Block {

@@ -10,8 +10,9 @@ namespace {
 
 char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; }
 
-// Levenshtein's distance: letters to insert, delete or replace. Case doesn't count.
-std::size_t edit_distance(std::string_view a, std::string_view b) {
+// Levenshtein's distance: letters to insert, delete or replace. Case doesn't count. If it is
+// `limit` or more, so is the result.
+std::size_t edit_distance(std::string_view a, std::string_view b, std::size_t limit) {
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
   for (std::size_t i = 1; i <= a.size(); ++i) {
@@ -21,6 +22,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
       diagonal = row[j];
       row[j] = std::min({row[j] + 1, row[j - 1] + 1, replaced});
     }
+    if (std::ranges::min(row) >= limit) return limit;
   }
   return row[b.size()];
 }
@@ -30,7 +32,7 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
 void NearestName::consider(std::string_view known) {
   // Letters that one has more than the other have to change in any case.
   if (written_.size() >= known.size() + best_ || known.size() >= written_.size() + best_) return;
-  const std::size_t distance = edit_distance(written_, known);
+  const std::size_t distance = edit_distance(written_, known, best_);
   if (distance >= best_) return;
   best_ = distance;
   nearest_ = known;

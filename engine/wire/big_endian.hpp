@@ -62,6 +62,12 @@ class BigEndianWriter {
     if (!value.empty()) std::memcpy(into_.data() + at_, value.data(), value.size());
     at_ += value.size();
   }
+  // Returns the next `count` bytes, for the caller to fill.
+  std::byte* skip(std::size_t count) {
+    ENSURE(into_.size() - at_ >= count);
+    at_ += count;
+    return into_.data() + at_ - count;
+  }
   void text(std::string_view value) { bytes(as_byte_span(value)); }
   std::size_t position() const { return at_; }
 

@@ -135,9 +135,8 @@ const Json* array_member(const Json& object, const char* name) {
   return value != nullptr && value->is_array() ? value : nullptr;
 }
 
-std::string indented(std::string_view json) {
+std::string indented(std::string_view json, std::size_t depth) {
   std::string out;
-  std::size_t depth = 0;
   const auto new_line = [&out, &depth] {
     out += '\n';
     out.append(depth, '\t');
@@ -205,7 +204,9 @@ JsonWriter& JsonWriter::text(std::string_view value) {
         unsigned{byte < ' '} | unsigned{byte > '~'} | unsigned{c == '"'} | unsigned{c == '\\'};
   }
   if (special == 0) {
-    out_.append(1, '"').append(value).append(1, '"');
+    out_ += '"';
+    out_ += value;
+    out_ += '"';
     return *this;
   }
   out_ += Json(value).dump(-1, ' ', false, Json::error_handler_t::replace);

@@ -39,7 +39,8 @@ const nlohmann::json* array_member(const nlohmann::json& object, const char* nam
 enum class JsonKeys : std::uint8_t { integers_bare, all_quoted };
 
 // Compact JSON with a member or element per line, indented with tabs, for files that people read.
-std::string indented(std::string_view json);
+// `depth` is the indentation of the line on which it starts.
+std::string indented(std::string_view json, std::size_t depth = 0);
 
 // Writes JSON from the front, compact. Callers open, name and close in the right order; members are
 // written in the order of the calls.

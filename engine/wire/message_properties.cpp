@@ -68,12 +68,9 @@ SharedBytes rewrite_properties(std::string_view received, std::span<const Proper
 
 SharedBytes edit_properties(std::string_view text, std::span<const std::string_view> removed,
                             std::span<const Property> added) {
-  std::size_t size = 0;
+  std::size_t size = text.size() + 1;  // This is an upper bound: the last end mark may be missing.
+  for (const Property& extra : added) size += property_bytes(extra);
   Property property;
-  for (PropertyReader reader(text); reader.next(property);) {
-    if (!replaced(property.name, removed, added)) size += property_bytes(property);
-  }
-  for (const Property& extra : added) size += extra.value.empty() ? 0 : property_bytes(extra);
   SharedBytes edited = SharedBytes::allocate(size);
   BigEndianWriter writer(edited.writable());
   for (PropertyReader reader(text); reader.next(property);) {
@@ -82,7 +79,7 @@ SharedBytes edit_properties(std::string_view text, std::span<const std::string_v
   for (const Property& extra : added) {
     if (!extra.value.empty()) write_property(writer, extra);
   }
-  return edited;
+  return edited.slice(0, writer.position());
 }
 
 SharedBytes without_property(SharedBytes text, std::string_view name) {

@@ -30,15 +30,23 @@ std::string as_json(std::string_view text) {
 
 // Members in the order of their names, as RocketMQ writes them.
 void write_topic(JsonWriter& writer, const TopicConfig& topic) {
-  auto members = topic.kept;
-  for (const auto& [name, json] : kOnlyWritten) members.emplace(name, json);
-  members.emplace("perm", DecimalText(topic.permissions).view());
-  members.emplace("readQueueNums", DecimalText(topic.read_queues).view());
-  members.emplace("topicName", as_json(topic.topic));
-  members.emplace("topicSysFlag", DecimalText(topic.topic_sys_flag).view());
-  members.emplace("writeQueueNums", DecimalText(topic.write_queues).view());
+  auto kept = topic.kept.begin();
+  const auto member = [&](std::string_view name, std::string_view json) {
+    for (; kept != topic.kept.end() && kept->first < name; ++kept)
+      writer.key(kept->first).raw(kept->second);
+    if (kept == topic.kept.end() || kept->first != name) writer.key(name).raw(json);
+  };
+  const auto& [attributes, order, filter_type] = kOnlyWritten;
   writer.begin_object();
-  for (const auto& [name, json] : members) writer.key(name).raw(json);
+  member(attributes.first, attributes.second);
+  member(order.first, order.second);
+  member("perm", DecimalText(topic.permissions).view());
+  member("readQueueNums", DecimalText(topic.read_queues).view());
+  member(filter_type.first, filter_type.second);
+  member("topicName", as_json(topic.topic));
+  member("topicSysFlag", DecimalText(topic.topic_sys_flag).view());
+  member("writeQueueNums", DecimalText(topic.write_queues).view());
+  for (; kept != topic.kept.end(); ++kept) writer.key(kept->first).raw(kept->second);
   writer.end_object();
 }
 

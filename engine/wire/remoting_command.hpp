@@ -208,11 +208,15 @@ class ExtFieldReader {
 inline std::size_t ext_field_bytes(std::string_view key, std::string_view value) {
   return 2 + key.size() + 4 + value.size();
 }
+// `at` must have room for ext_field_bytes.
+inline void put_ext_field(std::byte* at, std::string_view key, std::string_view value) {
+  write_big_endian(at, static_cast<std::int16_t>(key.size()));
+  if (!key.empty()) std::memcpy(at + 2, key.data(), key.size());
+  write_big_endian(at + 2 + key.size(), static_cast<std::int32_t>(value.size()));
+  if (!value.empty()) std::memcpy(at + 6 + key.size(), value.data(), value.size());
+}
 inline void write_ext_field(BigEndianWriter& writer, std::string_view key, std::string_view value) {
-  writer.integer(static_cast<std::int16_t>(key.size()));
-  writer.text(key);
-  writer.integer(static_cast<std::int32_t>(value.size()));
-  writer.text(value);
+  put_ext_field(writer.skip(ext_field_bytes(key, value)), key, value);
 }
 
 // For commands without ext fields.

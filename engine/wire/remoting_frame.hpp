@@ -88,9 +88,9 @@ inline bool frame_holds(std::size_t header_bytes, std::size_t body_bytes) {
 SharedBytes json_frame(std::string_view header, std::size_t body_bytes);
 
 // A frame in one block whose last `body_bytes` bytes the caller fills, before anybody shares it.
-// `fields.for_each(visit)` calls visit(key, value) for each field that is present; for a binary
-// header it runs twice, once to measure, so that nothing is allocated but the frame. Empty if no
-// frame holds that much.
+// `fields.for_each(visit)` calls visit(key, value) for each field that is present; for a long
+// binary header it runs twice, once to measure, so that nothing is allocated but the frame. Empty
+// if no frame holds that much.
 template <class Fields>
 SharedBytes encode_before_body(const CommandHead& head, const Fields& fields,
                                std::string_view remark, std::size_t body_bytes) {
@@ -102,14 +102,20 @@ SharedBytes encode_before_body(const CommandHead& head, const Fields& fields,
     return frame_holds(text.size(), body_bytes) ? json_frame(text, body_bytes) : SharedBytes();
   }
   std::size_t fields_bytes = 0;
+  std::array<std::byte, 1024> short_fields;
   fields.for_each([&](std::string_view key, std::string_view value) {
-    fields_bytes += ext_field_bytes(key, value);
+    const std::size_t at = std::exchange(fields_bytes, fields_bytes + ext_field_bytes(key, value));
+    if (fields_bytes <= short_fields.size()) put_ext_field(&short_fields[at], key, value);
   });
   const FrameLayout layout{remark.size(), fields_bytes, body_bytes};
   if (!frame_holds(layout.header_bytes(), body_bytes)) return {};
   SharedBytes frame = SharedBytes::allocate(layout.frame_bytes());
   BigEndianWriter writer(frame.writable());
   write_frame_start(writer, head, layout, remark);
+  if (fields_bytes <= short_fields.size()) {
+    writer.bytes(std::span(short_fields).first(fields_bytes));
+    return frame;
+  }
   fields.for_each(
       [&](std::string_view key, std::string_view value) { write_ext_field(writer, key, value); });
   return frame;

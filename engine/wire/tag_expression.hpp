@@ -22,6 +22,7 @@ class TagSet {
  public:
   // Of an expression that parse_tag_expression takes.
   explicit TagSet(std::string_view expression);
+  bool contains_all() const { return all_; }
   bool contains(std::string_view tag) const { return all_ || tags_.contains(tag); }
 
  private:

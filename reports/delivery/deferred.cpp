@@ -154,7 +154,8 @@ DeferredReport DeferredChecker::check(const History& history, FinalStore& store,
   DeferredReport report;
   DelayReport delays;
   TransactionReport transactions{.checks = checks_};
-  for (const SendRecord& send : history.sends) {
+  const bool any = std::ranges::any_of(history.producers, &ProducerRecord::defers);
+  for (const SendRecord& send : history.sends.from(any ? 0 : history.sends.size())) {
     const ProducerRecord& producer = history.producers.at(send.producer);
     if (!producer.defers()) continue;
     const DeferredSend fate = follow_send(send, delivered_ns(send.key), held);

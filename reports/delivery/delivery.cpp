@@ -85,8 +85,9 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
 std::vector<DeliveryRecord> DeliveryChecker::deliveries_of(std::uint64_t key) const {
   std::vector<DeliveryRecord> all;
   if (key >= latest_.size()) return all;
-  for (std::size_t i = latest_[key]; i != kNone; i = sightings_[i].earlier) {
+  for (std::size_t i = latest_[key]; i != kNone;) {
     const Sighting seen = sightings_[i];
+    i = seen.earlier;
     for (const std::int64_t at_ns : {seen.at_ns, seen.again_ns}) {
       if (at_ns < 0) continue;
       all.push_back({seen.consumer, key, seen.queue.queue_id, seen.queue_offset,
@@ -152,16 +153,19 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
   report.expired_unread = count_expired_unread(history, store);
   report.rewind_ns = rewind_ns(history, moments.calm_until_ns);
   std::vector<bool> kept(latest_.size());
+  std::vector<std::vector<std::uint32_t>> readers;  // By queue.
+  for (const StoredQueue& queue : store.queues) readers.push_back(history.readers_of(queue.topic));
   LogEnds ends;
   if (store.logs.empty()) ends[0] = store.end_offset;
   for (const StoredCopy& copy : store.copies) {
     if (!store.logs.empty()) ends[copy.group] = copy.physical_offset + copy.record_bytes;
     if (!copy.in_queue || !copy.key_known) continue;
     if (copy.key < kept.size()) kept[copy.key] = true;
-    count_undelivered(copy, history, store, excuses, report);
+    count_undelivered(copy, readers.at(static_cast<std::size_t>(copy.queue)), history, store,
+                      excuses, report);
   }
   for (std::uint64_t key = 1; key < kept.size(); ++key) {
-    if (!kept[key])
+    if (!kept[key] && latest_[key] != kNone)
       report.gone += count_gone(key, history, store, moments.judged_ns, ends, excuses);
   }
   return report;
@@ -213,14 +217,14 @@ bool DeliveryChecker::is_backlog(const StoredCopy& copy, ConsumerQueue where,
 }
 
 // What lies before the furthest offset to which a consumer has come is skipped: it was put past it.
-void DeliveryChecker::count_undelivered(const StoredCopy& copy, const History& history,
-                                        const FinalStore& store, const Excuses& excuses,
-                                        DeliveryReport& report) const {
+void DeliveryChecker::count_undelivered(const StoredCopy& copy,
+                                        std::span<const std::uint32_t> readers,
+                                        const History& history, const FinalStore& store,
+                                        const Excuses& excuses, DeliveryReport& report) const {
   const StoredQueue& stored = store.queues.at(static_cast<std::size_t>(copy.queue));
   const QueueKey queue{copy.group, stored.queue_id};
-  for (std::uint32_t consumer = 0; consumer < history.consumers.size(); ++consumer) {
-    if (!history.consumers[consumer].reads(stored.topic, queue)) continue;
-    if (history.first_member(consumer) != consumer) continue;
+  for (const std::uint32_t consumer : readers) {
+    if (!history.consumers[consumer].reaches(queue)) continue;
     if (got_from(consumer, queue, copy.key) || is_backlog(copy, {consumer, queue}, history))
       continue;
     ++report.undelivered;

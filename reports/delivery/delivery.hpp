@@ -103,8 +103,9 @@ class DeliveryChecker {
   std::int64_t count_gone(std::uint64_t key, const History& history, const FinalStore& store,
                           std::int64_t judged_ns, const LogEnds& ends,
                           const Excuses& excuses) const;
-  void count_undelivered(const StoredCopy& copy, const History& history, const FinalStore& store,
-                         const Excuses& excuses, DeliveryReport& report) const;
+  void count_undelivered(const StoredCopy& copy, std::span<const std::uint32_t> readers,
+                         const History& history, const FinalStore& store, const Excuses& excuses,
+                         DeliveryReport& report) const;
 
   DeliveryReport counts_;
   PackedTable<Sighting> sightings_;

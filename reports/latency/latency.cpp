@@ -30,7 +30,7 @@ std::vector<SendsReport> measure_sends(const History& history, std::int64_t begi
   for (std::size_t i = 0; i < history.producers.size(); ++i) {
     samples[1 + i].report.producer = history.producers[i].name;
   }
-  for (const SendRecord& send : history.sends) {
+  for (const SendRecord& send : history.sends.unsettled_at(begin_ns)) {
     if (send.invoked_ns < begin_ns || send.invoked_ns >= end_ns) continue;
     const std::int64_t ended_ns = send.ended_ns(end_ns);
     add(send, ended_ns - send.invoked_ns, samples.front());
@@ -47,7 +47,7 @@ std::vector<SendsReport> measure_sends(const History& history, std::int64_t begi
 
 void count_by_broker(const History& history, std::int64_t begin_ns, std::int64_t end_ns,
                      std::vector<BrokerCounts>& counts) {
-  for (const SendRecord& send : history.sends) {
+  for (const SendRecord& send : history.sends.unsettled_at(begin_ns)) {
     if (send.invoked_ns < begin_ns || send.invoked_ns >= end_ns) continue;
     for (const AttemptRecord& attempt : send.attempts) {
       if (attempt.broker < 0) continue;

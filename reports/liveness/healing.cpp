@@ -20,7 +20,7 @@ Healing::Healing(const History& history, const BaselineReport& baseline, std::in
                                          : INT64_MAX),
       producers_(history.producers.size()) {
   std::vector<Service> before(producers_.size());
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(0)) {
     if (send.invoked_ns >= warm_end_ns) break;
     Service& service = before.at(send.producer);
     ++service.sends;
@@ -30,7 +30,7 @@ Healing::Healing(const History& history, const BaselineReport& baseline, std::in
   }
 }
 
-bool Healing::is_good(const SendRecord& send) const {
+bool Healing::is_good(const SendTimes& send) const {
   return send.outcome == SendOutcome::acked &&
          send.completed_ns - send.invoked_ns <= latency_max_ns_;
 }

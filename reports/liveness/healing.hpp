@@ -54,7 +54,7 @@ class Healing {
     bool as_before = false;
   };
 
-  bool is_good(const SendRecord& send) const;
+  bool is_good(const SendTimes& send) const;
   // Returns the newest key that the consumer's group has received from its slowest queue, according
   // to `consumers`. Only queues that have stored a message since the healing count.
   std::uint64_t progress_of(const ConsumerRecord& consumer,

@@ -1,6 +1,7 @@
 #include "reports/loss/loss.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -18,15 +19,32 @@ struct Found {
   std::int32_t unread = -1;
 };
 
-// By the places of their sends in the history.
-using FoundList = std::vector<Found>;
+// The copies of all keys. Nearly every key has none or one intact copy, which takes one bit.
+class FoundList {
+ public:
+  explicit FoundList(std::size_t sends) : usual_(sends) {}
+
+  Found of(std::uint64_t key) const {
+    if (usual_.at(key - 1)) return {.copies = 1, .intact = true};
+    const auto other = others_.find(key);
+    return other == others_.end() ? Found() : other->second;
+  }
+  void set(std::uint64_t key, Found found) {
+    usual_.at(key - 1) = found.copies == 1 && found.intact && found.unread < 0;
+    if (!usual_[key - 1]) others_[key] = found;
+  }
+
+ private:
+  std::vector<bool> usual_;
+  std::map<std::uint64_t, Found> others_;
+};
 
 // Its key was sent, and by this attempt. Attempts are known once the send has ended.
-bool was_sent(const StoredCopy& copy, const History& history) {
-  const std::optional<SendRecord> send = history.find(copy.key);
-  if (!copy.key_known || !send) return false;
-  if (send->attempts.empty() || copy.attempt == 0) return true;
-  return std::ranges::count(send->attempts, copy.attempt, &AttemptRecord::id) > 0;
+bool was_sent(const StoredCopy& copy, const History& history, SendRecord& buffer) {
+  if (!copy.key_known || !history.has(copy.key)) return false;
+  const SendRecord& send = history.sends.get(copy.key - 1, buffer);
+  if (send.attempts.empty() || copy.attempt == 0) return true;
+  return std::ranges::count(send.attempts, copy.attempt, &AttemptRecord::id) > 0;
 }
 
 void add_damage(std::string what, LossReport& report) {
@@ -52,18 +70,21 @@ void count_copies(const History& history, const FinalStore& store, FoundList& fi
                   LossReport& report) {
   ENSURE(std::in_range<std::int32_t>(store.copies.size()));
   std::int32_t index = -1;
+  SendRecord buffer;
   for (const StoredCopy& copy : store.copies) {
     ++index;
-    Found* const found = was_sent(copy, history) ? &findings[copy.key - 1] : nullptr;
-    if (found == nullptr && copy.torn_properties) {
+    const bool sent = was_sent(copy, history, buffer);
+    if (!sent && copy.torn_properties) {
       ++report.torn;
       add_damage(store.log_named(copy.group) + " at " + std::to_string(copy.physical_offset) +
                      ": a record has torn properties, which the body checksum does not cover",
                  report);
-    } else if (found == nullptr) {
+    } else if (!sent) {
       if (!copy.key_known || copy.key < kFirstProbeKey) ++report.phantoms;
     } else {
-      count_copy(store, copy, index, *found, report);
+      Found found = findings.of(copy.key);
+      count_copy(store, copy, index, found, report);
+      findings.set(copy.key, found);
     }
   }
   for (const DamagedRange& range : store.damaged) {
@@ -229,13 +250,16 @@ LossReport check_loss(const History& history, const FinalStore& store,
   report.index_endless = store.index_endless;
   FoundList findings(history.sends.size());
   count_copies(history, store, findings, report);
-  for (const std::uint64_t key : store.withheld) findings.at(key - 1).intact = true;
+  for (const std::uint64_t key : store.withheld) {
+    Found found = findings.of(key);
+    found.intact = true;
+    findings.set(key, found);
+  }
   std::uint64_t key = 0;
   for (const SendRecord& send : history.sends) {
     ++key;
     ENSURE(send.key == key);
-    count_send(send, findings[send.key - 1], history, store, replicas, history.group_of(send),
-               report);
+    count_send(send, findings.of(key), history, store, replicas, history.group_of(send), report);
   }
   return report;
 }

@@ -1,6 +1,7 @@
 #include "reports/order/order.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <tuple>
 #include <vector>
@@ -13,7 +14,7 @@ namespace {
 
 // What readers get of one producer in one queue, as indices of the store's copies.
 struct Line {
-  std::vector<std::uint32_t> copies;
+  std::deque<std::uint32_t> copies;
   std::int64_t last_index = 0;  // The index in the queue of the last one.
   std::int64_t last_offset = 0;
   bool sorted = true;
@@ -34,7 +35,7 @@ Lines lines_of(const History& history, const FinalStore& store) {
   std::uint32_t next = 0;
   for (const StoredCopy& copy : store.copies) {
     const std::uint32_t index = next++;
-    const std::optional<SendRecord> send = history.find(copy.key);
+    const std::optional<SendTimes> send = history.times_of(copy.key);
     if (!copy.key_known || !send || !copy.in_queue) continue;
     // Transactions reach the queue in the order of their commits, and the timer wheel has no order.
     if (!history.producers.empty()) {

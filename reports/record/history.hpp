@@ -81,19 +81,45 @@ struct SendRecord {
     if (completed_ns >= 0) return completed_ns;
     return abandoned_ns >= 0 ? abandoned_ns : otherwise_ns;
   }
+  // Returns the latest of its times, or the largest time if it is still open.
+  std::int64_t settled_ns() const { return std::max(invoked_ns, ended_ns(INT64_MAX)); }
 
-  // Lists every member, and those of the attempts, for PackedTable.
+  // Lists every member, and those of the attempts, for PackedTable. Those of SendTimes come first.
   static void fields(SendRecord& row, auto visit) {
     std::size_t count = row.attempts.size();
-    visit(row.key, row.producer, row.body_bytes, row.invoked_ns, row.completed_ns,
-          row.invoked_by_completion, row.outcome, row.physical_offset, row.abandoned_ns,
-          row.rolled_back, count);
+    visit(row.producer, row.invoked_ns, row.completed_ns, row.abandoned_ns, row.outcome, row.key,
+          row.body_bytes, row.invoked_by_completion, row.physical_offset, row.rolled_back, count);
     row.attempts.resize(count);
     for (auto& [id, queue, outcome, busy, broker, address, delay, timed_out, cut] : row.attempts)
       visit(id, queue, outcome, busy, broker, address, delay, timed_out, cut);
   }
 
   friend bool operator==(const SendRecord&, const SendRecord&) = default;
+};
+
+// The part of a SendRecord that most metrics need. It is several times cheaper to read.
+struct SendTimes {
+  std::uint32_t producer = 0;
+  std::int64_t invoked_ns = 0;
+  std::int64_t completed_ns = -1;
+  std::int64_t abandoned_ns = -1;
+  SendOutcome outcome = SendOutcome::unknown;
+
+  SendTimes() = default;
+  SendTimes(const SendRecord& send)
+      : producer(send.producer),
+        invoked_ns(send.invoked_ns),
+        completed_ns(send.completed_ns),
+        abandoned_ns(send.abandoned_ns),
+        outcome(send.outcome) {}
+
+  std::int64_t ended_ns(std::int64_t otherwise_ns) const {
+    if (completed_ns >= 0) return completed_ns;
+    return abandoned_ns >= 0 ? abandoned_ns : otherwise_ns;
+  }
+  static void fields(SendTimes& row, auto visit) {
+    visit(row.producer, row.invoked_ns, row.completed_ns, row.abandoned_ns, row.outcome);
+  }
 };
 
 // A broker of the topology. Those of one group have one log, and copies of it.
@@ -141,7 +167,10 @@ struct ConsumerRecord {
   std::int64_t backlog_ns = 0;
 
   bool reads(std::string_view of_topic, QueueKey queue) const {
-    return topic == of_topic && (broker_group < 0 || broker_group == queue.broker_group);
+    return topic == of_topic && reaches(queue);
+  }
+  bool reaches(QueueKey queue) const {
+    return broker_group < 0 || broker_group == queue.broker_group;
   }
 };
 
@@ -189,7 +218,13 @@ struct History {
   std::optional<SendRecord> find(std::uint64_t key) const {
     return has(key) ? std::optional(sends[key - 1]) : std::nullopt;
   }
-  std::int64_t timeout_ns(const SendRecord& send) const {
+  std::optional<SendTimes> times_of(std::uint64_t key) const {
+    SendTimes buffer;
+    return has(key) ? std::optional(sends.get(key - 1, buffer)) : std::nullopt;
+  }
+  // Returns the sends in their order. It may leave out those that had ended before `time_ns`.
+  auto times_since(std::int64_t time_ns) const { return sends.unsettled_at<SendTimes>(time_ns); }
+  std::int64_t timeout_ns(const SendTimes& send) const {
     return producers.at(send.producer).timeout_ns;
   }
   // Returns the index of the first consumer of the same consumer group. The checkers use it to
@@ -200,6 +235,14 @@ struct History {
     std::uint32_t first = 0;
     while (consumers[first].group != group) ++first;
     return first;
+  }
+  // Returns the first members of the consumer groups that read a topic.
+  std::vector<std::uint32_t> readers_of(std::string_view topic) const {
+    std::vector<std::uint32_t> readers;
+    for (std::uint32_t i = 0; i < consumers.size(); ++i) {
+      if (consumers[i].topic == topic && first_member(i) == i) readers.push_back(i);
+    }
+    return readers;
   }
   bool has_several_broker_groups() const {
     for (const BrokerRecord& broker : brokers) {

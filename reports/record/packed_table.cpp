@@ -55,21 +55,23 @@ PackedRows::PackedRows(std::span<const std::int64_t> values, std::span<const std
   }
   row_bytes_ = (row_bits + 7) / 8;
   bytes_.resize(ends.size() * row_bytes_ + sizeof(std::uint64_t));
-  for (std::size_t row = 0; row < ends.size(); ++row) set(row, row_at(row));
+  for (std::size_t i = 0; i < widest; ++i) {
+    const Column column = columns_[i];
+    if (column.bits == 0) continue;
+    for (std::size_t row = 0, begin = 0; row < ends.size(); begin = ends[row++]) {
+      if (begin + i < ends[row]) set(row, column, values[begin + i]);
+    }
+  }
 }
 
-void PackedRows::set(std::size_t row, std::span<const std::int64_t> values) {
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    const Column& column = columns_[i];
-    if (column.bits == 0) continue;
-    std::byte* const at = bytes_.data() + row * row_bytes_ + column.first_bit / 8;
-    const std::uint64_t above = static_cast<std::uint64_t>(values[i]) - column.line_at(row);
-    const std::uint32_t shift = column.first_bit % 8;
-    std::uint64_t word = 0;
-    std::memcpy(&word, at, sizeof word);
-    word = (word & ~(column.mask() << shift)) | above << shift;
-    std::memcpy(at, &word, sizeof word);
-  }
+void PackedRows::set(std::size_t row, const Column& column, std::int64_t value) {
+  std::byte* const at = bytes_.data() + row * row_bytes_ + column.first_bit / 8;
+  const std::uint64_t above = static_cast<std::uint64_t>(value) - column.line_at(row);
+  const std::uint32_t shift = column.first_bit % 8;
+  std::uint64_t word = 0;
+  std::memcpy(&word, at, sizeof word);
+  const std::uint64_t changed = (word & ~(column.mask() << shift)) | above << shift;
+  if (changed != word) std::memcpy(at, &changed, sizeof changed);
 }
 
 bool PackedRows::try_set(std::size_t row, std::span<const std::int64_t> values) {
@@ -78,7 +80,9 @@ bool PackedRows::try_set(std::size_t row, std::span<const std::int64_t> values) 
     const Column& column = columns_[i];
     if (static_cast<std::uint64_t>(values[i]) - column.line_at(row) > column.mask()) return false;
   }
-  set(row, values);
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    if (columns_[i].bits != 0) set(row, columns_[i], values[i]);
+  }
   return true;
 }
 

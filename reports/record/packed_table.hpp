@@ -6,12 +6,17 @@
 //
 // A row type has a static function `fields(row, visit)`. It calls `visit` with references to all
 // of its integers, booleans and enumerators, and may visit a different number of them in each row.
+//
+// A table can also be read as rows of a smaller type, whose `fields` lists only the first fields
+// and which can be constructed from a whole row. The other fields are then not decoded.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 #include <initializer_list>
 #include <iterator>
+#include <ranges>
 #include <span>
 #include <type_traits>
 #include <utility>
@@ -71,7 +76,7 @@ class PackedRows {
   // Chooses the line and the width for the values of a column. It has a slope only if every row has
   // the column.
   static Column column_for(std::span<const std::int64_t> values, bool in_every_row);
-  void set(std::size_t row, std::span<const std::int64_t> values);
+  void set(std::size_t row, const Column& column, std::int64_t value);
 
   std::vector<Column> columns_;
   std::vector<std::byte> bytes_;  // Eight more than the rows need, so that words can be read.
@@ -81,17 +86,16 @@ class PackedRows {
 template <class Row>
 class PackedTable {
  public:
-  // The reference that it yields is valid until the iterator is used again or destroyed.
+  // The reference that it yields is valid until the iterator is used again or destroyed, or the
+  // table is changed.
+  template <class View>
   class Iterator {
    public:
-    using value_type = Row;
+    using value_type = View;
     using difference_type = std::ptrdiff_t;
 
     Iterator(const PackedTable& table, std::size_t index) : table_(&table), index_(index) {}
-    const Row& operator*() const {
-      table_->read(index_, row_);
-      return row_;
-    }
+    const View& operator*() const { return table_->get(index_, row_); }
     Iterator& operator++() {
       ++index_;
       return *this;
@@ -102,7 +106,7 @@ class PackedTable {
    private:
     const PackedTable* table_;
     std::size_t index_;
-    mutable Row row_;
+    mutable View row_;
   };
 
   PackedTable() = default;
@@ -110,16 +114,35 @@ class PackedTable {
 
   std::size_t size() const { return packed_rows() + newest_.size(); }
   bool empty() const { return size() == 0; }
-  Iterator begin() const { return {*this, 0}; }
+  Iterator<Row> begin() const { return {*this, 0}; }
   std::default_sentinel_t end() const { return {}; }
   // Returns the rows from `index` on, for a loop.
+  template <class View = Row>
   auto from(std::size_t index) const {
-    struct Range {
-      Iterator first;
-      Iterator begin() const { return first; }
-      std::default_sentinel_t end() const { return {}; }
-    };
-    return Range{{*this, index}};
+    return std::ranges::subrange(Iterator<View>(*this, index), std::default_sentinel);
+  }
+  // Returns all rows but a prefix in which `settled_ns()` is before `time_ns` for every row.
+  // Further such rows may follow.
+  template <class View = Row>
+  auto unsettled_at(std::int64_t time_ns) const {
+    std::size_t chunk = 0;
+    while (chunk < settled_ns_.size() && settled_ns_[chunk] < time_ns) ++chunk;
+    return from<View>(chunk * kChunkRows);
+  }
+
+  // Returns a row without copying it if possible, and otherwise in `buffer`.
+  template <class View>
+  const View& get(std::size_t index, View& buffer) const {
+    if (index < packed_rows()) {
+      View::fields(buffer, chunks_[index / kChunkRows].reader(index % kChunkRows));
+      return buffer;
+    }
+    ENSURE(index < size());
+    if constexpr (std::is_same_v<View, Row>) {
+      return newest_[index - packed_rows()];
+    } else {
+      return buffer = newest_[index - packed_rows()];
+    }
   }
 
   // These return a copy of the row.
@@ -139,8 +162,7 @@ class PackedTable {
     Row row;
     for (std::size_t high = size(); low < high;) {
       const std::size_t middle = low + (high - low) / 2;
-      read(middle, row);
-      if (before(row)) {
+      if (before(get(middle, row))) {
         low = middle + 1;
       } else {
         high = middle;
@@ -153,7 +175,7 @@ class PackedTable {
     newest_.push_back(std::move(row));
     if (newest_.size() < 2 * kUnpackedRows) return;
     for (std::size_t first = 0; first < kUnpackedRows; first += kChunkRows)
-      chunks_.push_back(pack(std::span(newest_).subspan(first, kChunkRows)));
+      chunks_.push_back(pack(chunks_.size(), std::span(newest_).subspan(first, kChunkRows)));
     newest_.erase(newest_.begin(), newest_.begin() + kUnpackedRows);
   }
 
@@ -164,13 +186,13 @@ class PackedTable {
     Row row = (*this)[index];
     change(row);
     values_.clear();
-    append_values(row);
+    append_values(index / kChunkRows, row);
     PackedRows& chunk = chunks_[index / kChunkRows];
     if (chunk.try_set(index % kChunkRows, values_)) return;
     std::vector<Row> rows(kChunkRows);
     for (std::size_t i = 0; i < kChunkRows; ++i) read(index - index % kChunkRows + i, rows[i]);
     rows[index % kChunkRows] = std::move(row);
-    chunk = pack(rows);
+    chunk = pack(index / kChunkRows, rows);
   }
 
   // Unpacks all rows and returns them for arbitrary changes. This takes their full size in memory.
@@ -179,6 +201,7 @@ class PackedTable {
     std::vector<Row> rows(size());
     for (std::size_t i = 0; i < rows.size(); ++i) read(i, rows[i]);
     chunks_.clear();
+    settled_ns_.clear();
     return newest_ = std::move(rows);
   }
 
@@ -189,31 +212,35 @@ class PackedTable {
   std::size_t packed_rows() const { return chunks_.size() * kChunkRows; }
 
   void read(std::size_t index, Row& row) const {
-    if (index >= packed_rows()) {
-      ENSURE(index < size());
-      row = newest_[index - packed_rows()];
-      return;
-    }
-    Row::fields(row, chunks_[index / kChunkRows].reader(index % kChunkRows));
+    if (const Row& found = get(index, row); &found != &row) row = found;
   }
 
-  void append_values(Row& row) {
+  void append_values(std::size_t chunk, Row& row) {
+    if constexpr (requires { row.settled_ns(); }) {
+      settled_ns_[chunk] = std::max(settled_ns_[chunk], row.settled_ns());
+    }
     Row::fields(row, [this](const auto&... field) {
-      values_.insert(values_.end(), {static_cast<std::int64_t>(field)...});
+      (values_.push_back(static_cast<std::int64_t>(field)), ...);
     });
   }
 
-  PackedRows pack(std::span<Row> rows) {
+  PackedRows pack(std::size_t chunk, std::span<Row> rows) {
+    if constexpr (requires { rows[0].settled_ns(); }) {
+      settled_ns_.resize(std::max(settled_ns_.size(), chunk + 1));
+      settled_ns_[chunk] = INT64_MIN;
+    }
     values_.clear();
     std::vector<std::size_t> ends;
+    ends.reserve(rows.size());
     for (Row& row : rows) {
-      append_values(row);
+      append_values(chunk, row);
       ends.push_back(values_.size());
     }
     return {values_, ends};
   }
 
   std::vector<PackedRows> chunks_;
+  std::vector<std::int64_t> settled_ns_;  // For each chunk, an upper bound for its rows.
   std::vector<Row> newest_;
   std::vector<std::int64_t> values_;  // Scratch space.
 };

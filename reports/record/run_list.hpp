@@ -20,6 +20,7 @@ namespace drydock::reports {
 class RunList {
  public:
   using Source = std::function<RunResult(std::size_t index)>;
+  using TextSource = std::function<std::string(std::size_t index)>;
 
   class Iterator {
    public:
@@ -50,12 +51,18 @@ class RunList {
   RunList(std::initializer_list<RunResult> runs) : held_(runs) {}
   explicit RunList(std::vector<RunResult> runs) : held_(std::move(runs)) {}
   // `source` is called with indexes below `count`, and may be asked for the same run many times.
-  RunList(std::size_t count, Source source) : source_(std::move(source)), count_(count) {}
+  RunList(std::size_t count, Source source, TextSource json = {})
+      : source_(std::move(source)), json_(std::move(json)), count_(count) {}
 
   std::size_t size() const { return source_ ? count_ : held_.size(); }
   bool empty() const { return size() == 0; }
   Iterator begin() const { return {this, 0}; }
   Iterator end() const { return {this, size()}; }
+
+  // Returns the text of a run in result.json if a worker has prepared it, or else an empty string.
+  std::string prepared_json(std::size_t index) const {
+    return source_ && json_ ? json_(index) : "";
+  }
 
   // The next four keep the run in memory. The reference is valid until the list is changed.
   const RunResult& at(std::size_t index) const {
@@ -99,6 +106,7 @@ class RunList {
 
   std::vector<RunResult> held_;  // It is empty if there is a source.
   Source source_;
+  TextSource json_;
   std::size_t count_ = 0;
   mutable std::map<std::size_t, std::shared_ptr<const RunResult>> kept_;
   mutable std::shared_ptr<const RunResult> last_;

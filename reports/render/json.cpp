@@ -682,23 +682,12 @@ std::string indented_json(const Json& json) {
 
 // Writes the elements of a cell's "runs", indented as in the whole document.
 void write_runs(const CellResult& cell, const TextSink& sink) {
-  constexpr std::string_view kLineStart = "\n    ";
-  bool first = true;
-  for (const RunResult& run : cell.runs) {
-    Json json = json_of(run);
-    json["metrics"] = metrics_json(run);
-    std::string text(std::exchange(first, false) ? "" : ",");
-    text += kLineStart;
-    for (const char c : indented_json(json)) {
-      if (c == '\n') {
-        text += kLineStart;
-      } else {
-        text += c;
-      }
-    }
-    sink(text);
+  auto run = cell.runs.begin();
+  for (std::size_t i = 0; i < cell.runs.size(); ++i, ++run) {
+    const std::string prepared = cell.runs.prepared_json(i);
+    sink((i == 0 ? "" : ",") + (prepared.empty() ? run_in_result_json(*run) : prepared));
   }
-  if (!first) sink("\n   ");
+  if (!cell.runs.empty()) sink("\n   ");
 }
 
 // The array "runs" is left empty.
@@ -816,6 +805,17 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
 std::string render_json(const DrillResult& result, const std::string& scenario, bool perturb) {
   std::string text;
   write_json(result, scenario, perturb, [&text](std::string_view part) { text += part; });
+  return text;
+}
+
+std::string run_in_result_json(const RunResult& run) {
+  Json json = json_of(run);
+  json["metrics"] = metrics_json(run);
+  std::string text;
+  for (const char c : "\n" + indented_json(json)) {
+    text += c;
+    if (c == '\n') text += "    ";
+  }
   return text;
 }
 

@@ -1,4 +1,4 @@
-// result.json, and results as JSON there and back (worker processes send them through a pipe).
+// result.json, and results as JSON there and back (shards store them in that form).
 // Integers in ns and bytes; keys in the order of the alphabet, so equal results are equal bytes.
 #pragma once
 
@@ -19,6 +19,8 @@ std::string render_json(const DrillResult& result, const std::string& scenario =
 using TextSink = std::function<void(std::string_view)>;
 void write_json(const DrillResult& result, const std::string& scenario, bool perturb,
                 const TextSink& sink);
+// Returns the part of that text for one run.
+std::string run_in_result_json(const RunResult& run);
 
 // One run on one line. `run_from_json(run_to_json(r)) == r`; throws on text that is no run.
 std::string run_to_json(const RunResult& run);

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <span>
+
+#include "reports/delivery/owed.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -29,30 +30,18 @@ using LateMessagesByGroups = std::map<std::pair<std::uint32_t, std::int32_t>, La
 
 LateMessagesByGroups late_messages(const History& history, const LossReport& loss,
                                    const ConsumerWaitFacts& facts) {
-  std::set<std::uint64_t> lost;
-  for (const LostMessage& message : loss.lost) lost.insert(message.key);
   LateMessagesByGroups all;
-  for (const SendRecord& send : history.sends) {
-    const ProducerRecord& producer = history.producers.at(send.producer);
-    const AttemptRecord* const acked = History::acked_attempt(send);
-    if (acked == nullptr || producer.defers() || lost.contains(send.key)) continue;
-    const QueueKey queue{history.group_of(*acked), acked->queue_id};
-    const std::vector<DeliveryRecord> deliveries = facts.deliveries_of(send.key);
-    for (std::uint32_t index = 0; index < history.consumers.size(); ++index) {
-      const ConsumerRecord& consumer = history.consumers[index];
-      if (history.first_member(index) != index || !consumer.reads(producer.topic, queue)) continue;
-      LateMessages& late = all[{index, queue.broker_group}];
-      const std::int64_t available_ns = std::max(send.completed_ns, consumer.started_ns);
-      const auto first = std::ranges::find(deliveries, index, &DeliveryRecord::consumer);
-      if (first == deliveries.end()) {
-        late.pending[queue.queue_id].push_back({available_ns, facts.end_ns, send.physical_offset});
-        continue;
-      }
-      late.pending.erase(queue.queue_id);
-      if (first->at_ns - available_ns > kPromptDeliveryNs)
-        late.delivered.push_back({available_ns, first->at_ns, send.physical_offset});
-    }
-  }
+  for_each_owed_delivery(history, loss, facts.deliveries_of, [&](const OwedDelivery& owed) {
+    if (owed.lost) return;
+    LateMessages& late = all[{owed.consumer, owed.queue.broker_group}];
+    const LateMessage message{
+        std::max(owed.send.completed_ns, history.consumers[owed.consumer].started_ns),
+        owed.first_ns.value_or(facts.end_ns), owed.send.physical_offset};
+    if (!owed.first_ns) return late.pending[owed.queue.queue_id].push_back(message);
+    late.pending.erase(owed.queue.queue_id);
+    if (message.delivered_ns - message.available_ns > kPromptDeliveryNs)
+      late.delivered.push_back(message);
+  });
   return all;
 }
 

@@ -15,7 +15,7 @@ constexpr std::int64_t kFailureGapNs = 10'000'000'000;
 void add_failing_time(const History& history, const RtoWindow& window, Degradation& found) {
   std::int64_t until_ns = -1;
   std::int64_t acked_between = 0;
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(window.fault_ns)) {
     if (send.completed_ns < window.fault_ns) continue;
     if (send.outcome == SendOutcome::acked) {
       ++acked_between;
@@ -42,7 +42,7 @@ void add_slow_time(const History& history, const BaselineReport& baseline, const
   const auto slot_of = [&window](std::int64_t time_ns) {
     return std::max<std::int64_t>(time_ns - window.fault_ns, 0) / kRateSlotNs;
   };
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(window.fault_ns)) {
     const std::int64_t ended_ns = send.ended_ns(window.load_end_ns);
     if (ended_ns < window.fault_ns) continue;
     const bool acked = send.outcome == SendOutcome::acked;

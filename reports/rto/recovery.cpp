@@ -1,10 +1,11 @@
 #include "reports/rto/recovery.hpp"
 
 #include <algorithm>
-#include <deque>
 #include <limits>
 #include <map>
 #include <set>
+
+#include "reports/delivery/owed.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -35,7 +36,7 @@ struct NewMaster {
 // was cut off by the death of its producer or by the end of the run has no result.
 std::int64_t error_peak_percent(const History& history, std::int64_t first_fault_ns) {
   std::map<std::int64_t, std::pair<std::int64_t, std::int64_t>> failed_and_all;
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(first_fault_ns)) {
     if (send.completed_ns < first_fault_ns) continue;
     auto& [failed, all] = failed_and_all[(send.completed_ns - first_fault_ns) / kRecoverySecondNs];
     failed += send.outcome == SendOutcome::acked ? 0 : 1;
@@ -51,6 +52,7 @@ std::int64_t error_peak_percent(const History& history, std::int64_t first_fault
 // Returns the first send that the broker acknowledged and that ended after `after_ns`, or none.
 std::optional<SendRecord> first_acked_by(const History& history, std::size_t broker,
                                          std::int64_t after_ns) {
+  // An attempt's delay is on the client's clock, so all sends must be read.
   const auto found = std::ranges::find_if(history.sends, [&](const SendRecord& send) {
     const AttemptRecord* const acked = History::acked_attempt(send);
     return acked != nullptr && acked->broker == static_cast<std::int32_t>(broker) &&
@@ -132,17 +134,27 @@ LayerTimes layers_of(const History& history, const RunResult& run, const Recover
 
 // What one consumer group got from one broker group.
 struct DeliveryStream {
-  std::deque<std::int64_t> times_ns;  // The first delivery of each message.
+  // The earliest and the latest first delivery in each half second. Shorter pauses change nothing.
+  std::map<std::int64_t, std::pair<std::int64_t, std::int64_t>> times_ns;
   std::int64_t last_late_ns = -1;
   std::set<std::int32_t> stalled_queues;  // Their newest messages were not delivered.
+
+  void add(std::int64_t time_ns) {
+    auto& span =
+        times_ns.try_emplace(times_ns.end(), time_ns / (kRecoverySecondNs / 2), time_ns, time_ns)
+            ->second;
+    span = {std::min(span.first, time_ns), std::max(span.second, time_ns)};
+  }
 };
 
 // Returns the end of the last pause or the time of the last late delivery, or -1.
-std::int64_t caught_up_time(DeliveryStream stream, FaultTimes faults, std::int64_t last_send_ns) {
+std::int64_t caught_up_time(const DeliveryStream& stream, FaultTimes faults,
+                            std::int64_t last_send_ns) {
   if (!stream.stalled_queues.empty()) return kNotRecovered;
-  std::deque<std::int64_t>& times = stream.times_ns;
+  std::vector<std::int64_t> times;
+  for (const auto& [slot, span] : stream.times_ns)
+    times.insert(times.end(), {span.first, span.second});
   if (times.empty()) return -1;
-  std::ranges::sort(times);
   std::int64_t pause_max_ns = kRecoverySecondNs;
   std::int64_t caught_up_ns = stream.last_late_ns;
   for (std::size_t i = 1; i < times.size(); ++i) {
@@ -161,38 +173,31 @@ std::int64_t consumers_time(const History& history, const RunResult& run,
                             const RecoveryFacts& facts, FaultTimes faults) {
   if (history.consumers.empty() || history.sends.empty()) return -1;
   const std::int64_t load_end_ns = history.sends.back().invoked_ns;
-  std::set<std::uint64_t> lost;
-  for (const LostMessage& message : run.loss.lost) lost.insert(message.key);
+  std::vector<std::int64_t> by_producer_ns(history.producers.size());
+  for (const SendTimes& send : history.times_since(0))
+    by_producer_ns.at(send.producer) = send.invoked_ns;
   std::map<std::string_view, std::int64_t> last_send_ns;  // By topic.
-  std::map<std::pair<std::uint32_t, std::int32_t>, DeliveryStream> streams;
-  for (const SendRecord& send : history.sends) {
-    const ProducerRecord& producer = history.producers.at(send.producer);
-    if (producer.defers()) continue;
-    last_send_ns[producer.topic] = send.invoked_ns;
-    const AttemptRecord* const acked = History::acked_attempt(send);
-    if (acked == nullptr) continue;
-    const QueueKey queue{history.group_of(*acked), acked->queue_id};
-    const std::vector<DeliveryRecord> deliveries = facts.deliveries_of(send.key);
-    const std::int64_t due_ns = send.completed_ns + kRecoverySecondNs;
-    for (std::uint32_t consumer = 0; consumer < history.consumers.size(); ++consumer) {
-      if (history.first_member(consumer) != consumer) continue;
-      if (!history.consumers[consumer].reads(producer.topic, queue)) continue;
-      DeliveryStream& stream = streams[{consumer, queue.broker_group}];
-      const auto first = std::ranges::find(deliveries, consumer, &DeliveryRecord::consumer);
-      if (first != deliveries.end()) {
-        stream.times_ns.push_back(first->at_ns);
-        if (first->at_ns > due_ns)
-          stream.last_late_ns = std::max(stream.last_late_ns, first->at_ns);
-        stream.stalled_queues.erase(queue.queue_id);
-      } else if (due_ns < load_end_ns && !lost.contains(send.key)) {
-        stream.stalled_queues.insert(queue.queue_id);
-      }
-    }
+  for (std::size_t i = 0; i < by_producer_ns.size(); ++i) {
+    std::int64_t& last_ns = last_send_ns[history.producers[i].topic];
+    if (!history.producers[i].defers()) last_ns = std::max(last_ns, by_producer_ns[i]);
   }
+  std::map<std::pair<std::uint32_t, std::int32_t>, DeliveryStream> streams;
+  for_each_owed_delivery(history, run.loss, facts.deliveries_of, [&](const OwedDelivery& owed) {
+    DeliveryStream& stream = streams[{owed.consumer, owed.queue.broker_group}];
+    const std::int64_t due_ns = owed.send.completed_ns + kRecoverySecondNs;
+    if (owed.first_ns) {
+      stream.add(*owed.first_ns);
+      if (*owed.first_ns > due_ns)
+        stream.last_late_ns = std::max(stream.last_late_ns, *owed.first_ns);
+      stream.stalled_queues.erase(owed.queue.queue_id);
+    } else if (due_ns < load_end_ns && !owed.lost) {
+      stream.stalled_queues.insert(owed.queue.queue_id);
+    }
+  });
   std::int64_t latest_ns = -1;
   for (auto& [key, stream] : streams) {
     const std::int64_t end_ns = last_send_ns[history.consumers[key.first].topic];
-    latest_ns = std::max(latest_ns, caught_up_time(std::move(stream), faults, end_ns));
+    latest_ns = std::max(latest_ns, caught_up_time(stream, faults, end_ns));
   }
   return latest_ns;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "reports/record/durations.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
@@ -16,47 +17,42 @@ struct Served {
   std::int64_t first_ack_ns;
 };
 
-// Returns an empty name for a writer of a file, and for a history without producers.
-std::string_view topic_sent_to(const History& history, std::uint32_t producer) {
-  if (producer >= history.producers.size()) return {};
-  return history.producers[producer].topic;
-}
-
 // Returns true if the client died before the send's time-out. Such a send shows no outage.
-bool cut_short(const History& history, const SendRecord& send) {
+bool cut_short(const History& history, const SendTimes& send) {
   return send.completed_ns < 0 && send.abandoned_ns >= 0 &&
          send.abandoned_ns - send.invoked_ns <= history.timeout_ns(send);
 }
 
-// In the order of invocation.
-std::vector<Served> served_from(const History& history, std::string_view topic,
-                                std::int64_t after_ns) {
-  std::vector<Served> served;
-  for (const SendRecord& send : history.sends) {
-    if (send.outcome != SendOutcome::acked || send.invoked_ns <= after_ns) continue;
-    if (topic_sent_to(history, send.producer) != topic) continue;
-    served.push_back({send.invoked_ns, send.completed_ns});
-  }
+// Returns for each producer the first one with the same topic.
+std::vector<std::uint32_t> topic_numbers(const History& history) {
+  std::map<std::string_view, std::uint32_t> first;
+  std::vector<std::uint32_t> numbers(history.producers.size());
+  for (std::uint32_t i = 0; i < numbers.size(); ++i)
+    numbers[i] = first.try_emplace(history.producers[i].topic, i).first->second;
+  return numbers;
+}
+
+// Sorts the sends by invocation, and gives each the first SEND_OK among itself and the later ones.
+void find_first_acks(std::vector<Served>& served) {
   if (!std::ranges::is_sorted(served, {}, &Served::invoked_ns))
     std::ranges::sort(served, {}, &Served::invoked_ns);
   for (std::size_t i = served.size(); i-- > 1;) {
     served[i - 1].first_ack_ns = std::min(served[i - 1].first_ack_ns, served[i].first_ack_ns);
   }
-  return served;
 }
 
 }  // namespace
 
 std::optional<std::int64_t> first_ack_invoked_after(const History& history, std::int64_t after_ns) {
   std::optional<std::int64_t> first;
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(after_ns)) {
     if (send.outcome != SendOutcome::acked || send.invoked_ns <= after_ns) continue;
     if (!first || send.completed_ns < *first) first = send.completed_ns;
   }
   return first;
 }
 
-bool acked_in_time(const History& history, const SendRecord& send) {
+bool acked_in_time(const History& history, const SendTimes& send) {
   return send.outcome == SendOutcome::acked &&
          send.completed_ns - send.invoked_ns <= history.timeout_ns(send);
 }
@@ -65,9 +61,13 @@ ClientOutage client_outage(const History& history, std::int64_t after_ns,
                            std::optional<std::int64_t> next_fault_ns) {
   std::vector<std::pair<std::int64_t, std::uint32_t>> failed;  // The invocation and the producer.
   std::int64_t last_invoked_ns = after_ns;
-  for (const SendRecord& send : history.sends) {
+  const std::vector<std::uint32_t> topic_of = topic_numbers(history);
+  std::vector<std::vector<Served>> by_topic(topic_of.size());
+  for (const SendTimes& send : history.times_since(after_ns)) {
     last_invoked_ns = std::max(last_invoked_ns, send.invoked_ns);
     if (send.invoked_ns <= after_ns) continue;
+    if (send.outcome == SendOutcome::acked)
+      by_topic[topic_of.at(send.producer)].push_back({send.invoked_ns, send.completed_ns});
     // What was still under way then may have failed because of that one.
     if (next_fault_ns && (send.completed_ns < 0 || send.completed_ns > *next_fault_ns)) continue;
     if (!acked_in_time(history, send) && !cut_short(history, send))
@@ -75,12 +75,11 @@ ClientOutage client_outage(const History& history, std::int64_t after_ns,
   }
   ClientOutage longest;
   if (failed.empty()) return longest;
-  std::ranges::stable_sort(failed, {}, [](const auto& send) { return send.first; });
-  std::map<std::string_view, std::vector<Served>> by_topic;
+  const auto invoked = [](const auto& send) { return send.first; };
+  if (!std::ranges::is_sorted(failed, {}, invoked)) std::ranges::stable_sort(failed, {}, invoked);
+  std::ranges::for_each(by_topic, find_first_acks);
   for (const auto& [began_ns, producer] : failed) {
-    const std::string_view topic = topic_sent_to(history, producer);
-    if (!by_topic.contains(topic)) by_topic[topic] = served_from(history, topic, after_ns);
-    const std::vector<Served>& served = by_topic[topic];
+    const std::vector<Served>& served = by_topic[topic_of.at(producer)];
     const auto next = std::ranges::upper_bound(served, began_ns, {}, &Served::invoked_ns);
     const bool ended = next != served.end();
     const std::int64_t length_ns = (ended ? next->first_ack_ns : last_invoked_ns) - began_ns;
@@ -101,7 +100,7 @@ std::int64_t without_idle_time(const History& history, std::int64_t began_ns,
   const std::int64_t end_ns = began_ns + length_ns;
   std::int64_t busy_until_ns = began_ns;
   bool failing = false;
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(began_ns)) {
     if (send.invoked_ns > end_ns) break;
     const bool acked = send.outcome == SendOutcome::acked;
     const std::int64_t gap_ns = send.invoked_ns - busy_until_ns;
@@ -120,7 +119,7 @@ RtoReport measure_rto(const History& history, const BaselineReport& baseline,
     report.fault_ns = *ack - fault_ns;
     report.stages_ns = split_stages(fault_ns, *ack, ends);
   }
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(fault_ns)) {
     const std::int64_t completed = send.ended_ns(window.load_end_ns);
     if (completed <= fault_ns) continue;
     report.longest_stall_ns = std::max(report.longest_stall_ns, completed - send.invoked_ns);
@@ -135,18 +134,18 @@ BaselineReport measure_baseline(const History& history, std::int64_t begin_ns,
                                 std::int64_t end_ns) {
   BaselineReport report;
   report.window_ns = std::clamp<std::int64_t>(end_ns - begin_ns, 0, kSteadySlots * kSteadySlotNs);
-  std::vector<std::int64_t> latencies;
+  Durations latencies;
   latencies.reserve(history.sends.size());
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(begin_ns)) {
     const bool inside = send.invoked_ns >= begin_ns && send.completed_ns < end_ns;
     if (send.outcome != SendOutcome::acked || !inside) continue;
-    latencies.push_back(send.completed_ns - send.invoked_ns);
+    latencies.add(send.completed_ns - send.invoked_ns);
     report.window_acked +=
         send.completed_ns >= end_ns - report.window_ns && acked_in_time(history, send);
   }
-  report.acked = static_cast<std::int64_t>(latencies.size());
-  report.latency_p50_ns = quantile_in_place(latencies, 50);
-  report.latency_p99_ns = quantile_in_place(latencies, 99);
+  report.acked = latencies.count();
+  report.latency_p50_ns = latencies.quantile(50);
+  report.latency_p99_ns = latencies.quantile(99);
   return report;
 }
 

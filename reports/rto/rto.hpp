@@ -45,7 +45,7 @@ std::int64_t without_idle_time(const History& history, std::int64_t began_ns,
                                std::int64_t length_ns);
 
 // Acknowledged, and within its time-out.
-bool acked_in_time(const History& history, const SendRecord& send);
+bool acked_in_time(const History& history, const SendTimes& send);
 // Completion of the first acknowledged send that was invoked after `after_ns`; none if there is
 // none.
 std::optional<std::int64_t> first_ack_invoked_after(const History& history, std::int64_t after_ns);

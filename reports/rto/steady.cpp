@@ -11,7 +11,7 @@ constexpr std::int64_t kWindowNs = kSteadySlots * kSteadySlotNs;
 // Completions that count, from the fault on, in the order of time.
 std::vector<std::int64_t> completions(const History& history, const RtoWindow& window) {
   std::vector<std::int64_t> times;
-  for (const SendRecord& send : history.sends) {
+  for (const SendTimes& send : history.times_since(window.fault_ns)) {
     if (!acked_in_time(history, send)) continue;
     if (send.completed_ns > window.fault_ns) times.push_back(send.completed_ns);
   }
@@ -85,7 +85,8 @@ std::int64_t steady_at_broker(const History& history, std::int32_t broker, std::
   BaselineReport baseline;
   baseline.window_ns = std::min(end_ns - begin_ns, kWindowNs);
   std::vector<std::int64_t> times;
-  for (const SendRecord& send : history.sends) {
+  for (const SendRecord& send :
+       history.sends.unsettled_at(std::min(window.fault_ns, end_ns - baseline.window_ns))) {
     const AttemptRecord* const acked = History::acked_attempt(send);
     if (acked == nullptr || acked->broker != broker || !acked_in_time(history, send)) continue;
     const std::int64_t at_ns = send.completed_ns;

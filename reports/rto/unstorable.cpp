@@ -14,7 +14,7 @@ bool ran_during(const BrokerLife& life, const StoppedFileSystem& stop) {
 // `successor` is the broker's next incarnation that served, or null.
 void fail_unstorable(const History& history, std::size_t broker, std::int64_t stop_ns,
                      const BrokerLife* successor, UnstorableSends& found) {
-  for (const SendRecord& send : history.sends) {
+  for (const SendRecord& send : history.sends.unsettled_at(stop_ns)) {
     if (send.outcome != SendOutcome::acked || send.invoked_ns <= stop_ns) continue;
     if (successor != nullptr && send.completed_ns >= successor->serving_ns) continue;
     const AttemptRecord* const attempt = History::acked_attempt(send);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace drydock::sim {
 namespace {
@@ -27,8 +28,7 @@ ByteChain BlockStore::read(std::int64_t offset, std::int64_t length) const {
   while (length > 0) {
     const std::int64_t inside = offset % kPageBytes;
     const std::int64_t piece = std::min(length, kPageBytes - inside);
-    const Block* const block = blocks_.find(offset / kPageBytes);
-    const SharedBytes bytes = block == nullptr ? zero_page_ : whole(block->bytes);
+    const SharedBytes bytes = whole(stored(offset / kPageBytes));
     result.append(bytes.slice(to_size(inside), to_size(piece)));
     offset += piece;
     length -= piece;
@@ -50,9 +50,8 @@ void BlockStore::write(std::int64_t offset, const ByteChain& bytes, BlockOrigin 
       if (part == kPageBytes) {
         put(block, piece.slice(to_size(done), to_size(part)), origin, landing);
       } else {
-        const Block* const old = blocks_.find(block);
-        const SharedBytes base = old == nullptr ? SharedBytes() : old->bytes;
-        put(block, overlaid(base, inside, piece.span().subspan(to_size(done), to_size(part))),
+        put(block,
+            overlaid(stored(block), inside, piece.span().subspan(to_size(done), to_size(part))),
             origin, landing);
       }
       offset += part;
@@ -61,20 +60,55 @@ void BlockStore::write(std::int64_t offset, const ByteChain& bytes, BlockOrigin 
   }
 }
 
+ByteChain BlockStore::read_pages(std::int64_t offset, std::int64_t length) const {
+  ENSURE(offset >= 0 && offset % kPageBytes == 0 && length <= options_.capacity_bytes - offset);
+  ByteChain pages;
+  for (std::int64_t at = offset; at < offset + length; at += kPageBytes) {
+    const SharedBytes bytes = stored(at / kPageBytes);
+    pages.append(PagePacker::is_packed(bytes) ? bytes : whole(bytes));
+  }
+  return pages;
+}
+
+void BlockStore::write_pages(std::int64_t offset, const ByteChain& pages, BlockOrigin origin,
+                             Landing landing) {
+  ENSURE(offset >= 0 && offset % kPageBytes == 0);
+  ENSURE(std::ssize(pages.pieces()) * kPageBytes <= options_.capacity_bytes - offset);
+  std::int64_t block = offset / kPageBytes;
+  for (const SharedBytes& page : pages.pieces()) put(block++, page, origin, landing);
+}
+
+ByteChain BlockStore::unpacked(const ByteChain& pages) const {
+  ByteChain bytes;
+  for (const SharedBytes& page : pages.pieces()) bytes.append(whole(page));
+  return bytes;
+}
+
+SharedBytes BlockStore::stored(std::int64_t block) const {
+  const auto chunk = chunks_.find(block / kChunk);
+  return chunk == chunks_.end() ? SharedBytes() : chunk->second.bytes(to_size(block % kChunk));
+}
+
+BlockStore::Block& BlockStore::edit(std::int64_t block) {
+  return chunks_[block / kChunk].edit(to_size(block % kChunk));
+}
+
 SharedBytes BlockStore::whole(const SharedBytes& stored) const {
   if (stored.size() == zero_page_.size()) return stored;
-  if (PagePacker::is_packed(stored)) return packer_->unpack_for_storing(stored);
+  if (PagePacker::is_packed(stored)) return packer_->unpack(stored);
   return stored.empty() ? zero_page_ : overlaid(zero_page_, 0, stored.span());
 }
 
 void BlockStore::put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, Landing landing) {
-  const std::span<const std::byte> rest = bytes.span().subspan(kShortBlockBytes);
-  if (std::memcmp(rest.data(), zero_page_.data(), rest.size()) == 0) {
+  if (PagePacker::is_packed(bytes)) {
+    fold_later(block);
+  } else if (std::memcmp(bytes.data() + kShortBlockBytes, zero_page_.data(),
+                         bytes.size() - kShortBlockBytes) == 0) {
     const std::span<const std::byte> start = bytes.span().first(kShortBlockBytes);
     const bool zero = std::memcmp(start.data(), zero_page_.data(), start.size()) == 0;
     bytes = zero ? zero_page_ : SharedBytes::copy_of(start);
   }
-  Block& entry = blocks_.at(block);
+  Block& entry = edit(block);
   const auto packable = [this](const SharedBytes& content) {
     return content.size() == zero_page_.size() && content.data() != zero_page_.data();
   };
@@ -92,10 +126,26 @@ void BlockStore::put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, 
 
 void BlockStore::pack_older_blocks() {
   unpacked_max_ = PagePacker::kRecentPages;
+  const auto end =
+      unpacked_.end() - static_cast<std::ptrdiff_t>(unpacked_max_ - PagePacker::kPagesAtOnce);
+  const std::set<std::int64_t> blocks(unpacked_.begin(), end);
+  unpacked_.erase(unpacked_.begin(), end);
   std::vector<SharedBytes*> pages;
-  for (; unpacked_.size() + PagePacker::kPagesAtOnce > unpacked_max_; unpacked_.pop_front())
-    pages.push_back(&blocks_.at(unpacked_.front()).bytes);
-  packer_->pack(pages);
+  for (const std::int64_t block : blocks) {
+    pages.push_back(&edit(block).bytes);
+    if (!blocks.contains(block + 1)) packer_->pack(std::exchange(pages, {}));
+  }
+  for (const std::int64_t block : blocks) fold_later(block);
+}
+
+// Waiting avoids unfolding a chunk again for each write to it.
+void BlockStore::fold_later(std::int64_t block) {
+  constexpr std::size_t kWaitingMax = 64;
+  if (!to_fold_.empty() && to_fold_.back() == block / kChunk) return;
+  if (to_fold_.size() == kWaitingMax) {
+    for (const std::int64_t chunk : std::exchange(to_fold_, {})) chunks_[chunk].fold();
+  }
+  to_fold_.push_back(block / kChunk);
 }
 
 void BlockStore::make_durable(std::uint64_t mark) {
@@ -124,7 +174,7 @@ void BlockStore::lose_power(RandomStream& stream) {
       }
     }
     if (versions.empty()) continue;
-    versions.push_back(blocks_.at(block));
+    versions.push_back(edit(block));
     std::uint64_t keep = 0;
     if (kept == Kept::everything) keep = versions.size() - 1;
     if (kept == Kept::oldest) keep = before_cut;
@@ -142,7 +192,7 @@ void BlockStore::keep_one_version(std::int64_t block, std::vector<Block> version
     const Block& other = versions[stream.below(versions.size())];
     bytes = mix(kept.bytes, other.bytes, stream);
   }
-  Block& entry = blocks_.at(block);
+  Block& entry = edit(block);
   entry.bytes = std::move(bytes);
   entry.origin = kept.origin;
 }
@@ -190,15 +240,19 @@ void BlockStore::write_in_part(std::int64_t offset, const ByteChain& bytes, Bloc
 }
 
 void BlockStore::discard(std::int64_t block, std::int64_t count) {
-  for (std::int64_t index = block; index < block + count; ++index) {
-    Block* const entry = blocks_.find(index);
-    if (entry != nullptr) entry->bytes = SharedBytes();
+  const std::int64_t end = block + count;
+  for (auto chunk = chunks_.lower_bound(block / kChunk); chunk != chunks_.end(); ++chunk) {
+    const std::int64_t first = chunk->first * kChunk;
+    if (first >= end) break;
+    for (std::int64_t each = std::max(first, block); each < std::min(first + kChunk, end); ++each)
+      chunk->second.edit(to_size(each - first)).bytes = SharedBytes();
+    if (count >= kChunk) chunk->second.fold();
   }
 }
 
 BlockOrigin BlockStore::origin(std::int64_t block) const {
-  const Block* const entry = blocks_.find(block);
-  return entry == nullptr ? BlockOrigin() : entry->origin;
+  const auto chunk = chunks_.find(block / kChunk);
+  return chunk == chunks_.end() ? BlockOrigin() : chunk->second.origin(to_size(block % kChunk));
 }
 
 }  // namespace drydock::sim

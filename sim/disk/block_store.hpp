@@ -16,7 +16,7 @@
 //   sim_reservations engine/runtime's Reservations over a path
 //   reservations     NVMe reservations of a namespace, pure; how devices differ: .._options; who
 //                    may do what: .._access; the bytes of a report: .._report
-//   sparse_table     a table of 4 KiB blocks by number, shared with the layers above
+//   page_slots       the contents of consecutive blocks, or of pages in the cache above
 //
 // What it does not do: limits.hpp. None of it can be asked for, so no run believes that it tried
 // it.
@@ -40,11 +40,12 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <vector>
 
 #include "engine/types/bytes.hpp"
 #include "engine/types/random_stream.hpp"
-#include "sim/disk/sparse_table.hpp"
+#include "sim/disk/page_slots.hpp"
 #include "sim/kernel/page_packer.hpp"
 
 namespace drydock::sim {
@@ -80,6 +81,12 @@ class BlockStore {
   ByteChain read(std::int64_t offset, std::int64_t length) const;
   // A completed write. `cached` means volatile if the device has a volatile cache.
   void write(std::int64_t offset, const ByteChain& bytes, BlockOrigin origin, Landing landing);
+  // These two take whole blocks, one in each piece of the chain. A piece may be packed.
+  ByteChain read_pages(std::int64_t offset, std::int64_t length) const;
+  void write_pages(std::int64_t offset, const ByteChain& pages, BlockOrigin origin,
+                   Landing landing);
+  // Returns the bytes of such a chain.
+  ByteChain unpacked(const ByteChain& pages) const;
 
   // A point in the order of completed writes, for `make_durable`.
   std::uint64_t mark() const { return next_write_; }
@@ -100,11 +107,11 @@ class BlockStore {
   std::size_t volatile_writes() const { return undo_.size(); }
 
  private:
-  struct Block {
-    // They may be packed. Otherwise, if they are fewer than a block, the rest of the block is zero.
-    SharedBytes bytes;
-    BlockOrigin origin;
-  };
+  using Chunk = PageSlots<BlockOrigin>;
+  static constexpr std::int64_t kChunk = Chunk::kCount;
+  // Its bytes may be packed. Otherwise, if they are fewer than a block, the rest of the block is
+  // zero.
+  using Block = Chunk::Slot;
   struct Undo {
     std::uint64_t write = 0;
     std::int64_t block = 0;
@@ -112,10 +119,13 @@ class BlockStore {
     bool durable_after = false;  // Written through: nothing older of this block comes back.
   };
 
+  SharedBytes stored(std::int64_t block) const;
+  Block& edit(std::int64_t block);
   // Returns all 4 KiB of a stored block.
   SharedBytes whole(const SharedBytes& stored) const;
   void put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, Landing landing);
   void pack_older_blocks();
+  void fold_later(std::int64_t block);
   void keep_one_version(std::int64_t block, std::vector<Block> versions, std::uint64_t keep,
                         bool torn, RandomStream& stream);
   SharedBytes overlaid(const SharedBytes& base, std::int64_t inside,
@@ -127,7 +137,8 @@ class BlockStore {
   std::deque<std::int64_t> unpacked_;  // Block numbers, oldest first.
   std::size_t unpacked_max_ = PagePacker::kPagesBeforePacking;
   SharedBytes zero_page_ = SharedBytes::zeros(static_cast<std::size_t>(kPageBytes));
-  SparseTable<Block> blocks_;
+  std::map<std::int64_t, Chunk> chunks_;
+  std::vector<std::int64_t> to_fold_;  // The chunks that have got packed blocks lately.
   std::deque<Undo> undo_;
   std::uint64_t next_write_ = 0;
 };

@@ -13,6 +13,7 @@
 namespace drydock::sim {
 
 class BlockQueue;
+class BlockStore;
 class DiskPath;
 class SimDisk;
 
@@ -59,6 +60,7 @@ class DiskCommand : public Wakeup {
     std::int64_t offset;
     std::int64_t length;
     Purpose purpose = Purpose::data;
+    bool paged = false;  // Each piece of the result is one page, and may be packed.
   };
   struct Write {
     std::int64_t offset;
@@ -69,6 +71,7 @@ class DiskCommand : public Wakeup {
     // The generation of ownership in which the oldest of the bytes was stored into a cache. None:
     // they come from no cache.
     std::optional<std::uint32_t> stored_in = std::nullopt;
+    bool paged = false;  // Each piece of `bytes` is one page, and may be packed.
   };
   struct Flush {
     Purpose purpose = Purpose::data;
@@ -94,10 +97,13 @@ class DiskCommand : public Wakeup {
     DiskCommand& command_;
   };
 
+  // Returns the bytes of a write, with no page packed.
+  ByteChain plain_bytes(const BlockStore& store) const;
   static void on_run(Wakeup& wakeup);
 
   Kind command_;
   Purpose purpose_;
+  bool paged_ = false;
   WriteDurability durability_ = WriteDurability::device_cache;
   Urgency urgency_ = Urgency::exempt;
   // At the host.

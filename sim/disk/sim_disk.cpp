@@ -41,6 +41,7 @@ DiskCommand::DiskCommand(Read read)
     : Wakeup(&DiskCommand::on_run, EventKind::device, 0),
       command_(Kind::read),
       purpose_(read.purpose),
+      paged_(read.paged),
       offset_(read.offset),
       length_(read.length) {}
 
@@ -48,12 +49,17 @@ DiskCommand::DiskCommand(Write write)
     : Wakeup(&DiskCommand::on_run, EventKind::device, 0),
       command_(Kind::write),
       purpose_(write.purpose),
+      paged_(write.paged),
       durability_(write.durability),
       urgency_(write.urgency),
       offset_(write.offset),
-      length_(static_cast<std::int64_t>(write.bytes.size())),
+      length_(paged_ ? std::ssize(write.bytes.pieces()) * kPageBytes : std::ssize(write.bytes)),
       stored_in_(write.stored_in),
       bytes_(std::move(write.bytes)) {}
+
+ByteChain DiskCommand::plain_bytes(const BlockStore& store) const {
+  return paged_ ? store.unpacked(bytes_) : bytes_;
+}
 
 DiskCommand::DiskCommand(Flush flush)
     : Wakeup(&DiskCommand::on_run, EventKind::device, 0),
@@ -301,13 +307,15 @@ Result<void> SimDisk::apply(DiskCommand& command) {
   if (const std::optional<Error> failure = injected_failure(command)) return *failure;
   switch (command.command_) {
     case DiskCommand::Kind::read:
-      command.bytes_ = store_.read(command.offset_, command.length_);
+      command.bytes_ = command.paged_ ? store_.read_pages(command.offset_, command.length_)
+                                      : store_.read(command.offset_, command.length_);
       break;
     case DiskCommand::Kind::write: {
       const bool through =
           command.durability_ == WriteDurability::force_unit_access && obeys(command);
-      store_.write(command.offset_, command.bytes_, {command.host_, generation_},
-                   through ? BlockStore::Landing::durable : BlockStore::Landing::cached);
+      const auto write = command.paged_ ? &BlockStore::write_pages : &BlockStore::write;
+      (store_.*write)(command.offset_, command.bytes_, {command.host_, generation_},
+                      through ? BlockStore::Landing::durable : BlockStore::Landing::cached);
       break;
     }
     case DiskCommand::Kind::flush:
@@ -324,7 +332,8 @@ void SimDisk::land_in_part(DiskCommand& command, BlockStore::Landing landing) {
   // What has not started yet would have been refused by a reservation of somebody else.
   if (command.started_ ? command.refused_ : refuses(command.controller_, command.command_)) return;
   const BlockOrigin origin{command.host_, generation_};
-  store_.write_in_part(command.offset_, command.bytes_, origin, landing, crash_stream_);
+  store_.write_in_part(command.offset_, command.plain_bytes(store_), origin, landing,
+                       crash_stream_);
 }
 
 void SimDisk::lose_power() {

@@ -72,7 +72,7 @@ void SimDisk::take_back(DiskCommand& command) {
 void SimDisk::leave_behind(DiskCommand& command, LinkLoss loss) {
   if (command.command_ == DiskCommand::Kind::write) {
     const Straggler::Write write{.offset = command.offset_,
-                                 .bytes = command.bytes_,
+                                 .bytes = command.plain_bytes(store_),
                                  .purpose = command.purpose_,
                                  .durability = command.durability_,
                                  .stored_in = command.stored_in_};
@@ -94,15 +94,17 @@ void SimDisk::refill_buffers(const DiskCommand& write) {
   if (write.command_ != DiskCommand::Kind::write || write.purpose_ != DiskCommand::Purpose::data)
     return;
   std::vector<std::int64_t> awaited;  // Offsets. A write comes before its straggler.
-  for_each_command([&write, &awaited](DiskCommand& command) {
+  for_each_command([this, &write, &awaited](DiskCommand& command) {
     if (!command.shares_buffer_ || command.host_ != write.host_) return;
     if (command.queue_ != nullptr) return awaited.push_back(command.offset_);
     if (command.started_ || std::ranges::count(awaited, command.offset_) > 0) return;
-    const SharedBytes before = command.bytes_.flatten();
-    const std::size_t refilled = std::min(before.size(), write.bytes_.size());
-    ByteChain after(write.bytes_.flatten().slice(0, refilled));
+    const SharedBytes before = command.plain_bytes(store_).flatten();
+    const SharedBytes newer = write.plain_bytes(store_).flatten();
+    const std::size_t refilled = std::min(before.size(), newer.size());
+    ByteChain after(newer.slice(0, refilled));
     after.append(before.slice(refilled, before.size() - refilled));
     command.bytes_ = std::move(after);
+    command.paged_ = false;
   });
 }
 

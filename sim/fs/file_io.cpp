@@ -105,10 +105,9 @@ void Mount::join_with_data(Inode& inode, std::int64_t page) {
 // simulator then stores a file of equal pages once. What differs does so in its first bytes.
 bool Mount::share_with_previous(Inode& inode, const Worker& worker, std::int64_t page,
                                 std::span<const std::byte> bytes) {
-  const SharedBytes* const previous = page == 0 ? nullptr : inode.find(page - 1);
-  if (previous == nullptr || previous->size() != bytes.size()) return false;
-  if (std::memcmp(previous->data(), bytes.data(), bytes.size()) != 0) return false;
-  const SharedBytes block = *previous;
+  const SharedBytes block = page == 0 ? SharedBytes() : inode.content(page - 1);
+  if (block.size() != bytes.size()) return false;
+  if (std::memcmp(block.data(), bytes.data(), bytes.size()) != 0) return false;
   if (!inode.resident(page)) inode.insert(page, block);
   make_dirty(inode, worker, page);
   *inode.find(page) = block;

@@ -3,6 +3,7 @@ sim_sources += files(
   'block_allocator.cpp',
   'checkpoint.cpp',
   'direct_io.cpp',
+  'extent_map.cpp',
   'file_io.cpp',
   'host_files.cpp',
   'journal.cpp',

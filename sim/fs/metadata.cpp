@@ -70,14 +70,8 @@ void Metadata::apply(const MetadataOp& op, std::vector<BlockRun>& freed) {
 void Metadata::map(InodeRecord& record, const MetadataOp& op) {
   const std::int64_t end = op.page + op.count;
   record.extents -= record.extent_begins(end);
-  for (std::int64_t i = 0; i < op.count; ++i) {
-    BlockRef& ref = record.blocks.at(op.page + i);
-    ENSURE(ref.hole());
-    ref = BlockRef::unwritten(op.block + i);
-  }
-  constexpr std::int64_t kLongest = OwnBlocks::kExtentPages;
-  record.extents += (end - 1) / kLongest - op.page / kLongest;
-  record.extents += record.extent_begins(op.page);
+  record.blocks.map(op.page, op.count, op.block);
+  record.extents += record.extents_in(op.page, op.count);
   record.extents += record.extent_begins(end);
 }
 
@@ -86,11 +80,7 @@ void Metadata::mark_written(InodeRecord& record, const MetadataOp& op) {
   const std::int64_t end = op.page + op.count;
   record.extents -= record.extent_begins(op.page);
   record.extents -= record.extent_begins(end);
-  for (std::int64_t i = 0; i < op.count; ++i) {
-    BlockRef& ref = record.blocks.at(op.page + i);
-    ENSURE(!ref.hole());
-    ref.mark_written();
-  }
+  record.blocks.mark_written(op.page, op.count);
   record.extents += record.extent_begins(op.page);
   record.extents += record.extent_begins(end);
 }
@@ -104,24 +94,17 @@ void Metadata::keep(InodeRecord& record, std::int64_t blocks, std::vector<BlockR
 
 void Metadata::cut(InodeRecord& record, std::int64_t page, std::vector<BlockRun>& freed) {
   BlockRun run;
-  std::int64_t before = page - 1;
-  BlockRef last = page > 0 ? record.block_of(before) : BlockRef();
-  record.blocks.for_each_from(page, [&](std::int64_t at, BlockRef& ref) {
-    if (ref.hole()) return;
-    const bool same = at == before + 1 && at % OwnBlocks::kExtentPages != 0 && ref.follows(last);
-    if (!same) --record.extents;
-    before = at;
-    last = ref;
+  record.blocks.for_each_from(page, [&](std::int64_t at, std::int64_t count, BlockRef ref) {
+    record.extents -= record.extents_in(at, count);
     if (run.count > 0 && ref.block() == run.block + run.count) {
-      ++run.count;
+      run.count += count;
     } else {
       if (run.count > 0) freed.push_back(run);
-      run = {ref.block(), 1};
+      run = {ref.block(), count};
     }
-    ref = BlockRef();
   });
   if (run.count > 0) freed.push_back(run);
-  record.blocks.release_chunks_from(page);
+  record.blocks.truncate(page);
 }
 
 }  // namespace drydock::sim

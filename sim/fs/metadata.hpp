@@ -4,6 +4,7 @@
 // that are used without a file system.
 //
 //   metadata         inodes, directories, block maps; the operations that change them
+//   extent_map       the blocks of one file
 //   block_allocator  free blocks
 //   volume_image     what of all that is on the disk: metadata as of the last durable transaction
 //   journal          transactions: running, committing, durable; who waits for which
@@ -49,7 +50,8 @@
 
 #include "engine/types/strong.hpp"
 #include "engine/types/time.hpp"
-#include "sim/disk/sparse_table.hpp"
+#include "sim/disk/page_slots.hpp"
+#include "sim/fs/extent_map.hpp"
 
 namespace drydock::sim {
 
@@ -60,24 +62,6 @@ inline constexpr InodeNumber kRootDirectory{1};
 struct BlockRun {
   std::int64_t block = 0;
   std::int64_t count = 0;
-};
-
-// Where one page of a file lives: nowhere (a hole), or in a block whose content does not count yet
-// (unwritten: it reads as zeros), or in a block that holds it.
-class BlockRef {
- public:
-  BlockRef() = default;
-  static BlockRef unwritten(std::int64_t block) { return BlockRef(block, 0); }
-  bool hole() const { return packed_ == 0; }
-  bool written() const { return (packed_ & 1) != 0; }
-  std::int64_t block() const { return packed_ >> 1; }
-  void mark_written() { packed_ |= 1; }
-  // Both are in one extent, if that is not too long.
-  bool follows(BlockRef before) const { return packed_ == before.packed_ + 2 && !before.hole(); }
-
- private:
-  BlockRef(std::int64_t block, std::int64_t written) : packed_(block << 1 | written) {}
-  std::int64_t packed_ = 0;  // Block 0 is the superblock, never a file's.
 };
 
 // Room in blocks for what is in them. Source: ext4 (ext4_dir_entry_2, ext4_extent; blocks end in a
@@ -110,22 +94,24 @@ struct InodeRecord {
   std::int64_t links = 0;
   std::int64_t size = 0;
   WallTime modified;
-  SparseTable<BlockRef> blocks;                // Of a file.
+  ExtentMap blocks;                            // Of a file.
   std::map<std::string, InodeNumber> entries;  // Of a directory.
   std::int64_t entry_bytes = 0;                // They take so much room.
   std::int64_t extents = 0;                    // The file's blocks are in so many pieces.
   // Where the entries are, or the tree that leads to the extents.
   std::vector<std::int64_t> own_blocks;
 
-  BlockRef block_of(std::int64_t page) const {
-    const BlockRef* const ref = blocks.find(page);
-    return ref == nullptr ? BlockRef() : *ref;
-  }
+  BlockRef block_of(std::int64_t page) const { return blocks.at(page); }
   // An extent begins with this page.
   bool extent_begins(std::int64_t page) const {
     const BlockRef ref = block_of(page);
     if (ref.hole()) return false;
     return page % OwnBlocks::kExtentPages == 0 || !ref.follows(block_of(page - 1));
+  }
+  // Returns how many extents begin in `count` pages from `page` on, whose blocks follow each other.
+  std::int64_t extents_in(std::int64_t page, std::int64_t count) const {
+    constexpr std::int64_t kLongest = OwnBlocks::kExtentPages;
+    return extent_begins(page) + (page + count - 1) / kLongest - page / kLongest;
   }
 };
 

@@ -369,7 +369,7 @@ class Mount final : public PageBacking,
   ByteChain try_read(Inode& inode, std::int64_t offset, std::int64_t length);
   Task<Result<void>> populate(Inode& inode, Worker& worker, PageFaults& faults, PageRange range);
   void note_access(Inode& inode, ReadAhead& ahead, PageRange range);
-  const SharedBytes* map_cached(Inode& inode, PageFaults& faults, std::int64_t page);
+  bool map_cached(Inode& inode, PageFaults& faults, std::int64_t page);
   Task<Result<void>> fault_in(Inode& inode, Worker& worker, PageFaults& faults, std::int64_t page);
   Task<Result<void>> page_in(Inode& inode, Worker& worker, PageRange range);
   Task<Result<void>> await_page(Inode& inode, Worker& worker, std::int64_t page,

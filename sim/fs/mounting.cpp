@@ -146,19 +146,11 @@ void Mount::build_live_state() {
       xfs() ? std::min<std::int64_t>(blocks / 20, 8192) : std::min<std::int64_t>(blocks / 50, 4096);
   std::vector<InodeNumber> orphans;
   for (auto& [number, record] : live_.inodes()) {
-    BlockRun run;
     record.extents = 0;
-    record.blocks.for_each_from(0, [&](std::int64_t page, BlockRef& ref) {
-      if (ref.hole()) return;
-      record.extents += record.extent_begins(page);
-      if (run.count > 0 && ref.block() == run.block + run.count) {
-        ++run.count;
-        return;
-      }
-      if (run.count > 0) allocator_->take(run);
-      run = {ref.block(), 1};
+    record.blocks.for_each_from(0, [&](std::int64_t page, std::int64_t count, BlockRef ref) {
+      record.extents += record.extents_in(page, count);
+      allocator_->take({ref.block(), count});
     });
-    if (run.count > 0) allocator_->take(run);
     for (const std::int64_t block : record.own_blocks) allocator_->take({block, 1});
     if (record.links == 0) orphans.push_back(number);
   }

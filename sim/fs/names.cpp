@@ -369,13 +369,14 @@ std::vector<BlockRun> Mount::blocks_of(const std::string& path, PageRange range)
   Result<Location> location = locate(path);
   if (!location || location->found == nullptr) return runs;
   location->found->record.blocks.for_each_from(
-      range.first, [&runs, range](std::int64_t page, const BlockRef& ref) {
-        if (page >= range.end || ref.hole()) return;
+      range.first, [&runs, range](std::int64_t page, std::int64_t count, BlockRef ref) {
+        if (page >= range.end) return;
+        count = std::min(count, range.end - page);
         const bool next = !runs.empty() && runs.back().block + runs.back().count == ref.block();
         if (next) {
-          ++runs.back().count;
+          runs.back().count += count;
         } else {
-          runs.push_back({ref.block(), 1});
+          runs.push_back({ref.block(), count});
         }
       });
   return runs;

@@ -221,8 +221,10 @@ void RawDevice::write_pages(CachedFile&, std::int64_t first, std::vector<SharedB
   const auto end = first + static_cast<std::int64_t>(pages.size());
   ByteChain bytes;
   for (SharedBytes& page : pages) bytes.append(std::move(page));
-  PageWrite::Write write{
-      .offset = first * kPageBytes, .bytes = std::move(bytes), .urgency = urgency_of(whom)};
+  PageWrite::Write write{.offset = first * kPageBytes,
+                         .bytes = std::move(bytes),
+                         .urgency = urgency_of(whom),
+                         .paged = true};
   const auto begin = stored_in_.lower_bound(first);
   const auto behind = stored_in_.lower_bound(end);
   for (auto page = begin; page != behind; ++page) {

@@ -19,12 +19,9 @@ ByteChain Mount::try_read(Inode& inode, std::int64_t offset, std::int64_t length
     const std::int64_t page = offset / kPageBytes;
     const std::int64_t inside = offset % kPageBytes;
     const std::int64_t part = std::min(length, kPageBytes - inside);
-    const SharedBytes* bytes = inode.find(page);
-    if (bytes == nullptr || bytes->empty()) {
-      if (inode.block_of(page).written()) return {};
-      bytes = &cache_->zero_page();
-    }
-    chain.append(inode.slice_of(*bytes, inside, part));
+    const SharedBytes bytes = inode.content(page);
+    if (bytes.empty() && inode.block_of(page).written()) return {};
+    chain.append(inode.slice_of(bytes.empty() ? cache_->zero_page() : bytes, inside, part));
     offset += part;
     length -= part;
   }
@@ -39,12 +36,9 @@ ByteChain Mount::try_load(Inode& inode, PageFaults& faults, std::int64_t offset,
     const std::int64_t page = offset / kPageBytes;
     const std::int64_t inside = offset % kPageBytes;
     const std::int64_t part = std::min(length, kPageBytes - inside);
-    const SharedBytes* bytes = inode.touch(page, faults.keeps_pages());
-    if (bytes == nullptr) {
-      bytes = map_cached(inode, faults, page);
-      if (bytes == nullptr) return {};
-    }
-    chain.append(inode.slice_of(*bytes, inside, part));
+    if (!inode.touch(page, faults.keeps_pages()) && !map_cached(inode, faults, page)) return {};
+    const SharedBytes bytes = inode.content(page);
+    chain.append(inode.slice_of(bytes.empty() ? cache_->zero_page() : bytes, inside, part));
     offset += part;
     length -= part;
     ++touched;
@@ -53,15 +47,13 @@ ByteChain Mount::try_load(Inode& inode, PageFaults& faults, std::int64_t offset,
   return chain;
 }
 
-// A read fault on a page that is not mapped. Null if it has to be read. A hole's page is not put
+// A read fault on a page that is not mapped. False if it has to be read. A hole's page is not put
 // into the cache, as Linux does: it takes no memory and is no fault.
-const SharedBytes* Mount::map_cached(Inode& inode, PageFaults& faults, std::int64_t page) {
-  if (!inode.resident(page)) {
-    return inode.block_of(page).written() ? nullptr : &cache_->zero_page();
-  }
+bool Mount::map_cached(Inode& inode, PageFaults& faults, std::int64_t page) {
+  if (!inode.resident(page)) return !inode.block_of(page).written();
   ++cache_->faults().minor;
   use_mark(inode, faults, page);
-  if (!inode.resident(page)) return nullptr;  // Reclaimed for what is read ahead.
+  if (!inode.resident(page)) return false;  // Reclaimed for what is read ahead.
   // A marked page takes a fault of its own, so that its use is seen.
   const PageRange around = PageFaults::around(page);
   const bool young = faults.keeps_pages();
@@ -73,7 +65,7 @@ const SharedBytes* Mount::map_cached(Inode& inode, PageFaults& faults, std::int6
     first = part.end + 1;
   }
   faults.mapped(mapped);
-  return inode.find(page);
+  return true;
 }
 
 // A page that is cached or on its way is touched through a mapping.
@@ -166,7 +158,7 @@ Task<Result<void>> Mount::lock_pages(Inode& inode, Worker& worker, PageFaults& f
 Task<Result<void>> Mount::populate(Inode& inode, Worker& worker, PageFaults& faults,
                                    PageRange range) {
   for (std::int64_t page = range.first; page < range.end; ++page) {
-    if (inode.mapped(page) || map_cached(inode, faults, page) != nullptr) continue;
+    if (inode.mapped(page) || map_cached(inode, faults, page)) continue;
     Result<void> in = co_await fault_in(inode, worker, faults, page);
     if (!in) co_return in;
   }
@@ -323,7 +315,8 @@ void Mount::start_read(Inode& inode, PageRange range, std::int64_t block) {
   const std::int64_t pages = range.end - range.first;
   cache_->faults().pages_read += pages;
   reserve(range);
-  const PageReadCommand::Read command{.offset = block * kPageBytes, .length = pages * kPageBytes};
+  const PageReadCommand::Read command{
+      .offset = block * kPageBytes, .length = pages * kPageBytes, .paged = true};
   path_.submit(std::make_unique<PageReadCommand>(*this, inode, read, command));
 }
 
@@ -332,7 +325,7 @@ void Mount::insert_read(Inode& inode, std::int64_t page, SharedBytes content) {
   const std::int64_t valid = inode.size - page * kPageBytes;
   ENSURE(valid > 0);
   if (valid < kPageBytes) {
-    content = SharedBytes::copy_of(content.span());
+    content = SharedBytes::copy_of(inode.slice_of(content, 0, kPageBytes).span());
     std::memset(content.writable().data() + valid, 0, read_size(kPageBytes - valid));
   }
   inode.insert(page, std::move(content));

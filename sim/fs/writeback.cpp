@@ -47,7 +47,8 @@ void Mount::log_pages(Inode& inode, std::int64_t first, std::vector<SharedBytes>
     const std::int64_t block = inode.block_of(start).block();
     std::vector<SharedBytes> together;
     for (; page < first + count && inode.block_of(page).block() == block + (page - start); ++page) {
-      together.push_back(std::move(pages[static_cast<std::size_t>(page - first)]));
+      together.push_back(
+          inode.slice_of(pages[static_cast<std::size_t>(page - first)], 0, kPageBytes));
     }
     cache_->begin_writeback(inode, start, page - start);
     journal_.log_pages(inode, start, block, std::move(together));
@@ -79,8 +80,10 @@ void Mount::submit_pages(Inode& inode, std::int64_t first, std::vector<SharedByt
     } else {
       ++parts->remaining;
     }
-    PageWrite::Write write{
-        .offset = block * kPageBytes, .bytes = std::move(bytes), .urgency = urgency_of(whom)};
+    PageWrite::Write write{.offset = block * kPageBytes,
+                           .bytes = std::move(bytes),
+                           .urgency = urgency_of(whom),
+                           .paged = true};
     path_.submit(
         std::make_unique<PageWrite>(*this, inode, PageRange{start, page}, parts, std::move(write)));
   }

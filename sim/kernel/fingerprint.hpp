@@ -5,6 +5,7 @@
 //
 //   fingerprint     hash of all events; ring of the latest ones
 //   kernel          queue, clock, run loop
+//   page_codec      the compression of a batch of pages
 //   page_packer     the compact form of old pages in caches and on disks
 //   quantile_table  times drawn from a table of quantiles
 //   triggers        "at the n-th occurrence of this event, run that"

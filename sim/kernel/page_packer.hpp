@@ -1,7 +1,6 @@
 // Keeps the pages of all page caches and disks of a simulation in little memory.
 //
-// Packing replaces each part of a generated message body with a descriptor: its first word and its
-// length. The rest, mostly record headers and index entries, is compressed in batches of pages.
+// Consecutive pages are compressed in batches (page_codec.hpp).
 // Equal pages that are packed at about the same time share one packed form, so a page in a master's
 // cache, on its disk and at its slave is kept once.
 //
@@ -15,9 +14,7 @@
 #include <vector>
 
 #include "engine/types/bytes.hpp"
-
-struct libdeflate_compressor;
-struct libdeflate_decompressor;
+#include "sim/kernel/page_codec.hpp"
 
 namespace drydock::sim {
 
@@ -33,15 +30,15 @@ class PagePacker {
   // Callers collect this many pages for a call of `pack`.
   static constexpr std::size_t kPagesAtOnce = 256;
 
-  // A packed page is a slice of one byte of its batch.
+  // A packed page is a slice of one byte of its batch. The offset of that byte is its number there.
   static bool is_packed(const SharedBytes& page) { return page.size() == 1; }
 
   // Replaces each page of kPageSize bytes with its packed form, and leaves other values alone.
+  // The pages must be distinct objects, and compress best if they follow each other in a file.
   void pack(std::span<SharedBytes* const> pages);
   // Returns the bytes of a packed page, in a block of their own.
-  SharedBytes unpack(const SharedBytes& page);
-  // Like `unpack`, and records the page's hash, so that packing the same bytes reuses `page`.
-  SharedBytes unpack_for_storing(const SharedBytes& page);
+  SharedBytes unpack(const SharedBytes& page, std::size_t offset = 0,
+                     std::size_t length = kPageSize);
 
  private:
   struct Known {
@@ -54,27 +51,20 @@ class PagePacker {
   };
   struct OpenBatch {
     SharedBytes packed;  // One of its pages.
-    std::vector<std::byte> stripped;
-  };
-  struct FreeCodec {
-    void operator()(libdeflate_compressor* compressor) const;
-    void operator()(libdeflate_decompressor* decompressor) const;
+    PageCodec::Outline outline;
   };
 
   Known& known_at(const std::array<std::uint64_t, 2>& hash);
   void finish_batch();
-  const std::vector<std::byte>& open(const SharedBytes& page);
+  const PageCodec::Outline& open(const SharedBytes& page);
 
   std::vector<Known> known_;  // A two-way cache, allocated by the first `pack`.
-  // The batch that is being built: its pages, and their bytes without bodies.
+  // The batch that is being built: its pages, and their bytes.
   std::vector<Pending> pending_;
-  std::vector<std::uint16_t> starts_;
-  std::vector<std::byte> stripped_;
-  std::vector<std::byte> compressed_;
+  std::vector<std::byte> bytes_;
   std::array<OpenBatch, 32> open_;  // The batches that were decompressed last.
   std::size_t next_open_ = 0;
-  std::unique_ptr<libdeflate_compressor, FreeCodec> compressor_;
-  std::unique_ptr<libdeflate_decompressor, FreeCodec> decompressor_;
+  std::unique_ptr<PageCodec> codec_;
 };
 
 }  // namespace drydock::sim

@@ -27,8 +27,8 @@ CachedFile::Chunk& CachedFile::make_chunk(std::int64_t page) {
 }
 
 void CachedFile::insert(std::int64_t page, SharedBytes bytes) {
-  ENSURE(bytes.size() == static_cast<std::size_t>(kPageBytes));
-  SharedBytes& entry = make_chunk(page).bytes[index_of(page)];
+  ENSURE(bytes.size() == static_cast<std::size_t>(kPageBytes) || PagePacker::is_packed(bytes));
+  SharedBytes& entry = make_chunk(page).slots.edit(index_of(page)).bytes;
   ENSURE(entry.empty());
   entry = std::move(bytes);
   if (domain_ != nullptr) domain_->added(*this, page);
@@ -36,15 +36,10 @@ void CachedFile::insert(std::int64_t page, SharedBytes bytes) {
 }
 
 SharedBytes CachedFile::own_copy(const SharedBytes& block) const {
-  return PagePacker::is_packed(block) ? cache_.kernel().page_packer().unpack(block)
-                                      : SharedBytes::copy_of(block.span());
+  return PagePacker::is_packed(block) ? packer().unpack(block) : SharedBytes::copy_of(block.span());
 }
 
-SharedBytes CachedFile::bytes_to_write(std::int64_t page) {
-  const SharedBytes& block = *find(page);
-  if (!PagePacker::is_packed(block)) return block;
-  return cache_.kernel().page_packer().unpack_for_storing(block);
-}
+PagePacker& CachedFile::packer() const { return cache_.kernel().page_packer(); }
 
 template <class Words>
 std::int64_t CachedFile::first_set(const Words& words, std::int64_t from) {
@@ -160,7 +155,7 @@ void CachedFile::evict(std::int64_t page) {
 void CachedFile::clear(Chunk& chunk, std::int64_t page) {
   const std::size_t index = index_of(page);
   if (domain_ != nullptr && chunk.lists != nullptr) {
-    if (!chunk.bytes[index].empty()) domain_->removed(*this, page);
+    if (chunk.slots.has(index)) domain_->removed(*this, page);
     chunk.lists->stamps[index] = 0;  // Nobody will ask when it was evicted.
   }
   release(chunk, index);
@@ -168,7 +163,7 @@ void CachedFile::clear(Chunk& chunk, std::int64_t page) {
 
 void CachedFile::release(Chunk& chunk, std::size_t index) {
   const std::uint64_t others = ~(std::uint64_t{1} << (index % 64));
-  chunk.bytes[index] = SharedBytes();
+  chunk.slots.edit(index).bytes = SharedBytes();
   chunk.mapped[index / 64] &= others;
   chunk.young[index / 64] &= others;
   chunk.ahead[index / 64] &= others;
@@ -193,7 +188,7 @@ CachedFile::PageState CachedFile::state_of(std::int64_t page) const {
   const auto has = [index](const Bits& bits) {
     return (bits[index / 64] >> (index % 64) & 1) != 0;
   };
-  PageState state{.resident = !chunk->bytes[index].empty(),
+  PageState state{.resident = chunk->slots.has(index),
                   .dirty = has(chunk->dirty),
                   .writeback = has(chunk->writeback),
                   .mapped = has(chunk->mapped),
@@ -214,7 +209,7 @@ std::int64_t CachedFile::map_resident(PageRange range, bool young) {
     if (chunk == nullptr) return count;  // The caller's ranges lie inside one chunk.
     const std::size_t index = index_of(page);
     const std::uint64_t bit = std::uint64_t{1} << (index % 64);
-    if (chunk->bytes[index].empty() || (chunk->mapped[index / 64] & bit) != 0) continue;
+    if (!chunk->slots.has(index) || (chunk->mapped[index / 64] & bit) != 0) continue;
     chunk->mapped[index / 64] |= bit;
     if (young) chunk->young[index / 64] |= bit;
     ++count;

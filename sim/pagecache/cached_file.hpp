@@ -38,12 +38,11 @@
 // was reached that way since somebody looked. All mappings of a file share these two bits: Linux
 // has them per page table.
 //
-// States are kept as bits, in chunks of 512 pages, and not as runs of pages of one state. Of the 29
-// bytes of a page 24 name its block, which a run would have to name, too: every page has bytes of
-// its own (or shares those of an equal page), and is copied and evicted alone. The states are 5
-// bits, and what reclaim knows 4.4 bytes, of a page: no more than that could be saved, and stores
-// and faults would have to search for their run. Drawback: a page that is alone in its chunk costs
-// 15 KiB. (`tools/bench storage`, dirty-pages and dirty-runs.)
+// States are kept as bits, in chunks of 512 pages, and not as runs of pages of one state. The
+// states take 5 bits of a page, and what reclaim knows 4.4 bytes: little could be saved, and stores
+// and faults would have to search for their run. The 16 bytes that name a page's block are folded
+// into runs once the pages are packed. A page that is alone in its chunk costs 11 KiB.
+// (`tools/bench storage`, dirty-pages and dirty-runs.)
 //
 // Invariants:
 //   - A page under writeback is not written a second time until that writeback has ended.
@@ -61,7 +60,7 @@
 #include "engine/runtime/waiter.hpp"
 #include "engine/types/bytes.hpp"
 #include "engine/types/wait_place.hpp"
-#include "sim/disk/sparse_table.hpp"
+#include "sim/disk/page_slots.hpp"
 #include "sim/kernel/page_packer.hpp"
 #include "sim/pagecache/error_sequence.hpp"
 #include "sim/pagecache/page_list.hpp"
@@ -118,20 +117,23 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   // block may be packed; `slice_of` returns its bytes.
   SharedBytes* find(std::int64_t page) {
     Chunk* const chunk = chunk_of(page);
-    return chunk == nullptr ? nullptr : &chunk->bytes[index_of(page)];
+    return chunk == nullptr ? nullptr : &chunk->slots.edit(index_of(page)).bytes;
+  }
+  // Returns the same block for reading, and leaves its chunk folded.
+  SharedBytes content(std::int64_t page) const {
+    const Chunk* const chunk = chunk_of(page);
+    return chunk == nullptr ? SharedBytes() : chunk->slots.bytes(index_of(page));
   }
   SharedBytes slice_of(const SharedBytes& block, std::int64_t offset, std::int64_t length) const {
     const auto from = static_cast<std::size_t>(offset);
     const auto size = static_cast<std::size_t>(length);
     if (PagePacker::is_packed(block)) [[unlikely]]
-      return own_copy(block).slice(from, size);
+      return packer().unpack(block, from, size);
     return block.slice(from, size);
   }
-  // Returns all bytes of a resident page, for its writeback.
-  SharedBytes bytes_to_write(std::int64_t page);
-  bool resident(std::int64_t page) {
-    const SharedBytes* const bytes = find(page);
-    return bytes != nullptr && !bytes->empty();
+  bool resident(std::int64_t page) const {
+    const Chunk* const chunk = chunk_of(page);
+    return chunk != nullptr && chunk->slots.has(index_of(page));
   }
   bool dirty(std::int64_t page) const { return test(page, &Chunk::dirty); }
   bool under_writeback(std::int64_t page) const { return test(page, &Chunk::writeback); }
@@ -150,22 +152,22 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
     const std::size_t index = index_of(page);
     if ((chunk->dirty[index / 64] >> (index % 64) & 1) == 0) return nullptr;
     chunk->young[index / 64] |= std::uint64_t{1} << (index % 64);
-    SharedBytes& bytes = chunk->bytes[index];
+    SharedBytes& bytes = chunk->slots.edit(index).bytes;
     if (!bytes.sole_holder() || PagePacker::is_packed(bytes)) [[unlikely]]
       bytes = own_copy(bytes);
     return bytes.writable().data();
   }
 
-  // An access through a mapping: the page's block, now young (unless the mapping's accesses do not
-  // count); null if it takes a fault.
-  const SharedBytes* touch(std::int64_t page, bool young) {
+  // An access through a mapping: the page is now young (unless the mapping's accesses do not
+  // count); false if it takes a fault.
+  bool touch(std::int64_t page, bool young) {
     Chunk* const chunk = chunk_of(page);
-    if (chunk == nullptr) return nullptr;
+    if (chunk == nullptr) return false;
     const std::size_t index = index_of(page);
     const std::uint64_t bit = std::uint64_t{1} << (index % 64);
-    if ((chunk->mapped[index / 64] & bit) == 0) return nullptr;
+    if ((chunk->mapped[index / 64] & bit) == 0) return false;
     if (young) chunk->young[index / 64] |= bit;
-    return &chunk->bytes[index];
+    return true;
   }
   bool mapped(std::int64_t page) const { return test(page, &Chunk::mapped); }
   // Maps the resident pages of the range; the number of those that were not mapped. `young`: as the
@@ -235,7 +237,8 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
  private:
   friend class MemoryDomain;
   friend class PageCache;
-  static constexpr std::int64_t kChunk = 512;
+  friend class PagePacking;
+  static constexpr std::int64_t kChunk = PageSlots<>::kCount;
   using Bits = std::array<std::uint64_t, kChunk / 64>;
   // What reclaim knows of a chunk's pages: see MemoryDomain. Only where memory has a size.
   struct Lists {
@@ -247,7 +250,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
     Bits aside{};
   };
   struct Chunk {
-    std::array<SharedBytes, kChunk> bytes;
+    PageSlots<> slots;
     Bits dirty{};
     Bits young{};
     Bits mapped{};
@@ -264,6 +267,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   }
   // Returns the bytes of a block, which may be packed, in a new block.
   SharedBytes own_copy(const SharedBytes& block) const;
+  PagePacker& packer() const;
   Chunk& make_chunk(std::int64_t page);
   // The page's block goes, and what was known of it.
   void clear(Chunk& chunk, std::int64_t page);

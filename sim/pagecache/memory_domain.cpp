@@ -162,7 +162,7 @@ CachedFile* MemoryDomain::file_of(const PageList::Place& place) const {
   const CachedFile::Chunk* const chunk = file->chunk_of(place.page);
   if (chunk == nullptr || chunk->lists == nullptr) return nullptr;
   const std::size_t index = CachedFile::index_of(place.page);
-  const bool here = !chunk->bytes[index].empty() && chunk->lists->stamps[index] == place.stamp;
+  const bool here = chunk->slots.has(index) && chunk->lists->stamps[index] == place.stamp;
   return here ? file : nullptr;
 }
 
@@ -263,7 +263,7 @@ void MemoryDomain::accessed(CachedFile& file, PageRange range) {
   for (std::int64_t page = range.first; page < range.end; ++page) {
     CachedFile::Chunk* const chunk = file.chunk_of(page);
     const std::size_t index = CachedFile::index_of(page);
-    if (chunk == nullptr || chunk->lists == nullptr || chunk->bytes[index].empty()) continue;
+    if (chunk == nullptr || chunk->lists == nullptr || !chunk->slots.has(index)) continue;
     CachedFile::Lists& lists = *chunk->lists;
     const bool candidate = lists.stamps[index] != 0 && !test(lists.active, index);
     if (candidate && test_and_clear(lists.referenced, index)) {

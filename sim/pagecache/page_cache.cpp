@@ -102,16 +102,17 @@ PageCache::Started PageCache::start(CachedFile& file, PageRange range, WrittenFo
       continue;
     }
     const std::int64_t first = page;
-    std::vector<SharedBytes> snapshot;
     const std::int64_t most = std::min(options_.command_bytes / kPageBytes, pages_max);
     const std::int64_t run_end = std::min(range.end, first + most);
     for (; page < run_end && file.dirty(page) && !file.under_writeback(page); ++page) {
-      snapshot.push_back(file.bytes_to_write(page));
       file.clear_dirty(page);
-      packing_.written(file, page);
       file.set_writeback(page);
     }
     const std::int64_t count = page - first;
+    packing_.written(file, {first, page});
+    std::vector<SharedBytes> snapshot;
+    snapshot.reserve(static_cast<std::size_t>(count));
+    for (std::int64_t each = first; each < page; ++each) snapshot.push_back(file.content(each));
     pages_max -= count;
     started.pages += count;
     started.end = page;

@@ -1,5 +1,6 @@
 #include "sim/pagecache/page_packing.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "sim/pagecache/cached_file.hpp"
@@ -11,9 +12,11 @@ void PagePacking::inserted(CachedFile& file, std::int64_t page) {
   if (inserted_.size() > PagePacker::kPagesBeforePacking) pack_oldest(inserted_, Dirty::packed);
 }
 
-void PagePacking::written(CachedFile& file, std::int64_t page) {
+void PagePacking::written(CachedFile& file, PageRange range) {
+  constexpr std::int64_t kLongWritePages = 16;
   if (!started_) return;
-  written_.push_back({&file, page});
+  if (range.end - range.first >= kLongWritePages) return pack(file, range);
+  for (std::int64_t page = range.first; page < range.end; ++page) written_.push_back({&file, page});
   if (written_.size() > PagePacker::kRecentPages) pack_oldest(written_, Dirty::skipped);
 }
 
@@ -26,13 +29,33 @@ void PagePacking::forget(const CachedFile& file) {
 
 void PagePacking::pack_oldest(std::deque<Page>& pages, Dirty dirty) {
   started_ = true;
-  std::vector<SharedBytes*> blocks;
+  std::vector<std::pair<CachedFile*, PageRange>> runs;  // The pages of several files take turns.
   for (std::size_t i = 0; i < PagePacker::kPagesAtOnce; ++i, pages.pop_front()) {
-    const auto [file, number] = pages.front();
-    if (dirty == Dirty::skipped && file->dirty(number)) continue;
-    if (SharedBytes* const block = file->find(number)) blocks.push_back(block);
+    const Page page = pages.front();
+    if (dirty == Dirty::skipped && page.file->dirty(page.number)) continue;
+    const auto run = std::ranges::find_if(runs, [page](const auto& each) {
+      return each.first == page.file && each.second.end == page.number;
+    });
+    if (run == runs.end()) {
+      runs.emplace_back(page.file, PageRange{page.number, page.number + 1});
+    } else {
+      ++run->second.end;
+    }
+  }
+  for (const auto& [file, range] : runs) pack(*file, range);
+}
+
+void PagePacking::pack(CachedFile& file, PageRange range) {
+  std::vector<SharedBytes*> blocks;
+  for (std::int64_t page = range.first; page < range.end; ++page) {
+    if (file.content(page).size() == PagePacker::kPageSize) blocks.push_back(file.find(page));
   }
   packer_.pack(blocks);
+  // Most files are written and read from front to back, so a chunk is folded after its last page.
+  for (std::int64_t page = range.first | (CachedFile::kChunk - 1); page < range.end;
+       page += CachedFile::kChunk) {
+    if (CachedFile::Chunk* const chunk = file.chunk_of(page)) chunk->slots.fold();
+  }
 }
 
 }  // namespace drydock::sim

@@ -2,13 +2,15 @@
 // simulator's memory, and is not part of the model.
 //
 // A page is packed when many others have been inserted after it, or soon after its writeback unless
-// it is dirty again by then. A store unpacks it. A read does not.
+// it is dirty again by then. A long write is packed before it goes to the disk. A store unpacks a
+// page. A read does not.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 
 #include "sim/kernel/page_packer.hpp"
+#include "sim/pagecache/page_range.hpp"
 
 namespace drydock::sim {
 
@@ -19,7 +21,7 @@ class PagePacking {
   explicit PagePacking(PagePacker& packer) : packer_(packer) {}
 
   void inserted(CachedFile& file, std::int64_t page);
-  void written(CachedFile& file, std::int64_t page);
+  void written(CachedFile& file, PageRange range);
   // Must be called before the file is destroyed.
   void forget(const CachedFile& file);
 
@@ -30,6 +32,7 @@ class PagePacking {
   };
   enum class Dirty : std::uint8_t { packed, skipped };
 
+  void pack(CachedFile& file, PageRange range);
   void pack_oldest(std::deque<Page>& pages, Dirty dirty);
 
   PagePacker& packer_;

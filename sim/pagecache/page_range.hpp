@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "sim/disk/sparse_table.hpp"
+#include "sim/disk/page_slots.hpp"
 
 namespace drydock::sim {
 

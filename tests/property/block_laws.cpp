@@ -20,6 +20,7 @@
 
 #include "sim/disk/block_store.hpp"
 #include "sim/fs/block_allocator.hpp"
+#include "sim/fs/extent_map.hpp"
 
 namespace drydock::test::block_laws_test {
 namespace {
@@ -134,29 +135,33 @@ RC_GTEST_PROP(BlockLaws, TheBlockMapOfAFileIsOneOfItsPages, ()) {
 
 // --- 3.
 
-RC_GTEST_PROP(BlockLaws, TheSparseTableIsAMap, ()) {
-  sim::SparseTable<int> table;
-  std::map<std::int64_t, int> model;
-  const auto indices =
-      *rc::gen::container<std::vector<std::int64_t>>(inRange<std::int64_t>(0, 3000));
-  int value = 0;
-  for (const std::int64_t index : indices) {
-    table.at(index) = ++value;
-    model[index] = value;
+RC_GTEST_PROP(BlockLaws, TheExtentMapEqualsATableOfPages, ()) {
+  sim::ExtentMap map;
+  std::vector<sim::BlockRef> model(80);
+  for (int step = *inRange(0, 60); step > 0; --step) {
+    const auto page = *inRange<std::int64_t>(0, 70);
+    const auto count = *inRange<std::int64_t>(1, 10);
+    const std::span pages(model.begin() + page, model.begin() + page + count);
+    if (std::ranges::all_of(pages, &sim::BlockRef::hole)) {
+      std::int64_t block = page + 100 * *inRange<std::int64_t>(1, 3);
+      map.map(page, count, block);
+      for (sim::BlockRef& each : pages) each = sim::BlockRef::unwritten(block++);
+    } else if (std::ranges::none_of(pages, &sim::BlockRef::hole)) {
+      map.mark_written(page, count);
+      for (sim::BlockRef& each : pages) each.mark_written();
+    } else if (count % 4 == 0) {
+      map.truncate(page);
+      std::fill(model.begin() + page, model.end(), sim::BlockRef());
+    }
   }
-  const std::int64_t cut = *inRange<std::int64_t>(0, 3000);
-  table.release_chunks_from(cut);
-  constexpr std::int64_t kChunk = sim::SparseTable<int>::kChunk;
-  model.erase(model.lower_bound((cut + kChunk - 1) / kChunk * kChunk), model.end());
-  const sim::SparseTable<int> copy = table;
-  for (std::int64_t index = 0; index < 3000; ++index) {
-    const int* const entry = copy.find(index);
-    const auto expected = model.find(index);
-    RC_ASSERT((entry == nullptr ? 0 : *entry) == (expected == model.end() ? 0 : expected->second));
+  int runs = 0;
+  for (std::size_t page = 0; page < model.size(); ++page) {
+    const sim::BlockRef found = map.at(static_cast<std::int64_t>(page));
+    RC_ASSERT(found.block() == model[page].block() && found.written() == model[page].written());
+    runs += !found.hole() && (page == 0 || !found.follows(model[page - 1]));
   }
-  std::int64_t visited = 0;
-  table.for_each_from(0, [&visited](std::int64_t, int& entry) { visited += entry != 0 ? 1 : 0; });
-  RC_ASSERT(visited == static_cast<std::int64_t>(model.size()));
+  map.for_each_from(0, [&runs](std::int64_t, std::int64_t, sim::BlockRef) { --runs; });
+  RC_ASSERT(runs == 0);
 }
 
 // --- 4.

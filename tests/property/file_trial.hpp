@@ -499,9 +499,8 @@ class Trial {
     std::int64_t free = blocks - blocks / (image.kind() == sim::FsKind::xfs ? 20 : 50);
     for (auto& [number, record] : image.metadata().inodes()) {
       free -= std::ssize(record.own_blocks);
-      record.blocks.for_each_from(0, [&free](std::int64_t, const sim::BlockRef& ref) {
-        if (!ref.hole()) --free;
-      });
+      record.blocks.for_each_from(
+          0, [&free](std::int64_t, std::int64_t count, sim::BlockRef) { free -= count; });
     }
     const std::int64_t told = world_->free_bytes() / 4096;
     if (told == free) return "";

@@ -56,6 +56,69 @@ TEST(PagePacker, UnpackingReturnsTheSameBytes) {
   }
 }
 
+// Returns records of one size, whose headers have constant bytes and a counter.
+SharedBytes regular_log(std::size_t pages, std::size_t header, std::size_t body) {
+  std::vector<std::byte> log;
+  for (std::uint64_t key = 1; log.size() < pages * kPage; ++key) {
+    for (std::size_t i = 0; i < header; ++i)
+      log.push_back(static_cast<std::byte>(i < 4 ? key * 1'237 >> 8 * i : i * i));
+    for (std::size_t i = 0; i < body; ++i)
+      log.push_back(static_cast<std::byte>((key + i / 8 * kBodyStep) >> i % 8 * 8));
+  }
+  return SharedBytes::copy_of(std::span(log).first(pages * kPage));
+}
+
+TEST(PagePacker, ATableTakesAFewBytesPerRowAndAnyPartOfItCanBeRead) {
+  const std::array<std::pair<std::size_t, std::size_t>, 3> shapes = {
+      {{213, 1'024}, {190, 101}, {20, 0}}};
+  for (const auto& [header, body] : shapes) {
+    PagePacker packer;
+    const SharedBytes log = regular_log(128, header, body);
+    const std::size_t before = pool_bytes_in_use();
+    const std::vector<SharedBytes> pages = packed_pages(packer, log);
+    EXPECT_LT(pool_bytes_in_use() - before, 8 * log.size() / (header + body)) << header;
+    RandomStream stream(header, "parts");
+    for (int i = 0; i < 2'000; ++i) {
+      const std::size_t page = stream.below(pages.size());
+      const std::size_t offset = stream.below(kPage);
+      const std::size_t length = 1 + stream.below(kPage - offset);
+      ASSERT_TRUE(std::ranges::equal(packer.unpack(pages[page], offset, length).span(),
+                                     log.span().subspan(page * kPage + offset, length)));
+    }
+  }
+}
+
+TEST(PageSlots, FoldingKeepsEverySlotAndItsOrigin) {
+  PagePacker packer;
+  std::vector<SharedBytes> pages = packed_pages(packer, regular_log(128, 213, 1'024));
+  pages[10] = pages[9];
+  pages[70] = pages[71] = SharedBytes::zeros(kPage);
+  pages.resize(sim::PageSlots<int>::kCount);
+  sim::PageSlots<int> slots;
+  for (std::size_t i = 0; i < pages.size(); ++i) slots.edit(i) = {pages[i], i < 100 ? 1 : 2};
+  slots.fold();
+  EXPECT_EQ(slots.runs(), 8U) << "runs begin at 0, 10, 11, 64, 70, 72, 100 and 128";
+  for (const bool unfolded : {false, true}) {
+    if (unfolded) slots.edit(0);
+    for (std::size_t i = 0; i < pages.size(); ++i) {
+      ASSERT_EQ(slots.bytes(i).data(), pages[i].data()) << i;
+      ASSERT_EQ(slots.has(i), i < 128);
+      ASSERT_EQ(slots.origin(i), i < 100 ? 1 : 2);
+    }
+  }
+}
+
+TEST(PagePacker, ADiskTakesAndReturnsPagesWithoutUnpackingThem) {
+  PagePacker packer;
+  const SharedBytes log = any_log(8, 250, 128);
+  ByteChain pages;
+  for (const SharedBytes& page : packed_pages(packer, log)) pages.append(page);
+  sim::BlockStore disk({.capacity_bytes = 1 << 20}, &packer);
+  disk.write_pages(kPage, pages, {}, sim::BlockStore::Landing::durable);
+  EXPECT_EQ(disk.read_pages(3 * kPage, kPage).pieces()[0].data(), pages.pieces()[2].data());
+  EXPECT_TRUE(std::ranges::equal(disk.read(kPage, 8 * kPage).flatten().span(), log.span()));
+}
+
 TEST(PagePacker, BodiesTakeAlmostNoMemoryAndEqualPagesNone) {
   PagePacker packer;
   const SharedBytes log = any_log(480, 0, 50'000);

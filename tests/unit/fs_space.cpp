@@ -37,9 +37,8 @@ std::int64_t counted_free_bytes(FileWorld& world) {
   std::int64_t free = image_of(world).data_end() - image_of(world).data_begin();
   for (auto& [number, record] : image_of(world).metadata().inodes()) {
     free -= std::ssize(record.own_blocks);
-    record.blocks.for_each_from(0, [&free](std::int64_t, const sim::BlockRef& ref) {
-      if (!ref.hole()) --free;
-    });
+    record.blocks.for_each_from(
+        0, [&free](std::int64_t, std::int64_t count, sim::BlockRef) { free -= count; });
   }
   return free * 4096 - pool_bytes(world);
 }

@@ -4,8 +4,10 @@
 #include <limits>
 
 #include "engine/types/random_stream.hpp"
+#include "reports/record/durations.hpp"
 #include "reports/record/final_store.hpp"
 #include "reports/record/history.hpp"
+#include "reports/record/numbers.hpp"
 
 namespace drydock::test::reports_packed_table_test {
 namespace {
@@ -98,6 +100,37 @@ TEST(PackedTable, KeepsEveryMemberOfAStoredCopy) {
   for (std::uint64_t i = 1; i < kRows; ++i) table.push_back({});
   EXPECT_EQ(table[0], copy);
   EXPECT_EQ(table[1], StoredCopy());
+}
+
+TEST(PackedTable, SkipsOnlySendsThatHadEnded) {
+  reports::History history;
+  for (std::int64_t i = 0; i < 40'000; ++i)
+    history.sends.push_back(
+        {.producer = 3, .invoked_ns = i, .completed_ns = i == 5'000 ? -1 : i + 1});
+  const auto first_since = [&history](std::int64_t time_ns) {
+    const reports::SendTimes first = *history.times_since(time_ns).begin();
+    EXPECT_EQ(first.producer, 3U);
+    EXPECT_EQ(first.completed_ns, first.invoked_ns + 1);
+    return first.invoked_ns;
+  };
+  // A chunk has 256 rows.
+  EXPECT_EQ(first_since(256), 0);
+  EXPECT_EQ(first_since(257), 256);
+  EXPECT_EQ(first_since(10'000), 5'000 / 256 * 256) << "an open send is never skipped";
+  history.sends.update(300, [](SendRecord& send) { send.completed_ns = 10'000; });
+  EXPECT_EQ(first_since(10'000), 256);
+}
+
+TEST(Durations, HaveTheQuantilesOfTheirValues) {
+  RandomStream stream(1, "durations");
+  reports::Durations durations;
+  std::vector<std::int64_t> values(333);
+  for (std::int64_t& value : values) {
+    value = stream.between(-2'000'000'000, 9'000'000'000);
+    durations.add(value);
+  }
+  for (int percent = 0; percent <= 100; ++percent)
+    EXPECT_EQ(durations.quantile(percent), reports::quantile(values, percent)) << percent;
 }
 
 }  // namespace

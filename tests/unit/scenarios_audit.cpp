@@ -66,9 +66,9 @@ TEST(Decoder, ReadsTheGoldenRecord) {
   EXPECT_EQ(record.queue_offset, 7);
   EXPECT_EQ(record.store_ms, 1'700'000'000'123);
   EXPECT_EQ(record.topic, "TopicTest");
-  EXPECT_EQ(property(record.properties, "KEYS"), "k1");
-  EXPECT_EQ(property(record.properties, "WAIT"), "true");
-  EXPECT_EQ(property(record.properties, "NONE"), "");
+  EXPECT_EQ(record.keys, "k1");
+  EXPECT_TRUE(record.properties.contains("WAIT\x01true"));
+  EXPECT_EQ(record.real_topic, "");
   EXPECT_TRUE(record.body_checksum_right);
 }
 

@@ -1,4 +1,4 @@
-// Converts a struct to bytes and back, for use within one process.
+// Converts a struct to bytes and back, for use within one process and its forked workers.
 //
 // The reports read every run many times, and parsing JSON each time would take longer than the run.
 // The members of a struct are found by the compiler, so a new member needs no change here. The

@@ -26,15 +26,18 @@ bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& opti
       options.jobs, options.limit, [&](std::uint64_t number, const WorkerPool::NextParts& next) {
         const auto [index, seed] = run_at(number);
         const scenarios::Cell& cell = experiment.cells[index];
-        return reports::run_to_json(
+        const reports::RunResult run =
             options.run ? options.run(cell, seed)
-                        : scenarios::run_one(experiment, cell, seed, options.verification, next));
+                        : scenarios::run_one(experiment, cell, seed, options.verification, next);
+        return packed_run(run) + (options.prepares_json ? reports::run_in_result_json(run) : "");
       });
   Progress progress(count);
   progress.remark(options.remark);
   return pool.run(count, [&](std::uint64_t number, const Answer& answer) {
     const auto [cell, seed] = run_at(number);
-    sink(cell, run_of(answer, seed));
+    std::string_view rest = answer.crashed ? std::string_view() : answer.text;
+    const reports::RunResult run = answer.crashed ? run_of(answer, seed) : take_packed_run(rest);
+    sink(cell, run, rest);
     progress.step();
   });
 }
@@ -49,8 +52,8 @@ Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& opt
   Batch batch{.result = unfinished_result(experiment)};
   RunSpool spool(cell_count);
   std::uint64_t finished = 0;
-  const RunSink keep = [&](std::size_t cell, const reports::RunResult& run) {
-    spool.add(cell, run);
+  const RunSink keep = [&](std::size_t cell, const reports::RunResult& run, std::string_view json) {
+    spool.add(cell, run, json);
     ++finished;
   };
   if (options.collect) {

@@ -10,8 +10,9 @@
 
 namespace drydock::cli {
 
-// Takes a finished run and the index of its cell.
-using RunSink = std::function<void(std::size_t cell, const reports::RunResult& run)>;
+// Takes a finished run and the index of its cell. `json` is its text in result.json, or empty.
+using RunSink =
+    std::function<void(std::size_t cell, const reports::RunResult& run, std::string_view json)>;
 
 struct BatchOptions {
   scenarios::SeedRange seeds;
@@ -24,6 +25,7 @@ struct BatchOptions {
   // If set, shards have made the runs. It passes those of the batch with `number` to the sink.
   std::function<void(std::size_t number, const RunSink&)> collect = {};
   std::size_t number = 0;
+  bool prepares_json = false;  // The workers also render their runs for result.json.
 };
 
 struct Batch {

@@ -11,7 +11,7 @@
 #include <stdexcept>
 
 #include "engine/linux/descriptor.hpp"
-#include "tools/batch/packing.hpp"
+#include "tools/batch/runs.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -21,19 +21,16 @@ class RunSpool::File {
  public:
   std::size_t size() const { return written_ + buffer_.size(); }
 
-  void append(const reports::RunResult& run) {
+  void append(std::string_view bytes) {
     constexpr std::size_t kBufferBytes = 1 << 20;
-    pack(run, buffer_);
+    buffer_ += bytes;
     if (buffer_.size() >= kBufferBytes && !failed_) flush();
   }
 
-  reports::RunResult read(const Entry& entry) const {
-    const std::string stored = entry.offset < written_ ? read_stored(entry) : "";
-    std::string_view bytes = stored;
-    if (entry.offset >= written_) bytes = std::string_view(buffer_).substr(entry.offset - written_);
-    reports::RunResult run;
-    unpack(bytes, run);
-    return run;
+  // Returns the bytes of one call of `append`.
+  std::string read(std::size_t offset, std::size_t length) const {
+    return offset < written_ ? read_stored({.offset = offset, .length = length})
+                             : buffer_.substr(offset - written_, length);
   }
 
  private:
@@ -79,25 +76,33 @@ class RunSpool::File {
 
   on_linux::OwnedDescriptor descriptor_;
   std::size_t written_ = 0;
-  std::string buffer_;  // It holds whole runs only.
+  std::string buffer_;
   bool failed_ = false;
 };
 
 RunSpool::RunSpool(std::size_t cells) : file_(std::make_shared<File>()), cells_(cells) {}
 
-void RunSpool::add(std::size_t cell, const reports::RunResult& run) {
-  const std::size_t offset = file_->size();
-  file_->append(run);
-  cells_[cell].push_back({run.seed, offset, file_->size() - offset});
+void RunSpool::add(std::size_t cell, const reports::RunResult& run, std::string_view json) {
+  const std::string bytes = packed_run(run);
+  cells_[cell].push_back({run.seed, file_->size(), bytes.size(), json.size()});
+  file_->append(bytes);
+  file_->append(json);
 }
 
 reports::RunList RunSpool::take(std::size_t cell) {
-  std::vector<Entry> entries = std::exchange(cells_[cell], {});
-  std::ranges::sort(entries, {}, &Entry::seed);
-  const std::size_t count = entries.size();
-  return {count, [file = file_, entries = std::move(entries)](std::size_t index) {
-            return file->read(entries[index]);
-          }};
+  const auto entries = std::make_shared<std::vector<Entry>>(std::exchange(cells_[cell], {}));
+  std::ranges::sort(*entries, {}, &Entry::seed);
+  const auto run = [file = file_, entries](std::size_t index) {
+    const Entry& entry = (*entries)[index];
+    const std::string stored = file->read(entry.offset, entry.length);
+    std::string_view bytes = stored;
+    return take_packed_run(bytes);
+  };
+  const auto json = [file = file_, entries](std::size_t index) {
+    const Entry& entry = (*entries)[index];
+    return file->read(entry.offset + entry.length, entry.json_length);
+  };
+  return {entries->size(), run, json};
 }
 
 }  // namespace drydock::cli

@@ -15,8 +15,8 @@ class RunSpool {
  public:
   explicit RunSpool(std::size_t cells);
 
-  // Runs may arrive in any order.
-  void add(std::size_t cell, const reports::RunResult& run);
+  // Runs may arrive in any order. `json` is the run's text in result.json, or empty.
+  void add(std::size_t cell, const reports::RunResult& run, std::string_view json = {});
   // Returns the cell's runs in the order of their seeds. The list may outlive this object.
   reports::RunList take(std::size_t cell);
 
@@ -26,6 +26,7 @@ class RunSpool {
     std::uint64_t seed = 0;
     std::size_t offset = 0;
     std::size_t length = 0;
+    std::size_t json_length = 0;  // That text follows the run.
   };
 
   std::shared_ptr<File> file_;

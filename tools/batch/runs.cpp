@@ -5,10 +5,10 @@
 #include <thread>
 
 #include "reports/expect/expect.hpp"
-#include "reports/render/json.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/world_sim/runner.hpp"
 #include "tools/batch/memory_limit.hpp"
+#include "tools/batch/packing.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/progress.hpp"
 
@@ -59,8 +59,20 @@ Duration limit_of(const std::optional<std::string>& limit, const scenarios::Phas
   return longest;
 }
 
+std::string packed_run(const reports::RunResult& run) {
+  std::string bytes;
+  pack(run, bytes);
+  return bytes;
+}
+
+reports::RunResult take_packed_run(std::string_view& bytes) {
+  reports::RunResult run;
+  unpack(bytes, run);
+  return run;
+}
+
 reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
-  if (!answer.crashed) return reports::run_from_json(answer.text);
+  if (std::string_view bytes = answer.text; !answer.crashed) return take_packed_run(bytes);
   reports::RunResult run;
   run.seed = seed;
   reports::give_up(run, answer.text, answer.cause);
@@ -76,9 +88,8 @@ std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment
                                          const std::optional<std::string>& limit) {
   const auto work = [&](std::uint64_t number, const WorkerPool::NextParts& next) {
     const WantedRun& run = wanted[number];
-    return reports::run_to_json(
-        scenarios::run_one(run.experiment == nullptr ? experiment : *run.experiment, *run.cell,
-                           run.seed, scenarios::Verification::none, next));
+    return packed_run(scenarios::run_one(run.experiment == nullptr ? experiment : *run.experiment,
+                                         *run.cell, run.seed, scenarios::Verification::none, next));
   };
   WorkerPool pool(jobs, limit_of(limit, experiment.drill.phases), work);
   std::vector<reports::RunResult> results(wanted.size());

@@ -39,4 +39,9 @@ std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment
                                          const std::vector<WantedRun>& wanted, int jobs,
                                          const std::optional<std::string>& limit);
 
+// Returns the form in which a worker passes a run to its parent (packing.hpp).
+std::string packed_run(const reports::RunResult& run);
+// Returns the run at the start of `bytes`, and advances `bytes` past it.
+reports::RunResult take_packed_run(std::string_view& bytes);
+
 }  // namespace drydock::cli

@@ -20,6 +20,9 @@
 #include "tools/support/interrupts.hpp"
 #include "tools/support/terminal.hpp"
 
+// Only the build that tools/optimise trains has this function.
+extern "C" [[gnu::weak]] void __gcov_dump();
+
 namespace drydock::cli {
 namespace {
 
@@ -127,6 +130,7 @@ void WorkerPool::serve(int in, int out) {
     if (!write_heading(out, {.length = text.size()})) break;
     if (!write_all(out, text.data(), text.size())) break;
   }
+  if (__gcov_dump != nullptr) __gcov_dump();
   ::_exit(0);
 }
 

@@ -174,7 +174,8 @@ LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& 
                          .limit = on_linux ? limit_on_linux(options, experiment)
                                            : limit_of(options.limit, experiment.drill.phases),
                          .verification = options.verify ? scenarios::Verification::side_by_side
-                                                        : scenarios::Verification::none};
+                                                        : scenarios::Verification::none,
+                         .prepares_json = options.out || options.json};
   return drill;
 }
 

@@ -54,7 +54,8 @@ void write_shard(const std::vector<DealtBatch>& batches, const Shard& shard) {
     const DealtBatch& batch = batches[number];
     const Hand hand(batch, shard.number - 1, shard.count);
     const auto run_at = [&](std::uint64_t i) { return batch.run_at(hand.first + i * hand.step); };
-    const auto write = [&](std::size_t cell, const reports::RunResult& run) {
+    const auto write = [&](std::size_t cell, const reports::RunResult& run,
+                           std::string_view /*json*/) {
       file << fmt::format("{} {} {}\n", number, cell, reports::run_to_json(run));
       check();
       shard.progress(++finished);
@@ -98,7 +99,7 @@ class ShardFiles {
       const std::uint64_t index = cell * batch.seeds() + seed_index;
       if (index % hand.step != hand.first || seen[index / hand.step]) refuse(shard);
       seen[index / hand.step] = true;
-      sink(cell, run);
+      sink(cell, run, {});
       offsets_[shard] = file.tellg();
     }
   }

@@ -62,6 +62,7 @@ MainJob load_main_job(const ClusterOptions& options, const scenarios::ClusterSpe
 BatchOptions ungated_options(BatchOptions options) {
   options.seeds.last = options.seeds.first + std::min(options.seeds.count(), kUngatedSeeds) - 1;
   options.remark = "further faults";
+  options.prepares_json = false;
   ++options.number;
   return options;
 }

@@ -39,7 +39,7 @@ const char* shown(PropertyChecksum checksum) {
 
 void print_message(const LogPiece& piece) {
   const scenarios::DecodedRecord& record = piece.record;
-  const std::string key = printable(std::string(scenarios::property(record.properties, "KEYS")));
+  const std::string key = printable(std::string(record.keys));
   std::printf("%20lld %10lld %s %d %lld %s %s%s\n", static_cast<long long>(piece.offset),
               static_cast<long long>(piece.bytes), word(record.topic).c_str(), record.queue_id,
               static_cast<long long>(record.queue_offset), text_of_time(record.store_ms).c_str(),

@@ -34,7 +34,11 @@ Wishes wishes_of(std::string_view properties) {
   PropertyReader reader(properties);
   Property property;
   while (reader.next(property)) {
-    if (property.name == property::kDelay) {
+    if (property.name == property::kWait) {
+      wishes.wait_store_ok = property.value != "false";
+    } else if (property.name == property::kUniqueKey) {
+      wishes.has_unique_key = true;
+    } else if (property.name == property::kDelay) {
       wishes.delay_level = parse_decimal<std::int32_t>(property.value).value_or(0);
     } else if (property.name == property::kTransactionPrepared) {
       wishes.transaction = property.value == "true";
@@ -135,7 +139,7 @@ Task<void> SendProcessor::process(std::shared_ptr<ServerConnection> connection,
     refuse(*connection, request, refusal);
     co_return;
   }
-  IncomingMessage message = to_message(request, header, queue_id, connection->peer());
+  IncomingMessage message = to_message(request, header, wishes, queue_id, connection->peer());
   refusal = redirect(request, header, wishes, message);
   if (refusal.refused()) {
     refuse(*connection, request, refusal);
@@ -264,11 +268,11 @@ SendProcessor::Refusal SendProcessor::redirect_if_dead(const RemotingCommand& re
 }
 
 IncomingMessage SendProcessor::to_message(const RemotingCommand& request,
-                                          const SendMessageHeader& header, std::int32_t queue_id,
-                                          Endpoint born_host) {
+                                          const SendMessageHeader& header, const Wishes& wishes,
+                                          std::int32_t queue_id, Endpoint born_host) {
   IncomingMessage message;
   message.topic = share(request, header.topic);
-  message.properties = stored_properties(header);
+  message.properties = stored_properties(header, wishes);
   message.body = request.body;
   message.queue_id = queue_id;
   message.flag = header.flag;
@@ -276,18 +280,19 @@ IncomingMessage SendProcessor::to_message(const RemotingCommand& request,
   message.born_ms = header.born_timestamp_ms;
   message.born_host = born_host;
   message.reconsume_times = header.reconsume_times;
-  message.wait_store_ok = find_property(header.properties, property::kWait) != "false";
+  message.wait_store_ok = wishes.wait_store_ok;
   return message;
 }
 
-SharedBytes SendProcessor::stored_properties(const SendMessageHeader& header) {
+SharedBytes SendProcessor::stored_properties(const SendMessageHeader& header,
+                                             const Wishes& wishes) {
   std::array<Property, 4> added;
   std::size_t count = 0;
   added[count++] = {property::kRegion, "DefaultRegion"};
   added[count++] = {property::kTraceOn, "true"};
   added[count++] = {property::kCluster, configuration_.broker_cluster_name};
   MessageIdText unique_key;
-  if (find_property(header.properties, property::kUniqueKey).empty()) {
+  if (!wishes.has_unique_key) {
     const UniqueKey key{.address = store_.store_host().address,
                         .process = static_cast<std::int16_t>(context_.scope.process().id().value()),
                         .made = context_.clock.wall_now(),

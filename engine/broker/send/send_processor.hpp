@@ -44,6 +44,8 @@ class SendProcessor {
     std::int32_t delay_level = 0;
     bool timer = false;        // A time of its own, without a delay level.
     bool transaction = false;  // It is half of one.
+    bool wait_store_ok = true;
+    bool has_unique_key = false;
   };
 
  private:
@@ -63,14 +65,14 @@ class SendProcessor {
   void answer_batch(ServerConnection& connection, const RemotingCommand& request,
                     std::int32_t queue_id, const BatchPutResult& stored);
   IncomingMessage to_message(const RemotingCommand& request, const SendMessageHeader& header,
-                             std::int32_t queue_id, Endpoint born_host);
+                             const Wishes& wishes, std::int32_t queue_id, Endpoint born_host);
   // What the broker makes of a message before it puts it: dead letters, halves of transactions, and
   // messages that wait for their time have places of their own.
   Refusal redirect(const RemotingCommand& request, const SendMessageHeader& header,
                    const Wishes& wishes, IncomingMessage& message);
   Refusal redirect_if_dead(const RemotingCommand& request, const SendMessageHeader& header,
                            IncomingMessage& message);
-  SharedBytes stored_properties(const SendMessageHeader& header);
+  SharedBytes stored_properties(const SendMessageHeader& header, const Wishes& wishes);
   void refuse(ServerConnection& connection, const RemotingCommand& request, Refusal refusal);
   void answer(ServerConnection& connection, const RemotingCommand& request, std::int32_t queue_id,
               const PutResult& result);

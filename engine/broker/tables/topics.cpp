@@ -122,6 +122,7 @@ bool Topics::remove(std::string_view topic, std::int64_t now_ms) {
   const auto found = topics_.find(topic);
   if (found == topics_.end()) return false;
   kept_bytes_ -= kept_bytes(found->second);
+  written_.erase(found->first);
   topics_.erase(found);
   ++changes_;
   ++version_.counter;
@@ -130,6 +131,7 @@ bool Topics::remove(std::string_view topic, std::int64_t now_ms) {
 }
 
 void Topics::note_change(std::string name, std::int64_t now_ms) {
+  written_.erase(name);
   const bool first = names_of_new_.insert(name).second;
   if (first) new_.push_back(std::move(name));
   ++changes_;
@@ -178,13 +180,33 @@ bool Topics::take(Table topics, RegisterBrokerBody read) {
   for (const auto& [name, topic] : topics) kept += kept_bytes(topic);
   if (topics.size() > kCountMax || kept > kKeptBytesMax) return false;
   topics_ = std::move(topics);
+  written_.clear();
   kept_bytes_ = kept;
   version_ = read.data_version;
   ++changes_;
   return true;
 }
 
-std::string Topics::write() const { return indented(encode_topic_table(all())); }
+// The file is written again for each new topic, so only changed topics are encoded.
+std::string Topics::write() const {
+  constexpr std::string_view kTable = "\"topicConfigTable\":{";
+  const std::string outline = indented(encode_topic_table({.data_version = version_}));
+  const std::size_t inside = outline.find(kTable) + kTable.size();
+  std::string text = outline.substr(0, inside);
+  auto lines = written_.begin();
+  for (const auto& [name, topic] : topics_) {
+    if (lines == written_.end() || lines->first != name) {
+      JsonWriter member;
+      member.key(name).raw(encode_topic(topic));
+      lines = written_.emplace_hint(lines, name, "\n\t\t" + indented(member.view(), 2));
+    }
+    if (text.size() > inside) text += ',';
+    text += lines++->second;
+  }
+  if (!topics_.empty()) text += "\n\t";
+  text += outline.substr(inside);
+  return text;
+}
 
 RegisterBrokerBody Topics::all() const {
   RegisterBrokerBody body{.data_version = version_};

@@ -120,6 +120,8 @@ class Topics : public ConfigContent {
   Options options_;
   DataVersion version_;
   Table topics_;
+  // The lines of topics.json for each topic that has not changed since the last `write`.
+  mutable std::map<std::string, std::string, std::less<>> written_;
   std::size_t kept_bytes_ = 0;  // Of all topics.
   std::vector<std::string> new_;
   std::set<std::string, std::less<>> names_of_new_;

@@ -136,11 +136,10 @@ class Audit {
     std::int64_t at = file.begin;
     // A piece at a time: all but the front of a file may be one blank record.
     while (end_of(file) - at > kPieceBytes) {
-      Result<SharedBytes> piece = co_await read(file, at - file.begin, kPieceBytes);
+      Result<ByteChain> piece = co_await read(file, at - file.begin, kPieceBytes);
       if (!piece) co_return failed("read", file.path, piece.error());
-      const WholeMessages whole = whole_messages(piece->span());
       const std::size_t damaged_before = store_.damaged.size();
-      walk_log_file(at, piece->span().first(whole.bytes), names_, store_);
+      const WholeMessages whole = walk_whole_messages(at, *piece);
       if (store_.damaged.size() > damaged_before) {
         store_.damaged.back().bytes = end_of(file) - store_.damaged.back().physical_offset;
         co_return true;
@@ -150,14 +149,38 @@ class Audit {
       if (whole.bytes == 0) break;
     }
     const std::int64_t length = end_of(file) - at;
-    Result<SharedBytes> bytes = co_await read(file, at - file.begin, length);
+    Result<ByteChain> bytes = co_await read(file, at - file.begin, length);
     if (!bytes) co_return failed("read", file.path, bytes.error());
     const auto present = static_cast<std::int64_t>(bytes->size());
     if (present != length) {
       store_.damaged.push_back({at + present, length - present, "the file ends early"});
     }
-    walk_log_file(at, bytes->span(), names_, store_);
+    const std::size_t damaged_before = store_.damaged.size();
+    const auto walked = static_cast<std::int64_t>(walk_whole_messages(at, *bytes).bytes);
+    if (store_.damaged.size() > damaged_before) {
+      store_.damaged.back().bytes = at + present - store_.damaged.back().physical_offset;
+    } else {
+      walk_log_file(at + walked, window_, names_, store_);
+    }
     co_return true;
+  }
+
+  // Walks the whole messages at the start of `bytes`, in a window that fits the processor's cache.
+  // Unless it finds damage, the other bytes are in `window_` afterwards.
+  WholeMessages walk_whole_messages(std::int64_t at, const ByteChain& bytes) {
+    const std::size_t damaged_before = store_.damaged.size();
+    WholeMessages all;
+    window_.clear();
+    for (const SharedBytes& piece : bytes.pieces()) {
+      window_.insert(window_.end(), piece.span().begin(), piece.span().end());
+      const WholeMessages whole = whole_messages(window_);
+      walk_log_file(at + static_cast<std::int64_t>(all.bytes),
+                    std::span(window_).first(whole.bytes), names_, store_);
+      if (store_.damaged.size() > damaged_before) break;
+      window_.erase(window_.begin(), window_.begin() + static_cast<std::ptrdiff_t>(whole.bytes));
+      all = {all.bytes + whole.bytes, whole.blank_bytes};
+    }
+    return all;
   }
 
   // Readers do not walk the log: behind a damaged record they still get what an entry leads to.
@@ -197,9 +220,9 @@ class Audit {
     const std::int64_t at = entry.physical_offset - file.begin;
     const std::int64_t length =
         std::min<std::int64_t>(entry.record_bytes, end_of(file) - entry.physical_offset);
-    Result<SharedBytes> bytes = co_await read(file, at, length);
+    Result<ByteChain> bytes = co_await read(file, at, length);
     if (!bytes) co_return failed("read", file.path, bytes.error());
-    add_message_at(entry.physical_offset, bytes->span(), names_, store_);
+    add_message_at(entry.physical_offset, bytes->flatten().span(), names_, store_);
     co_return true;
   }
 
@@ -207,14 +230,12 @@ class Audit {
     return std::min(file.begin + request_.file_bytes, request_.end_offset);
   }
 
-  Task<Result<SharedBytes>> read(LogFile file, std::int64_t at, std::int64_t length) {
+  Task<Result<ByteChain>> read(LogFile file, std::int64_t at, std::int64_t length) {
     const OpenOptions options{.mode = OpenMode::read_only};
     Result<std::unique_ptr<File>> opened =
         co_await context_.files.open(worker_, file.path, options);
     if (!opened) co_return opened.error();
-    Result<ByteChain> bytes = co_await (*opened)->read_at(worker_, at, length);
-    if (!bytes) co_return bytes.error();
-    co_return bytes->flatten();
+    co_return co_await (*opened)->read_at(worker_, at, length);
   }
 
   bool failed(const char* what, const std::string& path, Error error) {
@@ -228,6 +249,7 @@ class Audit {
   AuditRequest request_;
   reports::FinalStore& store_;
   QueueNames names_;
+  std::vector<std::byte> window_;
   std::vector<LogFile> log_files_;  // Of those that the log has, in order.
 };
 

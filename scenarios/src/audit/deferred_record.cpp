@@ -52,9 +52,9 @@ std::vector<std::int64_t> offsets_in_op(std::span<const std::byte> body) {
 
 std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& record,
                                                           std::int64_t now_ms) {
-  const std::string_view real_topic = property(record.properties, "REAL_TOPIC");
+  const std::string_view real_topic = record.real_topic;
   std::optional<DeferredKind> kind = deferred_kind_of(record.topic, real_topic);
-  if (!kind && !property(record.properties, "TIMER_OUT_MS").empty()) kind = DeferredKind::released;
+  if (!kind && !record.timer_out.empty()) kind = DeferredKind::released;
   if (!kind) return std::nullopt;
   const std::string_view destination = kind == DeferredKind::scheduled ? real_topic : record.topic;
   reports::DeferredRecord deferred{.kind = *kind,

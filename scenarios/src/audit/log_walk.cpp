@@ -23,8 +23,8 @@ reports::StoredCopy copy_of(const DecodedRecord& record, std::int64_t at, QueueN
   copy.body_bytes = static_cast<std::int64_t>(record.body.size());
   copy.queue_id = record.queue_id;
   copy.queue_offset = record.queue_offset;
-  copy.key_known = read_number(property(record.properties, "KEYS"), copy.key);
-  if (!read_number(property(record.properties, "ATTEMPT"), copy.attempt)) copy.attempt = 0;
+  copy.key_known = read_number(record.keys, copy.key);
+  if (!read_number(record.attempt, copy.attempt)) copy.attempt = 0;
   const bool other = record.property_checksum == DecodedRecord::PropertyChecksum::wrong;
   copy.torn_properties = other || record.properties.find('\0') != std::string_view::npos;
   copy.intact =

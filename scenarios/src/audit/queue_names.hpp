@@ -21,7 +21,7 @@ class QueueNames {
     auto queues = by_topic_.find(topic);
     if (queues == by_topic_.end()) queues = by_topic_.emplace(std::string(topic), Queues()).first;
     const auto next = static_cast<std::int32_t>(store_.queues.size());
-    const auto [queue, is_new] = queues->second.emplace(queue_id, next);
+    const auto [queue, is_new] = queues->second.try_emplace(queue_id, next);
     if (is_new) store_.queues.push_back({std::string(topic), queue_id, 0, 0});
     return queue->second;
   }

@@ -77,13 +77,32 @@ std::optional<std::uint64_t> number_of(std::string_view digits) {
 }
 
 DecodedRecord::PropertyChecksum property_checksum(std::span<const std::byte> record,
-                                                  std::string_view properties) {
+                                                  std::string_view told) {
   using enum DecodedRecord::PropertyChecksum;
-  const std::string_view told = property(properties, "__CRC32#");
   if (told.empty()) return absent;
   return number_of(told) == checksum_of(record.first(record.size() - kPropertyChecksumBytes))
              ? right
              : wrong;
+}
+
+// Fills in the properties that the checkers need, and returns the value of the checksum property.
+// Each property is its name, 0x01, its value and 0x02.
+std::string_view read_properties(DecodedRecord& record) {
+  std::string_view checksum;
+  for (std::string_view rest = record.properties; !rest.empty();) {
+    const std::string_view piece = rest.substr(0, rest.find('\x02'));
+    rest.remove_prefix(std::min(piece.size() + 1, rest.size()));
+    const auto read = [piece](std::string_view name, std::string_view& value) {
+      if (piece.size() > name.size() && piece[name.size()] == '\x01' && piece.starts_with(name))
+        value = piece.substr(name.size() + 1);
+    };
+    read("KEYS", record.keys);
+    read("ATTEMPT", record.attempt);
+    read("REAL_TOPIC", record.real_topic);
+    read("TIMER_OUT_MS", record.timer_out);
+    read("__CRC32#", checksum);
+  }
+  return checksum;
 }
 
 DecodedRecord decode_message(std::span<const std::byte> bytes, std::uint32_t magic) {
@@ -113,7 +132,7 @@ DecodedRecord decode_message(std::span<const std::byte> bytes, std::uint32_t mag
   if (cursor.beyond()) return damaged("a field reaches beyond its record");
   if (cursor.position() != bytes.size()) return damaged("the fields do not fill the record");
   record.body_checksum_right = record.body.empty() || checksum_of(record.body) == checksum;
-  record.property_checksum = property_checksum(bytes, record.properties);
+  record.property_checksum = property_checksum(bytes, read_properties(record));
   return record;
 }
 
@@ -158,19 +177,6 @@ DecodedRecord decode_record(std::span<const std::byte> bytes) {
   if (magic != kMagicV1 && magic != kMagicV2) return damaged("no record begins here");
   if (total > bytes.size()) return damaged("the record reaches beyond the log");
   return decode_message(bytes.first(total), magic);
-}
-
-std::string_view property(std::string_view properties, std::string_view name) {
-  std::string_view found;
-  while (!properties.empty()) {
-    const std::size_t end = std::min(properties.find('\x02'), properties.size());
-    const std::string_view piece = properties.substr(0, end);
-    properties.remove_prefix(std::min(end + 1, properties.size()));
-    if (piece.size() > name.size() && piece[name.size()] == '\x01' && piece.starts_with(name)) {
-      found = piece.substr(name.size() + 1);
-    }
-  }
-  return found;
 }
 
 }  // namespace drydock::scenarios

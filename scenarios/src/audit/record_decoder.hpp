@@ -43,6 +43,11 @@ struct DecodedRecord {
   std::span<const std::byte> body;
   std::string_view topic;
   std::string_view properties;
+  // The values of KEYS, ATTEMPT, REAL_TOPIC and TIMER_OUT_MS. The last one of several counts.
+  std::string_view keys;
+  std::string_view attempt;
+  std::string_view real_topic;
+  std::string_view timer_out;
   bool body_checksum_right = false;
   // Of the whole record, as its last property (storage reference, 2.3).
   enum class PropertyChecksum { absent, right, wrong };
@@ -68,9 +73,5 @@ struct WholeMessages {
   std::int64_t blank_bytes = 0;  // That a blank record behind them claims; 0: none is there.
 };
 WholeMessages whole_messages(std::span<const std::byte> bytes);
-
-// The value of a property in RocketMQ's encoding (name 0x01 value 0x02 ...), or empty. The last one
-// of several counts. `name` must not be empty or contain a separator.
-std::string_view property(std::string_view properties, std::string_view name);
 
 }  // namespace drydock::scenarios

@@ -50,7 +50,7 @@ std::uint32_t Recorder::consumer(const std::string& name, const std::string& top
 void Recorder::delivered(reports::DeliveryRecord delivery) {
   reports::ConsumerRecord& consumer = history_.consumers.at(delivery.consumer);
   if (consumer.first_ns < 0) consumer.first_ns = now_();
-  const std::optional<reports::SendRecord> send = history_.find(delivery.key);
+  const std::optional<reports::SendTimes> send = history_.times_of(delivery.key);
   if (!send) {
     delivery.key = reports::kNoKey;
   } else if (history_.producers.at(send->producer).defers()) {
@@ -108,6 +108,7 @@ void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
 }
 
 void Recorder::complete(reports::SendRecord& send, const SendOutcome& outcome) {
+  send.attempts.reserve(outcome.attempts.size());
   for (const SendAttempt& attempt : outcome.attempts) {
     send.attempts.push_back(
         {attempt.id, attempt.queue_id, outcome_of(attempt.status),
@@ -132,9 +133,12 @@ void Recorder::complete(reports::SendRecord& send, const SendOutcome& outcome) {
 
 void Recorder::sender_ended(const std::string& name) {
   reports::PackedTable<reports::SendRecord>& sends = history_.sends;
-  while (first_open_ < sends.size() && sends[first_open_].ended_ns(-1) >= 0) ++first_open_;
+  reports::SendTimes buffer;
+  const auto is_open = [&](std::size_t i) { return sends.get(i, buffer).ended_ns(-1) < 0; };
+  if (unanswered_sends() == 0) first_open_ = sends.size();
+  while (first_open_ < sends.size() && !is_open(first_open_)) ++first_open_;
   for (std::size_t i = first_open_; i < sends.size(); ++i) {
-    if (sends[i].ended_ns(-1) < 0 && history_.producers.at(sends[i].producer).name == name)
+    if (is_open(i) && history_.producers.at(sends.get(i, buffer).producer).name == name)
       sends.update(i, [this](reports::SendRecord& send) { send.abandoned_ns = now_(); });
   }
 }

@@ -7,6 +7,8 @@
 #include "engine/broker/common/worker_pool.hpp"
 #include "engine/broker/tables/topics.hpp"
 #include "engine/store/message_store.hpp"
+#include "reports/delivery/owed.hpp"
+#include "reports/record/durations.hpp"
 #include "reports/record/numbers.hpp"
 
 namespace drydock::scenarios {
@@ -185,7 +187,8 @@ void MonitorSampler::end_second_of_cluster(std::size_t next) {
 // A send counts in the second in which it ended.
 void MonitorSampler::add_sends(std::size_t seconds) {
   struct Ended {
-    std::vector<std::int64_t> times;
+    reports::Durations times;
+    std::int64_t total_ns = 0;
     std::int64_t failed = 0;
     std::int64_t refused = 0;
   };
@@ -193,42 +196,36 @@ void MonitorSampler::add_sends(std::size_t seconds) {
   for (const reports::SendRecord& send : cluster_.recorder.history().sends) {
     if (send.completed_ns < 0 || second_of(send.completed_ns) >= seconds) continue;
     Ended& ended = all[second_of(send.completed_ns)];
-    ended.times.push_back(send.completed_ns - send.invoked_ns);
+    ended.times.add(send.completed_ns - send.invoked_ns);
+    ended.total_ns += send.completed_ns - send.invoked_ns;
     ended.failed += send.outcome == reports::SendOutcome::acked ? 0 : 1;
     ended.refused += std::ranges::count_if(send.attempts, &reports::AttemptRecord::busy);
   }
   for (std::size_t i = 0; i < seconds; ++i) {
-    const auto& [times, failed, refused] = all[i];
+    auto& [times, total_ns, failed, refused] = all[i];
     whole_.put(Monitor::refusals, i, refused);
-    if (times.empty()) continue;
-    const std::int64_t count = std::ssize(times);
+    const std::int64_t count = times.count();
+    if (count == 0) continue;
     whole_.put(Monitor::failed_share, i, (failed * 100 + count - 1) / count);
-    whole_.put(Monitor::send_mean, i, std::reduce(times.begin(), times.end()) / count);
-    whole_.put(Monitor::send_p99, i, reports::quantile(times, 99));
+    whole_.put(Monitor::send_mean, i, total_ns / count);
+    whole_.put(Monitor::send_p99, i, times.quantile(99));
   }
 }
 
 void MonitorSampler::add_backlog(std::size_t seconds, const reports::LossReport& loss) {
   const reports::History& history = cluster_.recorder.history();
   if (history.consumers.empty()) return;
-  std::set<std::uint64_t> lost;
-  for (const reports::LostMessage& message : loss.lost) lost.insert(message.key);
   std::vector<std::int64_t> changes(seconds + 1);  // The last one takes all later times.
-  for (const reports::SendRecord& send : history.sends) {
-    const reports::ProducerRecord& producer = history.producers[send.producer];
-    if (send.outcome != reports::SendOutcome::acked || producer.defers() || lost.contains(send.key))
-      continue;
-    const auto deliveries = cluster_.recorder.deliveries().deliveries_of(send.key);
-    const std::size_t acked = std::min(second_of(send.completed_ns), seconds);
-    for (std::uint32_t i = 0; i < history.consumers.size(); ++i) {
-      if (history.first_member(i) != i) continue;
-      if (!history.consumers[i].reads(producer.topic, {history.group_of(send)})) continue;
-      const auto first = std::ranges::find(deliveries, i, &reports::DeliveryRecord::consumer);
-      const std::size_t delivered = first == deliveries.end() ? seconds : second_of(first->at_ns);
-      ++changes[acked];
-      --changes[std::clamp(delivered, acked, seconds)];
-    }
-  }
+  const auto deliveries_of = [this](std::uint64_t key) {
+    return cluster_.recorder.deliveries().deliveries_of(key);
+  };
+  reports::for_each_owed_delivery(
+      history, loss, deliveries_of, [&](const reports::OwedDelivery& owed) {
+        if (owed.lost) return;
+        const std::size_t acked = std::min(second_of(owed.send.completed_ns), seconds);
+        ++changes[acked];
+        --changes[std::clamp(owed.first_ns ? second_of(*owed.first_ns) : seconds, acked, seconds)];
+      });
   std::int64_t backlog = 0;
   for (std::size_t i = 0; i < seconds; ++i) whole_.put(Monitor::backlog, i, backlog += changes[i]);
 }
@@ -244,7 +241,7 @@ std::optional<reports::Monitoring> MonitorSampler::finish(const reports::RunResu
   reports::Monitoring monitoring{
       static_cast<std::int64_t>(reports::baseline_seconds(before_fault))};
   const reports::PackedTable<reports::SendRecord>& sends = cluster_.recorder.history().sends;
-  for (const reports::SendRecord& send : sends) {
+  for (const reports::SendTimes& send : cluster_.recorder.history().times_since(*fault_ns)) {
     if (send.outcome == reports::SendOutcome::acked || send.completed_ns < *fault_ns) continue;
     monitoring.first_failure_ns =
         std::min(send.completed_ns, monitoring.first_failure_ns.value_or(send.completed_ns));
