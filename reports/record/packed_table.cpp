@@ -23,8 +23,10 @@ PackedRows::Column PackedRows::column_for(std::span<const std::int64_t> values, 
         std::bit_width(static_cast<std::uint64_t>(highest) - column.base));
     return column;
   };
+  if (std::equal(values.begin() + 1, values.end(), values.begin()))
+    return {.base = static_cast<std::uint64_t>(values.front())};
   const Column flat = with_step(0);
-  if (!in_every_row || flat.bits == 0 || flat.bits >= 32) return flat;
+  if (!in_every_row || flat.bits >= 32) return flat;
   const auto step = (values.back() - values.front()) / (std::ssize(values) - 1);
   if (step == 0 || !std::in_range<std::int32_t>(step)) return flat;
   const Column sloped = with_step(static_cast<std::int32_t>(step));

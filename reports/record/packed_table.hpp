@@ -12,6 +12,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstring>
 #include <initializer_list>
@@ -54,11 +55,10 @@ class PackedRows {
     }
     [[gnu::always_inline]] std::int64_t next() {
       const Column& it = *column++;
+      if (it.bits == 0 && it.step == 0) return static_cast<std::int64_t>(it.base);
       std::uint64_t word = 0;
-      if (it.bits != 0) {
-        std::memcpy(&word, bytes + it.first_bit / 8, sizeof word);
-        word = (word >> (it.first_bit % 8)) & it.mask();
-      }
+      std::memcpy(&word, bytes + it.first_bit / 8, sizeof word);
+      word = (word >> (it.first_bit % 8)) & it.mask();
       return static_cast<std::int64_t>(it.line_at(row) + word);
     }
   };
@@ -220,7 +220,8 @@ class PackedTable {
       settled_ns_[chunk] = std::max(settled_ns_[chunk], row.settled_ns());
     }
     Row::fields(row, [this](const auto&... field) {
-      (values_.push_back(static_cast<std::int64_t>(field)), ...);
+      const std::array values = {static_cast<std::int64_t>(field)...};
+      values_.insert(values_.end(), values.begin(), values.end());
     });
   }
 

@@ -121,13 +121,11 @@ void BlockStore::put(std::int64_t block, SharedBytes bytes, BlockOrigin origin, 
   }
   entry.bytes = std::move(bytes);
   entry.origin = origin;
-  if (unpacked_.size() > unpacked_max_) pack_older_blocks();
+  if (unpacked_.size() > PagePacker::kPagesBeforePacking) pack_older_blocks();
 }
 
 void BlockStore::pack_older_blocks() {
-  unpacked_max_ = PagePacker::kRecentPages;
-  const auto end =
-      unpacked_.end() - static_cast<std::ptrdiff_t>(unpacked_max_ - PagePacker::kPagesAtOnce);
+  const auto end = unpacked_.begin() + PagePacker::kPagesAtOnce;
   const std::set<std::int64_t> blocks(unpacked_.begin(), end);
   unpacked_.erase(unpacked_.begin(), end);
   std::vector<SharedBytes*> pages;
@@ -241,6 +239,11 @@ void BlockStore::write_in_part(std::int64_t offset, const ByteChain& bytes, Bloc
 
 void BlockStore::discard(std::int64_t block, std::int64_t count) {
   const std::int64_t end = block + count;
+  // A file that is rewritten often must not make other blocks look old.
+  const auto recent = unpacked_.end() - std::min<std::ptrdiff_t>(std::ssize(unpacked_), 8 * count);
+  unpacked_.erase(std::remove_if(recent, unpacked_.end(),
+                                 [=](std::int64_t each) { return block <= each && each < end; }),
+                  unpacked_.end());
   for (auto chunk = chunks_.lower_bound(block / kChunk); chunk != chunks_.end(); ++chunk) {
     const std::int64_t first = chunk->first * kChunk;
     if (first >= end) break;

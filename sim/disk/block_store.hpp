@@ -135,7 +135,6 @@ class BlockStore {
   BlockStoreOptions options_;
   PagePacker* packer_;
   std::deque<std::int64_t> unpacked_;  // Block numbers, oldest first.
-  std::size_t unpacked_max_ = PagePacker::kPagesBeforePacking;
   SharedBytes zero_page_ = SharedBytes::zeros(static_cast<std::size_t>(kPageBytes));
   std::map<std::int64_t, Chunk> chunks_;
   std::vector<std::int64_t> to_fold_;  // The chunks that have got packed blocks lately.

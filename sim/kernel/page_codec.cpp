@@ -16,6 +16,8 @@ namespace {
 constexpr std::size_t kWordSize = sizeof(std::uint64_t);
 // Queue and index entries have 20 bytes, and a message has two index entries.
 constexpr std::size_t kEntryRowBytes = 40;
+// A batch starts anywhere in a record, so its first rows are irregular.
+constexpr std::size_t kHeadRows = 3;
 
 struct PartHeader {
   std::uint32_t literal_bytes = 0;
@@ -24,6 +26,7 @@ struct PartHeader {
 
 struct BatchHeader {
   std::uint32_t stripped_bytes = 0;
+  std::uint32_t inflated_bytes = 0;
   std::uint32_t deflated_bytes = 0;
   std::uint32_t row_bytes = 0;  // It is 0 if the stripped bytes are no table.
 };
@@ -79,33 +82,68 @@ bool is_table(std::span<const std::byte> bytes, std::size_t row_bytes) {
   std::int64_t balance = 0;
   for (std::size_t at = row_bytes; at < bytes.size(); at += kSampleEvery)
     balance += bytes[at] == bytes[at - row_bytes] ? 1 : -1;
-  return row_bytes > 0 && balance > 0;
+  return row_bytes > 0 && bytes.size() > kHeadRows * row_bytes && balance > 0;
 }
 
-void to_columns(std::span<const std::byte> table, std::size_t row_bytes, std::byte* out) {
-  for (std::size_t column = 0; column < row_bytes; ++column) {
-    unsigned above = 0;
-#pragma GCC unroll 4
-    for (std::size_t at = column; at < table.size(); at += row_bytes) {
-      const auto value = std::to_integer<unsigned>(table[at]);
-      *out++ = static_cast<std::byte>(value - above);
-      above = value;
+// The result has the head rows as they are, a byte for each column that is 0 if the other rows do
+// not change it, and then the differences in each column that changes.
+void to_columns(std::span<const std::byte> table, std::size_t row_bytes,
+                std::vector<std::byte>& columns) {
+  const std::size_t head = kHeadRows * row_bytes;
+  columns.assign(table.data(), table.data() + head);
+  columns.resize(head + row_bytes);
+  std::byte* const changes = &columns[head];
+  for (std::size_t start = head; start < table.size(); start += row_bytes) {
+    const std::byte* const row = &table[start];
+    const std::byte* const above = row - row_bytes;
+    const std::size_t length = std::min(row_bytes, table.size() - start);
+    std::size_t i = 0;
+    for (; i + kWordSize <= length; i += kWordSize) {
+      const std::uint64_t word =
+          load_from<std::uint64_t>(changes + i) |
+          (load_from<std::uint64_t>(row + i) ^ load_from<std::uint64_t>(above + i));
+      std::memcpy(changes + i, &word, sizeof word);
     }
+    for (; i < length; ++i) changes[i] |= row[i] ^ above[i];
+  }
+  for (std::size_t first = head; first < head + row_bytes; ++first) {
+    if (columns[first] == std::byte{0}) continue;
+    const std::size_t rows = (table.size() - first + row_bytes - 1) / row_bytes;
+    columns.resize(columns.size() + rows);
+    std::byte* out = &columns[columns.size() - rows];
+    for (std::size_t at = first; at < table.size(); at += row_bytes)
+      *out++ = static_cast<std::byte>(std::to_integer<unsigned>(table[at]) -
+                                      std::to_integer<unsigned>(table[at - row_bytes]));
   }
 }
 
 void from_columns(const std::byte* columns, std::size_t row_bytes, std::span<std::byte> table) {
-  for (std::size_t column = 0; column < row_bytes; ++column) {
-    unsigned value = 0;
-#pragma GCC unroll 4
-    for (std::size_t at = column; at < table.size(); at += row_bytes) {
-      value += std::to_integer<unsigned>(*columns++);
+  const std::size_t head = kHeadRows * row_bytes;
+  std::memcpy(table.data(), columns, head);
+  for (std::size_t start = head; start < table.size(); start += row_bytes)
+    std::memcpy(&table[start], columns + head - row_bytes,
+                std::min(row_bytes, table.size() - start));
+  const std::byte* differences = columns + head + row_bytes;
+  for (std::size_t first = head; first < head + row_bytes; ++first) {
+    if (columns[first] == std::byte{0}) continue;
+    auto value = std::to_integer<unsigned>(table[first]);
+    for (std::size_t at = first; at < table.size(); at += row_bytes) {
+      value += std::to_integer<unsigned>(*differences++);
       table[at] = static_cast<std::byte>(value);
     }
   }
 }
 
 }  // namespace
+
+bool has_body(std::span<const std::byte> page) {
+  for (std::size_t at = 0; at < 1024 && at + 2 * kWordSize <= page.size(); ++at) {
+    if (load_from<std::uint64_t>(&page[at + kWordSize]) - load_from<std::uint64_t>(&page[at]) ==
+        kBodyStep)
+      return true;
+  }
+  return false;
+}
 
 PageCodec::PageCodec()
     : compressor_(libdeflate_alloc_compressor(1), libdeflate_free_compressor),
@@ -118,10 +156,10 @@ std::span<const std::byte> PageCodec::encode(std::span<const std::byte> bytes) {
   BatchHeader header{.stripped_bytes = static_cast<std::uint32_t>(stripped_.size())};
   if (is_table(stripped_, row_bytes)) {
     header.row_bytes = static_cast<std::uint32_t>(row_bytes);
-    columns_.resize(stripped_.size());
-    to_columns(stripped_, row_bytes, columns_.data());
+    to_columns(stripped_, row_bytes, columns_);
     stripped_.swap(columns_);
   }
+  header.inflated_bytes = static_cast<std::uint32_t>(stripped_.size());
   const std::size_t bound = libdeflate_deflate_compress_bound(compressor_.get(), stripped_.size());
   encoded_.resize(std::max(encoded_.size(), sizeof header + bound));
   header.deflated_bytes = static_cast<std::uint32_t>(libdeflate_deflate_compress(
@@ -136,7 +174,7 @@ void PageCodec::decode(const std::byte* encoded, Outline& outline) {
   std::vector<std::byte>& stripped = outline.stripped_;
   std::vector<std::byte>& inflated = header.row_bytes == 0 ? stripped : columns_;
   stripped.resize(header.stripped_bytes);
-  inflated.resize(header.stripped_bytes);
+  inflated.resize(header.inflated_bytes);
   const libdeflate_result result = libdeflate_deflate_decompress(
       decompressor_.get(), encoded + sizeof header, header.deflated_bytes, inflated.data(),
       inflated.size(), nullptr);

@@ -2,7 +2,8 @@
 //
 // Each generated message body is reduced to its first word and its length. What remains is usually
 // a table of record headers, queue entries or index entries, whose rows resemble each other. Such a
-// table is compressed column by column, as the differences between its rows.
+// table is compressed column by column, as the differences between its rows. Constant columns are
+// left out.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +15,9 @@ struct libdeflate_compressor;
 struct libdeflate_decompressor;
 
 namespace drydock::sim {
+
+// Returns true if a generated body lies in the first KiB of a page.
+bool has_body(std::span<const std::byte> page);
 
 class PageCodec {
  public:

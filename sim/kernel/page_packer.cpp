@@ -11,6 +11,7 @@ namespace {
 
 // Reading one page decompresses its whole batch.
 constexpr std::size_t kBatchPagesMax = 64;
+constexpr std::size_t kBatchPagesWithoutBodies = 4;
 constexpr std::size_t kKnownPages = std::size_t{1} << 18;
 
 const std::byte* start_of_batch(const SharedBytes& page) {
@@ -35,19 +36,20 @@ void PagePacker::pack(std::span<SharedBytes* const> pages) {
     bytes_.resize(kBatchPagesMax * kPageSize);
     codec_ = std::make_unique<PageCodec>();
   }
+  std::size_t batch_pages = 0;
   for (SharedBytes* const page : pages) {
     if (page->size() != kPageSize) continue;
-    // The page has usually left the processor's cache, and memcpy fetches it faster than the hash.
-    std::byte* const copy = &bytes_[pending_.size() * kPageSize];
-    std::ranges::copy(page->span(), copy);
-    const XXH128_hash_t halves = XXH3_128bits(copy, kPageSize);
+    const XXH128_hash_t halves = XXH3_128bits(page->data(), kPageSize);
     const std::array<std::uint64_t, 2> hash = {halves.low64, halves.high64};
     if (const Known& known = known_at(hash); !known.packed.empty()) {
       *page = known.packed;
       continue;
     }
+    if (pending_.empty())
+      batch_pages = has_body(page->span()) ? kBatchPagesMax : kBatchPagesWithoutBodies;
+    std::memcpy(&bytes_[pending_.size() * kPageSize], page->data(), kPageSize);
     pending_.push_back({page, hash});
-    if (pending_.size() == kBatchPagesMax) finish_batch();
+    if (pending_.size() == batch_pages) finish_batch();
   }
   if (!pending_.empty()) finish_batch();
 }
@@ -55,7 +57,7 @@ void PagePacker::pack(std::span<SharedBytes* const> pages) {
 void PagePacker::finish_batch() {
   const auto encoded = codec_->encode(std::span(bytes_).first(pending_.size() * kPageSize));
   SharedBytes batch = SharedBytes::allocate(std::max(encoded.size(), pending_.size()));
-  std::ranges::copy(encoded, batch.writable().begin());
+  std::memcpy(batch.writable().data(), encoded.data(), encoded.size());
   for (std::size_t i = 0; i < pending_.size(); ++i)
     known_at(pending_[i].hash).packed = *pending_[i].page = batch.slice(i, 1);
   pending_.clear();

@@ -22,11 +22,8 @@ class PagePacker {
  public:
   static constexpr std::size_t kPageSize = 4096;
   // A cache or disk packs nothing before it has taken this many pages (64 MiB), so small runs do
-  // not pay for it. It is also more than a broker dirties between two flushes at 80,000 KiB/s.
+  // not pay for it. After that, this many recent pages stay unpacked, as they may change again.
   static constexpr std::size_t kPagesBeforePacking = 16384;
-  // After that, a written page stays unpacked until this many more have been written. Consumers and
-  // slaves that keep up read it before then.
-  static constexpr std::size_t kRecentPages = 2048;
   // Callers collect this many pages for a call of `pack`.
   static constexpr std::size_t kPagesAtOnce = 256;
 

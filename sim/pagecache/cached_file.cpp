@@ -123,6 +123,8 @@ void CachedFile::drop(PageRange range) {
   }
   if (dropped > 0) cache_.forget_dirty(*this, dropped);
   const auto end = std::min(range.end, static_cast<std::int64_t>(chunks_.size()) * kChunk);
+  // A large file that is rewritten often must not make other pages look old.
+  if (range.first == 0 && end < range.end && resident(1)) cache_.packing_.forget(*this);
   for (std::int64_t page = range.first; page < end;) {
     const auto chunk = static_cast<std::size_t>(page / kChunk);
     const std::int64_t next = (page / kChunk + 1) * kChunk;

@@ -8,28 +8,41 @@
 namespace drydock::sim {
 
 void PagePacking::inserted(CachedFile& file, std::int64_t page) {
-  inserted_.push_back({&file, page});
-  if (inserted_.size() > PagePacker::kPagesBeforePacking) pack_oldest(inserted_, Dirty::packed);
+  newest_.push_back({&file, page});
+  started_ = started_ || newest_.size() > PagePacker::kPagesBeforePacking;
+  while (started_ && newest_.size() > 2 * PagePacker::kPagesAtOnce) {
+    for (const auto& [each, range] : take_oldest(newest_, Dirty::packed))
+      pack_or_queue(*each, range, inserted_, Dirty::packed);
+  }
 }
 
 void PagePacking::written(CachedFile& file, PageRange range) {
-  constexpr std::int64_t kLongWritePages = 16;
-  if (!started_) return;
-  if (range.end - range.first >= kLongWritePages) return pack(file, range);
-  for (std::int64_t page = range.first; page < range.end; ++page) written_.push_back({&file, page});
-  if (written_.size() > PagePacker::kRecentPages) pack_oldest(written_, Dirty::skipped);
+  if (started_) pack_or_queue(file, range, written_, Dirty::skipped);
+}
+
+void PagePacking::pack_or_queue(CachedFile& file, PageRange range, std::deque<Page>& waiting,
+                                Dirty dirty) {
+  constexpr std::int64_t kLongRunPages = 16;
+  if (range.end - range.first >= kLongRunPages) {
+    const SharedBytes sample = file.content(range.first + 1);
+    if (PagePacker::is_packed(sample) || has_body(sample.span())) return pack(file, range);
+  }
+  for (std::int64_t page = range.first; page < range.end; ++page) waiting.push_back({&file, page});
+  while (waiting.size() > PagePacker::kPagesBeforePacking) {
+    for (const auto& [each, oldest] : take_oldest(waiting, dirty)) pack(*each, oldest);
+  }
 }
 
 void PagePacking::forget(const CachedFile& file) {
   if (!file.has_had_pages()) return;
   const auto of_file = [&file](const Page& page) { return page.file == &file; };
+  std::erase_if(newest_, of_file);
   std::erase_if(inserted_, of_file);
   std::erase_if(written_, of_file);
 }
 
-void PagePacking::pack_oldest(std::deque<Page>& pages, Dirty dirty) {
-  started_ = true;
-  std::vector<std::pair<CachedFile*, PageRange>> runs;  // The pages of several files take turns.
+PagePacking::Runs PagePacking::take_oldest(std::deque<Page>& pages, Dirty dirty) {
+  Runs runs;  // The pages of several files take turns.
   for (std::size_t i = 0; i < PagePacker::kPagesAtOnce; ++i, pages.pop_front()) {
     const Page page = pages.front();
     if (dirty == Dirty::skipped && page.file->dirty(page.number)) continue;
@@ -42,7 +55,7 @@ void PagePacking::pack_oldest(std::deque<Page>& pages, Dirty dirty) {
       ++run->second.end;
     }
   }
-  for (const auto& [file, range] : runs) pack(*file, range);
+  return runs;
 }
 
 void PagePacking::pack(CachedFile& file, PageRange range) {

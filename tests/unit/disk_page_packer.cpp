@@ -144,7 +144,7 @@ TEST(PagePacker, RecognisesAlmostAllPagesAfterManyOthers) {
 
 TEST(PagePacker, ADiskKeepsItsBytesInLessMemoryAndAllowsPartialWritesToPackedBlocks) {
   constexpr std::int64_t kLogBytes = 256 * kPage;
-  constexpr std::int64_t kCopies = 80;  // Together more than kPagesBeforePacking.
+  constexpr std::int64_t kCopies = 400;  // Together over six times kPagesBeforePacking.
   const SharedBytes log = any_log(256, 40, 256);
   PagePacker packer;
   sim::BlockStore disk({.capacity_bytes = kCopies * kLogBytes}, &packer);

@@ -2,6 +2,7 @@ batch_sources += files(
   'exploration_report.cpp',
   'explorer.cpp',
   'failure_folders.cpp',
+  'huge_pages.cpp',
   'memory_limit.cpp',
   'repro_file.cpp',
   'run_batch.cpp',

@@ -16,6 +16,7 @@
 #include <stdexcept>
 
 #include "scenarios/src/drill/units.hpp"
+#include "tools/batch/huge_pages.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/terminal.hpp"
@@ -113,6 +114,7 @@ void WorkerPool::serve(int in, int out) {
   std::signal(SIGINT, SIG_IGN);
   std::signal(SIGHUP, SIG_IGN);
   std::signal(SIGTERM, SIG_DFL);
+  prefer_huge_pages();
   std::set_new_handler([] { ::_exit(kAllocationFailed); });
   // If other programs take the memory, the OOM killer should choose a worker and not its parent.
   std::ofstream("/proc/self/oom_score_adj") << 1000;
