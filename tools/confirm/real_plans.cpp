@@ -41,6 +41,9 @@ std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
     const scenarios::Drill drill = scenarios::mode_named(name).drill;
     scenarios::ScenarioText scenario(drill.canonical);
     scenario.erase("/behaviour");
+    // A lighter load saves a real run no time, and RocketMQ's producer sends no bursts.
+    scenario.set("/load/producers/producer/rate", "50/s");
+    scenario.erase("/matrix/load/small/load~1producers~1producer~1burst");
     scenario.set("/rocketmq", std::string(version_of(release)));
     scenario.set_json("/timing", R"({"pre_touch": "instant", "host_boot": "1 s"})");
     modes.push_back(scenarios::load_scenario(drill.source.file, scenario.at("")));
