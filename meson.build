@@ -76,8 +76,11 @@ assert(compiler.has_header_symbol('libnvme.h', 'nvme_resv_report_args'),
 # Each unit is one static library. A folder adds its files to the list UNIT_sources.
 # These units reach the world only through engine/runtime.
 sealed_units = ['engine_store', 'engine_replication', 'engine_broker', 'sim']
+# A run spends its time in these. tools/optimise gives them further arguments.
+profiled_units = ['run'] + sealed_units + ['checker']
+profile_args = meson.get_external_property('profile_args', [], native: true)
 # These make up the installed library.
-core_units = ['run', 'drill'] + sealed_units + ['faults', 'checker']
+core_units = profiled_units + ['drill', 'faults']
 simulator_units = core_units + ['spec', 'readers', 'page']
 hot_units = core_units + ['linux', 'render', 'batch']
 # These mostly wait, or run once per command. Optimising them fully would only slow the build.
@@ -101,9 +104,10 @@ simulator_libs = []
 hot_libs = []
 cold_libs = [version_lib]
 foreach unit : hot_units + cold_units
+  unit_args = unit in profiled_units ? profile_args : []
   lib = static_library(unit, get_variable(unit + '_sources'),
     dependencies: unit in simulator_units ? simulator_deps : system_deps,
-    cpp_args: unit in cold_units ? cold_args : [])
+    cpp_args: unit in cold_units ? cold_args : unit_args)
   sealed_libs += unit in sealed_units ? lib : []
   simulator_libs += unit in simulator_units ? lib : []
   hot_libs += unit in hot_units ? lib : []

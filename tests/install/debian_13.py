@@ -52,7 +52,8 @@ def use(report, build, folder):
     bootstrap(report, system)
     answer = step(report, "this build answers",
                   [build / "tools/cli/drydock", "run", "--conf", "docs/examples/broker.conf"], ROOT)
-    step(report, "tools/package works", ["tools/package", "--build", build, "--out", folder], ROOT)
+    step(report, "tools/package works",
+         ["tools/package", "--plain", "--build", build, "--out", folder], ROOT)
     unpack_archive(report, folder, system / "opt/drydock")
     output = inside(report, system, "the archive runs before any package is added",
                     "cd /opt/drydock/share/doc/drydock; /opt/drydock/bin/drydock run"

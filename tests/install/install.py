@@ -153,8 +153,8 @@ def install_and_use(report, build, folder):
         (folder / "staged/usr/local").rename(prefix)
         for description in prefix.rglob("drydock*.pc"):
             description.write_text(description.read_text().replace("prefix=/usr/local", f"prefix={prefix}"))
-    package = step(report, "tools/package works", ["tools/package", "--build", build, "--out", folder],
-                   ROOT).strip()
+    package = step(report, "tools/package works",
+                   ["tools/package", "--plain", "--build", build, "--out", folder], ROOT).strip()
     check_archive(report, folder)
     check_package(report, package, unpacked)
 

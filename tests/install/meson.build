@@ -4,6 +4,13 @@ test('install', python3,
   depends: installable,
   protocol: 'tap', suite: 'install', timeout: 900)
 
+# It fails unless the optimised program makes the same runs as this build.
+test('optimise', find_program(meson.project_source_root() / 'tools' / 'optimise'),
+  args: meson.project_build_root(),
+  depends: drydock_exe,
+  is_parallel: false,
+  suite: ['install', 'long'], timeout: 7200)
+
 test('install-debian-13', python3,
   args: [files('debian_13.py'), meson.project_build_root()],
   depends: installable,

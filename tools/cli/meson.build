@@ -47,5 +47,6 @@ cli_lib = static_library('cli', cli_sources,
   dependencies: [system_deps, dependency('CLI11')], cpp_args: cold_args)
 drydock_exe = executable('drydock',
   link_whole: hot_libs + cli_lib,
+  link_args: profile_args,
   dependencies: product_dep,
   install: true)
