@@ -312,9 +312,9 @@ class PageTrial {
   }
   void touch(PageName name) {
     ModelPage* const page = model_.find(name);
-    const SharedBytes* const bytes = file(name.first).touch(name.second, true);
+    const bool touched = file(name.first).touch(name.second, true);
     const bool reached = page != nullptr && page->state.mapped;
-    if ((bytes != nullptr) != reached) complain("touch reached a page that is not mapped");
+    if (touched != reached) complain("touch reached a page that is not mapped");
     if (reached) page->state.young = true;
   }
 

@@ -4,7 +4,6 @@ import json
 import os
 import statistics
 import subprocess
-import tempfile
 from pathlib import Path
 
 from main_job import cpu_seconds
@@ -17,11 +16,9 @@ def measure(drydock: Path, root: Path, repeats: int) -> int:
     """Prints one JSON line for the speed and one for the memory, and returns the exit status."""
     speeds = []
     for _ in range(repeats):
-        with tempfile.TemporaryDirectory() as folder:
-            command = [str(drydock), "run", "tests/bench/cluster.json", "--jobs", "1", "--quiet",
-                       "--out", folder]
-            seconds, _ = cpu_seconds(command, root)
-            result = json.loads((Path(folder) / "result.json").read_text(encoding="utf-8"))
+        command = [str(drydock), "run", "tests/bench/cluster.json", "--jobs", "1", "--json"]
+        seconds, output = cpu_seconds(command, root)
+        result = json.loads(output)
         simulated_ns = sum(run["virtual_ns"] for cell in result["cells"] for run in cell["runs"])
         speeds.append(simulated_ns / 1e9 / seconds)
     speed = statistics.median(speeds)

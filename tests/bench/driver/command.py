@@ -7,8 +7,8 @@ tools/bench rocketmq [--help]
 
 Builds the contestants (g++-12 -O2) and measures one benchmark, or all. A table goes to stderr,
 one JSON line per target to stdout, the one met least last. Exit status: 0 measured, whether or not
-the targets are met; 1 the contestants did not do the same work, no result; 2 wrong arguments or a
-failed build.
+the targets are met; 1 the contestants did not do the same work, no result, or `counts` exceeds a
+recorded value; 2 wrong arguments or a failed build.
 """
 import argparse
 import json
@@ -20,6 +20,7 @@ import aged
 import classic
 import compare
 import cluster
+import counts
 import exploration
 import incidents
 import linux_io
@@ -31,6 +32,7 @@ import production
 import programs
 import quarterly_time
 import report
+import topic_growth
 from catalogue import BENCHMARKS, PROGRAMS
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -54,6 +56,8 @@ def parse(arguments):
     parser.add_argument("--repeats", type=int, default=5, help="runs per contestant (5)")
     parser.add_argument("--against", type=Path, metavar="PROGRAM",
                         help="for main-job, explore and classic: another build of drydock to compare with")
+    parser.add_argument("--program", type=Path, metavar="PROGRAM",
+                        help="the drydock to measure, such as a packaged one (default: build it)")
     parser.add_argument("--long", action="store_true", help="for production: also ten times the duration")
     parser.add_argument("--dir", type=Path,
                         help="for linux-io: the directory to write in (default: the build folder)")
@@ -69,6 +73,8 @@ def list_benchmarks():
     print(f"{'all':12} all of these")
     print(f"{'main-job':12} CPU time of the main job, as a ratio to a build of commit 32a9eb1 (--against)")
     print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
+    print(f"{'counts':12} instructions per message, compared with recorded values")
+    print(f"{'topics':12} CPU time of 1,000 topics, as a ratio to 100")
     print(f"{'aged':12} CPU time and memory of a drill on an aged store of 2 TiB")
     print(f"{'production':12} CPU time and memory of a drill at 80,000 messages a second")
     print(f"{'incidents':12} CPU time and memory of two published incidents at their real scale")
@@ -114,13 +120,19 @@ def main(arguments):
         list_benchmarks()
         return 0
     of_drydock = ("main-job", "cluster", "aged", "production", "incidents", "report", "quarterly",
-                  "explore", "classic")
+                  "explore", "classic", "counts", "topics")
     if options.name not in ("all", *of_drydock, "linux-io", "own-code", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all,"
                     f" {', '.join(of_drydock)}, linux-io, own-code")
     compares = options.name in ("main-job", "explore", "classic")
     if compares and not (options.against and options.against.is_file()):
         return fail(f"{options.name} needs --against PROGRAM, the path of another build of drydock")
+    if options.program and options.name not in of_drydock:
+        return fail(f"--program applies only to: {', '.join(of_drydock)}")
+    if options.program and not shutil.which(options.program.resolve()):
+        return fail(f"--program: {options.program} is not an executable file")
+    if options.name == "counts" and not shutil.which("valgrind"):
+        return fail("counts needs Valgrind; install the package valgrind")
     if options.repeats < 1:
         return fail("--repeats must be at least 1")
     if options.name == "linux-io":
@@ -133,9 +145,14 @@ def main(arguments):
         return own_code.measure({name: path for name, (path, _) in built.items()}, ROOT, options.repeats)
     if options.name in of_drydock:
         try:
-            drydock = programs.build(ROOT, options.build.resolve(), ["drydock"])["drydock"][0]
+            drydock = (options.program.resolve() if options.program else
+                       programs.build(ROOT, options.build.resolve(), ["drydock"])["drydock"][0])
         except programs.BuildFailed as failure:
             return fail(failure)
+        if options.name == "counts":
+            return counts.measure(drydock)
+        if options.name == "topics":
+            return topic_growth.measure(drydock, options.repeats)
         if options.name == "explore":
             return exploration.measure(drydock, options.against.resolve(), options.repeats)
         if options.name == "classic":

@@ -17,7 +17,7 @@ FIGURES += [(SINGLE, ["--ha", mode], TWO_GROUPS, 1.0) for mode in ("fenced", "sh
 TABLE_TARGET = 1 / 3
 
 
-def cpu_seconds(command, root):
+def cpu_seconds(command: list[str], root: Path | str) -> tuple[float, str]:
     """Runs the command once. Returns its CPU time and its output."""
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     done = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True)
