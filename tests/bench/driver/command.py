@@ -13,6 +13,7 @@ recorded value; 2 wrong arguments or a failed build.
 import argparse
 import json
 import shutil
+import subprocess
 import sys
 from pathlib import Path
 
@@ -100,6 +101,13 @@ def built_drydock():
         raise compare.servers.Failed(failure) from failure
 
 
+def is_drydock(program: Path) -> bool:
+    try:
+        return subprocess.check_output([program, "--version"]).startswith(b"drydock ")
+    except (OSError, subprocess.CalledProcessError):
+        return False
+
+
 def measure_linux_io(options):
     if not shutil.which("fio"):
         return fail("linux-io needs fio; install the package fio")
@@ -129,8 +137,8 @@ def main(arguments):
         return fail(f"{options.name} needs --against PROGRAM, the path of another build of drydock")
     if options.program and options.name not in of_drydock:
         return fail(f"--program applies only to: {', '.join(of_drydock)}")
-    if options.program and not shutil.which(options.program.resolve()):
-        return fail(f"--program: {options.program} is not an executable file")
+    if options.program and not is_drydock(options.program.resolve()):
+        return fail(f"--program: {options.program} is not a drydock program that runs here")
     if options.name == "counts" and not shutil.which("valgrind"):
         return fail("counts needs Valgrind; install the package valgrind")
     if options.repeats < 1:

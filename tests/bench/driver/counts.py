@@ -21,7 +21,7 @@ def instructions(drydock: Path, cluster: dict[str, object], messages: int) -> in
              "load": {"producers": {"producer": {"body": "1 KiB", "rate": "200/s", "messages": messages}},
                       "consumers": {"consumer": {"topic": "drill"}}},
              "phases": {"prepare": "120 s", "warm": "10 s", "inject": "1 s", "hold": "1 s", "heal": "1 s"},
-             "expectations": ["acked_loss = 0", f"acked = {messages}"]}
+             "expectations": ["acked_loss = 0", f"delivered = {messages}"]}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         (folder / "drill.json").write_text(json.dumps(drill), encoding="utf-8")
@@ -29,7 +29,7 @@ def instructions(drydock: Path, cluster: dict[str, object], messages: int) -> in
                                "drill.json", "--jobs", "1", "--quiet"],
                               cwd=folder, capture_output=True, text=True, check=False)
     counts = re.findall(r"I +refs: +([\d,]+)", done.stderr)
-    if done.returncode != 0 or not counts:
+    if not done.stdout.startswith("PASS") or not counts:
         sys.exit(f"{done.stdout}{done.stderr}tools/bench: the drill did not pass; no result")
     return sum(int(count.replace(",", "")) for count in counts)
 
