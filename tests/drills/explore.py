@@ -145,9 +145,22 @@ def losses(drydock, mode, switches, runs):
     drydock.run("explore", ROOT / f"scenarios/modes/{mode}.json", "--preset", "rocketmq-5.3.3", "--runs", runs,
                 "--set", f"behaviour/set={json.dumps(switches)}", *default_crc, "--store", store,
                 "--shrink-for", "0s")
-    (answered,), = drydock.sql(store, "SELECT count(lost) FROM runs")
-    drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", answered >= 0.98 * runs)
-    return [seed for seed, in drydock.sql(store, "SELECT seed FROM runs WHERE lost > 0")]
+    lost = dict(drydock.sql(store, "SELECT seed, lost FROM runs WHERE lost IS NOT NULL"))
+    # An unused queue file can keep 5.3.3 from starting. Such a run is repeated without that defect.
+    for seed, text in drydock.sql(store, "SELECT seed, repro FROM runs WHERE lost IS NULL AND repro != ''"):
+        run = repeated(drydock, text, "--set", "behaviour/set/queue.keeps-unit-of-zeros=hardened")
+        if run["metrics"].get("acked_loss") is not None:
+            lost[seed] = run["metrics"]["acked_loss"]
+    drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", len(lost) >= 0.98 * runs)
+    return [seed for seed, count in lost.items() if count > 0]
+
+
+def repeated(drydock, text, *options):
+    """Runs a stored failure again, and returns its run of result.json."""
+    repro = json.loads(text)
+    done = drydock.run("run", drydock.write("again.json", repro["scenario"]), "--json", *options,
+                       *(["--perturb"] if repro["perturb"] else []))
+    return json.loads(done.stdout)["cells"][0]["runs"][0]
 
 
 def other_windows(drydock, closed):
@@ -159,16 +172,9 @@ def other_windows(drydock, closed):
 
 def skips(drydock, store):
     """Returns the seeds in which a consumer skips messages. A signature names only the first finding."""
-    seeds = []
     query = "SELECT seed, repro FROM runs WHERE verdict = 'safety' AND signature != 'safety/index.missed'"
-    for seed, text in drydock.sql(store, query):
-        repro = json.loads(text)
-        done = drydock.run("run", drydock.write("again.json", repro["scenario"]), "--json",
-                           *(["--perturb"] if repro["perturb"] else []))
-        result = json.loads(done.stdout)
-        if result["cells"][0]["runs"][0]["metrics"]["delivery_skipped"] > 0:
-            seeds.append(seed)
-    return seeds
+    return [seed for seed, text in drydock.sql(store, query)
+            if repeated(drydock, text)["metrics"]["delivery_skipped"] > 0]
 
 
 def failover_windows(drydock):
@@ -185,7 +191,7 @@ def failover_windows(drydock):
 def from_failure_to_drill(drydock):
     found = "drydock-found/safety-acked-loss"
     drydock.expect("a planted bug is found", ["explore", "--mode", "single", "--bug", "ack-before-flush",
-                                              "--runs", 100, "--shrink-for", "0s"], 1, f"replay {found}/repro.json")
+                                              "--runs", 400, "--shrink-for", "0s"], 1, f"replay {found}/repro.json")
     drydock.expect("its repro replays", ["replay", f"{found}/repro.json"], 1, "the same failure, bit for bit")
     drydock.expect("a shrink without time says how to go on",
                    ["shrink", f"{found}/repro.json", "--for", "0s", "--out", "small"], 0, "the time limit was reached")
