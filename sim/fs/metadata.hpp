@@ -94,7 +94,7 @@ struct InodeRecord {
   std::int64_t links = 0;
   std::int64_t size = 0;
   WallTime modified;
-  ExtentMap blocks;                            // Of a file.
+  ExtentMap blocks;                            // It is empty for a directory.
   std::map<std::string, InodeNumber> entries;  // Of a directory.
   std::int64_t entry_bytes = 0;                // They take so much room.
   std::int64_t extents = 0;                    // The file's blocks are in so many pieces.
