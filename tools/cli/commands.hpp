@@ -60,9 +60,10 @@ int list_behaviours();
 int list_bugs();
 int list_configuration();
 int list_drills();
+int list_events();
 int list_faults();
 int list_releases();
-// The steps of a takeover and their transitions, as docs/reference/fencing.md has them.
+// The steps of a takeover and their transitions, as docs/reference/fencing-steps.md has them.
 int list_fencing();
 // Prints docs/reference/metrics.md.
 int list_metrics();

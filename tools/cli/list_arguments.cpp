@@ -33,6 +33,8 @@ constexpr ListSubject kListSubjects[] = {
     {"bugs", "The seeded bugs that explore can inject", print_subject<list_bugs>},
     {"configuration", "The keys of broker.conf and their effect, as Markdown",
      print_subject<list_configuration>},
+    {"events", "The events and crash points that can trigger a fault, as Markdown",
+     print_subject<list_events>},
     {"faults", "Every kind of fault, with an example", print_subject<list_faults>},
     {"fencing", "The steps of a fenced takeover, as Markdown", print_subject<list_fencing>},
     {"metrics", "The metrics of expectations, as Markdown", print_subject<list_metrics>},

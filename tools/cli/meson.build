@@ -22,6 +22,7 @@ cli_sources = files(
   'list.cpp',
   'list_arguments.cpp',
   'list_drills.cpp',
+  'list_events.cpp',
   'list_faults.cpp',
   'list_fencing.cpp',
   'list_metrics.cpp',

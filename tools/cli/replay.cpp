@@ -93,7 +93,7 @@ Until until_of(const std::string& text) {
   const bool digits = count.size() < 10 && count.find_first_not_of("0123456789") == count.npos;
   if (!event || !digits || std::stoull("0" + count) == 0) {
     throw InputError(
-        "--until: must be a time (12s), an event that drydock list shows (store.flushed), or an "
+        "--until: must be a time (12s), an event of drydock list events (store.flushed), or an "
         "occurrence of an event (store.flushed:3)");
   }
   return {.event = *event, .occurrence = std::stoull(count)};
