@@ -1,5 +1,5 @@
 // Pure: the table of a prober. The machine follows it, `drydock list fencing` prints it, and
-// docs/reference/fencing.md quotes that.
+// docs/reference/fencing-steps.md quotes that.
 #pragma once
 
 #include <array>

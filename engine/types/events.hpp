@@ -102,7 +102,7 @@ enum class CrashPoint : std::uint16_t {
   fence_stop_process,
   fence_unmount,
   fence_release,
-  // The steps of saving a state file in config/. docs/reference/faults.md shows the files at each
+  // The steps of saving a state file in config/. docs/reference/events.md shows the files at each
   // of them.
   config_before_save,
   config_during_backup,

@@ -1,5 +1,5 @@
 // The faults that are beyond what a mode tolerates. A plan with one of them suspends a guarantee,
-// and the run is checked for the others. docs/guide/exploration.md gives the reason for each.
+// and the run is checked for the others. docs/reference/exploration.md gives the reason for each.
 //
 // Asynchronous flushes and copies suspend nothing: reports/loss/windows.hpp excuses single messages
 // instead. The atlas speaks of what the configuration promises, whatever the preset: where RocketMQ

@@ -7,7 +7,7 @@
 //   faults/on_sim.
 //   3. If it needs a new member, add a field to Parameters in fault.hpp, and a row to
 //      scenarios/src/drill/fault_members.cpp.
-// Tests then ask for its entries in scenarios/schema.json and docs/reference/faults.md.
+// Tests then ask for its entry in scenarios/schema.json.
 #pragma once
 
 #include <span>

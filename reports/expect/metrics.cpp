@@ -571,8 +571,9 @@ constexpr MetricDef kSends[] = {
      .if_false = Verdict::slo},
     {.metric = Metric::status,
      .name = "status.NAME",
-     .description = "Sends of the whole run that ended with one [status](scenarios.md#statuses), "
-                    "such as `status.service-not-available`.",
+     .description =
+         "Sends of the whole run that ended with one [status](measurements.md#statuses), "
+         "such as `status.service-not-available`.",
      .value = sends_with_status,
      .if_false = Verdict::slo},
     {.metric = Metric::send_busy,
@@ -641,8 +642,9 @@ constexpr MetricDef kOutages[] = {
      .unmeasured = why_no_steady_rate},
     {.metric = Metric::stage,
      .name = "stage.NAME",
-     .description = "The part of `rto.fault` that was spent in one [stage](scenarios.md#stages), "
-                    "such as `stage.process_start` or `stage.recover`.",
+     .description =
+         "The part of `rto.fault` that was spent in one [stage](measurements.md#stages), "
+         "such as `stage.process_start` or `stage.recover`.",
      .value = time_in_stage,
      .unit = Unit::time_or_never,
      .needs = kOutage,

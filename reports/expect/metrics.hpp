@@ -2,7 +2,7 @@
 // docs/reference/metrics.md are derived from it.
 //
 // To add a metric, add an enumerator to Metric (reports/record/drill_result.hpp) and a row to
-// metrics.cpp. Then run `drydock list metrics > docs/reference/metrics.md`.
+// metrics.cpp. Then run tools/write_reference.py.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// How a cluster and its clients recovered from the last fault of a run. docs/guide/quarterly.md
+// How a cluster and its clients recovered from the last fault of a run. docs/reference/quarterly.md
 // defines each figure.
 #pragma once
 

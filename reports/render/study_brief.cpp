@@ -277,7 +277,7 @@ void describe_study(const DrillResult& result, Brief& brief) {
   add_other_risks(risks, study, brief);
   if (result.advice) add_degraded_sends(*result.advice, brief);
   if (!study.faults.front().group.empty()) {
-    brief.notes.push_back({"Down",
+    brief.notes.push_back({"Table",
                            "The first table has the median and the maximum. Sends retried in "
                            "another group do not fail."});
   }

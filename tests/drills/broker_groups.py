@@ -12,6 +12,7 @@ import sys
 import command_test
 import jsonschema
 from command_test import ROOT
+from manual_examples import shows
 
 EXAMPLE = ROOT / "docs" / "examples" / "two-groups"
 SCHEMA = jsonschema.Draft202012Validator(json.loads((ROOT / "reports" / "result.schema.json").read_text()))
@@ -329,7 +330,7 @@ def main_job(session):
     )
     session.check(
         "the tutorial shows this output",
-        run.text.replace(f"{ROOT}/", "") in (ROOT / "docs/guide/first-answer.md").read_text(),
+        shows("docs/guide/first-answer.md", run.text),
         "copy the output of: drydock run --conf docs/examples/two-groups --seed 1..2 --faults basic\n"
          + run.text,
     )

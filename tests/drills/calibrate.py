@@ -12,6 +12,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from manual_examples import blocks, shows
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
 import tap  # noqa: E402
@@ -187,22 +189,14 @@ def calibration(report, folder):
 
 def example(report, folder):
     """The command in docs/reference/calibrate.md prints what is shown below it, but for what `...` stands for."""
-    text = (ROOT / "docs/reference/calibrate.md").read_text()
-    found = re.search(r"`drydock (calibrate [^`]*)`[^`]*`\.\.\.`[^`]*```\n(.*?)```", text, re.DOTALL)
-    report.check("docs/reference/calibrate.md has an example", found is not None)
-    if found is None:
-        return
+    page = "docs/reference/calibrate.md"
+    command = blocks(page, "sh")[0].replace("drydock", '"$DRYDOCK"', 1)
     (folder / "sim").symlink_to(ROOT / "sim")
-    done = subprocess.run(["sh", "-c", f'"$DRYDOCK" {found[1]}'], cwd=folder, capture_output=True,
+    done = subprocess.run(["sh", "-c", command], cwd=folder, capture_output=True,
                           text=True, env={**os.environ, "DRYDOCK": DRYDOCK})
     report.check("its command works", done.returncode == 0 and (folder / "my-disk.json").exists(),
                  done.stderr)
-    at = 0
-    for part in re.split(r"^\.\.\.\n", found[2], flags=re.MULTILINE):
-        at = done.stdout.find(part, at)
-        report.check(f"it prints the lines from: {part.strip().partition(chr(10))[0]}",
-                     at >= 0, f"{part}\nis not, or not there, in\n{done.stdout}")
-        at = max(at, 0) + len(part)
+    report.check("it prints the lines of the page", shows(page, done.stdout), done.stdout)
 
 
 def law_of_the_depth(report, folder):

@@ -193,7 +193,6 @@ bool shows(FaultKind kind, Trial& trial) {
 }
 
 SCENARIO("every example fires, and has an effect that is absent without it", "[catalogue]") {
-  const std::string page = read("docs/reference/faults.md");
   const std::string schema = read("scenarios/schema.json");
   for (const faults::KindEntry& entry : faults::catalogue()) {
     if (entry.subject == faults::Subject::volume) continue;  // See fenced.py.
@@ -210,7 +209,6 @@ SCENARIO("every example fires, and has an effect that is absent without it", "[c
       CHECK((fact.ended_ns >= 0) == is_taken_back(entry.kind));
       CHECK(shows(entry.kind, with));
       CHECK_FALSE(shows(entry.kind, without));
-      CHECK(page.contains("| `" + name + "` |"));
       CHECK(schema.contains('"' + name + '"'));
     }
   }

@@ -187,11 +187,6 @@ def answers(report):
                  f"{one.stdout}\n{four.stdout}")
     verified = drydock("run", DRILL, "--conf", CONF, "--seed", "1..2", "--verify")
     report.check("--verify is clean", verified.returncode == 0, verified.stdout + verified.stderr)
-    page = drydock("list", "configuration")
-    report.check("docs/reference/configuration.md is what list configuration prints: if not, write it anew",
-                 page.returncode == 0
-                 and page.stdout == (ROOT / "docs/reference/configuration.md").read_text(encoding="utf-8"),
-                 "drydock list configuration > docs/reference/configuration.md")
     listed = drydock("list")
     report.check("list names faults, events, crash points and quantities",
                  listed.returncode == 0 and all(f"  {name}\n" in listed.stdout for name in (

@@ -11,7 +11,6 @@ from explore import ROOT, main
 from sizes import LONG, size  # explore has put its folder on the path.
 
 FENCED = ROOT / "scenarios" / "fenced"
-PAGE = ROOT / "docs/reference/fencing.md"
 
 
 def scenario(name):
@@ -147,14 +146,6 @@ def registries(drydock):
     drydock.check("there are events and crash points", (len(events), len(points)) == (5, 17))
     holds(drydock, "each of them comes, a kill there loses nothing, and each example fires",
           drydock.write("all.json", drill), "out")
-    page, schema = (ROOT / "docs/reference/faults.md").read_text(), (ROOT / "scenarios" / "schema.json").read_text()
-    drydock.check("page and schema have each kind", all(f"| `{kind}` |" in page and f'"{kind}"' in schema for kind in kinds))
-
-
-def page(drydock):
-    table = drydock.expect("the table is printed", ["list", "fencing"], 0, "stateDiagram")
-    drydock.check("docs/reference/fencing.md has what `drydock list fencing` prints", table in PAGE.read_text(), table)
-    drydock.check("and names every drill", all(path.name in PAGE.read_text() for path in FENCED.glob("*.json")))
 
 
 def refusals(drydock):
@@ -192,4 +183,4 @@ def refusals(drydock):
 
 
 if __name__ == "__main__":
-    sys.exit(main(drills, start_times, silence, watchdog, controls, registries, page, refusals))
+    sys.exit(main(drills, start_times, silence, watchdog, controls, registries, refusals))

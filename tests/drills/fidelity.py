@@ -9,6 +9,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+from manual_examples import shows
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests" / "guards"))
 import tap  # noqa: E402
@@ -49,14 +51,7 @@ def totals(report, folder):
                 all(one["inside"] == all(row["inside"] for row in one["rows"])
                     for one in experiments.values()))
     report.check("progress goes to the standard error stream", "A24, 24 of 24" in done.stderr)
-    doc = (ROOT / "docs/evidence/fidelity.md").read_text()
-    report.check("docs/evidence/fidelity.md gives the score", score in doc)
-    report.check("docs/evidence/fidelity.md explains each that is outside",
-                all(re.search(rf"^\| {name} \| .* \| no \|", doc, re.MULTILINE)
-                    and re.search(rf"^#### {name}\b", doc, re.MULTILINE) for name in OUTSIDE))
-    report.check("docs/evidence/fidelity.md calls the others inside",
-                all(re.search(rf"^\| {name} \| .* \| yes \|", doc, re.MULTILINE)
-                    for name in experiments if name not in OUTSIDE))
+    report.check("the manual shows the score", shows("docs/evidence/fidelity.md", done.stdout), score)
 
 
 def changed(name, folder, change):

@@ -80,8 +80,6 @@ def help_texts(session):
     session.expect("a wrong option points to the help", ["store", "dump", "x", "--no"], 2,
                    "see `drydock store dump --help`")
     page = session.run("list", "cli").stdout
-    session.check("docs/reference/cli.md is up to date", page == (ROOT / "docs/reference/cli.md").read_text(),
-                  "Regenerate it with: drydock list cli > docs/reference/cli.md")
     for path in re.findall(r"^## drydock(.*)", page, re.MULTILINE):
         done = session.run(*path.split(), "--help")
         session.check(f"the help of drydock{path} fits 100 columns, and has -j if it has --jobs",

@@ -8,7 +8,6 @@ from command_test import ROOT, main
 from sizes import LONG, size
 
 DRILLS = ROOT / "scenarios" / "k8s"
-PAGE = ROOT / "docs/reference/kubernetes.md"
 POD = "topology/brokers/broker-a/pod"
 LOSS = {"do": "host.power-loss", "on": "a"}
 
@@ -71,9 +70,7 @@ def failover(session):
 
 
 def drills(session):
-    page = PAGE.read_text(encoding="utf-8")
     for path in sorted(set(DRILLS.glob("*.json")) - set(DRILLS.glob("manifest-*"))):
-        session.check(f"docs/reference/kubernetes.md names {path.stem}", f"`{path.stem}`" in page)
         if path.stem == "failover":
             continue
         # The median of tuned.json needs its own seeds.

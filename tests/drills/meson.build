@@ -109,6 +109,7 @@ foreach script : [
   'linux_world',
   'main_job',
   'manifests',
+  'manual',
   'memory',
   'monitoring',
   'more_faults',

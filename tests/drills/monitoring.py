@@ -1,10 +1,9 @@
 """The monitoring metrics move when their cause is injected, and stay still otherwise."""
 
 import json
-import re
 import sys
 
-from command_test import ROOT, main
+from command_test import main
 
 SECOND = 10**9
 
@@ -81,10 +80,6 @@ def causes(session):
     backlog = runs["consumer-paused"]["monitoring"]["metrics"]["consumer backlog"]
     session.check("without a failed send, there is no lead", backlog["lead_ns"] is None, str(backlog))
 
-    page = (ROOT / "docs/reference/monitoring.md").read_text(encoding="utf-8")
-    rows = set(re.findall(r"^\| `([^`]+)` \| (?:broker|storage|replication|business) ", page, re.M))
-    session.check("docs/reference/monitoring.md has every metric", rows == set(result["monitors"]),
-                  str(rows ^ set(result["monitors"])))
     modelled = {name for name, monitor in result["monitors"].items() if "not_modelled" not in monitor}
     session.check("every modelled metric has a value",
                   modelled == set(run["monitoring"]["metrics"]), str(modelled))

@@ -37,8 +37,6 @@ def drills(session):
     for path in sorted((ROOT / "scenarios" / "faults").glob("*.json")):
         seeds = [] if '"total"' in path.read_text() else ["--seed", "1"]  # A total needs all seeds.
         session.expect(f"{path.name} holds", ["run", path, *seeds], 0)
-        session.check("docs/reference/faults.md names it",
-                      path.name in (ROOT / "docs/reference/faults.md").read_text())
     session.expect("a broker on JDK 11 crashes before it acknowledges an unwritten record",
                    ["run", "faults/unwritten-records", "--set", "topology/brokers/a/jvm/jdk=11",
                     "--set", 'expectations/0=acked_loss = 0'], 0, "SIGBUS")

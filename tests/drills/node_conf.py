@@ -51,7 +51,7 @@ def accepted(session: Session) -> None:
     session.check("--check reports a missing disk with status 1",
                   done.returncode == 1 and "no-such-disk" in done.stderr, done.stderr)
     printed = json.loads(done.stdout)["volumes"]["a"]
-    session.check("the defaults are those of docs/reference/fencing.md",
+    session.check("the defaults are those of docs/reference/fenced-nodes.md",
                   printed["fencing"] == {"interval": "1 s", "misses": 5, "recovery_misses": 15,
                                          "step_timeout": "1 min", "failback": "never", "quiesce": "never"}
                   and printed["behaviour"] == "hardened", done.stdout)

@@ -108,11 +108,5 @@ def upgrade(session):
                   "Opened" in text and "new-log" not in text, text)
 
 
-def page(session):
-    session.check("the page is current",
-                  session.run("list", "releases").stdout == (ROOT / "docs/reference/releases.md").read_text(),
-                  "drydock list releases > docs/reference/releases.md")
-
-
 if __name__ == "__main__":
-    sys.exit(main(one_rule, missing_modes, old_spelling, fixes, log_path, other_commands, upgrade, page))
+    sys.exit(main(one_rule, missing_modes, old_spelling, fixes, log_path, other_commands, upgrade))

@@ -1,12 +1,12 @@
 """The main job's catalogue, verdict and fix. Prints TAP."""
 
 import json
-import re
 import sys
 from xml.etree import ElementTree
 
 import jsonschema
 from command_test import ROOT, Session, main
+from manual_examples import shows
 from whole_job import CONTROLLED, DLEDGER, Answer, catalogue, pasted, write
 
 EXAMPLE = ROOT / "docs/examples/broker.conf"
@@ -22,7 +22,7 @@ def quickstart(session: Session) -> None:
                   answer.status == 0 and len(lines) <= 60 and max(map(len, lines)) <= 100
                   and lines[-1].startswith("PASS WITH RISKS: one fault"), answer.shown)
     session.check("the README shows this output",
-                  answer.text.replace(f"{ROOT}/", "") in (ROOT / "README.md").read_text(),
+                  shows("README.md", answer.text),
                   "copy the output of: drydock run --conf docs/examples/broker.conf\n" + answer.text)
     schema = json.loads((ROOT / "reports/result.schema.json").read_text())
     errors = [error.message for error in jsonschema.Draft202012Validator(schema).iter_errors(answer.result)]
@@ -144,19 +144,13 @@ def search(session: Session) -> None:
     session.expect("a bad limit is refused", ["run", "--conf", conf, "--search", "soon"], 2, "--search")
 
 
-def catalogue_page(session: Session) -> None:
-    entries = catalogue()
-    page = (ROOT / "docs/reference/catalogue.md").read_text()
-    wanted = [f"| `{name}` | {entry['when']} |" for tier in entries.values() for name, entry in tier.items()]
-    rows = re.findall(r"(?m)^\| `[a-z-]+` \| [a-z][^|]* \|", page.split("## Kinds of loss")[0])
-    session.check("the manual lists the entries of the catalogue, and no others", rows == wanted,
-                  "\n".join(wanted))
+def linted_windows(session: Session) -> None:
     conf = write(session, "controlled.conf", *CONTROLLED)
     for release, listed in (("5.3.3", False), ("5.5.1", True)):
         text = session.run("lint-conf", conf, "--rocketmq", release).stdout
-        session.check(f"lint-conf takes the windows of {release} from it",
+        session.check(f"lint-conf takes the windows of {release} from the catalogue",
                       "dead-candidate" in text and ("cut-from-controllers*" in text) == listed, text)
 
 
 if __name__ == "__main__":
-    sys.exit(main(quickstart, selection, windows, comparison, search, catalogue_page))
+    sys.exit(main(quickstart, selection, windows, comparison, search, linted_windows))

@@ -19,9 +19,7 @@ def drill_with(name: str, fault: str, **settings: object) -> Json:
 
 
 def drills(session: Session) -> None:
-    page = (ROOT / "docs/reference/shared-storage.md").read_text(encoding="utf-8")
     for path in sorted(DRILLS.glob("*.json")):
-        session.check(f"the manual names {path.stem}", f"`{path.stem}`" in page)
         session.expect(f"{path.name} holds", ["run", path, "--seed", size("1", "1..20")], 0)
     session.expect("a seed repeats bit for bit",
                    ["run", DRILLS / "no-fencing.json", "--seed", 1, "--verify"], 0)

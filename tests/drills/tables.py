@@ -1,4 +1,4 @@
-"""The pages and schemas agree with the metrics and fault kinds that the program lists."""
+"""The schemas agree with the metrics and fault kinds that the program lists."""
 
 import json
 import re
@@ -13,9 +13,6 @@ def listed(session, title):
 
 def metrics(session):
     page = session.run("list", "metrics").stdout
-    session.check("docs/reference/metrics.md is current",
-                  page == (ROOT / "docs/reference/metrics.md").read_text(encoding="utf-8"),
-                  "run: drydock list metrics > docs/reference/metrics.md")
     rows = dict(re.findall(r"^\| `([\w.]+)` \| [^|]+ \| [^|]+ \| ([^|]*)\|", page, re.M))
     names = listed(session, "quantities for expectations")
     session.check("the page and `drydock list` have every metric",
@@ -47,10 +44,8 @@ def fault_kinds(session):
     in_schema = set(schema["$defs"]["fault"]["properties"]) - {"do", "on", "when", "for"}
     session.check("the schema has exactly the members of the catalogue", members == in_schema,
                   str(members ^ in_schema))
-    page = (ROOT / "docs/reference/faults.md").read_text(encoding="utf-8")
-    names = listed(session, "faults")
-    undocumented = [name for name in names if f"`{name}`" not in page]
-    session.check("docs/reference/faults.md has every kind", not undocumented, str(undocumented))
+    kinds = set(schema["$defs"]["fault"]["properties"]["do"]["enum"]) ^ set(listed(session, "faults"))
+    session.check("the schema has exactly the kinds of the catalogue", not kinds, str(kinds))
 
 
 def condition(page, name, value):

@@ -17,8 +17,10 @@ ONLY_RUN_HERE = ("tuning/broker-keys", "tuning/message-size", "tuning/redundancy
 
 def commands(session):
     (session.folder / "docs").symlink_to(ROOT / "docs")
-    for command in sorted(set(re.findall(r"`drydock ((?:run|lint-conf|list|capacity) [^`]+)`", PAGE))):
-        words = shlex.split(command)
+    examples = re.findall(r"`([^`]+)`", " ".join(re.findall(r"(?m)[^|]*\|$", PAGE)))  # The last column.
+    session.check("the page has the drills that only this test runs", set(ONLY_RUN_HERE) <= set(examples))
+    for example in sorted(set(examples)):
+        words = shlex.split(example)[1:] or ["run", example]
         if words[0] == "run" and words[1] not in ONLY_RUN_HERE and not os.environ.get("DRYDOCK_LONG"):
             words = ["check", words[1]]
         if words[0] == "capacity" and not os.environ.get("DRYDOCK_LONG"):

@@ -1,6 +1,6 @@
 // runs.db: explorations, their runs and their coverage, in SQLite. The tables are described in
-// docs/guide/exploration.md. Everything here throws scenarios::InputError with the file's name, and
-// leaves the file as it was before the call.
+// docs/reference/exploration.md. Everything here throws scenarios::InputError with the file's name,
+// and leaves the file as it was before the call.
 #pragma once
 
 #include <map>

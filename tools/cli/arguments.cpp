@@ -218,7 +218,7 @@ void add_serve_agent(CLI::App& serve, Chosen& chosen) {
       "that the file lists, and starts its broker or other application as an unprivileged user. It "
       "records every "
       "request in an audit log. SIGINT or SIGTERM stops the agent, but not its brokers. "
-      "docs/reference/fencing.md describes the file.\n"
+      "docs/reference/fenced-nodes.md describes the file.\n"
       "Exit status: 0 after a clean shutdown; 1 if --check finds a disk missing or unprepared; 2 "
       "if it could not start, for example because the file is invalid, or if --check finds a disk "
       "without reservations.\n"

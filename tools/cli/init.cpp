@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view kStarterDrill =
     R"(// A drill describes a cluster, a load, some faults and what you expect. The format is JSON with
-// comments, and docs/reference/scenarios.md describes every key.
+// comments. docs/guide/writing-a-drill.md explains it.
 //
 //   drydock check FILE                     reports mistakes in this file
 //   drydock run FILE                       runs it
@@ -83,7 +83,7 @@ constexpr std::string_view kStarterDrill =
   // of broker.conf to compare their values.
   "matrix": {"fault": ["process-kill", "power-loss"]},
 
-  // `drydock run` exits with status 1 if an expectation is false. `drydock list` names the quantities.
+  // `drydock run` exits with status 1 if an expectation is false. See `drydock list metrics`.
   "expectations": [
     {"every_run": "acked_loss = 0"},    // No message that got SEND_OK is lost.
     {"every_run": "rto <= 60 s"}  // Writes resume within 60 s after the fault.
@@ -113,8 +113,8 @@ std::string drill_for(const scenarios::ClusterOptions& cluster) {
       {"store", "What each broker has stored before."},
       {"timing", "The times of starts, stops, boots and operators."}};
   std::string text = fmt::format(
-      "// A drill for your cluster. docs/reference/scenarios.md describes every "
-      "key.\n{{\n\"format\": \"{}\"",
+      "// A drill for your cluster. docs/guide/writing-a-drill.md explains the "
+      "format.\n{{\n\"format\": \"{}\"",
       kDrillFormat);
   for (const auto& [key, comment] : parts) {
     if (all.contains(key))

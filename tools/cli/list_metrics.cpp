@@ -15,13 +15,13 @@ using reports::MetricDef;
 
 constexpr std::string_view kMetricsIntroduction = R"(# Metrics
 
-`drydock list metrics` prints this page. [scenarios.md](scenarios.md#expectations) explains how to write an expectation, and
-its section [Metrics](scenarios.md#metrics) explains how messages, outages and waits are measured.
+[Writing a drill](../guide/writing-a-drill.md#expectations) explains expectations, and
+[How a run is measured](measurements.md) explains messages, outages and waits.
 
 | Column | Meaning |
 |---|---|
 | Unit | `every_run`, `p50`, `p90` and `p99` work with every unit, and `total` with every unit but time. |
-| `of` | What the key `of` can name. Without it, an optional one covers all of them. |
+| `of` | What the key `of` can name. By default, an optional one covers all of them. |
 | Needs | What the drill or the run must have. Only the simulator has every probe. If a run lacks one, the expectation is reported as not checked, and the result is inconclusive (status 4). |
 | If false | The verdict if an expectation about the metric is false. |
 

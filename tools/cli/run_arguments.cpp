@@ -68,7 +68,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
       command
           ->add_option("--hosts", options->hosts,
                        "With --world linux, run a fenced drill on the hosts and the NVMe disk that "
-                       "this file names; see docs/reference/fencing.md")
+                       "this file names; see docs/reference/real-hosts.md")
           ->type_name("FILE");
   command
       ->add_flag("--destroy-data", options->destroy_data,

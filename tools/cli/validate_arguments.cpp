@@ -48,7 +48,7 @@ void add_validate_device(CLI::App& parent, Chosen& chosen) {
       "The tests need root, overwrite 8 MiB of the device and reset its controllers. They refuse a "
       "device that is in use or has a file system or a partition table. The output has a verdict "
       "for each property that fencing relies on, and names the simulated target that behaves like "
-      "the device. See docs/reference/fencing.md.\n"
+      "the device. See docs/reference/devices.md.\n"
       "Exit status: 0 if every property holds, or after --inspect; 1 if one does not; 2 if the "
       "input is wrong or the "
       "device is refused; 4 if a property could not be tested; 130 if interrupted.\n"

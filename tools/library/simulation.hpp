@@ -23,7 +23,7 @@ struct SimPhases {
   Duration settle = Duration::s(1);
 };
 
-// `options` are JSON objects with the keys of docs/reference/scenarios.md. Names consist of
+// `options` are JSON objects with the keys of docs/reference/scenario-keys.md. Names consist of
 // letters, digits, '-' and '_'. Wrong arguments throw UsageError.
 class Sim {
  public:

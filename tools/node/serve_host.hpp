@@ -1,4 +1,4 @@
-// tools/hosts runs a fenced drill on real hosts. docs/reference/fencing.md describes it. A
+// tools/hosts runs a fenced drill on real hosts. docs/reference/real-hosts.md describes it. A
 // *node* is a host that has the shared disk. Clients and name servers run inside the drill's own
 // process.
 //

@@ -98,7 +98,7 @@ std::vector<Remedies> against_loss(const Problem& problem) {
                              });
   const Remedy no_pool = setting("transientStorePoolEnable", "false");
   if (has_pool && problem.has(LossKind::in_pool)) all.push_back({no_pool});
-  // A slave that has lost its page cache may never have had a message, or hold a damaged log.
+  // A broker that has lost its page cache may lack a message, or have a damaged log.
   if (flushes_later && (problem.has(LossKind::unflushed) || problem.has(LossKind::log_damaged))) {
     all.push_back({setting("flushDiskType", "SYNC_FLUSH")});
     // With the pool, every synchronous send would wait for the next commit.

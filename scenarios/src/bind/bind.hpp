@@ -13,7 +13,7 @@ namespace drydock::scenarios {
 struct BoundDrill {
   Source source;
   Json scenario;                    // Without its section "cluster".
-  Json section = Json::object();    // That section.
+  Json section = Json::object();    // The section "cluster" of the drill.
   ClusterSpec cluster;              // As the drill uses it, with the notes of the binding.
   UserConfigurations conf = {};     // The target of each file says which brokers read it.
   bool grown = false;               // True if the topology is the cluster's.

@@ -1,4 +1,5 @@
-// The optional parts of producers and consumers. docs/reference/scenarios.md describes their keys.
+// The optional parts of producers and consumers. docs/reference/scenario-keys.md describes their
+// keys.
 #pragma once
 
 #include <cstdint>

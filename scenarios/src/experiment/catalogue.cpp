@@ -132,7 +132,7 @@ FaultNames further_part(FaultNames names) {
   return names;
 }
 
-// A plan must fit the phases of its own cell only. So if the cells differ, each brings its plan.
+// Entries beyond the basic faults have their own phases, so each cell then sets its own plan.
 void add_faults(const FaultNames& names, bool thin, const std::vector<std::string>& users_keys,
                 Json& job) {
   const bool cells_differ = !further_part(names).empty();

@@ -1,5 +1,5 @@
 // The defaults of a scenario. They are written into its JSON before it is read, so `drydock check`
-// shows them and repro.json keeps them. docs/reference/scenarios.md has the table.
+// shows them and repro.json keeps them. docs/reference/scenario-keys.md has the table.
 #pragma once
 
 #include <string>

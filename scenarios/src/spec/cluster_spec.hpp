@@ -36,7 +36,7 @@ struct ClusterSpec : ClusterInput {
   std::set<std::string> flags;  // The names of the values that flags gave. They override a drill.
   RocketMqRelease release = kDefaultRelease;
   const HaMode* replication = nullptr;  // The mode that the brokers' files select.
-  const HaMode* failover = nullptr;     // The mode that they cannot state, if there is one.
+  const HaMode* failover = nullptr;     // A mode that broker.conf cannot state, or null.
   ControllerFile controller;            // It has defaults if the user gave no controller's file.
   std::vector<GroupSpec> groups;        // In the order of their names. `with_groups` forms them.
   bool extends_drills = true;  // If false, a drill keeps its topology and gets only the settings.

@@ -13,7 +13,7 @@ namespace {
 constexpr const char* kSharedFsSections = "/topology/brokers/*/shared_fs";
 constexpr std::array kDefaultFileServers = {"file-server-1", "file-server-2"};
 
-// docs/reference/shared-storage.md gives the source of each value.
+// docs/reference/scenario-keys.md gives the source of each value.
 struct FsProtocol {
   LeaseRules rules;
   std::int64_t renewals_per_two_leases;
