@@ -191,12 +191,14 @@ def every_drill(session: Session) -> None:
     drills[drills.index("compare-ha")] = "compare-ha/fenced"
     for conf, release in (("two-groups", "4.9.4"), ("controller", "5.3.3"), ("dledger", "5.3.3")):
         imported(session, "--conf", EXAMPLES / conf, *MACHINE, "--rocketmq", release)
-        refusals = [
-            done.stderr
+        refusals = {
+            drill: done.stderr
             for drill in drills
             if (done := session.run("check", drill, "--cluster", "cluster.json")).returncode != 0
-        ]
-        session.check(f"{conf} applies to all {len(drills)} shipped drills", not refusals, "".join(refusals))
+        }
+        too_new = {"rocketmq/pop", "rocketmq/timed"} if release == "4.9.4" else set()
+        session.check(f"{conf} applies to all shipped drills whose features {release} has",
+                      set(refusals) == too_new, "".join(refusals.values()))
     drill, notes = checked(session, "controller/failover")
     session.check(
         "in a drill of another HA mode, yours is left out with a note",

@@ -36,6 +36,7 @@ CASES = [
     ("dead-candidate", "controlled", [], None),
     ("lone-master", "controlled", ["--set=minInSyncReplicas=2"], None),
     ("every-broker-killed", "dledger", [], None),
+    ("topic-attributes", "controlled", [], None),
 ]
 ENTRIES = {name: entry for tier in catalogue().values() for name, entry in tier.items()}
 
