@@ -1,7 +1,7 @@
 """RocketMQ's broker goes on with a store that Drydock's broker wrote, and its Java client and admin tool
 work with Drydock's broker and name server. Prints TAP.
 
-What Drydock does not serve yet is listed in docs/evidence/compatibility.md and is refused with the code that it
+What Drydock does not serve yet is listed in docs/reference/divergence-rocketmq.md and is refused with the code that it
 names there; each such refusal is a check, so that the table is changed when the broker is.
 """
 

@@ -157,8 +157,8 @@ TEST(BrokerServe, UnknownRequestsAreRefusedAndOneWayOnesNotAnswered) {
   EXPECT_EQ(world.count(EventName::store_appended), 1u);  // Stored all the same.
 }
 
-// docs/evidence/compatibility.md, of what is not served: pop, what the admin tool asks for or
-// changes, and a group's threshold for cold data.
+// docs/reference/divergence-rocketmq.md, of what is not served: pop, what the admin tool asks for
+// or changes, and a group's threshold for cold data.
 TEST(BrokerServe, PopAndAdministrationAreRefused) {
   BrokerWorld world;
   world.start_broker();

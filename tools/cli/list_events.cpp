@@ -61,7 +61,8 @@ std::string_view meaning_of(EventName value) {
     case fence_promoting: return "A prober begins a takeover.";
     case fence_master: return "A prober has completed a takeover.";
     case fence_demoting: return "A prober begins to stop its broker and to give up the disk.";
-    case broker_loading: return "A broker's JVM is up, and begins to load the store.";
+    case broker_loading:
+      return "A broker's JVM is up, and begins to load the store. Legacy timing lacks this event.";
     case raft_role_changed:
       return "A controller or a DLedger broker became a follower, a candidate or the leader.";
     case controller_broker_inactive:
@@ -108,9 +109,10 @@ std::string_view meaning_of(CrashPoint value) {
     case store_after_commit: return "Records from the pool are in the page cache, but not flushed.";
     case config_before_save: return "A state file, such as topics.json, is about to be saved.";
     case config_during_backup:
-      return "The state file's backup is being made. Up to RocketMQ 5.3.3, it is empty now.";
+      return "The backup is being made. Up to RocketMQ 5.3.3, the backup is empty now.";
     case config_after_backup:
-      return "The backup is made. Since 5.3.4, that is a rename, so the state file is missing.";
+      return "The backup is made. Since 5.3.4, that is a rename, so the state file is missing. A "
+             "hardened broker has replaced both copies.";
     case config_during_write:
       return "The new content is not written yet. Up to 5.3.3, the state file is empty now.";
     case config_after_write: return "The state file has its new content, which is not durable yet.";
@@ -151,8 +153,9 @@ any process, counted from the start of the phase `inject`. A phase's `until` tak
   print_meanings<CrashPoint>(R"(
 ## Crash points
 
-`"when": {"crash_point": "store.before-flush"}` triggers a fault of any kind when its target reaches
-that point. `drydock list fencing` describes the steps of the points `fence.*`.
+`"when": {"crash_point": "store.before-flush"}` triggers a fault when its target reaches that point.
+The target is a broker or its host. For the points `fence.*`, it is a prober or a node agent, and
+`drydock list fencing` describes the steps.
 )");
   print_meanings<BuggifySite>(R"(
 ## Buggify sites

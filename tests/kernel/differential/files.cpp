@@ -206,7 +206,7 @@ TEST(Ext4, AgreesOnAFailedAppend) {
                    "write f 1 b; fail; fsync f; heal; fsync f; read f; power-loss; read f");
 }
 
-// The differences that docs/reference/devices.md lists. Each script differs in its last line.
+// The differences that docs/evidence/fencing.md lists. Each script differs in its last line.
 TEST(Ext4, DiffersExactlyAsAllowed) {
   const std::pair<std::string, std::string> allowed[] = {
       // rename-flushes-later-writes

@@ -125,7 +125,7 @@ TEST(Reservations, AgreeOnThePageCacheOfAFencedHost) {
   expect_agreement_on(scripts);
 }
 
-// The differences that docs/reference/devices.md lists. Each script differs in its last line.
+// The differences that docs/evidence/fencing.md lists. Each script differs in its last line.
 TEST(Reservations, DifferExactlyAsAllowed) {
   const std::pair<std::string, std::string> allowed[] = {
       // direct-device-skips-cache
