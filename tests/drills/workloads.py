@@ -149,6 +149,19 @@ def refusals(session):
                    ["run", save(session, drill()), "--expect", "retry.lost = 0"], 4, "'fails'")
 
 
+def missing_consumer(session):
+    file = save(session, drill())
+    for metric in ("delivered_again", "delivery_skipped", "undelivered", "delivered_gone"):
+        session.expect(f"{metric} = 0 does not pass without a consumer",
+                       ["run", file, "--expect", f"{metric} = 0"], 4, "there is no consumer")
+    session.expect("an allowance needs none", ["run", file, "--expect", "delivery_skipped >= 0"], 0)
+    (session.folder / "broker.conf").write_text("flushDiskType=SYNC_FLUSH\n")
+    for faults, status in (("process-kill", 4), ("process-kill,name-server-down", 0)):
+        session.expect(f"the main job with {faults} exits with {status}",
+                       ["run", "--conf", "broker.conf", "--seed", 1, "--faults", faults,
+                        "--expect", "delivered_gone = 0"], status)
+
+
 def only_on_rocketmq(session):
     for name, scenario in (("timer wheel", drill({"delay": "1 s"}, READER)),
                            ("Pop consumption", drill(consumers={"c": {"pop": {}}})),
@@ -176,4 +189,5 @@ def examples(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(retries, delays, transactions, producers, refusals, only_on_rocketmq, examples))
+    sys.exit(main(retries, delays, transactions, producers, refusals, missing_consumer,
+                  only_on_rocketmq, examples))

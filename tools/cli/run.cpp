@@ -27,6 +27,7 @@
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/experiment/fix_files.hpp"
 #include "tools/experiment/loss_search.hpp"
+#include "tools/experiment/missing_consumer.hpp"
 #include "tools/support/drill_list.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
@@ -164,6 +165,7 @@ LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& 
   scenarios::Experiment& experiment = drill.experiment;
   experiment.perturb = options.perturb;
   experiment.evidence = options.evidence;
+  report_missing_consumer(experiment);
   if (options.perturb) experiment.facts.replay += " --perturb";
   if (options.verify) experiment.facts.replay += " --verify";
   if (on_linux) drill.hosts_file = prepare_for_linux(options, experiment);

@@ -215,6 +215,8 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, const PoolOptio
       if (reduced.needed.size() > 1)
         result.causes[name] = fmt::format("{}. It needs {} together", proved.text,
                                           reports::in_a_list(reduced.needed));
+      if (amount_of(symptom, reduced.run) != amount_of(symptom, *found.run))
+        result.causes[name] += ". These figures are from a run without the other faults";
     }
     const std::string remedy =
         simulated_remedy(experiment, pool, with_one_run(*found.cell, *found.run), found.diagnosis,

@@ -9,4 +9,5 @@ command_sources += files(
   'fix_patch.cpp',
   'loss_search.cpp',
   'main_job.cpp',
+  'missing_consumer.cpp',
 )
