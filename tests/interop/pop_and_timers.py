@@ -37,7 +37,9 @@ def sound_broker(session):
 
 def stopped_timer(session):
     """This setting is the seeded bug. The revival of popped messages needs the timer wheel too."""
-    status, metrics, note = run(session, "--set", "timerStopEnqueue=true")
+    # With a short invisible time, a slow broker can revive a message without the wheel.
+    status, metrics, note = run(session, "--set", "timerStopEnqueue=true",
+                                "--set", "load/consumers/worker/pop/invisible=20s")
     session.check("the timed messages are lost",
                   status == 1 and metrics["acked_loss"] == metrics["delayed.stranded"] > 0, note)
     session.check("the unacknowledged messages are lost",
