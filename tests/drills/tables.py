@@ -22,7 +22,9 @@ def metrics(session):
     session.check("the result schema has every probe, and each probe has a metric",
                   set(schema["$defs"]["probe"]["enum"]) == probes, str(probes))
 
-    session.run("run", CASES / "drills/one-power-loss.json", "--seed", "1", "--jobs", "1", "--out", "out")
+    command = ["run", CASES / "drills/one-power-loss.json", "--seed", "1", "--jobs", "1",
+               "--set", 'load/consumers={"reader": {}}']
+    session.run(*command, "--out", "out")
     run = json.loads((session.folder / "out/result.json").read_text(encoding="utf-8"))["cells"][0]["runs"][0]
     values = run["metrics"]
     session.check("result.json has the metrics that a run measured",
@@ -32,9 +34,7 @@ def metrics(session):
                   str(values))
     conditions = [word for name, value in values.items()
                   for word in ("--expect", condition(page, name, value))]
-    session.expect("each of those values satisfies an expectation of equality",
-                   ["run", CASES / "drills/one-power-loss.json", "--seed", "1", "--jobs", "1", *conditions],
-                   0)
+    session.expect("each of those values satisfies an expectation of equality", [*command, *conditions], 0)
 
 
 def fault_kinds(session):
