@@ -26,6 +26,10 @@ class Notes {
   void add(Severity severity, std::string text, std::string remedy = {}) {
     into_.push_back({line_, key_, severity, std::move(text), std::move(remedy)});
   }
+  void add_about(ConfigurationNote::Reader reader, Severity severity, std::string text) {
+    add(severity, std::move(text));
+    into_.back().reader = reader;
+  }
   // Adds a note that also keeps a broker on real files and sockets from starting.
   void add_stopping(Severity severity, std::string text, std::string remedy = {}) {
     add(severity, std::move(text), std::move(remedy));
@@ -54,6 +58,13 @@ std::string unknown_text(std::string_view key, RocketMqRelease release) {
   if (find_key_in(nearest, release) != nullptr)
     text += "; did you mean " + std::string(nearest) + "?";
   return text;
+}
+
+void note_unknown(std::string_view key, RocketMqRelease release, Severity severity, Notes& notes) {
+  const bool known = find_old_spelling(key) != nullptr || !find_properties(key).empty();
+  notes.add_about(
+      known ? ConfigurationNote::Reader::unspecified : ConfigurationNote::Reader::nobody, severity,
+      unknown_text(key, release));
 }
 
 // Reports a key that only other releases have. It is a plain warning unless the key could change
@@ -127,7 +138,7 @@ void note_unknown_key(const PropertyLine& entry, const std::map<std::string_view
                   std::string(default_of(meant, release)),
               "write " + std::string(meant));
   } else {
-    notes.add(Severity::warning, unknown_text(entry.key, release));
+    note_unknown(entry.key, release, Severity::warning, notes);
   }
 }
 
@@ -364,7 +375,7 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
   const KeyState state = state_of(key, release);
   if (state == KeyState::unknown) {
     const bool refused = line == 0 && find_old_spelling(key) != nullptr;
-    return notes.add(refused ? Severity::error : Severity::warning, unknown_text(key, release));
+    return note_unknown(key, release, refused ? Severity::error : Severity::warning, notes);
   }
   if (state == KeyState::of_other_release) return note_other_release(key, value, release, notes);
 
@@ -407,7 +418,8 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
                                  "authenticationEnabled and authorizationEnabled"
                            : "");
   } else {
-    notes.add(Severity::warning, "Drydock does not use this key");
+    notes.add_about(ConfigurationNote::Reader::only_rocketmq, Severity::warning,
+                    "Drydock does not use this key");
   }
 }
 

@@ -151,6 +151,9 @@ struct ConfigurationNote {
   std::string remedy = {};  // What to do about it, in the same form. It may be empty.
   // True if a broker on real files and sockets must not start with this line.
   bool stops_real_broker = false;
+  // Set on a warning about a key that only RocketMQ uses, or that no program of RocketMQ knows.
+  enum class Reader : std::uint8_t { unspecified, only_rocketmq, nobody };
+  Reader reader = Reader::unspecified;
 };
 
 struct ConfigurationResult {

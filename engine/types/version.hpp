@@ -4,5 +4,7 @@
 namespace drydock {
 
 extern const char* const kVersion;
+// The first digits of the commit, or "unknown" for a build outside a git checkout.
+extern const char* const kCommit;
 
 }  // namespace drydock

@@ -112,12 +112,15 @@ void SimInjector::power_restored(const std::string& host) {
 }
 
 Undo SimInjector::begin_on_links(const Fault& fault, const Sides& sides) {
-  if (fault.kind == FaultKind::net_delay) return hardware_.degrade(sides, fault.parameters.link);
   if (fault.kind == FaultKind::net_reset) {
     hardware_.reset_connections(sides);
     return permanent(true);
   }
-  return hardware_.cut(sides, targets().ports_of(fault.separation.traffic));
+  const bool cuts = fault.kind != FaultKind::net_delay;
+  Undo undo = cuts ? hardware_.cut(sides, targets().ports_of(fault.separation.traffic))
+                   : hardware_.degrade(sides, fault.parameters.link);
+  measure(fault, "network segment", hardware_.segments(sides, cuts));
+  return undo;
 }
 
 Undo SimInjector::begin_on_host(const Fault& fault, const std::string& name) {
@@ -178,7 +181,15 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host, sim:
                                 Reach reach) {
   const Fault& fault = plan().faults[index];
   if (disk == nullptr) return nullptr;
-  if (takes(fault.kind, "delay")) return slow_down(fault, hardware_.delays(host, *disk));
+  if (takes(fault.kind, "delay")) {
+    sim::FileSystemDelays& delays = hardware_.delays(host, *disk);
+    if (fault.kind == FaultKind::fs_slow_check) {
+      measure(fault, "file system check", [&delays] { return delays.checks; });
+    } else {
+      measure(fault, "file removal", [&delays] { return delays.unlinks; });
+    }
+    return slow_down(fault, delays);
+  }
   const bool powered = hardware_.host(host).powered();
   Undo undo;
   if (fault.kind == FaultKind::disk_fill) {
@@ -200,6 +211,8 @@ Undo SimInjector::begin_on_disk(std::size_t index, const std::string& host, sim:
       effect.commands.ranges = hardware_.bytes_of(host, *disk, *range);
       if (effect.commands.ranges.empty()) return nullptr;
     }
+    effect.met = std::make_shared<std::int64_t>(0);
+    measure(fault, "disk command", [met = effect.met] { return *met; });
     const sim::DiskFaultId trouble = disk->begin(std::move(effect));
     undo = [disk, trouble] { disk->end(trouble); };
   }

@@ -46,6 +46,8 @@ class Hardware {
   // Makes links worse, in addition to what other faults do to them.
   virtual Undo degrade(const Sides& sides, const LinkTrouble& trouble) = 0;
   virtual void reset_connections(const Sides& sides) = 0;
+  // Returns a meter of the segments that these links have dropped in a cut, or have carried.
+  virtual Meter segments(const Sides& sides, bool dropped) = 0;
 };
 
 }  // namespace drydock::faults

@@ -22,6 +22,10 @@ struct FaultStatus {
   std::string target;          // Whom it hit when it fired: "a", or by a label "a, b".
   std::int64_t began_ns = -1;  // The run's time, ns since its start.
   std::int64_t ended_ns = -1;
+  // How many things it affected until it ended or was healed, and their noun. The noun is empty if
+  // the world does not count them.
+  std::int64_t met = 0;
+  std::string noun = {};
 };
 
 // A fault that is not implemented in a world refuses to run; it is never skipped in silence.

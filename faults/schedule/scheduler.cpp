@@ -222,9 +222,23 @@ void Scheduler::on_begin(std::size_t index) {
   arm_followers(index, AfterFault::Edge::begin);
 }
 
+void Scheduler::measure(const Fault& fault, const char* noun, Meter meter) {
+  if (!meter) return;
+  const auto index = static_cast<std::size_t>(&fault - plan_.faults.data());
+  const std::int64_t before = meter();
+  statuses_.at(index).noun = noun;
+  armed_[index]->meters.emplace_back([before, now = std::move(meter)] { return now() - before; });
+}
+
+void Scheduler::read_meters(std::size_t index) {
+  statuses_[index].met = 0;
+  for (const Meter& meter : armed_[index]->meters) statuses_[index].met += meter();
+}
+
 void Scheduler::end(std::size_t index) {
   FaultStatus& status = statuses_[index];
   if (status.state != FaultStatus::State::active) return;
+  read_meters(index);
   if (!is_taken_back(plan_.faults[index].kind) || !can_end(index)) return;
   status.state = FaultStatus::State::ended;
   status.ended_ns = timeline_.now_ns();

@@ -41,6 +41,8 @@ class Scheduler : public Injector {
 
   // Reverts the fault with this position in the plan, if it is active and not permanent.
   void end(std::size_t index);
+  // Counts what `meter` gains from now on as met by `fault`, which must be an element of plan().
+  void measure(const Fault& fault, const char* noun, Meter meter);
   const Plan& plan() const { return plan_; }
   const std::vector<std::string>& targets_hit(std::size_t index) const {
     return armed_[index]->hit;
@@ -77,7 +79,8 @@ class Scheduler : public Injector {
     Moment look;                   // Reads a gauge.
     std::vector<std::string> hit;  // Hosts or processes.
     std::vector<Undo> undo;
-    int incarnations = 0;  // How many have drawn the occurrence of a one-in-N crash point.
+    std::vector<Meter> meters;  // Each returns its gain since the fault began.
+    int incarnations = 0;       // How many have drawn the occurrence of a one-in-N crash point.
   };
 
   std::vector<std::string> hosts_meant(const Selector& selector);
@@ -92,6 +95,7 @@ class Scheduler : public Injector {
   void on_look(std::size_t index);
   void arm_followers(std::size_t index, AfterFault::Edge edge);
   void miss(std::size_t index);
+  void read_meters(std::size_t index);
   Undo begin_between(std::size_t index);
   Undo begin_on_target(std::size_t index, const std::string& target);
   Undo signal(FaultKind kind, const std::string& name);

@@ -13,6 +13,8 @@ namespace drydock::faults {
 
 // Reverts a fault on one target. An empty Undo means that the fault found nothing to break.
 using Undo = std::function<void()>;
+// Returns a count that only grows, such as that of the segments on some links.
+using Meter = std::function<std::int64_t()>;
 
 // Returns a no-op undo for a permanent fault, or an empty one if the fault had no effect.
 inline Undo permanent(bool took_effect) {

@@ -51,6 +51,17 @@ bool DeliveryChecker::got_from(std::uint32_t consumer, QueueKey queue, std::uint
   return find(key, there) != kNone;
 }
 
+bool DeliveryChecker::received(std::uint32_t consumer, std::uint64_t key) const {
+  return find(key, [consumer](const Sighting& seen) { return seen.consumer == consumer; }) != kNone;
+}
+
+bool DeliveryChecker::started_after(std::uint32_t consumer, QueueKey queue,
+                                    const SendRecord& send) const {
+  const auto start = starts_.find({consumer, queue});
+  return start != starts_.end() && start->second.queue_offset > 0 &&
+         send.invoked_ns <= start->second.backlog_until_ns;
+}
+
 void DeliveryChecker::take(const DeliveryRecord& delivery) {
   const std::uint64_t key = delivery.key;
   const QueueKey queue{delivery.broker_group, delivery.queue_id};
@@ -144,7 +155,8 @@ std::int64_t DeliveryChecker::count_expired_unread(const History& history,
 }
 
 DeliveryReport DeliveryChecker::report(const History& history, const FinalStore& store,
-                                       Moments moments, const MayBeLost& may_be_lost) const {
+                                       Moments moments, const MayBeLost& may_be_lost,
+                                       Skips* skips) const {
   DeliveryReport report = counts_;
   const Excuses excuses = excuses_of(history, may_be_lost);
   report.out_of_order = std::ranges::count_if(sightings_, [&excuses](const Sighting& seen) {
@@ -162,7 +174,7 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
     if (!copy.in_queue || !copy.key_known) continue;
     if (copy.key < kept.size()) kept[copy.key] = true;
     count_undelivered(copy, readers.at(static_cast<std::size_t>(copy.queue)), history, store,
-                      excuses, report);
+                      excuses, report, skips);
   }
   for (std::uint64_t key = 1; key < kept.size(); ++key) {
     if (!kept[key] && latest_[key] != kNone)
@@ -220,7 +232,8 @@ bool DeliveryChecker::is_backlog(const StoredCopy& copy, ConsumerQueue where,
 void DeliveryChecker::count_undelivered(const StoredCopy& copy,
                                         std::span<const std::uint32_t> readers,
                                         const History& history, const FinalStore& store,
-                                        const Excuses& excuses, DeliveryReport& report) const {
+                                        const Excuses& excuses, DeliveryReport& report,
+                                        Skips* skips) const {
   const StoredQueue& stored = store.queues.at(static_cast<std::size_t>(copy.queue));
   const QueueKey queue{copy.group, stored.queue_id};
   for (const std::uint32_t consumer : readers) {
@@ -228,13 +241,14 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy,
     if (got_from(consumer, queue, copy.key) || is_backlog(copy, {consumer, queue}, history))
       continue;
     ++report.undelivered;
-    if (excuses.cover({consumer, queue}, copy.queue_offset)) continue;
     // A promoted slave may still have a message that its master deleted. It is in `expired_unread`.
     const std::optional<SendRecord> send = history.find(copy.key);
     if (send && has_expired(*send, store)) continue;
     if (send && has_expired_copy(sent_to(copy.group, *send, history), copy, store)) continue;
     const auto furthest = furthest_.find({consumer, queue});
-    if (furthest != furthest_.end() && copy.queue_offset <= furthest->second) ++report.skipped;
+    if (furthest == furthest_.end() || copy.queue_offset > furthest->second) continue;
+    if (skips != nullptr) skips->emplace(consumer, copy.key);
+    if (!excuses.cover({consumer, queue}, copy.queue_offset)) ++report.skipped;
   }
 }
 

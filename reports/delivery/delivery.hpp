@@ -50,11 +50,17 @@ class DeliveryChecker {
   void take(const Start& start);
   // Returns true if the configuration permits the loss of a record that was delivered.
   using MayBeLost = std::function<bool(const SendRecord&, const DeliveryRecord&)>;
+  // The messages that a consumer group has passed over, as its first member and their key.
+  using Skips = std::set<std::pair<std::uint32_t, std::uint64_t>>;
+
   // Without `effects`. `store.read` must hold. A record that may be lost is not counted as gone.
   // Its queue offset is given to another message, which the consumer has already passed, so that
-  // one is not counted as skipped or out of order.
+  // one is not counted as skipped or out of order. `skips` gets the excused skips too.
   DeliveryReport report(const History& history, const FinalStore& store, Moments moments,
-                        const MayBeLost& may_be_lost = {}) const;
+                        const MayBeLost& may_be_lost = {}, Skips* skips = nullptr) const;
+  bool received(std::uint32_t consumer, std::uint64_t key) const;
+  // Returns true if the send belongs to the backlog that the group chose to leave out of a queue.
+  bool started_after(std::uint32_t consumer, QueueKey queue, const SendRecord& send) const;
   // Returns the first and the last delivery of each record of a message to each consumer group.
   std::vector<DeliveryRecord> deliveries_of(std::uint64_t key) const;
 
@@ -105,7 +111,7 @@ class DeliveryChecker {
                           const Excuses& excuses) const;
   void count_undelivered(const StoredCopy& copy, std::span<const std::uint32_t> readers,
                          const History& history, const FinalStore& store, const Excuses& excuses,
-                         DeliveryReport& report) const;
+                         DeliveryReport& report, Skips* skips) const;
 
   DeliveryReport counts_;
   PackedTable<Sighting> sightings_;

@@ -1,4 +1,5 @@
 checker_sources += files(
+  'accounts.cpp',
   'deferred.cpp',
   'delivery.cpp',
   'held_copies.cpp',

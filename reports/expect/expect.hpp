@@ -1,14 +1,5 @@
-// reports/expect compares what was seen with what a drill expects, and gives the verdicts of design
-// section 0. Pure.
-//
-// A loss, a corrupt message, range or entry, a message out of order, one that a consumer was put
-// past, or a block that breaks the rules of ownership, is damage unless the cell has an expectation
-// that allows one. An expected
-// loss that does not come is `safety` too: the drill no longer shows what it claims to show. What a
-// run has lost whose final store nobody could read is not known: it says nothing of an expectation
-// that asks for that. Times, waits and what a shared disk has seen are judged all the same. An
-// expectation that fewer runs answer than it needs is not evaluated, and the
-// cell is `inconclusive`.
+// reports/expect has the metrics, and compares them with what a drill expects. reports/verdict
+// draws the conclusions. Pure.
 #pragma once
 
 #include <optional>
@@ -30,23 +21,19 @@ bool holds_for(const Expectation& expectation, std::optional<std::int64_t> value
 // None: never (of a time). A count is always there.
 std::optional<std::int64_t> value_of(const Expectation& expectation, const RunResult& run);
 
-// Sets the verdict, the signature and the note of one run. Its figures must be there. A verdict of
-// `harness` stays as it is. `stall`: of a phase `heal` that has waited for writes in vain.
-void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell,
-               Demands demands = Demands::all, const std::optional<Stall>& stall = std::nullopt);
+// Returns the sum or the percentile that an expectation about several runs is compared with.
+std::optional<std::int64_t> figure_of(const Expectation& expectation,
+                                      const std::vector<std::optional<std::int64_t>>& values);
+// Returns "140", "18.2 s" or "never".
+std::string value_text(Metric metric, std::optional<std::int64_t> value);
 
-// Makes of it the result of a run in which the simulator itself failed: `harness`, and `why` as its
-// note. What only the final store tells is not known of it, and what was is dropped.
-// `cause` is for the signature.
-void give_up(RunResult& run, std::string why, std::string_view cause = "exception");
-
-// Sets the expectations' answers and the cell's verdict from its runs.
-void judge_cell(CellResult& cell, const std::vector<Expectation>& of_the_cell);
-
-// The exit status of an invocation; design, section 0. Nondeterminism counts as `harness`.
-int exit_status(const std::vector<CellResult>& cells);
-// The exit status of a whole result: that of its cells, but 4 (inconclusive) instead of 0 if the
-// configuration has settings that are not simulated.
-int exit_status(const DrillResult& result);
+// Returns true for the form `metric >= 0`, which only allows damage.
+inline bool claims_nothing(const Expectation& expectation) {
+  return expectation.comparison == Comparison::greater_equal && expectation.bound == 0;
+}
+// Whether the expectation can hold although the count is not 0.
+bool allows_some(const Expectation& expectation);
+// Whether any of them speaks of that count and can hold although it is not 0.
+bool allow(const std::vector<Expectation>& expectations, Metric count);
 
 }  // namespace drydock::reports

@@ -25,6 +25,7 @@ inline MetricValue failover_time(const RunResult& run, const Expectation& /*expe
 
 inline constexpr MetricDef kFailoverMetrics[] = {
     {.metric = Metric::elections,
+     .source = sources::kBrokerProcesses,
      .name = "elections",
      .description = "Elections of a master after the load had started.",
      .value = failover_figure<&FailoverReport::elections>,
@@ -32,6 +33,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::failover,
+     .source = sources::kFaults,
      .name = "failover",
      .description = "The time from the fault until a newly elected master takes sends. Clients "
                     "need their next route poll in addition.",
@@ -41,6 +43,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::set_exclusions,
+     .source = sources::kBrokerProcesses,
      .name = "set.exclusions",
      .description =
          "Times that a replica left the SyncStateSet. An election removes every "
@@ -50,6 +53,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::set_single_copy,
+     .source = sources::kBrokerProcesses,
      .name = "set.single_copy",
      .description = "The time in which a master was the only member of its SyncStateSet, summed "
                     "over the groups.",
@@ -59,6 +63,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::shared_epochs,
+     .source = sources::kBrokerProcesses,
      .name = "shared_epochs",
      .description =
          "Epochs in which two brokers of one group were masters, or terms with two leaders.",
@@ -66,6 +71,7 @@ inline constexpr MetricDef kFailoverMetrics[] = {
      .needs = MetricDef::kElections,
      .probe = Probe::engine_events},
     {.metric = Metric::refused_peers,
+     .source = sources::kBrokerProcesses,
      .name = "refused_peers",
      .description = "Impossible frames, offsets, terms and identities, deposed masters and damaged "
                     "epoch files that brokers and controllers refused.",

@@ -1,4 +1,5 @@
 checker_sources += files(
   'expect.cpp',
   'metrics.cpp',
+  'sources.cpp',
 )

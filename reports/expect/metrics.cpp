@@ -101,20 +101,9 @@ MetricValue time_in_stage(const RunResult& run, const Expectation& expectation) 
                          : run.rto.detailed_stages_ns->at(index - kStages);
 }
 
-std::string_view why_no_steady_rate(const RunResult& run, const Expectation&) {
-  const Steady steady = run.rto.steady;
-  const bool unknown = steady == Steady::no_baseline || steady == Steady::load_too_short;
-  return unknown && run.fault_took_effect() ? name_of(steady) : "";
-}
-
 MetricValue broker_recovery(const RunResult& run, const Expectation& expectation) {
   const MetricValue value = broker_field<&BrokerCounts::recovery_ns>(run, expectation);
   return value == kNeverSteady || value == kSteadyUntold ? std::nullopt : value;
-}
-
-std::string_view why_no_broker_recovery(const RunResult& run, const Expectation& expectation) {
-  if (broker_field<&BrokerCounts::recovery_ns>(run, expectation) != kSteadyUntold) return {};
-  return "needs a fault, acknowledgements from that broker before it, and 5 s of load after it";
 }
 
 MetricValue lost_without_ghost_acks(const RunResult& run, const Expectation&) {
@@ -187,6 +176,7 @@ MetricValue count_failed_starts(const RunResult& run, const Expectation&) {
 
 constexpr MetricDef kCluster[] = {
     {.metric = Metric::disk_used,
+     .source = sources::kDiskSamples,
      .name = "disk.used",
      .description = "The highest use of the broker's file system, as `df` shows it.",
      .value = peak_disk_use,
@@ -195,29 +185,34 @@ constexpr MetricDef kCluster[] = {
      .probe = Probe::disk_counters,
      .if_false = Verdict::slo},
     {.metric = Metric::process_deaths,
+     .source = sources::kAllSends,
      .name = "process_deaths",
      .description = "Crashes of a broker's JVM, and processes that the OOM killer ended. A fault "
                     "that kills a process does not count.",
      .value = count_deaths,
      .probe = Probe::engine_events},
     {.metric = Metric::failed_starts,
+     .source = sources::kBrokerProcesses,
      .name = "failed_starts",
      .description = "Times that a broker exited with an error before it served. If a drill expects "
                     "some, writes need not resume and the store need not be readable.",
      .value = count_failed_starts},
     {.metric = Metric::route_changes,
+     .source = sources::kRoutedSendsSinceFault,
      .name = "route.changes",
      .description = "Times that a producer's route changed after the first fault.",
      .value = field<&RunResult::health, &Health::route_changes>,
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::route_removals,
+     .source = sources::kRegistrations,
      .name = "route.removals",
      .description = "Broker addresses that name servers dropped, summed over the name servers.",
      .value = field<&RunResult::health, &Health::route_removals>,
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::route_unwritable,
+     .source = sources::kRoutedSends,
      .name = "route.unwritable",
      .description = "The longest time from a producer getting a route without a writable queue "
                     "until any producer got one with such a queue, or until the load ended.",
@@ -229,11 +224,13 @@ constexpr MetricDef kCluster[] = {
 
 constexpr MetricDef kMessages[] = {
     {.metric = Metric::acked_loss,
+     .source = sources::kAckedMessages,
      .name = "acked_loss",
      .description = "Messages that got SEND_OK and are not stored.",
      .value = lost_messages,
      .needs = kStore},
     {.metric = Metric::excused_loss,
+     .source = sources::kAckedMessages,
      .name = "excused_loss",
      .description =
          "Lost messages inside a [window](../guide/exploration.md#excused-losses) that the "
@@ -243,6 +240,7 @@ constexpr MetricDef kMessages[] = {
      .needs = kStore | kExpectation,
      .probe = Probe::engine_events},
     {.metric = Metric::flushed_loss,
+     .source = sources::kAckedMessages,
      .name = "flushed_loss",
      .description = "The part of `acked_loss` that the verified broker had flushed, so no "
                     "asynchronous flush or copy explains it.",
@@ -250,21 +248,26 @@ constexpr MetricDef kMessages[] = {
      .needs = kStore,
      .probe = Probe::engine_events},
     {.metric = Metric::unknown_stored,
+     .source = sources::kAllSends,
      .name = "unknown_stored",
      .description = "Sends with an unknown outcome, such as a time-out, that are stored.",
      .value = field<&RunResult::loss, &LossReport::unknown_stored>,
      .needs = kStore},
     {.metric = Metric::unknown_absent,
+     .source = sources::kAllSends,
      .name = "unknown_absent",
      .description = "Sends with an unknown outcome that are not stored.",
      .value = field<&RunResult::loss, &LossReport::unknown_absent>,
      .needs = kStore},
     {.metric = Metric::failed_stored,
+     .source = sources::kAllSends,
      .name = "failed_stored",
      .description = "Sends that were refused but are stored.",
      .value = field<&RunResult::loss, &LossReport::failed_stored>,
-     .needs = kStore},
+     .needs = kStore,
+     .generated = true},
     {.metric = Metric::expired,
+     .source = sources::kAckedMessages,
      .name = "expired",
      .description =
          "Acknowledged messages whose file was deleted for its age or to free space. If the "
@@ -273,62 +276,77 @@ constexpr MetricDef kMessages[] = {
      .needs = kStore,
      .probe = Probe::engine_events},
     {.metric = Metric::deleted_with_topic,
+     .source = sources::kDeletedTopics,
      .name = "deleted_with_topic",
      .description = "Acknowledged messages that an operator deleted with their topic. They are not "
                     "part of `acked_loss`.",
      .value = field<&RunResult::loss, &LossReport::deleted_with_topic>,
      .needs = kStore},
     {.metric = Metric::duplicates,
+     .source = sources::kAllSends,
      .name = "duplicates",
      .description = "Copies of a send beyond the first, including an unanswered attempt that is "
                     "stored next to its retry.",
      .value = field<&RunResult::loss, &LossReport::duplicates>,
      .needs = kStore},
     {.metric = Metric::stored_twice,
+     .source = sources::kAllSends,
      .name = "stored_twice",
      .description = "The part of `duplicates` beyond one copy per attempt.",
      .value = field<&RunResult::loss, &LossReport::stored_twice>,
-     .needs = kStore},
+     .needs = kStore,
+     .generated = true},
     {.metric = Metric::corruption,
+     .source = sources::kAllSends,
      .name = "corruption",
      .description = "Messages with other bytes than were sent, log ranges that are not a record, "
                     "and ConsumeQueue entries that lead to the wrong message.",
      .value = field<&RunResult::loss, &LossReport::corrupt>,
      .needs = kStore},
     {.metric = Metric::torn_records,
+     .source = sources::kAllSends,
      .name = "torn_records",
      .description = "The part of `corruption` that is records with an intact body and torn "
                     "properties. An acknowledged one also counts as lost.",
      .value = field<&RunResult::loss, &LossReport::torn>,
      .needs = kStore},
     {.metric = Metric::phantoms,
+     .source = sources::kAllSends,
      .name = "phantoms",
      .description = "Stored messages that nobody sent.",
      .value = field<&RunResult::loss, &LossReport::phantoms>,
      .needs = kStore},
     {.metric = Metric::order_violations,
+     .source = sources::kAckedMessages,
      .name = "order_violations",
      .description = "Messages that follow, in their queue, a message that the same producer sent "
                     "after they were acknowledged. RocketMQ guarantees no other order.",
      .value = field<&RunResult::order, &OrderReport::violations>,
      .needs = kStore},
     {.metric = Metric::index_missed,
+     .source = sources::kIndexedMessages,
      .name = "index.missed",
      .description = "Messages that no index file finds by key.",
      .value = field<&RunResult::loss, &LossReport::index_missed>,
-     .needs = kStore | kExpectation},
+     .needs = kStore | kExpectation,
+     .generated = true},
     {.metric = Metric::index_endless,
+     .source = sources::kIndexedMessages,
      .name = "index.endless",
      .description = "Messages whose index chain never ends.",
      .value = field<&RunResult::loss, &LossReport::index_endless>,
-     .needs = kStore | kExpectation},
+     .needs = kStore | kExpectation,
+     .generated = true},
     {.metric = Metric::replicas_unequal,
+     .source = sources::kReplicaRecords,
      .name = "replicas.unequal",
      .description = "Records in which a slave that is serving at `judge` differs from its master, "
                     "where both have a log.",
      .value = field<&RunResult::loss, &LossReport::replicas_unequal>,
-     .needs = kStore | kExpectation},
+     .needs = kStore | kExpectation,
+     .generated = true},
     {.metric = Metric::properties_broken,
+     .source = sources::kProperties,
      .name = "properties_broken",
      .description = "The engine's `always` properties that were false.",
      .value = count_broken_properties,
@@ -337,42 +355,52 @@ constexpr MetricDef kMessages[] = {
 
 constexpr MetricDef kConsumers[] = {
     {.metric = Metric::delivered,
+     .source = sources::kOwedMessages,
      .name = "delivered",
      .description = "Messages delivered, counted once per consumer group.",
      .value = field<&RunResult::deliveries, &DeliveryReport::delivered>,
      .needs = kStore},
     {.metric = Metric::delivered_again,
+     .source = sources::kDeliveries,
      .name = "delivered_again",
      .description = "Repeated deliveries to the same consumer group.",
      .value = field<&RunResult::deliveries, &DeliveryReport::again>,
      .needs = kStore},
     {.metric = Metric::undelivered,
+     .source = sources::kQueuedMessages,
      .name = "undelivered",
      .description = "Messages in the final queues that were not delivered.",
      .value = field<&RunResult::deliveries, &DeliveryReport::undelivered>,
      .needs = kStore},
     {.metric = Metric::delivery_skipped,
+     .source = sources::kDeliveries,
      .name = "delivery_skipped",
      .description = "The part of `undelivered` that a consumer skipped.",
      .value = field<&RunResult::deliveries, &DeliveryReport::skipped>,
      .needs = kStore},
     {.metric = Metric::expired_unread,
+     .source = sources::kOwedMessages,
      .name = "expired_unread",
      .description = "The part of `expired` that a consumer group of the topic had not read.",
      .value = field<&RunResult::deliveries, &DeliveryReport::expired_unread>,
      .needs = kStore,
      .probe = Probe::engine_events},
     {.metric = Metric::delivered_gone,
+     .source = sources::kDeliveries,
      .name = "delivered_gone",
      .description = "Delivered messages that can no longer be read and have not expired.",
      .value = field<&RunResult::deliveries, &DeliveryReport::gone>,
-     .needs = kStore},
+     .needs = kStore,
+     .generated = true},
     {.metric = Metric::delivered_out_of_order,
+     .source = sources::kDeliveries,
      .name = "delivered_out_of_order",
      .description = "Messages that a consumer group first got after a later one of their queue.",
      .value = field<&RunResult::deliveries, &DeliveryReport::out_of_order>,
-     .needs = kStore},
+     .needs = kStore,
+     .generated = true},
     {.metric = Metric::delivery_first,
+     .source = sources::kStartedConsumer,
      .name = "delivery.first",
      .description = "The time from the start of a consumer to its first message.",
      .value = first_delivery,
@@ -380,6 +408,7 @@ constexpr MetricDef kConsumers[] = {
      .owner = Owner::consumer,
      .if_false = Verdict::slo},
     {.metric = Metric::delivery_backlog_rate,
+     .source = sources::kBacklog,
      .name = "delivery.backlog_rate",
      .description = "The messages sent before a consumer's start that it got, divided by the time "
                     "from its start to the last of them.",
@@ -388,24 +417,29 @@ constexpr MetricDef kConsumers[] = {
      .owner = Owner::consumer,
      .if_false = Verdict::slo},
     {.metric = Metric::delivery_rewind,
+     .source = sources::kDeliveries,
      .name = "delivery.rewind",
      .description =
          "How long before the first fault the oldest redelivered record was first delivered.",
      .value = field<&RunResult::deliveries, &DeliveryReport::rewind_ns>,
      .unit = Unit::time,
      .needs = kStore,
-     .if_false = Verdict::slo},
+     .if_false = Verdict::slo,
+     .generated = true},
     {.metric = Metric::effects_done,
+     .source = sources::kDeliveries,
      .name = "effects.done",
      .description = "Orders whose stock was reserved.",
      .value = field<&RunResult::deliveries, &DeliveryReport::effects, &LedgerReport::done>,
      .needs = kStore | kInventory},
     {.metric = Metric::effects_twice,
+     .source = sources::kDeliveries,
      .name = "effects.twice",
      .description = "Orders whose stock was reserved more than once.",
      .value = field<&RunResult::deliveries, &DeliveryReport::effects, &LedgerReport::twice>,
      .needs = kStore | kInventory},
     {.metric = Metric::effects_missing,
+     .source = sources::kDeliveries,
      .name = "effects.missing",
      .description = "Orders that were consumed, but whose stock was not reserved.",
      .value = field<&RunResult::deliveries, &DeliveryReport::effects, &LedgerReport::missing>,
@@ -419,157 +453,138 @@ MetricValue deferred_field(const RunResult& run, const Expectation&) {
   return (*part).*Member;
 }
 
-std::string_view workload_for(std::optional<RetryReport> DeferredReport::* /*part*/) {
-  return "needs a consumer with the key 'fails'";
-}
-std::string_view workload_for(std::optional<DelayReport> DeferredReport::* /*part*/) {
-  return "needs a producer with the key 'delay_level', or with 'delay' and --world rocketmq";
-}
-std::string_view workload_for(std::optional<TransactionReport> DeferredReport::* /*part*/) {
-  return "needs a producer with the key 'transaction'";
-}
-
-template <auto Part>
-std::string_view why_not_deferred(const RunResult& run, const Expectation&) {
-  return run.deferred.*Part ? "" : workload_for(Part);
-}
-
-template <auto Part>
-std::string_view why_no_lateness(const RunResult& run, const Expectation&) {
-  const auto& part = run.deferred.*Part;
-  if (!part) return workload_for(Part);
-  return part->lateness_ns ? "" : "no such message reached a consumer";
-}
-
 constexpr MetricDef kDeferred[] = {
     {.metric = Metric::retry_failures,
+     .source = sources::kFailingDeliveries,
      .name = "retry.failures",
      .description = "Times that a consumer failed on a message.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::failures>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::retry_sent_back,
+     .source = sources::kRetries,
      .name = "retry.sent_back",
      .description =
          "Failures after which a broker accepted the message for a retry or as a dead letter.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::sent_back>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::retry_redelivered,
+     .source = sources::kRetries,
      .name = "retry.redelivered",
      .description = "Deliveries from retry topics. They are not part of `delivered_again`.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::redelivered>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::retry_succeeded,
+     .source = sources::kRetries,
      .name = "retry.succeeded",
      .description = "Failed messages that the consumer group processed later.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::succeeded>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::retry_waiting,
+     .source = sources::kRetries,
      .name = "retry.waiting",
      .description = "Failed messages that are still waiting for their next delivery.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::waiting>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::retry_dead_letters,
+     .source = sources::kFinishedRetries,
      .name = "retry.dead_letters",
      .description = "Failed messages that are in the consumer group's dead-letter topic.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::dead_letters>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::retry_lost,
+     .source = sources::kRetries,
      .name = "retry.lost",
      .description = "Failed messages that a broker accepted for a retry, and that are not "
                     "processed, waiting, expired or dead letters.",
      .value = deferred_field<&DeferredReport::retries, &RetryReport::lost>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::retries>},
+     .needs = kStore},
     {.metric = Metric::delayed_waiting,
+     .source = sources::kDelayedMessages,
      .name = "delayed.waiting",
      .description = "Acknowledged delayed or timed messages that the broker still holds back.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::waiting>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::delays>},
+     .needs = kStore},
     {.metric = Metric::delayed_stranded,
+     .source = sources::kDelayedMessages,
      .name = "delayed.stranded",
      .description = "The part of `acked_loss` that is stored in a delay level or the timer's "
                     "topic, where the broker has skipped it or has stalled.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::stranded>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::delays>},
+     .needs = kStore},
     {.metric = Metric::delayed_early,
+     .source = sources::kDelayedDeliveries,
      .name = "delayed.early",
      .description = "Delayed or timed messages that a consumer got before their delay had passed.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::early>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::delays>},
+     .needs = kStore},
     {.metric = Metric::delayed_lateness,
+     .source = sources::kDelayedArrivals,
      .name = "delayed.lateness",
      .description =
          "The longest time from the start of a send plus its delay to the first delivery.",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::lateness_ns>,
      .unit = Unit::time,
      .needs = kStore,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_lateness<&DeferredReport::delays>},
+     .if_false = Verdict::slo},
     {.metric = Metric::transaction_checks,
+     .source = sources::kTransactions,
      .name = "transaction.checks",
      .description = "Times that a broker asked a producer about a transaction and reached it.",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::checks>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+     .needs = kStore},
     {.metric = Metric::transaction_rolled_back,
+     .source = sources::kTransactions,
      .name = "transaction.rolled_back",
      .description = "Acknowledged half messages whose local transaction failed.",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::rolled_back>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+     .needs = kStore},
     {.metric = Metric::transaction_leaked,
+     .source = sources::kTransactions,
      .name = "transaction.leaked",
      .description = "Messages that reached their queue or a consumer although their transaction "
                     "did not commit.",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::leaked>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+     .needs = kStore},
     {.metric = Metric::transaction_waiting,
+     .source = sources::kTransactions,
      .name = "transaction.waiting",
      .description = "Committed transactions whose half message is still waiting for a check.",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::waiting>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+     .needs = kStore},
     {.metric = Metric::transaction_stranded,
+     .source = sources::kTransactions,
      .name = "transaction.stranded",
      .description = "The part of `acked_loss` whose half message is stored, but which the broker "
                     "no longer checks.",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::stranded>,
-     .needs = kStore,
-     .unmeasured = why_not_deferred<&DeferredReport::transactions>},
+     .needs = kStore},
     {.metric = Metric::transaction_lateness,
+     .source = sources::kCommittedArrivals,
      .name = "transaction.lateness",
      .description =
          "The longest time from the commit of a local transaction to the first delivery.",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::lateness_ns>,
      .unit = Unit::time,
      .needs = kStore,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_lateness<&DeferredReport::transactions>},
+     .if_false = Verdict::slo},
 };
 
 constexpr MetricDef kSends[] = {
     {.metric = Metric::send_acked,
+     .source = sources::kSendsSinceInject,
      .name = "send.acked",
      .description = "Acknowledged sends.",
      .value = sends_or_attempts<&SendsReport::acked, &BrokerCounts::sends_acked>,
      .owner = Owner::sender_or_broker,
      .if_false = Verdict::slo},
     {.metric = Metric::send_failed,
+     .source = sources::kAllSends,
      .name = "send.failed",
      .description = "Sends of the whole run that ended without SEND_OK.",
      .value = count_failed_sends,
      .if_false = Verdict::slo},
     {.metric = Metric::status,
+     .source = sources::kAllSends,
      .name = "status.NAME",
      .description =
          "Sends of the whole run that ended with one [status](measurements.md#statuses), "
@@ -577,12 +592,14 @@ constexpr MetricDef kSends[] = {
      .value = sends_with_status,
      .if_false = Verdict::slo},
     {.metric = Metric::send_busy,
+     .source = sources::kSendsSinceInject,
      .name = "send.busy",
      .description = "Attempts that a broker refused with SYSTEM_BUSY.",
      .value = sends_or_attempts<&SendsReport::busy, &BrokerCounts::sends_busy>,
      .owner = Owner::sender_or_broker,
      .if_false = Verdict::slo},
     {.metric = Metric::send_p50,
+     .source = sources::kSendsSinceInject,
      .name = "send.p50",
      .description = "The median time from the start of a send to its end. It includes retries, but "
                     "not the wait for an `in_flight` slot.",
@@ -591,6 +608,7 @@ constexpr MetricDef kSends[] = {
      .owner = Owner::sender,
      .if_false = Verdict::slo},
     {.metric = Metric::send_p99,
+     .source = sources::kSendsSinceInject,
      .name = "send.p99",
      .description = "The 99th percentile of the time of a send.",
      .value = sends_field<&SendsReport::p99_ns>,
@@ -598,6 +616,7 @@ constexpr MetricDef kSends[] = {
      .owner = Owner::sender,
      .if_false = Verdict::slo},
     {.metric = Metric::send_longest,
+     .source = sources::kSendsSinceInject,
      .name = "send.longest",
      .description = "The longest time of a send.",
      .value = sends_field<&SendsReport::longest_ns>,
@@ -608,6 +627,7 @@ constexpr MetricDef kSends[] = {
 
 constexpr MetricDef kOutages[] = {
     {.metric = Metric::rto,
+     .source = sources::kSendsSinceFault,
      .name = "rto",
      .description = "The longer of `rto.fault` and `rto.client`. The summary shows it as the time "
                     "for which writes were down, less any time in which no producer tried to send.",
@@ -616,6 +636,7 @@ constexpr MetricDef kOutages[] = {
      .needs = kOutage,
      .if_false = Verdict::slo},
     {.metric = Metric::rto_fault,
+     .source = sources::kSendsSinceFault,
      .name = "rto.fault",
      .description = "The time from the moment that the fault took effect to the first SEND_OK of a "
                     "send that started after it.",
@@ -624,6 +645,7 @@ constexpr MetricDef kOutages[] = {
      .needs = kOutage,
      .if_false = Verdict::slo},
     {.metric = Metric::rto_client,
+     .source = sources::kSendsSinceFault,
      .name = "rto.client",
      .description = "The longest time, since the first fault, from a send that was not "
                     "acknowledged in time to the first SEND_OK of a later send to the same topic.",
@@ -632,15 +654,16 @@ constexpr MetricDef kOutages[] = {
      .needs = kOutage,
      .if_false = Verdict::slo},
     {.metric = Metric::rto_steady,
+     .source = sources::kSteadyRate,
      .name = "rto.steady",
      .description = "The time until the start of the first five seconds that each have at least "
                     "99% of the acknowledgement rate of the last five seconds of `warm`.",
      .value = field<&RunResult::rto, &RtoReport::steady_ns>,
      .unit = Unit::time_or_never,
      .needs = kOutage,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_steady_rate},
+     .if_false = Verdict::slo},
     {.metric = Metric::stage,
+     .source = sources::kStageTimes,
      .name = "stage.NAME",
      .description =
          "The part of `rto.fault` that was spent in one [stage](measurements.md#stages), "
@@ -653,6 +676,7 @@ constexpr MetricDef kOutages[] = {
 
 constexpr MetricDef kBrokerGroups[] = {
     {.metric = Metric::group_acked_loss,
+     .source = sources::kAckedMessages,
      .name = "group.acked_loss",
      .description = "The part of `acked_loss` that the group had acknowledged. Without `of`, the "
                     "most of any group.",
@@ -660,6 +684,7 @@ constexpr MetricDef kBrokerGroups[] = {
      .owner = Owner::group,
      .needs = kStore},
     {.metric = Metric::group_outage,
+     .source = sources::kSendsSinceFault,
      .name = "group.outage",
      .description =
          "The longest time in which the group was down for its clients, or `never` if "
@@ -673,6 +698,7 @@ constexpr MetricDef kBrokerGroups[] = {
 
 constexpr MetricDef kBrokers[] = {
     {.metric = Metric::recovery_steady,
+     .source = sources::kBrokerRate,
      .name = "recovery.steady",
      .description = "The time from the end of the last fault until this broker's rate is steady, "
                     "as for `rto.steady`. It is `never` if a fault has not ended.",
@@ -681,9 +707,9 @@ constexpr MetricDef kBrokers[] = {
      .owner = Owner::broker,
      .needs = kFault,
      .probe = Probe::broker_counters,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_broker_recovery},
+     .if_false = Verdict::slo},
     {.metric = Metric::pull_missed,
+     .source = sources::kPulls,
      .name = "pull.missed",
      .description = "Lookups for pulls, including held ones, that found no message in any "
                     "incarnation (`getMessageMissTimes`).",
@@ -692,6 +718,7 @@ constexpr MetricDef kBrokers[] = {
      .probe = Probe::broker_counters,
      .if_false = Verdict::slo},
     {.metric = Metric::registration_gap,
+     .source = sources::kRegistrations,
      .name = "registration.gap",
      .description = "The longest time in one incarnation without an accepted registration, "
                     "including the time from its start and, for the last one, to the end of the "
@@ -703,17 +730,20 @@ constexpr MetricDef kBrokers[] = {
      .probe = Probe::broker_counters,
      .if_false = Verdict::slo},
     {.metric = Metric::recovery_needless_bytes,
+     .source = sources::kRecoveryScans,
      .name = "recovery.needless_bytes",
      .description = "The most that a recovery read before the position that the checkpoint timers, "
                     "one index file and the start of a file explain at the first fault.",
      .value = field<&RunResult::needless_scan_bytes>,
      .unit = Unit::bytes,
      .probe = Probe::engine_events,
-     .if_false = Verdict::slo},
+     .if_false = Verdict::slo,
+     .generated = true},
 };
 
 constexpr MetricDef kWaits[] = {
     {.metric = Metric::wait_longest,
+     .source = sources::kKernelCalls,
      .name = "wait.PLACE.longest",
      .description = "The longest wait at the wait site PLACE.",
      .value = wait_field<&PlaceWaits::longest_ns>,
@@ -722,6 +752,7 @@ constexpr MetricDef kWaits[] = {
      .probe = Probe::kernel_waits,
      .if_false = Verdict::slo},
     {.metric = Metric::wait_total,
+     .source = sources::kKernelCalls,
      .name = "wait.PLACE.total",
      .description = "The sum of all waits at the wait site PLACE.",
      .value = wait_field<&PlaceWaits::total_ns>,
@@ -730,6 +761,7 @@ constexpr MetricDef kWaits[] = {
      .probe = Probe::kernel_waits,
      .if_false = Verdict::slo},
     {.metric = Metric::wait_count,
+     .source = sources::kKernelCalls,
      .name = "wait.PLACE.count",
      .description = "The number of waits at the wait site PLACE.",
      .value = wait_field<&PlaceWaits::count>,
@@ -739,6 +771,7 @@ constexpr MetricDef kWaits[] = {
 
 constexpr MetricDef kDisks[] = {
     {.metric = Metric::disk_reads_per_s,
+     .source = sources::kDiskInHold,
      .name = "disk.reads_per_s",
      .description = "Read commands per second.",
      .value = disk_figure<reads_per_second>,
@@ -746,6 +779,7 @@ constexpr MetricDef kDisks[] = {
      .owner = Owner::disk_host,
      .probe = Probe::disk_counters},
     {.metric = Metric::disk_read_bytes_per_s,
+     .source = sources::kDiskInHold,
      .name = "disk.read_bytes_per_s",
      .description = "Bytes read per second.",
      .value = disk_figure<read_bytes_per_second>,
@@ -753,6 +787,7 @@ constexpr MetricDef kDisks[] = {
      .owner = Owner::disk_host,
      .probe = Probe::disk_counters},
     {.metric = Metric::disk_read_await,
+     .source = sources::kDiskReads,
      .name = "disk.read_await",
      .description = "The mean time of a read.",
      .value = disk_figure<read_await_ns>,
@@ -761,12 +796,14 @@ constexpr MetricDef kDisks[] = {
      .probe = Probe::disk_counters,
      .if_false = Verdict::slo},
     {.metric = Metric::disk_queue_hundredths,
+     .source = sources::kDiskInHold,
      .name = "disk.queue_hundredths",
      .description = "The mean queue length (iostat's `avgqu-sz`) times 100.",
      .value = disk_figure<queue_hundredths>,
      .owner = Owner::disk_host,
      .probe = Probe::disk_counters},
     {.metric = Metric::disk_busy_percent,
+     .source = sources::kDiskInHold,
      .name = "disk.busy_percent",
      .description = "The share of the time in which the disk had a command (iostat's `%util`).",
      .value = disk_figure<busy_percent>,
@@ -774,6 +811,7 @@ constexpr MetricDef kDisks[] = {
      .owner = Owner::disk_host,
      .probe = Probe::disk_counters},
     {.metric = Metric::disk_hit_percent,
+     .source = sources::kCachedReads,
      .name = "disk.hit_percent",
      .description =
          "The page cache hit ratio, as cachestat counts it. Unused read-ahead lowers it.",
@@ -782,12 +820,14 @@ constexpr MetricDef kDisks[] = {
      .owner = Owner::disk_host,
      .probe = Probe::disk_counters},
     {.metric = Metric::stale_reads,
+     .source = sources::kSharedDiskSends,
      .name = "stale_reads",
      .description = "Blocks of a shared disk that the reservation holder, or its mount, read from "
                     "the device's page cache while the media had other data.",
      .value = field<&RunResult::ownership, &OwnershipReport::stale_reads>,
      .probe = Probe::disk_ownership},
     {.metric = Metric::foreign_writes,
+     .source = sources::kSharedDiskSends,
      .name = "foreign_writes",
      .description = "Blocks of a shared disk that received bytes from a host other than the owner, "
                     "or bytes cached before the ownership began.",
@@ -797,6 +837,7 @@ constexpr MetricDef kDisks[] = {
 
 constexpr MetricDef kFencedBrokers[] = {
     {.metric = Metric::interrupted_recoveries,
+     .source = sources::kBrokerProcesses,
      .name = "interrupted_recoveries",
      .description =
          "Preemptions of a live node during its recovery. A node counts as dead if its prober has "
@@ -805,6 +846,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::dual_writers,
+     .source = sources::kBrokerProcesses,
      .name = "dual_writers",
      .description =
          "Times that both hosts had a broker process and permission to write to the device.",
@@ -812,12 +854,14 @@ constexpr MetricDef kFencedBrokers[] = {
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::unfenced_takeovers,
+     .source = sources::kBrokerProcesses,
      .name = "unfenced_takeovers",
      .description = "Recoveries that began without the reservation.",
      .value = fencing_field<&FencingReport::unfenced_takeovers>,
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::blind_renewals,
+     .source = sources::kBrokerProcesses,
      .name = "blind_renewals",
      .description = "Two lease renewals in a row while a write of that host had hung for a whole "
                     "window. A write that is only slow does not count.",
@@ -825,6 +869,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::ghost_acks,
+     .source = sources::kAckedMessages,
      .name = "ghost_acks",
      .description = "SEND_OKs from a host that had lost the disk, for records that it had not "
                     "flushed by then (with ASYNC_FLUSH: not appended).",
@@ -832,18 +877,21 @@ constexpr MetricDef kFencedBrokers[] = {
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::loss_beyond_ghost_acks,
+     .source = sources::kAckedMessages,
      .name = "loss_beyond_ghost_acks",
      .description = "Lost acknowledged messages that are not ghost acks.",
      .value = lost_without_ghost_acks,
      .needs = kFencing | kStore,
      .probe = Probe::engine_events},
     {.metric = Metric::takeovers,
+     .source = sources::kBrokerProcesses,
      .name = "takeovers",
      .description = "Times that a broker resumed service on either host, including failbacks.",
      .value = count_takeovers,
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::rto_service,
+     .source = sources::kFaults,
      .name = "rto.service",
      .description = "The time from the fault until the broker serves, for the longest takeover "
                     "that is not a failback; never, if there is none. With health checks, it is at "
@@ -855,6 +903,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::rto_service_error,
+     .source = sources::kFaults,
      .name = "rto.service.error",
      .description =
          "The absolute difference between `rto.service` and the time that the settings predict.",
@@ -864,6 +913,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::needless_handovers,
+     .source = sources::kBrokerProcesses,
      .name = "needless_handovers",
      .description = "Times that the health checks made a master give up the disk, although no "
                     "network fault was active in the first half of the health window.",
@@ -871,6 +921,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .needs = kFencing,
      .probe = Probe::engine_events},
     {.metric = Metric::masterless,
+     .source = sources::kBrokerProcesses,
      .name = "masterless",
      .description = "The longest time without a serving holder after the last fault ended.",
      .value = fencing_field<&FencingReport::masterless_ns>,
@@ -879,6 +930,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::unreserved,
+     .source = sources::kBrokerProcesses,
      .name = "unreserved",
      .description = "The longest time in which a broker ran on an unreserved disk.",
      .value = fencing_field<&FencingReport::unreserved_ns>,
@@ -887,6 +939,7 @@ constexpr MetricDef kFencedBrokers[] = {
      .probe = Probe::engine_events,
      .if_false = Verdict::slo},
     {.metric = Metric::two_masters,
+     .source = sources::kBrokerProcesses,
      .name = "two_masters",
      .description = "The longest time in which both probers were in the state Master. This is "
                     "harmless while `dual_writers` is 0.",
@@ -1015,9 +1068,17 @@ std::optional<Probe> missing_probe(const Expectation& expectation, const RunResu
   return needed && run.missing_probes.contains(*needed) ? needed : std::nullopt;
 }
 
+Reading read_metric(const Expectation& expectation, const RunResult& run) {
+  const MetricDef& metric = definition_of(expectation.metric);
+  Reading reading{metric.value(run, expectation), metric.source.examine(run, expectation)};
+  if (missing_part(expectation, metric.source, run.scope.lacks) ||
+      (metric.has(kStore) && !run.loss.read))
+    reading.examined.count = 0;
+  return reading;
+}
+
 std::string_view why_unmeasured(const Expectation& expectation, const RunResult& run) {
-  const auto unmeasured = definition_of(expectation.metric).unmeasured;
-  return unmeasured == nullptr ? "" : unmeasured(run, expectation);
+  return definition_of(expectation.metric).source.examine(run, expectation).no_value;
 }
 
 std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/expect/sources.hpp"
 #include "reports/record/drill_result.hpp"
 
 namespace drydock::reports {
@@ -49,6 +50,7 @@ struct MetricDef {
   };
 
   Metric metric;
+  const MetricSource& source;  // A row without one does not compile.
   std::string_view name;
   std::string_view description;
   MetricValue (*value)(const RunResult&, const Expectation&);
@@ -57,8 +59,9 @@ struct MetricDef {
   unsigned needs = 0;
   std::optional<Probe> probe = std::nullopt;
   Verdict if_false = Verdict::safety;  // The verdict if an expectation about it is false.
-  // Returns why a run cannot measure the metric, or an empty string. May be null.
-  std::string_view (*unmeasured)(const RunResult&, const Expectation&) = nullptr;
+  // Exploration adds a condition on it to every plan, whether or not the plan feeds it. A saved
+  // plan has lower `demands`, and those waive the evidence for such a condition.
+  bool generated = false;
 
   bool has(Need need) const { return (needs & need) != 0; }
   bool needs_fault() const { return has(kFault) || has(kOutage); }
@@ -89,7 +92,13 @@ std::string text_of(const Expectation& expectation);
 
 // Returns the probe that the expectation needs and that the run's world does not have, if any.
 std::optional<Probe> missing_probe(const Expectation& expectation, const RunResult& run);
-// Returns why the run cannot measure the expectation's metric, or an empty string.
+// A metric's value in one run, together with what was examined for it.
+struct Reading {
+  MetricValue value;
+  Examined examined;
+};
+Reading read_metric(const Expectation& expectation, const RunResult& run);
+// Returns why the expectation's metric has no value in the run, or an empty string.
 std::string_view why_unmeasured(const Expectation& expectation, const RunResult& run);
 // Returns the metrics that the run has measured and that need no owner, wait site, stage,
 // inventory or expectation.

@@ -5,17 +5,11 @@
 
 namespace drydock::reports {
 
-inline std::string_view why_no_pops(const RunResult& run, const Expectation& expectation) {
-  if (!run.deferred.pops) return "needs a consumer with the key 'pop', and --world rocketmq";
-  const bool measured =
-      expectation.metric != Metric::pop_lateness || run.deferred.pops->lateness_ns;
-  return measured ? "" : "no unacknowledged message came back";
-}
-
 template <auto Member>
 constexpr MetricDef pop_metric(Metric metric, std::string_view name, std::string_view description) {
   const bool time = metric == Metric::pop_lateness;
   return {.metric = metric,
+          .source = time ? sources::kReturnedPops : sources::kPops,
           .name = name,
           .description = description,
           .value = [](const RunResult& run, const Expectation&) -> MetricValue {
@@ -23,8 +17,7 @@ constexpr MetricDef pop_metric(Metric metric, std::string_view name, std::string
           },
           .unit = time ? MetricDef::Unit::time : MetricDef::Unit::count,
           .needs = MetricDef::kStore,
-          .if_false = time ? Verdict::slo : Verdict::safety,
-          .unmeasured = why_no_pops};
+          .if_false = time ? Verdict::slo : Verdict::safety};
 }
 
 inline constexpr MetricDef kPopMetrics[] = {

@@ -11,22 +11,9 @@ MetricValue recovery_figure(const RunResult& run, const Expectation& /*expectati
   return (*run.recovery).*Member;
 }
 
-inline std::string_view why_no_recovery(const RunResult& run, const Expectation& /*expectation*/) {
-  return run.fault_took_effect() && !run.recovery ? "needs a broker" : "";
-}
-
-inline std::string_view why_no_consumer_recovery(const RunResult& run,
-                                                 const Expectation& expectation) {
-  return run.consumers.empty() ? "needs a consumer" : why_no_recovery(run, expectation);
-}
-
-inline std::string_view why_no_index_layer(const RunResult& run, const Expectation& expectation) {
-  if (run.recovery && !run.recovery->index_read) return "needs messageIndexEnable=true";
-  return why_no_recovery(run, expectation);
-}
-
 inline constexpr MetricDef kRecoveryMetrics[] = {
     {.metric = Metric::switch_latency,
+     .source = sources::kRecoveries,
      .name = "switch_latency",
      .description = "The time from the last fault until an elected, promoted or restarted master "
                     "takes sends. It is 0 if the master kept running.",
@@ -34,18 +21,18 @@ inline constexpr MetricDef kRecoveryMetrics[] = {
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage,
      .probe = Probe::engine_events,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_recovery},
+     .if_false = Verdict::slo},
     {.metric = Metric::send_error_peak,
+     .source = sources::kRecoveredSends,
      .name = "send.error_peak",
      .description = "The highest share of sends without SEND_OK among those that ended in one "
                     "second, since the first fault.",
      .value = recovery_figure<&RecoveryReport::error_peak_percent>,
      .unit = MetricDef::Unit::percent,
      .needs = MetricDef::kOutage,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_recovery},
+     .if_false = Verdict::slo},
     {.metric = Metric::delivery_recovery,
+     .source = sources::kRecoveredConsumers,
      .name = "delivery.recovery",
      .description = "The time from the last fault until every consumer group gets new messages "
                     "from every broker group again, each within 1 s of its SEND_OK. It is 0 if "
@@ -53,9 +40,9 @@ inline constexpr MetricDef kRecoveryMetrics[] = {
      .value = recovery_figure<&RecoveryReport::consumers_ns>,
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_consumer_recovery},
+     .if_false = Verdict::slo},
     {.metric = Metric::layer_commit_log,
+     .source = sources::kRecoveries,
      .name = "layer.commit_log",
      .description = "The time from the last fault until a new master has recovered its CommitLog. "
                     "Like the other [layers](quarterly.md#the-four-recovery-layers), it is 0 if "
@@ -64,9 +51,9 @@ inline constexpr MetricDef kRecoveryMetrics[] = {
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage,
      .probe = Probe::engine_events,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_recovery},
+     .if_false = Verdict::slo},
     {.metric = Metric::layer_consume_queue,
+     .source = sources::kRecoveries,
      .name = "layer.consume_queue",
      .description = "The time from the last fault until that master's ConsumeQueues have caught up "
                     "with the recovered CommitLog. It is `never` if an acknowledged message is in "
@@ -75,9 +62,9 @@ inline constexpr MetricDef kRecoveryMetrics[] = {
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage | MetricDef::kStore,
      .probe = Probe::engine_events,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_recovery},
+     .if_false = Verdict::slo},
     {.metric = Metric::layer_index,
+     .source = sources::kRecoveredIndex,
      .name = "layer.index",
      .description = "The time from the last fault until that master's index has caught up too. It "
                     "is `never` if a stored message cannot be found by its key. A run measures it "
@@ -86,17 +73,16 @@ inline constexpr MetricDef kRecoveryMetrics[] = {
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage | MetricDef::kStore,
      .probe = Probe::engine_events,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_index_layer},
+     .if_false = Verdict::slo},
     {.metric = Metric::layer_routes,
+     .source = sources::kRecoveredSends,
      .name = "layer.routes",
      .description = "The time from the last fault until every producer sends to that master.",
      .value = recovery_figure<&RecoveryReport::routes_ns>,
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage,
      .probe = Probe::engine_events,
-     .if_false = Verdict::slo,
-     .unmeasured = why_no_recovery},
+     .if_false = Verdict::slo},
 };
 
 }  // namespace drydock::reports

@@ -138,8 +138,9 @@ Json cell_json(const DrillResult& result, const CellResult& cell) {
 
 Json notes_json(const std::vector<BriefNote>& notes) {
   Json json = Json::array();
-  for (const BriefNote& note : notes)
-    json.push_back(Json::array({note.label, note.text, note.detail}));
+  for (const BriefNote& note : notes) {
+    if (!note.stands_for_details) json.push_back(Json::array({note.label, note.text, note.detail}));
+  }
   return json;
 }
 
@@ -184,9 +185,9 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
                     {"drill", facts.id},
                     {"world", facts.world},
                     {"replay", facts.replay},
-                    {"status", brief.status},
-                    {"word", brief.word()},
-                    {"verdict", brief.verdict},
+                    {"status", exit_code(brief.judgement.status)},
+                    {"word", brief.judgement.word()},
+                    {"verdict", brief.judgement.reason},
                     {"heading", brief.heading.text},
                     {"table", brief.table},
                     {"warnings", notes_json(brief.warnings)},

@@ -201,9 +201,14 @@ struct ExpectationResult {
   // Set if the expectation was not checked because the world lacks this probe.
   std::optional<Probe> missing_probe = std::nullopt;
 
+  std::int64_t examined = 0;               // The sum of Examined::count over all runs.
+  std::int64_t unexamined = 0;             // The sum of Examined::rest.
+  std::optional<std::int64_t> figure = 0;  // The sum or the percentile, unless it is `every_run`.
+  std::string doubt = {};  // If it is not empty, it says why the runs leave the answer open.
+
   // Otherwise it neither holds nor is broken.
   bool evaluated() const {
-    return runs >= expectation.seeds_at_least && !needs_more_seeds && !missing_probe;
+    return runs >= expectation.seeds_at_least && !needs_more_seeds && doubt.empty();
   }
 };
 // "needs 10 runs that give an answer, and 1 did". Of one that was not evaluated.
@@ -216,6 +221,11 @@ struct CellResult {
   RunList runs;  // By seed.
   std::vector<ExpectationResult> expectations;
   Verdict verdict = Verdict::inconclusive;
+  // judge_cell sets the rest together with `expectations` and `verdict`.
+  std::vector<Doubt> doubts = {};
+  std::vector<RiskNote> risks = {};
+  std::vector<Account> accounts = {};           // The sums over the runs.
+  std::map<Metric, std::int64_t> allowed = {};  // The damage that occurred under an "allow".
 };
 
 // What the reports need to know of the drill itself.
@@ -247,7 +257,13 @@ struct DrillFacts {
   bool deterministic = true;  // If false, a seed does not repeat a run.
   // Known ways in which this release loses messages in this mode, which the faults may not show.
   std::vector<std::string> risks = {};
-  bool hardened = false;  // True if every cell has the preset `hardened`, which is no release.
+  bool hardened = false;    // True if every cell has the preset `hardened`, which is no release.
+  std::string commit = {};  // The commit of drydock.
+  // Those of `unsimulated` that a run on real RocketMQ answers.
+  std::vector<std::string> only_on_rocketmq = {};
+  // Those of `warnings` about keys that only Drydock ignores, and that RocketMQ does not know.
+  std::vector<std::string> unused_keys = {};
+  std::vector<std::string> unknown_keys = {};
 };
 
 struct Advice;
@@ -262,6 +278,8 @@ struct DrillResult {
   // For each symptom's name, its cause in a run that has only the faults that it needs.
   std::map<std::string, std::string> causes = {};
   std::shared_ptr<const Advice> advice = {};  // Null if no change against a loss was searched for.
+  bool interrupted = false;
+  std::vector<Doubt> doubts = {};  // Those that arose outside the cells.
 };
 
 }  // namespace drydock::reports

@@ -168,6 +168,7 @@ std::string text_of(const CellId& cell) {
 
 std::string why_open(const ExpectationResult& result) {
   if (result.missing_probe) return why_not_checked(*result.missing_probe);
+  if (!result.doubt.empty()) return result.doubt;
   if (result.runs == 0) return "no run gave an answer";
   if (result.needs_more_seeds) {
     return "not seen in " + counted(result.runs, "run") + "; the drill is written for " +

@@ -15,6 +15,15 @@ std::string counted(std::int64_t count, const std::string& noun) {
   return count_text(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
+std::string in_a_list(const std::vector<std::string>& parts, const char* last_joint) {
+  std::string text;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    if (i > 0) text += i + 1 == parts.size() ? last_joint : ", ";
+    text += parts[i];
+  }
+  return text;
+}
+
 std::string duration_text(std::int64_t ns) {
   if (ns < 0) return "-" + duration_text(-ns);
   struct Unit {

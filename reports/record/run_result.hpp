@@ -15,6 +15,8 @@
 #include "engine/types/wait_place.hpp"
 #include "reports/record/deferred.hpp"
 #include "reports/record/detailed_stage.hpp"
+#include "reports/record/doubt.hpp"
+#include "reports/record/examined.hpp"
 #include "reports/record/failover.hpp"
 #include "reports/record/health.hpp"
 #include "reports/record/monitoring.hpp"
@@ -48,6 +50,7 @@ struct FaultFact {
   // As `rto_fault_ns`: the longest rto.client of sends that failed between this fault and the next
   // one. A fault whose effect comes later (a disk that fills) shows here alone.
   std::optional<std::int64_t> rto_client_ns = 0;
+  std::optional<FaultReach> reach = std::nullopt;  // Results before 0.4.0 have none.
 
   // "disk.hang (data-writes)"
   std::string what() const { return detail.empty() ? kind : kind + " (" + detail + ")"; }
@@ -106,6 +109,7 @@ struct ReplicaFacts {
   bool read = false;                            // Readers have this one: the judge read it.
   std::int32_t group = 0;                       // Of brokers, that have this log.
   std::vector<MasterBegin> master_begins = {};  // In the order of time.
+  bool serving = true;                          // At the end of the run.
 
   friend bool operator==(const ReplicaFacts&, const ReplicaFacts&) = default;
 };
@@ -587,6 +591,9 @@ struct RunResult {
   std::optional<std::vector<KubernetesEvent>> kubernetes_events = std::nullopt;
   // Counts from the start of the load. It is set for a simulated run without faults.
   std::optional<Traffic> traffic = std::nullopt;
+  RunScope scope = {};
+  std::vector<Account> accounts = {};  // One for each topic and consumer group.
+  std::vector<Doubt> doubts = {};
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

@@ -103,15 +103,6 @@ std::vector<std::string> effects_of(const Fix& fix) {
 
 }  // namespace
 
-std::string in_a_list(const std::vector<std::string>& parts, const char* last_joint) {
-  std::string text;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    if (i > 0) text += i + 1 == parts.size() ? last_joint : ", ";
-    text += parts[i];
-  }
-  return text;
-}
-
 std::string capitalised(std::string text) {
   if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
   return text;

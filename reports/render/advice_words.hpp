@@ -6,8 +6,6 @@
 
 namespace drydock::reports {
 
-// Returns "a, b and c".
-std::string in_a_list(const std::vector<std::string>& parts, const char* last_joint = " and ");
 std::string capitalised(std::string text);
 
 // Returns one paragraph on the best fix, with its effect and its cost, or on why there is none.

@@ -9,7 +9,8 @@
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/judgement.hpp"
+#include "reports/verdict/summary.hpp"
 #include "reports/waits/waits.hpp"
 
 namespace drydock::reports {
@@ -273,7 +274,10 @@ std::string change(const DrillResult& result, const CellSummary& own) {
   if (without_answer(own) > 0) return "not known: with your settings " + gave_no_answer(own);
   if (other_damage(own) > 0)
     return "nothing that was acknowledged is lost, but see what else is wrong";
-  return own.acked == 0 ? "your settings acknowledged nothing" : "no change is needed";
+  if (own.acked == 0) return "your settings acknowledged nothing";
+  const Judgement judgement = judge(result);
+  if (judgement.status == Status::pass && !judgement.qualified()) return "no change is needed";
+  return "none was tried, because no run shows a lost message; see the verdict";
 }
 
 std::string certainty(const Configuration& own, const std::vector<Configuration>& all) {

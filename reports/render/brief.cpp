@@ -14,6 +14,7 @@
 #include "reports/render/cell_words.hpp"
 #include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
+#include "reports/render/judgement_notes.hpp"
 #include "reports/render/study_brief.hpp"
 #include "reports/waits/waits.hpp"
 
@@ -184,18 +185,6 @@ void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
     if (excluded.empty() && !text.empty()) excluded = cell_prefix(*cells[i]) + text + ".";
   }
   if (!excluded.empty()) brief.notes.push_back({"Replica", excluded});
-  for (const CellResult* cell : cells) {
-    const auto diverged = [](const RunResult& run) { return run.loss.replicas_unequal > 0; };
-    const auto run = std::ranges::find_if(cell->runs, diverged);
-    // A cell that has not passed gets a note of its own.
-    if (run == cell->runs.end() || cell->verdict != Verdict::pass) continue;
-    brief.notes.push_back(
-        {"Replica",
-         fmt::format(
-             "{}a slave has diverged from its master, with {} different or unreadable (seed {}).",
-             cell_prefix(*cell), counted(run->loss.replicas_unequal, "record"), run->seed)});
-    break;
-  }
 }
 
 // Adds the consumers' figures to the table if the drill checks how soon they get a message.
@@ -233,18 +222,12 @@ void describe_drill(const DrillResult& result, Brief& brief) {
                            mark_own ? "; * marks your own settings" : "")};
   const std::string axes = id_parts<0>(cells.front()->id);
   brief.table = {{axes.empty() ? "Drill" : axes, "Acked lost", "Down (median, max)", "Verdict"}};
-  std::int64_t lost = 0;
   std::int64_t deleted = 0;
-  std::int64_t excused = 0;
-  std::int64_t unread = 0;
   for (const CellResult* cell : cells) {
     const CellSummary summary = summarise(*cell);
-    lost += summary.lost;
     deleted += summary.deleted_with_topic;
     std::int64_t in_cell = 0;
     for (const RunResult& run : cell->runs) in_cell += run.loss.excused;
-    excused += in_cell;
-    unread += summary.unread_runs;
     const std::string name = cell->id.empty() ? facts.id : id_parts<1>(cell->id);
     brief.table.push_back(
         {(mark_own && cell->changes.empty() ? "* " : "") + name,
@@ -272,92 +255,26 @@ void describe_drill(const DrillResult& result, Brief& brief) {
          fmt::format("an operator's deletion of a topic removed {}. This does not count as loss.",
                      counted(deleted, "acked message"))});
   }
-  lost += excused;
-  if (lost == 0 && unread > 0) {
-    brief.verdict = "every expectation holds. A store could not be read, so its loss is not known.";
-    return;
-  }
-  brief.verdict = lost == 0
-                      ? "every expectation holds, and no acked message was lost."
-                      : fmt::format("every expectation holds. The drill allows the loss of {}.",
-                                    counted(lost, "acked message"));
 }
 
-// Returns what a cell has broken besides the check in the note of `run`.
-std::string other_failures(const CellResult& cell, const RunResult& run) {
-  std::string text;
-  for (const std::string& finding : run.findings) {
-    if (!run.note.starts_with(finding)) text += "; " + finding;
-  }
-  for (const ExpectationResult& each : cell.expectations) {
-    if (each.holds || !each.evaluated()) continue;
-    const std::string expected = "expected " + text_of(each.expectation);
-    if (!text.contains(expected) && !run.note.starts_with(expected)) text += "; " + expected;
-  }
-  return text;
-}
-
-// Adds what is wrong in each cell that did not pass, and the command that repeats one failed run.
-void add_problems(const DrillResult& result, Brief& brief) {
-  std::vector<std::string> failed;
-  std::vector<std::string> open;
+// Adds the command that repeats a run of the first cell that did not pass.
+void add_replay_of_problem(const DrillResult& result, Brief& brief) {
+  if (!result.facts.deterministic || !brief.replay.empty()) return;
   for (const CellResult* cell : by_interest(result)) {
     if (cell->verdict == Verdict::pass) continue;
-    std::vector<std::string>& texts = cell->verdict == Verdict::inconclusive ? open : failed;
     const auto run = std::ranges::find(cell->runs, cell->verdict, &RunResult::verdict);
-    if (run != cell->runs.end()) {
-      texts.push_back(fmt::format("{}{} (seed {}){}.", cell_prefix(*cell), run->note, run->seed,
-                                  other_failures(*cell, *run)));
-      if (brief.replay.empty() && result.facts.deterministic) {
-        const std::string fault =
-            result.study ? " --faults " + result.study->fault_of(*cell).name : "";
-        brief.replay = fmt::format("{}{} --seed {}", result.facts.replay, fault, run->seed);
-      }
-      continue;
-    }
-    std::string text;
-    for (const ExpectationResult& each : cell->expectations) {
-      if (each.holds || each.evaluated() == (cell->verdict == Verdict::inconclusive)) continue;
-      text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", text_of(each.expectation),
-                          each.evaluated() ? "false" : why_open(each));
-    }
-    if (!text.empty()) texts.push_back(cell_prefix(*cell) + text + ".");
+    if (run == cell->runs.end()) continue;
+    const std::string fault = result.study ? " --faults " + result.study->fault_of(*cell).name : "";
+    brief.replay = fmt::format("{}{} --seed {}", result.facts.replay, fault, run->seed);
+    return;
   }
-  add_notes(failed.empty() ? "Open" : "Failed", failed.empty() ? open : failed, brief.notes);
-}
-
-std::string verdict_unless_passed(const DrillResult& result, int status) {
-  const auto count = [&result](std::initializer_list<Verdict> verdicts) {
-    return std::ranges::count_if(result.cells, [&](const CellResult& cell) {
-      return std::ranges::count(verdicts, cell.verdict) > 0;
-    });
-  };
-  const auto where = [&result](std::int64_t cells) -> std::string {
-    if (result.cells.size() == 1) return "";
-    return fmt::format(result.study ? fmt::runtime(" under {} of the {} faults")
-                                    : fmt::runtime(" in {} of {} cells"),
-                       cells, result.cells.size());
-  };
-  if (status == 3 && !result.facts.deterministic) return "a run crashed or did not finish.";
-  if (status == 3) return "the simulator failed, or two runs with the same inputs differed.";
-  if (status == 4 && !result.facts.unsimulated.empty()) {
-    return "the answer depends on something that is unknown or is not simulated.";
-  }
-  if (status == 4)
-    return fmt::format("there is no answer{}.", where(count({Verdict::inconclusive})));
-  const bool nothing_acked = std::ranges::all_of(
-      result.cells, [](const CellResult& cell) { return summarise(cell).acked == 0; });
-  if (nothing_acked) return "no send succeeded.";
-  const char* const what = result.study ? "a guarantee or an --expect is broken" : "a check failed";
-  return fmt::format("{}{}.", what,
-                     where(count({Verdict::safety, Verdict::slo, Verdict::liveness})));
 }
 
 }  // namespace
 
 Brief brief_of(const DrillResult& result) {
   Brief brief;
-  brief.status = exit_status(result);
+  brief.judgement = judge(result);
   brief.hint = "Details: --verbose, or --out DIR.";
   add_notes("WARNING", result.facts.unsimulated, brief.warnings);
   add_notes("WARNING", result.facts.ignored_values, brief.warnings);
@@ -366,13 +283,15 @@ Brief brief_of(const DrillResult& result) {
     describe_study(result, brief);
   } else {
     describe_drill(result, brief);
-    add_notes("Risk", result.facts.risks, brief.notes);
   }
+  std::ranges::move(account_notes(result), std::back_inserter(brief.notes));
   // The notices on a cluster have assumptions that decide the answer.
   add_notes("Note", result.facts.notices, brief.notes,
             result.study ? result.facts.notices.size() : kNotesOfAKindMax);
-  add_problems(result, brief);
-  if (brief.status != 0) brief.verdict = verdict_unless_passed(result, brief.status);
+  std::ranges::move(judgement_notes(result, brief.judgement), std::back_inserter(brief.notes));
+  if (!brief.judgement.failures.empty())
+    brief.failure = failure_notes(result, brief.judgement).front().text;
+  add_replay_of_problem(result, brief);
   return brief;
 }
 

@@ -1,4 +1,7 @@
-// The summary that `drydock run` prints last: its parts, and their layout.
+// reports/render turns a result and its judgement into text, JSON, JUnit and Markdown. It decides
+// nothing: verdicts and figures come from reports/verdict.
+//
+// This file: the summary that `drydock run` prints last, with its parts and their layout.
 #pragma once
 
 #include <cstddef>
@@ -8,6 +11,7 @@
 
 #include "reports/record/drill_result.hpp"
 #include "reports/render/layout.hpp"
+#include "reports/verdict/judgement.hpp"
 
 namespace drydock::reports {
 
@@ -17,7 +21,8 @@ inline constexpr std::size_t kDiagnosesInSummary = 2;
 struct BriefNote {
   std::string label;  // One short word; empty if the note continues the previous one.
   std::string text;
-  bool detail = false;  // If true, the terminal shows it only with --verbose.
+  bool detail = false;              // If true, the terminal shows it only with --verbose.
+  bool stands_for_details = false;  // If true, it is left out wherever the details are shown.
 };
 
 struct BriefTable {
@@ -39,15 +44,11 @@ struct Brief {
   std::vector<const CellResult*> cells;  // The cells of the rows after the header, and then others.
   std::vector<BriefTable> more_tables;
   std::vector<BriefNote> notes;
+  std::string failure;  // The first of the notes on failures, which come last; or empty.
   std::string replay;   // A shell command that repeats a failed run; empty if none failed.
   std::string written;  // Lines on the files of --fix-out. Only the terminal shows them.
   std::string hint;
-  int status = 0;          // The exit status, which selects the first word of the verdict line.
-  bool has_risks = false;  // True if the main job has seen harm that does not fail it.
-  std::string verdict;     // The rest of that line.
-
-  // Returns "PASS", "PASS WITH RISKS", "FAIL", "INCONCLUSIVE", "INTERRUPTED" or "ERROR".
-  std::string word() const;
+  Judgement judgement;  // The verdict line shows its words and its reason.
 };
 
 // Returns the summary of the main job if `result` has a study, and that of a drill otherwise.

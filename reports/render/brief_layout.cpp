@@ -168,7 +168,7 @@ class BriefPage {
 BriefPage head_of(const Brief& brief, BriefPage page, Length length) {
   for (const BriefNote& warning : brief.warnings) page.add(warning, kYellow);
   page.end_part();
-  page.add(brief.heading, kBold);
+  if (!brief.heading.text.empty()) page.add(brief.heading, kBold);
   page.end_part();
   if (!brief.table.empty())
     page.add_table(brief.table, length == Length::brief ? kTableRowsMax : brief.table.size());
@@ -183,21 +183,13 @@ std::string joined_lines(const BriefLines& lines) {
 
 }  // namespace
 
-std::string Brief::word() const {
-  switch (status) {
-    case 0: return has_risks ? "PASS WITH RISKS" : "PASS";
-    case 1: return "FAIL";
-    case 4: return "INCONCLUSIVE";
-    case 130: return "INTERRUPTED";
-    default: return "ERROR";
-  }
-}
-
 std::string render_verdict(const Brief& brief, Colour colour) {
-  const char* style = brief.status == 4 || brief.status == 130 ? kYellow : kRed;
-  if (brief.status == 0) style = brief.has_risks ? kYellow : kGreen;
-  return fmt::format("{} {}\n", painted(brief.word() + ":", style, colour),
-                     plain_text(brief.verdict));
+  const Judgement& judgement = brief.judgement;
+  const char* style = kYellow;
+  if (judgement.status == Status::fail || judgement.status == Status::error) style = kRed;
+  if (judgement.status == Status::pass && !judgement.qualified()) style = kGreen;
+  return fmt::format("{} {}\n", painted(std::string(judgement.word()) + ":", style, colour),
+                     plain_text(judgement.reason));
 }
 
 std::string render_head(const Brief& brief, std::size_t width, Colour colour) {
@@ -211,7 +203,7 @@ std::string render_brief(const Brief& brief, std::size_t width, Colour colour, L
     page.add_table(whole ? table.rows : table.brief_rows, table.rows.size());
   }
   for (const BriefNote& note : brief.notes) {
-    if (!note.detail || length == Length::verbose) page.add(note, kBold);
+    if (length == Length::verbose ? !note.stands_for_details : !note.detail) page.add(note, kBold);
   }
   if (!brief.replay.empty()) {
     const BriefLines command = wrapped_command(brief.replay, kBriefColumnsMax - kBriefIndent);

@@ -12,12 +12,6 @@
 
 namespace drydock::reports {
 
-std::int64_t runs_never_resumed(const CellSummary& summary) {
-  return std::max(summary.rto_fault_never, summary.rto_client_never);
-}
-
-Spread writes_down(const CellSummary& summary) { return summary.writes_down; }
-
 std::string loss_in_words(const CellSummary& summary) {
   if (summary.runs == summary.unread_runs) return "unknown";
   if (summary.acked == 0) return "nothing was acked";

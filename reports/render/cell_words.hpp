@@ -5,16 +5,9 @@
 #include <string>
 
 #include "reports/record/drill_result.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/summary.hpp"
 
 namespace drydock::reports {
-
-// Returns the number of runs in which writes never resumed after the fault.
-std::int64_t runs_never_resumed(const CellSummary& summary);
-
-// Returns how long writes were down. Some faults are felt only later, such as a disk that fills, so
-// this is the longer of rto.fault and rto.client, without the time in which no producer sent.
-Spread writes_down(const CellSummary& summary);
 
 // "none", "140 of 74,000", "all 4,100" or "unknown".
 std::string loss_in_words(const CellSummary& summary);

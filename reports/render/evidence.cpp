@@ -10,7 +10,7 @@
 #include "reports/evidence/disk_figures.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/summary.hpp"
 
 namespace drydock::reports {
 namespace {

@@ -10,33 +10,6 @@
 
 namespace drydock::reports {
 
-std::vector<GroupSummary> summarise_groups(const CellResult& cell) {
-  std::vector<GroupSummary> groups;
-  std::vector<std::vector<std::int64_t>> outages;
-  for (const RunResult& run : cell.runs) {
-    if (!run.has_figures() || run.groups.empty()) continue;
-    groups.resize(run.groups.size());
-    outages.resize(run.groups.size());
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-      const GroupReport& report = run.groups[i];
-      GroupSummary& group = groups[i];
-      group.name = report.name;
-      ++group.runs;
-      group.acked += report.acked;
-      group.lost += report.lost;
-      group.lost_is_known = group.lost_is_known || report.read;
-      group.failed_attempts += report.failed_attempts;
-      group.runs_still_down += !report.resumed;
-      if (report.resumed) outages[i].push_back(report.outage_ns);
-    }
-  }
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    groups[i].outage = {quantile(outages[i], 0), quantile(outages[i], 50),
-                        quantile(outages[i], 100)};
-  }
-  return groups;
-}
-
 std::string outage_in_words(const GroupSummary& group) {
   if (group.runs_still_down == group.runs) return "still down";
   if (group.runs_still_down > 0) return "still down in " + counted(group.runs_still_down, "run");

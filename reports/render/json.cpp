@@ -12,10 +12,11 @@
 #include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/health_json.hpp"
+#include "reports/render/judgement_json.hpp"
 #include "reports/render/monitoring.hpp"
 #include "reports/render/operations_json.hpp"
-#include "reports/render/risks.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/risks.hpp"
+#include "reports/verdict/summary.hpp"
 
 namespace drydock::reports {
 
@@ -609,6 +610,7 @@ Json json_of(const RunResult& run) {
   if (run.monitoring) json["monitoring"] = monitoring_json(*run.monitoring);
   add_operations(json, run);
   add_deferred(json, run);
+  add_examined(json, run);
   return json;
 }
 
@@ -663,16 +665,21 @@ Json json_of(const ExpectationResult& result) {
                {"evaluated", result.evaluated()},
                {"holds", result.holds},
                {"runs_for", result.runs_for},
-               {"runs", result.runs}};
+               {"runs", result.runs},
+               {"examined", result.examined},
+               {"unexamined", result.unexamined}};
   if (result.missing_probe) json["missing_probe"] = name_of(*result.missing_probe);
   return json;
 }
 
-Json metrics_json(const RunResult& run) {
-  Json json = Json::object();
-  for (const auto& [metric, value] : cluster_metrics(run))
-    json[name_of(metric)] = value ? Json(*value) : Json();
-  return json;
+void add_metrics(const RunResult& run, Json& json) {
+  json["metrics"] = Json::object();
+  json["unmeasured"] = Json::array();
+  for (const auto& [metric, value] : cluster_metrics(run)) {
+    json["metrics"][name_of(metric)] = value ? Json(*value) : Json();
+    if (value == 0 && read_metric({.metric = metric}, run).examined.count == 0)
+      json["unmeasured"].push_back(name_of(metric));
+  }
 }
 
 // Names that users chose may hold any bytes.
@@ -696,10 +703,10 @@ Json json_of(const CellResult& cell) {
   for (const ExpectationResult& result : cell.expectations) {
     expectations.push_back(json_of(result));
   }
-  return {{"id", text_of(cell.id)},         {"values", cell.id},
-          {"changes", cell.changes},        {"verdict", name_of(cell.verdict)},
-          {"runs", Json::array()},          {"expectations", expectations},
-          {"quantiles", quantiles_of(cell)}};
+  return {{"id", text_of(cell.id)},          {"values", cell.id},
+          {"changes", cell.changes},         {"verdict", name_of(cell.verdict)},
+          {"runs", Json::array()},           {"expectations", expectations},
+          {"quantiles", quantiles_of(cell)}, {"accounts", accounts_json(cell.accounts)}};
 }
 
 Json outline_of(const CellResult& cell) {
@@ -757,6 +764,7 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
   for (const CellResult& cell : result.cells) cells.push_back(json_of(cell));
   Json whole = {{"format", kResultFormat},
                 {"drydock", facts.version},
+                {"commit", facts.commit},
                 {"drill", facts.id},
                 {"title", facts.title},
                 {"scenario_file", facts.scenario_file},
@@ -775,6 +783,7 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
                 {"ignored_values", facts.ignored_values},
                 {"unsimulated", facts.unsimulated},
                 {"notices", facts.notices},
+                {"judgement", judgement_json(judge(result))},
                 {"cells", cells}};
   if (!scenario.empty()) whole.update({{"scenario", Json::parse(scenario)}, {"perturb", perturb}});
   if (!facts.risks.empty()) whole["known_losses"] = facts.risks;
@@ -810,7 +819,7 @@ std::string render_json(const DrillResult& result, const std::string& scenario, 
 
 std::string run_in_result_json(const RunResult& run) {
   Json json = json_of(run);
-  json["metrics"] = metrics_json(run);
+  add_metrics(run, json);
   std::string text;
   for (const char c : "\n" + indented_json(json)) {
     text += c;
@@ -858,6 +867,7 @@ RunResult run_from_json(const std::string& text) {
   if (json.contains("monitoring")) run.monitoring = monitoring_from(json.at("monitoring"));
   take_operations(json, run);
   read_deferred(json, run);
+  read_examined(json, run);
   const Json missing = json.value("missing_probes", Json::array());
   for (std::size_t i = 0; i < static_cast<std::size_t>(Probe::count_); ++i) {
     const auto probe = static_cast<Probe>(i);

@@ -7,9 +7,9 @@
 #include <sstream>
 
 #include "reports/expect/expect.hpp"
-#include "reports/expect/measured.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/brief.hpp"
+#include "reports/render/judgement_notes.hpp"
 #include "reports/render/plain_text.hpp"
 
 namespace drydock::reports {
@@ -88,13 +88,13 @@ void add_test_case(JunitSuite& suite, const RunResult& run) {
   }
 }
 
-void add_test_case(JunitSuite& suite, const ExpectationResult& answer, const CellResult& cell) {
+void add_test_case(JunitSuite& suite, const ExpectationResult& answer) {
   const std::string name = text_of(answer.expectation);
   if (!answer.evaluated()) return suite.add_skipped(name, why_open(answer));
   if (answer.holds) return suite.add_pass(name);
-  const std::string message =
-      fmt::format("expected {}, was {} over {}", name, measured_text(answer.expectation, cell.runs),
-                  counted(answer.runs, "run"));
+  const std::string message = fmt::format("expected {}, was {} over {}", name,
+                                          value_text(answer.expectation.metric, answer.figure),
+                                          counted(answer.runs, "run"));
   suite.add_failure(name, message, "expectation");
 }
 
@@ -108,18 +108,12 @@ std::string junit_notes(const DrillFacts& facts) {
   return text;
 }
 
-void add_verdict_suite(pugi::xml_node suites, const DrillFacts& facts, int status) {
-  JunitSuite suite(suites, facts.id + ".verdict");
-  if (status == 1) {
-    suite.add_failure("verdict", "The drill failed.", "expectation");
-  } else if (status == 4) {
-    const std::string reasons = facts.unsimulated.empty()
-                                    ? "See the skipped test cases."
-                                    : fmt::format("{}", fmt::join(facts.unsimulated, "\n"));
-    suite.add_error("verdict", "The result is inconclusive. " + reasons, "inconclusive");
-  } else {
-    suite.add_error("verdict", "Drydock had an internal error.", "harness");
-  }
+void add_verdict_suite(pugi::xml_node suites, const std::string& id, const Judgement& judgement) {
+  JunitSuite suite(suites, id + ".verdict");
+  const std::string message = fmt::format("{}: {}", judgement.word(), judgement.reason);
+  if (judgement.status == Status::fail) return suite.add_failure("verdict", message, "expectation");
+  suite.add_error("verdict", message,
+                  judgement.status == Status::error ? "harness" : "inconclusive");
 }
 
 pugi::xml_node add_root(pugi::xml_document& document, const std::string& name) {
@@ -146,22 +140,24 @@ std::string render_junit(const DrillResult& result) {
     JunitSuite suite(suites, result.facts.id + "." + text_of(cell.id));
     for (const RunResult& run : cell.runs) add_test_case(suite, run);
     for (const ExpectationResult& answer : cell.expectations) {
-      if (answer.expectation.over != Over::every_run) add_test_case(suite, answer, cell);
+      if (answer.expectation.over != Over::every_run) add_test_case(suite, answer);
     }
     suite.add_output(junit_notes(result.facts));
   }
-  const int status = exit_status(result);
-  if (result.study) {  // Risks are no failures, so they are only text.
-    const std::string summary =
-        render_brief(brief_of(result), kBriefColumnsMax, Colour::off, Length::verbose);
-    const pugi::xml_node first = suites.first_child();
-    const pugi::xml_node output = first.child("system-out")
-                                      ? first.child("system-out")
-                                      : suites.first_child().append_child("system-out");
+  // Risks and waived doubts are no failures, so they are only text.
+  Brief brief = result.study ? brief_of(result) : Brief{.judgement = judge(result)};
+  const Judgement& judgement = brief.judgement;
+  if (!result.study) brief.notes = judgement_notes(result, judgement);
+  if (result.study || judgement.qualified()) {
+    pugi::xml_node first = suites.first_child();
+    const pugi::xml_node output =
+        first.child("system-out") ? first.child("system-out") : first.append_child("system-out");
+    const std::string summary = render_brief(brief, kBriefColumnsMax, Colour::off, Length::verbose);
     output.text() = plain_lines(output.text().as_string() + summary).c_str();
   }
-  if (status != 0 && !suites.select_node("testsuite[@failures > 0 or @errors > 0]")) {
-    add_verdict_suite(suites, result.facts, status);
+  if (judgement.status != Status::pass &&
+      !suites.select_node("testsuite[@failures > 0 or @errors > 0]")) {
+    add_verdict_suite(suites, result.facts.id, judgement);
   }
   return xml_text(document);
 }

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "reports/render/brief.hpp"
-#include "reports/render/risks.hpp"
+#include "reports/verdict/risks.hpp"
 
 namespace drydock::reports {
 

@@ -10,7 +10,7 @@
 #include "reports/render/groups.hpp"
 #include "reports/render/monitoring.hpp"
 #include "reports/render/plain_text.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/summary.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -70,11 +70,13 @@ std::string markdown_table(const Rows& rows) {
 }
 
 std::string markdown_brief(const Brief& brief) {
-  std::string text = fmt::format("**{}**: {}\n\n{}\n\n", brief.word(), markdown_text(brief.verdict),
-                                 markdown_text(brief.heading.text));
+  std::string text =
+      fmt::format("**{}**: {}\n\n{}\n\n", brief.judgement.word(),
+                  markdown_text(brief.judgement.reason), markdown_text(brief.heading.text));
   text += markdown_table(brief.table);
   for (const BriefTable& table : brief.more_tables) text += markdown_table(table.rows);
   for (const BriefNote& note : brief.notes) {
+    if (note.stands_for_details) continue;
     text += note.label.empty() ? "  - " : fmt::format("- **{}**: ", note.label);
     text += markdown_text(note.text) + "\n";
   }

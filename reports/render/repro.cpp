@@ -1,5 +1,6 @@
 #include "reports/render/repro.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
@@ -49,14 +50,13 @@ void check_format(const Json& format) {
 std::optional<Repro> repro_of(const DrillResult& result, const std::string& effective_scenario,
                               bool perturb) {
   if (!result.facts.deterministic) return std::nullopt;
-  Repro repro{result.facts.version, effective_scenario, perturb, {}};
+  Repro repro{result.facts.version, effective_scenario, perturb, {}, result.facts.commit};
   for (const CellResult& cell : result.cells) {
-    for (const RunResult& run : cell.runs) {
-      if (run.verdict == Verdict::pass) continue;
-      repro.runs.push_back(
-          {cell.id, run.seed, run.fingerprint, run.verdict, run.note, run.signature});
-      break;
-    }
+    if (cell.verdict == Verdict::pass) continue;
+    const auto run = std::ranges::find(cell.runs, cell.verdict, &RunResult::verdict);
+    if (run == cell.runs.end()) continue;
+    repro.runs.push_back(
+        {cell.id, run->seed, run->fingerprint, run->verdict, run->note, run->signature});
   }
   if (repro.runs.empty()) return std::nullopt;
   return repro;
@@ -65,11 +65,9 @@ std::optional<Repro> repro_of(const DrillResult& result, const std::string& effe
 std::string render_repro(const Repro& repro) {
   Json runs = Json::array();
   for (const ReproRun& run : repro.runs) runs.push_back(json_of(run));
-  const Json whole = {{"format", kFormat},
-                      {"drydock", repro.version},
-                      {"perturb", repro.perturb},
-                      {"runs", runs},
-                      {"scenario", Json::parse(repro.scenario)}};
+  const Json whole = {{"format", kFormat},      {"drydock", repro.version},
+                      {"commit", repro.commit}, {"perturb", repro.perturb},
+                      {"runs", runs},           {"scenario", Json::parse(repro.scenario)}};
   return whole.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -79,6 +77,7 @@ Repro parse_repro(const std::string& text) {
     check_format(json.is_object() ? json.value("format", Json()) : Json());
     Repro repro;
     repro.version = json.at("drydock");
+    repro.commit = json.value("commit", "");
     repro.perturb = json.at("perturb");
     // A file without a timing profile was recorded before there were any.
     Json scenario = json.at("scenario");

@@ -23,9 +23,10 @@ struct Repro {
   std::string scenario;  // The effective scenario: nothing else is needed.
   bool perturb = false;
   std::vector<ReproRun> runs;
+  std::string commit = {};  // The commit of that program. Files before 0.4.0 have none.
 };
 
-// The first run of each cell that did not pass. None if all did.
+// For each cell that did not pass, the first run with that verdict. None if there is no such run.
 std::optional<Repro> repro_of(const DrillResult& result, const std::string& effective_scenario,
                               bool perturb);
 

@@ -245,23 +245,11 @@ void add_degraded_sends(const Advice& advice, Brief& brief) {
   }
 }
 
-std::string verdict_of(const Risk& worst) {
-  const char* const harm = worst.kind == RiskKind::loss      ? "lose acked messages"
-                           : worst.kind == RiskKind::skipped ? "make a consumer skip messages"
-                           : worst.kind == RiskKind::torn    ? "leave a torn message in the log"
-                                                             : "stop writes for good";
-  if (worst.kind == RiskKind::no_answer)
-    return fmt::format("no loss was seen, but there is no answer for --faults {}.", worst.name);
-  if (worst.needs > 1 && worst.kind == RiskKind::stays_down)
-    return fmt::format("writes can stop for good if {}.", worst.condition);
-  if (worst.needs > 1) return fmt::format("several faults must combine to {}.", harm);
-  return fmt::format("one fault can {}: {}.", harm, worst.condition);
-}
-
 void add_replay(const std::vector<Risk>& risks, Brief& brief) {
   const auto listed =
       std::ranges::find_if(risks, [](const Risk& risk) { return !risk.cell.empty(); });
-  if (listed != risks.end() && brief.status == 0) brief.replay = listed->replay;
+  if (listed != risks.end() && brief.judgement.status == Status::pass)
+    brief.replay = listed->replay;
 }
 
 }  // namespace
@@ -282,13 +270,6 @@ void describe_study(const DrillResult& result, Brief& brief) {
                            "another group do not fail."});
   }
   add_deliveries(findings, brief);
-  bool unshown_loss = false;
-  for (const std::string& known : result.facts.risks) {
-    if (std::ranges::any_of(risks, [&](const Risk& risk) { return risk.why.contains(known); }))
-      continue;
-    brief.notes.push_back({unshown_loss ? "" : "Risk", known});
-    unshown_loss = true;
-  }
   brief.notes.push_back({"Assumed", study.assumed});
   // A run that passes has a note only if something unusual happened, such as a slave out of sync.
   if (!result.cells.front().runs.empty()) {
@@ -302,22 +283,9 @@ void describe_study(const DrillResult& result, Brief& brief) {
     brief.notes.push_back({"Apply",
                            "--fix-out DIR --fix LETTER writes the files of a fix, and says how to "
                            "apply and test them."});
-  brief.has_risks = !risks.empty() || unshown_loss;
-  if (!risks.empty()) {
-    if (brief.status == 0 && risks.front().kind == RiskKind::loss)
-      brief.hint = "To fail on a loss: --faults single --expect 'acked_loss = 0'. " + brief.hint;
-    brief.verdict = verdict_of(risks.front());
-    if (unshown_loss && risks.front().kind != RiskKind::loss)
-      brief.verdict += " There is a known loss too.";
-  } else if (unshown_loss) {
-    brief.verdict = "no acked message was lost in these runs, but there is a known loss.";
-  } else {
-    const bool resumed =
-        std::ranges::none_of(findings, [](const Finding& each) { return each.harm.stays_down; });
-    brief.verdict =
-        fmt::format("no acked message was lost under {}{}.", counted(std::ssize(findings), "fault"),
-                    resumed ? ", and writes resumed" : "");
-  }
+  if (brief.judgement.status == Status::pass && !risks.empty() &&
+      risks.front().kind == RiskKind::loss)
+    brief.hint = "To fail on a loss: --faults single --expect 'acked_loss = 0'. " + brief.hint;
 }
 
 }  // namespace drydock::reports

@@ -5,6 +5,7 @@
 #include <set>
 #include <vector>
 
+#include "reports/expect/expect.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/answer.hpp"
@@ -16,7 +17,7 @@
 #include "reports/render/groups.hpp"
 #include "reports/render/layout.hpp"
 #include "reports/render/monitoring.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/summary.hpp"
 #include "reports/waits/waits.hpp"
 
 namespace drydock::reports {
@@ -96,6 +97,7 @@ std::string cells_table(const DrillResult& result) {
 // not evaluated.
 std::string expectations(const DrillResult& result, std::size_t width) {
   std::map<std::string, std::size_t> holding;
+  std::set<std::string> allowing;
   std::string broken;
   std::string open;
   for (const CellResult& cell : result.cells) {
@@ -105,6 +107,7 @@ std::string expectations(const DrillResult& result, std::size_t width) {
           text_of(answer.expectation) + (where.empty() ? "" : " where " + where);
       if (answer.holds) {
         ++holding[text];
+        if (claims_nothing(answer.expectation)) allowing.insert(text);
       } else if (!answer.evaluated()) {
         open += paragraph("  open",
                           text_of(answer.expectation) + " in " + text_of(cell.id) +
@@ -122,7 +125,7 @@ std::string expectations(const DrillResult& result, std::size_t width) {
   if (holding.empty() && broken.empty() && open.empty()) return "";
   std::string out = "expectations\n" + broken + open;
   for (const auto& [text, cells] : holding) {
-    out += paragraph(text.contains(" >= 0 in ") ? "  allows" : "  holds",
+    out += paragraph(allowing.contains(text) ? "  allows" : "  holds",
                      text + " (" + std::to_string(cells) + (cells == 1 ? " cell)" : " cells)"), 10,
                      width);
   }

@@ -61,6 +61,7 @@ ReplicaDifferences compare_replica(const FinalStore& master, const FinalStore& s
   ReplicaDifferences found;
   while (!originals.done() || !copies.done()) {
     const std::int64_t at = std::min(originals.offset(), copies.offset());
+    ++found.compared;
     const bool on_master = originals.offset() == at;
     const bool on_slave = copies.offset() == at;
     std::string_view what = on_master ? "lacks the record" : "has an extra record";
@@ -71,6 +72,7 @@ ReplicaDifferences compare_replica(const FinalStore& master, const FinalStore& s
     if (on_master) originals.advance();
     if (on_slave) copies.advance();
   }
+  if (found.compared == 0 && master.copies.size() > 0) found.empty_slaves = 1;
   return found;
 }
 

@@ -5,6 +5,7 @@
 #include <pugixml.hpp>
 #include <sstream>
 
+#include "reports/render/judgement_json.hpp"
 #include "reports/render/junit.hpp"
 #include "reports/render/markdown.hpp"
 #include "reports/render/plain_text.hpp"
@@ -60,8 +61,7 @@ figure b + b {{ opacity: .4; }}
 
 // Returns a line such as "FAIL: 1 of 7 drills failed: Replica lag.", without shortening it.
 std::string verdict_line(const Brief& brief) {
-  const std::string line = render_verdict(brief, Colour::off);
-  return line.substr(0, line.find(' ') + 1) + brief.verdict;
+  return fmt::format("{}: {}", brief.judgement.word(), brief.judgement.reason);
 }
 
 std::vector<BriefNote> notes_with_replay(const Brief& brief) {
@@ -191,13 +191,14 @@ std::string render_suite_json(const Suite& suite, const SuiteSummary& summary) {
       metrics[name] = value ? Json(*value) : Json();
     drills.push_back({{"name", drill.name},
                       {"outcome", outcome_of(drill)},
-                      {"status", drill.applies ? Json(status_of(drill)) : Json()},
+                      {"status", drill.applies ? Json(exit_code(drill.judgement.status)) : Json()},
+                      {"judgement", drill.applies ? judgement_json(drill.judgement) : Json()},
                       {"reason", drill.reason},
                       {"result", drill.applies ? Json(drill.folder + "/result.json") : Json()},
                       {"highest", metrics}});
   }
   Json whole = {{"format", "drydock-suite-1"},
-                {"status", summary.brief.status},
+                {"status", exit_code(summary.brief.judgement.status)},
                 {"verdict", verdict_line(summary.brief)},
                 {"cluster", suite.cluster},
                 {"drills", drills}};

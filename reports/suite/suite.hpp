@@ -31,13 +31,14 @@ struct SuiteDrill {
   std::string label;   // Its row in the table.
   std::string folder;  // Has its own files, below --out. It needs no escaping.
   bool applies = true;
-  DrillResult result = {};  // It has no runs until the drill has started.
-  std::string reason = {};  // Why the drill does not apply, or did not pass.
-  std::string replay = {};  // A command that repeats a failed run.
-  std::string fix = {};     // The adviser's change for a drill that did not pass.
+  DrillResult result = {};                         // It has no runs until the drill has started.
+  Judgement judgement = {.status = Status::pass};  // That of `result`, if the drill applies.
+  std::string reason = {};                         // Why the drill does not apply, or did not pass.
+  std::string replay = {};                         // A command that repeats a failed run.
+  std::string fix = {};  // The adviser's change for a drill that did not pass.
 };
 
-// Takes `reason`, `replay` and `fix` from the drill's own summary.
+// Takes `judgement`, `reason`, `replay` and `fix` from the drill's own summary.
 void take_reason(const Brief& brief, SuiteDrill& drill);
 
 struct Suite {
@@ -46,7 +47,6 @@ struct Suite {
   std::string cluster;
   std::string assumed;
   std::vector<SuiteDrill> drills;
-  bool interrupted = false;
   std::vector<ComparedMode> modes = {};    // It is empty unless the drills compare the HA modes.
   std::vector<BriefNote> mode_notes = {};  // The modes' settings, and the losses that they allow.
 };
@@ -59,8 +59,6 @@ struct SuiteSummary {
       {};  // If it has modes, its table takes the place of the one in `brief`.
 };
 
-// Returns 0 for a drill that does not apply.
-int status_of(const SuiteDrill& drill);
 // Returns "pass", "fail", "inconclusive", "error", "not run" or "not applicable".
 std::string outcome_of(const SuiteDrill& drill);
 // Returns the highest value of each metric in any run, by name. Never is higher than any time.

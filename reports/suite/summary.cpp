@@ -8,6 +8,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
 #include "reports/render/cell_words.hpp"
+#include "reports/render/judgement_notes.hpp"
 #include "reports/suite/suite.hpp"
 
 namespace drydock::reports {
@@ -95,16 +96,27 @@ bool writes_stayed_down(const RunResult& run) {
          std::ranges::count(run.groups, false, &GroupReport::resumed) > 0;
 }
 
-std::string failure_in_words(const RunResult& run, const FailureCauses& causes) {
+std::string failure_in_words(const CellResult& cell, const RunResult& run,
+                             const FailureCauses& causes) {
+  const auto breaks = [&](Metric metric, Comparison comparison) {
+    return std::ranges::any_of(cell.expectations, [&](const ExpectationResult& each) {
+      const Expectation& expectation = each.expectation;
+      return expectation.metric == metric && expectation.comparison == comparison &&
+             each.evaluated() && !holds_in(expectation, run);
+    });
+  };
+  const bool disk_was_full = std::ranges::count(run.faults, "disk.fill", &FaultFact::kind) > 0;
   std::string text = run.findings.empty() ? run.note : run.findings.front();
   std::string cause;
   if (run.signature == "safety/acked-loss") {
     cause = causes.loss;
-  } else if (text.starts_with("expected status.service-not-available > 0 ") ||
-             text.starts_with("expected group.outage of ")) {
+  } else if (run.verdict != Verdict::safety && disk_was_full &&
+             run.health.first(TroubleKind::disk_full) == nullptr &&
+             (breaks(Metric::status, Comparison::greater) ||
+              breaks(Metric::group_outage, Comparison::greater))) {
     text = "the broker took sends although its disk was full";
     cause = causes.no_refusal;
-  } else if (run.signature.ends_with("/expired_unread")) {
+  } else if (breaks(Metric::expired_unread, Comparison::equal)) {
     text = counted(run.deliveries.expired_unread, "message") + " expired unread";
     cause = "Raise fileReservedTime.";
   } else if (run.verdict != Verdict::safety && run.recovery && !run.recovery->consumers_ns) {
@@ -221,38 +233,69 @@ Rows layer_rows(const Suite& suite) {
   return rows;
 }
 
-void add_verdict(const Suite& suite, Brief& brief) {
-  std::map<int, std::vector<std::string>> labels;  // By status.
+// Combines the judgements of the drills.
+Judgement judgement_of(const Suite& suite) {
+  Judgement whole{.status = Status::pass};
+  std::map<Status, std::vector<const SuiteDrill*>> drills;
   std::int64_t applicable = 0;
   std::int64_t losing = 0;
+  std::vector<std::string> qualified;
   for (const SuiteDrill& drill : suite.drills) {
     if (!drill.applies) continue;
+    const Judgement& own = drill.judgement;
     ++applicable;
     losing += lost_in(drill.result) > 0 ? 1 : 0;
-    labels[status_of(drill)].push_back(drill.label);
+    drills[own.status].push_back(&drill);
+    whole.status = worst(whole.status, own.status);
+    whole.risks.insert(whole.risks.end(), own.risks.begin(), own.risks.end());
+    whole.doubts.insert(whole.doubts.end(), own.doubts.begin(), own.doubts.end());
+    const auto is_shown = [](const RiskNote& risk) { return risk.kind != RiskKind::known_loss; };
+    if (!own.doubts.empty() || std::ranges::any_of(own.risks, is_shown))
+      qualified.push_back(drill.label);
   }
-  brief.status = labels.contains(3) ? 3 : labels.contains(1) ? 1 : labels.contains(4) ? 4 : 0;
-  if (suite.interrupted) {
-    brief.status = 130;
-    brief.verdict = "the results above are those of the runs that had finished.";
-  } else if (applicable == 0) {
-    brief.status = 4;
-    brief.verdict = "none of these drills applies to the cluster.";
-  } else if (brief.status != 0) {
-    const char* const what = brief.status == 1   ? "failed"
-                             : brief.status == 4 ? "gave no answer"
-                                                 : "had an internal error";
-    brief.verdict =
-        fmt::format("{} of {} {}: {}.", labels[brief.status].size(), counted(applicable, "drill"),
-                    what, fmt::join(labels[brief.status], ", "));
+  if (applicable == 0) {
+    const Doubt doubt{DoubtKind::not_applicable, "none of these drills applies to the cluster",
+                      "Choose other drills."};
+    return {.status = Status::inconclusive, .reason = doubt.sentences(), .doubts = {doubt}};
+  }
+  const std::vector<const SuiteDrill*>& deciding = drills[whole.status];
+  std::vector<std::string> labels;
+  labels.reserve(deciding.size());
+  for (const SuiteDrill* const drill : deciding) labels.push_back(drill->label);
+  if (whole.status == Status::interrupted) {
+    whole.reason = deciding.front()->judgement.reason;
+  } else if (whole.status != Status::pass) {
+    const bool open = whole.status == Status::inconclusive;
+    const SuiteDrill& first = *deciding.front();
+    whole.reason =
+        fmt::format("{} of {} {}: {}.{}", labels.size(), counted(applicable, "drill"),
+                    open                           ? "gave no answer"
+                    : whole.status == Status::fail ? "failed"
+                                                   : "had an internal error",
+                    fmt::join(labels, ", "),
+                    open ? " " + text_of(first.judgement.doubts.at(0), first.result) : "");
   } else {
     const std::int64_t others = std::ssize(suite.drills) - applicable;
-    brief.verdict = fmt::format(
-        "{} passed{}.{}", counted(applicable, "drill"),
+    whole.reason = fmt::format(
+        "{} passed{}.{}{}", counted(applicable, "drill"),
         others == 0 ? ""
                     : fmt::format(", and {} {} not apply", others, others == 1 ? "does" : "do"),
-        losing == 0 ? "" : fmt::format(" {} of them allowed a loss of acked messages.", losing));
+        losing == 0 ? "" : fmt::format(" {} of them allowed a loss of acked messages.", losing),
+        qualified.empty() ? "" : fmt::format(" See the risks of {}.", in_a_list(qualified)));
   }
+  return whole;
+}
+
+// Returns the first risk and the first doubt of a drill that passed.
+std::vector<std::string> objections_to(const SuiteDrill& drill) {
+  const Judgement& own = drill.judgement;
+  std::vector<std::string> texts;
+  if (own.status != Status::pass) return texts;
+  if (!own.risks.empty() && own.risks.front().kind != RiskKind::known_loss)
+    texts.push_back(fmt::format("{}: {}.", drill.label, text_of(own.risks.front(), drill.result)));
+  if (!own.doubts.empty())
+    texts.push_back(fmt::format("{}: {}", drill.label, text_of(own.doubts.front(), drill.result)));
+  return texts;
 }
 
 bool loses_ghost_acks(const DrillResult& result) {
@@ -282,13 +325,14 @@ void add_comparison(const Suite& suite, SuiteSummary& summary) {
   // A drill's own outage may end with its fault, which the comparison calls "never".
   for (std::vector<std::string>& row : brief.table) row.erase(row.end() - 2);
   brief.hint = "Details: drydock run compare-ha/MODE. For a chart, add --out DIR.";
-  if (brief.status != 0) return;
+  if (brief.judgement.status != Status::pass) return;
   const std::vector<std::string> losing = modes_with_loss(summary.comparison);
-  brief.verdict = losing.empty() ? "no mode lost an acked message."
-                  : losing.size() == suite.modes.size()
-                      ? "all runs were checked. Every mode can lose acked messages."
-                      : fmt::format("all runs were checked. Acked messages were lost in {}.",
-                                    fmt::join(losing, ", "));
+  brief.judgement.reason =
+      losing.empty() ? "no mode lost an acked message."
+      : losing.size() == suite.modes.size()
+          ? "all runs were checked. Every mode can lose acked messages."
+          : fmt::format("all runs were checked. Acked messages were lost in {}.",
+                        fmt::join(losing, ", "));
 }
 
 }  // namespace
@@ -310,46 +354,47 @@ void add_quarterly_notes(const DrillResult& result, const FailureCauses& causes,
     notes.push_back({"Skips", skips});
   if (const std::string layers = layers_in_words(figures); !layers.empty())
     notes.push_back({"Layers", layers});
-  add_labelled("Risk", result.facts.risks, notes);
   brief.notes.insert(brief.notes.begin(), notes.begin(), notes.end());
   std::vector<std::string> failures;
   for (const CellResult& cell : result.cells) {
-    const RunResult* const run = brief.status == 1 ? worst_failure(cell) : nullptr;
+    const RunResult* const run =
+        brief.judgement.status == Status::fail ? worst_failure(cell) : nullptr;
     if (run == nullptr) continue;
     if (failures.empty() && !brief.replay.empty())
       brief.replay = fmt::format("{} --seed {}", result.facts.replay, run->seed);
     const std::string place =
         result.cells.size() == 1 ? "" : "in " + cell.id.begin()->second + ", ";
-    failures.push_back(place + failure_in_words(*run, causes));
+    failures.push_back(place + failure_in_words(cell, *run, causes));
   }
   if (failures.empty()) return;
-  // The notes about failures come last.
-  brief.notes.erase(std::ranges::find(brief.notes, "Failed", &BriefNote::label), brief.notes.end());
+  brief.notes.resize(brief.notes.size() - failure_notes(result, brief.judgement).size());
   add_labelled("Failed", failures, brief.notes);
+  brief.failure = failures.front();
 }
 
 void take_reason(const Brief& brief, SuiteDrill& drill) {
-  if (status_of(drill) == 0 || runs_of(drill.result) == 0) return;
+  const Judgement& judgement = drill.judgement = brief.judgement;
+  if (judgement.status == Status::pass || runs_of(drill.result) == 0) return;
   drill.replay = brief.replay;
   if (drill.result.advice && drill.result.advice->best() != nullptr)
     drill.fix = best_fix_in_words(*drill.result.advice);
-  const auto problem = std::ranges::find_if(brief.notes, [](const BriefNote& note) {
-    return note.label == "Failed" || note.label == "Open";
-  });
-  drill.reason = problem == brief.notes.end() ? brief.verdict : problem->text;
+  drill.reason = !brief.failure.empty() ? brief.failure
+                 : judgement.status == Status::inconclusive
+                     ? text_of(judgement.doubts.at(0), drill.result)
+                     : judgement.reason;
 }
-
-int status_of(const SuiteDrill& drill) { return drill.applies ? exit_status(drill.result) : 0; }
 
 std::string outcome_of(const SuiteDrill& drill) {
   if (!drill.applies) return "not applicable";
   if (runs_of(drill.result) == 0) return "not run";
-  switch (status_of(drill)) {
-    case 0: return "pass";
-    case 1: return "fail";
-    case 4: return "inconclusive";
-    default: return "error";
+  switch (drill.judgement.status) {
+    case Status::pass: return "pass";
+    case Status::fail: return "fail";
+    case Status::error: return "error";
+    case Status::inconclusive:
+    case Status::interrupted: break;
   }
+  return "inconclusive";
 }
 
 Figures highest_metrics(const DrillResult& result) {
@@ -391,19 +436,20 @@ SuiteSummary summary_of(const Suite& suite) {
       for (const std::string& text : outages_in_words(drill.result))
         reasons["Down"].push_back(fmt::format("{}: {}", drill.label, text));
     }
-    if (shows_recovery(suite) && status_of(drill) == 0 && lost_in(drill.result) > 0) {
+    if (shows_recovery(suite) && drill.judgement.status == Status::pass &&
+        lost_in(drill.result) > 0) {
       reasons["Allowed"].push_back(
           drill.label +
           ": It lost acknowledged messages, but passes because your settings do not guarantee to "
           "keep them, or your --expect accepts the loss. To fail on it, use --expect "
           "'acked_loss = 0'.");
     }
+    for (std::string& text : objections_to(drill)) reasons["Risk"].push_back(std::move(text));
     if (!drill.fix.empty()) reasons["Fix"].push_back(fmt::format("{}: {}", drill.label, drill.fix));
     if (drill.reason.empty()) continue;
-    const int status = status_of(drill);
-    reasons[status == 0   ? "N/A"
-            : status == 4 ? "Open"
-                          : "Failed"]
+    reasons[!drill.applies                     ? "N/A"
+            : drill.judgement.failures.empty() ? "Open"
+                                               : "Failed"]
         .push_back(fmt::format("{}: {}", drill.label, drill.reason));
   }
   for (const char* label : {"Failed", "Fix", "Open", "Down", "Allowed", "Skips", "N/A"})
@@ -418,12 +464,14 @@ SuiteSummary summary_of(const Suite& suite) {
     brief.notes.push_back({"Assumed", suite.assumed});
   }
   const std::vector<std::string> risks = distinct_lines(suite, {&DrillFacts::risks});
-  add_labelled("Risk", risks, brief.notes);
+  reasons["Risk"].insert(reasons["Risk"].end(), risks.begin(), risks.end());
+  add_labelled("Risk", reasons["Risk"], brief.notes);
   add_labelled("Note", distinct_lines(suite, {&DrillFacts::notices}), brief.notes);
   brief.hint = "Details: --verbose, or --out DIR.";
-  add_verdict(suite, brief);
+  brief.judgement = judgement_of(suite);
   if (!suite.modes.empty()) add_comparison(suite, summary);
-  if (brief.status == 0 && !risks.empty()) brief.verdict += " A known loss remains.";
+  if (brief.judgement.status == Status::pass && !risks.empty())
+    brief.judgement.reason += " A known loss remains.";
   return summary;
 }
 

@@ -38,6 +38,7 @@ class DiskCommand : public Wakeup {
   virtual void submitter_blocked() {}
   virtual void submitter_goes_on() {}
 
+  WriteDurability durability() const { return durability_; }
   Kind kind() const { return command_; }
   Purpose purpose() const { return purpose_; }
   Urgency urgency() const { return urgency_; }

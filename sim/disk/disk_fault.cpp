@@ -14,6 +14,14 @@ bool touches(const DiskCommand& command, const CommandSet::Range& range) {
 
 }  // namespace
 
+void DiskFault::count(const DiskCommand& command) const {
+  const bool syncs = command.kind() == DiskCommand::Kind::flush ||
+                     command.durability() == WriteDurability::force_unit_access;
+  if (met != nullptr && commands.has(command) &&
+      (syncs || !std::holds_alternative<FlushLie>(effect)))
+    ++*met;
+}
+
 bool CommandSet::has(const DiskCommand& command) const {
   if (kind && *kind != command.kind()) return false;
   if (host && *host != command.host()) return false;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <variant>
 #include <vector>
@@ -69,6 +70,9 @@ struct FlushLie {};
 struct DiskFault {
   CommandSet commands;
   std::variant<Hang, Failure, Slowness, FlushLie> effect;
+  std::shared_ptr<std::int64_t> met = nullptr;  // If set, it counts the commands that are affected.
+
+  void count(const DiskCommand& command) const;
 };
 
 // One that has begun.

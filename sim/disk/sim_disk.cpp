@@ -157,6 +157,7 @@ void SimDisk::submit(std::unique_ptr<DiskCommand> command, DiskPath& path) {
 void SimDisk::send(DiskCommand& command) {
   command.sent_ = true;
   command.sequence_ = next_sequence_++;
+  for (const ActiveFault& active : faults_) active.fault.count(command);
   if (!powered_) return decide(command, ErrorCode::device_gone);
   switch (command.command_) {
     case DiskCommand::Kind::flush: command.flush_mark_ = store_.mark(); return serve(command);

@@ -27,6 +27,7 @@ DiskFaultId SimDisk::begin(DiskFault fault) {
     ENSURE(slowness->per_mille <= 1'000'000'000);
   }
   if (const auto& queue = fault.commands.queue) ENSURE(queue->index < queue->count);
+  for_each_command([&fault](const DiskCommand& command) { fault.count(command); });
   const DiskFaultId id{next_fault_++};
   faults_.push_back({id, std::move(fault)});
   return id;

@@ -51,6 +51,7 @@ const std::shared_ptr<FileSystemDelays>& HostFiles::delays(const SimDisk& disk) 
 
 std::shared_ptr<Mount> HostFiles::make_root() {
   FileSystemOptions options = options_;
+  ++delays(disk())->checks;
   options.replay_time = options.replay_time + delays(disk())->check;
   auto mount = std::make_shared<Mount>(kernel_, *path_, cache_, image(), options);
   mount->set_delays(delays(disk()));

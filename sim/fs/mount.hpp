@@ -171,7 +171,7 @@ class Mount final : public PageBacking,
   // Called when it stops itself, at most once.
   void set_stopped(std::function<void(FileSystemStop)> told) { stopped_ = std::move(told); }
 
-  void set_delays(std::shared_ptr<const FileSystemDelays> delays) { delays_ = std::move(delays); }
+  void set_delays(std::shared_ptr<FileSystemDelays> delays) { delays_ = std::move(delays); }
 
   // PageBacking, JournalClient.
   bool takes_pages(CachedFile& file) override;
@@ -434,8 +434,8 @@ class Mount final : public PageBacking,
   FileSystemOptions options_;
   std::int64_t direct_alignment_;
   bool read_only_;
-  std::function<void(FileSystemStop)> stopped_;     // Empty once it has been told.
-  std::shared_ptr<const FileSystemDelays> delays_;  // May be null.
+  std::function<void(FileSystemStop)> stopped_;  // Empty once it has been told.
+  std::shared_ptr<FileSystemDelays> delays_;     // May be null.
   bool replays_;
   State state_ = State::mounting;
   Error failure_ = ErrorCode::io_error;

@@ -286,6 +286,7 @@ Task<Result<void>> Mount::remove(Worker& worker, std::string path) {
     free_if_unused(removed);
     co_return Result<void>();
   }
+  ++delays_->unlinks;
   // Linux frees the blocks after it has unlocked the directory, so only the caller waits.
   const InodeHandle until_freed(shared_from_this(), removed);
   const std::int64_t freed_ns = kernel_.now() + delays_->unlink.count_ns();

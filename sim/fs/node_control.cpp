@@ -76,6 +76,7 @@ Task<Result<void>> SimHostControl::purge_cache(Worker& worker, std::string devic
 Task<Result<void>> SimHostControl::check(Worker& worker, std::string device) {
   const std::shared_ptr<Attachment> attached = files_.find(device);
   if (attached == nullptr) co_return ErrorCode::not_found;
+  ++files_.delays(attached->path.disk())->checks;
   const Duration delay = files_.delays(attached->path.disk())->check;
   Kernel& kernel = attached->path.host().kernel();
   if (delay > Duration()) co_await TickSleep(kernel, kernel.now() + delay.count_ns());

@@ -70,6 +70,7 @@ class Link {
 
   // Queues `bytes` behind what is being sent. Returns when their last byte has left, virtual ns.
   std::int64_t depart(std::int64_t now, std::size_t bytes) {
+    ++carried_;
     if (profile_.bandwidth_bytes_per_s == 0) return now;
     free_at_ = std::max(free_at_, now) + transmit_ns(static_cast<std::int64_t>(bytes));
     return free_at_;
@@ -103,8 +104,13 @@ class Link {
   bool cut(std::uint16_t server_port) const {
     if (cuts_ == 0) [[likely]]
       return false;
-    return cut_for_port(server_port);
+    const bool blocked = cut_for_port(server_port);
+    dropped_ += blocked ? 1 : 0;
+    return blocked;
   }
+  // The segments that have departed, and the times that `cut` has stopped something.
+  std::int64_t carried() const { return carried_; }
+  std::int64_t dropped() const { return dropped_; }
 
  private:
   struct PortCut {
@@ -123,6 +129,8 @@ class Link {
 
   std::uint32_t cuts_ = 0;  // All of them.
   std::uint32_t cuts_of_all_traffic_ = 0;
+  std::int64_t carried_ = 0;
+  mutable std::int64_t dropped_ = 0;
   std::int64_t free_at_ = 0;
   std::int64_t dark_at_ = -1;  // When the host last lost its power or panicked; -1: never.
   std::int64_t median_ns_ = 0;

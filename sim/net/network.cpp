@@ -80,6 +80,11 @@ const LinkProfile& SimNetwork::link(HostId from, HostId to) {
   return stack(from).link_to(stack(to)).profile();
 }
 
+std::int64_t SimNetwork::segments(HostId from, HostId to, bool dropped) {
+  const Link& link = stack(from).link_to(stack(to));
+  return dropped ? link.dropped() : link.carried();
+}
+
 bool SimNetwork::is_cut(HostId a, HostId b, std::uint16_t server_port) {
   if (cuts_.empty()) return false;
   return stack(a).link_to(stack(b)).cut(server_port) || stack(b).link_to(stack(a)).cut(server_port);

@@ -39,6 +39,8 @@ class SimNetwork : public HostListener {
   // device.
   void set_link(HostId from, HostId to, const LinkProfile& profile);
   const LinkProfile& link(HostId from, HostId to);
+  // Returns the segments that one direction has dropped in a cut, or has carried.
+  std::int64_t segments(HostId from, HostId to, bool dropped);
 
   // From now on, and until it is healed, nothing that matches arrives: neither what is sent nor
   // what is under way. Nobody is told. Cuts nest; a host is never cut off from itself.

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "reports/expect/expect.hpp"
+#include "reports/verdict/cell_verdict.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/drill/disk_profile.hpp"
 #include "scenarios/src/loader/loader.hpp"

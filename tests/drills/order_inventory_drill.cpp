@@ -1,6 +1,8 @@
 // scenarios/order-inventory.json: orders are lost or doubled while no message is.
 #include "tests/drills/catch.hpp"
 
+#include "reports/verdict/cell_verdict.hpp"
+#include "reports/verdict/run_verdict.hpp"
 #include "tests/drills/drill_file.hpp"
 
 namespace drydock::drills::order_inventory_drill_test {

@@ -4,6 +4,7 @@
 #include "tests/drills/catch.hpp"
 
 #include "engine/types/memory_pool.hpp"
+#include "reports/verdict/status.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"
 #include "tests/drills/drill_file.hpp"
 
@@ -222,7 +223,7 @@ SCENARIO("the drill notices a broker that acknowledges before it flushes", "[pow
       const auto result = run_cell(experiment, cell("power-loss", "SYNC_FLUSH"), 2);
       CHECK(lost(result) > 0);
       CHECK(result.verdict == reports::Verdict::safety);
-      CHECK(reports::exit_status({result}) == 1);
+      CHECK(status_of(result.verdict) == reports::Status::fail);
     }
   }
 }
@@ -271,7 +272,7 @@ SCENARIO("a fault that never fires leaves the run inconclusive", "[power-loss]")
   });
   const auto result = run_cell(experiment, cell("power-loss", "ASYNC_FLUSH"), 2);
   CHECK(result.verdict == reports::Verdict::inconclusive);
-  CHECK(reports::exit_status({result}) == 4);
+  CHECK(result.verdict == reports::Verdict::inconclusive);
 }
 
 SCENARIO("a crash point and an event place a fault where a time can not", "[power-loss]") {

@@ -7,6 +7,7 @@
 #include "reports/liveness/liveness.hpp"
 #include "reports/replicas/replicas.hpp"
 #include "reports/rto/needless_scan.hpp"
+#include "reports/verdict/run_verdict.hpp"
 
 namespace drydock::reports::explore_checkers_test {
 namespace {

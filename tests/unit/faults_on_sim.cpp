@@ -35,6 +35,7 @@ class Cluster : public Targets, public Hardware {
   std::int64_t level_of(Gauge) override { return {}; }
   Undo degrade(const Sides&, const LinkTrouble&) override { return {}; }
   void reset_connections(const Sides&) override {}
+  Meter segments(const Sides&, bool) override { return {}; }
   bool abort_journal(const std::string&) override { return {}; }
   sim::FileSystemDelays& delays(const std::string&, const sim::SimDisk&) override { return slow; }
   sim::FileSystemDelays slow;

@@ -35,8 +35,7 @@ Brief full_of(const std::string& text, std::size_t count) {
           .notes = std::vector<BriefNote>(count, {"Note", text}),
           .replay = "drydock run " + text,
           .hint = "Details: --verbose",
-          .status = 1,
-          .verdict = text};
+          .judgement = {.status = Status::fail, .reason = text}};
 }
 
 TEST(Brief, KeepsItsWidthAndEndsWithTheVerdict) {

@@ -3,6 +3,9 @@
 
 #include "reports/expect/expect.hpp"
 #include "reports/rto/steady.hpp"
+#include "reports/verdict/cell_verdict.hpp"
+#include "reports/verdict/judgement.hpp"
+#include "reports/verdict/run_verdict.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -18,6 +21,11 @@ Expectation expectation(Metric metric, Comparison comparison, std::int64_t bound
 }
 const Expectation kNoLoss = expectation(Metric::acked_loss, Comparison::equal, 0);
 const Expectation kSomeLoss = expectation(Metric::acked_loss, Comparison::greater, 0, Over::total);
+
+int exit_status(const DrillResult& result) { return exit_code(judge(result).status); }
+int exit_status(std::vector<CellResult> cells) {
+  return exit_status(DrillResult{.cells = std::move(cells)});
+}
 
 // A fault that fired, and writes that came back.
 RunResult good_run(std::uint64_t seed = 1) {
@@ -399,7 +407,7 @@ TEST(Verdicts, AnExpectationThatNeedsMoreSeedsIsNotEvaluated) {
   EXPECT_EQ(few.verdict, Verdict::inconclusive);
   EXPECT_FALSE(few.expectations[0].evaluated());
   EXPECT_EQ(why_open(few.expectations[0]), "needs 2 runs that give an answer, and 1 did");
-  EXPECT_EQ(exit_status({few}), 4);
+  EXPECT_EQ(exit_status(std::vector{few}), 4);
   // Neither does it hold: the other run may say otherwise.
   EXPECT_FALSE(judged({losing_run(1)}, {needs_two}).expectations[0].holds);
   EXPECT_EQ(judged({good_run(1), losing_run(2)}, {needs_two}).verdict, Verdict::pass);
@@ -430,7 +438,7 @@ TEST(Verdicts, AStoreThatNobodyReadHidesNothingThatOthersTell) {
     run.loss.read = false;
     const CellResult cell = judged({run}, {});
     EXPECT_EQ(cell.runs[0].verdict, Verdict::safety);
-    EXPECT_EQ(exit_status({cell}), 1);
+    EXPECT_EQ(exit_status(std::vector{cell}), 1);
     const Metric metric = stale ? Metric::stale_reads : Metric::foreign_writes;
     EXPECT_EQ(verdict_of(run, {expectation(metric, Comparison::equal, 2)}, false),
               Verdict::inconclusive);

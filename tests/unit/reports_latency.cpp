@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "reports/expect/expect.hpp"
+#include "reports/verdict/run_verdict.hpp"
 
 namespace drydock::reports::reports_latency_test {
 namespace {

@@ -5,6 +5,7 @@
 #include "reports/delivery/deferred.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/loss/loss.hpp"
+#include "reports/verdict/run_verdict.hpp"
 
 namespace drydock::reports::pop_test {
 namespace {

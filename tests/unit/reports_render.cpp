@@ -8,8 +8,8 @@
 #include "reports/render/markdown.hpp"
 #include "reports/render/plain_text.hpp"
 #include "reports/render/repro.hpp"
-#include "reports/render/summary.hpp"
 #include "reports/render/text.hpp"
+#include "reports/verdict/summary.hpp"
 
 namespace drydock::reports {
 namespace {

@@ -214,13 +214,17 @@ std::string ExplorationReport::summary() const {
                                   count_text(virtual_ms_ * 1'000 / cpu_us_) + " times real time");
 }
 
-int ExplorationReport::exit_status() const {
+// A generated plan may rightly leave a store unreadable, so a few runs without an answer are
+// accepted.
+reports::Status ExplorationReport::status() const {
+  const bool answered = passed_ > 0 && acked_ > 0 && unexcused_ * 100 <= runs_ &&
+                        !groups_.contains(std::string(reports::kOutOfMemory));
+  reports::Status status = answered ? reports::Status::pass : reports::Status::inconclusive;
   for (const auto& [signature, group] : groups_) {
-    if (group.example.outcome.verdict == reports::Verdict::harness) return kInternalError;
+    if (group.example.outcome.failed())
+      status = worst(status, status_of(group.example.outcome.verdict));
   }
-  if (failed_ > 0) return kDamageFound;
-  if (groups_.contains(std::string(reports::kOutOfMemory))) return kInconclusive;
-  return passed_ > 0 && acked_ > 0 && unexcused_ * 100 <= runs_ ? 0 : kInconclusive;
+  return status;
 }
 
 std::string coverage_text(const Coverage& coverage) {

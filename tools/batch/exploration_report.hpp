@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 
+#include "reports/verdict/status.hpp"
 #include "tools/batch/explorer.hpp"
 
 namespace drydock::cli {
@@ -32,7 +33,7 @@ class ExplorationReport {
   // Design, section 0. Drawn faults may leave nobody to read a store, so it is 4 only if no run
   // gave an answer, nothing was acknowledged, or more than 1 % gave none though their integrity was
   // in force.
-  int exit_status() const;
+  reports::Status status() const;
 
  private:
   // Returns pointers to all counters of `report`.

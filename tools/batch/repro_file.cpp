@@ -72,7 +72,7 @@ scenarios::Trial ReproFile::trial_of(const reports::ReproRun& run) const {
 std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome) {
   const reports::ReproRun run{{},           trial.seed,       outcome.fingerprint, outcome.verdict,
                               outcome.note, outcome.signature};
-  const reports::Repro repro{kVersion, trial.drill().at(""), trial.perturb, {run}};
+  const reports::Repro repro{kVersion, trial.drill().at(""), trial.perturb, {run}, kCommit};
   return scenarios::ScenarioText(reports::render_repro(repro)).readable();
 }
 

@@ -2,8 +2,9 @@
 
 #include <fmt/core.h>
 
-#include "reports/expect/expect.hpp"
 #include "reports/render/json.hpp"
+#include "reports/verdict/cell_verdict.hpp"
+#include "reports/verdict/judgement.hpp"
 #include "tools/batch/run_spool.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/worker_pool.hpp"
@@ -42,14 +43,21 @@ bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& opti
   });
 }
 
-Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& options) {
+reports::CellTerms terms_of(const scenarios::Experiment& experiment, const scenarios::Cell& cell) {
+  reports::CellTerms terms = cell.terms;
+  std::ranges::move(doubts_of(experiment.facts), std::back_inserter(terms.doubts));
+  return terms;
+}
+
+reports::DrillResult run_batch(const scenarios::Experiment& experiment,
+                               const BatchOptions& options) {
   const std::size_t cell_count = experiment.cells.size();
   const std::uint64_t run_count = options.seeds.count() * cell_count;
   // Runs are numbered seed by seed, so an interrupted batch has runs of every cell.
   const auto run_at = [&](std::uint64_t number) {
     return CellAndSeed{number % cell_count, options.seeds.first + number / cell_count};
   };
-  Batch batch{.result = unfinished_result(experiment)};
+  reports::DrillResult result = unfinished_result(experiment);
   RunSpool spool(cell_count);
   std::uint64_t finished = 0;
   const RunSink keep = [&](std::size_t cell, const reports::RunResult& run, std::string_view json) {
@@ -59,22 +67,20 @@ Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& opt
   if (options.collect) {
     options.collect(options.number, keep);
   } else {
-    batch.interrupted = !make_runs(experiment, options, run_count, run_at, keep);
+    result.interrupted = !make_runs(experiment, options, run_count, run_at, keep);
   }
 
+  const std::string interruption =
+      fmt::format("Interrupted after {} of {} runs", finished, run_count);
+  if (result.interrupted) result.facts.notices.push_back(interruption + ".");
   for (std::size_t i = 0; i < cell_count; ++i) {
-    reports::CellResult& cell = batch.result.cells[i];
-    cell.runs = spool.take(i);
-    reports::judge_cell(cell, experiment.cells[i].expectations);
-    if (batch.interrupted && cell.verdict == reports::Verdict::pass) {
-      cell.verdict = reports::Verdict::inconclusive;
-    }
+    reports::CellTerms terms = terms_of(experiment, experiment.cells[i]);
+    if (result.interrupted)
+      terms.doubts.push_back({reports::DoubtKind::unfinished, interruption, "Run it again."});
+    result.cells[i].runs = spool.take(i);
+    reports::judge_cell(result.cells[i], experiment.cells[i].expectations, terms);
   }
-  if (batch.interrupted) {
-    batch.result.facts.notices.push_back(
-        fmt::format("Interrupted after {} of {} runs.", finished, run_count));
-  }
-  return batch;
+  return result;
 }
 
 }  // namespace drydock::cli

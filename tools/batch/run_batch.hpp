@@ -28,12 +28,12 @@ struct BatchOptions {
   bool prepares_json = false;  // The workers also render their runs for result.json.
 };
 
-struct Batch {
-  reports::DrillResult result;
-  bool interrupted = false;  // If so, `result` has the finished runs, and is not a pass.
-};
+// After an interruption, the result has the finished runs.
+reports::DrillResult run_batch(const scenarios::Experiment& experiment,
+                               const BatchOptions& options);
 
-Batch run_batch(const scenarios::Experiment& experiment, const BatchOptions& options);
+// Returns the terms of the cell, with the doubts that the whole experiment has.
+reports::CellTerms terms_of(const scenarios::Experiment& experiment, const scenarios::Cell& cell);
 
 struct CellAndSeed {
   std::size_t cell = 0;

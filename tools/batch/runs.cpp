@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <thread>
 
-#include "reports/expect/expect.hpp"
+#include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/world_sim/runner.hpp"
 #include "tools/batch/memory_limit.hpp"
@@ -75,10 +75,10 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
   if (std::string_view bytes = answer.text; !answer.crashed) return take_packed_run(bytes);
   reports::RunResult run;
   run.seed = seed;
-  reports::give_up(run, answer.text, answer.cause);
   if (answer.out_of_memory()) {
-    run.verdict = reports::Verdict::inconclusive;
-    run.signature = reports::kOutOfMemory;
+    reports::give_up_for_memory(run, answer.text);
+  } else {
+    reports::give_up(run, answer.text, answer.cause);
   }
   return run;
 }

@@ -24,6 +24,7 @@ int check(const ExperimentOptions& options) {
   print("note", facts.notices);
   print("inconclusive", facts.unsimulated);
   print("WARNING", facts.ignored_values);
+  announce_unmeasurable(experiment);
   const std::string summary = fmt::format(
       "drydock: {}: {}, {}, digest {}\n", printable(facts.scenario_file),
       reports::counted(std::ssize(experiment.cells), "cell"),

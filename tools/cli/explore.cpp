@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "reports/record/numbers.hpp"
+#include "reports/render/brief.hpp"
 #include "reports/render/layout.hpp"
 #include "tools/batch/exploration_report.hpp"
 #include "tools/batch/failure_folders.hpp"
@@ -214,7 +215,7 @@ int explore_here(const Exploration& exploration) {
   }
   print_plain(report.summary() +
               (exploration.real ? "" : coverage_text(explorer.guidance().coverage())) + failures);
-  return interrupts.interrupted() ? kInterrupted : report.exit_status();
+  return interrupts.interrupted() ? kInterrupted : exit_code(report.status());
 }
 
 // Makes the runs of --shard I/N with the shard's part of --runs. It shrinks nothing.
@@ -290,7 +291,18 @@ int explore_remotely(const Exploration& exploration) {
   save_examples(report, folders);
   const std::string failures = finish_examples(report, folders, exploration, interrupts);
   print_plain(report.summary() + (exploration.real ? "" : coverage_text(coverage)) + failures);
-  return interrupts.interrupted() ? kInterrupted : report.exit_status();
+  return interrupts.interrupted() ? kInterrupted : exit_code(report.status());
+}
+
+// Explores here or in shards. A setting that is not simulated leaves a clean exploration open.
+int conclude(const Exploration& exploration, const reports::DrillFacts& facts) {
+  const auto status = static_cast<reports::Status>(exploration.options.remote.wanted()
+                                                       ? explore_remotely(exploration)
+                                                       : explore_here(exploration));
+  const reports::Brief brief{.judgement = reports::judge({facts})};
+  if (worst(status, brief.judgement.status) == status) return exit_code(status);
+  print(render_verdict(brief, reports::Colour::off));
+  return exit_code(brief.judgement.status);
 }
 
 int explore_rocketmq(ExploreOptions options) {
@@ -323,8 +335,7 @@ int explore_rocketmq(ExploreOptions options) {
   const Exploration exploration{options, plans.campaign(), pool, subject, Duration(), run};
   if (!options.remote.collects()) return explore_remotely(exploration);
   print_cluster_warnings(facts);
-  return unless_guessed(
-      options.remote.wanted() ? explore_remotely(exploration) : explore_here(exploration), facts);
+  return conclude(exploration, facts);
 }
 
 }  // namespace
@@ -383,8 +394,7 @@ int explore(const ExploreOptions& given) {
     if (options.experiment.names_cluster() && std::ranges::count(release_caveats(facts), note) == 0)
       print_plain(reports::paragraph("note", printable(note), 14, terminal_width()));
   }
-  return unless_guessed(
-      options.remote.wanted() ? explore_remotely(exploration) : explore_here(exploration), facts);
+  return conclude(exploration, facts);
 }
 
 }  // namespace drydock::cli

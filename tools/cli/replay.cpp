@@ -2,9 +2,10 @@
 
 #include <map>
 
-#include "reports/expect/expect.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/brief.hpp"
 #include "reports/render/layout.hpp"
+#include "reports/verdict/cell_verdict.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/batch/repro_file.hpp"
@@ -20,27 +21,26 @@ namespace {
 using scenarios::InputError;
 using scenarios::Outcome;
 
-int exit_status_of(const std::vector<reports::Verdict>& verdicts) {
-  std::vector<reports::CellResult> cells;  // Each run as one of its own.
-  for (const reports::Verdict verdict : verdicts) cells.emplace_back().verdict = verdict;
-  return reports::exit_status(cells);
-}
-
 int replay_whole(const ReproFile& repro, const std::vector<reports::ReproRun>& recorded,
                  const PoolOptions& options) {
   std::vector<WantedRun> wanted;
   for (const reports::ReproRun& run : recorded) wanted.push_back({&repro.cell_of(run), run.seed});
   const std::vector<reports::RunResult> again =
       run_each(repro.experiment(), wanted, jobs_of(options.jobs), options.limit);
-  std::vector<reports::Verdict> verdicts;
+  reports::DrillResult result{repro.experiment().facts};
   for (std::size_t i = 0; i < again.size(); ++i) {
-    verdicts.push_back(again[i].verdict);
+    // A single run cannot answer an expectation about several, and has answered the others.
+    result.cells.push_back({.id = recorded[i].cell, .runs = {again[i]}});
+    judge_cell(result.cells.back(), {});
     const std::string cell =
         recorded[i].cell.empty() ? "" : ", " + reports::text_of(recorded[i].cell);
     print_plain(fmt::format("--seed {}{}: {}\n", recorded[i].seed, printable(cell),
                             printable(reports::compare(recorded[i], again[i]))));
   }
-  return exit_status_of(verdicts);
+  const reports::Brief brief{.judgement = judge(result)};
+  if (brief.judgement.status == reports::Status::inconclusive)
+    print(render_verdict(brief, reports::Colour::off));
+  return exit_code(brief.judgement.status);
 }
 
 std::string ending_of(const Outcome& outcome, const reports::ReproRun& recorded) {
@@ -60,7 +60,7 @@ int branch(const scenarios::Trial& trial, const reports::ReproRun& recorded,
                      reports::duration_text(end_ns));
   }
   std::map<std::string, std::int64_t> endings;
-  std::vector<reports::Verdict> verdicts;
+  reports::Status status = reports::Status::pass;
   {
     Progress progress(options.branches);
     const auto future = [&](std::size_t i) {
@@ -68,14 +68,14 @@ int branch(const scenarios::Trial& trial, const reports::ReproRun& recorded,
     };
     for (const Outcome& outcome : pool.run(options.branches, future, [&] { progress.step(); })) {
       ++endings[ending_of(outcome, recorded)];
-      verdicts.push_back(outcome.verdict);
+      status = worst(status, status_of(outcome.verdict));
     }
   }
   for (const auto& [ending, count] : endings) {
     print_plain(fmt::format("{} of {} branches from {}: {}\n", count, options.branches,
                             scenarios::text_of(at), ending));
   }
-  return exit_status_of(verdicts);
+  return exit_code(status);
 }
 
 // A time, or an event with its occurrence.

@@ -27,7 +27,6 @@
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/experiment/fix_files.hpp"
 #include "tools/experiment/loss_search.hpp"
-#include "tools/experiment/missing_consumer.hpp"
 #include "tools/support/drill_list.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
@@ -165,7 +164,6 @@ LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& 
   scenarios::Experiment& experiment = drill.experiment;
   experiment.perturb = options.perturb;
   experiment.evidence = options.evidence;
-  report_missing_consumer(experiment);
   if (options.perturb) experiment.facts.replay += " --perturb";
   if (options.verify) experiment.facts.replay += " --verify";
   if (on_linux) drill.hosts_file = prepare_for_linux(options, experiment);
@@ -194,48 +192,43 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   const scenarios::Experiment& experiment = drill.experiment;
   const BatchOptions& batch_options = drill.batch_options;
   const bool on_linux = options.world != "sim";
-  Batch batch = on_linux ? run_batch_on_linux(experiment, batch_options, options, drill.hosts_file)
-                         : run_batch(experiment, batch_options);
-  result = std::move(batch.result);
-  bool interrupted = batch.interrupted;
-  bool out_of_memory = false;
+  result = on_linux ? run_batch_on_linux(experiment, batch_options, options, drill.hosts_file)
+                    : run_batch(experiment, batch_options);
   std::string written;
   try {
     if (drill.main_job) {
       const auto study = std::make_shared<reports::ConfStudy>(
-          study_faults(*drill.main_job, batch_options, interrupted, result));
+          study_faults(*drill.main_job, batch_options, result));
       result.study = study;
-      if (!interrupted) written = finish_main_job(drill, *study, result, printed);
-    } else if (!interrupted && wants_advice(options)) {
+      if (!result.interrupted) written = finish_main_job(drill, *study, result, printed);
+    } else if (!result.interrupted && wants_advice(options)) {
       advise_briefly(experiment, {options.jobs, options.limit}, result);
     }
   } catch (const Interrupted&) {
-    interrupted = true;
+    result.interrupted = true;
     result.facts.notices.emplace_back("The search for a change was interrupted.");
   } catch (const OutOfMemory&) {
-    out_of_memory = true;
-    result.facts.notices.emplace_back("The search for a change ran out of memory.");
+    result.doubts.push_back({reports::DoubtKind::out_of_memory,
+                             "the search for a change ran out of memory", "Raise --max-memory."});
   }
-  defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
-
-  reports::Brief brief = reports::brief_of(result);
-  brief.written = written;
-  if (auto causes = drill.causes; !drill.label.empty())
-    reports::add_quarterly_notes(result, {causes["loss"], causes["outage"], causes["no_refusal"]},
-                                 brief);
-  if (out_of_memory && brief.status == 0) {
-    brief.status = kInconclusive;
-    brief.verdict = "the search for a change ran out of memory; raise --max-memory.";
-  }
+  const auto report = [&] {
+    defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
+    reports::Brief brief = reports::brief_of(result);
+    brief.written = written;
+    if (auto causes = drill.causes; !drill.label.empty())
+      reports::add_quarterly_notes(result, {causes["loss"], causes["outage"], causes["no_refusal"]},
+                                   brief);
+    return brief;
+  };
+  reports::Brief brief = report();
   reports::Timelines timelines;
   for (const PlannedBatch& planned :
        options.out && !on_linux ? batches_of(drill) : std::vector<PlannedBatch>()) {
-    interrupted = interrupted || !record_timelines(planned.experiment, batch_options, brief,
-                                                   options.timelines, timelines);
-  }
-  if (interrupted) {
-    brief.status = kInterrupted;
-    brief.verdict = "the results above are those of the runs that had finished.";
+    if (result.interrupted ||
+        record_timelines(planned.experiment, batch_options, brief, options.timelines, timelines))
+      continue;
+    result.interrupted = true;
+    brief = report();
   }
   defer_write_error([&] { write_page(drill.options, result, brief, timelines); });
   return brief;
@@ -263,6 +256,7 @@ int run(const RunOptions& given) {
   const InterruptScope interrupts;
   if (reports_here) invalidate_run_files(options, drill.experiment);
   if (options.strict) refuse_ignored_values(drill.experiment.facts);
+  if (reports_here) announce_unmeasurable(drill.experiment);
   if (options.remote.wanted()) run_in_shards(options, {&drill});
   if (!reports_here) return 0;
   reports::DrillResult result;
@@ -274,7 +268,7 @@ int run(const RunOptions& given) {
   } else {
     print(report_of(options, result, brief).substr(printed.size()));
   }
-  return brief.status;
+  return exit_code(brief.judgement.status);
 }
 
 }  // namespace drydock::cli

@@ -90,8 +90,9 @@ Duration limit_on_linux(const RunOptions& options, const scenarios::Experiment& 
   return longest + Duration::s(600);  // For the start of the servers, and for the checkers.
 }
 
-Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions options,
-                         const RunOptions& given, const std::optional<hosts::HostsFile>& file) {
+reports::DrillResult run_batch_on_linux(const scenarios::Experiment& experiment,
+                                        BatchOptions options, const RunOptions& given,
+                                        const std::optional<hosts::HostsFile>& file) {
   const scenarios::ScratchDirectory scratch(given.real.disk_dir);
   announce_real_time(experiment, options.seeds);
   options.jobs = 1;
@@ -100,10 +101,9 @@ Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions o
     options.run = [&runner](const scenarios::Cell& cell, std::uint64_t seed) {
       return runner.run(cell, seed);
     };
-    Batch batch = run_batch(experiment, options);
-    for (const std::string& problem : runner.clean_up())
-      batch.result.facts.notices.push_back(problem);
-    return batch;
+    reports::DrillResult result = run_batch(experiment, options);
+    for (const std::string& problem : runner.clean_up()) result.facts.notices.push_back(problem);
+    return result;
   }
   std::map<reports::CellId, scenarios::RocketMqInstall> installs;
   for (const scenarios::Cell& cell : experiment.cells) {
@@ -117,9 +117,9 @@ Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions o
       return run_on_rocketmq(experiment, cell, seed, scratch, installs.at(cell.id)).result;
     return scenarios::run_on_linux(experiment, cell, seed, scratch);
   };
-  Batch batch = run_batch(experiment, options);
-  note_full_disk(scratch.path(), batch.result.facts);
-  return batch;
+  reports::DrillResult result = run_batch(experiment, options);
+  note_full_disk(scratch.path(), result.facts);
+  return result;
 }
 
 }  // namespace drydock::cli

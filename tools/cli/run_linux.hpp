@@ -17,7 +17,8 @@ std::optional<hosts::HostsFile> prepare_for_linux(const RunOptions& options,
 Duration limit_on_linux(const RunOptions& options, const scenarios::Experiment& experiment);
 
 // Runs one run at a time. When it returns, all their processes and files are gone.
-Batch run_batch_on_linux(const scenarios::Experiment& experiment, BatchOptions options,
-                         const RunOptions& given, const std::optional<hosts::HostsFile>& file);
+reports::DrillResult run_batch_on_linux(const scenarios::Experiment& experiment,
+                                        BatchOptions options, const RunOptions& given,
+                                        const std::optional<hosts::HostsFile>& file);
 
 }  // namespace drydock::cli

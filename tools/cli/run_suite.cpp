@@ -14,7 +14,6 @@
 #include "tools/cli/run_drill.hpp"
 #include "tools/cli/run_files.hpp"
 #include "tools/support/drill_list.hpp"
-#include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -91,6 +90,7 @@ LoadedSuite load_suite(const RunOptions& options, const scenarios::ClusterSpec& 
     if (drill.applies) {
       loaded.batch_options.remark = fmt::format("drill {} of {}", i + 1, names.size());
       drill.result = unfinished_result(loaded.experiment);
+      drill.judgement = judge(drill.result);
       if (on_own_cluster) describe_cluster(options, loaded, suite.report);
       suite.drills.back() = std::move(loaded);
     }
@@ -146,16 +146,18 @@ int run_suite(const RunOptions& options, const scenarios::ClusterSpec& cluster,
   if (reports_here) invalidate_suite_files(options, suite);
   for (const LoadedDrill* drill : applying) {
     if (options.strict) refuse_ignored_values(drill->experiment.facts);
+    if (reports_here) announce_unmeasurable(drill->experiment);
   }
   if (options.remote.wanted()) run_in_shards(options, applying);
   if (!reports_here) return 0;
-  for (std::size_t i = 0; i < drills.size() && !suite.report.interrupted; ++i) {
+  bool interrupted = false;
+  for (std::size_t i = 0; i < drills.size() && !interrupted; ++i) {
     const std::optional<LoadedDrill>& drill = suite.drills[i];
     if (!drill) continue;
     reports::DrillResult& result = suite.report.drills[i].result;
     const reports::Brief brief = run_drill(*drill, result);
     reports::take_reason(brief, suite.report.drills[i]);
-    suite.report.interrupted = brief.status == kInterrupted;
+    interrupted = result.interrupted;
     if (options.json || (!options.verbose && !options.evidence)) continue;
     print(report_of(drill->options, result, brief) + "\n");
   }
@@ -163,7 +165,7 @@ int run_suite(const RunOptions& options, const scenarios::ClusterSpec& cluster,
   defer_write_error([&] { write_suite_files(options, suite.report, summary); });
   print_hidden_warnings(options, summary.brief);
   print(suite_report(options, suite.report, summary));
-  return summary.brief.status;
+  return exit_code(summary.brief.judgement.status);
 }
 
 }  // namespace drydock::cli

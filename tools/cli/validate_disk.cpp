@@ -13,6 +13,7 @@
 #include "faults/real_disk/faulty_disk.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
+#include "reports/verdict/status.hpp"
 #include "scenarios/src/world_linux/scratch_directory.hpp"
 #include "sim/disk/compiled_profile.hpp"
 #include "sim/profiles/embedded_files.hpp"
@@ -160,13 +161,12 @@ int validate_disk(const ValidateDiskOptions& options) {
     if (statuses.back() == kInterrupted) return kInterrupted;
   }
   if (!throttles) print("\nThe throttling drill was left out. It needs Linux 6.2 or later.\n");
-  constexpr std::array kWorstFirst = {3, 1, 4, 0};
-  const int status = *std::ranges::find_first_of(kWorstFirst, statuses);
+  reports::Status status = reports::Status::pass;
+  for (const int each : statuses) status = worst(status, static_cast<reports::Status>(each));
   print("\nThe power loss was emulated, so the drive's own cache was not tested.\n");
   print(fmt::format("{}: the simulator agrees with this disk in {} of 2 drills.\n",
-                    status == 0 ? "PASS" : (status == kInconclusive ? "INCONCLUSIVE" : "FAIL"),
-                    std::count(statuses.begin() + 1, statuses.end(), 0)));
-  return status;
+                    word_for(status, false), std::count(statuses.begin() + 1, statuses.end(), 0)));
+  return exit_code(status);
 }
 
 }  // namespace drydock::cli

@@ -3,12 +3,14 @@
 #include <algorithm>
 
 #include "reports/diagnosis/diagnosis.hpp"
-#include "reports/expect/expect.hpp"
 #include "reports/record/advice.hpp"
+#include "reports/render/judgement_notes.hpp"
 #include "reports/render/layout.hpp"
 #include "reports/render/text.hpp"
+#include "reports/verdict/cell_verdict.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "tools/batch/repro_file.hpp"
+#include "tools/batch/run_batch.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
 #include "tools/cli/search_commands.hpp"
@@ -63,9 +65,25 @@ reports::DrillResult judged(const scenarios::Experiment& experiment,
     for (std::size_t i = 0; i < runs.size(); ++i) {
       if (runs[i].cell == &cell) result.runs.push_back(results[i]);
     }
-    reports::judge_cell(result, cell.expectations);
+    reports::judge_cell(result, cell.expectations, terms_of(experiment, cell));
   }
   return drill;
+}
+
+// Shows the judgement of the runs. The question of `why` is whether there is a remedy, so a failure
+// with a remedy counts as a pass, and a loss without one as a failure.
+int conclude_why(const reports::DrillResult& result, bool remedied) {
+  using reports::Status;
+  reports::Brief brief{.judgement = judge(result)};
+  brief.notes = judgement_notes(result, brief.judgement);
+  Status status = brief.judgement.status;
+  if (remedied && status == Status::fail) status = reports::judge({result.facts}).status;
+  if (!remedied && result.advice) status = worst(status, Status::fail);
+  const bool says_the_same = status == brief.judgement.status;
+  if (!says_the_same) brief = {.judgement = reports::judge({result.facts})};
+  if (says_the_same || status == Status::inconclusive)
+    print_plain("\n" + render_brief(brief, terminal_width(), reports::Colour::off));
+  return exit_code(status);
 }
 
 }  // namespace
@@ -85,16 +103,12 @@ int why(const WhyOptions& options) {
   }
 
   print_cluster_warnings(experiment.facts);
+  announce_unmeasurable(experiment);
   reports::DrillResult result = judged(experiment, runs, options.pool);
   std::vector<std::string> idle;
   const reports::Rows changes = advise_thoroughly(experiment, options.pool, result, idle);
-  reports::Answer answer = reports::answer_of(result);
-  const bool passed = reports::exit_status(result.cells) == 0;
-  if (!result.advice && !passed && reports::diagnose(result).empty())
-    answer.change = "none was tried: some runs did not pass, but no run shows a lost message";
-  print_plain(reports::first_screen(answer, terminal_width()));
-  if (!result.advice)
-    return unless_guessed(passed || !result.remedies.empty() ? 0 : kInconclusive, experiment.facts);
+  print_plain(reports::first_screen(reports::answer_of(result), terminal_width()));
+  if (!result.advice) return conclude_why(result, !result.remedies.empty());
   print_plain("\n" + reports::table_of(changes, "lrrrrr") +
               "Counts are sums over all runs, and times are medians. Sends are timed before any "
               "fault.\n");
@@ -102,7 +116,7 @@ int why(const WhyOptions& options) {
     print_plain("\n" + reports::paragraph("no effect", fmt::format("{}", fmt::join(idle, ", ")), 14,
                                           terminal_width()));
   }
-  return unless_guessed(result.advice->ends_all_loss() ? 0 : kDamageFound, experiment.facts);
+  return conclude_why(result, result.advice->ends_all_loss());
 }
 
 }  // namespace drydock::cli

@@ -89,9 +89,11 @@ std::vector<std::string> changes_between(const StoredResult& base, const StoredR
     if (key == "conf" || key == "title" || key == "why" || key == "seeds") continue;
     add_changes(key, member_or_null(before, key), member_or_null(after, key), lines);
   }
-  if (base.version != next.version) {
-    lines.push_back(fmt::format("Drydock: {} -> {}", base.version, next.version));
-  }
+  const auto program = [](const StoredResult& result) {
+    return result.version + (result.commit.empty() ? "" : " (commit " + result.commit + ")");
+  };
+  if (program(base) != program(next))
+    lines.push_back(fmt::format("Drydock: {} -> {}", program(base), program(next)));
   if (!complete && base.digest != next.digest) {
     lines.push_back(fmt::format("{} does not record its scenario, so other changes are unknown.",
                                 base.scenario.empty() ? "BASE" : "NEW"));

@@ -39,7 +39,7 @@ int compare_results(const CompareOptions& options) {
   });
   if (options.verbose) cli::print_plain(detailed_report(comparison));
   cli::print(summary_report(comparison, cli::terminal_width()));
-  return comparison.status();
+  return exit_code(comparison.status());
 }
 
 }  // namespace drydock::compare

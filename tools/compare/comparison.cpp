@@ -11,7 +11,6 @@
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/drill.hpp"
 #include "tools/compare/changes.hpp"
-#include "tools/support/exit_status.hpp"
 
 namespace drydock::compare {
 namespace {
@@ -291,22 +290,48 @@ std::string what_is_missing(const StoredResult& base, const StoredResult& next,
     if (std::ranges::count(next.faults_selected, name) == 0)
       return "NEW did not try the loss windows that BASE tried; use the same --faults.";
   }
-  if (const std::int64_t open = runs_without_answer(next); open > 0) {
-    return fmt::format("NEW gave no answer in {}; its own report says why.",
-                       reports::counted(open, "run"));
-  }
-  if (std::ranges::count(next.cells, "inconclusive", &StoredCell::verdict) > 0)
-    return "NEW is inconclusive; its own report says why.";
+  const auto doubt = std::ranges::find_if(next.doubts, [](const reports::Doubt& each) {
+    return each.decisive && each.kind != reports::DoubtKind::unsimulated;
+  });
+  const std::string why = doubt == next.doubts.end() ? "; its own report says why."
+                                                     : ": " + single_line(doubt->sentences());
+  if (const std::int64_t open = runs_without_answer(next); open > 0)
+    return fmt::format("NEW gave no answer in {}{}", reports::counted(open, "run"), why);
+  if (doubt != next.doubts.end() ||
+      (!next.judged && std::ranges::count(next.cells, "inconclusive", &StoredCell::verdict) > 0))
+    return "NEW is inconclusive" + why;
   return "";
+}
+
+// Like damage, harm in a cell that had none needs no test. But BASE must have run the same seeds.
+void find_new_risks(const StoredResult& base, const StoredResult& next,
+                    const std::vector<CommonCell>& cells, Comparison& comparison) {
+  for (const StoredRisk& risk : next.risks) {
+    const auto is_same = [&risk](const StoredRisk& old) {
+      return old.kind == risk.kind && old.cell == risk.cell;
+    };
+    if (std::ranges::any_of(base.risks, is_same)) continue;
+    const auto own = std::ranges::find(next.cells, risk.cell, &StoredCell::id);
+    const auto common = std::ranges::find(cells, risk.cell, &CommonCell::id);
+    const std::string text = single_line(risk.cell + (risk.cell.empty() ? "" : ": ") + risk.text);
+    if (base.judged && common != cells.end() && common->runs.size() == own->runs.size()) {
+      comparison.new_risks.push_back(text);
+    } else {
+      comparison.uncompared_risks.push_back({.text = text});
+      comparison.notes.push_back("BASE does not show whether it has this harm of NEW: " + text +
+                                 ".");
+    }
+  }
 }
 
 }  // namespace
 
-int Comparison::status() const {
+reports::Status Comparison::status() const {
   const Outcome worst = results.front().outcome;
-  if (worst == Outcome::regression || !opened.empty()) return cli::kDamageFound;
-  return worst < Outcome::chance || !unsimulated.empty() || !incomplete.empty() ? cli::kInconclusive
-                                                                                : 0;
+  if (worst == Outcome::regression || !opened.empty() || !new_risks.empty())
+    return reports::Status::fail;
+  const bool open = worst < Outcome::chance || !unsimulated.empty() || !incomplete.empty();
+  return open ? reports::Status::inconclusive : reports::Status::pass;
 }
 
 Comparison comparison_of(const StoredResult& base, const StoredResult& next,
@@ -324,6 +349,12 @@ Comparison comparison_of(const StoredResult& base, const StoredResult& next,
   comparison.opened = absent_from(base, base.losses, next.losses);
   if (!next.interrupted && next.unsimulated.empty())
     comparison.closed = absent_from(next, next.losses, base.losses);
+  find_new_risks(base, next, cells, comparison);
+  for (const reports::Doubt& doubt : next.doubts) {
+    if (doubt.decisive) continue;
+    comparison.doubts.push_back(doubt);
+    comparison.notes.push_back("In NEW, " + single_line(doubt.sentences()));
+  }
   std::vector<GateResult>& results = comparison.results;
   std::set<std::string> uncompared;
   for (const CommonCell& cell : cells) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/verdict/status.hpp"
 #include "tools/compare/gate.hpp"
 #include "tools/compare/paired_test.hpp"
 #include "tools/compare/stored_result.hpp"
@@ -62,7 +63,11 @@ struct Comparison {
   std::vector<StoredLoss> opened = {};
   std::vector<StoredLoss> closed = {};  // Those that lost messages in BASE, but do not in NEW.
 
-  int status() const;
+  std::vector<std::string> new_risks = {};               // The harm that a cell has only in NEW.
+  std::vector<reports::RiskNote> uncompared_risks = {};  // NEW's harm where BASE says nothing.
+  std::vector<reports::Doubt> doubts = {};               // Those that qualify NEW's own pass.
+
+  reports::Status status() const;
 };
 
 // Throws scenarios::InputError if the results cannot be compared.

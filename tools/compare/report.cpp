@@ -115,6 +115,8 @@ std::string verdict_text(const Comparison& comparison) {
   if (!comparison.opened.empty())
     return fmt::format("NEW has {} that BASE did not have.",
                        counted(std::ssize(comparison.opened), "loss window"));
+  if (!comparison.new_risks.empty())
+    return "NEW has harm that BASE did not have: " + comparison.new_risks.front() + ".";
   if (!comparison.incomplete.empty()) return comparison.incomplete;
   if (worst == Outcome::not_measured) return "values are missing for " + share + ".";
   if (worst == Outcome::too_few_seeds) {
@@ -129,7 +131,12 @@ std::string verdict_text(const Comparison& comparison) {
     return fmt::format("no regression is shown; a limit is exceeded in {}, but that may be chance.",
                        share);
   }
-  return fmt::format("no regression with {}.", counted(comparison.seeds, "seed"));
+  const std::string objection = !comparison.uncompared_risks.empty()
+                                    ? comparison.uncompared_risks.front().text
+                                : comparison.doubts.empty() ? ""
+                                                            : comparison.doubts.front().text;
+  return fmt::format("no regression with {}{}.", counted(comparison.seeds, "seed"),
+                     objection.empty() ? "" : ", but in NEW, " + objection);
 }
 
 reports::Brief brief_without_table(const Comparison& comparison) {
@@ -138,8 +145,10 @@ reports::Brief brief_without_table(const Comparison& comparison) {
       .heading = {"Drill", fmt::format("{}; {} in common; BASE is {}, NEW is {}", comparison.drill,
                                        counted(comparison.seeds, "seed"), comparison.base_file,
                                        comparison.next_file)},
-      .status = comparison.status(),
-      .verdict = verdict_text(comparison)};
+      .judgement = {.status = comparison.status(),
+                    .reason = verdict_text(comparison),
+                    .risks = comparison.uncompared_risks,
+                    .doubts = comparison.doubts}};
   if (worst.outcome == Outcome::regression) {
     brief.replay = fmt::format("{} --seed {}", comparison.replay, worst.worst_seed);
   } else if (!comparison.opened.empty()) {
@@ -152,6 +161,7 @@ std::vector<std::string> opened_windows(const Comparison& comparison) {
   std::vector<std::string> lines;
   for (const StoredLoss& loss : comparison.opened)
     lines.push_back(fmt::format("{}: messages are now lost if {}.", loss.name, loss.condition));
+  for (const std::string& risk : comparison.new_risks) lines.push_back("new harm: " + risk + ".");
   return lines;
 }
 

@@ -10,6 +10,7 @@
 #include "engine/types/json_input.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/render/json.hpp"
+#include "reports/render/judgement_json.hpp"
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::compare {
@@ -42,6 +43,29 @@ RunValues first_release_values(const json& run) {
     values.emplace(reports::name_of(metric), measured_value(value ? json(*value) : json()));
   }
   return values;
+}
+
+// A run that could not check one expectation has still measured everything else.
+bool gave_no_answer(const json& run) {
+  const std::string verdict = run.value("verdict", "");
+  if (verdict != "inconclusive") return verdict == "harness";
+  if (!run.contains("doubts")) return run.value("signature", "") != "inconclusive/not-checked";
+  return std::ranges::any_of(run.at("doubts"), [](const json& doubt) {
+    return doubt.at("decisive") == true && !doubt.contains("expectation");
+  });
+}
+
+void read_judgement(const json& judgement, StoredResult& result) {
+  result.judged = true;
+  result.interrupted = judgement.at("status") == exit_code(reports::Status::interrupted);
+  for (const json& doubt : judgement.at("doubts"))
+    result.doubts.push_back(reports::doubt_from(doubt));
+  for (const json& risk : judgement.at("risks")) {
+    const std::string kind = risk.at("kind");
+    const auto index = std::ranges::find(reports::kRiskNames, kind) - reports::kRiskNames.begin();
+    if (index > static_cast<int>(reports::RiskKind::known_loss))
+      result.risks.push_back({kind, risk.at("cell"), risk.at("text")});
+  }
 }
 
 RunValues values_of_run(const json& run) {
@@ -84,11 +108,9 @@ RunValues values_of_run(const json& run) {
       }
     }
   }
-  // A run that could not check one expectation has still measured everything else.
-  const std::string verdict = run.value("verdict", "");
-  if ((verdict == "inconclusive" || verdict == "harness") &&
-      run.value("signature", "") != "inconclusive/not-checked")
-    values[kNoAnswer] = 1;
+  for (const std::string& name : run.value("unmeasured", std::vector<std::string>()))
+    values.erase(name);
+  if (gave_no_answer(run)) values[kNoAnswer] = 1;
   return values;
 }
 
@@ -109,6 +131,7 @@ StoredResult result_from(const std::string& file, const json& whole) {
       .world = whole.value("world", "sim"),
       .replay = whole.at("replay"),
       .version = whole.at("drydock"),
+      .commit = whole.value("commit", ""),
       .digest = whole.at("scenario_digest"),
       .rocketmq = whole.value("rocketmq", ""),
       .first_release = !whole.contains("world"),
@@ -134,9 +157,11 @@ StoredResult result_from(const std::string& file, const json& whole) {
     std::erase_if(result.faults_selected,
                   [&](const auto& name) { return fault == name || fault.starts_with(name + "-"); });
   }
+  // Results before 0.4.0 record an interruption only in words.
   for (const std::string& notice : whole.value("notices", std::vector<std::string>())) {
     if (notice.starts_with("Interrupted after")) result.interrupted = true;
   }
+  if (whole.contains("judgement")) read_judgement(whole.at("judgement"), result);
   for (const json& cell : whole.at("cells")) {
     result.cells.push_back({.id = cell.at("id"), .verdict = cell.at("verdict")});
     for (const json& run : cell.at("runs")) {

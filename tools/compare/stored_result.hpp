@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 #include <vector>
+#include "reports/record/doubt.hpp"
 
 namespace drydock::compare {
 
@@ -39,12 +40,20 @@ struct StoredLoss {
   std::string replay;
 };
 
+// Harm that fails no check, from the judgement of a result.
+struct StoredRisk {
+  std::string kind;
+  std::string cell;
+  std::string text;
+};
+
 struct StoredResult {
   std::string file;
   std::string drill;
   std::string world;
   std::string replay;
   std::string version;
+  std::string commit;  // It is empty before 0.4.0.
   std::string digest;
   std::string rocketmq = {};
   bool first_release = false;  // The file has the fields of Drydock 0.1.0 only.
@@ -61,6 +70,9 @@ struct StoredResult {
   std::vector<StoredLoss> outages = {};      // The ungated faults after which writes never resume.
   std::vector<std::string> unanswered = {};  // The ungated cells whose loss is not known.
   bool interrupted = false;
+  bool judged = false;                 // It is false before 0.4.0, and the next two are then empty.
+  std::vector<StoredRisk> risks = {};  // Only those that no gate and no loss window covers.
+  std::vector<reports::Doubt> doubts = {};
   std::vector<StoredCell> cells;
 };
 

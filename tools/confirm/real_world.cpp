@@ -108,16 +108,13 @@ void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
 }
 
 void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& options) {
-  std::erase_if(facts.unsimulated,
-                [](const std::string& line) { return line.ends_with(scenarios::kUseRocketMq); });
-  std::erase_if(facts.warnings, [](const std::string& line) {
-    return line.contains("Drydock does not use this key");
-  });
-  for (const std::string& line : facts.warnings) {
-    if (may_have_new_keys(options) && line.contains("does not know this key"))
-      facts.unsimulated.push_back(line +
-                                  ". So your build does not get it; remove it from the file, and "
-                                  "use --set if your build has it.");
+  for (const std::string& line : facts.only_on_rocketmq) std::erase(facts.unsimulated, line);
+  for (const std::string& line : facts.unused_keys) std::erase(facts.warnings, line);
+  if (!may_have_new_keys(options)) return;
+  for (const std::string& line : facts.unknown_keys) {
+    facts.unsimulated.push_back(line +
+                                ". So your build does not get it; remove it from the file, and "
+                                "use --set if your build has it.");
   }
 }
 

@@ -10,6 +10,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
 #include "reports/render/plain_text.hpp"
+#include "reports/verdict/judgement.hpp"
 #include "scenarios/src/bind/cluster.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"
@@ -239,7 +240,7 @@ int capacity(const CapacityOptions& options) {
   const InterruptScope interrupts;
   const std::size_t width = terminal_width();
   std::string text;
-  int status = 0;
+  reports::Status status = reports::Status::pass;
   {
     CapacitySearch capacity(options);
     const scenarios::Experiment sample = capacity.experiment(steady, kLowestRate);
@@ -247,7 +248,7 @@ int capacity(const CapacityOptions& options) {
     std::int64_t rate = 1000;
     for (const LoadShape shape : {LoadShape{steady, p99, true}, LoadShape{burst, p99}}) {
       rows.push_back(capacity.search(shape, rate));
-      if (rate == 0) status = kDamageFound;
+      if (rate == 0) status = reports::Status::fail;
     }
     const auto note = [width](const char* label, const std::string& line) {
       return reports::paragraph(label, reports::plain_text(line), 9, width);
@@ -261,7 +262,7 @@ int capacity(const CapacityOptions& options) {
     }
     for (const std::string& line : release_caveats(sample.facts)) text += note("Release", line);
     if (!capacity.warning().empty()) text += note("WARNING", capacity.warning());
-    if (!sample.facts.unsimulated.empty()) status = kInconclusive;
+    status = worst(status, reports::judge({sample.facts}).status);
     text +=
         note("Assumed",
              "There are no consumers and no faults, and the store is empty. Only sends and "
@@ -269,7 +270,7 @@ int capacity(const CapacityOptions& options) {
              "test. See docs/guide/capacity.md.");
   }
   print(reports::plain_lines(text));
-  return status;
+  return exit_code(status);
 }
 
 }  // namespace drydock::cli

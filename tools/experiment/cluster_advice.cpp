@@ -6,7 +6,8 @@
 
 #include "engine/types/present.hpp"
 #include "reports/expect/expect.hpp"
-#include "reports/render/risks.hpp"
+#include "reports/verdict/cell_verdict.hpp"
+#include "reports/verdict/risks.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/bind/cluster.hpp"
 #include "tools/batch/runs.hpp"
@@ -131,7 +132,7 @@ class ChangedRuns {
       reports::CellResult result{.id = cell->id};
       for (; next < wanted.size() && wanted[next].cell == cell; ++next)
         result.runs.push_back(std::move(runs[next]));
-      reports::judge_cell(result, cell->expectations);
+      reports::judge_cell(result, cell->expectations, cell->terms);
       Observation seen = observation_of(fault, std::move(result), experiment);
       // A few lucky runs do not close a loss that the settings still allow.
       const Observation* const was = named(before_, fault.cell);

@@ -86,7 +86,8 @@ void select_cells(const ConfirmOptions& options, const std::vector<reports::Repr
     if (!std::ranges::all_of(wanted, matches) || (!recorded.empty() && failure == recorded.end()))
       continue;
     if (const auto lines = real_only_workloads(drill_of(subject.experiment, cell)); !lines.empty())
-      throw scenarios::InputError("confirm needs a drill that can be simulated. " + lines.front());
+      throw scenarios::InputError("confirm needs a drill that can be simulated. " + lines.front() +
+                                  std::string(scenarios::kUseRocketMq));
     CellToConfirm chosen{cell,
                          options.own_programs
                              ? std::nullopt

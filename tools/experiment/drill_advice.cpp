@@ -7,7 +7,7 @@
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
-#include "reports/render/summary.hpp"
+#include "reports/verdict/summary.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/advice/trial_change.hpp"
 #include "scenarios/src/explore/moves.hpp"

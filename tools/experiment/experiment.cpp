@@ -2,10 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <cstdio>
 #include <filesystem>
 
 #include "reports/render/layout.hpp"
-#include "tools/support/exit_status.hpp"
+#include "scenarios/src/drill/drill_parts.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/shipped_drills.hpp"
 #include "tools/support/terminal.hpp"
@@ -76,6 +77,7 @@ scenarios::Assembled assembled_of(const ExperimentOptions& options,
           ? assemble_job(options, cluster, name.empty() ? scenarios::kMainJob : name)
           : assembled_from_file(options, cluster, text);
   result.experiment.facts.version = kVersion;
+  result.experiment.facts.commit = kCommit;
   return result;
 }
 
@@ -103,10 +105,9 @@ std::vector<std::string> release_caveats(const reports::DrillFacts& facts) {
   return lines;
 }
 
-int unless_guessed(int status, const reports::DrillFacts& facts) {
-  if (status != 0 || facts.unsimulated.empty()) return status;
-  print("INCONCLUSIVE: the answer depends on something that is unknown or is not simulated.\n");
-  return kInconclusive;
+void announce_unmeasurable(const scenarios::Experiment& experiment) {
+  for (const std::string& line : scenarios::unmeasurable_conditions(experiment))
+    std::fputs(fmt::format("drydock: WARNING: {}\n", printable(line)).c_str(), stderr);
 }
 
 }  // namespace drydock::cli

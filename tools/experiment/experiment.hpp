@@ -31,7 +31,7 @@ scenarios::Experiment experiment_of(const ExperimentOptions& options,
 void print_cluster_warnings(const reports::DrillFacts& facts);
 // Returns the known losses of the release, and the notice that it is not modelled in full.
 std::vector<std::string> release_caveats(const reports::DrillFacts& facts);
-// Returns `status`, except that a success which rests on a guess is inconclusive.
-int unless_guessed(int status, const reports::DrillFacts& facts);
+// Prints to standard error the conditions that the drill can never measure.
+void announce_unmeasurable(const scenarios::Experiment& experiment);
 
 }  // namespace drydock::cli

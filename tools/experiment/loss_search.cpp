@@ -8,7 +8,7 @@
 
 #include "faults/plan/catalogue.hpp"
 #include "reports/record/shell_word.hpp"
-#include "reports/render/risks.hpp"
+#include "reports/verdict/risks.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "reports/record/numbers.hpp"
-#include "reports/render/risks.hpp"
+#include "reports/verdict/risks.hpp"
 #include "scenarios/src/experiment/study.hpp"
 #include "tools/support/version.hpp"
 
@@ -29,6 +29,18 @@ void name_unselected_gaps(const scenarios::ClusterSpec& cluster, MainJob& job) {
                   reports::counted(std::ssize(conditions), "fault"), conditions.front()));
 }
 
+// A word such as "single" stands for the entries that apply. A name asks for one in any case.
+void name_inapplicable_entries(const std::string& selection, MainJob& job) {
+  for (const std::string& name : job.selected) {
+    if (!("," + selection + ",").contains("," + name + ",") ||
+        std::ranges::count(job.gated.faults, name, &reports::StudiedFault::name) > 0)
+      continue;
+    job.doubts.push_back({reports::DoubtKind::not_applicable,
+                          fmt::format("--faults {} does not apply to this cluster", name),
+                          "It was not run; remove it from the list.", false});
+  }
+}
+
 }  // namespace
 
 ClusterOptions for_further_faults(ClusterOptions options) {
@@ -44,8 +56,10 @@ MainJob load_main_job(const ClusterOptions& options, const scenarios::ClusterSpe
       options, selected,
       assemble_main_job(options, cluster, faults ? selected : scenarios::basic_part(selected))};
   job.gated.experiment.facts.version = kVersion;
+  job.gated.experiment.facts.commit = kCommit;
   if (faults) {
     name_unselected_gaps(cluster, job);
+    name_inapplicable_entries(*faults, job);
     return job;
   }
   try {
@@ -67,28 +81,25 @@ BatchOptions ungated_options(BatchOptions options) {
   return options;
 }
 
-reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options, bool& interrupted,
+reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
                                 reports::DrillResult& result) {
   reports::ConfStudy study = study_of(job.gated);
   study.selected = job.selected;
   study.untried = job.untried;
   study.replay = job.ungated ? job.ungated->experiment.facts.replay : result.facts.replay;
-  for (reports::CellResult& cell : result.cells) {
-    const reports::Harm harm = harm_of(cell);
-    if (cell.verdict == reports::Verdict::pass && harm.missed && harm.lost == 0)
-      cell.verdict = reports::Verdict::inconclusive;
-  }
+  result.doubts.insert(result.doubts.end(), job.doubts.begin(), job.doubts.end());
   if (!job.ungated) return study;
-  Batch batch{.interrupted = true};
-  if (!interrupted) batch = run_batch(job.ungated->experiment, ungated_options(options));
-  if (batch.interrupted) {
-    if (!interrupted) result.facts.notices.emplace_back("Interrupted after the basic faults.");
-    interrupted = true;
+  reports::DrillResult further{.interrupted = true};
+  if (!result.interrupted) further = run_batch(job.ungated->experiment, ungated_options(options));
+  if (further.interrupted) {
+    if (!result.interrupted)
+      result.facts.notices.emplace_back("Interrupted after the basic faults.");
+    result.interrupted = true;
     study.selected = scenarios::basic_part(job.selected);
     study.untried = "The other faults did not finish.";
     return study;
   }
-  study.ungated = std::move(batch.result.cells);
+  study.ungated = std::move(further.cells);
   study.faults.insert(study.faults.end(), job.ungated->faults.begin(), job.ungated->faults.end());
   return study;
 }

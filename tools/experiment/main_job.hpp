@@ -18,7 +18,8 @@ struct MainJob {
   scenarios::FaultNames selected;
   scenarios::Assembled gated;
   std::optional<scenarios::Assembled> ungated = {};
-  std::string untried = {};  // Why the ungated faults cannot be run on this cluster.
+  std::string untried = {};                 // Why the ungated faults cannot be run on this cluster.
+  std::vector<reports::Doubt> doubts = {};  // One for each named entry that does not apply.
 };
 
 // `faults` is the text of --faults. By default all faults are selected, and the basic ones are
@@ -31,9 +32,8 @@ MainJob load_main_job(const scenarios::ClusterOptions& options,
 scenarios::ClusterOptions for_further_faults(scenarios::ClusterOptions options);
 // Returns the options for the ungated faults, given those of the gated ones.
 BatchOptions ungated_options(BatchOptions options);
-// Runs the ungated faults, unless `interrupted` is set, and sets it if the user interrupts. A gated
-// cell of `result` whose fault has missed becomes inconclusive.
-reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options, bool& interrupted,
+// Runs the ungated faults, unless `result` was interrupted, and marks it if the user interrupts.
+reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
                                 reports::DrillResult& result);
 
 }  // namespace drydock::cli

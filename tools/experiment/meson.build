@@ -9,5 +9,4 @@ command_sources += files(
   'fix_patch.cpp',
   'loss_search.cpp',
   'main_job.cpp',
-  'missing_consumer.cpp',
 )

@@ -7,6 +7,7 @@
 
 namespace drydock::cli {
 
+using drydock::kCommit;
 using drydock::kVersion;
 
 // Returns the line that --version prints, without a line feed.

@@ -19,7 +19,7 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/record/advice.hpp"
-#include "reports/render/harm.hpp"
+#include "reports/verdict/harm.hpp"
 #include "scenarios/src/spec/remedy.hpp"
 
 namespace drydock::scenarios {

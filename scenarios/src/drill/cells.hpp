@@ -39,6 +39,7 @@ struct Cell {
   std::vector<FaultSpec> faults;
   std::vector<reports::Expectation> expectations;
   std::shared_ptr<const Drill> variant;  // What places of the scenario are in it; null: as written.
+  reports::CellTerms terms = {};
 };
 
 // A drill with a user's configuration: everything that a run needs but its seed.

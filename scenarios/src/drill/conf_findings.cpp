@@ -18,7 +18,7 @@ namespace {
 
 // Adds one line per distinct warning, with all the keys that it applies to.
 void report_warnings(const std::vector<ConfigurationNote>& notes, const std::string& source,
-                     std::vector<std::string>& warnings) {
+                     reports::DrillFacts& facts) {
   std::vector<std::string> seen;
   for (const ConfigurationNote& note : notes) {
     if (note.severity != ConfigurationNote::Severity::warning) continue;
@@ -30,10 +30,18 @@ void report_warnings(const std::vector<ConfigurationNote>& notes, const std::str
       places.push_back(other.line > 0 ? fmt::format("{} (line {})", other.key, other.line)
                                       : other.key);
     }
-    add_once(warnings, places.size() == 1
-                           ? fmt::format("{}: {}", source, describe(note))
-                           : fmt::format("{}: {}: {}", source, note.text, fmt::join(places, ", ")));
+    const std::string line =
+        places.size() == 1 ? fmt::format("{}: {}", source, describe(note))
+                           : fmt::format("{}: {}: {}", source, note.text, fmt::join(places, ", "));
+    add_once(facts.warnings, line);
+    if (note.reader == ConfigurationNote::Reader::only_rocketmq) add_once(facts.unused_keys, line);
+    if (note.reader == ConfigurationNote::Reader::nobody) add_once(facts.unknown_keys, line);
   }
+}
+
+void add_only_on_rocketmq(const std::string& sentence, reports::DrillFacts& facts) {
+  add_once(facts.unsimulated, sentence + std::string(kUseRocketMq));
+  add_once(facts.only_on_rocketmq, sentence + std::string(kUseRocketMq));
 }
 
 // Returns the settings of `file` to which `overrides` gives another value, as "key=value".
@@ -109,8 +117,11 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
         note.severity == no_start) {
       add_once(facts.ignored_values, std::move(sentence));
     } else if (note.severity == unsimulated) {
-      if (note.key == "storeType") sentence += kUseRocketMq;
-      add_once(facts.unsimulated, std::move(sentence));
+      if (note.key == "storeType") {
+        add_only_on_rocketmq(sentence, facts);
+      } else {
+        add_once(facts.unsimulated, std::move(sentence));
+      }
     } else if (note.severity == assumed) {
       // Several keys and files can lead to the same assumption.
       const auto states_it = [&note](const std::string& line) { return line.contains(note.text); };
@@ -118,7 +129,7 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
         facts.notices.push_back(std::move(sentence));
     }
   }
-  report_warnings(notes, source, facts.warnings);
+  report_warnings(notes, source, facts);
 }
 
 void report_overrides(const Drill& drill, const std::vector<BrokerFile>& files,
@@ -161,7 +172,7 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
   std::set<std::string> unread;
   for (const Cell& cell : cells) {
     const Drill& own = cell.variant == nullptr ? drill : *cell.variant;
-    for (std::string& line : real_only_workloads(own)) add_once(facts.unsimulated, std::move(line));
+    for (const std::string& line : real_only_workloads(own)) add_only_on_rocketmq(line, facts);
     for (std::size_t i = 0; i < files.size(); ++i) {
       const std::vector<Setting> given =
           settings_in_cell(drill.brokers[i], files[i], cell, settings);
@@ -175,9 +186,9 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
         const Setting setting = all.get(key.name);
         const std::string place =
             setting.line > 0 ? fmt::format("{}: line {}: ", files[i].file, setting.line) : "";
-        add_once(facts.unsimulated,
-                 fmt::format("{}{}={} is not simulated ({}).{}", place, setting.key, setting.value,
-                             key.effect, kUseRocketMq));
+        add_only_on_rocketmq(fmt::format("{}{}={} is not simulated ({}).", place, setting.key,
+                                         setting.value, key.effect),
+                             facts);
       }
     }
   }

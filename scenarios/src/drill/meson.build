@@ -7,6 +7,7 @@ drill_sources += files(
   'digest.cpp',
   'disk_profile.cpp',
   'drill.cpp',
+  'drill_parts.cpp',
   'effective.cpp',
   'fault_members.cpp',
   'json_at.cpp',

@@ -18,14 +18,13 @@ std::vector<std::string> real_only_workloads(const Drill& drill) {
       throw InputError(drill.source.at("/load/producers/" + producer.name + "/delay") +
                        ": only a consumer notices an early message; add one for this topic");
     }
-    lines.push_back(
-        fmt::format("The timer wheel is not simulated, so {} sends without its delay.{}",
-                    producer.name, kUseRocketMq));
+    lines.push_back(fmt::format("The timer wheel is not simulated, so {} sends without its delay.",
+                                producer.name));
   }
   for (const ConsumerSpec& consumer : drill.consumers) {
     if (!consumer.pop) continue;
-    lines.push_back(fmt::format("Pop consumption is not simulated, so {} pulls instead.{}",
-                                consumer.name, kUseRocketMq));
+    lines.push_back(
+        fmt::format("Pop consumption is not simulated, so {} pulls instead.", consumer.name));
   }
   if (!lines.empty() && !has_key(behaviour_in(drill).release(), "timerWheelEnable")) {
     throw InputError(drill.source.at("/load") +

@@ -5,11 +5,11 @@
 
 namespace drydock::scenarios {
 
-// This ends each line of DrillFacts::unsimulated that does not apply to a run on RocketMQ.
+// This ends each line of DrillFacts::only_on_rocketmq.
 inline constexpr std::string_view kUseRocketMq =
     " Test it with drydock run DRILL --world rocketmq.";
 
-// Returns a line for DrillFacts::unsimulated for each such workload of the drill. Throws InputError
+// Returns a sentence for each such workload of the drill. Throws InputError
 // if no world can check it.
 std::vector<std::string> real_only_workloads(const Drill& drill);
 

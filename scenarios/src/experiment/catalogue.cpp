@@ -156,6 +156,23 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
   }
 }
 
+reports::CellTerms terms_of_entry(const std::string& name, const Settings& given) {
+  reports::CellTerms terms{.entry = true};
+  if (!catalogue().contains(name) || catalogue().at(name).at("tier") != "window") return terms;
+  const Json needed = catalogue().at(name).value("set", Json::object());
+  for (const auto& [key, value] : given) {
+    const auto own = needed.find(key);
+    if (own == needed.end() || own->is_structured()) continue;
+    const std::string text = own->is_string() ? own->get<std::string>() : own->dump();
+    if (text == value) continue;
+    terms.doubts.push_back(
+        {reports::DoubtKind::unreached,
+         fmt::format("the entry needs {}={} to reach its window in a short run", key, text),
+         fmt::format("Remove --set {}; a value in broker.conf does no harm.", key)});
+  }
+  return terms;
+}
+
 std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRelease release) {
   std::vector<reports::StudiedFault> faults;
   for (const auto& [cell, row] : rows.items()) {

@@ -24,6 +24,9 @@ FaultNames further_part(FaultNames names);
 // too. A key or path that the user has set keeps the user's value.
 void add_faults(const FaultNames& names, bool thin, const std::vector<std::string>& users_keys,
                 Json& job);
+// Returns the terms of an entry's cell. A window has a doubt for each value that it needs and that
+// `given`, the keys and paths of --set, replaces with another one.
+reports::CellTerms terms_of_entry(const std::string& name, const Settings& given);
 // Reads the section "rows" of a bound main job.
 std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRelease release);
 

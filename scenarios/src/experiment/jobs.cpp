@@ -233,7 +233,16 @@ Assembled assemble_main_job(const ClusterOptions& options, const ClusterSpec& cl
         return value.first.starts_with("store/");
       }))
     own.notices.emplace_back("Only the basic faults alone run on a store of your size.");
-  return assemble_own(options, own, {"the main job", job.dump(1)}, {});
+  Assembled result = assemble_own(options, own, {"the main job", job.dump(1)}, {});
+  Settings given = cluster.settings;
+  for (const PathSetting& setting : paths_of(options))
+    given.emplace_back(setting.path, setting.text);
+  for (Cell& cell : result.experiment.cells) {
+    const auto fault =
+        std::ranges::find(result.faults, cell.id.at(kFaultAxis), &reports::StudiedFault::cell);
+    cell.terms = terms_of_entry(fault == result.faults.end() ? "" : fault->name, given);
+  }
+  return result;
 }
 
 bool is_about_times(std::string_view path) {

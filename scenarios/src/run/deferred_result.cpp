@@ -98,6 +98,18 @@ bool all_messages_sent(const Cluster& cluster) {
          std::ranges::all_of(cluster.drill.producers, has_finished);
 }
 
+std::vector<std::int64_t> holding_times_ns(const Cluster& cluster, const PhaseTimes& times,
+                                           const reports::RunResult& run) {
+  const reports::DeferredRules rules = deferred_rules(cluster.cell, times, run);
+  std::vector<std::int64_t> held_ns;
+  for (const reports::ProducerRecord& producer : cluster.recorder.history().producers) {
+    std::int64_t held_ms = producer.transactional ? rules.check_ms : producer.delay_ms;
+    if (producer.delay_level > 0) held_ms = rules.level(producer.delay_level).longest_ms;
+    held_ns.push_back(Duration::ms(held_ms).count_ns());
+  }
+  return held_ns;
+}
+
 void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,
                    reports::RunResult& run) {
   run.all_sent = all_messages_sent(cluster);

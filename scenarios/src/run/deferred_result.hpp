@@ -13,4 +13,8 @@ bool all_messages_sent(const Cluster& cluster);
 void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,
                    reports::RunResult& run);
 
+// Returns for each producer the longest time for which a broker may hold its messages back.
+std::vector<std::int64_t> holding_times_ns(const Cluster& cluster, const PhaseTimes& times,
+                                           const reports::RunResult& run);
+
 }  // namespace drydock::scenarios

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "reports/expect/expect.hpp"
+#include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/result.hpp"

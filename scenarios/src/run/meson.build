@@ -2,6 +2,7 @@ run_sources += files(
   'deferred_result.cpp',
   'disk_meter.cpp',
   'drill_run.cpp',
+  'fault_reach.cpp',
   'heal_watch.cpp',
   'read_back.cpp',
   'result.cpp',

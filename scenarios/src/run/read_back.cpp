@@ -273,6 +273,8 @@ reports::ReplicaDifferences ReadBack::compare_replicas() const {
         store.read ? reports::compare_replica(stores_[group], store)
                    : reports::ReplicaDifferences{1, "cannot be read: " + store.note};
     all.records += found.records;
+    all.compared += found.compared;
+    all.empty_slaves += found.empty_slaves;
     if (all.first.empty() && !found.first.empty()) {
       all.first = cluster_.drill.brokers[broker].name + " " + found.first;
     }

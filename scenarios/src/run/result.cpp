@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "engine/wire/register_broker.hpp"
+#include "reports/delivery/accounts.hpp"
 #include "reports/diagnosis/blame.hpp"
 #include "reports/groups/groups.hpp"
 #include "reports/latency/latency.hpp"
@@ -23,7 +24,9 @@
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
 #include "reports/rto/unstorable.hpp"
+#include "scenarios/src/drill/drill_parts.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
+#include "scenarios/src/run/fault_reach.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -290,6 +293,7 @@ std::vector<reports::ReplicaFacts> replica_facts(const Cluster& cluster, const R
     replica.read = read_back.read_broker(i);
     replica.group = group_of(cluster.drill, i);
     replica.master_begins = cluster.events.master_begins(i);
+    replica.serving = cluster.serving(cluster.nodes.broker(i));
     replicas.push_back(std::move(replica));
   }
   const std::vector<WriterSpec>& writers = cluster.drill.writers;
@@ -472,6 +476,11 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.statuses = cluster.recorder.statuses();
   run.health = health_of(cluster, times.settle_ns);
   run.faults = fault_facts(cluster, plan);
+  take_fault_reach(cluster, plan, run.faults);
+  run.scope = {parts_lacking(cluster.drill, cluster.cell), differences.compared,
+               differences.empty_slaves};
+  for (std::size_t broker = 0; broker < cluster.cell.brokers.size(); ++broker)
+    run.scope.recoveries += cluster.events.earliest_scan(broker) ? 1 : 0;
   const std::int64_t calm_until_ns = calm_until(run.faults, times.settle_ns);
   run.needless_scan_bytes = needless_scan_bytes(cluster, calm_until_ns);
   run.baseline = reports::measure_baseline(history, times.warm_ns, times.inject_ns);
@@ -498,6 +507,8 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   take_deferred(cluster, times, store, run);
   run.health.duplicates_ns = time_of_duplicates(history, store);
   run.loss = reports::check_loss(history, store, run.replicas);
+  std::vector<std::uint64_t> lost;
+  for (const reports::LostMessage& message : run.loss.lost) lost.push_back(message.key);
   run.recovery = recovery_of(cluster, run);
   run.health.consumer_wait = consumer_wait(cluster, times, run);
   reports::DeliveryChecker::MayBeLost may_be_lost;
@@ -512,17 +523,24 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   if (unstorable.history) take_group_outages(cluster, served, times, run);
   if (!read && !run.groups.empty()) count_loss_of_read_groups(history, store, groups_read, run);
   cluster.deployment->check(run);
+  reports::DeliveryChecker::Skips skips;
   if (store.read) {
     run.order = reports::check_order(history, store);
     run.loss.replicas_unequal = differences.records;
     run.deliveries = cluster.recorder.deliveries().report(
-        history, store, {calm_until_ns, times.judge_ns}, may_be_lost);
+        history, store, {calm_until_ns, times.judge_ns}, may_be_lost, &skips);
     run.deliveries.effects = cluster.recorder.ledger().report();
     if (cluster.events.provenance() == Provenance::full && !run.loss.lost.empty()) {
       reports::trace_copies(history, store_traces(cluster, run.loss.lost), run.faults, fault_ns,
                             run.loss);
     }
   }
+  reports::AccountFacts facts{history, store, cluster.recorder.deliveries(), skips, lost};
+  for (const ConsumerSpec& consumer : cluster.drill.consumers)
+    facts.groups.push_back({consumer.topic, consumer.rebalances ? consumer.group : consumer.name});
+  facts.held_ns = holding_times_ns(cluster, times, run);
+  facts.ended_ns = times.judge_ns;
+  run.accounts = reports::account_for_messages(facts);
   return run;
 }
 

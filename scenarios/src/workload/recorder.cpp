@@ -14,6 +14,22 @@ reports::SendOutcome outcome_of(SendStatus status) {
   return reports::SendOutcome::failed;
 }
 
+constexpr Duration kConsumerStartMax = Duration::s(5);
+
+// Returns true if a send that began by `time_ns` went to this queue of the topic.
+bool was_written(const reports::History& history, const std::string& topic, reports::QueueKey queue,
+                 std::int64_t time_ns) {
+  for (const reports::SendRecord& send : history.sends) {
+    if (send.invoked_ns > time_ns) break;
+    for (const reports::AttemptRecord& attempt : send.attempts) {
+      if (reports::QueueKey{history.group_of(attempt), attempt.queue_id} == queue &&
+          history.producers.at(send.producer).topic == topic)
+        return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 std::uint32_t Recorder::producer(const std::string& name, Duration timeout,
@@ -65,7 +81,7 @@ void Recorder::delivered(reports::DeliveryRecord delivery) {
     std::uint64_t& newest = consumer.newest_by_queue[{delivery.broker_group, delivery.queue_id}];
     newest = std::max(newest, delivery.key);
   }
-  delivery.at_ns = now_();
+  latest_delivery_ns_ = delivery.at_ns = now_();
   delivery.consumer = history_.first_member(delivery.consumer);
   deliveries_.take(delivery);
 }
@@ -73,8 +89,18 @@ void Recorder::delivered(reports::DeliveryRecord delivery) {
 void Recorder::started_queue(std::uint32_t consumer, reports::QueueKey queue,
                              std::int64_t queue_offset, std::optional<Duration> backlog) {
   const Duration ago = backlog ? std::max(load_age() - *backlog, Duration()) : Duration();
-  deliveries_.take(reports::DeliveryChecker::Start{history_.first_member(consumer), queue,
-                                                   queue_offset, now_() - ago.count_ns()});
+  const std::uint32_t group = history_.first_member(consumer);
+  const reports::ConsumerRecord& first = history_.consumers[group];
+  std::int64_t until_ns = now_() - ago.count_ns();
+  // A group runs from its first queue on. A topic that does not exist yet gives it none.
+  const std::int64_t running_ns =
+      running_since_ns_
+          .try_emplace(group, std::min(now_(), first.started_ns + kConsumerStartMax.count_ns()))
+          .first->second;
+  if (queue_offset > 0 && running_ns < until_ns &&
+      !was_written(history_, first.topic, queue, running_ns))
+    until_ns = running_ns;
+  deliveries_.take(reports::DeliveryChecker::Start{group, queue, queue_offset, until_ns});
 }
 
 void Recorder::book(reports::LedgerEntry entry) {

@@ -59,7 +59,8 @@ class Recorder {
                          const std::string& group = "", std::optional<Endpoint> broker = {});
   void delivered(reports::DeliveryRecord delivery);
   // Records that a consumer which skips the backlog has started a queue. `backlog` is the time from
-  // the start of the load until which it may skip messages; the default is until now.
+  // the start of the load until which it may skip messages; the default is until now. A queue
+  // that got its first message while the group was running has no backlog (apache/rocketmq#9307).
   void started_queue(std::uint32_t consumer, reports::QueueKey queue, std::int64_t queue_offset,
                      std::optional<Duration> backlog);
   void book(reports::LedgerEntry entry);
@@ -74,6 +75,7 @@ class Recorder {
   // Returns the earliest such time among the broker groups that have acknowledged a send, or -1.
   std::int64_t latest_acked_in_every_group_ns() const;
 
+  std::int64_t latest_delivery_ns() const { return latest_delivery_ns_; }  // -1 if there was none.
   // Those that died with their clients stay among them.
   std::int64_t unanswered_sends() const { return std::ssize(history_.sends) - completed_; }
 
@@ -101,6 +103,8 @@ class Recorder {
   std::map<SendDetail, std::int64_t> sends_by_detail_;
   std::int64_t latest_acked_invocation_ns_ = -1;
   std::map<std::int32_t, std::int64_t> latest_acked_by_group_ns_;
+  std::int64_t latest_delivery_ns_ = -1;
+  std::map<std::uint32_t, std::int64_t> running_since_ns_;  // By a group's first member.
   std::int64_t completed_ = 0;
   Duration quiet_;
   std::int64_t active_ns_ = 0;

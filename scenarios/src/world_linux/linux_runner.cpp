@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <limits>
 
-#include "reports/expect/expect.hpp"
+#include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/run/drill_run.hpp"
 #include "scenarios/src/world_linux/linux_drill_world.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"

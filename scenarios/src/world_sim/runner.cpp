@@ -2,7 +2,7 @@
 
 #include <exception>
 
-#include "reports/expect/expect.hpp"
+#include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/world_sim/monitor_sampler.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"
 

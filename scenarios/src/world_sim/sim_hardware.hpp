@@ -45,6 +45,7 @@ class SimHardware final : public faults::Hardware {
   faults::Undo cut(const faults::Sides& sides, std::vector<std::uint16_t> ports) override;
   faults::Undo degrade(const faults::Sides& sides, const faults::LinkTrouble& trouble) override;
   void reset_connections(const faults::Sides& sides) override;
+  faults::Meter segments(const faults::Sides& sides, bool dropped) override;
 
  private:
   using HostPair = std::pair<HostId, HostId>;  // From, to.
@@ -56,6 +57,7 @@ class SimHardware final : public faults::Hardware {
   void set_link(const LinkSpec& spec);
   // The hosts of both sides.
   std::pair<std::vector<HostId>, std::vector<HostId>> hosts_of(const faults::Sides& sides);
+  std::set<HostPair> links_of(const faults::Sides& sides);
   // Makes the links what the faults that are active now ask for.
   void apply_degradations();
 

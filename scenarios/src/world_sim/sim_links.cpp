@@ -67,7 +67,7 @@ void SimHardware::reset_connections(const faults::Sides& sides) {
   }
 }
 
-faults::Undo SimHardware::degrade(const faults::Sides& sides, const faults::LinkTrouble& trouble) {
+std::set<SimHardware::HostPair> SimHardware::links_of(const faults::Sides& sides) {
   const auto [here, there] = hosts_of(sides);
   std::set<HostPair> links;
   for (const HostId near : here) {
@@ -76,6 +76,19 @@ faults::Undo SimHardware::degrade(const faults::Sides& sides, const faults::Link
       if (sides.direction != faults::CutDirection::outgoing) links.emplace(far, near);
     }
   }
+  return links;
+}
+
+faults::Meter SimHardware::segments(const faults::Sides& sides, bool dropped) {
+  return [this, dropped, links = links_of(sides)] {
+    std::int64_t count = 0;
+    for (const auto& [from, to] : links) count += network_.segments(from, to, dropped);
+    return count;
+  };
+}
+
+faults::Undo SimHardware::degrade(const faults::Sides& sides, const faults::LinkTrouble& trouble) {
+  const std::set<HostPair> links = links_of(sides);
   if (links.empty()) return nullptr;
   for (const HostPair& link : links)
     sound_links_.try_emplace(link, network_.link(link.first, link.second));

@@ -1,8 +1,8 @@
 #include "scenarios/world_sim/testbed.hpp"
 
 #include "reports/coverage/coverage.hpp"
-#include "reports/expect/expect.hpp"
 #include "reports/loss/kinds.hpp"
+#include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/loader/loader.hpp"
 #include "scenarios/src/world_sim/embedded_modes.hpp"
 #include "scenarios/src/world_sim/host_disk.hpp"

@@ -1,21 +1,9 @@
-// reports/render turns results into something to read: the text on the terminal, and result.json.
-//
-//   summary   figures of a cell over its runs
-//   answer    the five lines: promised, lost, why, cheapest change, how sure
-//   brief     the summary that the terminal shows last; study_brief has the main job's part
-//   text      the detailed tables of --verbose
-//   json      result.json (schema: reports/result.schema.json), and one run's result there and back
-//   junit     junit.xml
-//   markdown  summary.md
-//   repro     repro.json: what is needed to see a run again
-//
-// What it does not do: decide anything. Verdicts and figures come from the folders beside it.
-//
-// This file: figures of a cell.
+// The figures of a cell over its runs.
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "reports/record/drill_result.hpp"
@@ -88,5 +76,25 @@ struct CellSummary {
 };
 
 CellSummary summarise(const CellResult& cell);
+// Returns the number of runs in which writes never resumed after the fault.
+std::int64_t runs_never_resumed(const CellSummary& summary);
+
+// Returns how long writes were down. Some faults are felt only later, such as a disk that fills, so
+// this is the longer of rto.fault and rto.client, without the time in which no producer sent.
+Spread writes_down(const CellSummary& summary);
+
+struct GroupSummary {
+  std::string name;
+  std::int64_t runs = 0;
+  std::int64_t acked = 0;
+  std::int64_t lost = 0;
+  bool lost_is_known = false;  // True if any run has read the group's store.
+  std::int64_t failed_attempts = 0;
+  Spread outage = {};                // Over the runs in which the group resumed.
+  std::int64_t runs_still_down = 0;  // The other runs.
+};
+
+// Returns one entry per group, or none if the cell has only one group.
+std::vector<GroupSummary> summarise_groups(const CellResult& cell);
 
 }  // namespace drydock::reports

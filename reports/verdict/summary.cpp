@@ -1,5 +1,6 @@
-#include "reports/render/summary.hpp"
+#include "reports/verdict/summary.hpp"
 
+#include <algorithm>
 #include "reports/latency/latency.hpp"
 #include "reports/record/numbers.hpp"
 
@@ -132,5 +133,38 @@ CellSummary summarise_runs(const RunList& runs) {
 }  // namespace
 
 CellSummary summarise(const CellResult& cell) { return cell.runs.cached<summarise_runs>(); }
+
+std::int64_t runs_never_resumed(const CellSummary& summary) {
+  return std::max(summary.rto_fault_never, summary.rto_client_never);
+}
+
+Spread writes_down(const CellSummary& summary) { return summary.writes_down; }
+
+std::vector<GroupSummary> summarise_groups(const CellResult& cell) {
+  std::vector<GroupSummary> groups;
+  std::vector<std::vector<std::int64_t>> outages;
+  for (const RunResult& run : cell.runs) {
+    if (!run.has_figures() || run.groups.empty()) continue;
+    groups.resize(run.groups.size());
+    outages.resize(run.groups.size());
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const GroupReport& report = run.groups[i];
+      GroupSummary& group = groups[i];
+      group.name = report.name;
+      ++group.runs;
+      group.acked += report.acked;
+      group.lost += report.lost;
+      group.lost_is_known = group.lost_is_known || report.read;
+      group.failed_attempts += report.failed_attempts;
+      group.runs_still_down += !report.resumed;
+      if (report.resumed) outages[i].push_back(report.outage_ns);
+    }
+  }
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    groups[i].outage = {quantile(outages[i], 0), quantile(outages[i], 50),
+                        quantile(outages[i], 100)};
+  }
+  return groups;
+}
 
 }  // namespace drydock::reports

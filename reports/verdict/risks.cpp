@@ -1,23 +1,30 @@
-#include "reports/render/risks.hpp"
+#include "reports/verdict/risks.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <optional>
 
 #include "reports/loss/explain.hpp"
-#include "reports/render/advice_words.hpp"
+#include "reports/record/advice.hpp"
+#include "reports/record/numbers.hpp"
 
 namespace drydock::reports {
 namespace {
+
+bool missed_its_window(const CellResult& cell) {
+  return std::ranges::any_of(cell.doubts, [](const Doubt& doubt) {
+    return doubt.decisive &&
+           (doubt.kind == DoubtKind::unreached || doubt.kind == DoubtKind::fault_unfelt);
+  });
+}
 
 std::optional<RiskKind> risk_kind_of(const Finding& finding) {
   if (finding.loses()) return RiskKind::loss;
   if (finding.harm.skipped > 0) return RiskKind::skipped;
   if (finding.harm.stays_down && finding.fault->tier != FaultTier::window)
     return RiskKind::stays_down;
-  if (!finding.harm.has_answer()) return RiskKind::no_answer;
+  if (!finding.harm.has_answer() || missed_its_window(*finding.cell)) return RiskKind::no_answer;
   if (finding.harm.torn > 0) return RiskKind::torn;
   return std::nullopt;
 }
@@ -85,12 +92,6 @@ void add_later_losses(const FaultCases& losses, std::vector<Finding>& findings) 
 }
 
 }  // namespace
-
-std::string_view name_of(RiskKind kind) {
-  constexpr auto kNames =
-      std::to_array<std::string_view>({"loss", "skipped", "stays-down", "no-answer", "torn"});
-  return kNames.at(static_cast<std::size_t>(kind));
-}
 
 std::vector<Finding> findings_of(const DrillResult& result) {
   std::vector<Finding> findings;

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "reports/record/conf_study.hpp"
-#include "reports/render/harm.hpp"
+#include "reports/verdict/harm.hpp"
 
 namespace drydock::reports {
 
@@ -22,10 +22,6 @@ struct Finding {
 };
 // Returns the gated cells, and then the others. `result` must have a study.
 std::vector<Finding> findings_of(const DrillResult& result);
-
-// The worst comes first.
-enum class RiskKind : std::uint8_t { loss, skipped, stays_down, no_answer, torn };
-std::string_view name_of(RiskKind kind);
 
 struct Risk {
   RiskKind kind = RiskKind::loss;

@@ -1,11 +1,11 @@
-#include "reports/render/harm.hpp"
+#include "reports/verdict/harm.hpp"
 
 #include <algorithm>
 #include <tuple>
 
 #include "reports/diagnosis/diagnosis.hpp"
-#include "reports/render/cell_words.hpp"
-#include "reports/render/groups.hpp"
+#include "reports/verdict/fault_doubts.hpp"
+#include "reports/verdict/summary.hpp"
 
 namespace drydock::reports {
 
@@ -32,9 +32,7 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
     degradations.push_back(run.health.degradation);
     harm.torn += run.loss.torn;
     harm.kinds.merge(loss_kinds_of(run));
-    harm.missed = harm.missed || std::ranges::any_of(run.faults, [](const FaultFact& fault) {
-                    return fault.breaks && fault.began_ns < 0;
-                  });
+    for (const FaultFact& fault : run.faults) harm.missed |= fault.breaks && has_missed(fault, run);
     harm.skipped = std::max(harm.skipped, run.deliveries.skipped);
     harm.repeated = std::max(harm.repeated, run.deliveries.again);
     for (const Diagnosis& diagnosis : diagnose(run)) {

@@ -1,0 +1,128 @@
+#include "reports/verdict/cell_risks.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <initializer_list>
+
+#include "reports/expect/expect.hpp"
+#include "reports/record/numbers.hpp"
+
+namespace drydock::reports {
+namespace {
+
+class RiskFinder {
+ public:
+  RiskFinder(const RunResult& run, const std::vector<Expectation>& expectations)
+      : run_(run), expectations_(expectations) {}
+
+  std::vector<RiskNote> find() {
+    for (const Account& account : run_.accounts) find_in(account);
+    find_outages();
+    for (const Trouble& trouble : run_.health.troubles) find_in(trouble);
+    if (run_.loss.replicas_unequal > 0 && !predicts({Metric::replicas_unequal})) {
+      add(RiskKind::damaged_copy,
+          "a slave differs from its master in " + counted(run_.loss.replicas_unequal, "record"));
+    }
+    return std::move(risks_);
+  }
+
+ private:
+  void add(RiskKind kind, std::string text) {
+    if (std::ranges::count(risks_, kind, &RiskNote::kind) == 0)
+      risks_.push_back({kind, std::move(text)});
+  }
+
+  // Returns true if an expectation accepts that one of these metrics is above 0, or is `never`.
+  bool predicts(std::initializer_list<Metric> metrics) const {
+    return std::ranges::any_of(expectations_, [&metrics](const Expectation& each) {
+      return std::ranges::count(metrics, each.metric) > 0 &&
+             (is_time(each.metric) ? !each.bound : allows_some(each));
+    });
+  }
+
+  bool predicts_none(Metric metric) const {
+    return std::ranges::any_of(expectations_, [metric](const Expectation& each) {
+      return each.metric == metric && !each.allowance && holds_for(each, 0) && !allows_some(each);
+    });
+  }
+
+  void find_in(const Account& account) {
+    using enum Metric;
+    const auto share = [&account](std::int64_t count) {
+      return fmt::format("{} of {} {}", count_text(count), counted(account.acked, "acked message"),
+                         count == 1 ? "was" : "were");
+    };
+    if (account.deleted_unread > 0 && !predicts({expired, expired_unread, deleted_with_topic}))
+      add(RiskKind::deleted_unread, share(account.deleted_unread) + " deleted unread");
+    if (account.unchecked > 0 && run_.loss.read && !predicts({expired})) {
+      add(RiskKind::unchecked,
+          share(account.unchecked) + " deleted before a consumer or the verification read them");
+    }
+    if (account.sends > 0 && account.acked == 0 && !predicts_none(send_acked) &&
+        !predicts({failed_starts})) {
+      add(RiskKind::dead_topic,
+          account.topic.empty() ? "no write succeeded"
+                                : fmt::format("no send to the topic {} succeeded", account.topic));
+    }
+    const bool got_nothing = !account.group.empty() && account.delivered == 0;
+    const std::int64_t late = got_nothing ? account.waiting : account.overdue;
+    if (late > 0 && !predicts({undelivered, delivery_first, delivery_recovery}) &&
+        !predicts_none(delivered) && (account.overdue > 0 || !predicts({delayed_waiting}))) {
+      add(RiskKind::undelivered, fmt::format("{} not delivered to {}", share(late), account.group));
+    }
+  }
+
+  void find_outages() {
+    using enum Metric;
+    if (!run_.fault_took_effect() || run_.all_sent ||
+        predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
+      return;
+    if (!run_.rto.fault_ns || !run_.rto.client_ns)
+      add(RiskKind::stays_down, "writes never resumed");
+    for (const GroupReport& group : run_.groups) {
+      if (!group.resumed) add(RiskKind::stays_down, group.name + " took no writes at the end");
+    }
+  }
+
+  void find_in(const Trouble& trouble) {
+    const auto broker = std::ranges::find(run_.replicas, trouble.broker, &ReplicaFacts::broker);
+    if (broker == run_.replicas.end() || broker->destroyed) return;
+    const bool failed_start = trouble.kind == TroubleKind::failed_start;
+    if ((failed_start || trouble.kind == TroubleKind::process_death) && !broker->serving &&
+        !predicts({Metric::failed_starts, Metric::process_deaths})) {
+      add(RiskKind::broker_down,
+          trouble.broker + (failed_start ? " did not start again" : " crashed and stayed down"));
+    }
+    if (trouble.kind == TroubleKind::diverged_slave && !broker->read &&
+        !predicts({Metric::replicas_unequal}))
+      add(RiskKind::damaged_copy,
+          "the log of " + trouble.broker + " has diverged from its master's");
+    if (trouble.kind == TroubleKind::failed_write && broker->read && run_.loss.lost.empty() &&
+        !lost_its_cache(*broker, trouble.first_ns)) {
+      add(RiskKind::unchecked,
+          fmt::format("writes to the disk of {} failed, and verification read its page cache",
+                      trouble.broker));
+    }
+  }
+
+  bool lost_its_cache(const ReplicaFacts& broker, std::int64_t since_ns) const {
+    return std::ranges::any_of(run_.faults, [&](const FaultFact& fault) {
+      const bool reboots = fault.kind == "host.power-loss" || fault.kind == "host.panic" ||
+                           fault.kind == "fs.read-only";
+      return reboots && fault.hits(broker.host) && fault.ended_ns >= since_ns;
+    });
+  }
+
+  const RunResult& run_;
+  const std::vector<Expectation>& expectations_;
+  std::vector<RiskNote> risks_;
+};
+
+}  // namespace
+
+std::vector<RiskNote> risks_in(const RunResult& run, const std::vector<Expectation>& expectations) {
+  return RiskFinder(run, expectations).find();
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,282 @@
+#include "reports/verdict/judgement.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include "reports/expect/expect.hpp"
+#include "reports/record/conf_study.hpp"
+#include "reports/record/numbers.hpp"
+#include "reports/verdict/risks.hpp"
+#include "reports/verdict/summary.hpp"
+
+namespace drydock::reports {
+namespace {
+
+std::string clause_of(std::string sentence) {
+  if (sentence.ends_with('.')) sentence.pop_back();
+  return sentence;
+}
+
+// The note of a run names only the worst of its findings.
+CellFailure failure_of(const CellResult& cell) {
+  CellFailure failure{.cell = text_of(cell.id)};
+  std::vector<std::string> parts;
+  const auto run = std::ranges::find(cell.runs, cell.verdict, &RunResult::verdict);
+  const bool has_run = run != cell.runs.end();
+  if (has_run) {
+    failure.seed = run->seed;
+    parts.push_back(fmt::format("{} (seed {})", run->note, run->seed));
+    for (const std::string& finding : run->findings) {
+      if (!run->note.starts_with(finding)) parts.push_back(finding);
+    }
+  }
+  for (const ExpectationResult& each : cell.expectations) {
+    if (each.holds || !each.evaluated()) continue;
+    const Expectation& expectation = each.expectation;
+    if (expectation.over != Over::every_run) {
+      parts.push_back(fmt::format("expected {}, was {}", text_of(expectation),
+                                  value_text(expectation.metric, each.figure)));
+    } else if (!has_run || holds_in(expectation, *run)) {
+      parts.push_back("expected " + text_of(expectation));
+    }
+  }
+  failure.text = fmt::format("{}", fmt::join(parts, "; "));
+  return failure;
+}
+
+// Equal doubts of several cells become one.
+std::vector<Doubt> merged_doubts(const DrillResult& result) {
+  std::vector<Doubt> all = doubts_of(result.facts);
+  all.insert(all.end(), result.doubts.begin(), result.doubts.end());
+  const std::size_t general = all.size();
+  for (const CellResult& cell : result.cells) {
+    for (const Doubt& doubt : cell.doubts) {
+      auto same = std::ranges::find_if(all, [&doubt](const Doubt& known) {
+        return std::tie(known.kind, known.text, known.decisive) ==
+               std::tie(doubt.kind, doubt.text, doubt.decisive);
+      });
+      if (same == all.end()) same = all.insert(same, doubt);
+      const std::string id = text_of(cell.id);
+      if (same >= all.begin() + static_cast<std::ptrdiff_t>(general) &&
+          (same->cells.empty() || same->cells.back() != id))
+        same->cells.push_back(id);
+    }
+  }
+  for (Doubt& doubt : all) {
+    if (doubt.cells.size() == result.cells.size()) doubt.cells.clear();
+  }
+  std::ranges::stable_sort(all, std::greater<>(), &Doubt::decisive);
+  return all;
+}
+
+std::string catalogue_risk_text(const Risk& risk) {
+  const char* const harm = risk.kind == RiskKind::loss      ? "lose acked messages"
+                           : risk.kind == RiskKind::skipped ? "make a consumer skip messages"
+                           : risk.kind == RiskKind::torn    ? "leave a torn message in the log"
+                                                            : "stop writes for good";
+  if (risk.kind == RiskKind::no_answer)
+    return fmt::format("no loss was seen, but there is no answer for --faults {}", risk.name);
+  if (risk.needs > 1 && risk.kind == RiskKind::stays_down)
+    return fmt::format("writes can stop for good if {}", risk.condition);
+  if (risk.needs > 1) return fmt::format("several faults must combine to {}", harm);
+  return fmt::format("one fault can {}: {}", harm, risk.condition);
+}
+
+// The plan of a window ends before consumers can catch up. A loss outweighs any other harm.
+void add_risks_of_entry(const CellResult& cell, const StudiedFault& fault,
+                        const std::vector<Risk>& catalogue, std::vector<RiskNote>& risks) {
+  if (std::ranges::any_of(catalogue, [&fault](const Risk& risk) {
+        return risk.cell == fault.cell && risk.kind != RiskKind::torn;
+      }))
+    return;
+  for (const RiskNote& risk : cell.risks) {
+    if (risk.kind == RiskKind::stays_down ||
+        (risk.kind == RiskKind::undelivered && fault.tier == FaultTier::window))
+      continue;
+    risks.push_back(risk);
+  }
+}
+
+std::vector<RiskNote> all_risks(const DrillResult& result) {
+  std::vector<RiskNote> risks;
+  const std::vector<Risk> catalogue = risks_of(result);
+  for (const Risk& risk : catalogue) {
+    risks.push_back({risk.kind, catalogue_risk_text(risk),
+                     risk.cell.empty() ? "" : text_of(CellId{{"fault", risk.cell}})});
+  }
+  for (const std::string& known : result.facts.risks) {
+    // The cause of a catalogue risk can be this same sentence.
+    if (std::ranges::none_of(catalogue, [&](const Risk& risk) { return risk.why.contains(known); }))
+      risks.push_back({RiskKind::known_loss, clause_of(known)});
+  }
+  if (result.study) {
+    for (const auto* const cells : {&result.cells, &result.study->ungated}) {
+      for (const CellResult& cell : *cells)
+        add_risks_of_entry(cell, result.study->fault_of(cell), catalogue, risks);
+    }
+  } else {
+    for (const CellResult& cell : result.cells)
+      risks.insert(risks.end(), cell.risks.begin(), cell.risks.end());
+  }
+  std::ranges::stable_sort(risks, {}, [](const RiskNote& risk) {
+    return std::pair(risk.kind == RiskKind::known_loss, risk.kind);
+  });
+  return risks;
+}
+
+// Returns what qualifies a pass, or an empty string.
+std::string first_objection(const DrillResult& result, const Judgement& judgement) {
+  const std::vector<RiskNote>& risks = judgement.risks;
+  if (!risks.empty() && risks.front().kind != RiskKind::known_loss)
+    return text_of(risks.front(), result);
+  if (!judgement.doubts.empty()) {
+    const Doubt& doubt = judgement.doubts.front();
+    return prefix_of_cell(result, doubt.cells.empty() ? "" : doubt.cells.front()) + doubt.text;
+  }
+  return risks.empty() ? "" : "there is a known loss";
+}
+
+std::string pass_of_main_job(const DrillResult& result, const Judgement& judgement) {
+  const std::vector<RiskNote>& risks = judgement.risks;
+  const bool has_known = !risks.empty() && risks.back().kind == RiskKind::known_loss;
+  if (!risks.empty() && risks.front().kind < RiskKind::known_loss) {
+    const bool is_further = has_known && risks.front().kind != RiskKind::loss;
+    return risks.front().text + (is_further ? ". There is a known loss too." : ".");
+  }
+  if (judgement.qualified()) {
+    return fmt::format("no acked message was lost in these runs, but {}.",
+                       first_objection(result, judgement));
+  }
+  const std::vector<Finding> findings = findings_of(result);
+  const bool resumed =
+      std::ranges::none_of(findings, [](const Finding& each) { return each.harm.stays_down; });
+  return fmt::format("no acked message was lost under {}{}.",
+                     counted(std::ssize(findings), "fault"), resumed ? ", and writes resumed" : "");
+}
+
+std::string pass_of_drill(const DrillResult& result, const Judgement& judgement) {
+  std::int64_t lost = 0;
+  std::map<Metric, std::int64_t> allowed;
+  for (const CellResult& cell : result.cells) {
+    std::map<std::string, std::int64_t> by_topic;
+    for (const Account& account : cell.accounts) by_topic[account.topic] = account.lost;
+    std::int64_t accounted = 0;
+    for (const auto& [topic, count] : by_topic) accounted += count;
+    lost += std::max(accounted, summarise(cell).lost);
+    for (const auto& [metric, count] : cell.allowed) allowed[metric] += count;
+  }
+  std::vector<std::string> waived;
+  if (lost > 0) waived.push_back("the loss of " + counted(lost, "acked message"));
+  for (const auto& [metric, count] : allowed) {
+    if (metric != Metric::acked_loss && metric != Metric::group_acked_loss &&
+        metric != Metric::excused_loss)
+      waived.push_back(fmt::format("{} = {}", name_of(metric), count_text(count)));
+  }
+  const std::string objection = first_objection(result, judgement);
+  const std::string rest = !objection.empty() ? ", but " + objection
+                           : lost == 0        ? ", and no acked message was lost"
+                                              : "";
+  return fmt::format("every expectation holds{}.{}", rest,
+                     waived.empty() ? "" : " The drill allows " + in_a_list(waived) + ".");
+}
+
+std::string reason_for(const DrillResult& result, const Judgement& judgement) {
+  const Status status = judgement.status;
+  const auto share = std::ranges::count_if(
+      result.cells, [status](const CellResult& cell) { return status_of(cell.verdict) == status; });
+  const std::string where =
+      result.cells.size() <= 1 || share == 0
+          ? ""
+          : fmt::format(result.study ? fmt::runtime(" under {} of the {} faults")
+                                     : fmt::runtime(" in {} of {} cells"),
+                        share, result.cells.size());
+  switch (status) {
+    case Status::pass:
+      return result.study ? pass_of_main_job(result, judgement) : pass_of_drill(result, judgement);
+    case Status::interrupted: return "the results above are those of the runs that had finished.";
+    case Status::error:
+      return result.facts.deterministic
+                 ? "the simulator failed, or two runs with the same inputs differed."
+                 : "a run crashed or did not finish.";
+    case Status::inconclusive: {
+      const Doubt& doubt = judgement.doubts.at(0);
+      if (doubt.kind == DoubtKind::unsimulated) {
+        return "the answer depends on something that is unknown or is not simulated. " +
+               doubt.sentences();
+      }
+      return fmt::format("there is no answer{}: {}", where, text_of(doubt, result));
+    }
+    case Status::fail: break;
+  }
+  if (std::ranges::all_of(result.cells,
+                          [](const CellResult& cell) { return summarise(cell).acked == 0; }))
+    return "no send succeeded.";
+  return fmt::format(
+      "{}{}.", result.study ? "a guarantee or an --expect is broken" : "a check failed", where);
+}
+
+}  // namespace
+
+std::vector<Doubt> doubts_of(const DrillFacts& facts) {
+  std::vector<Doubt> doubts;
+  doubts.reserve(facts.unsimulated.size());
+  for (const std::string& line : facts.unsimulated)
+    doubts.push_back({DoubtKind::unsimulated, clause_of(line)});
+  return doubts;
+}
+
+std::string prefix_of_cell(const DrillResult& result, const std::string& id) {
+  if (id.empty()) return "";
+  const std::vector<CellResult> none;
+  for (const auto* const cells : {&result.cells, result.study ? &result.study->ungated : &none}) {
+    for (const CellResult& cell : *cells) {
+      if (cell.id.empty() || text_of(cell.id) != id) continue;
+      std::string values;
+      for (const auto& [axis, value] : cell.id) values += (values.empty() ? "" : ", ") + value;
+      return values + ": ";
+    }
+  }
+  return "";
+}
+
+std::string text_of(const Doubt& doubt, const DrillResult& result) {
+  std::string prefix = prefix_of_cell(result, doubt.cells.empty() ? "" : doubt.cells.front());
+  if (doubt.cells.size() > 1 && !prefix.empty())
+    prefix.insert(prefix.size() - 2, " and " + counted(std::ssize(doubt.cells) - 1, "other cell"));
+  return prefix + doubt.sentences();
+}
+
+std::string text_of(const RiskNote& risk, const DrillResult& result) {
+  return prefix_of_cell(result, risk.cell) + risk.text;
+}
+
+Judgement judge(const DrillResult& result) {
+  Judgement judgement{.status = result.interrupted ? Status::interrupted : Status::pass,
+                      .risks = all_risks(result),
+                      .doubts = merged_doubts(result)};
+  std::vector<const CellResult*> failed;
+  for (const CellResult& cell : result.cells) {
+    const Status status = status_of(cell.verdict);
+    judgement.status = worst(judgement.status, status);
+    if (status == Status::fail || status == Status::error) failed.push_back(&cell);
+  }
+  // The cells with the user's own settings come first, and among them those that lose most.
+  std::ranges::stable_sort(failed, {}, [](const CellResult* cell) {
+    return std::pair(!cell->changes.empty(), -summarise(*cell).lost);
+  });
+  for (const CellResult* const cell : failed) judgement.failures.push_back(failure_of(*cell));
+  const bool has_decisive = !judgement.doubts.empty() && judgement.doubts.front().decisive;
+  if (has_decisive) judgement.status = worst(judgement.status, Status::inconclusive);
+  if (judgement.status == Status::inconclusive && !has_decisive) {
+    judgement.doubts.insert(judgement.doubts.begin(),
+                            {DoubtKind::unfinished, "the runs have not finished",
+                             "Wait for them, or run the drill again."});
+  }
+  judgement.reason = reason_for(result, judgement);
+  return judgement;
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,52 @@
+// reports/verdict decides what a result means. Every command and every output only shows that.
+//
+//   damage, fault_doubts, expectation_doubts   what is wrong with a run, or missing from it
+//   run_verdict                                the verdict of a run
+//   cell_risks, cell_verdict                   the verdict, doubts and risks of a cell
+//   summary, harm, risks                       a cell's figures, and the main job's catalogue risks
+//
+// This file: the judgement of a whole result. docs/reference/verdicts.md has the rules.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/record/drill_result.hpp"
+#include "reports/verdict/status.hpp"
+
+namespace drydock::reports {
+
+// Why one cell failed.
+struct CellFailure {
+  std::string cell;
+  std::string text;                   // A clause without a full stop.
+  std::optional<std::uint64_t> seed;  // It is unset if only a figure of several runs is false.
+};
+
+struct Judgement {
+  Status status = Status::inconclusive;
+  std::string reason;  // The last line of the summary, after its first words.
+  std::vector<CellFailure> failures;
+  std::vector<RiskNote> risks;  // The worst comes first.
+  std::vector<Doubt> doubts;    // The decisive ones come first.
+
+  bool qualified() const { return !risks.empty() || !doubts.empty(); }
+  std::string_view word() const { return word_for(status, qualified()); }
+};
+
+// The cells must have been judged.
+Judgement judge(const DrillResult& result);
+
+// Returns the doubts that a drill has before any run.
+std::vector<Doubt> doubts_of(const DrillFacts& facts);
+
+// Returns the words that put a text into its cell: "power-loss, SYNC_FLUSH: ". They are empty for
+// an empty id, and for one that is not a cell of the result.
+std::string prefix_of_cell(const DrillResult& result, const std::string& id);
+// Returns a doubt with its cell, cause and way out, or a risk with its cell.
+std::string text_of(const Doubt& doubt, const DrillResult& result);
+std::string text_of(const RiskNote& risk, const DrillResult& result);
+
+}  // namespace drydock::reports

@@ -1,0 +1,14 @@
+checker_sources += files(
+  'cell_risks.cpp',
+  'cell_verdict.cpp',
+  'damage.cpp',
+  'expectation_doubts.cpp',
+  'fault_doubts.cpp',
+  'run_verdict.cpp',
+)
+render_sources += files(
+  'harm.cpp',
+  'judgement.cpp',
+  'risks.cpp',
+  'summary.cpp',
+)

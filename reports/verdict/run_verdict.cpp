@@ -1,0 +1,171 @@
+#include "reports/verdict/run_verdict.hpp"
+
+#include <algorithm>
+
+#include "reports/expect/expect.hpp"
+#include "reports/verdict/damage.hpp"
+#include "reports/verdict/expectation_doubts.hpp"
+#include "reports/verdict/fault_doubts.hpp"
+#include "reports/verdict/status.hpp"
+
+namespace drydock::reports {
+namespace {
+
+// Writes findings into a run. The worst one, and among equals the first, names the verdict.
+class RunJudge {
+ public:
+  RunJudge(RunResult& run, const std::vector<Expectation>& expectations, Demands demands)
+      : run_(run), expectations_(expectations), demands_(demands) {}
+
+  void judge(const std::optional<Stall>& stall) {
+    run_.verdict = Verdict::pass;
+    run_.signature.clear();
+    run_.findings.clear();
+    run_.doubts.clear();
+    if (!run_.divergence.empty()) {
+      fail(Verdict::harness, "nondeterminism",
+           "nondeterminism: " + run_.divergence.substr(0, run_.divergence.find('\n')));
+    }
+    for (const Damage& damage : damage_of(run_, expectations_))
+      fail(Verdict::safety, damage.checker, damage.text);
+    find_unfinished_work();
+    if (find_fault_doubts()) {
+      find_stalls(stall);
+      answer_expectations();
+    }
+    const LossReport& loss = run_.loss;
+    if (loss.acked == 0 && loss.failed + loss.unknown_stored + loss.unknown_absent > 0 &&
+        !expects_failed_start() && !expects(Metric::send_acked, 0))
+      fail(Verdict::liveness, "no-ack", "no send succeeded");
+    if (!loss.read) {
+      doubt("store-unread", {DoubtKind::store_unread, "the store could not be read back",
+                             "Lengthen phases/heal until a master serves, or expect failed_starts.",
+                             !expects_failed_start()});
+    }
+    // A signature that names one expectation means that the run answers the others.
+    for (auto& [checker, open] : open_) doubt(checker, std::move(open));
+    if (!note_.empty()) run_.note = run_.note.empty() ? note_ : note_ + " (" + run_.note + ")";
+  }
+
+ private:
+  void name_verdict(Verdict verdict, std::string_view checker, const std::string& text) {
+    if (worst(verdict, run_.verdict) == run_.verdict) return;
+    run_.verdict = verdict;
+    run_.signature = std::string(name_of(verdict)) + "/" + std::string(checker);
+    note_ = text;
+  }
+
+  void fail(Verdict verdict, std::string_view checker, const std::string& text) {
+    run_.findings.push_back(text);
+    name_verdict(verdict, checker, text);
+  }
+
+  void doubt(std::string_view checker, Doubt found) {
+    if (found.decisive) name_verdict(Verdict::inconclusive, checker, found.text);
+    run_.doubts.push_back(std::move(found));
+  }
+
+  // Returns true if an expectation about the metric holds for this value.
+  bool expects(Metric metric, MetricValue value) const {
+    return std::ranges::any_of(expectations_, [&](const Expectation& each) {
+      return each.metric == metric && holds_for(each, value);
+    });
+  }
+
+  bool expects_failed_start() const {
+    return std::ranges::any_of(expectations_, [](const Expectation& each) {
+      return each.metric == Metric::failed_starts && !holds_for(each, 0);
+    });
+  }
+
+  void find_unfinished_work() {
+    if (run_.deferred.undecided > 0) {
+      doubt("still-waiting", {DoubtKind::incomplete, "timed or popped messages have not arrived",
+                              "Use --world rocketmq, and lengthen phases/settle."});
+    }
+    for (const TakeoverFacts& takeover : run_.takeovers) {
+      if (takeover.completed) continue;
+      doubt("takeover", {DoubtKind::no_takeover,
+                         takeover.standby + " did not take over " + takeover.disk +
+                             (takeover.failure.empty() ? "" : ": ") + takeover.failure,
+                         "Check the standby's 'takeover', or lengthen phases/hold."});
+    }
+  }
+
+  // Returns false if a fault that the drill demands has missed. The rest of the plan then says
+  // nothing about the expectations.
+  bool find_fault_doubts() {
+    bool complete = true;
+    for (std::size_t i = 0; i < run_.faults.size(); ++i) {
+      std::optional<Doubt> found = doubt_of_fault(i, run_);
+      if (!found) continue;
+      found->decisive = found->kind == DoubtKind::fault_missed && demands_ == Demands::all;
+      complete = complete && !found->decisive;
+      doubt("fault-missed", std::move(*found));
+    }
+    return complete;
+  }
+
+  void find_stalls(const std::optional<Stall>& stall) {
+    if (demands_ == Demands::safety || run_.all_sent || expects_failed_start() ||
+        expects(Metric::rto, std::nullopt) || expects(Metric::rto_fault, std::nullopt))
+      return;
+    if (stall) {
+      fail(Verdict::liveness, stall->manner + "-without-" + stall->missing,
+           "the cluster was " + stall->manner + " after all faults had ended: " + stall->detail);
+    }
+    if (run_.fault_took_effect() && !run_.rto.fault_ns)
+      fail(Verdict::liveness, "no-write", "no send succeeded after the fault");
+  }
+
+  void answer_expectations() {
+    for (const Expectation& each : expectations_) {
+      if (each.allowance) continue;
+      if (std::optional<Doubt> found = doubt_of(each, run_, demands_)) {
+        const std::string_view checker = found->kind == DoubtKind::missing_probe ? "not-checked"
+                                         : found->kind == DoubtKind::fault_missed
+                                             ? "fault-missed"
+                                             : name_of(each.metric);
+        open_.emplace_back(checker, std::move(*found));
+      } else if (each.over == Over::every_run && (run_.loss.read || !is_of_store(each.metric)) &&
+                 !holds_in(each, run_)) {
+        fail(
+            definition_of(each.metric).if_false, quantity_of(each),
+            "expected " + text_of(each) + ", was " + value_text(each.metric, value_of(each, run_)));
+      }
+    }
+  }
+
+  RunResult& run_;
+  const std::vector<Expectation>& expectations_;
+  Demands demands_;
+  std::string note_;
+  std::vector<std::pair<std::string_view, Doubt>> open_;  // With their checkers.
+};
+
+}  // namespace
+
+void judge_run(RunResult& run, const std::vector<Expectation>& of_its_cell, Demands demands,
+               const std::optional<Stall>& stall) {
+  if (run.verdict != Verdict::harness) RunJudge(run, of_its_cell, demands).judge(stall);
+}
+
+void give_up(RunResult& run, std::string why, std::string_view cause) {
+  run.verdict = Verdict::harness;
+  run.signature = "harness/" + std::string(cause);
+  run.note = std::move(why);
+  run.loss = {.read = false, .acked = run.loss.acked, .failed = run.loss.failed};
+  run.order = OrderReport();
+  run.deliveries = DeliveryReport();
+  run.deferred = DeferredReport();
+  run.accounts.clear();
+}
+
+void give_up_for_memory(RunResult& run, std::string why) {
+  give_up(run, std::move(why));
+  run.verdict = Verdict::inconclusive;
+  run.signature = kOutOfMemory;
+  run.doubts = {{DoubtKind::out_of_memory, run.note}};
+}
+
+}  // namespace drydock::reports
