@@ -98,7 +98,9 @@ class RiskFinder {
         !predicts({Metric::replicas_unequal}))
       add(RiskKind::damaged_copy,
           "the log of " + trouble.broker + " has diverged from its master's");
-    if (trouble.kind == TroubleKind::failed_write && broker->read && run_.loss.lost.empty() &&
+    // A store on a shared disk is read by the host that has mounted it last.
+    if (trouble.kind == TroubleKind::failed_write && broker->read &&
+        run_.scope.lacks.contains(DrillPart::shared_disk) && run_.loss.lost.empty() &&
         !lost_its_cache(*broker, trouble.first_ns)) {
       add(RiskKind::unchecked,
           fmt::format("writes to the disk of {} failed, and verification read its page cache",

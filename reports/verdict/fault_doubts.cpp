@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
@@ -34,6 +35,16 @@ bool was_cut_short(const FaultFact& fault) {
 bool recovered_during(const FaultFact& fault) {
   const std::optional<std::int64_t> outage_ns = fault.outage_ns();
   return outage_ns && fault.rto_client_ns > 0 && *outage_ns < fault.ended_ns - fault.began_ns;
+}
+
+// Returns true if the metric is the time until a first event, and that event came during the fault.
+bool ended_during(const FaultFact& fault, const Expectation& expectation, const RunResult& run) {
+  using enum Metric;
+  constexpr std::array kUntilFirstEvent = {rto_fault, failover, switch_latency, rto_service, stage};
+  if (std::ranges::count(kUntilFirstEvent, expectation.metric) == 0) return false;
+  const MetricValue time_ns =
+      expectation.metric == stage ? run.rto.fault_ns : read_metric(expectation, run).value;
+  return time_ns > 0 && time_ns < fault.ended_ns - fault.began_ns;
 }
 
 Doubt doubt_about(std::size_t index, const RunResult& run, DoubtKind kind, const std::string& what,
@@ -102,7 +113,8 @@ std::optional<Doubt> fault_doubt_under(const Expectation& expectation, const Run
     const FaultFact& fault = run.faults[i];
     if (!fault.breaks || fault.began_ns < 0) continue;
     if (nothing_felt) return doubt_of_fault(i, run);
-    if (is_limit && was_cut_short(fault) && !recovered_during(fault))
+    if (is_limit && was_cut_short(fault) && !recovered_during(fault) &&
+        !ended_during(fault, expectation, run))
       return cut_short_doubt(i, run);
   }
   return std::nullopt;

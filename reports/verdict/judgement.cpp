@@ -136,7 +136,8 @@ std::string first_objection(const DrillResult& result, const Judgement& judgemen
     const Doubt& doubt = judgement.doubts.front();
     return prefix_of_cell(result, doubt.cells.empty() ? "" : doubt.cells.front()) + doubt.text;
   }
-  return risks.empty() ? "" : "there is a known loss";
+  if (risks.empty()) return "";
+  return result.study ? "there is a known loss" : "this release has a known loss in this mode";
 }
 
 std::string pass_of_main_job(const DrillResult& result, const Judgement& judgement) {

@@ -32,7 +32,7 @@ def metrics(session):
                   and values["rto.fault"] == run["rto"]["fault_ns"] > 0
                   and not {"takeovers", "index.missed"} & set(values) and set(values) < set(names),
                   str(values))
-    conditions = [word for name, value in values.items()
+    conditions = [word for name, value in values.items() if name not in run["unmeasured"]
                   for word in ("--expect", condition(page, name, value))]
     session.expect("each of those values satisfies an expectation of equality", [*command, *conditions], 0)
 

@@ -26,8 +26,8 @@ int try_input(const std::uint8_t* data, std::size_t size) {
     ENSURE(!compare::summary_report(comparison, 100).empty());
     ENSURE(!compare::markdown_report(comparison).empty());
     const std::string junit = compare::junit_report(comparison);
-    ENSURE(junit.contains("<failure ") == (comparison.status() == 1));
-    ENSURE(compare::comparison_of(next, next, kGates).status() != 1);
+    ENSURE(junit.contains("<failure ") == (comparison.status() == reports::Status::fail));
+    ENSURE(compare::comparison_of(next, next, kGates).status() != reports::Status::fail);
   } catch (const scenarios::InputError& refusal) {
     ENSURE(!std::string_view(refusal.what()).contains('\n'));
   }

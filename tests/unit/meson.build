@@ -200,6 +200,7 @@ unit_tests = {
       'reports_deferred.cpp',
       'reports_delivery.cpp',
       'reports_evidence.cpp',
+      'reports_evidence_needed.cpp',
       'reports_expect.cpp',
       'reports_expiry.cpp',
       'reports_latency.cpp',

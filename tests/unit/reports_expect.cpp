@@ -33,6 +33,7 @@ RunResult good_run(std::uint64_t seed = 1) {
   run.seed = seed;
   run.faults.push_back({"host.power-loss", "broker-host", 100, 200});
   run.loss.acked = 10;
+  run.deliveries.delivered = 10;
   run.rto.fault_ns = 50;
   run.rto.client_ns = 40;
   return run;

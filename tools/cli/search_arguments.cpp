@@ -177,7 +177,7 @@ void add_why(CLI::App& app, Chosen& chosen) {
       "time. It then reports a minimal set of changes with which nothing is lost. If nothing is "
       "lost, it tries remedies for the other symptoms, such as failed sends.\n"
       "Exit status: 0 if every run passes or a change helps; 1 if no change prevents a loss; 4 if "
-      "runs fail in another way and no remedy is known.\n"
+      "a run is inconclusive, or runs fail in another way and no remedy is known.\n"
       "Example: drydock why power-loss --conf broker.conf");
 }
 

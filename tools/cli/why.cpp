@@ -70,20 +70,26 @@ reports::DrillResult judged(const scenarios::Experiment& experiment,
   return drill;
 }
 
-// Shows the judgement of the runs. The question of `why` is whether there is a remedy, so a failure
-// with a remedy counts as a pass, and a loss without one as a failure.
+// Shows the judgement of the runs, and returns the status of the search for a remedy. A failure
+// with a remedy is a success of that search. A failure without a loss and without a remedy leaves
+// it open.
 int conclude_why(const reports::DrillResult& result, bool remedied) {
   using reports::Status;
   reports::Brief brief{.judgement = judge(result)};
   brief.notes = judgement_notes(result, brief.judgement);
-  Status status = brief.judgement.status;
-  if (remedied && status == Status::fail) status = reports::judge({result.facts}).status;
-  if (!remedied && result.advice) status = worst(status, Status::fail);
-  const bool says_the_same = status == brief.judgement.status;
-  if (!says_the_same) brief = {.judgement = reports::judge({result.facts})};
-  if (says_the_same || status == Status::inconclusive)
-    print_plain("\n" + render_brief(brief, terminal_width(), reports::Colour::off));
-  return exit_code(status);
+  const Status of_runs = brief.judgement.status;
+  if (result.advice && !remedied) return exit_code(worst(of_runs, Status::fail));
+  if (of_runs == Status::fail && remedied) {
+    brief = {.judgement = reports::judge({result.facts})};
+    if (brief.judgement.status == Status::pass) return 0;
+  } else if (of_runs == Status::fail) {
+    brief.judgement = {.status = Status::inconclusive,
+                       .reason =
+                           "the runs fail, and no remedy is known. drydock replay --trace "
+                           "shows the events of a failed run."};
+  }
+  print_plain("\n" + render_brief(brief, terminal_width(), reports::Colour::off));
+  return exit_code(brief.judgement.status);
 }
 
 }  // namespace
