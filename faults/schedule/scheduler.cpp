@@ -230,15 +230,11 @@ void Scheduler::measure(const Fault& fault, const char* noun, Meter meter) {
   armed_[index]->meters.emplace_back([before, now = std::move(meter)] { return now() - before; });
 }
 
-void Scheduler::read_meters(std::size_t index) {
-  statuses_[index].met = 0;
-  for (const Meter& meter : armed_[index]->meters) statuses_[index].met += meter();
-}
-
 void Scheduler::end(std::size_t index) {
   FaultStatus& status = statuses_[index];
   if (status.state != FaultStatus::State::active) return;
-  read_meters(index);
+  status.met = 0;
+  for (const Meter& meter : armed_[index]->meters) status.met += meter();
   if (!is_taken_back(plan_.faults[index].kind) || !can_end(index)) return;
   status.state = FaultStatus::State::ended;
   status.ended_ns = timeline_.now_ns();

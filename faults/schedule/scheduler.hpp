@@ -95,7 +95,6 @@ class Scheduler : public Injector {
   void on_look(std::size_t index);
   void arm_followers(std::size_t index, AfterFault::Edge edge);
   void miss(std::size_t index);
-  void read_meters(std::size_t index);
   Undo begin_between(std::size_t index);
   Undo begin_on_target(std::size_t index, const std::string& target);
   Undo signal(FaultKind kind, const std::string& name);

@@ -155,11 +155,10 @@ Examined examine_backlog(const RunResult& run, const Expectation& expectation) {
   return {own != run.consumers.end() && own->backlog_per_s > 0 ? 1 : 0};
 }
 
-Examined examine_pulls(const RunResult& run, const Expectation& /*expectation*/) {
-  std::int64_t lookups = 0;
-  for (const BrokerCounts& broker : run.brokers)
-    lookups += broker.get_found_times + broker.get_miss_times;
-  return {lookups};
+Examined examine_pulls(const RunResult& run, const Expectation& expectation) {
+  const auto broker = std::ranges::find(run.brokers, expectation.process, &BrokerCounts::broker);
+  if (broker == run.brokers.end()) return {.no_value = "that broker has not run"};
+  return {broker->get_found_times + broker->get_miss_times};
 }
 
 // A part of DeferredReport is unset if its workload never started.

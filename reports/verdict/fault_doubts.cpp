@@ -34,7 +34,7 @@ bool was_cut_short(const FaultFact& fault) {
 // Returns true if sends failed and succeeded again while the fault lasted, as after a failover.
 bool recovered_during(const FaultFact& fault) {
   const std::optional<std::int64_t> outage_ns = fault.outage_ns();
-  return outage_ns && fault.rto_client_ns > 0 && *outage_ns < fault.ended_ns - fault.began_ns;
+  return outage_ns && fault.rto_client_ns > 0 && *outage_ns <= fault.ended_ns - fault.began_ns;
 }
 
 // Returns true if the metric is the time until a first event, and that event came during the fault.
@@ -44,7 +44,7 @@ bool ended_during(const FaultFact& fault, const Expectation& expectation, const 
   if (std::ranges::count(kUntilFirstEvent, expectation.metric) == 0) return false;
   const MetricValue time_ns =
       expectation.metric == stage ? run.rto.fault_ns : read_metric(expectation, run).value;
-  return time_ns > 0 && time_ns < fault.ended_ns - fault.began_ns;
+  return time_ns > 0 && time_ns <= fault.ended_ns - fault.began_ns;
 }
 
 Doubt doubt_about(std::size_t index, const RunResult& run, DoubtKind kind, const std::string& what,

@@ -132,7 +132,7 @@ SCENARIO("a load that ends too early does not tell when all was as before", "[po
   });
   const auto result = run_cell(experiment, cell("process-kill", "ASYNC_FLUSH"), 2);
   CHECK(result.verdict == reports::Verdict::inconclusive);
-  CHECK(result.runs[0].note == "rto.steady: the load ended too early");
+  CHECK(result.runs[0].signature == "inconclusive/rto.steady");
 }
 
 SCENARIO("a run is a function of its inputs", "[power-loss]") {

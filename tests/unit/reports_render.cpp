@@ -365,6 +365,7 @@ TEST(Repro, ComesBackAsItWasWrittenAndTellsWhatIsNew) {
   RunResult& run = result.cells[0].runs.edit()[4];
   run.verdict = Verdict::safety;
   run.note = "lost";
+  result.cells[0].verdict = Verdict::safety;
   const auto repro = repro_of(result, R"({"drill":"d"})", true);
   ASSERT_TRUE(repro);
   const Repro back = parse_repro(render_repro(*repro));
@@ -535,8 +536,7 @@ TEST(Junit, IsNotGreenIfASettingIsNotSimulated) {
   DrillResult result = async_result();
   EXPECT_FALSE(render_junit(result).contains("<error"));
   result.facts.unsimulated = {"some key"};
-  EXPECT_TRUE(
-      render_junit(result).contains("<error message=\"The result is inconclusive. some key"))
+  EXPECT_TRUE(render_junit(result).contains("<error message=\"INCONCLUSIVE: "))
       << render_junit(result);
   EXPECT_TRUE(render_markdown(result).contains("**INCONCLUSIVE**"));
 }

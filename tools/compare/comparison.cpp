@@ -324,6 +324,26 @@ void find_new_risks(const StoredResult& base, const StoredResult& next,
   }
 }
 
+// A cell that has lost a kind of fault can look better only because it tests less.
+std::vector<reports::Doubt> doubts_with_dropped_faults(const StoredResult& base,
+                                                       const StoredResult& next) {
+  std::vector<reports::Doubt> doubts = next.doubts;
+  for (const StoredCell& cell : next.cells) {
+    const auto old = std::ranges::find(base.cells, cell.id, &StoredCell::id);
+    if (old == base.cells.end() || cell.runs.empty()) continue;
+    for (const std::string& kind : old->fault_kinds) {
+      if (cell.fault_kinds.contains(kind)) continue;
+      doubts.push_back(
+          {.kind = reports::DoubtKind::fault_missed,
+           .text = single_line(fmt::format("{} lacks the {} that BASE tested",
+                                           cell.id.empty() ? "the plan" : cell.id, kind)),
+           .remedy = "Compare results of the same plan.",
+           .decisive = false});
+    }
+  }
+  return doubts;
+}
+
 }  // namespace
 
 reports::Status Comparison::status() const {
@@ -350,7 +370,7 @@ Comparison comparison_of(const StoredResult& base, const StoredResult& next,
   if (!next.interrupted && next.unsimulated.empty())
     comparison.closed = absent_from(next, next.losses, base.losses);
   find_new_risks(base, next, cells, comparison);
-  for (const reports::Doubt& doubt : next.doubts) {
+  for (const reports::Doubt& doubt : doubts_with_dropped_faults(base, next)) {
     if (doubt.decisive) continue;
     comparison.doubts.push_back(doubt);
     comparison.notes.push_back("In NEW, " + single_line(doubt.sentences()));

@@ -167,6 +167,10 @@ StoredResult result_from(const std::string& file, const json& whole) {
     for (const json& run : cell.at("runs")) {
       if (!run.at("seed").is_number_unsigned()) throw std::runtime_error("a seed is not a number");
       result.cells.back().runs[run.at("seed").get<std::uint64_t>()] = values_of_run(run);
+      for (const json& each : run.value("faults", json::array())) {
+        if (each.value("breaks", false))
+          result.cells.back().fault_kinds.insert(each.at("kind").get<std::string>());
+      }
     }
   }
   return result;

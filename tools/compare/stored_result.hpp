@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 #include "reports/record/doubt.hpp"
@@ -30,6 +31,7 @@ struct StoredCell {
   std::string id;
   std::string verdict;
   std::map<std::uint64_t, RunValues> runs;  // By seed.
+  std::set<std::string> fault_kinds = {};   // Without an operator's repairs.
 };
 
 // An entry of the main job's catalogue in which messages were lost.
