@@ -185,6 +185,20 @@ void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
     if (excluded.empty() && !text.empty()) excluded = cell_prefix(*cells[i]) + text + ".";
   }
   if (!excluded.empty()) brief.notes.push_back({"Replica", excluded});
+  for (const CellResult* cell : cells) {
+    const auto diverged = [](const RunResult& run) { return run.loss.replicas_unequal > 0; };
+    const auto run = std::ranges::find_if(cell->runs, diverged);
+    // Unless the drill predicts it, the judgement has a note for it.
+    if (run == cell->runs.end() || cell->verdict != Verdict::pass ||
+        std::ranges::count(cell->risks, RiskKind::damaged_copy, &RiskNote::kind) > 0)
+      continue;
+    brief.notes.push_back(
+        {"Replica",
+         fmt::format(
+             "{}a slave has diverged from its master, with {} different or unreadable (seed {}).",
+             cell_prefix(*cell), counted(run->loss.replicas_unequal, "record"), run->seed)});
+    break;
+  }
 }
 
 // Adds the consumers' figures to the table if the drill checks how soon they get a message.

@@ -91,20 +91,23 @@ std::vector<BriefNote> account_notes(const DrillResult& result) {
 std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgement& judgement) {
   std::vector<BriefNote> notes;
   std::vector<const RiskNote*> risks;
+  std::map<std::string, std::vector<std::string>> cells;  // By the text of a risk.
   std::vector<std::string> known;
   for (const RiskNote& risk : judgement.risks) {
     if (risk.kind == RiskKind::known_loss) {
       known.push_back(risk.text + ".");
     } else if (!result.study || risk.kind > RiskKind::known_loss) {
-      risks.push_back(&risk);
+      if (!cells.contains(risk.text)) risks.push_back(&risk);
+      cells[risk.text].push_back(risk.cell);
     }
   }
   add_list("Risk", known, false, notes);
   // A failure has its own explanation, so its side effects are details.
   const bool failed = !judgement.failures.empty();
-  add_list("Harm",
-           texts_by_kind(risks, [&](const RiskNote& risk) { return text_of(risk, result) + "."; }),
-           failed, notes);
+  const auto harm_text = [&](const RiskNote& risk) {
+    return prefix_of_cells(result, cells.at(risk.text)) + risk.text + ".";
+  };
+  add_list("Harm", texts_by_kind(risks, harm_text), failed, notes);
   for (const bool decisive : {false, true}) {
     std::vector<const Doubt*> doubts;
     for (const Doubt& doubt : judgement.doubts) {

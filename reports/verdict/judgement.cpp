@@ -243,11 +243,15 @@ std::string prefix_of_cell(const DrillResult& result, const std::string& id) {
   return "";
 }
 
+std::string prefix_of_cells(const DrillResult& result, const std::vector<std::string>& ids) {
+  std::string prefix = prefix_of_cell(result, ids.empty() ? "" : ids.front());
+  if (ids.size() > 1 && !prefix.empty())
+    prefix.insert(prefix.size() - 2, " and " + counted(std::ssize(ids) - 1, "other cell"));
+  return prefix;
+}
+
 std::string text_of(const Doubt& doubt, const DrillResult& result) {
-  std::string prefix = prefix_of_cell(result, doubt.cells.empty() ? "" : doubt.cells.front());
-  if (doubt.cells.size() > 1 && !prefix.empty())
-    prefix.insert(prefix.size() - 2, " and " + counted(std::ssize(doubt.cells) - 1, "other cell"));
-  return prefix + doubt.sentences();
+  return prefix_of_cells(result, doubt.cells) + doubt.sentences();
 }
 
 std::string text_of(const RiskNote& risk, const DrillResult& result) {

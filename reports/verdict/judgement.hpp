@@ -45,6 +45,7 @@ std::vector<Doubt> doubts_of(const DrillFacts& facts);
 // Returns the words that put a text into its cell: "power-loss, SYNC_FLUSH: ". They are empty for
 // an empty id, and for one that is not a cell of the result.
 std::string prefix_of_cell(const DrillResult& result, const std::string& id);
+std::string prefix_of_cells(const DrillResult& result, const std::vector<std::string>& ids);
 // Returns a doubt with its cell, cause and way out, or a risk with its cell.
 std::string text_of(const Doubt& doubt, const DrillResult& result);
 std::string text_of(const RiskNote& risk, const DrillResult& result);

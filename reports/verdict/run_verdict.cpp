@@ -39,8 +39,9 @@ class RunJudge {
       fail(Verdict::liveness, "no-ack", "no send succeeded");
     if (!loss.read) {
       doubt("store-unread", {DoubtKind::store_unread, "the store could not be read back",
-                             "Lengthen phases/heal until a master serves, or expect failed_starts.",
+                             "Lengthen phases/heal or phases/judge, or expect failed_starts.",
                              !expects_failed_start()});
+      if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
     }
     // A signature that names one expectation means that the run answers the others.
     for (auto& [checker, open] : open_) doubt(checker, std::move(open));

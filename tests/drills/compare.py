@@ -188,7 +188,13 @@ def first_release(session: Session) -> None:
         "a later metric is not taken for 0",
         ["compare", old, "new", "--gate", "route.changes <= +0"],
         4,
-        "BASE did not measure route.changes",
+        "NEW examined nothing for route.changes",
+    )
+    session.expect(
+        "also if NEW has measured it",
+        ["compare", old, "new", "--gate", "failed_starts <= +0"],
+        4,
+        "BASE did not measure failed_starts",
     )
 
 

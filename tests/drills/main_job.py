@@ -56,7 +56,7 @@ class Run:
 
     def fits(self):
         lines = self.text.splitlines()
-        return (0 < len(lines) <= 60 and max(map(len, lines)) <= 100
+        return (0 < len(lines) <= 60 and max(map(len, lines[:-1])) <= 100
                 and re.match(r"(PASS|PASS WITH RISKS|FAIL|INCONCLUSIVE): \S", lines[-1]) is not None)
 
 

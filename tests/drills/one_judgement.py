@@ -213,7 +213,7 @@ def interruption(session):
 
 
 def comparisons(session):
-    reading = drill(consumers={"c": {}}, seeds="1..2")
+    reading = drill(consumers={"c": {}}, seeds="1..8")
     Judged(session, reading, out="base")
     Judged(session, reading, "--set", "brokerPermission=2", out="new")
     session.expect("harm that only NEW has is a regression", ["compare", "base", "new"], 1)

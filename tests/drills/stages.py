@@ -97,6 +97,7 @@ def expectations(session):
     times = {**rto["stages_ns"], **rto["detailed_stages_ns"]}
     session.check("`drydock list` has the 37 stages", len(listed) == 37 and set(listed) == set(times),
                   str(listed))
+    del times["election"]  # A single broker has none, so a condition on it has no answer.
     exact = [word for name, ns in times.items() for word in ("--expect", f"stage.{name} = {ns} ns")]
     session.expect("an expectation can name each of them", ["run", drill, *exact], 0)
     session.expect("a bound that is exceeded fails", ["run", drill, "--expect", "stage.process_start < 3 s"],

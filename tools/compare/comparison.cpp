@@ -394,6 +394,12 @@ Comparison comparison_of(const StoredResult& base, const StoredResult& next,
   for (const Gate& gate : gates) {
     const auto is_of_gate = [&gate](const GateResult& each) { return each.gate.text == gate.text; };
     if (gate.is_default || std::ranges::any_of(results, is_of_gate)) continue;
+    if (next.unmeasured.contains(gate.metric)) {
+      comparison.incomplete =
+          fmt::format("NEW examined nothing for {}; give the drill that load, or remove the gate.",
+                      gate.metric);
+      continue;
+    }
     throw scenarios::InputError(fmt::format(
         "--gate '{}': neither result records {}; see \"metrics\" of a run in result.json",
         gate.text, gate.metric));

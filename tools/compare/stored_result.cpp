@@ -57,7 +57,7 @@ bool gave_no_answer(const json& run) {
 
 void read_judgement(const json& judgement, StoredResult& result) {
   result.judged = true;
-  result.interrupted = judgement.at("status") == exit_code(reports::Status::interrupted);
+  if (judgement.at("status") == exit_code(reports::Status::interrupted)) result.interrupted = true;
   for (const json& doubt : judgement.at("doubts"))
     result.doubts.push_back(reports::doubt_from(doubt));
   for (const json& risk : judgement.at("risks")) {
@@ -167,6 +167,7 @@ StoredResult result_from(const std::string& file, const json& whole) {
     for (const json& run : cell.at("runs")) {
       if (!run.at("seed").is_number_unsigned()) throw std::runtime_error("a seed is not a number");
       result.cells.back().runs[run.at("seed").get<std::uint64_t>()] = values_of_run(run);
+      result.unmeasured.merge(run.value("unmeasured", std::set<std::string>()));
       for (const json& each : run.value("faults", json::array())) {
         if (each.value("breaks", false))
           result.cells.back().fault_kinds.insert(each.at("kind").get<std::string>());

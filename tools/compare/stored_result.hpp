@@ -71,6 +71,7 @@ struct StoredResult {
   std::vector<StoredLoss> losses = {};
   std::vector<StoredLoss> outages = {};      // The ungated faults after which writes never resume.
   std::vector<std::string> unanswered = {};  // The ungated cells whose loss is not known.
+  std::set<std::string> unmeasured = {};     // The metrics that examined nothing in some run.
   bool interrupted = false;
   bool judged = false;                 // It is false before 0.4.0, and the next two are then empty.
   std::vector<StoredRisk> risks = {};  // Only those that no gate and no loss window covers.
