@@ -16,7 +16,7 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
     {"routed-producer", "producer that asks a name server",
      "Add a name server, and remove the producer's key 'broker'."},
     {"consumer", "consumer",
-     "Add one under load/consumers, or give the main job --faults without the basic ones."},
+     "Add one under load/consumers. The main job has one with --faults late-kill."},
     {"failing-consumer", "consumer with the key 'fails'", "Add one under load/consumers."},
     {"pop-consumer", "consumer with the key 'pop'", "Add one, and use --world rocketmq."},
     {"delayed-producer", "producer with the key 'delay_level' or 'delay'",
@@ -312,7 +312,7 @@ const MetricSource kReplicaRecords{
       return Examined{run.scope.replica_records, run.scope.empty_replicas};
     },
     "no serving slave has any of its master's records",
-    "Check that the slaves have their master's brokerName, and are running at the end.",
+    "Lengthen phases/hold until the slaves run again, and check their brokerName.",
     DrillPart::slave,
     "of the slaves had nothing to compare"};
 const MetricSource kProperties{"checks of properties", examine_properties,

@@ -25,7 +25,7 @@ struct MetricSource {
   std::string_view if_none;  // Completes "was not measured, because ...".
   std::string_view remedy;   // A sentence.
   std::optional<DrillPart> part = std::nullopt;
-  std::string_view rest = {};  // Completes "is open, because N ...".
+  std::string_view rest = {};  // Completes "is undecided, because N ...".
 };
 
 struct DrillPartDef {

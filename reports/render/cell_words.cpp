@@ -25,7 +25,10 @@ std::string outage_in_words(const CellSummary& summary) {
   if (summary.rto_unseen == summary.runs_with_fault()) return "no sends left";
   const std::int64_t never = runs_never_resumed(summary);
   if (never == summary.runs_with_fault()) return "never resumed";
-  if (never > 0) return fmt::format("never resumed in {}", counted(never, "run"));
+  if (never > 0) {
+    return fmt::format("{} in {}", never == summary.rto_unseen ? "no sends left" : "never resumed",
+                       counted(never, "run"));
+  }
   const Spread down = writes_down(summary);
   return fmt::format("{}, {}", duration_text(down.median), duration_text(down.max));
 }

@@ -19,7 +19,7 @@ std::string account_in_words(const Account& account, std::int64_t stored) {
   std::vector<std::string> parts;
   for (const auto& [count, words] :
        {std::pair(account.delivered, "delivered"), std::pair(account.waiting - stored, "waiting"),
-        std::pair(stored, "stored without a consumer"), std::pair(account.skipped, "skipped"),
+        std::pair(stored, "stored"), std::pair(account.skipped, "skipped"),
         std::pair(account.deleted_unread, "deleted unread"), std::pair(account.lost, "lost"),
         std::pair(account.unchecked, "unchecked"),
         std::pair(account.not_owed, "not meant to be delivered")}) {

@@ -224,14 +224,17 @@ void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
     // A skip is a loss to the application. The rest is a detail.
     brief.notes.push_back(
         {std::exchange(label, ""),
-         fmt::format("A consumer {} if {}.", words(worst->harm.*amount), worst->fault->condition),
+         fmt::format("{} if {}.", words(worst->harm.*amount), worst->fault->condition),
          amount != &Harm::skipped});
   };
-  add(&Harm::skipped,
-      [](std::int64_t count) { return "skips up to " + counted(count, "message"); });
-  add(&Harm::repeated,
-      [](std::int64_t count) { return "gets up to " + counted(count, "message") + " again"; });
-  add(&Harm::late_ns, [](std::int64_t time_ns) { return "waits up to " + duration_text(time_ns); });
+  add(&Harm::skipped, [](std::int64_t count) {
+    return fmt::format("Up to {} {} skipped", counted(count, "message"), count == 1 ? "is" : "are");
+  });
+  add(&Harm::repeated, [](std::int64_t count) {
+    return "A consumer gets up to " + counted(count, "message") + " again";
+  });
+  add(&Harm::late_ns,
+      [](std::int64_t time_ns) { return "A consumer waits up to " + duration_text(time_ns); });
 }
 
 void add_degraded_sends(const Advice& advice, Brief& brief) {

@@ -20,6 +20,12 @@ class RiskFinder {
     for (const Account& account : run_.accounts) find_in(account);
     find_outages();
     for (const Trouble& trouble : run_.health.troubles) find_in(trouble);
+    for (const FaultFact& fault : run_.faults) find_unread_damage(fault);
+    const std::int64_t dead_letters = run_.deferred.retries.value_or(RetryReport()).dead_letters;
+    if (dead_letters > 0 && !predicts({Metric::retry_dead_letters})) {
+      add(RiskKind::undelivered,
+          counted(dead_letters, "message") + " went to the dead-letter topic");
+    }
     if (run_.loss.replicas_unequal > 0 && !predicts({Metric::replicas_unequal})) {
       add(RiskKind::damaged_copy,
           "a slave differs from its master in " + counted(run_.loss.replicas_unequal, "record"));
@@ -69,7 +75,10 @@ class RiskFinder {
     const std::int64_t late = got_nothing ? account.waiting : account.overdue;
     if (late > 0 && !predicts({undelivered, delivery_first, delivery_recovery}) &&
         !predicts_none(delivered) && (account.overdue > 0 || !predicts({delayed_waiting}))) {
-      add(RiskKind::undelivered, fmt::format("{} not delivered to {}", share(late), account.group));
+      add(RiskKind::undelivered,
+          account.overdue > 0
+              ? fmt::format("{} not delivered to {}", share(late), account.group)
+              : fmt::format("{} got no message before the run ended", account.group));
     }
   }
 
@@ -105,6 +114,19 @@ class RiskFinder {
       add(RiskKind::unchecked,
           fmt::format("writes to the disk of {} failed, and verification read its page cache",
                       trouble.broker));
+    }
+  }
+
+  void find_unread_damage(const FaultFact& fault) {
+    if (fault.began_ns < 0 || !run_.loss.read || run_.scope.replica_records > 0 ||
+        (fault.kind != "fs.corrupt" && fault.kind != "fs.remove"))
+      return;
+    // A broker that refuses to start has shown its damage.
+    if (std::ranges::count(risks_, RiskKind::broker_down, &RiskNote::kind) > 0) return;
+    for (const ReplicaFacts& replica : run_.replicas) {
+      if (replica.read || replica.destroyed || !fault.hits(replica.host)) continue;
+      add(RiskKind::unchecked, fmt::format("{} hit {}, and verification did not read that copy",
+                                           fault.kind, replica.broker));
     }
   }
 

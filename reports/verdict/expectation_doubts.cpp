@@ -22,8 +22,8 @@ std::optional<Doubt> doubt_of_reading(const Expectation& expectation, const RunR
   const auto [value, examined] = read_metric(expectation, run);
   const bool holds = holds_for(expectation, value);
   const bool has_value = examined.no_value.empty();
-  if (has_value && (claims_nothing(expectation) || (!holds && !is_time(expectation.metric))))
-    return std::nullopt;
+  const bool is_wrong_count = !holds && value && !is_time(expectation.metric);
+  if (has_value && (claims_nothing(expectation) || is_wrong_count)) return std::nullopt;
   if (auto doubt = doubt_before_runs(expectation, run.scope.lacks)) return doubt;
   // A run without a value may be the worst one, so other seeds cannot stand in for it.
   if (!has_value)
@@ -52,7 +52,7 @@ std::optional<Doubt> doubt_before_runs(const Expectation& expectation,
 Doubt doubt_of_rest(const Expectation& expectation, std::int64_t rest) {
   const MetricSource& source = definition_of(expectation.metric).source;
   return {.kind = DoubtKind::incomplete,
-          .text = fmt::format("{} is open, because {} {}", quantity_of(expectation),
+          .text = fmt::format("{} is undecided, because {} {}", quantity_of(expectation),
                               count_text(rest), source.rest),
           .remedy = std::string(source.remedy),
           .expectation = text_of(expectation)};
@@ -81,7 +81,7 @@ std::optional<Doubt> doubt_of(const Expectation& expectation, const RunResult& r
   if (claims_nothing(expectation) || !holds_in(expectation, run)) return std::nullopt;
   doubt = fault_doubt_under(expectation, run);
   if (!doubt || demands != Demands::all) return std::nullopt;
-  doubt->text = fmt::format("{} is open, because {}", quantity_of(expectation), doubt->text);
+  doubt->text = fmt::format("{} was not tested, because {}", quantity_of(expectation), doubt->text);
   doubt->decisive = true;
   doubt->expectation = text_of(expectation);
   return doubt;

@@ -87,7 +87,8 @@ std::optional<Doubt> doubt_of_fault(std::size_t index, const RunResult& run) {
     return doubt_about(index, run, DoubtKind::fault_unfelt, what, remedy);
   };
   if (met_nothing(fault))
-    return unfelt("met no " + reach.noun, "Aim it at something that the load uses at that time.");
+    return unfelt("met no " + reach.noun,
+                  "Aim the fault at something that the load uses at that time.");
   if (reach.sends == 0 && !reach.deliveries && reach.since_ack_ns > kRecentAckNs) {
     return unfelt(
         fmt::format("came {} after the last send", duration_text(reach.since_ack_ns.value_or(0))),

@@ -67,6 +67,8 @@ std::vector<Doubt> merged_doubts(const DrillResult& result) {
   }
   for (Doubt& doubt : all) {
     if (doubt.cells.size() == result.cells.size()) doubt.cells.clear();
+    if (doubt.kind == DoubtKind::unmeasured && !doubt.cells.empty() && !result.study)
+      doubt.remedy += " Or limit the expectation with 'cells'.";
   }
   std::ranges::stable_sort(all, std::greater<>(), &Doubt::decisive);
   return all;

@@ -37,12 +37,7 @@ class RunJudge {
     if (loss.acked == 0 && loss.failed + loss.unknown_stored + loss.unknown_absent > 0 &&
         !expects_failed_start() && !expects(Metric::send_acked, 0))
       fail(Verdict::liveness, "no-ack", "no send succeeded");
-    if (!loss.read) {
-      doubt("store-unread", {DoubtKind::store_unread, "the store could not be read back",
-                             "Lengthen phases/heal or phases/judge, or expect failed_starts.",
-                             !expects_failed_start()});
-      if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
-    }
+    if (!loss.read) doubt_unread_store();
     // A signature that names one expectation means that the run answers the others.
     for (auto& [checker, open] : open_) doubt(checker, std::move(open));
     if (!note_.empty()) run_.note = run_.note.empty() ? note_ : note_ + " (" + run_.note + ")";
@@ -77,6 +72,16 @@ class RunJudge {
     return std::ranges::any_of(expectations_, [](const Expectation& each) {
       return each.metric == Metric::failed_starts && !holds_for(each, 0);
     });
+  }
+
+  void doubt_unread_store() {
+    const bool failed_start = run_.health.first(TroubleKind::failed_start) != nullptr;
+    doubt("store-unread",
+          {DoubtKind::store_unread, "the store could not be read back",
+           failed_start ? "A broker failed to start; if the drill means that, expect failed_starts."
+                        : "Lengthen phases/heal until every group has a master that serves.",
+           !expects_failed_start()});
+    if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
   }
 
   void find_unfinished_work() {

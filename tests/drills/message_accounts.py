@@ -196,6 +196,19 @@ def risks(session):
     )
 
 
+def hidden_harm(session):
+    failing = {"faults": [], "consumers": {"c": {"fails": {"max_reconsume_times": 0}}}}
+    for expectations, risks in (([], ["undelivered"]), (["retry.dead_letters > 0"], [])):
+        judged = Judged(session, drill(*expectations, **failing))
+        session.check(f"dead letters with {expectations}", judged.kinds("risks") == risks, str(judged))
+    removal = {"do": "fs.remove", "on": "s", "when": "1 s", "file": "/store/commitlog/" + "0" * 20}
+    scenario = drill(faults=[removal], topology=PAIR, phases={"prepare": "120 s"})
+    judged = Judged(session, scenario)
+    session.check("a damaged slave that is not read", judged.kinds("risks") == ["unchecked"], str(judged))
+    judged = Judged(session, scenario, "--expect", "replicas.unequal = 0")
+    session.check("fails when it is read", judged.status == 1, str(judged))
+
+
 def new_queues(session):
     """apache/rocketmq#9307: a group with CONSUME_FROM_LAST_OFFSET starts at the end of a new queue."""
     cold = {"autoCreateTopicEnable": False, "accessMessageInMemoryMaxRatio": 1}
@@ -234,4 +247,4 @@ def new_queues(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(fates, risks, new_queues))
+    sys.exit(main(fates, risks, hidden_harm, new_queues))

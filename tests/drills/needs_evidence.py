@@ -278,6 +278,34 @@ def what_faults_meet(session):
         session.check(f"without {name}, the fault is unfelt", unused == (0, True), str(unused))
 
 
+def unused_targets(session):
+    """Each fault has a control that differs only in its target."""
+    topology = {"name_servers": {"ns": {}}, "brokers": {"a": {}, "b": {}}, "hosts": {"spare": {}}}
+    flip = {"do": "fs.corrupt", "on": "a", "file": "/store/commitlog/" + "0" * 20, "damage": "flip"}
+    for fault, key, unused, used in [
+        ({"do": "host.pause", "for": "1 s"}, "on", "spare", "a"),
+        ({"do": "process.pause", "for": "1 s"}, "on", "b", "a"),
+        ({"do": "disk.hang", "for": "8 s"}, "on", "b", "a"),
+        (flip, "offset", "500 MiB", "500 B"),
+    ]:
+        for value, kinds in ((unused, {"fault-unfelt"}), (used, set())):
+            judged = Judged(
+                session,
+                drill(
+                    "rto < 1 min",
+                    faults=[{**fault, "when": "1 s", key: value}],
+                    producer={"broker": "a"},
+                    topology=topology,
+                    allow=["corruption"],
+                ),
+            )
+            session.check(
+                f"{fault['do']} with {value}: doubts {sorted(kinds)}",
+                set(judged.kinds("doubts")) == kinds and (judged.status == 4) == bool(kinds),
+                str(judged),
+            )
+
+
 def dependent_expectations(session):
     unfelt = {"do": "disk.error", "on": "a", "part": "reads", "when": "1 s", "for": "5 s"}
     session.check(
@@ -349,6 +377,7 @@ if __name__ == "__main__":
             metrics_with_their_source,
             faults_without_their_source,
             what_faults_meet,
+            unused_targets,
             dependent_expectations,
             evidence_adds_up,
         )

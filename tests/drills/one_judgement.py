@@ -217,7 +217,7 @@ def comparisons(session):
     Judged(session, reading, out="base")
     Judged(session, reading, "--set", "brokerPermission=2", out="new")
     session.expect("harm that only NEW has is a regression", ["compare", "base", "new"], 1)
-    session.expect("harm that both have is none", ["compare", "new", "new"], 0)
+    session.expect("harm that both have is none", ["compare", "new", "new"], 0, "PASS WITH RISKS: ")
     Judged(
         session,
         {**reading, "faults": {"f": [{"do": "process.pause", "on": "a", "when": "1 s", "for": "1 s"}]}},

@@ -23,8 +23,7 @@ TEST(EvidenceNeeded, NoMetricOfAnEmptyRunHasAnAnswer) {
       judge_cell(cell, limit);
       EXPECT_EQ(cell.verdict, Verdict::inconclusive) << row.name;
       EXPECT_FALSE(cell.expectations.at(0).evaluated()) << row.name;
-      ASSERT_EQ(cell.doubts.size(), 1U) << row.name;
-      EXPECT_FALSE(cell.doubts[0].remedy.empty()) << row.name;
+      EXPECT_TRUE(cell.doubts.size() == 1 && !cell.doubts[0].remedy.empty()) << row.name;
     }
   }
 }

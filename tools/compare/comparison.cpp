@@ -310,14 +310,15 @@ void find_new_risks(const StoredResult& base, const StoredResult& next,
     const auto is_same = [&risk](const StoredRisk& old) {
       return old.kind == risk.kind && old.cell == risk.cell;
     };
-    if (std::ranges::any_of(base.risks, is_same)) continue;
     const auto own = std::ranges::find(next.cells, risk.cell, &StoredCell::id);
     const auto common = std::ranges::find(cells, risk.cell, &CommonCell::id);
     const std::string text = single_line(risk.cell + (risk.cell.empty() ? "" : ": ") + risk.text);
-    if (base.judged && common != cells.end() && common->runs.size() == own->runs.size()) {
+    if (std::ranges::any_of(base.risks, is_same)) {
+      comparison.other_risks.push_back({.text = text});
+    } else if (base.judged && common != cells.end() && common->runs.size() == own->runs.size()) {
       comparison.new_risks.push_back(text);
     } else {
-      comparison.uncompared_risks.push_back({.text = text});
+      comparison.other_risks.push_back({.text = text});
       comparison.notes.push_back("BASE does not show whether it has this harm of NEW: " + text +
                                  ".");
     }

@@ -63,9 +63,9 @@ struct Comparison {
   std::vector<StoredLoss> opened = {};
   std::vector<StoredLoss> closed = {};  // Those that lost messages in BASE, but do not in NEW.
 
-  std::vector<std::string> new_risks = {};               // The harm that a cell has only in NEW.
-  std::vector<reports::RiskNote> uncompared_risks = {};  // NEW's harm where BASE says nothing.
-  std::vector<reports::Doubt> doubts = {};               // Those that qualify NEW's own pass.
+  std::vector<std::string> new_risks = {};          // The harm that a cell has only in NEW.
+  std::vector<reports::RiskNote> other_risks = {};  // NEW's harm that BASE has too, or may have.
+  std::vector<reports::Doubt> doubts = {};          // Those that qualify NEW's own pass.
 
   reports::Status status() const;
 };

@@ -131,8 +131,8 @@ std::string verdict_text(const Comparison& comparison) {
     return fmt::format("no regression is shown; a limit is exceeded in {}, but that may be chance.",
                        share);
   }
-  const std::string objection = !comparison.uncompared_risks.empty()
-                                    ? comparison.uncompared_risks.front().text
+  const std::string objection = !comparison.other_risks.empty()
+                                    ? comparison.other_risks.front().text
                                 : comparison.doubts.empty() ? ""
                                                             : comparison.doubts.front().text;
   return fmt::format("no regression with {}{}.", counted(comparison.seeds, "seed"),
@@ -147,7 +147,7 @@ reports::Brief brief_without_table(const Comparison& comparison) {
                                        comparison.next_file)},
       .judgement = {.status = comparison.status(),
                     .reason = verdict_text(comparison),
-                    .risks = comparison.uncompared_risks,
+                    .risks = comparison.other_risks,
                     .doubts = comparison.doubts}};
   if (worst.outcome == Outcome::regression) {
     brief.replay = fmt::format("{} --seed {}", comparison.replay, worst.worst_seed);

@@ -1,22 +1,62 @@
 #include "scenarios/src/run/fault_reach.hpp"
 
 #include <algorithm>
+#include <charconv>
+#include <filesystem>
 
 namespace drydock::scenarios {
 namespace {
 
-// Returns true if the fault hit only name servers, and every client knows its broker's address.
-bool hit_unused_name_server(const Cluster& cluster, const reports::FaultFact& fault) {
-  const Drill& drill = cluster.drill;
+// Recovery reads a little beyond the end of a log.
+constexpr std::int64_t kReadBeyondEndBytes = 4096;
+
+// Returns true for a name server that no client asks, and a broker whose group got no send.
+bool is_idle(const Drill& drill, const Node& node, const reports::RunResult& run) {
   const auto asks = [](const auto& client) { return client.broker.empty(); };
-  const auto is_hit = [&fault](const auto& each) {
-    return fault.hits(each.name) || fault.hits(each.host);
-  };
-  return std::ranges::any_of(drill.name_servers, is_hit) &&
-         std::ranges::none_of(drill.brokers, is_hit) &&
-         std::ranges::none_of(drill.producers, is_hit) &&
-         std::ranges::none_of(drill.consumers, is_hit) &&
-         std::ranges::none_of(drill.producers, asks) && std::ranges::none_of(drill.consumers, asks);
+  if (node.kind == NodeKind::name_server)
+    return std::ranges::none_of(drill.producers, asks) &&
+           std::ranges::none_of(drill.consumers, asks);
+  if (node.kind != NodeKind::broker || run.groups.size() < 2 || drill.store) return false;
+  const reports::GroupReport& group = run.groups.at(static_cast<std::size_t>(node.group));
+  return group.acked == 0 && group.failed_attempts == 0;
+}
+
+// Returns true if the fault hit only idle processes, or hosts that run nothing else. Where brokers
+// can move, an empty host is a spare one.
+bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
+                        const reports::RunResult& run) {
+  const Drill& drill = cluster.drill;
+  if (drill.platform != nullptr || !drill.shared_disks.empty()) return false;
+  bool has_hit = std::ranges::any_of(
+      drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
+  for (const Node* const node : cluster.nodes.all()) {
+    if (!fault.hits(node->name) && !fault.hits(node->host.name())) continue;
+    if (!is_idle(drill, *node, run)) return false;
+    has_hit = true;
+  }
+  return has_hit;
+}
+
+// Returns true if the fault changed bytes of a CommitLog that its broker had not written yet.
+bool damaged_beyond_log(const Cluster& cluster, const faults::Fault& fault,
+                        const reports::FaultFact& fact) {
+  const std::filesystem::path file = fault.file;
+  const std::string name = file.filename();
+  std::int64_t offset = 0;
+  if (fault.kind != faults::FaultKind::fs_corrupt ||
+      fault.parameters.damage.how == faults::Damage::truncate ||
+      file.parent_path().filename() != "commitlog" ||
+      std::from_chars(name.data(), name.data() + name.size(), offset).ec != std::errc())
+    return false;
+  const auto brokers = cluster.nodes.brokers();
+  const auto is_hit = [&fact](const Node* broker) { return fact.hits(broker->host.name()); };
+  return std::ranges::any_of(brokers, is_hit) &&
+         std::ranges::all_of(brokers, [&](const Node* broker) {
+           const std::int64_t end =
+               cluster.events.store_facts(broker->index, fact.began_ns).appended_to;
+           return !is_hit(broker) || (end >= 0 && fault.parameters.damage.offset_bytes >
+                                                      end + kReadBeyondEndBytes - offset);
+         });
 }
 
 void count_sends_around(const reports::History& history, std::int64_t began_ns,
@@ -35,8 +75,8 @@ void count_sends_around(const reports::History& history, std::int64_t began_ns,
 
 }  // namespace
 
-void take_fault_reach(const Cluster& cluster, const faults::Plan& plan,
-                      std::vector<reports::FaultFact>& facts) {
+void take_fault_reach(const Cluster& cluster, const faults::Plan& plan, reports::RunResult& run) {
+  std::vector<reports::FaultFact>& facts = run.faults;
   const std::vector<faults::FaultStatus>& statuses = cluster.faults.statuses();
   for (std::size_t i = 0; i < std::min(facts.size(), statuses.size()); ++i) {
     reports::FaultReach reach{.fired = statuses[i].state != faults::FaultStatus::State::armed,
@@ -47,8 +87,14 @@ void take_fault_reach(const Cluster& cluster, const faults::Plan& plan,
     if (facts[i].began_ns >= 0) {
       count_sends_around(cluster.recorder.history(), facts[i].began_ns, reach);
       reach.deliveries = cluster.recorder.latest_delivery_ns() >= facts[i].began_ns;
-      if (reach.noun.empty() && hit_unused_name_server(cluster, facts[i]))
-        reach.noun = "client that asks a name server";
+      // Only a fault of a disk has a file system. An idle broker still writes to its disk.
+      if ((reach.noun.empty() || !facts[i].file_system.empty()) &&
+          hit_nothing_in_use(cluster, facts[i], run)) {
+        reach.noun = "process that the load uses";
+        reach.met = 0;
+      } else if (damaged_beyond_log(cluster, plan.faults[i], facts[i])) {
+        reach.noun = "written part of the log";
+      }
     }
     facts[i].reach = std::move(reach);
   }

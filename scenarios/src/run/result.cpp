@@ -476,7 +476,6 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.statuses = cluster.recorder.statuses();
   run.health = health_of(cluster, times.settle_ns);
   run.faults = fault_facts(cluster, plan);
-  take_fault_reach(cluster, plan, run.faults);
   run.scope = {parts_lacking(cluster.drill, cluster.cell), differences.compared,
                differences.empty_slaves};
   for (std::size_t broker = 0; broker < cluster.cell.brokers.size(); ++broker)
@@ -520,6 +519,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     };
   }
   run.groups = reports::measure_groups(cluster.drill.groups, history, run, times.settle_ns);
+  take_fault_reach(cluster, plan, run);
   if (unstorable.history) take_group_outages(cluster, served, times, run);
   if (!read && !run.groups.empty()) count_loss_of_read_groups(history, store, groups_read, run);
   cluster.deployment->check(run);
