@@ -156,7 +156,8 @@ def missing_consumer(session):
                        ["run", file, "--expect", f"{metric} = 0"], 4, "there is no consumer")
     session.expect("an allowance needs none", ["run", file, "--expect", "delivery_skipped >= 0"], 0)
     (session.folder / "broker.conf").write_text("flushDiskType=SYNC_FLUSH\n")
-    for faults, status in (("process-kill", 4), ("process-kill,name-server-down", 4), ("name-server-down", 0)):
+    cases = (("process-kill", 4), ("process-kill,name-server-down", 4), ("name-server-down", 0))
+    for faults, status in cases:
         session.expect(f"the main job with {faults} exits with {status}",
                        ["run", "--conf", "broker.conf", "--seed", 1, "--faults", faults,
                         "--expect", "delivered_gone = 0"], status)

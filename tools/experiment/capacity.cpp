@@ -262,7 +262,9 @@ int capacity(const CapacityOptions& options) {
     }
     for (const std::string& line : release_caveats(sample.facts)) text += note("Release", line);
     if (!capacity.warning().empty()) text += note("WARNING", capacity.warning());
-    status = worst(status, reports::judge({sample.facts}).status);
+    // A rate that fails proves nothing if a setting is not simulated.
+    const reports::Status of_settings = reports::judge({sample.facts}).status;
+    if (of_settings != reports::Status::pass) status = of_settings;
     text +=
         note("Assumed",
              "There are no consumers and no faults, and the store is empty. Only sends and "

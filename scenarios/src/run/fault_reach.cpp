@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
-#include <filesystem>
+#include <string_view>
 
 namespace drydock::scenarios {
 namespace {
@@ -40,13 +40,14 @@ bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
 // Returns true if the fault changed bytes of a CommitLog that its broker had not written yet.
 bool damaged_beyond_log(const Cluster& cluster, const faults::Fault& fault,
                         const reports::FaultFact& fact) {
-  const std::filesystem::path file = fault.file;
-  const std::string name = file.filename();
-  std::int64_t offset = 0;
+  constexpr std::string_view kDirectory = "/commitlog/";
+  const std::string& file = fault.file;
+  const std::size_t at = file.rfind(kDirectory);
+  std::int64_t offset = 0;  // The file's name.
   if (fault.kind != faults::FaultKind::fs_corrupt ||
-      fault.parameters.damage.how == faults::Damage::truncate ||
-      file.parent_path().filename() != "commitlog" ||
-      std::from_chars(name.data(), name.data() + name.size(), offset).ec != std::errc())
+      fault.parameters.damage.how == faults::Damage::truncate || at == std::string::npos ||
+      std::from_chars(&file[at + kDirectory.size()], file.data() + file.size(), offset).ec !=
+          std::errc())
     return false;
   const auto brokers = cluster.nodes.brokers();
   const auto is_hit = [&fact](const Node* broker) { return fact.hits(broker->host.name()); };
