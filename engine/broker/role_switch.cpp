@@ -83,7 +83,7 @@ Task<Result<PhysicalOffset>> RoleSwitch::change(RoleRequest request) {
     co_return refuse(request, ErrorCode::invalid_argument, "a slave's brokerId must be above 0");
   }
   // Files that are written through the pool cannot take a master's bytes, and a slave has no pool.
-  if (configuration_.store.transient_store_pool_enable) {
+  if (configuration_.store.has_pool_as_master()) {
     co_return refuse(request, ErrorCode::not_supported,
                      "transientStorePoolEnable is true; restart the broker in its new role");
   }

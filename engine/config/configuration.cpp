@@ -295,7 +295,16 @@ void check_start(ConfigurationResult& result) {
         .add_stopping(Severity::unsimulated, "Drydock has no transient pool in Controller mode",
                       "set it to false");
   }
-  if (configuration.ha.listen_port == configuration.listen_port) {
+  if (configuration.ha.listen_port != 0 &&
+      configuration.ha.listen_port != configuration.ha_port()) {
+    Notes(settings.get("haListenPort").line, "haListenPort", result.notes)
+        .add(Severity::suspect,
+             rocketmq_name(configuration.release()) +
+                 " ignores this key and listens for slaves on port " +
+                 std::to_string(configuration.ha_port()),
+             "remove the line, and let the slaves reach that port");
+  }
+  if (configuration.ha_port() == configuration.listen_port) {
     Notes(settings.get("haListenPort").line, "haListenPort", result.notes)
         .add(Severity::no_start, "RocketMQ cannot listen for clients and slaves on the same port",
              "remove the line");
@@ -387,7 +396,8 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
                                                        : allowed_values(property)));
   };
   if (!is_value_of(property, value)) return reject();
-  const std::string_view text = trimmed(value);
+  const std::string_view text =
+      is_location_key(key) ? text_as_read(value, release) : trimmed(value);
   if (honoured != nullptr) {
     const HaConfiguration& ha = configuration.ha;
     const bool was_mixed = ha.acting.enabled && ha.is_elected();

@@ -121,7 +121,10 @@ struct BrokerConfiguration {
   std::int64_t effective_broker_id() const { return ha.role == BrokerRole::slave ? broker_id : 0; }
   // Where a master listens for slaves: haListenPort, or the port behind listenPort.
   std::uint16_t ha_port() const {
-    return ha.listen_port != 0 ? ha.listen_port : static_cast<std::uint16_t>(listen_port + 1);
+    // In DLedger mode, a drill puts the port of the members there.
+    const bool obeyed = ha.dledger.enabled || !store.behaviour.has(ReleaseRule::overwrites_ha_port);
+    return obeyed && ha.listen_port != 0 ? ha.listen_port
+                                         : static_cast<std::uint16_t>(listen_port + 1);
   }
 };
 

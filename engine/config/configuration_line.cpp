@@ -18,6 +18,7 @@ namespace {
 
 using NoteSeverity = ConfigurationNote::Severity;
 
+constexpr std::string_view kRemoveBlanks = "remove the blanks after the value";
 constexpr std::string_view kMoveComment = "move the comment to a line of its own";
 
 LineReading faulty(const PropertyLine& line, std::optional<std::string> value,
@@ -42,7 +43,7 @@ bool all_parts(std::string_view value, bool (*test)(std::string_view)) {
 
 std::string remedy_for(const ConfigurationProperty& property, std::string_view value) {
   if (has_placeholder(value)) return "replace the placeholder before the broker starts";
-  if (is_value_of(property, trimmed(value))) return "remove the blanks after the value";
+  if (is_value_of(property, trimmed(value))) return std::string(kRemoveBlanks);
   if (is_value_of(property, trimmed(value.substr(0, value.find('#')))))
     return std::string(kMoveComment);
   const HonouredKey* const honoured = find_honoured(property.name);
@@ -91,14 +92,17 @@ std::string within_range(std::string_view key, std::string_view value) {
   return std::to_string(std::clamp(*number, range->low, range->high));
 }
 
-LineReading read_text(const PropertyLine& line) {
+LineReading read_text(const PropertyLine& line, RocketMqRelease release) {
   const std::string& key = line.key;
-  const std::string_view value = trimmed(line.value);
+  std::string_view value = text_as_read(line.value, release);
+  // This list is split at spaces, and Java drops the empty parts at its end.
+  while (key == "messageDelayLevel" && value.ends_with(' ')) value.remove_suffix(1);
+  const bool blanks = value != trimmed(value);
   if (is_secret_key(key)) return {shown_value(key, value)};
   const bool comment = inline_comment_at(value) != std::string_view::npos;
   const std::string shown = quoted_value(key, value);
   const auto remedy = [&](std::string_view otherwise) {
-    return comment ? kMoveComment : otherwise;
+    return comment ? kMoveComment : blanks ? kRemoveBlanks : otherwise;
   };
 
   const auto is_number = [](std::string_view part) { return parse_decimal<int>(part).has_value(); };
@@ -107,7 +111,9 @@ LineReading read_text(const PropertyLine& line) {
                   "RocketMQ cannot read " + shown + " and never deletes CommitLog files",
                   remedy("write an hour such as 04"));
   }
-  if (key == "namesrvAddr" && !has_placeholder(value) && !is_name_server_list(value)) {
+  if (key == "namesrvAddr" && !has_placeholder(value) &&
+      (value.empty() ? has_rule(release, ReleaseRule::rejects_empty_name_servers)
+                     : !is_name_server_list(value))) {
     return faulty(line, std::nullopt, NoteSeverity::no_start,
                   "RocketMQ does not start with " + shown + " unless mqbroker -n overrides it",
                   remedy("write HOST:PORT, with semicolons between several"));
@@ -122,6 +128,12 @@ LineReading read_text(const PropertyLine& line) {
     return faulty(line, kept, NoteSeverity::suspect, "the value has another entry joined to it",
                   "put a line break between them");
   }
+  if (!comment && blanks) {
+    return faulty(
+        line, std::string(value), NoteSeverity::ignored,
+        rocketmq_name(release) + " reads the blanks as part of the value and uses " + shown,
+        kRemoveBlanks);
+  }
   if (!comment) return {std::string(value)};
   // A name has to stay as it is, because it decides which brokers form a group.
   const bool name = key == "brokerName" || key == "brokerClusterName";
@@ -132,10 +144,16 @@ LineReading read_text(const PropertyLine& line) {
 
 }  // namespace
 
+std::string_view text_as_read(std::string_view value, RocketMqRelease release) {
+  return has_rule(release, ReleaseRule::keeps_trailing_blanks) ? value : trimmed(value);
+}
+
 LineReading read_configuration_line(const PropertyLine& line, RocketMqRelease release) {
   const ConfigurationProperty& property = *find_key_in(line.key, release);
-  if (property.type == PropertyType::text) return read_text(line);
-  if (!is_value_of(property, line.value)) return read_unparsable(line, property, release);
+  if (property.type == PropertyType::text) return read_text(line, release);
+  const bool padded = property.type == PropertyType::choice &&
+                      text_as_read(line.value, release) != trimmed(line.value);
+  if (padded || !is_value_of(property, line.value)) return read_unparsable(line, property, release);
   return {within_range(line.key, trimmed(line.value))};
 }
 

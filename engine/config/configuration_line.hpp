@@ -3,7 +3,7 @@
 //
 // MixAll.properties2Object catches every exception of a setter. A number or an enumeration value
 // that cannot be parsed therefore leaves the default in place. A boolean is false unless it is
-// exactly "true", in any case. Text is trimmed and otherwise taken as it is.
+// exactly "true", in any case. Text is taken as it is, but newer releases trim it.
 #pragma once
 
 #include <optional>
@@ -21,6 +21,9 @@ struct LineReading {
   // What is wrong with the line, if anything.
   std::optional<ConfigurationNote> note = {};
 };
+
+// Returns the text that this release passes to a setter.
+std::string_view text_as_read(std::string_view value, RocketMqRelease release);
 
 // Reads a line whose key the release knows.
 LineReading read_configuration_line(const PropertyLine& line, RocketMqRelease release);

@@ -7,9 +7,14 @@ namespace drydock {
 
 namespace {
 
+bool flush_excludes_pool(const Settings& settings) {
+  return settings.is("flushDiskType", "SYNC_FLUSH") &&
+         has_rule(settings.release(), ReleaseRule::pool_needs_async_flush);
+}
+
 // S 1.1: a slave outside controller mode has no pool.
 bool has_pool(const Settings& settings) {
-  return settings.is("transientStorePoolEnable", "true") &&
+  return settings.is("transientStorePoolEnable", "true") && !flush_excludes_pool(settings) &&
          (settings.is("enableControllerMode", "true") || !settings.is("brokerRole", "SLAVE"));
 }
 
@@ -66,7 +71,11 @@ void add_sync_flush(const Settings& settings, PromiseList& list) {
            "If a flush takes longer than " + ms(settings, "syncFlushTimeout") +
                ", the send gets FLUSH_DISK_TIMEOUT. The message may still be stored, so a retry "
                "can store it twice.");
-  if (has_pool(settings)) {
+  if (has_pool(settings) && has_rule(settings.release(), ReleaseRule::group_commit_tries_twice)) {
+    list.add({"flushDiskType", "transientStorePoolEnable"},
+             "With the transient store pool, most sends get FLUSH_DISK_TIMEOUT at once, because "
+             "this release does not wait for the next commit.");
+  } else if (has_pool(settings)) {
     list.add({"flushDiskType", "transientStorePoolEnable", "commitIntervalCommitLog"},
              "The transient store pool is just as safe, but a send waits up to " +
                  ms(settings, "commitIntervalCommitLog") +
@@ -92,7 +101,11 @@ bool is_changed(const Settings& settings, std::string_view key) {
 void add_pool_keys_without_effect(const Settings& settings, PromiseList& list) {
   const bool pool = has_pool(settings);
   const bool enabled = settings.is("transientStorePoolEnable", "true");
-  if (enabled && !pool) {
+  if (enabled && flush_excludes_pool(settings)) {
+    list.add(
+        {"transientStorePoolEnable", "flushDiskType"},
+        "This release has no transient store pool with SYNC_FLUSH, so enabling it has no effect.");
+  } else if (enabled && !pool) {
     list.add({"transientStorePoolEnable", "brokerRole"},
              "A slave has no transient store pool, so enabling it has no effect.");
   }

@@ -99,7 +99,10 @@ Task<Result<GetResult>> MessageReader::get(Worker& worker, GetRequest request) {
   const auto answer = range_answer(result.min, result.max, request.offset);
   if (answer) {
     result.status = answer->status;
-    result.next = corrected(answer->next, request.offset);
+    const bool rewinds = answer->status == GetStatus::offset_overflow_badly &&
+                         result.min == QueueOffset() &&
+                         configuration_.behaviour.has(ReleaseRule::overflow_returns_to_start);
+    result.next = corrected(rewinds ? result.min : answer->next, request.offset);
     co_return std::move(result);
   }
   // That many units are scanned at most, matched or not.

@@ -80,11 +80,7 @@ class MessageReader {
   // Where the message lies in the log; none if there is no such message.
   Task<Result<std::optional<PhysicalOffset>>> place_of(Worker& worker, std::string_view topic,
                                                        std::int32_t queue_id, QueueOffset offset);
-  bool in_memory(PhysicalOffset at) const {
-    // RocketMQ lowers the ratio by 10 percentage points on a slave.
-    const std::int32_t less = configuration_.replica ? 10 : 0;
-    return within(at, configuration_.access_message_in_memory_max_ratio - less);
-  }
+  bool in_memory(PhysicalOffset at) const { return within(at, configuration_.in_memory_ratio()); }
   bool is_hot(PhysicalOffset at) const {
     return within(at, configuration_.access_message_in_memory_hot_ratio);
   }

@@ -156,7 +156,16 @@ struct StoreConfiguration {
   SeededBugs bugs;
 
   // A slave's log takes its master's bytes through the map, so it has no use for a pool.
-  bool has_transient_pool() const { return transient_store_pool_enable && !replica; }
+  bool has_transient_pool() const { return has_pool_as_master() && !replica; }
+  bool has_pool_as_master() const {
+    return transient_store_pool_enable && (flush_disk_type == FlushDiskType::async_flush ||
+                                           !behaviour.has(ReleaseRule::pool_needs_async_flush));
+  }
+  // Returns the effective accessMessageInMemoryMaxRatio.
+  std::int32_t in_memory_ratio() const {
+    const bool lowers = replica && behaviour.has(ReleaseRule::slave_lowers_memory_ratio);
+    return access_message_in_memory_max_ratio - (lowers ? 10 : 0);
+  }
   PropertyCrc property_crc() const {
     return enabled_append_prop_crc ? PropertyCrc::appended : PropertyCrc::none;
   }

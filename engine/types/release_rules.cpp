@@ -10,11 +10,23 @@ namespace {
 using enum RocketMqRelease;
 
 constexpr auto kRows = std::to_array<ReleaseRuleRow>({
+    {ReleaseRule::keeps_trailing_blanks, "keeps-trailing-blanks", v4_2_0, v5_1_4, "MixAll",
+     "Blanks after a name, an address or a path are part of it. With blanks after its value, "
+     "`flushDiskType` or `brokerRole` keeps its default (apache/rocketmq#7659)."},
+    {ReleaseRule::rejects_empty_name_servers, "rejects-empty-name-servers", v4_2_0, v5_0_0,
+     "BrokerStartup", "An empty `namesrvAddr` prevents the start."},
+    {ReleaseRule::overwrites_ha_port, "overwrites-ha-port", v4_2_0, v5_1_0, "BrokerStartup",
+     "A master listens for slaves on `listenPort` + 1, whatever `haListenPort` says."},
+    {ReleaseRule::pool_needs_async_flush, "pool-needs-async-flush", v4_2_0, v4_9_8,
+     "MessageStoreConfig", "`transientStorePoolEnable` has no effect with SYNC_FLUSH."},
+    {ReleaseRule::slave_lowers_memory_ratio, "slave-lowers-memory-ratio", v5_1_0, v5_3_3,
+     "BrokerStartup", "A slave subtracts 10 from `accessMessageInMemoryMaxRatio`."},
     {ReleaseRule::put_blocks_send_thread, "put-blocks-send-thread", v4_2_0, v4_6_1, "CommitLog",
      "A send holds its thread while it waits for the flush, and then for the slave. With the "
      "default of one thread, other sends get SYSTEM_BUSY meanwhile."},
     {ReleaseRule::group_commit_tries_twice, "group-commit-tries-twice", v4_2_0, v5_1_4, "CommitLog",
-     "SYNC_FLUSH makes two attempts without a pause. With the transient pool, most sends therefore "
+     "SYNC_FLUSH makes two attempts without a pause. With the transient pool of 5.x, most sends "
+     "therefore "
      "get FLUSH_DISK_TIMEOUT at once."},
     {ReleaseRule::second_flush_not_checked, "second-flush-not-checked", v4_2_0, v4_7_1, "CommitLog",
      "A send that needs the second attempt, as the first one in a new file does, gets "
@@ -44,6 +56,10 @@ constexpr auto kRows = std::to_array<ReleaseRuleRow>({
     {ReleaseRule::keeps_expired_minimum, "keeps-expired-minimum", v4_2_0, v4_9_8, "ConsumeQueue",
      "A queue whose messages have all expired keeps its old minimum offset, and filler entries can "
      "lower it."},
+    {ReleaseRule::overflow_returns_to_start, "overflow-returns-to-start", v4_2_0, v4_9_3,
+     "DefaultMessageStore",
+     "A consumer offset beyond the end of a queue that still begins at 0 moves to 0. After a lost "
+     "tail, the group consumes the whole queue again (apache/rocketmq#4215)."},
     {ReleaseRule::checkpoint_follows_queue_flush, "checkpoint-follows-queue-flush", v4_2_0, v4_9_8,
      "DefaultMessageStore",
      "The checkpoint is written only after a flush of all queues or of a full index file, and not "
@@ -59,7 +75,7 @@ constexpr auto kRows = std::to_array<ReleaseRuleRow>({
      "that offset has reached the miscounted end of the log."},
     {ReleaseRule::empty_file_prevents_start, "empty-file-prevents-start", v4_5_0, v5_1_2,
      "MappedFileQueue",
-     "An empty last file in the CommitLog or in a ConsumeQueue prevents the start."},
+     "An empty last file in the CommitLog or in a ConsumeQueue prevents the start.", v4_9_2},
     {ReleaseRule::unused_queue_file_prevents_start, "unused-queue-file-prevents-start", v5_0_0,
      v5_4_0, "ConsumeQueue",
      "The start fails if recovery leaves the last file of a ConsumeQueue without entries, unless "
@@ -103,9 +119,13 @@ constexpr auto kRows = std::to_array<ReleaseRuleRow>({
      "ScheduleMessageService",
      "A new DLedger leader ignores the delay offsets that it has copied, so it delivers delayed "
      "messages again."},
-    {ReleaseRule::stop_skips_delay_offsets, "stop-skips-delay-offsets", v4_2_0, v4_9_8,
-     "BrokerController",
+    {ReleaseRule::stop_skips_delay_offsets, "stop-skips-delay-offsets", v4_2_0, v4_9_2,
+     "ScheduleMessageService",
      "A clean shutdown does not save the delay offsets, so up to 10 s of deliveries are repeated."},
+    {ReleaseRule::refused_put_skips_delayed, "refused-put-skips-delayed", v5_0_0, v5_3_2,
+     "ScheduleMessageService",
+     "A due delayed message or retry is dropped if the store refuses it, as on a full disk. Each "
+     "level drops up to ten a second (apache/rocketmq#9249)."},
     {ReleaseRule::sync_master_awaits_one_slave, "sync-master-awaits-one-slave", v4_2_0, v4_9_8,
      "HAService",
      "A SYNC_MASTER waits for one slave. If none is connected, or all are `haSlaveFallbehindMax` "
@@ -230,7 +250,7 @@ std::span<const ReleaseRuleRow> release_rules() { return release_table::kRows; }
 
 bool has_rule(RocketMqRelease release, ReleaseRule rule) {
   const ReleaseRuleRow& row = release_rules()[static_cast<std::size_t>(rule)];
-  return row.first <= release && release <= row.last;
+  return row.first <= release && release <= row.last && release != row.except;
 }
 
 }  // namespace drydock

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -12,6 +13,12 @@ namespace drydock {
 
 // release_rules.cpp defines each rule and names the releases that have it.
 enum class ReleaseRule : std::uint8_t {
+  // Reading broker.conf
+  keeps_trailing_blanks,
+  rejects_empty_name_servers,
+  overwrites_ha_port,
+  pool_needs_async_flush,
+  slave_lowers_memory_ratio,
   // Sends and flushes
   put_blocks_send_thread,
   group_commit_tries_twice,
@@ -26,6 +33,7 @@ enum class ReleaseRule : std::uint8_t {
   log_path_ignores_root,
   watches_disk_separately,
   keeps_expired_minimum,
+  overflow_returns_to_start,
   checkpoint_follows_queue_flush,
   replica_checkpoint_stays,
   checkpoint_has_offset,
@@ -45,6 +53,7 @@ enum class ReleaseRule : std::uint8_t {
   delay_offset_not_corrected,
   promotion_keeps_delay_offsets,
   stop_skips_delay_offsets,
+  refused_put_skips_delayed,
   // Masters and slaves
   sync_master_awaits_one_slave,
   copy_wait_uses_flush_timeout,
@@ -92,8 +101,9 @@ struct ReleaseRuleRow {
   std::string_view name;
   RocketMqRelease first;
   RocketMqRelease last;
-  std::string_view source;  // The class in RocketMQ.
-  std::string_view text;    // Markdown.
+  std::string_view source;                               // The class in RocketMQ.
+  std::string_view text;                                 // Markdown.
+  std::optional<RocketMqRelease> except = std::nullopt;  // A release in between that lacks it.
 };
 
 std::span<const ReleaseRuleRow> release_rules();

@@ -64,6 +64,11 @@ std::string PopChecker::error() const {
 std::optional<PopReport> PopChecker::check(const History& history, const FinalStore& store) const {
   if (groups_.empty()) return std::nullopt;
   PopReport report = counts_;
+  std::set<std::int32_t> still_reviving;  // These broker groups will repeat a failed revival.
+  for (const DeferredRecord& record : store.deferred) {
+    if (record.revival_overdue_ms && *record.revival_overdue_ms <= kOverdueMs)
+      still_reviving.insert(record.group);
+  }
   for (const auto& [consumer, group] : groups_) {
     const std::int64_t patience_ns = group.invisible_ns + Duration::ms(kOverdueMs).count_ns();
     std::set<std::uint64_t> counted;
@@ -80,7 +85,8 @@ std::optional<PopReport> PopChecker::check(const History& history, const FinalSt
       // The consumer may have ended before the send.
       const std::int64_t before_send_ns =
           std::max<std::int64_t>(send->invoked_ns - source.empty_since_ns.value_or(0), 0);
-      ++(source.empty_for_ns - before_send_ns > patience_ns ? report.lost : report.waiting);
+      const bool overdue = source.empty_for_ns - before_send_ns > patience_ns;
+      ++(overdue && !still_reviving.contains(copy.group) ? report.lost : report.waiting);
     }
   }
   return report;

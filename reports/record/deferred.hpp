@@ -32,6 +32,9 @@ struct DeferredRecord {
   std::int32_t reconsume_times = 0;
   std::int64_t age_ms = 0;                      // By the broker's clock, when the log was read.
   std::vector<std::int64_t> ended_halves = {};  // The queue offsets that an op names.
+  // For the checkpoint of a pop whose revival has failed, the time since the next attempt was due.
+  // It is negative while the broker is still waiting.
+  std::optional<std::int64_t> revival_overdue_ms = std::nullopt;
 };
 
 // Except for the first three, the figures count each message once per consumer group.

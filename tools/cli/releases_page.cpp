@@ -66,8 +66,9 @@ int list_releases() {
       "\n## Rules\n\nA hardened behaviour switch takes precedence over a rule.\n\n| rule | "
       "releases | behaviour | class |\n|---|---|---|---|\n");
   for (const ReleaseRuleRow& rule : release_rules()) {
-    fmt::print("| `{}` | {} | {} | `{}` |\n", rule.name, release_range(rule.first, rule.last),
-               rule.text, rule.source);
+    fmt::print("| `{}` | {}{} | {} | `{}` |\n", rule.name, release_range(rule.first, rule.last),
+               rule.except ? fmt::format(", except {}", version_of(*rule.except)) : "", rule.text,
+               rule.source);
   }
   print_release_defaults();
   return 0;

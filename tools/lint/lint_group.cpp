@@ -124,12 +124,13 @@ void check_copies(const LintedBroker& master, std::int64_t given, LintProblems& 
 
 }  // namespace
 
-void check_broker_groups(const scenarios::UserConfigurations& files, RocketMqRelease release,
+void check_broker_groups(scenarios::UserConfigurations files, RocketMqRelease release,
                          LintProblems& problems) {
   if (files.size() < 2) return;
+  for (scenarios::UserConfiguration& file : files) file.release = release;
   std::deque<ConfigurationResult> parsed;
   std::vector<LintedBroker> brokers;
-  for (const auto& [name, members] : scenarios::brokers_by_name(files, release)) {
+  for (const auto& [name, members] : scenarios::brokers_by_name(files)) {
     const std::size_t group_start = brokers.size();
     for (const scenarios::GroupMember& member : members) {
       parsed.push_back(parse_broker_configuration(files[member.index].text, defaults_of(release)));

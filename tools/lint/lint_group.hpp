@@ -17,7 +17,7 @@ struct LintProblems {
 // Groups the files by brokerName, as a name server does, and adds the problems of each group: a
 // slave without a master, duplicate ids, different cluster names and too few slaves. Any number of
 // groups is fine. Names and ids that are placeholders are not compared.
-void check_broker_groups(const scenarios::UserConfigurations& files, RocketMqRelease release,
+void check_broker_groups(scenarios::UserConfigurations files, RocketMqRelease release,
                          LintProblems& problems);
 
 }  // namespace drydock::cli

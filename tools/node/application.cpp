@@ -45,6 +45,10 @@ BrokerConfiguration read_for_rocketmq(const NodeConf& conf, const NodeVolume& vo
       refuse("a fenced broker must be a master", "remove " + key);
   }
   BrokerConfiguration broker = parse_broker_configuration(text).configuration;
+  // The application's release is not known, so SYNC_FLUSH counts only if the oldest one reads it
+  // too.
+  broker.store.flush_disk_type = parse_broker_configuration(text, defaults_of(RocketMqRelease()))
+                                     .configuration.store.flush_disk_type;
   if (volume.listen.port != 0 && broker.listen_port != volume.listen.port) {
     refuse("the broker's port differs from that of listen",
            fmt::format("set listenPort={}", volume.listen.port));

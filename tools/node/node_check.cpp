@@ -100,9 +100,9 @@ void warn_about_application(const NodeConf& conf, const NodeVolume& volume) {
     warn_about(volume,
                "warning: brokerIP1 is not the address of listen; check that it leads to this node");
   if (broker.store.flush_disk_type != FlushDiskType::sync_flush)
-    warn_about(
-        volume,
-        "warning: a takeover loses unflushed messages; set flushDiskType=SYNC_FLUSH in " + file);
+    warn_about(volume,
+               "warning: a takeover loses unflushed messages; set flushDiskType=SYNC_FLUSH in " +
+                   file + ", with nothing after it on the line");
 }
 
 }  // namespace

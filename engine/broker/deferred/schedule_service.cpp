@@ -91,32 +91,38 @@ Task<void> ScheduleService::deliver_due(Level& level) {
       const std::int64_t now_ms = context_.clock.wall_now().count_ms();
       const bool due = unit.tags_code <= now_ms || unit.tags_code > now_ms + delay_ms;
       if (!due) co_return;
-      const bool put = co_await deliver_one(level, unit.physical);
-      if (!put) co_return;
+      const Delivery delivery = co_await deliver_one(level, unit.physical);
+      if (delivery == Delivery::postponed) co_return;
       next = next + 1;
       note(level.number, next);
+      if (delivery == Delivery::dropped) co_return;
     }
   }
 }
 
-Task<bool> ScheduleService::deliver_one(Level& level, PhysicalOffset at) {
+Task<ScheduleService::Delivery> ScheduleService::deliver_one(Level& level, PhysicalOffset at) {
   if (level.unsafe) {
     const bool safe = co_await wait_for_safety(level);
-    co_return safe;
+    co_return safe ? Delivery::done : Delivery::postponed;
   }
   Result<std::optional<StoredMessage>> read = co_await store_.stored_at(level.worker, at);
-  if (!read) co_return false;
-  if (!read->has_value()) co_return true;  // The log has lost it.
+  if (!read) co_return Delivery::postponed;
+  if (!read->has_value()) co_return Delivery::done;  // The log has lost it.
   const StoredMessage& stored = **read;
   const std::optional<RealPlace> place = real_place_of(stored.properties());
-  if (!place || place->topic == kHalfTopic) co_return true;
+  if (!place || place->topic == kHalfTopic) co_return Delivery::done;
   IncomingMessage message =
       copy_of(stored, place->topic, place->queue_id, stored.share(stored.view.properties));
   const PutResult result = co_await store_.append(level.worker, std::move(message));
-  if (result.status != PutStatus::put_ok) co_return false;
+  if (result.status != PutStatus::put_ok) {
+    const Behaviour& behaviour = store_.configuration().behaviour;
+    const bool drops = running_ && behaviour.has(ReleaseRule::refused_put_skips_delayed) &&
+                       behaviour.faithful(BehaviourSwitch::internal_writes_not_awaited);
+    co_return drops ? Delivery::dropped : Delivery::postponed;
+  }
   level.unsafe = result;
   const bool safe = co_await wait_for_safety(level);
-  co_return safe;
+  co_return safe ? Delivery::done : Delivery::postponed;
 }
 
 Task<bool> ScheduleService::wait_for_safety(Level& level) {

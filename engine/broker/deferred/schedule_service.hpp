@@ -58,8 +58,12 @@ class ScheduleService {
   void wake(std::int32_t level);
   Task<void> deliver(Level& level);
   Task<void> deliver_due(Level& level);
-  // False: it can't be put now, or is stored and not safe yet: the next call goes on waiting.
-  Task<bool> deliver_one(Level& level, PhysicalOffset at);
+  enum class Delivery : std::uint8_t {
+    done,
+    postponed,  // The put was refused, or is not safe yet. The next look resumes with this message.
+    dropped,    // The put was refused, and this release resumes after the message.
+  };
+  Task<Delivery> deliver_one(Level& level, PhysicalOffset at);
   Task<bool> wait_for_safety(Level& level);
 
   Context& context_;

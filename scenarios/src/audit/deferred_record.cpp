@@ -48,6 +48,24 @@ std::vector<std::int64_t> offsets_in_op(std::span<const std::byte> body) {
   return offsets;
 }
 
+// After a failed revival, PopReviveService.rePutCK stores the checkpoint again with a longer
+// invisible time. Its JSON has the number of failures as "rp", and that time and the pop's as "it"
+// and "pt".
+std::optional<std::int64_t> revival_overdue_ms(std::span<const std::byte> body,
+                                               std::int64_t now_ms) {
+  const std::string_view text(reinterpret_cast<const char*>(body.data()), body.size());
+  if (!text.contains(R"("rp":)")) return std::nullopt;
+  constexpr std::int64_t kTimeMaxMs = std::int64_t{1} << 60;
+  for (const std::string_view name : {R"("pt":)", R"("it":)"}) {
+    if (!text.contains(name)) return std::nullopt;
+    const std::string_view digits = text.substr(text.find(name) + name.size());
+    std::int64_t time_ms = 0;
+    std::from_chars(digits.data(), digits.data() + digits.size(), time_ms);
+    now_ms -= std::clamp<std::int64_t>(time_ms, 0, kTimeMaxMs);
+  }
+  return now_ms;
+}
+
 }  // namespace
 
 std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& record,
@@ -63,6 +81,8 @@ std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& r
                                    .reconsume_times = record.reconsume_times,
                                    .age_ms = now_ms - std::max<std::int64_t>(record.store_ms, 0)};
   if (record.topic == kOpHalfTopic) deferred.ended_halves = offsets_in_op(record.body);
+  if (kind == DeferredKind::op)
+    deferred.revival_overdue_ms = revival_overdue_ms(record.body, now_ms);
   return deferred;
 }
 

@@ -175,6 +175,7 @@ bool is_key_of(const HaMode& mode, std::string_view key) {
 ClusterSpec spec_of(ClusterInput input, Settings settings) {
   ClusterSpec cluster{std::move(input), std::move(settings)};
   cluster.release = release_for(cluster.value(kReleaseName)).value_or(kDefaultRelease);
+  for (UserConfiguration& file : cluster.conf) file.release = cluster.release;
   cluster.controller = take_controller_file(cluster.conf);
   for (const std::string& line : cluster.controller.warnings) add_once(cluster.warnings, line);
   cluster.replication = ha_modes().front();

@@ -8,6 +8,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/configuration_line.hpp"
 #include "engine/config/properties_file.hpp"
+#include "engine/config/redaction.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 
 namespace drydock::scenarios {
@@ -45,7 +46,12 @@ BrokerFile read_broker_file(const UserConfiguration& user, const Settings& setti
     add_once(facts.notices,
              fmt::format("No line of {} takes effect, so RocketMQ's defaults apply.", user.file));
   }
-  return {user.file, std::move(parsed.settings)};
+  BrokerFile file{user.file, std::move(parsed.settings)};
+  for (const PropertyLine& line : read_properties(user.text)) {
+    if (state_of(line.key, release) != KeyState::unknown)
+      file.written[line.key] = shown_value(line.key, line.value);
+  }
+  return file;
 }
 
 void drop_setting(BrokerFile& file, std::string_view key) {

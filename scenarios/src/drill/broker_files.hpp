@@ -1,6 +1,7 @@
 // Gives each broker of a drill the settings of the user's broker.conf that applies to it.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,8 @@ struct BrokerFile {
   // The values that take effect, as in ConfigurationResult. A role or an id that does not fit the
   // broker's place in the topology is left out.
   std::vector<Setting> settings;
+  // The last value of each key of RocketMQ, as it is written. Comments and secrets are redacted.
+  std::map<std::string, std::string> written = {};
 
   // Returns null if the file does not set the key.
   const Setting* find(std::string_view key) const;

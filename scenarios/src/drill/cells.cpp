@@ -546,6 +546,13 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   facts.title = drill.title;
   facts.scenario_file = drill.source.file;
   experiment.effective = effective_scenario(drill, expansion.files(), settings);
+  for (std::size_t i = 0; i < drill.brokers.size(); ++i) {
+    auto& written = experiment.written[drill.brokers[i].name] = expansion.files()[i].written;
+    for (const Settings& later : {drill.brokers[i].set, settings}) {
+      for (const auto& [key, value] : later)
+        written.erase(std::string(spelling_in(behaviour_in(drill).release(), key)));
+    }
+  }
   facts.scenario_digest = digest(experiment.effective);
   facts.configuration_file = names_of(users);
   facts.behaviour = behaviour_of(drill);

@@ -19,6 +19,7 @@ struct UserConfiguration {
   std::string target;  // A broker's name or a role; empty: every broker that has none of its own.
   // Processes with the same machine fail together. It is empty for a machine of the process's own.
   std::string machine = {};
+  RocketMqRelease release = kDefaultRelease;  // The one that reads it, once the cluster is known.
 };
 using UserConfigurations = std::vector<UserConfiguration>;
 // That of a broker: the one for its name, else for its role, else for all. Without any of them
@@ -50,6 +51,9 @@ struct Experiment {
   std::string effective;  // The scenario with everything folded in; see effective.hpp.
   bool evidence = false;  // What operators would have looked at is kept second by second.
   bool perturb = false;   // Events of one instant come in an order that the seed draws.
+  // For each broker's name, the values of its file as they are written, unless the drill or --set
+  // replaces them. Comments and secrets are redacted.
+  std::map<std::string, std::map<std::string, std::string>> written = {};
 };
 
 // The drill as a cell has it.

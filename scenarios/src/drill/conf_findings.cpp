@@ -82,12 +82,12 @@ bool can_affect(const UnsimulatedKey& key, const Drill& drill) {
   return true;
 }
 
-// Returns true if the key switches a feature on, no simulation reads it, and no other warning or
-// notice covers it.
+// Returns true if the key switches a feature on or off, no simulation reads it, and no other
+// warning or notice covers it.
 bool is_silently_unread(const std::string& key, const drydock::Settings& all) {
   return state_of(key, all.release()) == KeyState::accepted_without_effect &&
-         (all.is(key, "true") || all.is(key, "POP")) && !is_location_key(key) &&
-         !is_access_control_key(key) &&
+         (all.is(key, "true") || all.is(key, "false") || all.is(key, "POP")) &&
+         !is_location_key(key) && !is_access_control_key(key) &&
          std::ranges::count(unsimulated_keys(), std::string_view(key), &UnsimulatedKey::name) ==
              0 &&
          !all.is(key, drydock::Settings({}, all.release()).get(key).value);

@@ -2,7 +2,10 @@
 
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "engine/config/controller_conf.hpp"
+#include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
@@ -127,6 +130,14 @@ Json conf_json(const scenarios::UserConfiguration& file, RocketMqRelease release
     take(parse_controller_conf(file.text));
   } else {
     take(parse_broker_configuration(file.text, defaults_of(release)));
+    // Blanks after a value stay, because a run may name a release that reads them differently.
+    const std::vector<Setting> without_blanks = parse_broker_configuration(file.text).settings;
+    for (const PropertyLine& line : read_properties(file.text)) {
+      const auto read = std::ranges::find(without_blanks, line.line, &Setting::line);
+      if (read != without_blanks.end() && read->value != line.value &&
+          read->value == trimmed(line.value))
+        values[line.key] = {{"value", line.value}, {"line", line.line}};
+    }
   }
   Json entry = {{"file", file.file}};
   if (controller || !file.target.empty()) entry["role"] = controller ? "controller" : file.target;

@@ -278,6 +278,8 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
     input.lists_all_brokers = true;
   }
   doubt_shared_files(starts, input.missing);
+  if (std::ranges::any_of(starts, &ContainerStart::has_proxy))
+    scenarios::add_once(input.notices, kProxyNotSimulated);
   check_swarm_placement(processes, input);
   for (const ComposeProcess& process : processes) {
     if (!process.is_broker())

@@ -169,6 +169,14 @@ std::optional<ProcessKind> kind_by_names(const Container& container, bool mounts
   return mounts_broker_file ? std::optional(ProcessKind::broker) : std::nullopt;
 }
 
+bool is_named_as_proxy(const Container& container) {
+  const std::string names = fmt::format(
+      "{} {} {} {}", container.name, image_name_of(container.image.text).name,
+      fmt::join(container.command, " "), variable_text(container.environment, "NODE_ROLE"));
+  return container.image.text.contains("rocketmq") && names.contains("proxy") &&
+         !contains_any(names, "exporter dashboard console mqadmin");
+}
+
 // Returns the rest of the last word that has `start`.
 std::string last_flag(const std::string& flags, const std::string& start) {
   if (!flags.contains(start)) return "";
@@ -349,10 +357,12 @@ ContainerStart read_container_start(const Container& container) {
   if (named && hidden && std::ranges::count(trace.starts, *named, &TracedStart::kind) == 0)
     trace.starts.push_back(
         {.kind = *named, .variables = container.environment, .receives_sigterm = true});
-  ContainerStart result{.subject = container.place + ": the container " + container.name,
-                        .written = trace.written,
-                        .work = trace.work,
-                        .understood = understood};
+  ContainerStart result{
+      .subject = container.place + ": the container " + container.name,
+      .written = trace.written,
+      .work = trace.work,
+      .understood = understood,
+      .has_proxy = trace.starts_proxy || (trace.starts.empty() && is_named_as_proxy(container))};
   const bool unnamed = trace.starts.empty() && !trace.doubts.empty() &&
                        image_name_of(container.image.text).name == "rocketmq";
   if (unnamed)

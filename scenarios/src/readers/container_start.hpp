@@ -62,7 +62,12 @@ struct ContainerStart {
   std::set<std::string> uses;
   std::set<std::string> changes;
   bool understood = true;
+  bool has_proxy = false;  // It runs RocketMQ's proxy, alone or inside a broker.
 };
+
+inline constexpr const char* kProxyNotSimulated =
+    "Your RocketMQ proxy is not simulated: the clients here connect to the brokers. Clients of the "
+    "proxy can have other outages and losses.";
 
 // These add the names of the options and of the replaced programs that are not understood.
 void doubt_options(const Words& words, std::set<std::string>& doubts);

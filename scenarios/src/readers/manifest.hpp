@@ -35,6 +35,7 @@ struct ManifestObjects {
   std::multimap<std::string, Yaml> by_name;
   std::size_t work_left = std::size_t{64} << 20;  // In bytes; references can multiply the input.
   std::vector<MissingFact> doubts;
+  bool has_proxy = false;
 
   // An object without a namespace matches any namespace.
   Yaml find(const std::string& kind, const std::string& name, const std::string& space = "");

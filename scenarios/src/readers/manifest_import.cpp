@@ -285,6 +285,7 @@ void read_manifests(const std::vector<scenarios::Source>& files, ClusterInput& i
   add_least_durable_volume(pods, input);
   add_manifest_values(manifest, input);
   std::ranges::copy(manifest.objects.doubts, std::back_inserter(input.missing));
+  if (manifest.objects.has_proxy) input.notices.emplace_back(kProxyNotSimulated);
   if (manifest.name_servers.empty()) input.notices.emplace_back(kOtherNameServers);
   const ManifestLint lint = lint_manifest(manifest);
   add_placement_doubts(manifest, lint, input);

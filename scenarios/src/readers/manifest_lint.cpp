@@ -246,6 +246,7 @@ std::string lost_store_text(const StoreVolume& volume) {
 ManifestLint lint_manifest(const Manifest& manifest) {
   ManifestLint lint;
   for (const MissingFact& fact : manifest.objects.doubts) lint.unchecked.push_back(fact.text + ".");
+  if (manifest.objects.has_proxy) lint.unchecked.emplace_back(kProxyNotSimulated);
   for (const BrokerWorkload& workload : manifest.brokers) {
     lint_probes(workload, lint);
     lint_grace_period(workload, lint);

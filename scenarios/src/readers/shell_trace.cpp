@@ -33,6 +33,12 @@ constexpr const char* kImplicitVariables =
     "OLDPWD OPTIND OSTYPE PATH "
     "PIPESTATUS PPID PWD RANDOM SECONDS SHELL SHLVL TERM UID USER FUNCNAME _ [";
 
+bool starts_proxy(const Words& words) {
+  return words[0] == "mqproxy" || std::ranges::any_of(words, [](const std::string& word) {
+           return word == "--enable-proxy" || word.ends_with(".ProxyStartup");
+         });
+}
+
 std::optional<StartedProcess::Kind> started_kind(const Words& words) {
   using enum StartedProcess::Kind;
   if (words[0] == "mqproxy" && is_among(option_value(words, "-pm", "--proxyMode"), "local LOCAL"))
@@ -391,6 +397,7 @@ class ShellTracer {
     if (words.empty()) return doubt("a shell that reads its input");
     const std::string path = std::exchange(words[0], last_path_part(words[0]));
     const bool inline_script = options.contains('c');
+    trace_.starts_proxy = trace_.starts_proxy || starts_proxy(words);
     if (const auto kind = started_kind(words); kind && !inline_script)
       return start(*kind, words, first_process);
     if (!inline_script && !((shell || path.contains('/')) && file(path)))

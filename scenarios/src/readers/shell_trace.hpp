@@ -31,6 +31,7 @@ struct ShellTrace {
   std::set<std::string> read;    // The paths of the mounted files that were used.
   std::set<std::string> doubts;  // What was not understood, such as "the command perl".
   bool moves_files = false;      // True if such a command can remove or redirect the store.
+  bool starts_proxy = false;
   std::size_t work = 0;
 };
 

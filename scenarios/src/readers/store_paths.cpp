@@ -3,8 +3,9 @@
 
 namespace drydock::readers {
 
-StorePaths store_paths_of(const scenarios::UserConfiguration& file, RocketMqRelease release) {
-  const bool dledger = parsed_with(file, {}, release).ha.dledger.enabled;
+StorePaths store_paths_of(scenarios::UserConfiguration file, RocketMqRelease release) {
+  file.release = release;
+  const bool dledger = parsed_with(file, {}).ha.dledger.enabled;
   StorePaths paths{value_of(file, "storePathRootDir"),
                    value_of(file, dledger ? "storePathDLedgerCommitLog" : "storePathCommitLog")};
   if (paths.root.empty()) paths.root = "~/store";

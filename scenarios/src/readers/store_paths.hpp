@@ -12,7 +12,7 @@ struct StorePaths {
   std::string root;  // It has the topics, the consumer offsets and the queues.
   std::string log;   // The directories of the CommitLog, separated by commas.
 };
-StorePaths store_paths_of(const scenarios::UserConfiguration& file, RocketMqRelease release);
+StorePaths store_paths_of(scenarios::UserConfiguration file, RocketMqRelease release);
 
 // Returns true if the file moves the store, but the release leaves the CommitLog in the home
 // directory.

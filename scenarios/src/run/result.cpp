@@ -411,7 +411,7 @@ std::optional<reports::LossWindows> loss_windows(const Cluster& cluster,
     promises.push_back(
         {.sync_flush = own.dledger ? own.behaviour.hardened(BehaviourSwitch::raft_acks_before_sync)
                                    : own.flush_disk_type == FlushDiskType::sync_flush,
-         .transient_pool = own.transient_store_pool_enable,
+         .transient_pool = own.has_pool_as_master(),
          .waits_for_every_slave = copies > 1 && copies > slaves_of(drill, broker->group),
          .on_shared_disk = !broker->volume.empty(),
          .elected = broker->configuration->ha.controller_mode,

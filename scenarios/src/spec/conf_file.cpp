@@ -12,9 +12,10 @@
 namespace drydock::scenarios {
 
 BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings,
-                                RocketMqRelease release) {
+                                std::optional<RocketMqRelease> release) {
   BrokerConfiguration configuration =
-      parse_broker_configuration(file.text, defaults_of(release)).configuration;
+      parse_broker_configuration(file.text, defaults_of(release.value_or(file.release)))
+          .configuration;
   std::vector<ConfigurationNote> notes;
   for (const auto& [key, value] : settings)
     set_broker_property(configuration, key, value, 0, notes);
@@ -24,17 +25,20 @@ BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& s
 std::string value_of(const UserConfiguration& file, std::string_view key) {
   std::string value;
   for (const PropertyLine& line : read_properties(file.text)) {
-    if (line.key == key) value = trimmed(line.value);
+    if (line.key == key) value = text_as_read(line.value, file.release);
   }
   return value;
 }
 
 bool sets_key(const UserConfiguration& file, const char* key) {
-  return std::ranges::count(parse_broker_configuration(file.text).settings, key, &Setting::key) > 0;
+  return std::ranges::count(
+             parse_broker_configuration(file.text, defaults_of(file.release)).settings, key,
+             &Setting::key) > 0;
 }
 
 std::string misread_line(const UserConfiguration& file, std::string_view key) {
-  for (const ConfigurationNote& note : parse_broker_configuration(file.text).notes) {
+  for (const ConfigurationNote& note :
+       parse_broker_configuration(file.text, defaults_of(file.release)).notes) {
     using enum ConfigurationNote::Severity;
     const bool mistake = note.severity == ignored || note.severity == no_start;
     if (mistake && (note.key == key || note.key.empty()))

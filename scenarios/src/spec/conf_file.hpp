@@ -1,6 +1,7 @@
 // Looks into one broker.conf before the drill exists. make_experiment reports invalid values later.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -9,9 +10,10 @@
 
 namespace drydock::scenarios {
 
-// Returns the file's configuration with `settings` applied on top.
+// Returns the file's configuration with `settings` applied on top. All these functions read the
+// file as its release does, unless `release` names another.
 BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings,
-                                RocketMqRelease release = kDefaultRelease);
+                                std::optional<RocketMqRelease> release = std::nullopt);
 
 // Returns the text of the key's last line, or an empty string.
 std::string value_of(const UserConfiguration& file, std::string_view key);

@@ -26,6 +26,11 @@ void refuse_missing_mode(const UserConfiguration& file, const Settings& settings
   }
 }
 
+// Files form the groups that their author means, even if the release lacks their mode.
+HaConfiguration mode_meant_by(const UserConfiguration& file, const Settings& settings) {
+  return parsed_with(file, settings, kDefaultRelease).ha;
+}
+
 bool is_slave_file(const UserConfiguration& file) {
   if (file.target.empty()) return parsed_with(file, {}).ha.role == BrokerRole::slave;
   if (file.target == "master" || file.target == "slave") return file.target == "slave";
@@ -69,7 +74,7 @@ void refuse_failed_slave(const UserConfiguration& master) {
   if (const std::string cause = misread_line(master, ""); !cause.empty()) throw InputError(cause);
   std::string role = value_of(master, "brokerRole");
   std::ranges::transform(role, role.begin(), [](unsigned char c) { return std::tolower(c); });
-  const std::string id = value_of(master, "brokerId");
+  const std::string id(trimmed(value_of(master, "brokerId")));
   const bool has_slave_id = !id.empty() && id != "0" && !has_placeholder(id);
   if (!role.contains("slave") && (!has_slave_id || sets_key(master, "brokerRole"))) return;
   refuse_grouping(
@@ -171,7 +176,7 @@ std::vector<GroupFiles> group_elected(UserConfigurations files, const Settings& 
   });
   std::vector<GroupFiles> groups;
   for (const UserConfiguration& file : files) {
-    const HaConfiguration ha = parsed_with(file, settings).ha;
+    const HaConfiguration ha = mode_meant_by(file, settings);
     if (!(dledger ? ha.dledger.enabled : ha.controller_mode)) {
       throw InputError(
           fmt::format("{}: other files have {}=true; set it here "
@@ -189,9 +194,8 @@ std::vector<GroupFiles> group_elected(UserConfigurations files, const Settings& 
   return groups;
 }
 
-GroupMember group_member_of(const UserConfiguration& file, std::size_t index,
-                            RocketMqRelease release) {
-  const BrokerConfiguration broker = parsed_with(file, {}, release);
+GroupMember group_member_of(const UserConfiguration& file, std::size_t index) {
+  const BrokerConfiguration broker = parsed_with(file, {});
   const auto is_unknown = [&file](const char* key) {
     return !value_of(file, key).empty() && !sets_key(file, key);
   };
@@ -210,17 +214,17 @@ GroupMember group_member_of(const UserConfiguration& file, std::size_t index,
 
 }  // namespace
 
-BrokersByName brokers_by_name(const UserConfigurations& files, RocketMqRelease release) {
+BrokersByName brokers_by_name(const UserConfigurations& files) {
   BrokersByName groups;
   for (std::size_t i = 0; i < files.size(); ++i)
-    groups[broker_name_in(files[i])].push_back(group_member_of(files[i], i, release));
+    groups[broker_name_in(files[i])].push_back(group_member_of(files[i], i));
   return groups;
 }
 
 std::vector<GroupFiles> group_files(const UserConfigurations& files, const Settings& settings) {
   for (const UserConfiguration& file : files) refuse_missing_mode(file, settings);
   for (const UserConfiguration& file : files) {
-    const HaConfiguration ha = parsed_with(file, settings).ha;
+    const HaConfiguration ha = mode_meant_by(file, settings);
     if (ha.is_elected()) return group_elected(files, settings, ha.dledger.enabled);
   }
   UserConfigurations masters;

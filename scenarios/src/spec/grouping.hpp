@@ -20,8 +20,7 @@ struct GroupMember {
 // Returns the members by their brokerName, in the order of their files, and refuses nothing. The
 // name is empty for brokers that use their host's name.
 using BrokersByName = std::map<std::string, std::vector<GroupMember>>;
-BrokersByName brokers_by_name(const UserConfigurations& files,
-                              RocketMqRelease release = kDefaultRelease);
+BrokersByName brokers_by_name(const UserConfigurations& files);
 
 struct GroupFiles {
   // The group's name in a drill: its brokerName, or else the name of the master's file. Characters

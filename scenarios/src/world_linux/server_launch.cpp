@@ -11,6 +11,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
+#include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
@@ -75,6 +76,7 @@ ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
   const nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
   ConfValues values = scenario.value("conf", nlohmann::json::object()).value(broker, ConfValues());
   for (const auto& [key, value] : cell.settings) values[key] = value;
+  for (auto& [key, value] : values) value = std::string(trimmed(value));
   for (const OldSpelling& key : old_spellings()) {
     if (auto entry = values.extract(std::string(key.name)))
       values[std::string(spelling_in(cell.brokers.front().release(), key.name))] = entry.mapped();
@@ -90,6 +92,30 @@ std::string properties_text(const ConfValues& values) {
   std::string text;
   for (const auto& [key, value] : values) {
     if (!value.empty()) text += fmt::format("{}={}\n", key, escaped_property(value));
+  }
+  return text;
+}
+
+// Returns the lines of the user's file in the user's own spelling, so that RocketMQ decides what
+// they mean. A line is left out if the cell, the topology or an operator gives its key another
+// value.
+std::string lines_as_written(const Experiment& experiment, const Cell& cell,
+                             const std::string& broker, const BrokerConfiguration& configuration) {
+  const auto found = experiment.written.find(broker);
+  if (found == experiment.written.end()) return "";
+  ConfValues written = found->second;
+  const RocketMqRelease release = configuration.release();
+  for (const auto& [key, value] : cell.settings)
+    written.erase(std::string(spelling_in(release, key)));
+  const ConfValues decided = values_from_cluster(configuration);
+  std::string text;
+  for (const auto& [key, value] : written) {
+    if (!is_safe_for_rocketmq(key, value) || has_placeholder(value)) continue;
+    const std::string line =
+        fmt::format("{}={}{}\n", key, value.starts_with(' ') ? "\\" : "", escaped_property(value));
+    ConfValues meant =
+        values_from_cluster(parse_broker_configuration(line, defaults_of(release)).configuration);
+    if (!decided.contains(key) || decided.at(key) == meant[key]) text += line;
   }
   return text;
 }
@@ -197,7 +223,8 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
   }
   values["haListenPort"] = fmt::to_string(configuration.ha_port());
   values["brokerIP1"] = values["brokerIP2"] = address_text(host.address);
-  return properties_text(values);
+  // The last line of a key counts.
+  return properties_text(values) + lines_as_written(experiment, cell, broker, configuration);
 }
 
 // The values are applied as the cell applied them, without the fallbacks for a user's file.

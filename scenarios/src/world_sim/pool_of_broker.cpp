@@ -53,7 +53,7 @@ std::int64_t largest_pool(const Experiment& experiment, std::size_t broker) {
 std::int64_t pool_bytes_of(const BrokerConfiguration& configuration) {
   const StoreConfiguration& store = configuration.store;
   const bool slave = configuration.ha.role == BrokerRole::slave;
-  if (!store.transient_store_pool_enable || slave) return 0;
+  if (!store.has_pool_as_master() || slave) return 0;
   return store.transient_store_pool_size * store.mapped_file_size_commit_log;
 }
 

@@ -29,7 +29,7 @@ Duration commit_time_of(const Cell& cell) {
   Duration longest;
   for (const BrokerConfiguration& broker : cell.brokers) {
     const StoreConfiguration& store = broker.store;
-    if (!store.transient_store_pool_enable) continue;
+    if (!store.has_pool_as_master()) continue;
     longest = std::max(longest, store.commit_commit_log_thorough_interval +
                                     store.commit_interval_commit_log * 2 + Duration::s(1));
   }

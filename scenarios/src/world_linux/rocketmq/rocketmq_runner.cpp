@@ -97,7 +97,7 @@ class RocketMqPrograms {
     if (run.failover) run.failover->exclusions.clear();
     for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
     const bool pool = std::ranges::any_of(servers_.cell.brokers, [](const auto& broker) {
-      return broker.store.transient_store_pool_enable;
+      return broker.store.has_pool_as_master();
     });
     for (reports::LostMessage& message : run.loss.lost) {
       message.behind_last_flush = false;
