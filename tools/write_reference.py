@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the generated pages of docs/reference from the program, the schema and the catalogue."""
+"""Writes the generated pages of docs/reference from the program, the schema and the data of the jobs."""
 
 import argparse
 import json
@@ -8,7 +8,9 @@ import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
+from defects_page import defects_page
 from schema_page import keys_page, table
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -38,9 +40,13 @@ CONDITIONS = {
 }
 
 
+def job_file(name: str) -> dict[str, Any]:
+    text = (ROOT / "scenarios/jobs" / name).read_text(encoding="utf-8")
+    return dict(json.loads(re.sub(r"(?m)^\s*//.*", "", text)))
+
+
 def catalogue_page() -> str:
-    text = (ROOT / "scenarios/jobs/catalogue.json").read_text(encoding="utf-8")
-    tiers = json.loads(re.sub(r"(?m)^\s*//.*", "", text))
+    tiers = job_file("catalogue.json")
     page = "# Entries of the catalogue\n\n`--faults` takes these names. See [the catalogue](catalogue.md).\n"
     for tier, title in (("basic", "Basic faults"), ("single", "Other faults"), ("window", "Loss windows")):
         page += f"\n## {title}\n\n" + table(("name", "what happens", "needs a cluster with", "faults"), (
@@ -107,6 +113,7 @@ def generated_pages(program: str) -> dict[Path, str]:
         "fencing-steps": "# Steps of a takeover\n\nThe last four columns give the next step for each result."
                          " See [fencing](fencing.md).\n\n" + drydock("list", "fencing"),
         "monitor-list": monitors_page(drydock),
+        "rocketmq-defects": defects_page(job_file("defects.json")),
         "scenario-keys": keys_page(json.loads((ROOT / "scenarios/schema.json").read_text(encoding="utf-8"))),
     }
     return {FOLDER / f"{name}.md": MARK + text for name, text in pages.items()}

@@ -268,6 +268,22 @@ void check_tiered(ConfigurationResult& result) {
   }
 }
 
+// Turns off the switches that RocketMQ turns off after it has read the file.
+void apply_overrides_of_start(ConfigurationResult& result) {
+  const Settings settings(result.settings, result.configuration.release());
+  const auto turn_off = [&](const char* key, const char* why) {
+    if (!settings.is(key, "true")) return;
+    Notes(settings.get(key).line, key, result.notes).add(Severity::warning, why, "remove the line");
+    std::erase_if(result.settings, [key](const Setting& setting) { return setting.key == key; });
+    if (const HonouredKey* const honoured = find_honoured(key))
+      honoured->set(result.configuration, "false");
+  };
+  turn_off("inBrokerContainer", "RocketMQ sets this key itself");
+  if (settings.is("writeWithoutMmap", "true"))
+    turn_off("transientStorePoolEnable",
+             "RocketMQ has no transient pool with writeWithoutMmap=true");
+}
+
 // Adds the combinations with which a RocketMQ broker does not start.
 void check_start(ConfigurationResult& result) {
   const Settings settings(result.settings, result.configuration.release());
@@ -326,7 +342,7 @@ void check_start(ConfigurationResult& result) {
              "use a directory of its own");
   }
   const bool id_is_unfilled = std::ranges::any_of(result.notes, [](const ConfigurationNote& note) {
-    return note.key == "brokerId" && note.severity == Severity::warning && note.stops_real_broker;
+    return note.key == "brokerId" && note.remedy == kReplacePlaceholder;
   });
   if (!controller && !id_is_unfilled && settings.is("brokerRole", "SLAVE") &&
       settings.number("brokerId") <= 0) {
@@ -478,6 +494,7 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
       apply_line(entry, result);
     }
   }
+  apply_overrides_of_start(result);
   check_start(result);
   check_replication(result);
   check_tiered(result);

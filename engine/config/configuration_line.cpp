@@ -42,7 +42,7 @@ bool all_parts(std::string_view value, bool (*test)(std::string_view)) {
 }
 
 std::string remedy_for(const ConfigurationProperty& property, std::string_view value) {
-  if (has_placeholder(value)) return "replace the placeholder before the broker starts";
+  if (has_placeholder(value)) return std::string(kReplacePlaceholder);
   if (is_value_of(property, trimmed(value))) return std::string(kRemoveBlanks);
   if (is_value_of(property, trimmed(value.substr(0, value.find('#')))))
     return std::string(kMoveComment);
@@ -105,7 +105,9 @@ LineReading read_text(const PropertyLine& line, RocketMqRelease release) {
     return comment ? kMoveComment : blanks ? kRemoveBlanks : otherwise;
   };
 
-  const auto is_number = [](std::string_view part) { return parse_decimal<int>(part).has_value(); };
+  const auto is_number = [](std::string_view part) {
+    return is_value_of({.type = PropertyType::int32}, part);
+  };
   if (key == "deleteWhen" && value != "never" && (value.empty() || !all_parts(value, is_number))) {
     return faulty(line, "never", is_unfilled(value) ? NoteSeverity::suspect : NoteSeverity::ignored,
                   "RocketMQ cannot read " + shown + " and never deletes CommitLog files",

@@ -15,6 +15,9 @@
 
 namespace drydock {
 
+inline constexpr std::string_view kReplacePlaceholder =
+    "replace the placeholder before the broker starts";
+
 struct LineReading {
   // The value that takes effect, redacted if it is secret. It is absent if the default applies.
   std::optional<std::string> value;

@@ -2,7 +2,7 @@
 #include <cstdint>
 
 #include "engine/config/promise_list.hpp"
-#include "engine/types/known_losses.hpp"
+#include "engine/types/release_rules.hpp"
 
 namespace drydock {
 
@@ -131,9 +131,6 @@ void add_controller(const Settings& settings, PromiseList& list) {
                  " A failover truncates the messages that the new master does not have, even if "
                  "they were consumed.");
   }
-  if (shrinks_set_early(Behaviour(settings.release()))) {
-    list.add({"enableControllerMode", "allAckInSyncStateSet"}, std::string(kEarlyShrinkLoss));
-  }
   if (least >= 2) {
     list.add({"enableControllerMode", "minInSyncReplicas"},
              "Sends are refused while the SyncStateSet has fewer than " + std::to_string(least) +
@@ -150,7 +147,6 @@ void add_dledger(const Settings& settings, PromiseList& list) {
   list.add({"enableDLegerCommitLog", "flushDiskType"},
            "SEND_OK means that a majority of the group has the message in memory. DLedger ignores "
            "flushDiskType, so a power loss of all brokers at once can lose acknowledged messages.");
-  list.add({"enableDLegerCommitLog"}, dledger_queue_loss(Behaviour(settings.release())));
   const std::string seconds =
       has_rule(settings.release(), ReleaseRule::refused_vote_fails_at_once) ? "4 to 11" : "6 to 11";
   list.add({"enableDLegerCommitLog"},

@@ -226,17 +226,6 @@ constexpr auto kRows = std::to_array<ReleaseRuleRow>({
      "clients of 5.3.3 are assumed."},
     {ReleaseRule::client_lacks_attempt_timeout, "client-lacks-attempt-timeout", v4_2_0, v5_3_2,
      "DefaultMQProducer", "The producer lacks `sendMsgMaxTimeoutPerRequest`, so no fix uses it."},
-    {ReleaseRule::clean_start_keeps_stale_entries, "clean-start-keeps-stale-entries", v4_2_0,
-     v4_3_1, "CommitLog",
-     "After a clean shutdown, queues that are ahead of the log are not truncated, so new messages "
-     "can be in no queue. This loss is not simulated."},
-    {ReleaseRule::slave_skips_partial_record, "slave-skips-partial-record", v4_5_0, v4_5_0,
-     "DefaultMessageStore",
-     "A slave leaves a partly received record out of its queues, so consumers miss it after a "
-     "failover. This loss is not simulated."},
-    {ReleaseRule::first_controller, "first-controller", v5_0_0, v5_1_0, "AutoSwitchHAService",
-     "Controller mode can elect a replica without all acked messages (apache/rocketmq#5663), and "
-     "can reuse queue offsets (apache/rocketmq#6344). These losses are not simulated."},
 });
 // Every rule has one row, at its own index.
 static_assert(kRows.size() == static_cast<std::size_t>(ReleaseRule::count_) &&

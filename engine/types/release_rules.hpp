@@ -90,9 +90,6 @@ enum class ReleaseRule : std::uint8_t {
   // Rules that an answer only names
   client_recovers_later,
   client_lacks_attempt_timeout,
-  clean_start_keeps_stale_entries,
-  slave_skips_partial_record,
-  first_controller,
   count_,
 };
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/record/known_defect.hpp"
 #include "reports/record/run_list.hpp"
 #include "reports/record/run_result.hpp"
 
@@ -264,6 +265,12 @@ struct DrillFacts {
   // Those of `warnings` about keys that only Drydock ignores, and that RocketMQ does not know.
   std::vector<std::string> unused_keys = {};
   std::vector<std::string> unknown_keys = {};
+  // The worst comes first. The critical ones are also in `unsimulated`, and the high ones in
+  // `risks`.
+  std::vector<KnownDefect> defects = {};
+  std::optional<Upgrade> upgrade = std::nullopt;
+  std::vector<std::string> message_kinds =
+      {};  // Those of the load, such as "ordinary" or "delayed".
 };
 
 struct Advice;

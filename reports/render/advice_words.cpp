@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cctype>
+#include <map>
 
 #include "reports/record/numbers.hpp"
 
@@ -40,6 +41,11 @@ std::string outage_clause(const OutageChange& change) {
                      change.before_ns == 0 ? "" : " (now: " + outage_text(change.before_ns) + ")");
 }
 
+std::string cost_with_several_faults(const Fix& fix) {
+  return fmt::format("Cost: {} to lose messages with several faults.",
+                     counted(with_several_faults(fix.opens), "new way"));
+}
+
 // Returns sentences on the new ways to lose messages, and on the outages that grow most.
 std::vector<std::string> costs_of(const Fix& fix) {
   constexpr int kOutagesMax = 2;
@@ -52,9 +58,7 @@ std::vector<std::string> costs_of(const Fix& fix) {
         (each->after_ns > each->before_ns && ++outages <= kOutagesMax))
       costs.push_back("Cost: " + outage_clause(*each));
   }
-  if (const std::int64_t several = with_several_faults(fix.opens); several > 0)
-    costs.push_back(
-        fmt::format("Cost: {} to lose messages with several faults.", counted(several, "new way")));
+  if (with_several_faults(fix.opens) > 0) costs.push_back(cost_with_several_faults(fix));
   return costs;
 }
 
@@ -88,6 +92,11 @@ std::vector<std::string> except(std::vector<std::string> all,
                                 const std::vector<std::string>& said) {
   std::erase_if(all, [&said](const auto& each) { return std::ranges::count(said, each) > 0; });
   return all;
+}
+
+std::vector<std::string> own_caveats(const Fix& fix, const Advice& advice) {
+  const Fix* const base = base_of(fix, advice);
+  return base == nullptr ? fix.caveats : except(fix.caveats, base->caveats);
 }
 
 // Returns sentences on what one fault can do after the fix, as far as the tables do not say it.
@@ -135,7 +144,9 @@ std::string remainder_in_words(const Fix& fix) {
                      : "messages are still lost " + when_in_words(losing));
   if (fix.outlook.single_faults == 0)
     text = fmt::format("{} was not tried on single faults.", fix.letter);
-  if (const std::int64_t several = with_several_faults(fix.outlook.losses); several > 0)
+  // The table has this figure too. It is repeated where the text would otherwise sound safe.
+  if (const std::int64_t several = with_several_faults(fix.outlook.losses);
+      several > 0 && losing.empty())
     text += fmt::format(" Several faults together can lose some in {}.", counted(several, "way"));
   if (!fix.outlook.endless.empty())
     text += " Writes never resume " + when_in_words(fix.outlook.endless) + ".";
@@ -174,6 +185,10 @@ Rows fix_table(const Advice& advice) {
 }
 
 std::vector<BriefNote> fix_notes(const Advice& advice) {
+  std::map<std::string, std::vector<std::string>> letters;  // The fixes that have each caveat.
+  for (const Fix& fix : advice.fixes) {
+    for (const std::string& text : own_caveats(fix, advice)) letters[text].push_back(fix.letter);
+  }
   std::vector<BriefNote> notes;
   for (const Fix& fix : advice.fixes) {
     const Fix* const base = base_of(fix, advice);
@@ -182,17 +197,25 @@ std::vector<BriefNote> fix_notes(const Advice& advice) {
                                                        in_a_list(except(fix.parts, base->parts)));
     if (notes.empty() && advice.best() != nullptr)
       change += fix.only_settings ? " Start here: it needs only a restart." : " Start here.";
-    if (fix.new_hosts > 0) change += " It needs " + counted(fix.new_hosts, "new host") + ".";
     notes.push_back({"Fix " + fix.letter, change});
-    for (const std::string& text :
-         base == nullptr ? fix.caveats : except(fix.caveats, base->caveats))
-      notes.push_back({"", text});
-    for (const std::string& text : effects_of(fix)) notes.push_back({"", text});
+    for (const std::string& text : own_caveats(fix, advice)) {
+      if (letters[text].size() == 1) notes.push_back({"", text});
+    }
+    // The table has the number of ways with several faults.
+    for (const std::string& text : effects_of(fix))
+      notes.push_back({"", text, text == cost_with_several_faults(fix)});
     for (const FaultCase& opened : fix.opens) {
       if (opened.needs > 1)
         notes.push_back({"", fmt::format("New: {} ({}).", opened.condition, opened.name), true});
     }
   }
+  for (const auto& [text, fixes] : letters) {
+    if (fixes.size() > 1)
+      notes.push_back({"Caution", fmt::format("For {}: {}", in_a_list(fixes), text)});
+  }
+  for (const std::string& text : advice.avoided)
+    notes.push_back(
+        {"Avoid", "A change is not offered, because it would expose a known defect. " + text});
   return notes;
 }
 

@@ -755,6 +755,24 @@ void add_study(const DrillResult& result, Json& whole) {
   }
 }
 
+void add_defects(const DrillFacts& facts, Json& whole) {
+  whole["defects"] = Json::array();
+  for (const KnownDefect& defect : facts.defects) {
+    whole["defects"].push_back({{"id", defect.id},
+                                {"severity", name_of(defect.severity)},
+                                {"text", defect.text},
+                                {"messages", defect.messages},
+                                {"fixed", defect.fixed.empty() ? Json() : Json(defect.fixed)},
+                                {"source", defect.source},
+                                {"issue", defect.issue == 0 ? Json() : Json(defect.issue)},
+                                {"evidence", defect.evidence},
+                                {"simulated", defect.simulated}});
+  }
+  if (const auto& upgrade = facts.upgrade)
+    whole["upgrade"] = {
+        {"release", upgrade->release}, {"removes", upgrade->removes}, {"adds", upgrade->adds}};
+}
+
 }  // namespace
 
 void write_json(const DrillResult& result, const std::string& scenario, bool perturb,
@@ -783,10 +801,12 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
                 {"ignored_values", facts.ignored_values},
                 {"unsimulated", facts.unsimulated},
                 {"notices", facts.notices},
+                {"message_kinds", facts.message_kinds},
                 {"judgement", judgement_json(judge(result))},
                 {"cells", cells}};
   if (!scenario.empty()) whole.update({{"scenario", Json::parse(scenario)}, {"perturb", perturb}});
   if (!facts.risks.empty()) whole["known_losses"] = facts.risks;
+  add_defects(facts, whole);
   if (result.study) add_study(result, whole);
   whole["monitors"] = monitors_json();
   whole["diagnoses"] = Json::array();

@@ -8,6 +8,7 @@
 
 #include "reports/record/conf_study.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/defect_notes.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -85,11 +86,13 @@ std::vector<BriefNote> account_notes(const DrillResult& result) {
   if (total.acked == 0) return {};
   notes.front() = {"Messages", account_in_words(total, stored) +
                                    (several ? " Each counts once per consumer group." : "")};
+  // The main job names the kinds in its heading.
+  if (!result.study && !result.facts.message_kinds.empty())
+    notes.front().text += fmt::format(" Kinds: {}.", fmt::join(result.facts.message_kinds, ", "));
   return notes;
 }
 
 std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgement& judgement) {
-  std::vector<BriefNote> notes;
   std::vector<const RiskNote*> risks;
   std::map<std::string, std::vector<std::string>> cells;  // By the text of a risk.
   std::vector<std::string> known;
@@ -101,7 +104,7 @@ std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgemen
       cells[risk.text].push_back(risk.cell);
     }
   }
-  add_list("Risk", known, false, notes);
+  std::vector<BriefNote> notes = defect_notes(result.facts, known);
   // A failure has its own explanation, so its side effects are details.
   const bool failed = !judgement.failures.empty();
   const auto harm_text = [&](const RiskNote& risk) {

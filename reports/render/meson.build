@@ -6,6 +6,7 @@ render_sources += files(
   'brief_layout.cpp',
   'cell_words.cpp',
   'chrome_trace.cpp',
+  'defect_notes.cpp',
   'deferred.cpp',
   'evidence.cpp',
   'failover.cpp',

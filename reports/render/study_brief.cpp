@@ -146,6 +146,8 @@ std::string heading_of(const DrillResult& result, const std::vector<Finding>& fi
                        counted(std::ssize(study.ungated) - windows, "other fault"),
                        counted(windows, "loss window"));
   }
+  if (!result.facts.message_kinds.empty())
+    runs += fmt::format("; only {} messages were sent", in_a_list(result.facts.message_kinds));
   return fmt::format("{}; RocketMQ {}; {}", study.cluster, result.facts.rocketmq, runs);
 }
 

@@ -2,7 +2,7 @@
 
     python3 sim/profiles/embed.py OUTPUT HEADER FUNCTION FILE...
 
-HEADER declares FUNCTION, written as drydock::sim::embedded_files, which returns them.
+HEADER declares FUNCTION, written as drydock::sim::embedded_files, which returns a span of names and texts.
 """
 
 import sys
@@ -16,8 +16,8 @@ SOURCE = """\
 
 namespace {space} {{
 
-std::span<const drydock::sim::EmbeddedFile> {function}() {{
-  static constexpr std::array<drydock::sim::EmbeddedFile, {count}> kFiles{{{{
+decltype({function}()) {function}() {{
+  static constexpr std::array<decltype({function}())::value_type, {count}> kFiles{{{{
 {rows}}}}};
   return kFiles;
 }}

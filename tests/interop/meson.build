@@ -82,6 +82,20 @@ foreach version : ['4.9.4', '5.5.1']
     protocol: 'tap', suite: ['interop', 'long'], timeout: 1800)
 endforeach
 
+interop_settings = executable('interop-settings', 'settings.cpp', dependencies: [product_dep, unoptimised_dep],
+  build_by_default: false)
+foreach suite, versions : {
+  'full': ['4.9.4', '5.1.4', '5.3.3', '5.5.1'],
+  'long': ['4.5.2', '4.8.0', '4.9.0', '4.9.1', '4.9.2', '4.9.3', '4.9.5', '4.9.7', '5.2.0', '5.3.0',
+           '5.3.1', '5.3.2', '5.4.0'],
+}
+  test('interop-settings' + (suite == 'long' ? '-more' : ''), python3,
+    args: files('settings.py') + versions,
+    env: ['INTEROP_SETTINGS=' + interop_settings.full_path()],
+    depends: interop_settings,
+    protocol: 'tap', suite: ['interop', suite], timeout: 1800)
+endforeach
+
 test('interop-real-world', python3,
   args: files('real_world.py'),
   priority: 1, # It mostly waits.

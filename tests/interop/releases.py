@@ -14,6 +14,7 @@ from pathlib import Path
 import damage
 import driver
 import recovery
+from release_jars import class_path
 
 HERE = Path(__file__).resolve().parent
 SOURCES = HERE / "java" / "releases"
@@ -25,16 +26,12 @@ SEEDS = 720
 
 def build(version, out):
     """Compiles the driver against the release's store, and returns its class path."""
-    jars = out / "jars.txt"
-    subprocess.run(["mvn", "--batch-mode", "--quiet", "--file", SOURCES / "pom.xml",
-                    f"-Drocketmq.version={version}", f"-Dmdep.outputFile={jars}",
-                    "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath"],
-                   stdin=subprocess.DEVNULL, stdout=sys.stderr, check=True, timeout=600)
+    jars = class_path(version, "store", out)
     sources = [*SOURCES.glob("*.java"), SOURCES / version[0] / "Release.java",
                HERE / "java/src/main/java/interop/Messages.java"]
-    subprocess.run(["javac", "-encoding", "UTF-8", "-cp", jars.read_text(), "-d", out, *sources],
+    subprocess.run(["javac", "-encoding", "UTF-8", "-cp", jars, "-d", out, *sources],
                    stdout=sys.stderr, check=True)
-    return f"{out}:{jars.read_text()}"
+    return f"{out}:{jars}"
 
 
 def vary_queue_offset(store, source):

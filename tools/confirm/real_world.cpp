@@ -7,6 +7,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/record/shell_word.hpp"
+#include "scenarios/src/drill/defect_findings.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
@@ -145,6 +146,7 @@ void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& 
     facts.replay.erase(at, flag.size());
   describe_for_linux(experiment, options.disk_dir, true);
   facts.replay += flags_of(options);
+  facts.message_kinds = message_kinds_of(experiment, true);
   accept_unsimulated_keys(facts, options);
   facts.rocketmq = options.version.value_or(facts.rocketmq);
   reports::DrillFacts of_simulation;

@@ -107,8 +107,11 @@ class ChangedRuns {
     FaultNames bound = names;
     if (scenarios::basic_part(names).empty()) bound.insert(bound.begin(), kAlwaysApplies);
     scenarios::Assembled job = assemble_main_job(options, cluster, bound, scenarios::Load::thin);
-    if (!job.experiment.facts.unsimulated.empty() &&
-        job_.gated.experiment.facts.unsimulated.empty())
+    // The adviser itself rejects and reports a change that exposes a critical defect.
+    const reports::DrillFacts& facts = job.experiment.facts;
+    const auto critical = std::ranges::count(facts.defects, reports::DefectSeverity::critical,
+                                             &reports::KnownDefect::severity);
+    if (std::ssize(facts.unsimulated) > critical && job_.gated.experiment.facts.unsimulated.empty())
       throw scenarios::InputError("the change depends on something that is not simulated");
     std::erase_if(job.faults,
                   [&](const auto& fault) { return std::ranges::count(names, fault.name) == 0; });

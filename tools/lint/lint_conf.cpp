@@ -17,11 +17,11 @@
 #include "engine/config/release_keys.hpp"
 #include "reports/render/layout.hpp"
 #include "scenarios/src/drill/drill.hpp"
-#include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/src/readers/read_input.hpp"
 #include "scenarios/src/spec/controller_file.hpp"
 #include "tools/lint/commands.hpp"
 #include "tools/lint/lint_file.hpp"
+#include "tools/lint/lint_losses.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -152,7 +152,10 @@ int lint_conf(const LintConfOptions& options) {
   std::vector<std::string> unchecked;
   for (const scenarios::MissingFact& fact : input.missing) unchecked.push_back(fact.text + ".");
   if (nearest_modelled(release) != release) unchecked.push_back(approximation_text(release));
-  print_section(kLossWindowsTitle, scenarios::loss_windows_of(input));
+  const LintedLosses losses = lint_losses(input);
+  print_lint(losses.sections);
+  problems.warnings.insert(problems.warnings.begin(), losses.warnings.begin(),
+                           losses.warnings.end());
   print_section("Not checked", unchecked);
   check_broker_groups(files, release, problems);
   std::ranges::copy(problems.shared_ids, std::back_inserter(problems.errors));

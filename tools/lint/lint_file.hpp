@@ -8,9 +8,6 @@
 
 namespace drydock::cli {
 
-inline constexpr const char* kLossWindowsTitle =
-    "Possible losses, which drydock run tests (* was seen on real RocketMQ)";
-
 // Adds each problem after `prefix`. Throws scenarios::InputError if the file cannot be read at all.
 ConfigurationResult check_broker_file(const scenarios::UserConfiguration& file,
                                       RocketMqRelease release, const std::string& prefix,

@@ -3,7 +3,6 @@
 #include <set>
 
 #include "reports/render/layout.hpp"
-#include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/src/readers/conf_directory.hpp"
 #include "scenarios/src/readers/container_start.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
@@ -13,6 +12,7 @@
 #include "scenarios/src/spec/conf_file.hpp"
 #include "tools/lint/commands.hpp"
 #include "tools/lint/lint_file.hpp"
+#include "tools/lint/lint_losses.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -92,7 +92,7 @@ void add_release_doubts(const readers::Manifest& manifest, readers::ManifestLint
 }
 
 // Standard input cannot be read twice, and a manifest that `run` refuses can still be checked.
-std::string possible_losses(const std::vector<std::string>& paths) {
+std::string possible_losses(const std::vector<std::string>& paths, readers::ManifestLint& lint) {
   if (std::ranges::count(paths, "-") > 0) return "";
   scenarios::ClusterInput input;
   try {
@@ -100,9 +100,9 @@ std::string possible_losses(const std::vector<std::string>& paths) {
   } catch (const scenarios::InputError&) {
     return "";
   }
-  const std::string list =
-      reports::list(kLossWindowsTitle, scenarios::loss_windows_of(input), terminal_width());
-  return list.empty() ? "" : list + "\n";
+  const LintedLosses losses = lint_losses(input);
+  for (const std::string& text : losses.warnings) lint.warnings.push_back({text});
+  return losses.sections.empty() ? "" : losses.sections.substr(1) + "\n";
 }
 
 }  // namespace
@@ -112,7 +112,7 @@ int lint_k8s(const LintK8sOptions& options) {
   readers::ManifestLint lint = readers::lint_manifest(manifest);
   add_conf_warnings(manifest, lint);
   add_release_doubts(manifest, lint);
-  print_plain(possible_losses(options.files));
+  print_plain(possible_losses(options.files, lint));
   print_plain(readers::lint_report(manifest, lint, terminal_width()));
   if (options.strict && !lint.warnings.empty())
     throw scenarios::InputError("--strict: the manifest has warnings");

@@ -3,4 +3,5 @@ command_sources += files(
   'lint_file.cpp',
   'lint_group.cpp',
   'lint_k8s.cpp',
+  'lint_losses.cpp',
 )

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/conf_findings.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -82,6 +83,20 @@ std::string relief_in_words(const Remedies& change, Symptom symptom,
   return text;
 }
 
+// Returns the worst defect that only the changed cluster has and that rules the change out, or
+// null.
+const reports::KnownDefect* new_defect_in(const Observations& after, const Observations& before) {
+  const std::vector<reports::KnownDefect>& known = before.front().experiment->facts.defects;
+  for (const Observation& seen : after) {
+    for (const reports::KnownDefect& defect : seen.experiment->facts.defects) {
+      if (defect.rules_out_a_fix() &&
+          std::ranges::count(known, defect.id, &reports::KnownDefect::id) == 0)
+        return &defect;
+    }
+  }
+  return nullptr;
+}
+
 std::string why_no_fix(const Observations& before, std::size_t tried) {
   const auto any = [&before](const auto& test) { return std::ranges::any_of(before, test); };
   if (!any([](const Observation& seen) { return seen.harm.send_ns > 0; }) && tried == 0) {
@@ -149,6 +164,10 @@ const Observations& Adviser::under(const Remedies& change, SeedChoice seeds,
     return all;
   }
   all = simulate_(change, seeds, entries);
+  if (const reports::KnownDefect* const defect = new_defect_in(all, before_)) {
+    add_once(avoided_, defect->text);
+    all.clear();
+  }
   if (!all.empty() && std::ranges::count(tried_, change, &decltype(tried_)::value_type::first) == 0)
     tried_.emplace_back(change, entries);
   return all;
@@ -239,6 +258,7 @@ void Adviser::add_tried(const Propose& propose, reports::Advice& advice) {
   // Another mode is simulated for every cluster, also if nothing needs a change.
   if (fix_.empty() && proposals(propose).empty()) tried_.clear();
   advice.why_no_fix = why_no_fix(before_, tried_.size());
+  if (!proposals(propose).empty()) advice.avoided = avoided_;
   for (const auto& [change, entries] : tried_) {
     const bool best = change == fix_;
     advice.tried.push_back(tried_change(

@@ -76,7 +76,7 @@ class Adviser {
   const Observations& before() const { return before_; }
   // Returns the proposals for the cells as they are.
   std::vector<Remedies> proposals(const Propose& propose) const;
-  // Simulates each change only once.
+  // Simulates each change only once. Returns nothing if a known defect rules the change out.
   const Observations& under(const Remedies& change, SeedChoice seeds = SeedChoice::of_search,
                             const Entries& entries = {});
 
@@ -102,6 +102,7 @@ class Adviser {
   Simulate simulate_;
   std::map<std::tuple<std::string, SeedChoice, Entries>, Observations> known_;
   std::vector<std::pair<Remedies, Entries>> tried_;
+  std::vector<std::string> avoided_;
   std::vector<Remedies> offered_;
   Remedies fix_;
 };

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "engine/types/known_losses.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
 namespace drydock::scenarios {
@@ -61,7 +61,7 @@ class GroupText {
         {"successor", traits_.has_successor},
         {"promotion", !traits_.rejoin_steps.empty()},
         {"elections", cluster.replication->elects_masters()},
-        {"lost-topics", slave_loses_topics(Behaviour(cluster.release)) ? kLostTopics : ""},
+        {"lost-topics", defect_text(Behaviour(cluster.release), {"lost-topics"})},
         {"restarts", traits_.restarts_broker},
         {"control-plane", topology.has_control_plane},
         {"one-name-server", topology.json.at("name_servers").size() == 1},

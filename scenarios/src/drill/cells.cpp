@@ -15,6 +15,7 @@
 #include "scenarios/src/drill/broker_files.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/conf_key.hpp"
+#include "scenarios/src/drill/defect_findings.hpp"
 #include "scenarios/src/drill/digest.hpp"
 #include "scenarios/src/drill/effective.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
@@ -526,7 +527,8 @@ UserConfiguration configuration_for(const UserConfigurations& users, const Broke
   return {};
 }
 
-Experiment make_experiment(Drill drill, const UserConfigurations& users, const Settings& settings) {
+Experiment make_experiment(Drill drill, const UserConfigurations& users, const Settings& settings,
+                           const DefectScope& scope) {
   Experiment experiment;
   reports::DrillFacts& facts = experiment.facts;
   Expansion expansion(drill, users, settings, facts);
@@ -540,7 +542,6 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
     report_release(own, facts);
     report_aged_store(own, cell, facts);
     report_ignored_master_addresses(own, cell, facts);
-    if (!own.brokers.empty()) report_known_losses(own, master_of(own, cell), facts);
   }
   facts.id = drill.id;
   facts.title = drill.title;
@@ -577,6 +578,8 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   }
   for (const WriterSpec& writer : drill.writers) facts.promises.push_back(promise_of(writer));
   experiment.drill = std::move(drill);
+  facts.message_kinds = message_kinds_of(experiment, false);
+  report_defects(expansion.files(), settings, scope, experiment);
   return experiment;
 }
 

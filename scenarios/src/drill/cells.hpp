@@ -1,6 +1,8 @@
 // The expansion of a drill: its matrix into cells, a cell's faults into the plan of one seed.
 #pragma once
 
+#include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -71,10 +73,19 @@ int copies_awaited(const Drill& drill, const Cell& cell, std::int32_t group = 0)
 // Returns the number of brokers that are slaves of the group at the start.
 std::int64_t slaves_of(const Drill& drill, std::int32_t group);
 
+// What decides, besides the drill, which known defects of RocketMQ an answer names.
+struct DefectScope {
+  // If true, the answer is about the user's cluster, so all defects count, for any kind of message.
+  // Otherwise only the serious ones do, for the drill's own load.
+  bool whole_cluster = false;
+  std::set<std::string> terms = {};  // The settings of other programs, as KEY=VALUE.
+};
+
 // Throws InputError: a value that the broker refuses, a configuration for nobody, a matrix that
 // makes no sense.
 // Precedence: RocketMQ's defaults < broker.conf < scenario < cell < settings.
-Experiment make_experiment(Drill drill, const UserConfigurations& users, const Settings& settings);
+Experiment make_experiment(Drill drill, const UserConfigurations& users, const Settings& settings,
+                           const DefectScope& scope = {});
 
 // Returns the --set options that repeat an invocation, quoted for a shell and without secrets.
 std::string set_options(const Drill& drill, const Settings& settings);

@@ -57,19 +57,6 @@ std::vector<std::string> overridden(const BrokerSpec& broker, const BrokerFile& 
   return lost;
 }
 
-// Returns a broker's settings in a cell. Settings::get finds the first entry of a key, so the
-// sources with the highest precedence come first.
-std::vector<Setting> settings_in_cell(const BrokerSpec& broker, const BrokerFile& file,
-                                      const Cell& cell, const Settings& settings) {
-  std::vector<Setting> all;
-  if (broker.role == "slave") all.push_back({"brokerRole", "SLAVE", 0});
-  for (const Settings* const source : {&settings, &cell.settings, &broker.set}) {
-    for (const auto& [key, value] : *source) all.push_back({key, std::string(trimmed(value)), 0});
-  }
-  all.insert(all.end(), file.settings.begin(), file.settings.end());
-  return all;
-}
-
 bool can_affect(const UnsimulatedKey& key, const Drill& drill) {
   switch (key.affects) {
     case UnsimulatedKey::Affects::slaves:
@@ -94,6 +81,17 @@ bool is_silently_unread(const std::string& key, const drydock::Settings& all) {
 }
 
 }  // namespace
+
+std::vector<Setting> settings_in_cell(const BrokerSpec& broker, const BrokerFile& file,
+                                      const Cell& cell, const Settings& settings) {
+  std::vector<Setting> all;
+  if (broker.role == "slave") all.push_back({"brokerRole", "SLAVE", 0});
+  for (const Settings* const source : {&settings, &cell.settings, &broker.set}) {
+    for (const auto& [key, value] : *source) all.push_back({key, std::string(trimmed(value)), 0});
+  }
+  all.insert(all.end(), file.settings.begin(), file.settings.end());
+  return all;
+}
 
 void add_once(std::vector<std::string>& lines, std::string line) {
   if (std::ranges::find(lines, line) == lines.end()) lines.push_back(std::move(line));

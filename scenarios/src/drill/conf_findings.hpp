@@ -9,6 +9,11 @@
 
 namespace drydock::scenarios {
 
+// Returns a broker's settings in a cell. Settings::get finds the first entry of a key, so the
+// sources with the highest precedence come first.
+std::vector<Setting> settings_in_cell(const BrokerSpec& broker, const BrokerFile& file,
+                                      const Cell& cell, const Settings& settings);
+
 // Appends the line unless the list already has it.
 void add_once(std::vector<std::string>& lines, std::string line);
 

@@ -76,11 +76,6 @@ class HaRules {
                          const IsGiven& /*is_given*/) const {}
   // Returns false if flushDiskType does not decide what SEND_OK means.
   virtual bool obeys_flush_type() const { return true; }
-  // Returns the losses that the master's release is known to have in this mode. A text can be
-  // empty.
-  virtual std::vector<std::string> known_losses(const BrokerConfiguration& /*master*/) const {
-    return {};
-  }
   // Returns what a group with this master guarantees beyond its flush type, for the reports.
   virtual std::vector<std::string> guarantees(const Drill& /*drill*/,
                                               const BrokerConfiguration& /*master*/) const {

@@ -1,9 +1,17 @@
+drill_sources += custom_target('defect_files',
+  command: [python3_of_build, embed, '@OUTPUT@', 'scenarios/src/drill/defect_table.hpp',
+    'drydock::scenarios::defect_files', '@INPUT@'],
+  input: files('../../jobs/defects.json'),
+  depend_files: embed,
+  output: 'defect_files.cpp')
 drill_sources += files(
   'aged_store.cpp',
   'broker_files.cpp',
   'cells.cpp',
   'conf_findings.cpp',
   'conf_key.cpp',
+  'defect_findings.cpp',
+  'defect_table.cpp',
   'digest.cpp',
   'disk_profile.cpp',
   'drill.cpp',

@@ -12,8 +12,4 @@ void require_mode(const Drill& drill, const std::string& path, std::string_view 
 // Adds what is unknown, approximated or assumed about the release.
 void report_release(const Drill& drill, reports::DrillFacts& facts);
 
-// Adds the losses that the release is known to have with this master, whatever the faults show.
-void report_known_losses(const Drill& drill, const BrokerConfiguration& master,
-                         reports::DrillFacts& facts);
-
 }  // namespace drydock::scenarios

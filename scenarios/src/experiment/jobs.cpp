@@ -266,21 +266,4 @@ std::vector<reports::StudiedFault> possible_losses(const ClusterOptions& options
   return faults;
 }
 
-std::vector<std::string> loss_windows_of(const ClusterInput& input) {
-  std::vector<std::string> lines;
-  try {
-    for (const reports::StudiedFault& fault : possible_losses({}, spec_of(input))) {
-      lines.push_back(
-          fmt::format("{}{}: {}.", fault.name, fault.seen_on_rocketmq ? "*" : "", fault.condition));
-    }
-    if (!lines.empty()) {
-      const Assembled job = assemble_main_job({}, spec_of(input), faults_selected("basic"));
-      std::ranges::copy(job.experiment.facts.risks, std::back_inserter(lines));
-    }
-  } catch (const InputError&) {
-    lines.emplace_back("They are not known, because these files cannot be simulated.");
-  }
-  return lines;
-}
-
 }  // namespace drydock::scenarios

@@ -45,7 +45,5 @@ bool is_about_times(std::string_view path);
 // them. Returns none if the cluster cannot be simulated.
 std::vector<reports::StudiedFault> possible_losses(const ClusterOptions& options,
                                                    const ClusterSpec& cluster);
-// Returns a line for each of those entries.
-std::vector<std::string> loss_windows_of(const ClusterInput& input);
 
 }  // namespace drydock::scenarios

@@ -73,6 +73,8 @@ ControllerFile take_controller_file(UserConfigurations& files) {
           "--conf: {} and {} give the controllers different settings; leave one of them out",
           first.file, file.file));
     }
+    for (const Setting& setting : conf.settings)
+      first.lines.insert(setting.key + "=" + setting.value);
   }
   std::ranges::copy_if(files, std::back_inserter(first.files), is_controller_file);
   std::erase_if(files, is_controller_file);

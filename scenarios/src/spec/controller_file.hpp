@@ -1,6 +1,7 @@
 // What a drill takes from the user's controller.conf, or from a namesrv.conf with a controller.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,7 +15,8 @@ struct ControllerFile {
   bool in_name_servers = false;
   std::vector<PathSetting> settings;  // They put the file's keys into /topology/controllers/conf.
   std::vector<std::string> warnings;
-  UserConfigurations files = {};  // Those of all controllers.
+  UserConfigurations files = {};     // Those of all controllers.
+  std::set<std::string> lines = {};  // The settings in any of those files, as KEY=VALUE.
 };
 
 // Returns true for a file that is given as controller=FILE, or that lists a controller's peers.

@@ -6,6 +6,7 @@
 #include "engine/config/release_keys.hpp"
 #include "engine/types/known_losses.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/spec/cluster_rules.hpp"
@@ -122,10 +123,9 @@ class ControllerCluster final : public ClusterRules {
     if (safe && elects_unclean_masters(cluster))
       traits.lag_gap =
           "With enableElectUncleanMaster=true, a slave that is out of sync is elected.";
-    if (safe && shrinks_set_early(Behaviour(cluster.release)))
-      traits.facts["early-shrink"] = kEarlyShrinkLoss;
-    if (reuses_queue_offsets(Behaviour(cluster.release)))
-      traits.facts["reused-offsets"] = kReusedOffsetsLoss;
+    const Behaviour behaviour(cluster.release);
+    if (safe) traits.facts["early-shrink"] = defect_text(behaviour, {"early-shrink"});
+    traits.facts["reused-offsets"] = defect_text(behaviour, {"reused-offsets"});
   }
   std::string words(const ClusterSpec& cluster) const override {
     return reports::counted(controller_count(cluster), "controller");

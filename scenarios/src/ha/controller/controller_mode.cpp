@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "engine/config/property_value.hpp"
-#include "engine/types/known_losses.hpp"
 #include "reports/expect/metrics.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/ha/controller/controlled_deployment.hpp"
 #include "scenarios/src/ha/controller/controller_section.hpp"
@@ -142,13 +142,6 @@ class ControllerMode final : public HaMode {
     check_classic_start(drill, brokers);
   }
 
-  std::vector<std::string> known_losses(const BrokerConfiguration& master) const override {
-    const Behaviour& behaviour = master.store.behaviour;
-    return {std::string(shrinks_set_early(behaviour) ? kEarlyShrinkLoss : ""),
-            std::string(reuses_queue_offsets(behaviour) ? kReusedOffsetsLoss : ""),
-            loss_by_rule(behaviour, ReleaseRule::first_controller)};
-  }
-
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
     std::vector<std::string> all;
@@ -158,7 +151,8 @@ class ControllerMode final : public HaMode {
       }
     }
     all.push_back(guarantee_of_acks(master.ha));
-    if (shrinks_set_early(master.store.behaviour)) all.emplace_back(kEarlyShrinkLoss);
+    if (std::string loss = defect_text(master.store.behaviour, {"early-shrink"}); !loss.empty())
+      all.push_back(std::move(loss));
     if (controllers_of(drill).configuration.enable_elect_unclean_master) {
       all.emplace_back(
           "enableElectUncleanMaster=true: the controller may elect a replica that "

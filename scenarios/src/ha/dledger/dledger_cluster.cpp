@@ -6,8 +6,8 @@
 #include "engine/config/configuration_line.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/release_keys.hpp"
-#include "engine/types/known_losses.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/spec/cluster_rules.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
@@ -90,9 +90,11 @@ class DLedgerCluster final : public ClusterRules {
     // Under `confirm`, any broker can win the first election.
     if (!cluster.has_several_groups()) traits.facts["leader"] = "role:master";
     traits.facts["no-controller"] = "DLedger brokers elect their master without a controller.";
-    if (dledger_damages_queues(Behaviour(cluster.release)))
-      traits.facts["damaged-queues"] = dledger_queue_loss(Behaviour(cluster.release));
-    traits.facts["queue-gaps"] = dledger_queue_loss(Behaviour(cluster.release));
+    const Behaviour behaviour(cluster.release);
+    const std::string after_kill =
+        defect_text(behaviour, {"dledger-queues-wiped", "dledger-queues-cut-short"});
+    traits.facts["damaged-queues"] = after_kill;
+    traits.facts["queue-gaps"] = after_kill + defect_text(behaviour, {"dledger-queue-gaps"});
     traits.kill_gap.clear();
     traits.power_gap = traits.blackout_gap = "DLedger acknowledges before the message is on disk.";
     if (group.slaves == 0) return;

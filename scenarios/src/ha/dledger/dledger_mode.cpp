@@ -5,8 +5,8 @@
 #include <set>
 
 #include "engine/raft/raft_types.hpp"
-#include "engine/types/known_losses.hpp"
 #include "reports/expect/metrics.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/json_at.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/ha/dledger/dledger_deployment.hpp"
@@ -124,13 +124,6 @@ class DLedgerMode final : public HaMode {
   }
 
   bool obeys_flush_type() const override { return false; }
-  std::vector<std::string> known_losses(const BrokerConfiguration& master) const override {
-    const Behaviour& behaviour = master.store.behaviour;
-    const bool trusts_claims = master.ha.dledger.peers.size() > 1 &&
-                               behaviour.faithful(BehaviourSwitch::raft_commits_earlier_terms);
-    return {dledger_queue_loss(behaviour),
-            trusts_claims ? loss_by_rule(behaviour, ReleaseRule::dledger_claims_current_term) : ""};
-  }
 
   std::vector<std::string> guarantees(const Drill& drill,
                                       const BrokerConfiguration& master) const override {
@@ -140,8 +133,10 @@ class DLedgerMode final : public HaMode {
         syncs ? "on disk"
               : "in their page caches, whatever flushDiskType says, so it should "
                 "survive the loss of a minority; they flush every 10 ms")};
-    if (std::string loss = dledger_queue_loss(master.store.behaviour); !loss.empty())
-      all.push_back(std::move(loss));
+    std::string loss =
+        defect_text(master.store.behaviour,
+                    {"dledger-queues-wiped", "dledger-queues-cut-short", "dledger-queue-gaps"});
+    if (!loss.empty()) all.push_back(std::move(loss));
     return all;
   }
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The store of the release that rocketmq.version names, for the classes beside this file. -->
+<!-- The module rocketmq.module of the release rocketmq.version, for releases.py and settings.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>drydock</groupId>
@@ -8,7 +8,7 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
-      <artifactId>rocketmq-store</artifactId>
+      <artifactId>rocketmq-${rocketmq.module}</artifactId>
       <version>${rocketmq.version}</version>
     </dependency>
     <dependency>
