@@ -27,6 +27,7 @@ struct KnownDefect {
   std::string source;                 // The class and method in RocketMQ.
   int issue = 0;                      // Its number in apache/rocketmq, or 0.
   std::string evidence;               // "read", "simulated" or "run".
+  std::vector<std::string> run_on;    // The releases on which it was seen.
   bool simulated = false;
 
   bool is_serious() const { return severity <= DefectSeverity::high; }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/record/numbers.hpp"
 
@@ -11,31 +12,37 @@ namespace {
 
 constexpr std::size_t kDefectsInSummary = 3;
 
-// Names the defects that a reader can look up, and only counts the others.
+// Names the defects that have an upstream issue, the serious ones, and the worst of the rest.
 std::string defects_in_short(const std::vector<const KnownDefect*>& defects) {
   std::vector<std::string> names;
+  const char* project = "apache/rocketmq";
+  bool among_worst = true;
   for (const KnownDefect* const defect : defects) {
-    if (defect->issue > 0) names.push_back(fmt::format("#{}", defect->issue));
+    if (defect->issue > 0) {
+      names.push_back(fmt::format("{}#{}", std::exchange(project, ""), defect->issue));
+    } else if (among_worst) {
+      names.push_back(defect->id);
+    }
+    among_worst = defect->is_serious();
   }
-  if (!names.empty()) names.front().insert(0, "apache/rocketmq");
-  return fmt::format("--verbose lists {}{}.", counted(std::ssize(defects), "further known defect"),
-                     names.empty() ? "" : ", including " + in_a_list(names));
+  return fmt::format("--verbose lists {}{} {}.", counted(std::ssize(defects), "other known defect"),
+                     names.size() < defects.size() ? ", such as" : ":", in_a_list(names));
 }
 
 }  // namespace
 
 std::string rated_text(const KnownDefect& defect) {
-  const char* const evidence = defect.evidence == "run" ? "seen on RocketMQ"
-                               : defect.simulated       ? "simulated"
-                                                        : "read in the source";
+  const std::string evidence = !defect.run_on.empty() ? "seen on " + in_a_list(defect.run_on)
+                               : defect.simulated     ? "simulated"
+                                                      : "read in the source";
   return fmt::format("{} ({}, {}): {}", defect.id, name_of(defect.severity), evidence, defect.text);
 }
 
 std::string upgrade_in_words(const DrillFacts& facts) {
   if (!facts.upgrade) return "";
   const Upgrade& upgrade = *facts.upgrade;
-  return fmt::format("An upgrade to {0} removes {1}{2}; test it with --rocketmq {0}.",
-                     upgrade.release, counted(std::ssize(upgrade.removes), "defect"),
+  return fmt::format("An upgrade to {} removes {}{}; test it with --rocketmq.", upgrade.release,
+                     counted(std::ssize(upgrade.removes), "defect"),
                      upgrade.adds.empty() ? "" : fmt::format(" and adds {}", upgrade.adds.size()));
 }
 

@@ -8,7 +8,7 @@
 
 namespace drydock::reports {
 
-// Returns a text such as "medium, run on RocketMQ: EFFECT".
+// Returns a text such as "ID (medium, seen on 5.3.3): EFFECT".
 std::string rated_text(const KnownDefect& defect);
 
 // Returns a sentence on the best upgrade, or an empty string.

@@ -766,6 +766,7 @@ void add_defects(const DrillFacts& facts, Json& whole) {
                                 {"source", defect.source},
                                 {"issue", defect.issue == 0 ? Json() : Json(defect.issue)},
                                 {"evidence", defect.evidence},
+                                {"run_on", defect.run_on},
                                 {"simulated", defect.simulated}});
   }
   if (const auto& upgrade = facts.upgrade)

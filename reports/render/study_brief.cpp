@@ -97,7 +97,7 @@ void add_table(const std::vector<Finding>& findings, Brief& brief) {
     if (few || finding.fault->tier != FaultTier::window) shown.push_back(&finding);
   }
   // The basic faults of one or two groups always have rows. Of the others, so have those with harm,
-  // and the two with the longest outages.
+  // and the one with the longest outage.
   const bool basics_fit = std::ranges::count(shown, FaultTier::basic, [](const Finding* finding) {
                             return finding->fault->tier;
                           }) <= 6;
@@ -110,7 +110,7 @@ void add_table(const std::vector<Finding>& findings, Brief& brief) {
     return finding->fault->tier == FaultTier::basic || severity_of(*finding) > 0;
   });
   const std::ptrdiff_t rows = std::min<std::ptrdiff_t>(
-      {few ? std::ssize(shown) : wanted + 2, std::ssize(shown), kFaultRowsMax});
+      {few ? std::ssize(shown) : wanted + 1, std::ssize(shown), kFaultRowsMax});
   const std::vector<const Finding*> rest(shown.begin() + rows, shown.end());
   shown.erase(shown.begin() + rows, shown.end());
   std::ranges::sort(shown);

@@ -67,6 +67,12 @@ test('interop-pop-and-timers', python3,
   depends: drydock_exe,
   protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
 
+test('interop-timed-loss', python3,
+  args: files('timed_loss.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: ['interop', 'long'], timeout: 900)
+
 test('interop-known-losses', python3,
   args: files('known_losses.py'),
   env: ['DRYDOCK=' + drydock_exe.full_path()],

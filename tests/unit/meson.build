@@ -226,6 +226,7 @@ unit_tests = {
       'scenarios_loader_topology.cpp',
       'scenarios_path_axes.cpp',
       'scenarios_queue_audit.cpp',
+      'scenarios_real_conf.cpp',
       'scenarios_shared_disk.cpp',
       'scenarios_units.cpp',
       'sim_limits.cpp',

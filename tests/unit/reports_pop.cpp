@@ -6,6 +6,7 @@
 #include "reports/expect/expect.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/verdict/run_verdict.hpp"
+#include "scenarios/src/audit/deferred_record.hpp"
 
 namespace drydock::reports::pop_test {
 namespace {
@@ -97,6 +98,21 @@ TEST_F(PoppedMessages, AMessageThatDoesNotComeBackIsLostOnceItIsOverdue) {
   find_nothing(47, 47);
   EXPECT_EQ(judge(), "safety/pop-lost");
   EXPECT_EQ(present(run.deferred.pops).lost, 1);
+}
+
+// PopReviveService.rePutCK has added 10, 20, 30 and 60 s to the invisible time.
+TEST_F(PoppedMessages, AMessageWhoseRevivalWasPostponedIsLostOnlyOnceThatIsOverdue) {
+  process_second();
+  find_nothing(11, 100);
+  const std::string_view body = R"({"c":"c","it":125000,"n":1,"pt":10000,"rp":"4","so":0})";
+  const scenarios::DecodedRecord checkpoint{.physical_offset = 9,
+                                            .body = std::as_bytes(std::span(body)),
+                                            .topic = "rmq_sys_wheel_timer",
+                                            .real_topic = "rmq_sys_REVIVE_LOG_DefaultCluster"};
+  store.deferred = {present(deferred_record_of(checkpoint, 100'000))};
+  EXPECT_EQ(judge(), "inconclusive/still-waiting");
+  store.deferred = {present(deferred_record_of(checkpoint, 166'000))};
+  EXPECT_EQ(judge(), "safety/pop-lost");
 }
 
 TEST_F(PoppedMessages, AMessageThatIsNeverOfferedIsLost) {

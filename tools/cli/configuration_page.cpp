@@ -71,6 +71,8 @@ every boolean other than `true` as `false`. Drydock simulates the value that Roc
 | Line | RocketMQ | `run`, `check`, `explore` | `lint-conf` |
 |---|---|---|---|
 | `flushDiskType=SYNC_FLUSH # comment`, `flushDiskType=sync_flush` | Uses `ASYNC_FLUSH` | Reports an ignored value | Error |
+| `flushDiskType=SYNC_FLUSH` or `brokerRole=SLAVE` followed by a blank, up to 5.1.4 | Uses the default | Reports an ignored value | Error |
+| A name, address or path followed by a blank, up to 5.1.4 | Keeps the blank | Reports it; a name with a blank is another name | Error |
 | `slaveReadEnable=yes`, or `true` followed by a blank | Uses `false` | Reports an ignored value | Error |
 | `deleteWhen=04 # comment` | Never deletes a CommitLog file | Reports an ignored value; simulates `deleteWhen=never` | Error |
 | `flushDiskType=${FLUSH}`, `flushDiskType=` | Uses the default | Reports an ignored value | Warning |

@@ -39,6 +39,7 @@ DefectRow read_defect(const std::string& id, const DefectJson& json) {
        .source = json.at("source"),
        .issue = json.value("issue", 0),
        .evidence = json.at("evidence"),
+       .run_on = json.value("run_on", std::vector<std::string>()),
        .simulated = json.value("simulated", false)},
       releases_of_defect(json),
       json.value("when", std::vector<std::string>()),
