@@ -22,7 +22,8 @@ can have other defects. Losses that the settings permit, such as that of ASYNC_F
 
 The evidence is *read* in RocketMQ's source, also *simulated* by Drydock's broker, or
 [*run* on real RocketMQ](../evidence/real-rocketmq.md). Every range of releases comes from the source, and
-none before 4.2.0 was examined. To see a defect, run its drill as root. Add `--rocketmq-home DIR` to test a patch.
+none before 4.2.0 was examined. To see a defect, run its drill as root.
+Add `--rocketmq-home DIR` to test a patch.
 
 ```
 drydock run DRILL --world rocketmq --seed 1

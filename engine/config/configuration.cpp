@@ -207,7 +207,11 @@ void note_keys_that_dledger_ignores(const Settings& settings, ConfigurationResul
       "remove the line");
   add("storePathCommitLog", "DLedger mode writes no messages to this directory",
       "set storePathDLedgerCommitLog to move the log");
-  add("brokerRole", "DLedger mode ignores this key, because an election decides the roles",
+  const bool starves_pool =
+      settings.is("brokerRole", "SLAVE") && result.configuration.store.has_pool_as_master();
+  add("brokerRole",
+      starves_pool ? "an election decides the roles, but this value leaves the transient pool empty"
+                   : "DLedger mode ignores this key, because an election decides the roles",
       "remove the line");
   for (const char* const key : {"inSyncReplicas", "minInSyncReplicas", "enableAutoInSyncReplicas",
                                 "allAckInSyncStateSet"}) {

@@ -18,7 +18,6 @@ namespace {
 
 using NoteSeverity = ConfigurationNote::Severity;
 
-constexpr std::string_view kRemoveBlanks = "remove the blanks after the value";
 constexpr std::string_view kMoveComment = "move the comment to a line of its own";
 
 LineReading faulty(const PropertyLine& line, std::optional<std::string> value,

@@ -15,6 +15,7 @@
 
 namespace drydock {
 
+inline constexpr std::string_view kRemoveBlanks = "remove the blanks after the value";
 inline constexpr std::string_view kReplacePlaceholder =
     "replace the placeholder before the broker starts";
 

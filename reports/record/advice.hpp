@@ -88,7 +88,7 @@ struct Advice {
   std::vector<DegradedSends> degraded = {};
   std::string needed_faults = {};  // A sentence, if the run with the loss has several faults.
   std::vector<TriedChange> tried = {};
-  std::vector<std::string> avoided = {};  // The texts of the known defects that ruled a change out.
+  std::vector<std::string> avoided = {};  // Sentences on changes that a known defect rules out.
 
   // Returns null if no change prevents a loss or an endless outage.
   const Fix* best() const {

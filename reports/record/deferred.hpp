@@ -18,7 +18,7 @@ struct DeferredRecord {
   enum class Kind : std::uint8_t {
     scheduled,    // It waits in the queue of its delay level.
     half,         // It waits for the end of its transaction.
-    op,           // It is no message. It ends transactions, or records a pop or its ACK.
+    op,           // It is no message. It ends transactions, or records a pop, an ACK or an event.
     discarded,    // It is a half message that the broker has stopped checking.
     retry,        // It is in a consumer group's retry topic.
     dead_letter,  // It is in a consumer group's dead-letter topic.

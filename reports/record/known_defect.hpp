@@ -38,8 +38,8 @@ struct KnownDefect {
 // The later release in which the cluster has the fewest and least severe known defects.
 struct Upgrade {
   std::string release;
-  std::vector<std::string> removes;  // The ids of defects.
-  std::vector<std::string> adds;
+  std::vector<KnownDefect> removes;
+  std::vector<KnownDefect> adds;
 };
 
 }  // namespace drydock::reports

@@ -210,12 +210,9 @@ std::vector<BriefNote> fix_notes(const Advice& advice) {
     }
   }
   for (const auto& [text, fixes] : letters) {
-    if (fixes.size() > 1)
-      notes.push_back({"Caution", fmt::format("For {}: {}", in_a_list(fixes), text)});
+    if (fixes.size() > 1) notes.push_back({fmt::format("{}", fmt::join(fixes, ",")), text});
   }
-  for (const std::string& text : advice.avoided)
-    notes.push_back(
-        {"Avoid", "A change is not offered, because it would expose a known defect. " + text});
+  for (const std::string& text : advice.avoided) notes.push_back({"Avoid", text});
   return notes;
 }
 

@@ -25,7 +25,8 @@ std::string defects_in_short(const std::vector<const KnownDefect*>& defects) {
     }
     among_worst = defect->is_serious();
   }
-  return fmt::format("--verbose lists {}{} {}.", counted(std::ssize(defects), "other known defect"),
+  return fmt::format("{} other known {}{} {} (see --verbose).", defects.size(),
+                     defects.size() == 1 ? "defect applies" : "defects apply",
                      names.size() < defects.size() ? ", such as" : ":", in_a_list(names));
 }
 
@@ -41,9 +42,15 @@ std::string rated_text(const KnownDefect& defect) {
 std::string upgrade_in_words(const DrillFacts& facts) {
   if (!facts.upgrade) return "";
   const Upgrade& upgrade = *facts.upgrade;
-  return fmt::format("An upgrade to {} removes {}{}; test it with --rocketmq.", upgrade.release,
-                     counted(std::ssize(upgrade.removes), "defect"),
-                     upgrade.adds.empty() ? "" : fmt::format(" and adds {}", upgrade.adds.size()));
+  std::string text =
+      fmt::format("An upgrade to {} removes {}{}.", upgrade.release,
+                  counted(std::ssize(upgrade.removes), "known defect"),
+                  upgrade.adds.empty() ? "" : fmt::format(" and adds {}", upgrade.adds.size()));
+  for (const KnownDefect& defect : upgrade.adds) {
+    if (defect.is_serious())
+      text += fmt::format(" New risk in {}: {}", upgrade.release, defect.text);
+  }
+  return text;
 }
 
 std::vector<BriefNote> defect_notes(const DrillFacts& facts,
@@ -63,12 +70,8 @@ std::vector<BriefNote> defect_notes(const DrillFacts& facts,
   }
   if (others.empty()) return notes;
   const std::string upgrade = upgrade_in_words(facts);
-  notes.push_back({.label = "Defects",
-                   .text = defects_in_short(others) + (upgrade.empty() ? "" : " " + upgrade),
-                   .stands_for_details = true});
-  for (const KnownDefect* const defect : others)
-    notes.push_back({defect == others.front() ? "Defects" : "", rated_text(*defect), true});
-  if (!upgrade.empty()) notes.push_back({"", upgrade, true});
+  notes.push_back({"Defects", defects_in_short(others) + (upgrade.empty() ? "" : " " + upgrade)});
+  for (const KnownDefect* const defect : others) notes.push_back({"", rated_text(*defect), true});
   return notes;
 }
 

@@ -11,7 +11,7 @@ namespace drydock::reports {
 // Returns a text such as "ID (medium, seen on 5.3.3): EFFECT".
 std::string rated_text(const KnownDefect& defect);
 
-// Returns a sentence on the best upgrade, or an empty string.
+// Returns sentences on the best upgrade and the serious defects that it adds, or an empty string.
 std::string upgrade_in_words(const DrillFacts& facts);
 
 // Returns the notes Risk and Defects. `risks` has the known losses that no other note explains.

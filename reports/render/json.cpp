@@ -769,9 +769,11 @@ void add_defects(const DrillFacts& facts, Json& whole) {
                                 {"run_on", defect.run_on},
                                 {"simulated", defect.simulated}});
   }
-  if (const auto& upgrade = facts.upgrade)
-    whole["upgrade"] = {
-        {"release", upgrade->release}, {"removes", upgrade->removes}, {"adds", upgrade->adds}};
+  if (!facts.upgrade) return;
+  Json& upgrade = whole["upgrade"] = {
+      {"release", facts.upgrade->release}, {"removes", Json::array()}, {"adds", Json::array()}};
+  for (const KnownDefect& defect : facts.upgrade->removes) upgrade["removes"].push_back(defect.id);
+  for (const KnownDefect& defect : facts.upgrade->adds) upgrade["adds"].push_back(defect.id);
 }
 
 }  // namespace

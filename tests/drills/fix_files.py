@@ -118,9 +118,10 @@ def new_brokers(session: Session) -> None:
                   "brokerName=b\n" in slave and "brokerName=b\n" in fixed.files["b.conf"]
                   and "127.0.0.1" not in slave and "192.0.2.1" not in slave, slave)
     session.check("its file says that it lacks a secret", slave.startswith("# NOT FOR DEPLOYMENT"), slave)
-    session.check("the copies lose nothing", fixed.test("basic").stdout.startswith("PASS: "), fixed.shown)
+    safe = "PASS WITH RISKS: no acked message was lost in these runs, but there is a known loss."
+    session.check("the copies lose nothing", fixed.test("basic").stdout.startswith(safe), fixed.shown)
     session.check("nor do the patched files", fixed.patch() and session.run(
-        "run", "--conf=conf", "--faults=basic", *NO_LOSS).stdout.startswith("PASS: "), fixed.shown)
+        "run", "--conf=conf", "--faults=basic", *NO_LOSS).stdout.startswith(safe), fixed.shown)
     for name in ("b-slave-1.conf", "b-slave-2.conf"):
         (fixed.folder / name).write_text(fixed.files[name] + "brokerIP1=192.0.2.1\n")
     session.check("copies that are then moved to one host lose", fixed.test("destroyed").returncode == 1)

@@ -15,15 +15,31 @@ POOL = ("brokerName=a", "transientStorePoolEnable=true")
 JRAFT = (*CONTROLLED, "# jRaft")
 # An upstream issue, a cluster, the last release that has the defect by its source, and the next release.
 FIXES = [
-    (9249, SINGLE, "5.3.2", "5.3.3"), (4215, SINGLE, "4.9.3", "4.9.4"), (7480, SINGLE, "5.3.1", "5.3.2"),
-    (7914, SINGLE, "5.2.0", "5.3.0"), (6283, POOL, "5.1.0", "5.1.1"), (6881, SINGLE, "5.1.1", "5.1.2"),
-    (6926, CONTROLLED, "5.1.2", "5.1.3"), (5712, CONTROLLED, "5.0.0", "5.1.0"), (9717, JRAFT, "5.3.3", "5.3.4"),
-    (5663, CONTROLLED, "5.1.0", "5.1.1"), (6344, CONTROLLED, "5.1.0", "5.1.1"), (6570, SINGLE, "5.1.0", "5.1.1"),
-    (7902, SINGLE, "5.2.0", "5.3.0"), (7219, CONTROLLED, "5.1.3", "5.1.4"), (8032, DLEDGER, "5.2.0", "5.3.0"),
-    (7355, DLEDGER, "5.1.4", "5.2.0"), (7689, CONTROLLED, "5.1.4", "5.2.0"), (9403, CONTROLLED, "5.3.3", "5.3.4"),
-    ("checkpoint-ahead", SINGLE, "5.4.0", "5.5.0"), (8239, SINGLE, "5.2.0", "5.3.0"),
-    (9705, SINGLE, "5.3.3", "5.3.4"), (9728, SINGLE, "5.4.0", "5.5.0"), (6904, SINGLE, "5.1.2", "5.1.3"),
-    (6904, SINGLE, "4.9.1", "4.9.2"), (1869, SINGLE, "4.9.1", "4.9.2"),
+    (9249, SINGLE, "5.3.2", "5.3.3"),
+    (4215, SINGLE, "4.9.3", "4.9.4"),
+    (7480, SINGLE, "5.3.1", "5.3.2"),
+    (7914, SINGLE, "5.2.0", "5.3.0"),
+    (6283, POOL, "5.1.0", "5.1.1"),
+    (6881, SINGLE, "5.1.1", "5.1.2"),
+    (6926, CONTROLLED, "5.1.2", "5.1.3"),
+    (5712, CONTROLLED, "5.0.0", "5.1.0"),
+    (9717, JRAFT, "5.3.3", "5.3.4"),
+    (5663, CONTROLLED, "5.1.0", "5.1.1"),
+    (6344, CONTROLLED, "5.1.0", "5.1.1"),
+    (6570, SINGLE, "5.1.0", "5.1.1"),
+    (7902, SINGLE, "5.2.0", "5.3.0"),
+    (7219, CONTROLLED, "5.1.3", "5.1.4"),
+    (8032, DLEDGER, "5.2.0", "5.3.0"),
+    (7355, DLEDGER, "5.1.4", "5.2.0"),
+    (7689, CONTROLLED, "5.1.4", "5.2.0"),
+    (9403, CONTROLLED, "5.3.3", "5.3.4"),
+    ("checkpoint-ahead", SINGLE, "5.4.0", "5.5.0"),
+    (8239, SINGLE, "5.2.0", "5.3.0"),
+    (9705, SINGLE, "5.3.3", "5.3.4"),
+    (9728, SINGLE, "5.4.0", "5.5.0"),
+    (6904, SINGLE, "5.1.2", "5.1.3"),
+    (6904, SINGLE, "4.9.1", "4.9.2"),
+    (1869, SINGLE, "4.9.1", "4.9.2"),
     (9713, SINGLE, "5.3.3", None),  # The later retry of a failed flush can still lose the data.
 ]
 
@@ -31,7 +47,7 @@ FIXES = [
 def files_of(session, cluster):
     files = [write(session, "broker.conf", *cluster)]
     if cluster == JRAFT:
-        files.append(write(session, "controller.conf", "controllerType=jRaft", "jRaftInitConf=c1:1,c2:1,c3:1"))
+        files.append(write(session, "controller.conf", "controllerType=jRaft", "jRaftInitConf=c1:1"))
     return files
 
 
@@ -65,6 +81,7 @@ def exposure(session):
             ("timed-messages-dropped", "5.3.3", (*SINGLE, "timerEnableRetryUntilSuccess=true "),
              (*SINGLE, "timerWheelEnable=false")),
             ("dledger-empty-pool", "5.3.3", slave, slave[:-2]),
+            ("pool-writes-nothing", "5.1.0", (*POOL, *slave[-2:]), (*SINGLE, *slave[-2:])),
             ("jraft-never-scans", "5.3.3", JRAFT, CONTROLLED),
             ("lost-topics", "5.3.3", CONTROLLED, SINGLE)):
         for cluster in (exposed, safe):
@@ -74,6 +91,13 @@ def exposure(session):
     for release, status in (("5.1.0", 2), ("5.1.1", 0)):
         session.expect(f"lint-conf --strict with the pool of {release}",
                        ["lint-conf", *files_of(session, POOL), "--strict", "--rocketmq", release], status)
+
+
+def default_release(session):
+    session.expect("lint-conf names the defects without --rocketmq",
+                   ["lint-conf", *files_of(session, SINGLE)], 0, "timed-messages-dropped")
+    cured = files_of(session, (*SINGLE, "timerEnableRetryUntilSuccess=true"))
+    session.expect("the remedy passes --strict", ["lint-conf", *cured, "--strict"], 0)
 
 
 def own_load(session):
@@ -100,6 +124,9 @@ def advice(session):
         answer = answer_for(session, cluster, release)
         session.check(f"the upgrade from {release} is {upgrade}",
                       answer.result.get("upgrade", {}).get("release") == upgrade, answer.shown)
+        if cluster == DLEDGER:
+            session.check("the loss that this upgrade adds is named", "#9084" in answer.text
+                          and "dledger-queues-cut-short" in answer.result["upgrade"]["adds"], answer.shown)
 
 
 def releases_of_rule(text):
@@ -138,4 +165,4 @@ def table(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(table, fixes, exposure, own_load, advice))
+    sys.exit(main(table, fixes, exposure, default_release, own_load, advice))

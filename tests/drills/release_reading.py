@@ -19,14 +19,14 @@ def short_answer(session, *options, fault="process-kill"):
 
 def blank_after_flush_type(session):
     file = write(session, "a.conf", "brokerName=a", "flushDiskType=SYNC_FLUSH ")
-    session.run("import", "--conf", file, "--out", "cluster.json")
+    session.run("import", "--conf", file, "--out", "new.json")
+    session.run("import", "--conf", file, "--out", "old.json", "--rocketmq=4.9.4")
     for release, used in (("5.1.4", "ASYNC_FLUSH"), ("5.2.0", "SYNC_FLUSH")):
-        for source in (f"--conf={file}", "--cluster=cluster.json"):
+        for source in (f"--conf={file}", "--cluster=new.json", "--cluster=old.json"):
             answer = short_answer(session, source, "--rocketmq", release, fault="power-loss")
             session.check(f"{source}: {release} uses {used}",
-                          answer.result["configuration"]["flushDiskType"] == used
-                          and bool(answer.losses) == bool(answer.result["ignored_values"]) == (release == "5.1.4"),
-                          answer.shown)
+                          answer.result["configuration"]["flushDiskType"] == used and (release == "5.1.4")
+                          == bool(answer.losses) == len(answer.result["ignored_values"]), answer.shown)
         session.expect(f"lint-conf for {release}", ["lint-conf", file, "--rocketmq", release],
                        2 if release == "5.1.4" else 0)
 
@@ -40,7 +40,8 @@ def blank_in_a_slave(session):
             answer = short_answer(session, "--conf=conf", "--rocketmq", release)
             session.check(f"'{role}' of '{name}' in {release}", answer.status == (status if broken else 0),
                           answer.shown)
-            session.expect("lint-conf agrees", ["lint-conf", "conf", "--rocketmq", release], 2 if broken else 0)
+            session.expect("lint-conf agrees", ["lint-conf", "conf", "--rocketmq", release],
+                           2 if broken else 0)
 
 
 def blank_after_a_path(session):
@@ -56,6 +57,12 @@ def ha_port(session):
         file = write(session, "a.conf", "brokerName=a", f"haListenPort={port}")
         session.expect(f"haListenPort={port} in {release}",
                        ["lint-conf", file, "--strict", "--rocketmq", release], status)
+    write(session, "conf/a.conf", *MASTER, "haListenPort=20912")
+    for port, status in ((20912, 4), (10912, 0)):
+        write(session, "conf/b.conf", "brokerName=a", "brokerId=1", "brokerRole=SLAVE",
+              f"haMasterAddress=a.example:{port}")
+        answer = short_answer(session, "--conf=conf", "--rocketmq=4.9.4")
+        session.check(f"a slave that connects to {port}", answer.status == status, answer.shown)
 
 
 def has_notice(answer, word):
@@ -63,7 +70,8 @@ def has_notice(answer, word):
 
 
 def protection_turned_off(session):
-    for key in ("putConsumeQueueDataByFileChannel", "timerWheelEnable", "indexFileWriteEnable", "forceRegister"):
+    for key in ("putConsumeQueueDataByFileChannel", "timerWheelEnable", "indexFileWriteEnable",
+                "forceRegister"):
         for value in ("false", "true"):
             file = write(session, "a.conf", "brokerName=a", f"{key}={value}")
             answer = short_answer(session, "--conf", file, "--rocketmq=5.5.1")
@@ -89,5 +97,5 @@ def proxy(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(blank_after_flush_type, blank_in_a_slave, blank_after_a_path, ha_port, protection_turned_off,
-                  proxy))
+    sys.exit(main(blank_after_flush_type, blank_in_a_slave, blank_after_a_path, ha_port,
+                  protection_turned_off, proxy))

@@ -32,7 +32,8 @@ SPELLINGS = [
                                      "\\ {}", "{}\\u0020", "\\\n   {}")),
     str.lower, str.upper, str.title,
 ]
-NUMBER_SPELLINGS = [pattern.format for pattern in ("+{}", "0{}", "{}L", "{}.0", "{}*2", "0x{}", "{}" + "0" * 20)]
+NUMBER_SPELLINGS = [pattern.format
+                    for pattern in ("+{}", "0{}", "{}L", "{}.0", "{}*2", "0x{}", "{}" + "0" * 20)]
 LINES = ["{}={}"] * 10 + ["{} = {}", "  {}={}", "\t{}\t=\t{}", "{}: {}", "{} {}", "#{}={}", "! {}={}"]
 
 

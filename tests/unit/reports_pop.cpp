@@ -57,6 +57,16 @@ class TwoSends : public ::testing::Test {
   RunResult run;
 };
 
+TEST_F(TwoSends, AnEventOfTheBrokerIsNoMessageOfAClient) {
+  append(1);
+  append(2);
+  append(kNoKey);
+  EXPECT_NE(judge(), "");
+  store.deferred = {present(
+      scenarios::deferred_record_of({.physical_offset = 2, .topic = "OFFSET_MOVED_EVENT"}, 0))};
+  EXPECT_EQ(judge(), "");
+}
+
 // The invisible time is 5 s. The consumer has left message 1 unacknowledged at 10 s.
 class PoppedMessages : public TwoSends {
  protected:

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/config/configuration_line.hpp"
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/redaction.hpp"
@@ -158,8 +159,18 @@ Imported import_cluster(const ImportSources& sources, std::size_t width) {
     if (scenarios::is_controller_file(file)) add_unused_keys(file, findings.ignored);
   }
   std::ranges::copy(facts.warnings, std::back_inserter(findings.ignored));
-  const Json whole = cluster_file_json(findings, cluster.release);
+  Json whole = cluster_file_json(findings, cluster.release);
   std::string summary = summary_of(whole, findings, facts, width);
+  // A run finds these mistakes in the stored values again, if its own release has them.
+  if (std::ranges::any_of(facts.ignored_values,
+                          [](const std::string& line) { return line.contains(kRemoveBlanks); })) {
+    ClusterInput stored = read_cluster_file("the imported cluster", dumped(whole, 2));
+    stored.warnings.clear();
+    for (const std::string& line : facts_of(spec_of(stored)).ignored_values) {
+      if (line.contains(kRemoveBlanks)) std::erase(findings.warnings, line);
+    }
+    whole["warnings"] = findings.warnings;
+  }
   if (sources.disk && !sources.disk->flags.empty()) {
     summary += reports::list("Doubtful measurements", sources.disk->flags, width) + "\n";
   }

@@ -126,7 +126,8 @@ int lint_conf(const LintConfOptions& options) {
   readers::read_conf_arguments(options.files, input);
   if (input.conf.empty())
     throw scenarios::InputError("the files have no broker settings; add a broker's file");
-  release = release_for(input.values[scenarios::kReleaseName].text).value_or(release);
+  if (input.values.contains(scenarios::kReleaseName))
+    release = release_for(input.values.at(scenarios::kReleaseName).text).value_or(release);
   LintProblems problems{.warnings = input.warnings};
   const bool several = input.conf.size() > 1;
   scenarios::UserConfigurations files;

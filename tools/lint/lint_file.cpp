@@ -6,6 +6,7 @@
 
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/unsimulated_keys.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/readers/store_paths.hpp"
 #include "scenarios/src/spec/controller_file.hpp"
 #include "tools/support/broker_conf.hpp"
@@ -27,6 +28,18 @@ void note_unsimulated(ConfigurationResult& parsed) {
       note.text = fmt::format("with this value {}, which Drydock does not simulate", key.effect);
     }
   }
+}
+
+// A setting that Drydock recommends against a known defect gets no warning, although no run uses
+// it.
+void accept_remedies(ConfigurationResult& parsed) {
+  const Settings settings(parsed.settings, parsed.configuration.release());
+  std::erase_if(parsed.notes, [&settings](const ConfigurationNote& note) {
+    if (note.reader != ConfigurationNote::Reader::only_rocketmq) return false;
+    const std::string remedy = fmt::format("Set {}={}.", note.key, settings.get(note.key).value);
+    return std::ranges::any_of(scenarios::defect_table(),
+                               [&remedy](const auto& row) { return row.text.ends_with(remedy); });
+  });
 }
 
 // Adds the notes of a file, each after `prefix`. Plain warnings with the same text share one entry.
@@ -78,6 +91,7 @@ ConfigurationResult check_broker_file(const scenarios::UserConfiguration& file,
       throw scenarios::InputError(printable(fmt::format("{}: {}", file.file, describe(note))));
   }
   note_unsimulated(parsed);
+  accept_remedies(parsed);
   collect_problems(parsed, prefix, problems);
   if (readers::leaves_log_behind(file, release)) {
     problems.warnings.push_back(

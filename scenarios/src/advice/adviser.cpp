@@ -99,6 +99,9 @@ const reports::KnownDefect* new_defect_in(const Observations& after, const Obser
 
 std::string why_no_fix(const Observations& before, std::size_t tried) {
   const auto any = [&before](const auto& test) { return std::ranges::any_of(before, test); };
+  const std::vector<reports::KnownDefect>& defects = before.front().experiment->facts.defects;
+  if (!defects.empty() && defects.front().severity == reports::DefectSeverity::critical)
+    return "First remove the known defect that invalidates these figures.";
   if (!any([](const Observation& seen) { return seen.harm.send_ns > 0; }) && tried == 0) {
     return "No change is recommended, because no send succeeded before the faults. Check the files "
            "with drydock lint-conf.";
@@ -165,7 +168,8 @@ const Observations& Adviser::under(const Remedies& change, SeedChoice seeds,
   }
   all = simulate_(change, seeds, entries);
   if (const reports::KnownDefect* const defect = new_defect_in(all, before_)) {
-    add_once(avoided_, defect->text);
+    add_once(avoided_, fmt::format("A fix with {} is not offered, because of a known defect. {}",
+                                   fix_of(change, before_, all).title, defect->text));
     all.clear();
   }
   if (!all.empty() && std::ranges::count(tried_, change, &decltype(tried_)::value_type::first) == 0)

@@ -169,7 +169,8 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
   }
   // The selected faults may not reach a known loss of the new mode or release.
   for (const std::string& known : is.facts.risks) {
-    if (std::ranges::count(was.facts.risks, known) == 0) fix.caveats.push_back(known);
+    if (std::ranges::count(was.facts.risks, known) == 0)
+      fix.caveats.push_back("New risk: " + known);
   }
   return fix;
 }

@@ -19,7 +19,8 @@ std::optional<DeferredKind> deferred_kind_of(std::string_view topic, std::string
   if (topic == "rmq_sys_wheel_timer") return DeferredKind::timed;
   if (topic == "SCHEDULE_TOPIC_XXXX") return DeferredKind::scheduled;
   if (topic == "RMQ_SYS_TRANS_HALF_TOPIC") return DeferredKind::half;
-  if (topic == kOpHalfTopic) return DeferredKind::op;
+  // RocketMQ 4 stores an event whenever it moves a consumer's offset (PullMessageProcessor).
+  if (topic == kOpHalfTopic || topic == "OFFSET_MOVED_EVENT") return DeferredKind::op;
   if (topic == "TRANS_CHECK_MAX_TIME_TOPIC") return DeferredKind::discarded;
   if (topic.starts_with(kRetryPrefix)) return DeferredKind::retry;
   if (topic.starts_with(kDeadLetterPrefix)) return DeferredKind::dead_letter;

@@ -42,6 +42,14 @@ void check_slaves_against_master(const GroupSpec& group, ClusterSpec& cluster) {
           "assumes the master's name.",
           file.file));
     }
+    const std::uint16_t stated = group.master.ha.listen_port;
+    if (stated != group.master.ha_port() &&
+        value_of(file, "haMasterAddress").ends_with(fmt::format(":{}", stated))) {
+      cluster.missing.push_back({fmt::format(
+          "{}: haMasterAddress has the port {}, but the master ignores haListenPort, so this slave "
+          "cannot replicate. The drill assumes that it can; write the port {}.",
+          file.file, stated, group.master.ha_port())});
+    }
     if (value_of(file, "brokerPermission") == "4") {
       cluster.notices.push_back(
           fmt::format("{} is read-only; the drill assumes that the operator makes a "

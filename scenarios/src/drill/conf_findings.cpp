@@ -8,6 +8,7 @@
 #include <set>
 
 #include "engine/config/configuration_keys.hpp"
+#include "engine/config/configuration_line.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/config/unsimulated_keys.hpp"
@@ -109,7 +110,8 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
     if (note.severity == refused || note.severity == error) {
       throw InputError(fmt::format("{}: {}", source, describe(note)));
     }
-    note.remedy.clear();  // The summary has no room for it; lint-conf prints it.
+    // The summary has room for a remedy only where the mistake is invisible. lint-conf prints all.
+    if (note.remedy != kRemoveBlanks) note.remedy.clear();
     std::string sentence = fmt::format("{}: {}.", source, describe(note));
     if (note.severity == absent || note.severity == suspect || note.severity == ignored ||
         note.severity == no_start) {

@@ -93,12 +93,13 @@ std::array<int, 4> weight_of_defects(const DefectRows& rows) {
   return counts;
 }
 
-std::vector<std::string> defects_only_in(const DefectRows& rows, const DefectRows& others) {
-  std::vector<std::string> ids;
+std::vector<reports::KnownDefect> defects_only_in(const DefectRows& rows,
+                                                  const DefectRows& others) {
+  std::vector<reports::KnownDefect> defects;
   for (const DefectRow* const row : rows) {
-    if (std::ranges::count(others, row) == 0) ids.push_back(row->id);
+    if (std::ranges::count(others, row) == 0) defects.push_back(*row);
   }
-  return ids;
+  return defects;
 }
 
 // The first release that fixes one defect can have a worse one, so all later releases are compared.
