@@ -196,7 +196,8 @@ def every_drill(session: Session) -> None:
             for drill in drills
             if (done := session.run("check", drill, "--cluster", "cluster.json")).returncode != 0
         }
-        too_new = {"rocketmq/pop", "rocketmq/timed"} if release == "4.9.4" else set()
+        since_5 = {"rocketmq/pop", "rocketmq/timed", "rocketmq/timed-full-disk"}
+        too_new = since_5 if release == "4.9.4" else set()
         session.check(f"{conf} applies to all shipped drills whose features {release} has",
                       set(refusals) == too_new, "".join(refusals.values()))
     drill, notes = checked(session, "controller/failover")

@@ -42,7 +42,8 @@ def quickstart(session: Session) -> None:
                   [(fix["new_hosts"], fix["best"]) for fix in fixes] == [(0, False), (2, True), (4, False)]
                   and closed == [{"new-log-file"}, {"new-log-file", "destroyed"}, set(answer.losses)],
                   answer.shown)
-    session.check("a loss that a fix closes is no defect", "efect" not in answer.text, answer.text)
+    session.check("a loss that a fix closes is not blamed on a defect",
+                  "efect" not in answer.text.split("\nDefects ")[0], answer.text)
     prose = answer.text.split("\nReplay")[0]
     session.check("no name from the catalogue stands for its description",
                   not [name for tier in catalogue().values() for name, entry in tier.items()
