@@ -1,4 +1,4 @@
-"""RocketMQ drops timed messages on a full disk, unless it is told to retry. It needs root, and 7 minutes."""
+"""RocketMQ drops timed messages on a full disk, unless retries are enabled. It needs root, and 7 minutes."""
 
 import json
 import sys
