@@ -48,7 +48,8 @@ class File {
   // completed the write (not its cache). Errors: no_space, io_error, read_only,
   // reservation_conflict (direct); a failed write may have been done in part.
   // After a crash: nothing is promised before a sync; any subset of the pages may be new, a page
-  // may be torn at the device's atomic write unit, and the file may be shorter. Source: pwrite(2).
+  // may be torn at the device's atomic write unit, and the file may be shorter, or have zeros in
+  // place of appended bytes. Source: pwrite(2).
   virtual Task<Result<void>> write_at(Worker& worker, std::int64_t offset, SharedBytes bytes) = 0;
 
   // Makes all earlier writes of this file durable, with what is needed to find them (size, block
@@ -157,8 +158,9 @@ class FileLock {
 //
 // Names after a crash: create, rename, remove and mkdir are durable once the directory was synced
 // (fsync(2) promises no more: not by a sync of the file), on ext4 and xfs with any later commit of
-// their journal; before that either state may be found, in the order in which the changes were
-// made. A rename is atomic: the target is old or new. Source: Linux I/O model, 4.5 (measured).
+// their journal; before that either state may be found. ext4 and xfs keep the order of the changes,
+// and POSIX does not. A rename is atomic: the target is old or new.
+// Source: Linux I/O model, 4.5 (measured).
 class FileSystem {
  public:
   virtual ~FileSystem() = default;

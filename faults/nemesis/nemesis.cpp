@@ -128,6 +128,10 @@ DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
     }
   }
   if (!arena.has_elections()) choose_core(drawn.plan, arena, limits, seed);
+  RandomStream early(seed, "nemesis/early-steps");
+  for (Fault& fault : drawn.plan.faults) {
+    if (takes(fault.kind, "first")) fault.parameters.first = draw_early_steps(early);
+  }
   return drawn;
 }
 

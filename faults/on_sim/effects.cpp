@@ -133,6 +133,7 @@ Undo SimInjector::begin_on_host(const Fault& fault, const std::string& name) {
   }
   if (!host.powered()) return nullptr;
   const Parameters& given = fault.parameters;
+  if (!given.first.empty()) hardware_.write_early(name, given.first);
   switch (fault.kind) {
     case FaultKind::host_power_loss: host.lose_power(); return hold_dark(name);
     case FaultKind::host_panic: host.panic(); return hold_dark(name);

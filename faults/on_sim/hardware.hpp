@@ -1,6 +1,8 @@
 // The simulated hosts, disks and links, as faults need them.
 #pragma once
 
+#include <span>
+
 #include "faults/schedule/targets.hpp"
 #include "sim/disk/sim_disk.hpp"
 #include "sim/fs/delays.hpp"
@@ -36,6 +38,8 @@ class Hardware {
   virtual void unlock_directory(const std::string& host, std::size_t fault) = 0;
   // Returns the delays of the file system on one of the host's disks.
   virtual sim::FileSystemDelays& delays(const std::string& host, const sim::SimDisk& disk) = 0;
+  // Takes the steps on every file system that a powered host has mounted.
+  virtual void write_early(const std::string& host, std::span<const EarlyStep> steps) = 0;
   // Returns false if the file system is not mounted, or has stopped already.
   virtual bool abort_journal(const std::string& host) = 0;
   // Makes a new file system on the disk of a host that is powered off.

@@ -72,6 +72,13 @@ std::string settings_detail(const Fault& fault) {
   return detail;
 }
 
+std::string early_steps_detail(const Fault& fault) {
+  std::string detail;
+  for (const EarlyStep step : fault.parameters.first)
+    detail += fmt::format("{}{}", detail.empty() ? "after " : ", ", name_of(step));
+  return detail;
+}
+
 constexpr KindEntry kCatalogue[] = {
     {FaultKind::process_kill, "process.kill", Subject::process, Harm::breaks, "",
      "kills a process with SIGKILL; its memory is lost, but the page cache stays",
@@ -79,16 +86,17 @@ constexpr KindEntry kCatalogue[] = {
      R"({"do": "process.kill", "on": "role:master", "when": {"at": "1 s"}, "for": "2 s"})",
      "apache/rocketmq#467, apache/rocketmq#8007, cloudamqp/lavinmq#384, apache/rocketmq#7923, "
      "alibaba/rocketmq#28"},
-    {FaultKind::host_power_loss, "host.power-loss", Subject::host, Harm::breaks, "",
+    {FaultKind::host_power_loss, "host.power-loss", Subject::host, Harm::breaks, "first",
      "powers a host off; dirty pages and volatile disk caches are lost", "power returns",
      R"({"do": "host.power-loss", "on": "label:zone=a", "when": {"at": "1 s"}, "for": "2 s"})",
      "apache/rocketmq#1434, logcabin/logcabin#221, ClickHouse/ClickHouse#116316, "
-     "apache/rocketmq#8239"},
-    {FaultKind::host_panic, "host.panic", Subject::host, Harm::breaks, "",
+     "apache/rocketmq#8239",
+     early_steps_detail},
+    {FaultKind::host_panic, "host.panic", Subject::host, Harm::breaks, "first",
      "stops the kernel; dirty pages are lost, but disks keep their write caches",
      "the host is reset",
      R"({"do": "host.panic", "on": "role:master", "when": {"at": "1 s"}, "for": "2 s"})",
-     "apache/rocketmq#7355, apache/rocketmq#10108"},
+     "apache/rocketmq#7355, apache/rocketmq#10108", early_steps_detail},
     {FaultKind::host_destroy, "host.destroy", Subject::host, Harm::breaks, "",
      "permanently destroys a host and its disks", "",
      R"({"do": "host.destroy", "on": "role:slave", "when": {"at": "1 s"}})",

@@ -4,6 +4,7 @@
 //
 //   fault         kinds, selectors, triggers, the plan, and their names
 //   disk_trouble  what a disk does wrong
+//   early_steps   what the kernel writes just before a crash
 //   parameters    what is done to links, files and clocks
 //   catalogue     one table of the kinds: what each does, to whom, what ends it, an example
 //   injector      what a world offers to make a plan come true: faults/on_sim, faults/on_linux
@@ -26,6 +27,7 @@
 #include "engine/types/random_stream.hpp"
 #include "engine/types/time.hpp"
 #include "faults/plan/disk_trouble.hpp"
+#include "faults/plan/early_steps.hpp"
 #include "faults/plan/parameters.hpp"
 #include "faults/plan/point_name.hpp"
 
@@ -200,6 +202,7 @@ struct Parameters {
   Duration delay = Duration();  // What a slow file system adds to each check or unlink.
   std::string disk = {};        // The shared disk that is meant. If empty, all of the target's.
   std::map<std::string, std::string> settings = {};  // New values for keys of broker.conf.
+  std::vector<EarlyStep> first = {};  // What the kernel does just before a power loss or a panic.
   friend bool operator==(const Parameters&, const Parameters&) = default;
 };
 

@@ -44,6 +44,11 @@ class DiskPath : public HostListener {
   std::uint32_t controller() const { return controller_; }
 
   void submit(std::unique_ptr<DiskCommand> command) { disk_.submit(std::move(command), *this); }
+  // Completes the chosen commands of this path now, in their order, if the device is serving them
+  // and no fault holds them. Returns false if there was none.
+  bool complete_now(const std::function<bool(const DiskCommand&)>& chosen) {
+    return disk_.complete_now(*this, chosen);
+  }
   // The blocks are free: see BlockStore. Instant, unlike the command of a real device, and without
   // effect if the host may not write.
   void discard(std::int64_t block, std::int64_t count) { disk_.discard(*this, block, count); }

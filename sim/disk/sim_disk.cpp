@@ -269,6 +269,19 @@ void SimDisk::due(DiskCommand& command) {
   finish(command);
 }
 
+bool SimDisk::complete_now(const DiskPath& path,
+                           const std::function<bool(const DiskCommand&)>& chosen) {
+  bool any = false;
+  for_each_command([&](DiskCommand& command) {
+    const bool in_service = command.started_ && !command.decided_ && !command.held_;
+    if (command.path_ != &path || !in_service || held_back(command) || !chosen(command)) return;
+    command.unlink();
+    finish(command);
+    any = true;
+  });
+  return any;
+}
+
 // True if the command has been served but takes some more time to reach its caller.
 bool SimDisk::goes_back(DiskCommand& command) {
   const bool reads = command.command_ == DiskCommand::Kind::read;

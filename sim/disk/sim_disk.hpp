@@ -34,6 +34,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -208,6 +209,7 @@ class SimDisk final : private ThrottleLine::Exit {
   // Called by paths.
   std::uint32_t add_controller(const HostIdentifier& identifier);
   void submit(std::unique_ptr<DiskCommand> command, DiskPath& path);
+  bool complete_now(const DiskPath& path, const std::function<bool(const DiskCommand&)>& chosen);
   void discard(const DiskPath& path, std::int64_t block, std::int64_t count);
   // The host that the path belongs to is gone: of its writes in flight any subset lands.
   void host_lost(DiskPath& path);

@@ -221,6 +221,13 @@ Task<Result<void>> Mount::time_of_write(Inode& inode, Worker& worker, std::int64
   co_return Result<void>();
 }
 
+// Returns true if a write that ends at `end` puts the new size into the running transaction. ext4
+// does that for a block that already has data, and no commit waits for the new bytes
+// (ext4_da_do_write_end). A crash can then leave zeros at the end of the file.
+bool Mount::records_size_at_write(const Inode& inode, std::int64_t end) const {
+  return !xfs() && end > inode.size && inode.block_of((end - 1) / kPageBytes).written();
+}
+
 Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offset,
                                 SharedBytes bytes) {
   Result<void> entered = co_await enter(worker);
@@ -240,7 +247,8 @@ Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offse
     const auto part = std::min(rest.size(), static_cast<std::size_t>(room));
     const std::int64_t end = offset + static_cast<std::int64_t>(part);
     const bool whole = offset % kPageBytes == 0 && (end % kPageBytes == 0 || end >= inode.size);
-    if (journals_data()) {  // Every write has a handle, even into a page that is dirty.
+    // With data=journal every write has a handle, even into a page that is dirty.
+    if (journals_data() || records_size_at_write(inode, end)) {
       Result<void> free = co_await modifiable(inode, worker);
       if (!free) co_return free;
     }
@@ -249,11 +257,14 @@ Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offse
       if (!storable) co_return storable;
     }
     store_into(inode, worker, offset, rest.first(part));
-    inode.size = std::max(inode.size, end);
-    if (journals_data() && end > inode.record.size) {
+    if (records_size_at_write(inode, end)) {
+      // Only the zeros of a gap are ordered before the size (ext4_zero_partial_blocks).
+      if (offset > inode.size) order_cleared_tail(inode, journal_.running());
+      if (end == (inode.cleared_tail + 1) * kPageBytes) inode.cleared_tail = -1;
       record(inode, Need::data,
              {.kind = MetadataOp::Kind::grow_size, .inode = inode.number, .count = end});
     }
+    inode.size = std::max(inode.size, end);
     rest = rest.subspan(part);
     offset = end;
     if (cache_->throttle_due(inode, worker)) {

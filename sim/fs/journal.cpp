@@ -1,7 +1,6 @@
 #include "sim/fs/journal.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include "sim/fs/inode.hpp"
 #include "sim/pagecache/stuck_wait.hpp"
@@ -51,7 +50,7 @@ Transaction& Journal::running() {
     next_tid_ = next_tid_.next();
     if (aborted_) return *running_;
     std::int64_t end = interval_end();
-    if (names_ != nullptr) end = std::min(end, std::max(names_due_, kernel_.now()));
+    if (!names_.empty()) end = std::min(end, std::max(names_due_, kernel_.now()));
     kernel_.at(timer_, end);
   }
   return *running_;
@@ -62,27 +61,6 @@ std::int64_t Journal::interval_end() const {
   // xfs: at the next multiple of the mount's life.
   const std::int64_t begun = xfs_ ? (kernel_.now() - opened_at_) % interval : 0;
   return kernel_.now() - begun + interval;
-}
-
-Transaction& Journal::names() {
-  if (!holds_names_) return running();
-  if (names_ == nullptr) {
-    names_ = std::make_unique<Transaction>();
-    names_due_ = interval_end();
-  }
-  running();  // Its timer is theirs, too.
-  return *names_;
-}
-
-void Journal::join_names() {
-  if (names_ == nullptr) return;
-  const std::unique_ptr<Transaction> names = std::move(names_);
-  Transaction& transaction = running();
-  names_joined_ = transaction.tid;
-  std::ranges::move(names->ops, std::back_inserter(transaction.ops));
-  std::ranges::copy(names->ordered, std::back_inserter(transaction.ordered));
-  std::ranges::copy(names->freed, std::back_inserter(transaction.freed));
-  transaction.homes.merge(names->homes);
 }
 
 Transaction* Journal::ordered_behind(const Inode& inode, std::int64_t first, std::int64_t end) {
@@ -106,11 +84,12 @@ void Journal::forget(const Inode& inode) {
   const auto same = [&inode](const OrderedData& ordered) { return ordered.inode == &inode; };
   if (running_ != nullptr) std::erase_if(running_->ordered, same);
   if (committing_ != nullptr) std::erase_if(committing_->ordered, same);
-  if (names_ != nullptr) std::erase_if(names_->ordered, same);
+  for (Transaction& change : names_) std::erase_if(change.ordered, same);
 }
 
 Tid Journal::frees_blocks() {
-  if (names_ != nullptr && !names_->freed.empty()) join_names();
+  const auto frees = [](const Transaction& change) { return !change.freed.empty(); };
+  if (std::ranges::any_of(names_, frees)) join_names();
   if (running_ != nullptr && !running_->freed.empty()) return running_->tid;
   if (committing_ != nullptr && !committing_->freed.empty()) return committing_->tid;
   return Tid();
@@ -118,10 +97,12 @@ Tid Journal::frees_blocks() {
 
 std::int64_t Journal::blocks_to_be_free() const {
   std::int64_t blocks = 0;
-  for (const Transaction* transaction : {names_.get(), running_.get(), committing_.get()}) {
-    if (transaction == nullptr) continue;
-    for (const BlockRun& run : transaction->freed) blocks += run.count;
-  }
+  const auto add = [&blocks](const Transaction& transaction) {
+    for (const BlockRun& run : transaction.freed) blocks += run.count;
+  };
+  std::ranges::for_each(names_, add);
+  if (running_ != nullptr) add(*running_);
+  if (committing_ != nullptr) add(*committing_);
   return blocks;
 }
 
@@ -205,7 +186,7 @@ void Journal::close_running() {
   committing_ = std::move(running_);
   phase_ = Phase::ordering;
   take_log_blocks();
-  if (names_ != nullptr) running();  // The next one, with what was held back from this one.
+  if (!names_.empty()) running();  // The next one, with what was held back from this one.
   wake_all(locked_waiters_);
   client_.handles_may_start();
   data_written();

@@ -21,9 +21,9 @@
 // log) is a flush and one write that holds everything, and is due at every 30 s of the mount's life
 // instead of 5 s after the first change.
 //
-// Changes of names may be held back from the transactions (NamesDurable::with_directory_sync). They
-// join the running one, all of them in their order, when a directory is synced, when their interval
-// is over, when what they free is needed, and when the log is emptied; no other commit takes them.
+// Changes of names may be held back from the transactions (NamesDurable::with_directory_sync). The
+// sync of a directory makes its own changes join the running one. All of them join it when their
+// interval is over, when what they free is needed, and when the log is emptied.
 //
 // Then the transaction is durable. A commit starts `commit_interval` after the transaction did,
 // when somebody asks for it, or when it holds a quarter of the log. No handle starts while less
@@ -39,6 +39,8 @@
 
 #include <array>
 #include <deque>
+#include <functional>
+#include <list>
 #include <memory>
 #include <vector>
 
@@ -124,11 +126,15 @@ class Journal final : private CheckpointClient, private LogOwner {
   // The inode is gone: no transaction is ordered behind it any more.
   void forget(const Inode& inode);
 
-  // For changes of names: the running transaction, or where they are held back. That is not
-  // numbered yet.
+  // held_names.cpp
+  // Returns the transaction for one atomic change of names. That is the running one, or a new one
+  // without a number, which is held back.
   Transaction& names();
-  // The names that are held back join the running transaction.
+  // Makes all held changes join the running transaction.
   void join_names();
+  // Makes the chosen changes join it, with the earlier changes that they depend on.
+  void join_names(const std::function<bool(const Transaction&)>& chosen);
+  void join_names_in(InodeNumber directory);
   // The last transaction that names which were held back have joined.
   Tid names_joined() const { return names_joined_; }
 
@@ -285,8 +291,8 @@ class Journal final : private CheckpointClient, private LogOwner {
   Tid next_tid_;
   std::unique_ptr<Transaction> running_;
   std::unique_ptr<Transaction> committing_;
-  std::unique_ptr<Transaction> names_;  // Held back; null: none.
-  std::int64_t names_due_ = 0;          // Of these: when they are committed at the latest.
+  std::list<Transaction> names_;  // The changes that are held back, oldest first.
+  std::int64_t names_due_ = 0;    // Of these: when they are committed at the latest.
   Tid names_joined_;
   Phase phase_ = Phase::idle;
   Checkpoint checkpoint_;

@@ -8,12 +8,13 @@
 //   block_allocator  free blocks
 //   volume_image     what of all that is on the disk: metadata as of the last durable transaction
 //   journal          transactions: running, committing, durable; who waits for which
+//   held_names       changes of names that wait for a sync of their directory
 //   checkpoint       space in the journal, and how it is won back
 //   log_command      the device commands of these two
 //   inode            an inode in use: its pages, its size in memory, its reads in flight
 //   options          how a file system is made and mounted
 //   mount            the mounted file system; mounting, names, file_io, read_io, direct_io,
-//                    allocation, writeback and sync are its parts
+//                    allocation, writeback, sync and early_writes are its parts
 //   raw_device       a block device through the page cache
 //   mount_table      which of them a path leads to
 //   process_files    engine/runtime's FileSystem, File, MappedFile as one process sees them
@@ -27,10 +28,12 @@
 // of the Linux I/O model, section 4.5, follow from when an operation is recorded:
 //
 //   R1 transactions are atomic and ordered     they are applied whole, one after the other.
-//   R2 size grows with writeback               xfs: when a write ends; ext4: when it allocates.
+//   R2 size grows with writeback               xfs: when a write ends; ext4: when it allocates, or
+//                                              at once for an append into a written block.
 //   R3 zeros until written and committed       blocks are mapped unwritten; `mark_written` is
 //                                              recorded by the end of the write.
-//   R4 rename-over forces data out             the file is `ordered` in that transaction (ext4).
+//   R4 rename-over starts writeback (ext4)     the size is durable with the rename; the data is
+//                                              too only without dioread_nolock.
 //   with data=journal  R2 to R4 hold because block, size and data are in one transaction.
 //   R5 page by page, R6 sectors, R7 cache      is the disk's business.
 //
@@ -132,14 +135,14 @@ struct MetadataOp {
     free,          // The inode and its blocks are gone.
   };
   Kind kind = Kind::make;
-  bool is_directory = false;
-  InodeNumber inode;       // link, unlink: the directory.
-  InodeNumber target;      // link: what gets the name.
-  std::int64_t page = 0;   // map_blocks, mark_written, cut.
-  std::int64_t count = 0;  // map_blocks, mark_written: pages. *_size: bytes. keep_blocks.
-  std::int64_t block = 0;  // map_blocks: the first one. take_block.
-  WallTime time;           // make, link, unlink, set_time, set_size: of modification.
-  std::string name;        // link, unlink.
+  bool is_directory = false;  // make: the new inode is one. unlink: the name led to one.
+  InodeNumber inode;          // link, unlink: the directory.
+  InodeNumber target;         // link: what gets the name.
+  std::int64_t page = 0;      // map_blocks, mark_written, cut.
+  std::int64_t count = 0;     // map_blocks, mark_written: pages. *_size: bytes. keep_blocks.
+  std::int64_t block = 0;     // map_blocks: the first one. take_block.
+  WallTime time;              // make, link, unlink, set_time, set_size: of modification.
+  std::string name;           // link, unlink.
 };
 
 class Metadata {

@@ -155,7 +155,7 @@ void Mount::free_if_unused(Inode& inode) {
   drop_pages(inode, PageRange());
   allocator_->close(inode.window);
   journal_.forget(inode);
-  record_names(inode, {.kind = MetadataOp::Kind::free, .inode = number});
+  record(inode, Need::data, journal_.names(), {.kind = MetadataOp::Kind::free, .inode = number});
   inodes_.erase(number);
 }
 

@@ -148,6 +148,12 @@ class Mount final : public PageBacking,
   Task<Result<void>> commit(Worker& worker, Tid tid);
   Task<Result<void>> commit_all(Worker& worker, SyncKind kind);
 
+  // early_writes.cpp. Both take no time, and are meant for the instant before a crash.
+  // Writes back a random subset of the dirty pages. Some of the writes may stay in flight.
+  void write_back_early(RandomStream& random);
+  // Commits the journal, with a random subset of the names that are held back.
+  void commit_early(RandomStream& random);
+
   // Where the file's pages of the range are on the disk now; nothing if it has no blocks there. For
   // who breaks the disk: costs no time.
   std::vector<BlockRun> blocks_of(const std::string& path, PageRange range);
@@ -262,10 +268,6 @@ class Mount final : public PageBacking,
     if (!orders_data()) return;
     transaction.ordered.push_back({.inode = &inode, .first = first, .end = end});
   }
-  // A change of the directory's names, or what follows from one.
-  void record_names(Inode& inode, MetadataOp op) {
-    record(inode, Need::data, journal_.names(), std::move(op));
-  }
   bool orders_data() const { return xfs() || options_.data == DataMode::ordered; }
   bool journals_data() const { return !xfs() && options_.data == DataMode::journal; }
   static void join(Inode& inode, Need need, Transaction& transaction);
@@ -341,6 +343,8 @@ class Mount final : public PageBacking,
   bool has_inode() {
     return static_cast<std::int64_t>(live_.inodes().size()) < image_.inodes_max();
   }
+  void link(const Location& location, const Inode& target, Transaction& names);
+  void unlink(const Location& location, Transaction& names);
   Inode& make(Location& location, bool is_directory);
   Result<void> may_replace(const Location& from, const Location& to);
   bool inside(const Inode& directory, InodeNumber possible_parent);
@@ -355,6 +359,7 @@ class Mount final : public PageBacking,
                            std::span<const std::byte> bytes);
   void store_into(Inode& inode, const Worker& worker, std::int64_t offset,
                   std::span<const std::byte> bytes);
+  bool records_size_at_write(const Inode& inode, std::int64_t end) const;
   void make_dirty(Inode& inode, const Worker& worker, std::int64_t page);
   void join_with_data(Inode& inode, std::int64_t page);
   PageRange folio_of(Inode& inode, std::int64_t page) const;

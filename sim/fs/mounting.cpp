@@ -155,7 +155,16 @@ void Mount::build_live_state() {
     if (record.links == 0) orphans.push_back(number);
   }
   // Files that were removed while open, or whose freeing was not committed.
-  for (const InodeNumber number : orphans) free_if_unused(inode(number));
+  while (!orphans.empty() && !read_only_) {
+    Inode& orphan = inode(orphans.front());
+    orphans.erase(orphans.begin());
+    // A directory whose own name was not durable takes its entries with it.
+    for (const auto& [name, number] : std::map(orphan.record.entries)) {
+      unlink({&orphan, name, &inode(number)}, journal_.names());
+      orphans.push_back(number);
+    }
+    free_if_unused(orphan);
+  }
 }
 
 }  // namespace drydock::sim

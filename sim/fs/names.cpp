@@ -140,6 +140,23 @@ Task<Result<void>> Mount::read_inodes(Worker& worker, std::string path) {
   }
 }
 
+void Mount::link(const Location& location, const Inode& target, Transaction& names) {
+  record(*location.directory, Need::data, names,
+         {.kind = MetadataOp::Kind::link,
+          .inode = location.directory->number,
+          .target = target.number,
+          .name = location.name});
+}
+
+void Mount::unlink(const Location& location, Transaction& names) {
+  record(*location.directory, Need::data, names,
+         {.kind = MetadataOp::Kind::unlink,
+          .is_directory = location.found->record.is_directory,
+          .inode = location.directory->number,
+          .name = location.name});
+  touch(*location.found);
+}
+
 Inode& Mount::make(Location& location, bool is_directory) {
   const InodeNumber number = live_.next_inode();
   Transaction& transaction = journal_.running();
@@ -149,10 +166,7 @@ Inode& Mount::make(Location& location, bool is_directory) {
   location.found = &inode(number);
   join(*location.found, Need::data, transaction);
   if (is_directory) take_own_blocks(*location.found, transaction);
-  record_names(*location.directory, {.kind = MetadataOp::Kind::link,
-                                     .inode = location.directory->number,
-                                     .target = number,
-                                     .name = location.name});
+  link(location, *location.found, journal_.names());
   return *location.found;
 }
 
@@ -242,26 +256,17 @@ Task<Result<void>> Mount::rename(Worker& worker, std::string from_path, std::str
   Inode& moved = *from->found;
   Inode* const replaced = to->found;
   if (replaced == &moved) co_return Result<void>();
-  if (replaced != nullptr) {
-    record_names(
-        *to->directory,
-        {.kind = MetadataOp::Kind::unlink, .inode = to->directory->number, .name = to->name});
-    touch(*replaced);
-  }
-  record_names(
-      *from->directory,
-      {.kind = MetadataOp::Kind::unlink, .inode = from->directory->number, .name = from->name});
-  record_names(*to->directory, {.kind = MetadataOp::Kind::link,
-                                .inode = to->directory->number,
-                                .target = moved.number,
-                                .name = to->name});
-  touch(moved);
-  if (replaced != nullptr && !moved.record.is_directory && !xfs() && !journals_data()) {
-    // R4 (auto_da_alloc): a file that takes the place of another one is written out before the
-    // rename is durable, so that nobody finds an empty file under the old name.
-    order(journal_.names(), moved, 0, INT64_MAX);
-    cache_->start_writeback(moved, PageRange(), WrittenFor::flusher);
-  }
+  // R4 (auto_da_alloc): ext4 starts the writeback of a file that replaces another one, if it has
+  // pages without blocks (ext4_alloc_da_blocks). It does not wait for the data.
+  const bool allocates =
+      replaced != nullptr && !xfs() && count_holes(moved, PageRange(), Reserved::yes) > 0;
+  if (allocates) cache_->start_writeback(moved, PageRange(), WrittenFor::flusher);
+  Transaction& names = journal_.names();
+  // The rename must not overtake an allocation that waits for the journal.
+  if (allocates && !deferred_.empty()) order(names, moved, 0, INT64_MAX);
+  if (replaced != nullptr) unlink(*to, names);
+  unlink(*from, names);
+  link(*to, moved, names);
   if (replaced != nullptr) free_if_unused(*replaced);
   co_return Result<void>();
 }
@@ -278,10 +283,7 @@ Task<Result<void>> Mount::remove(Worker& worker, std::string path) {
   if (location->found == nullptr) co_return ErrorCode::not_found;
   Inode& removed = *location->found;
   if (!removed.record.entries.empty()) co_return ErrorCode::not_empty;
-  record_names(*location->directory, {.kind = MetadataOp::Kind::unlink,
-                                      .inode = location->directory->number,
-                                      .name = location->name});
-  touch(removed);
+  unlink(*location, journal_.names());
   if (delays_ == nullptr || delays_->unlink == Duration() || removed.record.is_directory) {
     free_if_unused(removed);
     co_return Result<void>();

@@ -27,7 +27,7 @@ enum class ErrorsPolicy : std::uint8_t {
 // not do so of itself, as it does every `commit_interval`, or `log_interval`.
 enum class NamesDurable : std::uint8_t {
   with_any_commit,      // With the next sync of whatever file, as in ext4 and xfs.
-  with_directory_sync,  // With the sync of a directory. fsync(2) and POSIX promise no more: a file
+  with_directory_sync,  // With a sync of its directory. fsync(2) and POSIX promise no more: a file
                         // that was made and synced has its bytes and its inode, and no name.
 };
 

@@ -1,5 +1,7 @@
 #include "sim/fs/process_files.hpp"
 
+#include "sim/fs/kernel_file.hpp"
+
 namespace drydock::sim {
 namespace {
 
@@ -7,7 +9,7 @@ bool valid_range(std::int64_t offset, std::int64_t length) {
   return offset >= 0 && length >= 0 && length <= INT64_MAX - offset;
 }
 
-class SimFile final : public File {
+class SimFile final : public KernelFile {
  public:
   SimFile(InodeHandle handle, OpenOptions options, Descriptors& open)
       : descriptor_(open),
@@ -43,6 +45,12 @@ class SimFile final : public File {
   }
   Task<Result<void>> sync_all(Worker& worker) override {
     return mount().sync(handle_, worker, PageRange(), Mount::SyncKind::all);
+  }
+  Task<void> write_back(Worker& worker) override {
+    InodeHandle own(mount().shared_from_this(), inode());
+    own.errors() = ErrorSequence::silent_cursor();
+    [[maybe_unused]] const Result<void> synced =
+        co_await mount().sync(own, worker, PageRange(), Mount::SyncKind::data);
   }
   Task<Result<void>> sync_range(Worker& worker, std::int64_t offset, std::int64_t length) override {
     if (!valid_range(offset, length)) co_return ErrorCode::invalid_argument;

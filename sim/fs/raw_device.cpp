@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/disk/command_wait.hpp"
+#include "sim/fs/kernel_file.hpp"
 #include "sim/pagecache/memory_domain.hpp"
 #include "sim/pagecache/stuck_wait.hpp"
 
@@ -297,7 +298,7 @@ Task<Result<void>> RawDevice::purge(Worker& worker) {
 
 namespace {
 
-class RawFile final : public File {
+class RawFile final : public KernelFile {
  public:
   RawFile(std::shared_ptr<RawDevice> device, OpenOptions options)
       : device_(std::move(device)), options_(options), errors_(device_->errors().cursor()) {}
@@ -333,6 +334,10 @@ class RawFile final : public File {
   Task<Result<void>> sync_all(Worker& worker) override {
     Result<void> synced = co_await sync_data(worker);
     co_return synced;
+  }
+  Task<void> write_back(Worker& worker) override {
+    co_await device_->write_back(worker, PageRange());
+    [[maybe_unused]] const Result<void> flushed = co_await device_->flush(worker);
   }
   Task<Result<void>> sync_range(Worker& worker, std::int64_t offset, std::int64_t length) override {
     if (offset < 0 || length < 0 || length > INT64_MAX - offset)

@@ -44,7 +44,7 @@ Task<Result<void>> Mount::sync(InodeHandle& handle, Worker& worker, PageRange ra
            {.kind = MetadataOp::Kind::set_time, .inode = inode.number, .time = changed});
   }
   const bool of_names = inode.record.is_directory;
-  if (of_names) journal_.join_names();
+  if (of_names) journal_.join_names_in(inode.number);
   if (journals_data()) {
     Result<void> committed = co_await commit_all(worker, kind);
     if (!committed) co_return committed;

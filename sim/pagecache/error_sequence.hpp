@@ -23,7 +23,14 @@ class ErrorSequence {
   class Cursor {
     friend class ErrorSequence;
     std::uint64_t seen_ = 0;
+    bool reports_ = true;
   };
+  // Returns a cursor that reports no error, and so takes none away from the descriptors.
+  static Cursor silent_cursor() {
+    Cursor cursor;
+    cursor.reports_ = false;
+    return cursor;
+  }
 
   void set_reporting(ErrorReporting reporting) { reporting_ = reporting; }
 
@@ -41,7 +48,7 @@ class ErrorSequence {
   // Ok, or the error that this descriptor has not reported yet.
   Result<void> check(Cursor& cursor) {
     const bool told = reporting_ == ErrorReporting::once && (reported_ || count_ == 0);
-    if (told || cursor.seen_ == count_) return {};
+    if (told || !cursor.reports_ || cursor.seen_ == count_) return {};
     cursor.seen_ = count_;
     reported_ = true;
     return error_;

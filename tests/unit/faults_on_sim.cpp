@@ -40,6 +40,7 @@ class Cluster : public Targets, public Hardware {
   sim::FileSystemDelays& delays(const std::string&, const sim::SimDisk&) override { return slow; }
   sim::FileSystemDelays slow;
   void wipe(const std::string&) override {}
+  void write_early(const std::string&, std::span<const EarlyStep>) override {}
   std::vector<std::uint16_t> ports_of(Traffic) override { return {}; }
   sim::SimDisk* shared_disk(const std::string&) override { return nullptr; }
 

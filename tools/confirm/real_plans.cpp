@@ -90,6 +90,8 @@ scenarios::DrawnTrial RealPlans::draw(std::uint64_t seed, int candidate) const {
     scenarios::Trial& trial = drawn.trial;
     trial.seed = seed;
     trial.perturb = false;
+    // A real kernel keeps its own timing.
+    for (faults::Fault& fault : trial.plan.faults) fault.parameters.first.clear();
     trial.scenario.erase("/behaviour/buggify");
     const scenarios::Experiment experiment = scenarios::load_trial(trial);
     if (trial.plan.faults.empty() || why_not_on_rocketmq(experiment, experiment.cells.front()))

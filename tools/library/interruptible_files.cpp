@@ -1,5 +1,7 @@
 #include "tools/library/interruptible_files.hpp"
 
+#include "sim/fs/kernel_file.hpp"
+
 namespace drydock::library {
 namespace {
 
@@ -58,11 +60,14 @@ class InterruptibleFile final : public File {
       if (slot_.programs.awaited(slot_, kTornWrite)) {
         const std::int64_t page =
             slot_.programs.world.kernel().stream(kTornWrite).between(first + 1, last);
-        const SharedBytes start = bytes.slice(0, page * sim::kPageBytes - offset);
+        const std::int64_t length = page * sim::kPageBytes - offset;
+        const SharedBytes start = bytes.slice(0, length);
         const Result<void> written = co_await file_->write_at(worker, offset, start);
         if (!written) co_return written;
-        const Result<void> synced = co_await file_->sync_data(worker);
-        if (!synced) co_return synced;
+        auto& file = dynamic_cast<sim::KernelFile&>(*file_);
+        co_await file.write_back(worker);
+        offset += length;
+        bytes = bytes.slice(length, bytes.size() - length);
       }
       co_await slot_.programs.reach(slot_, kTornWrite);
     }

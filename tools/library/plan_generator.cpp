@@ -155,6 +155,7 @@ void PlanGenerator::draw_members(RandomStream& random, faults::Fault& fault) con
     fault.separation.direction =
         sign > 0 ? faults::CutDirection::incoming : faults::CutDirection::outgoing;
   }
+  if (has("first")) fault.parameters.first = faults::draw_early_steps(random);
   if (has("latency")) fault.parameters.link.latency = draw_length(random, window_ / 4, 8);
   if (has("loss") && random.chance(1, 3))
     fault.parameters.link.loss_percent = random.between(1, 30);

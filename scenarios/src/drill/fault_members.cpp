@@ -161,6 +161,13 @@ std::string read_known_topic(const JsonAt& json, const Drill& drill) {
       {"/topics/#", "/load/producers/*/topic"});
 }
 
+std::vector<faults::EarlyStep> read_early_steps(const JsonAt& json) {
+  if (!json.is_array()) json.refuse(R"(must be a list of steps, such as ["writeback", "commit"])");
+  std::vector<faults::EarlyStep> steps;
+  json.each_item([&](const JsonAt& step) { steps.push_back(read_named<faults::EarlyStep>(step)); });
+  return steps;
+}
+
 struct FaultMember {
   std::string_view name;
   // Both functions get the object of the whole fault.
@@ -291,6 +298,14 @@ constexpr FaultMember kFaultMembers[] = {
      },
      [](const Fault& fault, nlohmann::json& json) {
        if (!fault.parameters.disk.empty()) json["disk"] = fault.parameters.disk;
+     }},
+    {"first",
+     [](const JsonAt& json, const Drill&, FaultSpec& fault) {
+       json.read("first", fault.parameters.first, read_early_steps);
+     },
+     [](const Fault& fault, nlohmann::json& json) {
+       for (const faults::EarlyStep step : fault.parameters.first)
+         json["first"].push_back(name_of(step));
      }},
     {"set",
      [](const JsonAt& json, const Drill& drill, FaultSpec& fault) {

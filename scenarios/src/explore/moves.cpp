@@ -76,6 +76,11 @@ std::vector<Fault> plainer_than(const Fault& fault) {
   }
   for (const faults::Trigger& when : plainer_than(fault.when))
     plainer.emplace_back(fault).when = when;
+  plainer.emplace_back(fault).parameters.first.clear();
+  for (std::size_t i = 0; i < fault.parameters.first.size(); ++i) {
+    std::vector<faults::EarlyStep>& steps = plainer.emplace_back(fault).parameters.first;
+    steps.erase(steps.begin() + static_cast<std::ptrdiff_t>(i));
+  }
   plainer.emplace_back(fault).trouble.part = faults::DiskPart::all;
   plainer.emplace_back(fault).separation.direction = faults::CutDirection::both;
   std::erase(plainer, fault);

@@ -95,6 +95,7 @@ void check_fault(const Drill& drill, const scenarios::FaultSpec& fault, const Ho
   if (fault.trouble != faults::DiskTrouble{.factor = fault.trouble.factor}) {
     refuse_drill(drill, "/faults", name + " with a key such as part, range, times or status");
   }
+  if (!fault.parameters.first.empty()) refuse_drill(drill, "/faults", name + " with the key first");
   for (const std::string& host : hosts_at_start(drill, fault.on)) {
     if (!is_node(drill, host))
       refuse_drill(drill, "/faults", name + " on a host without the shared disk");

@@ -99,6 +99,7 @@ std::optional<std::string> unsupported_by_disks(const Drill& drill, const Cell& 
     if (fault.trouble.abort != faults::AbortAnswer::ignored ||
         fault.trouble.reset != faults::ResetAnswer::drops)
       return "a hang that answers an abort or a reset";
+    if (!fault.parameters.first.empty()) return "a crash with the key first";
   }
   return std::nullopt;
 }

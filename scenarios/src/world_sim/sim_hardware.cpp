@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "faults/on_sim/early_steps.hpp"
 #include "scenarios/src/workload/disk_tenant.hpp"
 #include "scenarios/src/world_sim/no_files.hpp"
 
@@ -101,6 +102,16 @@ bool SimHardware::lock_directory(const std::string& host, std::size_t fault,
 void SimHardware::unlock_directory(const std::string& host, std::size_t fault) {
   SimMachine& on = machine(host);
   if (on.has_files()) on.files->mount().unlock_directory(fault);
+}
+
+void SimHardware::write_early(const std::string& host, std::span<const faults::EarlyStep> steps) {
+  SimMachine& on = machine(host);
+  if (on.files == nullptr) return;
+  RandomStream random = on.host->kernel().stream("early/" + host + "/" + std::to_string(on.boots));
+  if (on.has_files()) take_early_steps(on.files->mount(), steps, random);
+  for (const auto& [device, attached] : on.files->attachments()) {
+    if (attached->mount != nullptr) take_early_steps(*attached->mount, steps, random);
+  }
 }
 
 bool SimHardware::abort_journal(const std::string& host) {

@@ -38,6 +38,7 @@ class SimHardware final : public faults::Hardware {
   sim::FileSystemDelays& delays(const std::string& host, const sim::SimDisk& disk) override {
     return *machine(host).files->delays(disk);
   }
+  void write_early(const std::string& host, std::span<const faults::EarlyStep> steps) override;
   bool abort_journal(const std::string& host) override;
   void wipe(const std::string& host) override;
 
