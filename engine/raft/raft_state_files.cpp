@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "engine/runtime/empty_file.hpp"
 #include "engine/runtime/poll_grid.hpp"
 #include "engine/types/present.hpp"
 
@@ -98,7 +99,7 @@ Task<Result<void>> RaftStateFiles::replace_text(Worker& worker, std::string name
   const OpenOptions options{.create = Create::if_missing};
   Result<std::unique_ptr<File>> file = co_await context_.files.open(worker, temporary, options);
   if (!file) co_return file.error();
-  Result<void> emptied = co_await (*file)->truncate(worker, 0);
+  Result<void> emptied = co_await make_empty(**file, worker);
   if (!emptied) co_return emptied;
   Result<void> written = co_await (*file)->write_at(worker, 0, SharedBytes::copy_of(text));
   if (!written) co_return written;

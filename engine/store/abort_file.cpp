@@ -1,5 +1,6 @@
 #include "engine/store/abort_file.hpp"
 
+#include "engine/runtime/empty_file.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
 namespace drydock {
@@ -16,7 +17,7 @@ Task<Result<void>> AbortFile::create(Worker& worker, ProcessId process) {
   const OpenOptions options{.create = Create::if_missing};
   Result<std::unique_ptr<File>> file = co_await context_.files.open(worker, path_, options);
   if (!file) co_return file.error();
-  Result<void> cleared = co_await (*file)->truncate(worker, 0);
+  Result<void> cleared = co_await make_empty(**file, worker);
   if (!cleared) co_return cleared;
   const DecimalText text(process.value());
   SharedBytes content = SharedBytes::copy_of(text.view());

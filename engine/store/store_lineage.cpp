@@ -1,6 +1,7 @@
 // Keeps a store's lineage on disk, and removes the part of a replica's log that its master lacks.
 #include <algorithm>
 
+#include "engine/runtime/empty_file.hpp"
 #include "engine/store/durable_names.hpp"
 #include "engine/store/message_store.hpp"
 
@@ -40,7 +41,7 @@ Task<Result<void>> MessageStore::adopt_lineage(Worker& worker, Lineage lineage) 
   const OpenOptions options{.create = Create::if_missing};
   Result<std::unique_ptr<File>> file = co_await context_.files.open(worker, fresh, options);
   if (!file) co_return file.error();
-  Result<void> emptied = co_await (*file)->truncate(worker, 0);
+  Result<void> emptied = co_await make_empty(**file, worker);
   if (!emptied) co_return emptied;
   SharedBytes bytes = encode_lineage(lineage);
   Result<void> written = co_await (*file)->write_at(worker, 0, std::move(bytes));

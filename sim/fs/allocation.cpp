@@ -81,12 +81,17 @@ void Mount::allocate_for_writeback(Inode& inode, PageRange range, Transaction& t
   for (MetadataOp& op : mapped) record(inode, Need::data, transaction, std::move(op));
   const std::int64_t end_offset = std::min(inode.size, range.end * kPageBytes);
   if (end_offset > inode.record.size) {
-    order_cleared_tail(inode, transaction);
     record(inode, Need::data, transaction,
            {.kind = MetadataOp::Kind::grow_size, .inode = inode.number, .count = end_offset});
   }
   // One that is committing is ordered behind these pages already.
   if (written && !journal_.commits(transaction)) order(transaction, inode, range.first, range.end);
+}
+
+bool Mount::start_allocation(Inode& inode) {
+  if (count_holes(inode, PageRange(), Reserved::yes) == 0) return false;
+  cache_->start_writeback(inode, PageRange(), WrittenFor::flusher);
+  return true;
 }
 
 void Mount::defer(Inode& inode, PageRange range, std::vector<SharedBytes> pages, WrittenFor whom) {

@@ -36,8 +36,8 @@ Task<Result<void>> Mount::write_direct(InodeHandle& handle, Worker& worker, std:
     co_return ErrorCode::invalid_argument;
   }
   if (length == 0) co_return Result<void>();
-  if (inode.residue && offset + length > inode.size) {
-    Result<void> cleared = co_await clear_residue(inode, worker);
+  if (offset > inode.size) {
+    Result<void> cleared = co_await clear_tail(inode, worker);
     if (!cleared) co_return cleared;
   }
   const PageRange range = pages_of(offset, length);

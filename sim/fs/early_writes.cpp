@@ -2,6 +2,7 @@
 // crash. They take the ordinary paths, so they keep every order that the file system guarantees.
 // Only the disk's service times are skipped.
 #include <algorithm>
+#include <iterator>
 
 #include "sim/fs/mount.hpp"
 
@@ -36,9 +37,38 @@ void Mount::write_back_early(RandomStream& random) {
 
 void Mount::commit_early(RandomStream& random) {
   if (state_ != State::ready || refuses_changes()) return;
-  const std::uint64_t halves = 1 + random.below(2);
-  journal_.join_names([&](const Transaction&) { return random.chance(halves, 2); });
-  const Tid last = journal_.youngest();
+  journal_.join_names();
+  hurry_commit(journal_.youngest(), random);
+}
+
+void Mount::commit_part_early(RandomStream& random) {
+  if (state_ != State::ready || refuses_changes()) return;
+  journal_.join_names([&random](const Transaction&) { return random.chance(1, 2); });
+  hurry_commit(journal_.commit_part(random), random);
+}
+
+Tid Journal::commit_part(RandomStream& random) {
+  if (committing_ != nullptr) return committing_->tid;
+  if (running_ == nullptr) return committed_;
+  const Tid tid = running_->tid;
+  // With data=journal the cache no longer has what the pages held at a boundary.
+  const bool divisible = running_->handles == 0 && running_->data_homes.empty();
+  const std::size_t choice = random.below(running_->boundaries.size() + 1);
+  if (!divisible || choice == running_->boundaries.size()) return tid;
+  std::vector<MetadataOp>& ops = running_->ops;
+  const auto boundary = ops.begin() + static_cast<std::ptrdiff_t>(running_->boundaries[choice]);
+  auto rest = std::make_unique<Transaction>();
+  rest->tid = std::exchange(next_tid_, next_tid_.next());
+  std::move(boundary, ops.end(), std::back_inserter(rest->ops));
+  ops.erase(boundary, ops.end());
+  rest->homes = running_->homes;
+  rest->ordered = running_->ordered;  // Both parts wait for all of it, which is always legal.
+  rest->freed.swap(running_->freed);
+  close_running(std::move(rest));
+  return tid;
+}
+
+void Mount::hurry_commit(Tid last, RandomStream& random) {
   if (last <= journal_.committed()) return;
   journal_.request(last);
   const auto of_journal = [](const DiskCommand& command) {

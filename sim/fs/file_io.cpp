@@ -193,19 +193,25 @@ Task<Result<void>> Mount::modifiable(Inode& inode, Worker& worker, BlockRef data
   co_return Result<void>();
 }
 
-// Before the file grows: brings the last page into memory, where it is clear behind the end, and
-// dirties it. `order_cleared_tail` does the rest. Needed once after a mount.
-Task<Result<void>> Mount::clear_residue(Inode& inode, Worker& worker) {
-  while (inode.residue) {
+// After the end of a file, its last block may hold a write whose size a crash has lost. Before the
+// file grows by a gap, this dirties that page, which has zeros there in memory
+// (ext4_zero_partial_blocks, xfs_zero_range). An append has no such step.
+Task<Result<void>> Mount::clear_tail(Inode& inode, Worker& worker) {
+  while (inode.size % kPageBytes != 0 && inode.block_of(inode.size / kPageBytes).written()) {
     const std::int64_t page = inode.size / kPageBytes;
     Result<void> storable = co_await make_storable(inode, worker, page, false, nullptr);
     if (!storable) co_return storable;
     if (page != inode.size / kPageBytes) continue;
     make_dirty(inode, worker, page);
-    inode.cleared_tail = page;
-    inode.residue = false;
+    order_tail(inode, page);
+    break;
   }
   co_return Result<void>();
+}
+
+// Only ext4 puts the zeros of a last page on the device before the new size.
+void Mount::order_tail(Inode& inode, std::int64_t page) {
+  if (!xfs() && inode.block_of(page).written()) order(journal_.running(), inode, page, page + 1);
 }
 
 // A write updates the time before it touches a page, and waits for the journal if it must; a store
@@ -232,8 +238,8 @@ Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offse
                                 SharedBytes bytes) {
   Result<void> entered = co_await enter(worker);
   if (!entered) co_return entered;
-  if (inode.residue && offset + static_cast<std::int64_t>(bytes.size()) > inode.size) {
-    Result<void> cleared = co_await clear_residue(inode, worker);
+  if (offset > inode.size && !bytes.empty()) {
+    Result<void> cleared = co_await clear_tail(inode, worker);
     if (!cleared) co_return cleared;
   }
   if (!bytes.empty() && inode.timed_at != cache_->tick()) {
@@ -258,9 +264,6 @@ Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offse
     }
     store_into(inode, worker, offset, rest.first(part));
     if (records_size_at_write(inode, end)) {
-      // Only the zeros of a gap are ordered before the size (ext4_zero_partial_blocks).
-      if (offset > inode.size) order_cleared_tail(inode, journal_.running());
-      if (end == (inode.cleared_tail + 1) * kPageBytes) inode.cleared_tail = -1;
       record(inode, Need::data,
              {.kind = MetadataOp::Kind::grow_size, .inode = inode.number, .count = end});
     }
@@ -340,22 +343,34 @@ Task<Result<void>> Mount::store(Inode& inode, Worker& worker, PageFaults& faults
 Task<Result<void>> Mount::truncate(Inode& inode, Worker& worker, std::int64_t size) {
   Result<void> entered = co_await enter(worker);
   if (!entered) co_return entered;
+  if (size > inode.size) {
+    Result<void> cleared = co_await clear_tail(inode, worker);
+    if (!cleared) co_return cleared;
+  }
+  co_await write_before_resize(inode, worker, size);
+  if (size <= inode.size && (size == 0 || xfs())) inode.emptied = true;
   if (size < inode.size) {
     Result<void> shorter = co_await cut(inode, worker, size);
     co_return shorter;
   }
-  if (size > inode.size) {
-    Result<void> cleared = co_await clear_residue(inode, worker);
-    if (!cleared) co_return cleared;
-  }
   Result<void> free = co_await modifiable(inode, worker);
   if (!free) co_return free;
-  if (size <= inode.size) co_return Result<void>();
+  if (size < inode.size) co_return Result<void>();
+  if (size == inode.record.size) {
+    set_time(inode);
+    co_return Result<void>();
+  }
   inode.size = size;
-  order_cleared_tail(inode, journal_.running());
   record(inode, Need::data,
          {.kind = MetadataOp::Kind::set_size, .inode = inode.number, .count = size});
   co_return Result<void>();
+}
+
+// xfs writes the data between the size on the disk and a larger new one first (xfs_setattr_size).
+Task<void> Mount::write_before_resize(Inode& inode, Worker& worker, std::int64_t size) {
+  if (!xfs() || size <= inode.record.size) co_return;
+  const PageRange range = pages_of(inode.record.size, size - inode.record.size);
+  co_await write_and_wait(inode, worker, range);
 }
 
 // Makes the file shorter. Waits until nothing of the lost part is on its way to or from the device,
@@ -401,14 +416,11 @@ Task<Result<void>> Mount::cut(Inode& inode, Worker& worker, std::int64_t size) {
     make_dirty(inode, worker, tail_page);
     const std::int64_t from = size % kPageBytes;
     std::memset(inode.writable(tail_page) + from, 0, static_cast<std::size_t>(kPageBytes - from));
-    // The zeros reach the device before the new size does: nothing comes back when the file grows.
-    order(journal_.running(), inode, tail_page, tail_page + 1);
+    order_tail(inode, tail_page);
   }
   const std::int64_t first = tail_page + (has_tail ? 1 : 0);
   drop_pages(inode, {first, INT64_MAX});
   inode.size = size;
-  inode.emptied = size == 0;
-  inode.residue = false;
   record(inode, Need::data, {.kind = MetadataOp::Kind::cut, .inode = inode.number, .page = first});
   const std::int64_t own = own_blocks_needed(inode, 0);
   if (std::ssize(inode.record.own_blocks) > own) {
@@ -427,8 +439,9 @@ Task<Result<void>> Mount::allocate(Inode& inode, Worker& worker, std::int64_t of
   const PageRange range = pages_of(offset, length);
   for (;;) {
     if (offset + length > inode.size) {
-      Result<void> cleared = co_await clear_residue(inode, worker);
+      Result<void> cleared = co_await clear_tail(inode, worker);
       if (!cleared) co_return cleared;
+      co_await write_before_resize(inode, worker, offset + length);
     }
     Result<void> free = co_await modifiable(inode, worker);
     if (!free) co_return free;
@@ -439,11 +452,16 @@ Task<Result<void>> Mount::allocate(Inode& inode, Worker& worker, std::int64_t of
   }
   reserved_ -= count_holes(inode, range, Reserved::yes);
   map_holes(inode, range, journal_.running());
-  if (offset + length > inode.size) {
-    inode.size = offset + length;
-    order_cleared_tail(inode, journal_.running());
+  // ext4 also records a size that delayed allocation has not recorded yet (ext4_fallocate).
+  const std::int64_t end = offset + length;
+  if (end > (xfs() ? inode.size : inode.record.size)) {
+    inode.size = std::max(inode.size, end);
     record(inode, Need::data,
-           {.kind = MetadataOp::Kind::set_size, .inode = inode.number, .count = inode.size});
+           {.kind = MetadataOp::Kind::set_size, .inode = inode.number, .count = end});
+  } else if (xfs()) {
+    touch(inode);
+  } else {
+    set_time(inode);
   }
   co_return Result<void>();
 }

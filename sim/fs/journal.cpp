@@ -53,6 +53,10 @@ Transaction& Journal::running() {
     if (!names_.empty()) end = std::min(end, std::max(names_due_, kernel_.now()));
     kernel_.at(timer_, end);
   }
+  std::vector<std::size_t>& boundaries = running_->boundaries;
+  const std::size_t last = boundaries.empty() ? 0 : boundaries.back();
+  const bool new_instant = std::exchange(running_->changed_ns, kernel_.now()) != kernel_.now();
+  if (new_instant && running_->ops.size() > last) boundaries.push_back(running_->ops.size());
   return *running_;
 }
 
@@ -182,8 +186,8 @@ void Journal::want_commit() {
   }
 }
 
-void Journal::close_running() {
-  committing_ = std::move(running_);
+void Journal::close_running(std::unique_ptr<Transaction> next) {
+  committing_ = std::exchange(running_, std::move(next));
   phase_ = Phase::ordering;
   take_log_blocks();
   if (!names_.empty()) running();  // The next one, with what was held back from this one.

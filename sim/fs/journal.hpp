@@ -79,6 +79,10 @@ struct Transaction {
   std::int64_t log_blocks = 0;
   std::deque<OrderedData> ordered;  // Grows while the commit waits for one of them.
   std::vector<BlockRun> freed;      // Usable again when it is durable.
+  // The size of `ops` at the start of each instant that has added to it. A call records its changes
+  // in one instant, so a commit could have closed the transaction there.
+  std::vector<std::size_t> boundaries;
+  std::int64_t changed_ns = -1;  // The latest such instant.
   bool wanted = false;
   WaitList waiters;         // For its end.
   WaitList shadow_waiters;  // For the end of its logging phase.
@@ -198,6 +202,10 @@ class Journal final : private CheckpointClient, private LogOwner {
   const Checkpoint& checkpoint() const { return checkpoint_; }
   // Has the transaction committed soon; where to wait for that. Only if it is not yet committed.
   WaitList& request(Tid tid);
+  // early_writes.cpp. Starts to commit the running transaction up to a random boundary, and returns
+  // the number of that part. It commits nothing if another commit is under way. Its waiters would
+  // be misled, so a crash must follow before any of them runs.
+  Tid commit_part(RandomStream& random);
   // Writeback ended somewhere: ordered data may be complete.
   void data_written();
   // data=journal: the content of pages in consecutive blocks of a transaction that is being closed.
@@ -260,7 +268,7 @@ class Journal final : private CheckpointClient, private LogOwner {
   void handle_ended(Transaction& transaction);
   void interval_over();
   void want_commit();
-  void close_running();
+  void close_running(std::unique_ptr<Transaction> next = nullptr);
   void take_log_blocks();
   void write_log();
   void write_record();

@@ -15,7 +15,7 @@ inline constexpr auto kFsNotModelled = std::to_array<std::string_view>({
     "file system: blocks that only root may use (5 % of ext4 unless mke2fs -m 0)",
     "file system: pages that ext4 keeps dirty after a journal abort (they count as clean); with "
     "data=journal, that pages count as dirty until their checkpoint, and that the flusher or a "
-    "sync writes them in place",
+    "sync writes them in place; that a sync before Linux 6.4 also commits other files' changes",
     "file system: metadata checkpoints that a power loss undoes when barriers are off",
     "file system: mounting without journal replay; cache pages shared between a device and its "
     "file system, except the journal that a mount reads",

@@ -133,11 +133,7 @@ void Mount::record(Inode& inode, Need need, Transaction& transaction, MetadataOp
 }
 
 void Mount::closed(Inode& inode) {
-  if (inode.emptied && inode.handles == 0) {
-    // Truncated to nothing and written anew: ext4 starts the writing at the close.
-    inode.emptied = false;
-    if (!journals_data()) cache_->start_writeback(inode, PageRange(), WrittenFor::flusher);
-  }
+  if (std::exchange(inode.emptied, false)) start_allocation(inode);
   free_if_unused(inode);
 }
 

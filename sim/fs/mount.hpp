@@ -144,15 +144,21 @@ class Mount final : public PageBacking,
     data,   // fdatasync, msync.
     all,    // fsync.
   };
-  Task<Result<void>> sync(InodeHandle& handle, Worker& worker, PageRange range, SyncKind kind);
+  // `errors` is the cursor of the caller's descriptor, which must stay open.
+  Task<Result<void>> sync(Inode& inode, ErrorSequence::Cursor& errors, Worker& worker,
+                          PageRange range, SyncKind kind);
+  Task<Result<void>> sync(InodeHandle& handle, Worker& worker, PageRange range, SyncKind kind) {
+    return sync(handle.inode(), handle.errors(), worker, range, kind);
+  }
   Task<Result<void>> commit(Worker& worker, Tid tid);
-  Task<Result<void>> commit_all(Worker& worker, SyncKind kind);
 
-  // early_writes.cpp. Both take no time, and are meant for the instant before a crash.
+  // early_writes.cpp. These take no time, and are meant for the instant before a crash.
   // Writes back a random subset of the dirty pages. Some of the writes may stay in flight.
   void write_back_early(RandomStream& random);
-  // Commits the journal, with a random subset of the names that are held back.
+  // Commits the journal, with the names that are held back.
   void commit_early(RandomStream& random);
+  // Commits it up to a random earlier moment, or with a random subset of those names.
+  void commit_part_early(RandomStream& random);
 
   // Where the file's pages of the range are on the disk now; nothing if it has no blocks there. For
   // who breaks the disk: costs no time.
@@ -256,8 +262,8 @@ class Mount final : public PageBacking,
   void record(Inode& inode, Need need, MetadataOp op) {
     record(inode, need, journal_.running(), std::move(op));
   }
-  // The inode changes in a way that only fsync cares for.
-  void touch(Inode& inode) { join(inode, Need::sync, journal_.running()); }
+  // The inode's names change. In ext4 only fsync commits that, and in xfs fdatasync does too.
+  void touch(Inode& inode) { join(inode, xfs() ? Need::data : Need::sync, journal_.running()); }
   // Its time of modification is now.
   // What every write and every first store within a jiffy does.
   void update_time(Inode& inode);
@@ -285,7 +291,6 @@ class Mount final : public PageBacking,
   }
   void write_ended(Inode& inode, PageRange range, WrittenParts* parts, Result<void> outcome);
   void data_is_on_device(Inode& inode, PageRange range, std::int64_t end_offset);
-  void order_cleared_tail(Inode& inode, Transaction& transaction);
   bool needs_journal(const Inode& inode, PageRange range) const;
   void direct_write_ended(Inode& inode, DirectWrite& direct, Result<void> outcome);
   void read_ended(Inode& inode, const std::shared_ptr<PageRead>& read, const ByteChain& bytes,
@@ -317,6 +322,9 @@ class Mount final : public PageBacking,
   bool allocates_unwritten() const { return xfs() || options_.dioread_nolock; }
   // The holes of pages that are about to be written back get blocks.
   void allocate_for_writeback(Inode& inode, PageRange range, Transaction& transaction);
+  // Starts the writeback of a file that has dirty pages without blocks (ext4_alloc_da_blocks,
+  // xfs_file_release). Returns false if it has none.
+  bool start_allocation(Inode& inode);
   bool must_defer(const Inode& inode) {
     return !deferred_.empty() || journal_.must_wait(inode.home) != HandleWait::none;
   }
@@ -366,7 +374,9 @@ class Mount final : public PageBacking,
   std::int64_t clean_pages_of_folio(Inode& inode, std::int64_t page) const;
   Task<Result<void>> wait_for_space(Worker& worker, std::int64_t blocks);
   Task<Result<void>> modifiable(Inode& inode, Worker& worker, BlockRef data = BlockRef());
-  Task<Result<void>> clear_residue(Inode& inode, Worker& worker);
+  Task<Result<void>> clear_tail(Inode& inode, Worker& worker);
+  void order_tail(Inode& inode, std::int64_t page);
+  Task<void> write_before_resize(Inode& inode, Worker& worker, std::int64_t size);
   Task<Result<void>> cut(Inode& inode, Worker& worker, std::int64_t size);
 
   // read_io.cpp
@@ -409,6 +419,9 @@ class Mount final : public PageBacking,
   Task<Result<void>> invalidate(InodeHandle& handle, Worker& worker, PageRange range);
   void submit_direct(Inode& inode, std::int64_t offset, const SharedBytes& bytes,
                      const std::shared_ptr<DirectWrite>& direct);
+
+  // early_writes.cpp
+  void hurry_commit(Tid last, RandomStream& random);
 
   // sync.cpp
   Task<void> write_and_wait(Inode& inode, Worker& worker, PageRange range);

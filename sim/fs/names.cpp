@@ -256,11 +256,9 @@ Task<Result<void>> Mount::rename(Worker& worker, std::string from_path, std::str
   Inode& moved = *from->found;
   Inode* const replaced = to->found;
   if (replaced == &moved) co_return Result<void>();
-  // R4 (auto_da_alloc): ext4 starts the writeback of a file that replaces another one, if it has
-  // pages without blocks (ext4_alloc_da_blocks). It does not wait for the data.
-  const bool allocates =
-      replaced != nullptr && !xfs() && count_holes(moved, PageRange(), Reserved::yes) > 0;
-  if (allocates) cache_->start_writeback(moved, PageRange(), WrittenFor::flusher);
+  // R4 (auto_da_alloc): ext4 starts the writeback of a file that replaces another one. It does not
+  // wait for the data.
+  const bool allocates = replaced != nullptr && !xfs() && start_allocation(moved);
   Transaction& names = journal_.names();
   // The rename must not overtake an allocation that waits for the journal.
   if (allocates && !deferred_.empty()) order(names, moved, 0, INT64_MAX);

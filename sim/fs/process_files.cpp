@@ -47,10 +47,9 @@ class SimFile final : public KernelFile {
     return mount().sync(handle_, worker, PageRange(), Mount::SyncKind::all);
   }
   Task<void> write_back(Worker& worker) override {
-    InodeHandle own(mount().shared_from_this(), inode());
-    own.errors() = ErrorSequence::silent_cursor();
+    ErrorSequence::Cursor silent = ErrorSequence::silent_cursor();
     [[maybe_unused]] const Result<void> synced =
-        co_await mount().sync(own, worker, PageRange(), Mount::SyncKind::data);
+        co_await mount().sync(inode(), silent, worker, PageRange(), Mount::SyncKind::data);
   }
   Task<Result<void>> sync_range(Worker& worker, std::int64_t offset, std::int64_t length) override {
     if (!valid_range(offset, length)) co_return ErrorCode::invalid_argument;

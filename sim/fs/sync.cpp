@@ -28,9 +28,8 @@ Task<void> Mount::write_and_wait(Inode& inode, Worker& worker, PageRange range) 
   co_await wait_for_writeback(inode, worker, range);
 }
 
-Task<Result<void>> Mount::sync(InodeHandle& handle, Worker& worker, PageRange range,
-                               SyncKind kind) {
-  Inode& inode = handle.inode();
+Task<Result<void>> Mount::sync(Inode& inode, ErrorSequence::Cursor& errors, Worker& worker,
+                               PageRange range, SyncKind kind) {
   Result<void> entered = co_await enter(worker);
   if (!entered) co_return entered;
   if (read_only_) co_return Result<void>();
@@ -43,18 +42,27 @@ Task<Result<void>> Mount::sync(InodeHandle& handle, Worker& worker, PageRange ra
     record(inode, Need::sync,
            {.kind = MetadataOp::Kind::set_time, .inode = inode.number, .time = changed});
   }
-  const bool of_names = inode.record.is_directory;
-  if (of_names) journal_.join_names_in(inode.number);
+  if (inode.record.is_directory) {
+    // ext4 commits whatever there is (ext4_fsync_journal). Neither it nor xfs flushes the device
+    // without a commit.
+    journal_.join_names_in(inode.number);
+    const Tid own = std::max(inode.sync_tid, journal_.names_joined());
+    const Tid last = xfs() ? own : journal_.youngest();
+    co_return co_await commit(worker, last);
+  }
+  // This is a reference, because writeback can add the inode to a later transaction.
+  const Tid& tid = kind == SyncKind::all ? inode.sync_tid : inode.data_tid;
   if (journals_data()) {
-    Result<void> committed = co_await commit_all(worker, kind);
-    if (!committed) co_return committed;
-    co_return inode.errors().check(handle.errors());
+    // A commit is the only way of the pages to the device, also for sync_file_range (Linux 6.4).
+    if (kind != SyncKind::pages || inode.dirty_pages() + inode.writeback_pages() > 0) {
+      Result<void> committed = co_await commit(worker, tid);
+      if (!committed) co_return committed;
+    }
+    co_return inode.errors().check(errors);
   }
   co_await write_and_wait(inode, worker, range);
-  Result<void> written = inode.errors().check(handle.errors());
+  Result<void> written = inode.errors().check(errors);
   if (!written || kind == SyncKind::pages) co_return written;
-  const Tid own = kind == SyncKind::data ? inode.data_tid : inode.sync_tid;
-  const Tid tid = of_names ? std::max(own, journal_.names_joined()) : own;
   bool flushed_by_commit = false;
   if (tid > journal_.committed()) {
     // A commit that has sent its flush already does not cover the data that was written just now.
@@ -66,16 +74,7 @@ Task<Result<void>> Mount::sync(InodeHandle& handle, Worker& worker, PageRange ra
     Result<void> flushed = co_await flush_device(worker);
     if (!flushed) co_return flushed;
   }
-  co_return inode.errors().check(handle.errors());
-}
-
-// A sync with data=journal: whatever transaction there is, of whatever file (ext4_force_commit).
-// Nothing is flushed: what was committed before has been. To write pages alone does nothing.
-Task<Result<void>> Mount::commit_all(Worker& worker, SyncKind kind) {
-  const Tid youngest = journal_.youngest();
-  if (kind == SyncKind::pages || youngest <= journal_.committed()) co_return Result<void>();
-  Result<void> committed = co_await commit(worker, youngest);
-  co_return committed;
+  co_return inode.errors().check(errors);
 }
 
 Task<Result<void>> Mount::commit(Worker& worker, Tid tid) {

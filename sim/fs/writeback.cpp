@@ -139,22 +139,8 @@ void Mount::data_is_on_device(Inode& inode, PageRange range, std::int64_t end_of
   }
   // The running transaction may have made the file larger; the ordered one needs a size of its own.
   if (!larger && ordered == nullptr) return;
-  order_cleared_tail(inode, transaction);
   record(inode, Need::data, transaction,
          {.kind = MetadataOp::Kind::grow_size, .inode = inode.number, .count = end_offset});
-}
-
-// Behind the end of a file a block may hold what an earlier crash left there. When the file grows
-// over it, the zeros that replace it must be on the device before the new size is.
-void Mount::order_cleared_tail(Inode& inode, Transaction& transaction) {
-  if (inode.cleared_tail < 0) return;
-  const PageRange page{inode.cleared_tail, inode.cleared_tail + 1};
-  const bool pending = inode.dirty(page.first) || inode.under_writeback(page.first);
-  if (pending) {
-    order(transaction, inode, page.first, page.end);
-  } else {
-    inode.cleared_tail = -1;
-  }
 }
 
 void Mount::direct_write_ended(Inode& inode, DirectWrite& direct, Result<void> outcome) {

@@ -44,8 +44,9 @@ class Tap {
 };
 
 // Returns an empty string if the simulator reaches the state of this crash.
-std::string unreached(const MountKind& mount, const Program& program, const RealCrash& crash) {
-  for (std::uint64_t seed = 1; seed <= kTriesForState; ++seed) {
+std::string unreached(const MountKind& mount, const Program& program, const RealCrash& crash,
+                      std::uint64_t tries = kTriesForState) {
+  for (std::uint64_t seed = 1; seed <= tries; ++seed) {
     if (simulated_crash(mount.simulated, program, crash.cut, seed) == crash.state) return "";
   }
   return fmt::format("{}: {}the simulator never leaves {}\n", mount.name,
@@ -108,24 +109,40 @@ void check_real_litmus(Tap& tap, RealDisks& disks) {
   }
 }
 
-// The seeded bug of this test is a wrong model: that of XFS for a real ext4.
-void check_wrong_model(Tap& tap, RealDisks& disks) {
-  const Program append{{{"/f", std::string(100, 'a')}},
-                       {{Verb::write, "/f", 100, 1'000, 'b'},
-                        {Verb::write, "/g", 0, 1, 'c'},
-                        {Verb::sync_all, "/g"}}};
+// Programs after which Linux shows bytes that the file never had at that place.
+void check_surprises(Tap& tap, RealDisks& disks) {
   const std::vector<MountKind> mounts = real_mounts();
-  RandomStream random(1, "wrong model");
-  for (int attempt = 0; attempt < 50; ++attempt) {
-    const RealCrash crash = disks.crash(mounts.front(), append, append.calls.size(), random);
-    if (!crash.state.at("/f").ends_with('\0')) continue;
-    tap.check("the model of ext4 has Linux's zeros after an append",
-              unreached(mounts.front(), append, crash));
-    tap.check("a model without those zeros is noticed",
-              unreached(mounts.back(), append, crash).empty() ? "it reaches them" : "");
-    return;
-  }
-  tap.check("Linux leaves zeros after an append", "not in 50 crashes");
+  const MountKind& ext4 = mounts.front();
+  const MountKind& xfs = mounts.back();
+  const auto check = [&](const std::string& name, const MountKind& mount,
+                         const MountKind& wrong_model, std::vector<Call> calls, char byte) {
+    calls.insert(calls.end(), {{Verb::write, "/g", 0, 1, 'g'}, {Verb::sync_all, "/g"}});
+    const Program program{{{"/f", std::string(100, 'a')}}, std::move(calls)};
+    RandomStream random(1, name);
+    for (int attempt = 0; attempt < 50; ++attempt) {
+      const RealCrash crash = disks.crash(mount, program, program.calls.size(), random);
+      if (!crash.state.at("/f").contains(byte)) continue;
+      tap.check(name + ", and the simulator does too", unreached(mount, program, crash));
+      // This is the seeded bug of the comparison.
+      tap.check(name + ", and the wrong model is noticed",
+                unreached(wrong_model, program, crash, 2'000).empty() ? "it agrees" : "");
+      return;
+    }
+    tap.check(name, "not in 50 crashes");
+  };
+  const Call append{Verb::write, "/f", 100, 1'000, 'b'};
+  const Call write_back{Verb::sync_range, "/f", 0, 4'096};
+  const Call panic{Verb::panic, ""};
+  check("ext4 leaves zeros after an append", ext4, xfs, {append}, '\0');
+  check("ext4 brings back a lost append under a new one", ext4, xfs,
+        {append, write_back, panic, {Verb::write, "/f", 100, 500, 'c'}}, 'b');
+  check("XFS brings back a lost append in a gap", xfs, ext4,
+        {append,
+         write_back,
+         panic,
+         {Verb::write, "/f", 8'192, 500, 'c'},
+         {Verb::sync_range, "/f", 8'192, 4'096}},
+        'b');
 }
 
 void check_generated(Tap& tap, RealDisks& disks, std::uint64_t first, std::uint64_t programs) {
@@ -167,7 +184,7 @@ int run(const std::vector<std::string>& words) {
   try {
     RealDisks disks(folder);
     if (litmus) {
-      check_wrong_model(tap, disks);
+      check_surprises(tap, disks);
       check_real_litmus(tap, disks);
     } else {
       check_generated(tap, disks, first, programs);

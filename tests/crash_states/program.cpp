@@ -13,10 +13,10 @@ namespace {
 constexpr std::array kPaths = {"/f", "/g", "/d/h"};
 constexpr std::array<std::int64_t, 7> kPositions = {0, 100, 2'500, 4'096, 5'000, 8'192, 10'000};
 constexpr std::array<std::int64_t, 5> kLengths = {100, 1'000, 2'500, 4'096, 6'000};
-constexpr std::array kVerbNames = {
-    "write",     "O_DIRECT write", "mapped write", "msync",     "sync_file_range",
-    "fdatasync", "fsync",          "ftruncate",    "fallocate", "close",
-    "rename",    "unlink",         "fsync"};
+constexpr std::array kVerbNames = {"write",           "O_DIRECT write", "mapped write", "msync",
+                                   "sync_file_range", "fdatasync",      "fsync",        "ftruncate",
+                                   "fallocate",       "close",          "rename",       "unlink",
+                                   "fsync",           "panic"};
 static_assert(kVerbNames.size() == static_cast<std::size_t>(Verb::count_));
 
 template <class Items>
@@ -28,7 +28,7 @@ auto any_of(RandomStream& random, const Items& items) {
 Call draw_call(RandomStream& random, std::map<std::string, std::int64_t>& sizes, char byte) {
   Call call{.path = any_of(random, kPaths), .byte = byte};
   if (sizes.contains(call.path) && random.chance(3, 4))
-    call.verb = static_cast<Verb>(random.below(kVerbNames.size()));
+    call.verb = static_cast<Verb>(random.below(static_cast<std::uint64_t>(Verb::panic)));
   std::int64_t& size = sizes[call.path];
   call.offset = random.chance(1, 3) ? size : any_of(random, kPositions);
   call.length = any_of(random, kLengths);

@@ -32,6 +32,7 @@ enum class Verb : std::uint8_t {
   rename,
   remove,
   sync_directory,
+  panic,  // The disk keeps its cache, and the host starts again. It is not generated.
   count_,
 };
 

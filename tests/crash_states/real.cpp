@@ -31,20 +31,38 @@ faults::FaultyDiskOptions image_of(const MountKind& mount) {
 // The program's files are below `root`, and a neighbour has a file beside that directory.
 class RealProcess {
  public:
-  RealProcess(const std::string& root, const State& initial) : root_(root) {
+  RealProcess(faults::FaultyDisk& disk, const std::string& root, const State& initial)
+      : disk_(disk), root_(root) {
     std::filesystem::remove_all(root);
     std::filesystem::create_directories(root + "/d");
     for (const auto& [path, content] : initial) std::ofstream(root + path) << content;
-    neighbour_ = open(".neighbour", O_RDWR | O_CREAT | O_TRUNC | O_APPEND);
+    open_neighbour();
     checked_call(::syncfs(neighbour_.get()), "syncfs");
     // The first call can leave its last commit in the disk's cache.
     checked_call(::syncfs(neighbour_.get()), "syncfs");
   }
 
-  void make(const Call& call) { checked_call(system_call(call), "a call of the program"); }
+  void make(const Call& call) {
+    if (call.verb != Verb::panic) {
+      checked_call(system_call(call), "a call of the program");
+      return;
+    }
+    disk_.crash(false);
+    disk_.disconnect();
+    mount_again();
+    open_neighbour();
+  }
+
+  void mount_again() {
+    files_.clear();
+    neighbour_ = {};
+    disk_.unmount();
+    disk_.check();
+    checked_call(disk_.mount() ? 0 : -1, "mounting the image after a crash");
+  }
 
   void take(faults::EarlyStep step, RandomStream& random) {
-    if (step == faults::EarlyStep::commit) {
+    if (step != faults::EarlyStep::writeback) {
       checked_call(static_cast<int>(::write(neighbour_.get(), "n", 1)), "write");
       checked_call(::fsync(neighbour_.get()), "fsync");
       return;
@@ -62,6 +80,8 @@ class RealProcess {
   OwnedDescriptor open(const std::string& path, int flags) const {
     return OwnedDescriptor(checked_call(::open((root_ + path).c_str(), flags, 0600), "open"));
   }
+
+  void open_neighbour() { neighbour_ = open(".neighbour", O_RDWR | O_CREAT | O_TRUNC | O_APPEND); }
 
   int file(const std::string& path) {
     if (!files_.contains(path)) files_[path] = open(path, O_RDWR | O_CREAT);
@@ -117,6 +137,7 @@ class RealProcess {
   }
 
   alignas(sim::kPageBytes) std::array<char, 4 * sim::kPageBytes> buffer_ = {};
+  faults::FaultyDisk& disk_;
   std::string root_;
   OwnedDescriptor neighbour_;
   std::map<std::string, OwnedDescriptor> files_;
@@ -165,9 +186,9 @@ RealCrash RealDisks::crash(const MountKind& mount, const Program& program, std::
   // This delay only varies the moment of the cut. Every moment is a valid one.
   const std::chrono::microseconds delay(random.between(0, 16'000 >> random.below(6)));
   RealCrash crash{.cut = {.started = calls}};
+  RealProcess process(disk, root, program.initial);
+  for (std::size_t i = 0; i < calls - (during_last ? 1 : 0); ++i) process.make(program.calls[i]);
   {
-    RealProcess process(root, program.initial);
-    for (std::size_t i = 0; i < calls - (during_last ? 1 : 0); ++i) process.make(program.calls[i]);
     std::atomic<bool> returned = !during_last;
     std::atomic<bool> cutting = false;
     const std::jthread cutter([&] {
@@ -186,9 +207,7 @@ RealCrash RealDisks::crash(const MountKind& mount, const Program& program, std::
       if (!cutting) throw;
     }
   }
-  disk.unmount();
-  disk.check();
-  checked_call(disk.mount() ? 0 : -1, "mounting the image after the power loss");
+  process.mount_again();
   crash.state = files_below(root);
   return crash;
 }

@@ -97,7 +97,11 @@ State simulated_crash(const sim::FileSystemOptions& mount, const Program& progra
     world.run_for(Duration::us(longer ? random.between(0, 16'000 >> random.below(9)) : 5));
   };
   for (std::size_t i = 0; i < cut.started - (cut.returned ? 0 : 1); ++i) {
-    ENSURE(world->now(task_of(world.actor(), program.calls[i])).has_value());
+    if (program.calls[i].verb == Verb::panic) {
+      world.panic();
+    } else {
+      ENSURE(world->now(task_of(world.actor(), program.calls[i])).has_value());
+    }
     pause();
   }
   if (!cut.returned && random.chance(7, 8)) {

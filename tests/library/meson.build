@@ -6,7 +6,7 @@ foreach name : ['wal', 'lease', 'sqlite']
 endforeach
 
 library_test = executable('unit-library',
-  'blocking.cpp', 'findings.cpp', 'misuse.cpp', 'programs.cpp',
+  'blocking.cpp', 'crash_bugs.cpp', 'findings.cpp', 'misuse.cpp', 'programs.cpp',
   dependencies: [own_code_dep, gtest_dep, rapidcheck_dep, unoptimised_dep], build_by_default: false)
 test('unit-library', library_test, suite: 'unit', protocol: 'gtest', timeout: 600,
   env: {'RC_PARAMS': 'seed=1 max_success=50'})

@@ -2,6 +2,7 @@
 // the model at the same time. tests/property/file_laws.cpp draws the steps.
 #pragma once
 
+#include "faults/on_sim/early_steps.hpp"
 #include "tests/support/file_model.hpp"
 #include "tests/support/file_world.hpp"
 
@@ -139,14 +140,16 @@ inline SharedBytes filled(std::size_t length, char value) {
   return SharedBytes::copy_of(std::string(length, value));
 }
 
-// Of an ext4 that orders or journals data: see ModelDirectory.
-inline bool rename_over_flushes(const sim::FileSystemOptions& files) {
-  return files.kind == sim::FsKind::ext4 && files.data != sim::DataMode::writeback;
+inline RenameFlushes rename_over_flushes(const sim::FileSystemOptions& files) {
+  if (files.kind == sim::FsKind::xfs) return RenameFlushes::nothing;
+  if (files.data == sim::DataMode::journal) return RenameFlushes::any_file;
+  const bool orders = files.data == sim::DataMode::ordered && !files.dioread_nolock;
+  return orders ? RenameFlushes::new_file : RenameFlushes::nothing;
 }
 inline OldBlocks old_blocks(const sim::FileSystemOptions& files) {
-  if (files.kind == sim::FsKind::xfs || files.data != sim::DataMode::writeback) {
-    return OldBlocks::never_seen;
-  }
+  if (files.kind == sim::FsKind::xfs) return OldBlocks::behind_old_ends;
+  if (files.data == sim::DataMode::journal) return OldBlocks::never_seen;
+  if (files.data == sim::DataMode::ordered) return OldBlocks::under_appends;
   return files.dioread_nolock ? OldBlocks::behind_old_ends : OldBlocks::in_written_pages;
 }
 
@@ -468,6 +471,8 @@ class Trial {
   }
 
   std::string cut_power(Blow blow, int events) {
+    if (blow != Blow::disk_first)
+      take_early_steps(world_.files.mount(), faults::draw_early_steps(early_), early_);
     switch (blow) {
       case Blow::panic: world_.panic(); break;
       case Blow::both:
@@ -530,6 +535,7 @@ class Trial {
   }
 
   FileWorld world_;
+  RandomStream early_ = world_.kernel.stream("early steps");
   ModelDirectory directory_;
   std::vector<PendingSync> syncs_;
   Others others_;

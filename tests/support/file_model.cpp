@@ -55,9 +55,12 @@ bool ModelFile::page_written_since(std::size_t byte, std::size_t position) const
 }
 
 bool ModelFile::behind_old_end_since(std::size_t byte, std::size_t position,
-                                     const std::vector<std::string>& history) {
+                                     const std::vector<std::string>& history,
+                                     bool appended_only) const {
   for (std::size_t i = position; i + 1 < history.size(); ++i) {
     const std::size_t end = history[i].size();
+    const Change& change = changes_[i];
+    if (appended_only && (change.offset > end || byte >= change.offset + change.length)) continue;
     if (history[i + 1].size() > end && byte >= end && byte / kPage == end / kPage) return true;
   }
   return false;
@@ -97,7 +100,8 @@ std::string ModelFile::objection(const std::string& found, std::size_t state,
     const std::size_t floor = floor_of(byte, state);
     bool allowed =
         (old_blocks == OldBlocks::in_written_pages && page_written_since(byte, floor)) ||
-        (old_blocks != OldBlocks::never_seen && behind_old_end_since(byte, floor, history));
+        (old_blocks != OldBlocks::never_seen &&
+         behind_old_end_since(byte, floor, history, old_blocks == OldBlocks::under_appends));
     for (std::size_t i = floor; i < history.size() && !allowed; ++i) {
       const char value = byte < history[i].size() ? history[i][byte] : '\0';
       allowed = value == found[byte];

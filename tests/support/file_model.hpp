@@ -5,12 +5,13 @@
 // value that a later change gave it; the size must lie between the smallest and the largest that
 // the file has had since its floor. Names are a list of states, each the whole directory; after a
 // cut one of the states since the last durable one is found. A rename over another file is a floor
-// of the renamed file, but only for those who find the rename done (rule R4; not in xfs).
+// of the renamed file, but only for those who find the rename done (rule R4). That holds for every
+// file with data=journal, and for a new file after one write with data=ordered and dioread_lock.
 //
-// Where nothing orders data (data=writeback), a file that has grown since its floor may show, from
-// its old end to the end of that page, whatever the block held there; and if blocks count from
-// their allocation on (no dioread_nolock), so may all of a page that was written. Such bytes are
-// not looked at.
+// A file that has grown since its floor may show, from its old end to the end of that page,
+// whatever the block held there. In ext4 with data=ordered, that holds only for appended bytes, and
+// with data=journal for none; tests/crash_states shows this on Linux. With data=writeback and
+// dioread_lock, so may all of a page that was written. Such bytes are not looked at.
 //
 // The model knows nothing of blocks and transactions.
 #pragma once
@@ -27,7 +28,13 @@
 namespace drydock::test {
 
 enum class DeviceCache : std::uint8_t { lost, kept };
-enum class OldBlocks : std::uint8_t { never_seen, behind_old_ends, in_written_pages };
+enum class OldBlocks : std::uint8_t {
+  never_seen,
+  under_appends,
+  behind_old_ends,
+  in_written_pages
+};
+enum class RenameFlushes : std::uint8_t { nothing, new_file, any_file };
 
 class ModelFile {
  public:
@@ -36,6 +43,9 @@ class ModelFile {
   const std::string& now() const { return now_; }
   // The position in the list of changes.
   std::size_t position() const { return changes_.size(); }
+  bool is_new_after_one_write() const {
+    return base_.empty() && changes_.size() == 1 && changes_.front().length > 0;
+  }
 
   void write(std::size_t offset, std::size_t length, char value) {
     change({.offset = offset, .length = length, .value = value});
@@ -89,8 +99,8 @@ class ModelFile {
   std::size_t floor_of(std::size_t byte, std::size_t state) const;
   // Whether anything was written to the byte's page since; whether the file grew over it.
   bool page_written_since(std::size_t byte, std::size_t position) const;
-  static bool behind_old_end_since(std::size_t byte, std::size_t position,
-                                   const std::vector<std::string>& history);
+  bool behind_old_end_since(std::size_t byte, std::size_t position,
+                            const std::vector<std::string>& history, bool appended_only) const;
 
   std::string base_;  // Durable.
   std::string now_;
@@ -103,7 +113,7 @@ class ModelDirectory {
  public:
   using Names = std::map<std::string, std::shared_ptr<ModelFile>>;
 
-  explicit ModelDirectory(bool rename_over_flushes = true,
+  explicit ModelDirectory(RenameFlushes rename_over_flushes = RenameFlushes::any_file,
                           OldBlocks old_blocks = OldBlocks::never_seen)
       : states_(1), rename_over_flushes_(rename_over_flushes), old_blocks_(old_blocks) {}
 
@@ -129,8 +139,10 @@ class ModelDirectory {
   void rename(const std::string& from, const std::string& to) {
     Names names = now();
     const std::shared_ptr<ModelFile> moved = names[from];
-    if (names.contains(to) && rename_over_flushes_)
-      moved->add_floor(moved->position(), states_.size());
+    const bool flushes =
+        rename_over_flushes_ == RenameFlushes::any_file ||
+        (rename_over_flushes_ == RenameFlushes::new_file && moved->is_new_after_one_write());
+    if (names.contains(to) && flushes) moved->add_floor(moved->position(), states_.size());
     changed_[moved.get()] = states_.size();
     names.erase(from);
     names[to] = moved;
@@ -156,7 +168,7 @@ class ModelDirectory {
   void go_on(const Found& found, std::size_t state);
 
   std::vector<Names> states_;
-  bool rename_over_flushes_;
+  RenameFlushes rename_over_flushes_;
   OldBlocks old_blocks_;
   std::size_t durable_ = 0;
   // Looked up only, never walked: the order of addresses decides nothing.

@@ -62,24 +62,23 @@ TEST(DataJournal, SyncIsACommitThatHoldsTheData) {
   EXPECT_EQ(world->read("/f"), kNew);
 }
 
-TEST(DataJournal, SyncCommitsWhatThereIsOfAnyFileAndNothingElseCostsAFlush) {
+TEST(DataJournal, SyncOfACleanFileCommitsNothing) {
   FileWorld world(journalled());
   with_old_file(world);
   ASSERT_TRUE(world->write("/other", 0, "other").has_value());
-  ASSERT_TRUE(world->sync("/f").has_value());
   const std::int64_t start = world.kernel.now();
   ASSERT_TRUE(world->sync("/f").has_value());
   EXPECT_EQ(world.kernel.now(), start);
   world.power_cut();
-  EXPECT_EQ(world->read("/other"), "other");
+  EXPECT_EQ(world->read("/other"), "<absent>");
 }
 
-TEST(DataJournal, SyncOfPagesAloneProvesNothing) {
+TEST(DataJournal, SyncOfPagesAloneCommitsThem) {
   FileWorld world(journalled());
   ASSERT_TRUE(world->write("/f", 0, kNew).has_value());
   ASSERT_TRUE(world->now(world->file("/f").sync_range(world->worker(), 0, 4096)).has_value());
   world.power_cut();
-  EXPECT_EQ(world->read("/f"), "<absent>");
+  EXPECT_EQ(world->read("/f"), kNew);
 }
 
 TEST(DataJournal, CheckpointBringsDataHomeThirtySecondsAfterItsCommit) {

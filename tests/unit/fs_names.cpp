@@ -84,7 +84,40 @@ TEST(NamesWithDirectories, TheFileSystemCommitsThemByItselfWhateverIsSynced) {
   }
 }
 
-// Renames and removals are names as well, and none overtakes another.
+TEST(NamesWithDirectories, ADirectoryWhoseNameIsLostFreesItsFiles) {
+  for (const sim::FileSystemOptions& log : logs()) {
+    for (const bool synced : {false, true}) {
+      FileWorld world(with_directories(log));
+      const std::int64_t free = world->free_bytes();
+      ASSERT_TRUE(
+          world->now(world->files().create_directories(world->worker(), "/a/b")).has_value());
+      make_synced(world, "/a/b/f", kNew);
+      sync_directory(world, "/a/b");
+      sync_directory(world, "/a");
+      if (synced) sync_directory(world, "/");
+      world.power_cut();
+      EXPECT_EQ(world->read("/a/b/f"), synced ? kNew : kAbsent);
+      world.settle();
+      EXPECT_EQ(world->free_bytes() == free, !synced);
+    }
+  }
+}
+
+TEST(NamesWithDirectories, ASyncedRenameTakesAlongOnlyWhatItDependsOn) {
+  FileWorld world(with_directories());
+  ASSERT_TRUE(world->now(world->files().create_directories(world->worker(), "/d")).has_value());
+  sync_directory(world, "/");
+  make_synced(world, "/other", kOld);
+  make_synced(world, "/t", kNew);
+  rename(world, "/t", "/d/f");
+  sync_directory(world, "/d");
+  world.power_cut();
+  EXPECT_EQ(world->read("/d/f"), kNew);
+  EXPECT_EQ(world->read("/t"), kAbsent);
+  EXPECT_EQ(world->read("/other"), kAbsent);
+}
+
+// Renames and removals are names as well.
 TEST(NamesWithDirectories, ARenameOverIsOldOrNew) {
   for (const sim::FileSystemOptions& log : logs()) {
     for (const bool synced : {false, true}) {

@@ -1,6 +1,7 @@
 #include "engine/broker/tables/config_file.hpp"
 
 #include "engine/broker/tables/state_checksum.hpp"
+#include "engine/runtime/empty_file.hpp"
 #include "engine/wire/big_endian.hpp"
 
 namespace drydock {
@@ -138,7 +139,7 @@ Task<Result<void>> ConfigFile::rewrite(Worker& worker, std::string path, SharedB
   const OpenOptions options{.create = Create::if_missing};
   Result<std::unique_ptr<File>> file = co_await context_.files.open(worker, path, options);
   if (!file) co_return file.error();
-  Result<void> cut = co_await (*file)->truncate(worker, 0);
+  Result<void> cut = co_await make_empty(**file, worker);
   if (cut) co_await context_.chaos.reach(emptied);
   if (!cut || text.empty()) co_return cut;
   Result<void> written = co_await (*file)->write_at(worker, 0, std::move(text));

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "engine/runtime/empty_file.hpp"
 #include "engine/store/durable_names.hpp"
 #include "engine/wire/big_endian.hpp"
 
@@ -123,7 +124,7 @@ Task<Result<void>> ReplicaFiles::write(std::string path, std::string text) {
   const OpenOptions options{.create = Create::if_missing};
   Result<std::unique_ptr<File>> file = co_await context_.files.open(worker_, target, options);
   if (!file) co_return file.error();
-  Result<void> emptied = co_await (*file)->truncate(worker_, 0);
+  Result<void> emptied = co_await make_empty(**file, worker_);
   if (!emptied) co_return emptied;
   SharedBytes bytes = SharedBytes::copy_of(text);
   Result<void> written = co_await (*file)->write_at(worker_, 0, std::move(bytes));

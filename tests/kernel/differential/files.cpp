@@ -206,19 +206,10 @@ TEST(Ext4, AgreesOnAFailedAppend) {
                    "write f 1 b; fail; fsync f; heal; fsync f; read f; power-loss; read f");
 }
 
-// The differences that docs/evidence/fencing.md lists. Each script differs in its last line.
-TEST(Ext4, DiffersExactlyAsAllowed) {
-  const std::pair<std::string, std::string> allowed[] = {
-      // rename-flushes-later-writes
-      {"write g 0 b; rename f g; write g 1 c; sync-directory; rename g f; sync-directory",
-       "ac, but on the kernel a"},
-  };
-  for (const auto& [script, difference] : allowed) {
-    const std::vector<std::string> lines = split(kDurable + script + "; power-loss; read f", ';');
-    const Transcript simulated = simulated_transcript(lines);
-    const std::string found = first_difference(simulated, kernel_transcript(lines, simulated));
-    EXPECT_TRUE(found.ends_with("power-loss => ok; read f => " + difference)) << found;
-  }
+TEST(Ext4, AgreesThatARenameDoesNotFlushLaterWrites) {
+  expect_agreement(kDurable +
+                   "write g 0 b; rename f g; write g 1 c; sync-directory; rename g f;"
+                   "sync-directory; power-loss; read f");
 }
 
 TEST(Ext4, AgreesOnAFailedCommit) {
