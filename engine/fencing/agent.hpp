@@ -53,6 +53,9 @@ struct AgentPowers {
   Processes& processes;
   // The process that runs a program on this host, also a dying one, as pidof(8) finds it.
   std::function<std::optional<ProcessId>(const std::string& program)> process_of;
+  // If set, the step `unmount` succeeds only if this does, also when the disk was not mounted. It
+  // fails while the device's file system is alive in a place that `host` cannot see.
+  std::function<Task<Result<void>>(Worker&, const std::string& device)> require_unused = {};
 };
 
 // Serves until `context.terminate` is set; returns at once, after an error line, if the port is

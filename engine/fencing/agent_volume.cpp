@@ -113,6 +113,9 @@ Task<Result<void>> AgentVolume::change_each_disk(FenceStep step) {
   for (const Disk& disk : disks_) {
     Result<void> changed = co_await change_disk(step, disk);
     if (!changed) co_return changed;
+    if (step != FenceStep::unmount || !powers_.require_unused) continue;
+    Result<void> unused = co_await powers_.require_unused(worker_, disk.device);
+    if (!unused) co_return unused;
   }
   co_return Result<void>();
 }

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
@@ -9,6 +10,8 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include <array>
 
 #include "engine/linux/errors.hpp"
 #include "engine/runtime/sync.hpp"
@@ -68,25 +71,43 @@ struct flock whole_file_lock() {
   return lock;
 }
 
+// Makes those of the capabilities that this process has survive exec, and drops all others.
+// Source: capabilities(7), on the ambient set.
+void pass_on_capabilities(const std::vector<int>& capabilities) {
+  __user_cap_header_struct header{_LINUX_CAPABILITY_VERSION_3, 0};
+  std::array<__user_cap_data_struct, _LINUX_CAPABILITY_U32S_3> had{}, kept{};
+  ::syscall(SYS_capget, &header, had.data());
+  for (const int capability : capabilities) {
+    const auto word = static_cast<std::size_t>(CAP_TO_INDEX(capability));
+    kept[word].permitted |= had[word].permitted & CAP_TO_MASK(capability);
+    kept[word].inheritable = kept[word].permitted;
+  }
+  ::syscall(SYS_capset, &header, kept.data());
+  for (const int capability : capabilities)
+    ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, capability, 0, 0);
+}
+
 // Runs between clone and exec, where only async-signal-safe calls are allowed. The C library's
 // setuid would wait for threads that the child does not have. Returns an errno value.
-int become_daemon(char* const* arguments, DaemonIdentity identity) {
+int become_daemon(char* const* arguments, const DaemonIdentity& identity) {
   const struct flock lock = whole_file_lock();
   if (::fcntl(identity.lock, F_SETLK, &lock) != 0) return EBUSY;
   for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
   sigset_t none;
   sigemptyset(&none);
+  ::prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0);
   if (::fcntl(identity.lock, F_SETFD, 0) == 0 && ::setsid() >= 0 && ::chdir("/") == 0 &&
       ::syscall(SYS_setgroups, 0, nullptr) == 0 && ::syscall(SYS_setgid, identity.group) == 0 &&
       ::syscall(SYS_setuid, identity.user) == 0 && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
       ::sigprocmask(SIG_SETMASK, &none, nullptr) == 0) {
+    pass_on_capabilities(identity.capabilities);
     ::execv(arguments[0], arguments);
   }
   return errno;
 }
 
 // posix_spawn cannot change the user. The child reports its error through a pipe that exec closes.
-Spawned spawn_daemon(const ProcessSpec& spec, DaemonIdentity identity) {
+Spawned spawn_daemon(const ProcessSpec& spec, const DaemonIdentity& identity) {
   const std::vector<char*> arguments = argument_vector(spec);
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC) != 0) return {errno};

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "engine/linux/executor.hpp"
 #include "engine/linux/operations.hpp"
@@ -19,6 +20,8 @@ struct DaemonIdentity {
   // A descriptor of a file, open for writing. The daemon holds a POSIX lock on it until it ends.
   // The caller must have no second descriptor of that file: closing it at exec would drop the lock.
   int lock = -1;
+  // The daemon gets those of these capabilities that the caller has, as ambient capabilities.
+  std::vector<int> capabilities = {};
 };
 
 // Ids are the kernel's process ids. A child is collected as soon as it ends, so that it leaves no

@@ -20,6 +20,7 @@ kernel_jobs = {
   'devices': [drydock_exe, pcie_imitation],
   'differential': [differential_exe],
   'hosts': [drydock_exe],
+  'local-trouble': [drydock_exe],
   'two-nodes': [drydock_exe],
   'validate': [drydock_exe],
 }

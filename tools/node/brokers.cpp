@@ -58,7 +58,8 @@ NodeBrokers::NodeBrokers(on_linux::LinuxExecutor& executor, on_linux::Operations
 
 Task<Result<ProcessId>> NodeBrokers::start(ProcessSpec spec) {
   Broker& broker = brokers_.at(spec.program);
-  const on_linux::DaemonIdentity identity{user_.id, user_.group, broker.lock.get()};
+  on_linux::DaemonIdentity identity{user_.id, user_.group, broker.lock.get()};
+  identity.capabilities.assign(kKeeperCapabilities.begin(), kKeeperCapabilities.end());
   std::vector<std::string> command = broker.volume->application.start;
   if (broker.volume->runs_own_broker()) {
     command = broker.arguments;

@@ -3,11 +3,14 @@
 #include <fcntl.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <atomic>
 #include <csignal>
+#include <cstring>
 #include <nlohmann/json.hpp>
 
 #include "faults/on_linux/child_process.hpp"
@@ -20,6 +23,8 @@ namespace {
 
 // The prober never sets an expiry that is nearer than the shortest probe interval.
 constexpr Duration kKeeperPoll = Duration::ms(100);
+// The highest ordinary priority. A real-time one could starve a task for which the kernel waits.
+constexpr int kKeeperNice = -20;
 
 // The expiry on CLOCK_MONOTONIC, in ns. It is mapped, because a read of the file could be torn.
 using SharedExpiry = std::shared_ptr<std::atomic<std::int64_t>>;
@@ -52,6 +57,14 @@ bool collect_application(pid_t first, int& first_status, int flags) {
 }
 
 }  // namespace
+
+std::optional<std::string> lock_watchdog_memory() {
+  if (::mlockall(MCL_CURRENT) == 0) return std::nullopt;
+  return fmt::format(
+      "the watchdog cannot lock its memory ({}), so a stalled system disk can delay its kill; give "
+      "the agent CAP_IPC_LOCK, or set LimitMEMLOCK=infinity in its unit",
+      std::strerror(errno));
+}
 
 std::vector<std::string> keeper_arguments(const NodeConf& conf, const NodeVolume& volume,
                                           const std::vector<std::string>& command) {
@@ -86,7 +99,11 @@ int serve_keeper(const ServeKeeperOptions& options) {
   sigaddset(&awaited, SIGCHLD);
   ::sigprocmask(SIG_BLOCK, &awaited, nullptr);
 
+  if (const auto warning = lock_watchdog_memory()) logger.warn("{}", *warning);
+  ::kill(-1, 0);  // Binds the symbol now, which reads from the disk if memory is not locked.
+  ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);
   const pid_t first = faults::start_child({command.front(), command});
+  ::setpriority(PRIO_PROCESS, 0, kKeeperNice);  // The application would have inherited it earlier.
   int status = 0;
   bool stopping = false;
   while (collect_application(first, status, WNOHANG)) {

@@ -1,10 +1,12 @@
 #include "tools/node/node_check.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include "engine/linux/nvme/commands.hpp"
 #include "tools/node/application.hpp"
+#include "tools/node/keeper.hpp"
 #include "tools/node/volume_control.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -112,6 +114,10 @@ int print_node_check(const NodeConf& conf) {
   for (const NodeVolume& volume : conf.volumes) {
     if (!is_disk_ready(conf, volume)) status = 1;
     warn_about_application(conf, volume);
+    // A keeper gets its right to lock memory from root, so another user cannot test that.
+    if (volume.rules.watchdog && ::geteuid() == 0) {
+      if (const auto warning = lock_watchdog_memory()) warn_about(volume, "warning: " + *warning);
+    }
     if (!volume.rules.quiesce)
       warn_about(volume,
                  "warning: set fencing/quiesce, which a takeover needs after an interrupted claim");

@@ -112,6 +112,9 @@ int run_node_agent(const ServeAgentOptions& options, const NodeDrill& drill) {
   VolumeControl disks(world, process, conf, user);
   NodeBrokers brokers(world.executor(), world.operations(), conf, user, process.observer());
   const auto process_of = [&brokers](const std::string& name) { return brokers.process_of(name); };
+  const auto require_unused = [&disks](Worker& worker, const std::string& name) {
+    return disks.require_unused(worker, name);
+  };
   const std::string& first = conf.volumes.front().name;
   if (!drill.store_device.empty()) disks.stack(first, drill.store_device);
   if (!drill.broker_arguments.empty()) brokers.set_arguments(first, drill.broker_arguments);
@@ -128,7 +131,7 @@ int run_node_agent(const ServeAgentOptions& options, const NodeDrill& drill) {
     for (const NodeVolume& volume : conf.volumes) {
       audit.log(LogLevel::info, volume.name + " is the disk " + on_linux::to_string(volume.disk));
     }
-    return run_agent(context, whitelist, {disks, brokers, process_of});
+    return run_agent(context, whitelist, {disks, brokers, process_of, require_unused});
   };
   run_node_service(world, process, service);
   if (!process.context().terminate.is_set()) {

@@ -153,8 +153,8 @@ int run_node_prober(const ServeProberOptions& options, const NodeDrill& drill) {
     return 0;
   }
   logger.error(
-      "stopped, but {0} may still be mounted; check that the agent runs, end what `fuser -vm {0}` "
-      "lists, and start the prober again",
+      "stopped, but {0} may still be mounted or have lost writes; see the agent's log, end what "
+      "`fuser -vm {0}` lists, and start the prober again",
       volume.mount);
   return 1;
 }

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
@@ -79,6 +80,20 @@ Task<Result<void>> VolumeControl::mount(Worker& worker, std::string device, std:
                     device, root.st_uid, conf_.user, user_.id));
   }
   co_return mounted;
+}
+
+Task<Result<void>> VolumeControl::require_unused(Worker& worker, std::string device) {
+  Result<void> unused = co_await host_.require_unused(worker, device);
+  const bool in_use = !unused && unused.error() == ErrorCode::busy;
+  if (std::exchange(in_use_[device], in_use) || !in_use) co_return unused;
+  const auto volume = std::ranges::find(conf_.volumes, device, &NodeVolume::name);
+  if (const auto store = on_linux::find_device(volume->partition(kStorePartition))) {
+    observer_.log(LogLevel::error,
+                  fmt::format("{}: {} is still in use, perhaps by a container; unmount it where "
+                              "`grep ' {} ' /proc/*/mountinfo` finds it, or end those processes",
+                              device, store->path, store->number));
+  }
+  co_return unused;
 }
 
 }  // namespace drydock::cli

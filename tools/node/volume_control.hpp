@@ -27,6 +27,8 @@ class VolumeControl : public HostControl {
   // Also logs an error if the file system belongs to another user.
   Task<Result<void>> mount(Worker& worker, std::string device, std::string mount_point,
                            MountOptions options) override;
+  // See LinuxHostControl. It also logs how to find the user of the device, once per occurrence.
+  Task<Result<void>> require_unused(Worker& worker, std::string device);
 
   Result<std::unique_ptr<BlockDevice>> open_device(std::string device) override {
     return host_.open_device(std::move(device));
@@ -53,6 +55,7 @@ class VolumeControl : public HostControl {
   NodeUser user_;
   Observer& observer_;
   std::map<std::string, std::string> problems_;  // The last one of each volume.
+  std::map<std::string, bool> in_use_;           // The last finding of require_unused.
 };
 
 }  // namespace drydock::cli

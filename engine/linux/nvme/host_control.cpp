@@ -6,6 +6,7 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -32,7 +33,7 @@ Result<OwnedDescriptor> open_unused(const std::string& path) {
   return descriptor;
 }
 
-Result<void> require_unused(const std::string& path) {
+Result<void> test_unused(const std::string& path) {
   const Result<OwnedDescriptor> unused = open_unused(path);
   return unused ? Result<void>() : unused.error();
 }
@@ -79,9 +80,14 @@ Result<void> free_mount_point(const std::string& mount_point) {
   return error ? file_error(error.value()) : Result<void>();
 }
 
+Result<void> sync_file_system(const std::string& mount_point) {
+  const OwnedDescriptor root(::open(mount_point.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  return system_result(root ? ::syncfs(root.get()) : -1);
+}
+
 Result<void> mount_ext4(const std::string& path, const std::string& mount_point,
                         MountOptions options) {
-  Result<void> ready = require_unused(path);
+  Result<void> ready = test_unused(path);
   if (ready) ready = free_mount_point(mount_point);
   if (!ready) return ready;
   const bool read_only = options.access == MountOptions::Access::read_only;
@@ -145,12 +151,18 @@ Task<Result<void>> LinuxHostControl::purge_cache(Worker& worker, std::string dev
   co_return co_await run(worker, work);
 }
 
-Task<Result<void>> LinuxHostControl::check(Worker& worker, std::string device) {
+Task<Result<void>> LinuxHostControl::require_unused(Worker& worker, std::string device) {
   const Result<NvmeDevice> found = find(device);
   if (!found) co_return found.error();
-  const std::function<Result<void>()> work = [found] { return require_unused(found->path); };
-  Result<void> unused = co_await run(worker, work);
+  const std::function<Result<void>()> work = [found] { return test_unused(found->path); };
+  co_return co_await run(worker, work);
+}
+
+Task<Result<void>> LinuxHostControl::check(Worker& worker, std::string device) {
+  Result<void> unused = co_await require_unused(worker, device);
   if (!unused) co_return unused;
+  const Result<NvmeDevice> found = find(device);
+  if (!found) co_return found.error();
   Processes& processes = process_.processes();
   const ProcessSpec spec{"e2fsck", {"-p", found->path}};
   Result<ProcessId> started = co_await processes.start(spec);
@@ -179,7 +191,10 @@ Task<Result<void>> LinuxHostControl::unmount(Worker& worker, std::string mount_p
     const std::string canonical = canonical_path(mount_point);
     if (std::ranges::find(*disks, canonical, &AttachedDisk::mount_point) == disks->end())
       return ErrorCode::invalid_argument;
-    return system_result(::umount2(canonical.c_str(), UMOUNT_NOFOLLOW));
+    // umount2 reports no write error, and writes nothing while another mount of the device exists.
+    const Result<void> written = sync_file_system(canonical);
+    const Result<void> unmounted = system_result(::umount2(canonical.c_str(), UMOUNT_NOFOLLOW));
+    return unmounted ? written : unmounted;
   };
   co_return co_await run(worker, work);
 }

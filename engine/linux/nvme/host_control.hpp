@@ -39,8 +39,12 @@ class LinuxHostControl final : public HostControl {
   // is unmounted first.
   Task<Result<void>> mount(Worker& worker, std::string device, std::string mount_point,
                            MountOptions options) override;
-  // Error: invalid_argument unless one of the devices is mounted there.
+  // Error: invalid_argument unless one of the devices is mounted there. If the data cannot be
+  // written, it still unmounts, and returns the error of the write.
   Task<Result<void>> unmount(Worker& worker, std::string mount_point) override;
+  // Error: busy while the device's file system is alive. That can outlast `unmount`, because a
+  // container or a bind mount can have a copy of the mount (mount_namespaces(7)).
+  Task<Result<void>> require_unused(Worker& worker, std::string device);
 
  private:
   Result<NvmeDevice> find(const std::string& device) const;
