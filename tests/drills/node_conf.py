@@ -11,6 +11,7 @@ import sys
 from typing import Any
 
 from command_test import DRYDOCK, ROOT, Session, main
+from linux_world import needs_root
 
 SECRET = "5ec2e7f00dfacade5ec2e7f00dfacade"
 USER = pwd.getpwnam("nobody") if os.geteuid() == 0 else pwd.getpwuid(os.geteuid())
@@ -132,6 +133,8 @@ def applications(session: Session) -> None:
                   printed["fencing"]["watchdog"] and printed["application"]["stop_signal"] == "SIGTERM")
     session.check("the printed file means the same",
                   check_node(session, {"a": printed}).stdout == done.stdout)
+    for limit in ("undoes updateBrokerConfig", "even if it refuses all sends"):
+        session.check(f"--check states a limit: {limit}", limit in done.stderr, done.stderr)
     for keys, lines, status, text in [
         ({"application": "/bin/sh"}, "", 2, "/application"),
         ({"application": {"start": "/bin/sh -c x"}}, "", 2, "must be a list"),
@@ -143,6 +146,8 @@ def applications(session: Session) -> None:
         ({"application": {**start, "stop_signal": "TERM"}}, "", 2, "one of SIGTERM"),
         ({"application": {"start": ["/usr/bin/env", "A=b", "/no/such"]}}, "", 2, "/no/such: No such file"),
         ({"application": {"start": ["/bin/sh", "/opt/mqbroker", file]}}, "", 2, "pass it -c"),
+        ({"application": {"start": ["/usr/bin/env", "JAVA_HOME=/no/jdk", *start["start"]]}}, "", 1,
+         "there is no /no/jdk/bin/java"),
         ({}, "brokerIP1=127.0.0.11", 1, "brokerIP1 is not"),
         ({"behaviour": "hardened"}, "", 2, "only to Drydock's own broker"),
         ({"fencing": {"misses": 2}}, "", 2, "at least 3"),
@@ -165,6 +170,16 @@ def applications(session: Session) -> None:
     session.expect("a keeper needs its namespace", ["serve", "keeper", "{}"], 2, "only an agent")
 
 
+def groups(session: Session) -> None:
+    if not needs_root(session, "a file that only a supplementary group can read is refused"):
+        return
+    volume = valid_volume(session)
+    check_node(session, {"a": volume})
+    os.chmod(volume["broker_conf"], 0o640)
+    session.expect("a file that only a supplementary group can read is refused",
+                   ["serve", "agent", "--conf", "node.json", "--check"], 2, "a.conf", extra_groups=[0])
+
+
 def units(session: Session) -> None:
     def verify(old: str, new: str) -> str:
         for unit in (ROOT / "tools" / "install").glob("*.service"):
@@ -178,7 +193,12 @@ def units(session: Session) -> None:
     complaints = verify("", "")
     session.check("systemd-analyze accepts the units", not complaints, complaints)
     session.check("control: it finds a misspelt key", "Usr" in verify("User=", "Usr="))
+    for unit in sorted((ROOT / "tools" / "install").glob("*.service")):
+        keys = dict(line.split("=", 1) for line in unit.read_text().splitlines() if "=" in line)
+        session.check(f"{unit.name} keeps restarting while its address is missing",
+                      keys["Restart"] == "on-failure" and keys.get("StartLimitIntervalSec") == "0"
+                      and "RestartPreventExitStatus" not in keys)
 
 
 if __name__ == "__main__":
-    sys.exit(main(accepted, refused, applications, units))
+    sys.exit(main(accepted, refused, applications, groups, units))

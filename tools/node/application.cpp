@@ -63,6 +63,8 @@ const std::string& main_program(const std::vector<std::string>& command) {
   return command.front() == "/usr/bin/env" && next != command.end() ? *next : command.front();
 }
 
+bool is_mqbroker(const std::string& word) { return word.ends_with("mqbroker"); }
+
 // The child is not collected, so its id stays valid as that of its process group.
 bool has_child_ended(pid_t child) {
   siginfo_t ended = {};
@@ -100,7 +102,6 @@ void check_commands(const NodeConf& conf, const NodeVolume& volume) {
   check("start", volume.application.start);
   check("ready", volume.application.ready);
   const std::vector<std::string>& start = volume.application.start;
-  const auto is_mqbroker = [](const std::string& word) { return word.ends_with("mqbroker"); };
   const auto passes_file = [&volume](const std::string& option, const std::string& file) {
     std::error_code ignored;
     return (option == "-c" || option == "--configFile") &&
@@ -112,6 +113,20 @@ void check_commands(const NodeConf& conf, const NodeVolume& volume) {
         "/volumes/" + volume.name + "/application/start",
         "mqbroker could keep its store on this node; pass it -c and the volume's broker_conf");
   }
+}
+
+// Source: RocketMQ's bin/runbroker.sh. The caller's own JAVA_HOME does not count, because a unit
+// gets no variable from a login shell.
+std::optional<std::string> missing_java(const NodeApplication& application) {
+  if (std::ranges::none_of(application.start, is_mqbroker)) return std::nullopt;
+  constexpr std::string_view kVariable = "JAVA_HOME=";
+  std::string java = "/bin/java";
+  for (const std::string& word : application.start) {
+    if (word.starts_with(kVariable)) java = word.substr(kVariable.size()) + "/bin/java";
+  }
+  if (::access(java.c_str(), X_OK) == 0 || ::access("/usr/java/bin/java", X_OK) == 0)
+    return std::nullopt;
+  return java;
 }
 
 std::string command_text(const std::vector<std::string>& command) {

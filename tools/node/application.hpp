@@ -1,6 +1,8 @@
 // Checks the application of a volume: its files before it starts, and its readiness while it runs.
 #pragma once
 
+#include <optional>
+
 #include "engine/config/configuration.hpp"
 #include "engine/runtime/context.hpp"
 #include "tools/node/node_conf.hpp"
@@ -14,6 +16,10 @@ BrokerConfiguration read_fenced_broker(const NodeConf& conf, const NodeVolume& v
 // Throws InputError if the caller cannot execute a command of the volume's application, or if
 // mqbroker would not read `broker_conf`.
 void check_commands(const NodeConf& conf, const NodeVolume& volume);
+
+// Returns the path at which the start script of RocketMQ looks for Java, if the caller can run
+// none there or in the script's other place. Returns nothing if the application is not mqbroker.
+std::optional<std::string> missing_java(const NodeApplication& application);
 
 // These two return parts of a log line. `status` is that of waitpid(2).
 std::string command_text(const std::vector<std::string>& command);

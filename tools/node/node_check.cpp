@@ -86,12 +86,24 @@ void warn_about_application(const NodeConf& conf, const NodeVolume& volume) {
     warn_about(volume,
                "warning: a fenced RocketMQ acknowledges messages that are lost; set "
                "fencing/watchdog to true");
+  if (const auto java = missing_java(volume.application)) {
+    warn_about(volume, "warning: mqbroker may not start, because there is no " + *java +
+                           "; in application/start, pass JAVA_HOME=DIR of a JDK to /usr/bin/env");
+  }
+  if (volume.application.ready.empty()) {
+    warn_about(volume,
+               "note: a broker that answers admin requests keeps the disk even if it refuses all "
+               "sends; monitor sends, or set application/ready");
+  }
   const std::string& file = volume.broker_conf;
   if (file.empty()) {
     return warn_about(
         volume, "warning: only data below " + volume.mount +
                     " survives a takeover; for RocketMQ, set broker_conf to have that checked");
   }
+  warn_about(volume,
+             "note: a takeover undoes updateBrokerConfig and changes of plain_acl.yml, which stay "
+             "on one node; make them in the files of both nodes");
   if (!command_text(volume.application.start).contains(printable(file)))
     warn_about(
         volume,

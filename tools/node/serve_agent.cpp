@@ -1,4 +1,5 @@
 // drydock serve agent: the privileged process that carries out the steps of a node's probers.
+#include <grp.h>
 #include <sys/file.h>
 #include <sys/fsuid.h>
 #include <unistd.h>
@@ -21,10 +22,12 @@
 namespace drydock::cli {
 namespace {
 
-// While it lives, root opens files with the user's rights. It has no effect for other users.
+// While it lives, root opens files with the rights of a broker, which has no supplementary groups.
+// Root needs none either, so they are not restored. It has no effect for other users.
 class FileAccessAs {
  public:
   explicit FileAccessAs(NodeUser user) {
+    ::setgroups(0, nullptr);
     ::setfsgid(user.group);
     ::setfsuid(user.id);
   }

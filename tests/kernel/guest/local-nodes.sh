@@ -30,7 +30,7 @@ make_node() {
 guide() {
   commands_of "$2" >"/tmp/$1/commands" &&
     on "$1" env NODE="$(echo "$1" | tr ab 01)" ADDRESS="$(address_of "$1")" DEVICE="$(device_of d1 "$1")" \
-      DISK="$(id_of d1 "$1")" NAMESRV="$(name_server_of "$1")" sh -eu "/tmp/$1/commands"
+      DISK="$(id_of d1 "$1")" JAVA_HOME=/ NAMESRV="$(name_server_of "$1")" sh -eu "/tmp/$1/commands"
 }
 
 prober=drydock-prober@broker-a

@@ -20,7 +20,7 @@ guide() {
   commands_of "$2" >/tmp/commands
   # shellcheck disable=SC2029
   ssh "node-$1" "cat >/tmp/commands && env NODE=$(echo "$1" | tr ab 01) ADDRESS=$(address_of "$1") DEVICE=/dev/nvme0n1 \
-    DISK=nguid:$(nguid_of d1) NAMESRV=10.77.1.1:9876 LOGS=/tmp PIDS=/tmp sh -eu /tmp/commands" </tmp/commands
+    DISK=nguid:$(nguid_of d1) JAVA_HOME=/ NAMESRV=10.77.1.1:9876 LOGS=/tmp PIDS=/tmp sh -eu /tmp/commands" </tmp/commands
 }
 log_of() { cat "$OUT/$1.log"; }
 await() { wait_for 700 or_pause "$@"; }
