@@ -6,6 +6,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -87,11 +88,22 @@ void pass_on_capabilities(const std::vector<int>& capabilities) {
     ::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, capability, 0, 0);
 }
 
+// With MS_SLAVE, nothing that happens here reaches the host's mounts (mount_namespaces(7)).
+bool mount_own_proc(const std::vector<std::string>& hidden_mounts) {
+  if (::unshare(CLONE_NEWNS) != 0 ||
+      ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+    return false;
+  for (const std::string& point : hidden_mounts)
+    ::umount2(point.c_str(), MNT_DETACH | UMOUNT_NOFOLLOW);  // It may not be mounted.
+  return ::mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, nullptr) == 0;
+}
+
 // Runs between clone and exec, where only async-signal-safe calls are allowed. The C library's
 // setuid would wait for threads that the child does not have. Returns an errno value.
 int become_daemon(char* const* arguments, const DaemonIdentity& identity) {
   const struct flock lock = whole_file_lock();
   if (::fcntl(identity.lock, F_SETLK, &lock) != 0) return EBUSY;
+  if (identity.own_proc && !mount_own_proc(identity.hidden_mounts)) return errno;
   for (int number = 1; number < NSIG; ++number) ::signal(number, SIG_DFL);
   sigset_t none;
   sigemptyset(&none);

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "engine/linux/executor.hpp"
@@ -22,6 +23,10 @@ struct DaemonIdentity {
   int lock = -1;
   // The daemon gets those of these capabilities that the caller has, as ambient capabilities.
   std::vector<int> capabilities = {};
+  // If true, the daemon gets a mount namespace whose /proc shows its own PID namespace.
+  bool own_proc = false;
+  // That namespace lacks these mounts, because a copy would keep their file systems in use.
+  std::vector<std::string> hidden_mounts = {};
 };
 
 // Ids are the kernel's process ids. A child is collected as soon as it ends, so that it leaves no

@@ -60,6 +60,11 @@ Task<Result<ProcessId>> NodeBrokers::start(ProcessSpec spec) {
   Broker& broker = brokers_.at(spec.program);
   on_linux::DaemonIdentity identity{user_.id, user_.group, broker.lock.get()};
   identity.capabilities.assign(kKeeperCapabilities.begin(), kKeeperCapabilities.end());
+  // Drydock's broker looks no process up, and a drill needs the ids that the host's /proc has.
+  identity.own_proc = !broker.volume->runs_own_broker();
+  for (const NodeVolume& other : conf_.volumes) {
+    if (&other != broker.volume) identity.hidden_mounts.push_back(other.mount);
+  }
   std::vector<std::string> command = broker.volume->application.start;
   if (broker.volume->runs_own_broker()) {
     command = broker.arguments;

@@ -11,15 +11,29 @@
 
 make_target d1 32
 make_node a
+on a mount --make-rshared / # As under systemd.
 guide a 'Create the user'
 guide a 'Prepare the disk'
 guide a 'Configure each node'
+# The guest has no Java.
+mkdir -p /opt/rocketmq/bin
+install /bin/true /opt/rocketmq/bin/mqbroker
+sed 's|"/usr/bin/env", "JAVA_HOME=[^"]*",|"/bin/env",|' /tmp/a/etc/drydock/node.json >/tmp/no-java.json
+expect '--check notices that RocketMQ finds no Java' 0 'warning: .*no /bin/java.*JAVA_HOME' \
+  on a drydock serve agent --check --conf /tmp/no-java.json
+make_target d2 16
+attach d2 a
+printf 'label: gpt\n2: name=drydock-lease, size=1MiB\n' | sfdisk --quiet "$(device_of d2 a)"
 cat >/tmp/a/etc/drydock/node.json <<END
 {"node": 0, "volumes": {"broker-a": {
   "disk": "$(id_of d1 a)", "target": "nvmet", "mount": "/srv/broker-a", "secret_file": "/etc/drydock/broker-a.secret",
   "application": {"start": ["/tmp/app", "[a, b] \$HOME"], "ready": ["/tmp/is-ready"], "stop_signal": "SIGUSR1"},
-  "fencing": {"interval": "1 s", "misses": 8, "step_timeout": "24 s", "quiesce": "1 s"}}}}
+  "fencing": {"interval": "1 s", "misses": 8, "step_timeout": "24 s", "quiesce": "1 s"}},
+ "other": {"disk": "$(id_of d2 a)", "target": "nvmet", "mount": "/srv/other", "secret_file": "/etc/drydock/other.secret",
+  "application": {"start": ["/bin/true"], "ready": ["/bin/true"]}}}}
 END
+install -m 640 -g 970 /proc/sys/kernel/random/uuid /tmp/a/etc/drydock/other.secret
+on a sh -c 'mkdir -p /srv/other && mount -t tmpfs other-volume /srv/other'
 # script NAME: replaces /tmp/NAME by the standard input.
 script() { cat >/tmp/next && chmod 755 /tmp/next && mv /tmp/next "/tmp/$1"; }
 no_process() { ! grep -qs "$1" /proc/[0-9]*/cmdline; }
@@ -37,6 +51,7 @@ printf '#!/bin/sh\ntest -e /tmp/ready\n' | script is-ready
 script app <<'END'
 #!/bin/sh
 cd /srv/broker-a
+cat /proc/$$/comm >/tmp/own-name
 (trap '' USR1; setsid sleep 987654 &)
 sh -c 'trap "touch /tmp/signalled; exit" USR1; echo "$(id -u) $0" >/tmp/ready; sleep 9999 & wait' "$1"
 exit
@@ -48,6 +63,10 @@ expect 'each failed attempt has released the disk' 0 \
 check 'a readiness command that hangs is killed with its children' no_process '8765432[1]'
 # shellcheck disable=SC2016
 check 'the application runs as the user, with its argument unchanged' grep -Fx '970 [a, b] $HOME' /tmp/ready
+check 'it finds itself in /proc by its process id' grep -x app /tmp/own-name
+check "the node's /proc is unchanged" on a test -e "/proc/$(keeper_of a)"
+check 'the node still has the mount of another volume' on a grep other-volume /proc/mounts
+expect 'the application does not keep that mount in use' 1 '' grep other-volume "/proc/$(keeper_of a)/mounts"
 check 'the file system has the mount option of the guide' grep -Ex 'dioread_lock|nodioread_nolock' /proc/fs/ext4/*/options
 expect 'control: the daemon runs' 1 '' no_process "$daemon"
 
