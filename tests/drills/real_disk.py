@@ -94,6 +94,11 @@ def stalls(session):
         drill = write_drill(session, "stall", [{**fault, "when": "0 s"}], conf, "1 s")
         check_in_both_worlds(session, f"flushes time out with {fault}", drill,
                              lambda metrics: metrics["send.failed"] > 0 == metrics["acked_loss"])
+    drill = write_drill(session, "flushes", [{"do": "disk.slow", "part": "flushes", "factor": 2, "when": "0 s"}],
+                        conf, "0 s")
+    summary = " ".join(session.run("run", drill, *LINUX).stdout.split())
+    session.check("the summary says that a slow flush delays writes", "also delays later writes" in summary,
+                  summary)
     faults = [{"do": "fs.sync", "file": QUEUE, "when": "0 s"},
               {**ERROR, "when": LATER, "range": {"file": QUEUE}, "for": "1 s"},
               {**POWER_LOSS, "when": {**LATER, "occurrence": 40}}]
@@ -125,6 +130,7 @@ def throttling(session):
     busy = {cell["values"]["load"]: cell["runs"][0]["metrics"]["send.busy"]
             for cell in json.loads(done.stdout)["cells"]}
     session.check("a producer that outruns the disk is refused", busy["above"] > busy["below"], str(busy))
+    session.check("the result calls the limit approximate", "dirty limit is approximate" in done.stdout)
     session.check("the machine's limits are unchanged",
                   machine == [path.read_text() for path in sorted(Path("/proc/sys/vm").glob("dirty_*"))])
 

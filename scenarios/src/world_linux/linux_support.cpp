@@ -83,6 +83,22 @@ void add_unapplied(const Drill& drill, bool faulty_disks, std::set<std::string>&
   if (!drill.behaviour.buggify.empty()) names.insert("buggify");
 }
 
+// Adds the ways in which a faulty disk differs from what the cell asks for.
+void add_disk_differences(const Drill& drill, const Cell& cell, std::set<std::string>& notices) {
+  if (std::ranges::any_of(drill.hosts,
+                          [](const HostSpec& host) { return host.dirty.has_value(); })) {
+    notices.insert(
+        "A dirty limit is approximate: Linux scales it with free memory, and starts background "
+        "writeback at about half of it.");
+  }
+  for (const FaultSpec& fault : cell.faults) {
+    using enum faults::FaultKind;
+    if ((fault.kind == disk_hang || fault.kind == disk_slow) &&
+        fault.trouble.part == faults::DiskPart::flushes)
+      notices.insert("A hung or slow flush also delays later writes, unlike in the simulator.");
+  }
+}
+
 }  // namespace
 
 bool needs_private_network(const Cell& cell) {
@@ -167,11 +183,13 @@ void describe_for_linux(Experiment& experiment, const std::string& images, bool 
   std::set<std::string> names;
   if (!rocketmq) names.insert("JVM");
   bool any_faulty = false;
+  std::set<std::string> differences;
   std::optional<std::string> no_limits;
   for (const Cell& cell : experiment.cells) {
     const bool faulty = uses_faulty_disks(experiment, cell, images);
     add_unapplied(drill_of(experiment, cell), faulty, names);
     any_faulty = any_faulty || faulty;
+    if (faulty) add_disk_differences(drill_of(experiment, cell), cell, differences);
     if (!faulty && has_disk_limits(drill_of(experiment, cell), Duration()))
       no_limits = faults::why_no_faulty_disk({});
   }
@@ -183,6 +201,7 @@ void describe_for_linux(Experiment& experiment, const std::string& images, bool 
     notices.push_back(
         fmt::format("Disk throttles and dirty limits were NOT tested: {}.", *no_limits));
   if (any_faulty) notices.emplace_back(kEmulatedDisks);
+  notices.insert(notices.end(), differences.begin(), differences.end());
   facts.notices.insert(facts.notices.begin(), notices.begin(), notices.end());
 }
 
