@@ -94,8 +94,8 @@ def stalls(session):
         drill = write_drill(session, "stall", [{**fault, "when": "0 s"}], conf, "1 s")
         check_in_both_worlds(session, f"flushes time out with {fault}", drill,
                              lambda metrics: metrics["send.failed"] > 0 == metrics["acked_loss"])
-    drill = write_drill(session, "flushes", [{"do": "disk.slow", "part": "flushes", "factor": 2, "when": "0 s"}],
-                        conf, "0 s")
+    slow = {"do": "disk.slow", "part": "flushes", "factor": 2, "when": "0 s"}
+    drill = write_drill(session, "flushes", [slow], conf, "0 s")
     summary = " ".join(session.run("run", drill, *LINUX).stdout.split())
     session.check("the summary says that a slow flush delays writes", "also delays later writes" in summary,
                   summary)
