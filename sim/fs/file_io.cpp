@@ -228,10 +228,13 @@ Task<Result<void>> Mount::time_of_write(Inode& inode, Worker& worker, std::int64
 }
 
 // Returns true if a write that ends at `end` puts the new size into the running transaction. ext4
-// does that for a block that already has data, and no commit waits for the new bytes
+// does that for a block that has data or is being written, and no commit waits for the new bytes
 // (ext4_da_do_write_end). A crash can then leave zeros at the end of the file.
 bool Mount::records_size_at_write(const Inode& inode, std::int64_t end) const {
-  return !xfs() && end > inode.size && inode.block_of((end - 1) / kPageBytes).written();
+  if (xfs() || end <= inode.size) return false;
+  const std::int64_t page = (end - 1) / kPageBytes;
+  const BlockRef block = inode.block_of(page);
+  return block.written() || (!block.hole() && inode.under_writeback(page));
 }
 
 Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offset,

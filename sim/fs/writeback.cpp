@@ -23,7 +23,9 @@ void Mount::write_pages(CachedFile& file, std::int64_t first, std::vector<Shared
     return cache_->end_writeback(inode, first, journal_.abort_error());
   }
   if (journals_data()) return log_pages(inode, first, std::move(pages));
-  if (holes > 0) {
+  // ext4 maps unwritten blocks as it maps holes, and records a larger size then.
+  const bool grows = !xfs() && std::min(inode.size, range.end * kPageBytes) > inode.record.size;
+  if (holes > 0 || (grows && needs_journal(inode, range))) {
     Transaction* const ordered = journal_.ordered_behind(inode, range.first, range.end);
     if (ordered == nullptr && must_defer(inode)) return defer(inode, range, std::move(pages), whom);
     reserved_ -= holes;
@@ -91,7 +93,9 @@ void Mount::submit_pages(Inode& inode, std::int64_t first, std::vector<SharedByt
 
 void Mount::write_ended(Inode& inode, PageRange range, WrittenParts* parts, Result<void> outcome) {
   if (dead()) return;
-  const std::int64_t end_offset = std::min(inode.size, range.end * kPageBytes);
+  // In ext4, writing over a block that has data never changes the size.
+  const bool may_grow = xfs() || needs_journal(inode, range);
+  const std::int64_t end_offset = may_grow ? std::min(inode.size, range.end * kPageBytes) : 0;
   if (outcome && journal_.aborted() &&
       (needs_journal(inode, range) || end_offset > inode.record.size)) {
     outcome = ErrorCode::io_error;  // The data is there, but nothing will ever point to it.

@@ -91,6 +91,7 @@ foreach script : [
   'degradation',
   'diagnosis',
   'dledger_mode',
+  'early_steps',
   'evidence',
   'explain',
   'fenced',

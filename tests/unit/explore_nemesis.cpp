@@ -103,6 +103,16 @@ TEST(Nemesis, DrawsEveryGenerator) {
   EXPECT_EQ(std::ssize(drawn), std::ranges::count(generators(), Brokers::unfenced, &Generator::of));
 }
 
+TEST(Nemesis, GivesSomeCrashesEarlySteps) {
+  std::set<std::size_t> lengths;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    for (const Fault& each : draw_faults(pair_of_brokers(), Limits::atlas, seed).plan.faults) {
+      if (each.kind == host_power_loss) lengths.insert(each.parameters.first.size());
+    }
+  }
+  EXPECT_EQ(lengths, (std::set<std::size_t>{0, 1, 2, 3}));
+}
+
 // The first group waits for its slave "b". The second group, "x" and "y", does not.
 Arena two_groups() {
   Arena arena = pair_of_brokers();

@@ -2,6 +2,7 @@
 
 #include "engine/broker/tables/state_checksum.hpp"
 #include "engine/runtime/empty_file.hpp"
+#include "engine/store/durable_names.hpp"
 #include "engine/wire/big_endian.hpp"
 
 namespace drydock {
@@ -176,7 +177,10 @@ Task<Result<void>> ConfigFile::replace_both(Worker& worker, SharedBytes text) {
       co_await install(worker, backup_path(), text, CrashPoint::config_during_backup);
   if (!copied) co_return copied;
   co_await context_.chaos.reach(CrashPoint::config_after_backup);
-  co_return co_await context_.files.sync_directory(worker, directory_);
+  if (named_) co_return co_await context_.files.sync_directory(worker, directory_);
+  Result<void> named = co_await sync_names(context_, worker, directory_);
+  named_ = named.has_value();
+  co_return named;
 }
 
 Task<Result<void>> ConfigFile::install(Worker& worker, std::string path, SharedBytes text,

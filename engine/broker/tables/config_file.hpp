@@ -79,6 +79,7 @@ class ConfigFile {
   std::uint64_t saved_ = 0;
   std::uint64_t tried_ = 0;
   bool damaged_ = false;  // The latest write has failed, so the file may be empty.
+  bool named_ = false;    // The names of the directory and of its parents are durable.
   Mutex writing_;
 };
 
