@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "faults/nemesis/early_steps.hpp"
 #include "faults/nemesis/generators.hpp"
 #include "faults/plan/catalogue.hpp"
 
@@ -128,10 +129,7 @@ DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
     }
   }
   if (!arena.has_elections()) choose_core(drawn.plan, arena, limits, seed);
-  RandomStream early(seed, "nemesis/early-steps");
-  for (Fault& fault : drawn.plan.faults) {
-    if (takes(fault.kind, "first")) fault.parameters.first = draw_early_steps(early);
-  }
+  add_early_steps(drawn.plan, seed);
   return drawn;
 }
 

@@ -471,8 +471,11 @@ class Trial {
   }
 
   std::string cut_power(Blow blow, int events) {
-    if (blow != Blow::disk_first)
-      take_early_steps(world_.files.mount(), faults::draw_early_steps(early_), early_);
+    std::vector<faults::EarlyStep> steps = faults::draw_early_steps(early_);
+    // The model keeps names in order. tests/unit/fs_early_writes.cpp checks those that are not.
+    if (world_.files.mount().options().names == sim::NamesDurable::with_directory_sync)
+      std::erase(steps, faults::EarlyStep::partial_commit);
+    if (blow != Blow::disk_first) take_early_steps(world_.files.mount(), steps, early_);
     switch (blow) {
       case Blow::panic: world_.panic(); break;
       case Blow::both:

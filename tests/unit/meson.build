@@ -42,6 +42,7 @@ unit_tests = {
       'disk_token_bucket.cpp',
       'fs_crash_table.cpp',
       'fs_data_journal.cpp',
+      'fs_early_writes.cpp',
       'fs_errors.cpp',
       'fs_files.cpp',
       'fs_journal.cpp',

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "faults/nemesis/early_steps.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "tools/library/test_run.hpp"
 #include "tools/library/thread_state.hpp"
@@ -155,7 +156,6 @@ void PlanGenerator::draw_members(RandomStream& random, faults::Fault& fault) con
     fault.separation.direction =
         sign > 0 ? faults::CutDirection::incoming : faults::CutDirection::outgoing;
   }
-  if (has("first")) fault.parameters.first = faults::draw_early_steps(random);
   if (has("latency")) fault.parameters.link.latency = draw_length(random, window_ / 4, 8);
   if (has("loss") && random.chance(1, 3))
     fault.parameters.link.loss_percent = random.between(1, 30);
@@ -195,6 +195,7 @@ FaultPlan PlanGenerator::of_seed(std::uint64_t seed) const {
     draw_members(random, fault);
     plan.faults.push_back(std::move(fault));
   }
+  add_early_steps(plan, seed);
   return plan_of(seed, plan);
 }
 
@@ -216,6 +217,7 @@ std::optional<FaultPlan> PlanGenerator::follow_up(const RunRecord& run) const {
   if (candidates.empty()) return std::nullopt;
   faults::Plan plan = run.faults;
   draw_members(random, plan.faults.emplace_back(one_of(random, candidates)));
+  add_early_steps(plan, run.plan.seed);
   return plan_of(run.plan.seed, plan);
 }
 
