@@ -85,7 +85,13 @@ void Mount::allocate_for_writeback(Inode& inode, PageRange range, Transaction& t
            {.kind = MetadataOp::Kind::grow_size, .inode = inode.number, .count = end_offset});
   }
   // One that is committing is ordered behind these pages already.
-  if (written && !journal_.commits(transaction)) order(transaction, inode, range.first, range.end);
+  if (!written || !orders_data() || journal_.commits(transaction)) return;
+  // The commit waits for these writes, of which there is at most one for each page. It does not
+  // write a page again that is dirtied meanwhile (ext4_jbd2_inode_add_wait).
+  const std::uint64_t last =
+      inode.last_started() + static_cast<std::uint64_t>(range.end - range.first);
+  transaction.ordered.push_back(
+      {.inode = &inode, .first = range.first, .end = range.end, .rounds = 2, .started = last});
 }
 
 bool Mount::start_allocation(Inode& inode) {

@@ -39,6 +39,10 @@ Task<Result<void>> Mount::write_direct(InodeHandle& handle, Worker& worker, std:
   if (offset > inode.size) {
     Result<void> cleared = co_await clear_tail(inode, worker);
     if (!cleared) co_return cleared;
+    // ext4 writes those zeros at once here, and no commit waits for that page.
+    const PageRange tail{inode.size / kPageBytes, inode.size / kPageBytes + 1};
+    const bool has_zeros = !xfs() && inode.block_of(tail.first).written();
+    if (has_zeros) co_await write_and_wait(inode, worker, tail);
   }
   const PageRange range = pages_of(offset, length);
   const bool aligned = offset % kPageBytes == 0 && length % kPageBytes == 0;

@@ -203,7 +203,6 @@ Task<Result<void>> Mount::clear_tail(Inode& inode, Worker& worker) {
     if (!storable) co_return storable;
     if (page != inode.size / kPageBytes) continue;
     make_dirty(inode, worker, page);
-    order_tail(inode, page);
     break;
   }
   co_return Result<void>();
@@ -244,6 +243,7 @@ Task<Result<void>> Mount::write(Inode& inode, Worker& worker, std::int64_t offse
   if (offset > inode.size && !bytes.empty()) {
     Result<void> cleared = co_await clear_tail(inode, worker);
     if (!cleared) co_return cleared;
+    order_tail(inode, inode.size / kPageBytes);
   }
   if (!bytes.empty() && inode.timed_at != cache_->tick()) {
     Result<void> timed = co_await time_of_write(inode, worker, offset);
@@ -349,6 +349,7 @@ Task<Result<void>> Mount::truncate(Inode& inode, Worker& worker, std::int64_t si
   if (size > inode.size) {
     Result<void> cleared = co_await clear_tail(inode, worker);
     if (!cleared) co_return cleared;
+    order_tail(inode, inode.size / kPageBytes);
   }
   co_await write_before_resize(inode, worker, size);
   if (size <= inode.size && (size == 0 || xfs())) inode.emptied = true;
@@ -444,6 +445,7 @@ Task<Result<void>> Mount::allocate(Inode& inode, Worker& worker, std::int64_t of
     if (offset + length > inode.size) {
       Result<void> cleared = co_await clear_tail(inode, worker);
       if (!cleared) co_return cleared;
+      order_tail(inode, inode.size / kPageBytes);
       co_await write_before_resize(inode, worker, offset + length);
     }
     Result<void> free = co_await modifiable(inode, worker);

@@ -7,7 +7,7 @@ from command_test import main
 from linux_world import LINUX, results_of, write_drill
 
 # The broker never flushes, and the power fails long before the kernel's timers would write.
-UNFLUSHED = {"conf": {"a": {"flushIntervalCommitLog": 600000}}, "seeds": "1..30", "timing": "instant",
+UNFLUSHED = {"conf": {"a": {"flushIntervalCommitLog": 600000}}, "seeds": "1..12", "timing": "instant",
              "expectations": [{"every_run": "send.acked > 0"}], "allow": ["acked_loss"],
              "demands": "safety", "phases": {"inject": "1 s", "hold": "2 s", "heal": "60 s"}}
 

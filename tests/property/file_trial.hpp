@@ -526,7 +526,7 @@ class Trial {
     ModelDirectory::Found found;
     Result<std::vector<FileInfo>> entries =
         world_->now(world_->files().list(world_->worker(), "/"));
-    ENSURE(entries.has_value());
+    if (!entries) return {{"<the file system cannot be mounted>", ""}};
     for (const FileInfo& entry : *entries) {
       if (entry.name == kOthersName) continue;
       found[entry.name] = world_->read("/" + entry.name);

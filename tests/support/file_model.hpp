@@ -10,7 +10,7 @@
 //
 // A file that has grown since its floor may show, from its old end to the end of that page,
 // whatever the block held there. In ext4 with data=ordered, that holds only for appended bytes, and
-// with data=journal for none; tests/crash_states shows this on Linux. With data=writeback and
+// with data=journal for none; tests/linux_crashes shows this on Linux. With data=writeback and
 // dioread_lock, so may all of a page that was written. Such bytes are not looked at.
 //
 // The model knows nothing of blocks and transactions.

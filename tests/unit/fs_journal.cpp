@@ -162,7 +162,7 @@ TEST(FullJournal, StopsAMappedWriterForAsLongAsTheCheckpointTakes) {
 // that syncs.
 TEST(Writeback, OfPagesWithoutBlocksWaitsForTheJournalToo) {
   FileWorld world(usual());
-  ASSERT_TRUE(world->write("/f", 0, "old").has_value());
+  ASSERT_TRUE(world->write("/f", 0, std::string(4096, 'o')).has_value());
   ASSERT_TRUE(world->sync("/f").has_value());
   world.settle();
   ASSERT_TRUE(world->write("/f", 4096, "new").has_value());

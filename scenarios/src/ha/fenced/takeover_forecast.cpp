@@ -17,8 +17,6 @@ constexpr std::int64_t kReservationCommands = 7;
 constexpr std::int64_t kRecordOverheadBytes = 200;
 // The least that a commit of the journal has: descriptor, inode, commit record.
 constexpr std::int64_t kCommitBytes = 3 * kJournalBlockBytes;
-// From that of a queue up to the mount point.
-constexpr std::int64_t kDirectoriesOfQueue = 5;
 // Recovery goes back so far behind the checkpoint (storage reference, 5.1).
 constexpr Duration kRecoveryMargin = Duration::s(3);
 
@@ -67,14 +65,12 @@ std::int64_t bytes_to_scan(const Load& load, const StoreConfiguration& store) {
 }
 
 // Its directory is read, and its last file by any thread. Then it is flushed, with a commit of the
-// journal, and if the store is hardened its directories are synced.
+// journal. A sync of its unchanged directories needs no command.
 Duration time_of_queue(const VolumeCosts& profile, const StoreConfiguration& store) {
   const std::int64_t threads =
       store.recover_concurrently ? std::max(store.recover_thread_pool_nums, 1) : 1;
-  const bool syncs_names = store.behaviour.hardened(BehaviourSwitch::files_names_not_synced);
   const Duration read = profile.read;
-  return read + read / threads + profile.write * 3 +
-         profile.flush * (syncs_names ? 1 + kDirectoriesOfQueue : 1);
+  return read + read / threads + profile.write * 3 + profile.flush;
 }
 
 // The full files of a queue are read and flushed, too: RocketMQ two of them, a hardened store all.

@@ -8,9 +8,9 @@
 #include <filesystem>
 #include <sstream>
 
-#include "tests/crash_states/litmus.hpp"
-#include "tests/crash_states/real.hpp"
-#include "tests/crash_states/simulated.hpp"
+#include "tests/linux_crashes/litmus.hpp"
+#include "tests/linux_crashes/real.hpp"
+#include "tests/linux_crashes/simulated.hpp"
 
 namespace drydock::crash_states {
 namespace {

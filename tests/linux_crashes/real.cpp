@@ -1,4 +1,4 @@
-#include "tests/crash_states/real.hpp"
+#include "tests/linux_crashes/real.hpp"
 
 #include <fcntl.h>
 #include <sys/mman.h>

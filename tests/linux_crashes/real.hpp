@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "faults/real_disk/faulty_disk.hpp"
-#include "tests/crash_states/program.hpp"
+#include "tests/linux_crashes/program.hpp"
 
 namespace drydock::crash_states {
 

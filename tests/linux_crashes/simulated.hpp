@@ -1,7 +1,7 @@
 // Runs programs on the simulated file system, and cuts the power.
 #pragma once
 
-#include "tests/crash_states/program.hpp"
+#include "tests/linux_crashes/program.hpp"
 
 namespace drydock::crash_states {
 

@@ -1,4 +1,4 @@
-#include "tests/crash_states/program.hpp"
+#include "tests/linux_crashes/program.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "tests/crash_states/litmus.hpp"
+#include "tests/linux_crashes/litmus.hpp"
 
 namespace drydock::crash_states {
 namespace {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <set>
 
-#include "tests/crash_states/program.hpp"
+#include "tests/linux_crashes/program.hpp"
 
 namespace drydock::crash_states {
 

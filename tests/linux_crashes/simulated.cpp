@@ -1,4 +1,4 @@
-#include "tests/crash_states/simulated.hpp"
+#include "tests/linux_crashes/simulated.hpp"
 
 #include "faults/on_sim/early_steps.hpp"
 #include "tests/support/file_world.hpp"
