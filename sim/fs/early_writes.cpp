@@ -19,7 +19,7 @@ void Mount::write_back_early(RandomStream& random) {
   for (const auto& [number, inode] : inodes_) {
     if (inode->dirty_pages() == 0) continue;
     // None, half or all of a file. Without that, a large file would always be written in part.
-    const std::uint64_t halves = random.below(3);
+    const std::uint64_t halves = (1 + random.below(4)) / 2;
     for (const PageRange run : inode->dirty_runs(PageRange())) {
       const std::int64_t length = run.end - run.first;
       const std::int64_t piece = halves == 1 ? 1 + (length - 1) / kPiecesOfDirtyRun : length;
@@ -37,13 +37,13 @@ void Mount::write_back_early(RandomStream& random) {
 
 void Mount::commit_early(RandomStream& random) {
   if (state_ != State::ready || refuses_changes()) return;
-  journal_.join_names();
+  const std::uint64_t halves = random.chance(1, 4) ? 2 : 1;
+  journal_.join_names([&](const Transaction&) { return random.chance(halves, 2); });
   hurry_commit(journal_.youngest(), random);
 }
 
 void Mount::commit_part_early(RandomStream& random) {
   if (state_ != State::ready || refuses_changes()) return;
-  journal_.join_names([&random](const Transaction&) { return random.chance(1, 2); });
   hurry_commit(journal_.commit_part(random), random);
 }
 

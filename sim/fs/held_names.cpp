@@ -1,9 +1,10 @@
 // Changes of names that are held back from the journal (NamesDurable::with_directory_sync).
 //
-// POSIX does not order changes of different names, so a change can overtake earlier ones. It
-// depends on an earlier change only if both use one name in one directory, or if it moves or
-// removes a directory or frees an inode. Those three depend on all earlier changes, which keeps the
-// tree on the disk consistent.
+// POSIX does not order changes of different names, so a change can overtake earlier ones. These
+// dependencies keep the tree on the disk consistent:
+//   - A change depends on earlier ones that use the same name in the same directory.
+//   - The move of a directory depends on earlier moves and removals of directories.
+//   - The removal of a directory and the freeing of an inode depend on all earlier changes.
 #include <algorithm>
 #include <iterator>
 #include <set>
@@ -32,19 +33,26 @@ void Journal::join_names_in(InodeNumber directory) {
 
 void Journal::join_names(const std::function<bool(const Transaction&)>& chosen) {
   std::set<std::pair<InodeNumber, std::string>> used;
-  const auto is_used = [&used](const MetadataOp& op) { return used.contains({op.inode, op.name}); };
   bool all_earlier = false;
+  bool directories = false;
+  const auto is_needed = [&](const MetadataOp& op) {
+    return all_earlier || (directories && op.is_directory) || used.contains({op.inode, op.name});
+  };
   std::list<Transaction> joining;
   for (auto after = names_.end(); after != names_.begin();) {
     const auto change = std::prev(after);
-    if (!all_earlier && !chosen(*change) && std::ranges::none_of(change->ops, is_used)) {
+    if (std::ranges::none_of(change->ops, is_needed) && !chosen(*change)) {
       after = change;
       continue;
     }
     for (const MetadataOp& op : change->ops) {
       if (!op.name.empty()) used.emplace(op.inode, op.name);
-      all_earlier = all_earlier || op.is_directory || op.kind == MetadataOp::Kind::free;
+      all_earlier = all_earlier || op.kind == MetadataOp::Kind::free;
     }
+    const auto unlinked = std::ranges::count(change->ops, true, &MetadataOp::is_directory);
+    const auto linked = std::ranges::count(change->ops, MetadataOp::Kind::link, &MetadataOp::kind);
+    directories = directories || unlinked > 0;
+    all_earlier = all_earlier || unlinked > linked;
     joining.splice(joining.begin(), names_, change);
   }
   for (Transaction& change : joining) {

@@ -33,6 +33,13 @@ class Files {
     open_.erase(from);
     must(block_on(p_.context.files.rename(p_.worker, from, to)));
   }
+  void make_directory(const std::string& path) {
+    must(block_on(p_.context.files.create_directories(p_.worker, path)));
+  }
+  bool has(const std::string& path) {
+    return block_on(p_.context.files.info(p_.worker, path)).has_value();
+  }
+  Worker& worker() { return p_.worker; }
   std::string read(const std::string& path) {
     return block_on(p_.read_file(path)).value_or("<absent>");
   }
@@ -68,7 +75,7 @@ void expect_found(const std::string& host, const Step& step, const Check& is_goo
     found += report.message.contains("bad state") && report.seed >= first ? 1 : 0;
   }
   EXPECT_GE(found, 9);
-  EXPECT_TRUE(prints(explore(in_rounds(host, step, is_good, true), {.runs = 500}), "PASS"));
+  EXPECT_TRUE(prints(explore(in_rounds(host, step, is_good, true), {}), "PASS"));
 }
 
 const std::string kXfs = R"({"disk": {"mount": {"type": "xfs"}}})";
@@ -106,6 +113,32 @@ TEST(CrashBugs, ReplacingAnUnsyncedFileOnXfs) {
 
 TEST(CrashBugs, CreatingAnUnsyncedFileByRename) {
   expect_found("{}", create_by_rename, is_absent_or_whole);
+}
+
+// The writeback starts at the close, so the window lasts only as long as one write to the disk.
+TEST(CrashBugs, ABugThatHasOneShortWindowInARun) {
+  const Step step = [](Files& files, int round, bool fixed) {
+    if (round > 2) return;
+    must(block_on(files.file("/t").truncate(files.worker(), 0)));
+    replace_by_rename(false)(files, round, fixed);
+  };
+  for (const std::string& host : {std::string("{}"), kXfs})
+    expect_found(host, step, is_absent_or_whole);
+}
+
+TEST(CrashBugs, PublishingADirectoryWithoutSyncingIt) {
+  const Step step = [](Files& files, int round, bool fixed) {
+    const std::string directory = "/" + std::to_string(round);
+    if (files.read("/d/f") != "<absent>") return;
+    files.make_directory(directory);
+    files.write(directory + "/f", 0, kContent);
+    files.sync(directory + "/f");
+    if (fixed) files.sync_directory(directory);
+    files.rename(directory, "/d");
+    files.sync_directory("/");
+  };
+  expect_found(R"({"disk": {"mount": {"names": "directory-sync"}}})", step,
+               [](Files& files, bool) { return !files.has("/d") || files.has("/d/f"); });
 }
 
 TEST(CrashBugs, APointerToUnsyncedData) {

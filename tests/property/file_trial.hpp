@@ -474,7 +474,7 @@ class Trial {
     std::vector<faults::EarlyStep> steps = faults::draw_early_steps(early_);
     // The model keeps names in order. tests/unit/fs_early_writes.cpp checks those that are not.
     if (world_.files.mount().options().names == sim::NamesDurable::with_directory_sync)
-      std::erase(steps, faults::EarlyStep::partial_commit);
+      std::erase(steps, faults::EarlyStep::commit);
     if (blow != Blow::disk_first) take_early_steps(world_.files.mount(), steps, early_);
     switch (blow) {
       case Blow::panic: world_.panic(); break;

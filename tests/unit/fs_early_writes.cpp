@@ -71,7 +71,7 @@ TEST(EarlyWrites, NamesThatOvertakeEachOtherLeaveATree) {
         default: (void)world->now(files.rename(worker, path, other));
       }
     }
-    world.files.mount().commit_part_early(random);
+    world.files.mount().commit_early(random);
     world.power_cut();
     world.settle();
     auto& image = static_cast<sim::VolumeImage&>(*world.disk.format());

@@ -221,4 +221,26 @@ std::optional<FaultPlan> PlanGenerator::follow_up(const RunRecord& run) const {
   return plan_of(run.plan.seed, plan);
 }
 
+std::optional<FaultPlan> PlanGenerator::crash_at_file_call(const RunRecord& run) const {
+  const auto kind = std::ranges::count(kinds_, FaultKind::host_power_loss) > 0
+                        ? FaultKind::host_power_loss
+                        : FaultKind::host_panic;
+  if (run.file_calls.empty() || std::ranges::count(kinds_, kind) == 0) return std::nullopt;
+  RandomStream random(run.plan.seed, "own-code/crash-at-file-call");
+  const RunRecord::FileCall call = one_of(random, run.file_calls);
+  if (std::ranges::count(targets_of(kind), call.host) == 0) return std::nullopt;
+  // The short delay ends before the next call, and a longer one often ends inside a sync.
+  const Duration delay =
+      random.chance(3, 4) ? Duration::us(1) : draw_length(random, Duration::ms(16), 10);
+  faults::Fault crash{.kind = kind,
+                      .on = {.value = call.host},
+                      .when = faults::AtTime{Duration::us(call.time_ns / 1'000) + delay}};
+  draw_members(random, crash);
+  while (crash.parameters.first.empty()) crash.parameters.first = faults::draw_early_steps(random);
+  faults::Plan plan = run.faults;
+  if (std::ssize(plan.faults) >= max_faults_) plan.faults.pop_back();
+  plan.faults.push_back(std::move(crash));
+  return plan_of(run.plan.seed, plan);
+}
+
 }  // namespace drydock::library

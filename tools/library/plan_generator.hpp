@@ -22,6 +22,9 @@ class PlanGenerator {
   // If the run has reached a crash point that the first runs did not, returns its plan with one
   // more fault there.
   std::optional<FaultPlan> follow_up(const RunRecord& run) const;
+  // Returns the run's plan with a power loss just after one of the run's file calls, if it made
+  // any. The window of a crash bug is often too short for a time that is drawn without the run.
+  std::optional<FaultPlan> crash_at_file_call(const RunRecord& run) const;
   // Returns the runs of the seeds from 0 on. There is at least one.
   const std::vector<std::shared_ptr<const RunRecord>>& first_runs() const { return first_runs_; }
   const scenarios::Drill& topology() const { return first_runs_.front()->topology; }

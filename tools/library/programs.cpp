@@ -8,6 +8,8 @@
 namespace drydock::library {
 namespace {
 
+constexpr std::size_t kFileCallsMax = 100'000;
+
 void start_slot(Wakeup& wakeup) {
   auto& slot = static_cast<Slot&>(wakeup);
   slot.programs.start(slot);
@@ -86,6 +88,9 @@ bool Programs::awaited(const Slot& slot, const std::string& point) {
 Task<void> Programs::reach(Slot& slot, std::string point) {
   if (healed) co_return;
   const std::uint64_t count = ++record_.crash_points[{slot.program.name, point}];
+  const bool changes_files = point.starts_with("file.") && point != "file.open";
+  if (changes_files && record_.file_calls.size() < kFileCallsMax)
+    record_.file_calls.push_back({world.kernel().now(), slot.program.host});
   bool fires = false;
   for (const Slot::ArmedPoint& armed : slot.armed) {
     if (armed.occurrence != count || armed.name != point) continue;

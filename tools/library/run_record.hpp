@@ -46,6 +46,12 @@ struct RunRecord {
 
   // How often each program has reached each crash point. The key is (program, point).
   std::map<std::pair<std::string, std::string>, std::uint64_t> crash_points;
+  // When a program has changed or synced a file under faults. A long run keeps the first ones.
+  struct FileCall {
+    std::int64_t time_ns = 0;
+    std::string host;
+  };
+  std::vector<FileCall> file_calls;
   std::vector<reports::FaultFact> fault_facts;
   std::vector<SimLogLine> log;
   reports::RunTimeline timeline;

@@ -132,7 +132,8 @@ SearchReport explore(const SimTest& test, const SearchOptions& options) {
         known ? plans.first_runs()[seed] : library::run_test(test, plans.of_seed(seed));
     tally.add(*run);
     if (fails(run, report.runs++ % library::kRepeatEvery == 0 || known)) return report;
-    if (const std::optional<FaultPlan> plan = plans.follow_up(*run)) {
+    for (const auto& plan : {plans.follow_up(*run), plans.crash_at_file_call(*run)}) {
+      if (!plan) continue;
       const library::SharedRecord further = library::run_test(test, *plan);
       tally.add(*further);
       if (fails(further, false)) return report;
