@@ -155,9 +155,9 @@ class Mount final : public PageBacking,
   // early_writes.cpp. These take no time, and are meant for the instant before a crash.
   // Writes back a random subset of the dirty pages. Some of the writes may stay in flight.
   void write_back_early(RandomStream& random);
-  // Commits the journal, with the names that are held back.
+  // Commits the journal, with a random subset of the names that are held back.
   void commit_early(RandomStream& random);
-  // Commits it up to a random earlier moment, or with a random subset of those names.
+  // Commits it up to a random earlier moment.
   void commit_part_early(RandomStream& random);
 
   // Where the file's pages of the range are on the disk now; nothing if it has no blocks there. For

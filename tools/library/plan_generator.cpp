@@ -19,6 +19,7 @@ using faults::Subject;
 
 constexpr std::uint64_t kFirstRuns = 9;
 constexpr int kPlanFaultsMax = 100;
+constexpr Duration kAtOnce = Duration::us(20);  // Calls this close have no wait between them.
 
 // Under these kinds, disks keep their guarantees and clocks their rate.
 constexpr std::array kDefaultKinds = {FaultKind::process_kill,  FaultKind::host_power_loss,
@@ -227,14 +228,21 @@ std::optional<FaultPlan> PlanGenerator::crash_at_file_call(const RunRecord& run)
                         : FaultKind::host_panic;
   if (run.file_calls.empty() || std::ranges::count(kinds_, kind) == 0) return std::nullopt;
   RandomStream random(run.plan.seed, "own-code/crash-at-file-call");
-  const RunRecord::FileCall call = one_of(random, run.file_calls);
-  if (std::ranges::count(targets_of(kind), call.host) == 0) return std::nullopt;
-  // The short delay ends before the next call, and a longer one often ends inside a sync.
-  const Duration delay =
-      random.chance(3, 4) ? Duration::us(1) : draw_length(random, Duration::ms(16), 10);
+  const std::size_t index = random.below(run.file_calls.size());
+  const RunRecord::FileCall& call = run.file_calls[index];
+  const std::string host = host_named(topology(), call.program);
+  if (std::ranges::count(targets_of(kind), host) == 0) return std::nullopt;
   faults::Fault crash{.kind = kind,
-                      .on = {.value = call.host},
-                      .when = faults::AtTime{Duration::us(call.time_ns / 1'000) + delay}};
+                      .on = {.value = host},
+                      .when = faults::AtTime{Duration::us(call.time_ns / 1'000 + 1)}};
+  // Unlike a time, a crash point stays at its call when shrinking removes earlier faults.
+  if (index + 1 < run.file_calls.size()) {
+    const RunRecord::FileCall& next = run.file_calls[index + 1];
+    if (next.program == call.program && next.time_ns - call.time_ns < kAtOnce.count_ns()) {
+      crash.on.value = call.program;
+      crash.when = next.before;
+    }
+  }
   draw_members(random, crash);
   while (crash.parameters.first.empty()) crash.parameters.first = faults::draw_early_steps(random);
   faults::Plan plan = run.faults;

@@ -49,7 +49,8 @@ struct RunRecord {
   // When a program has changed or synced a file under faults. A long run keeps the first ones.
   struct FileCall {
     std::int64_t time_ns = 0;
-    std::string host;
+    std::string program;
+    faults::AtCrashPoint before;
   };
   std::vector<FileCall> file_calls;
   std::vector<reports::FaultFact> fault_facts;
