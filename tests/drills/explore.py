@@ -146,9 +146,11 @@ def losses(drydock, mode, switches, runs):
                 "--set", f"behaviour/set={json.dumps(switches)}", *default_crc, "--store", store,
                 "--shrink-for", "0s")
     lost = dict(drydock.sql(store, "SELECT seed, lost FROM runs WHERE lost IS NOT NULL"))
-    # An unused queue file can keep 5.3.3 from starting. Such a run is repeated without that defect.
+    # An unused queue file or a zeroed state file can keep 5.3.3 from starting. Such a run is repeated without
+    # those defects.
     for seed, text in drydock.sql(store, "SELECT seed, repro FROM runs WHERE lost IS NULL AND repro != ''"):
-        run = repeated(drydock, text, "--set", "behaviour/set/queue.keeps-unit-of-zeros=hardened")
+        run = repeated(drydock, text, "--set", "behaviour/set/queue.keeps-unit-of-zeros=hardened",
+                       "--set", "behaviour/set/config.rewritten-in-place=hardened")
         if run["metrics"].get("acked_loss") is not None:
             lost[seed] = run["metrics"]["acked_loss"]
     drydock.check(f"nearly all of {runs} runs of {mode} tell what they have lost", len(lost) >= 0.98 * runs)
