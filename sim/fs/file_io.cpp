@@ -463,10 +463,9 @@ Task<Result<void>> Mount::allocate(Inode& inode, Worker& worker, std::int64_t of
     inode.size = std::max(inode.size, end);
     record(inode, Need::data,
            {.kind = MetadataOp::Kind::set_size, .inode = inode.number, .count = end});
-  } else if (xfs()) {
-    touch(inode);
   } else {
     set_time(inode);
+    join(inode, Need::data, journal_.running());  // fdatasync commits even if no block is new.
   }
   co_return Result<void>();
 }
