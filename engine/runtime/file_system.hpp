@@ -160,7 +160,7 @@ class FileLock {
 // (fsync(2) promises no more: not by a sync of the file), on ext4 and xfs with any later commit of
 // their journal; before that either state may be found. ext4 and xfs keep the order of the changes,
 // and POSIX does not. A rename is atomic: the target is old or new.
-// Source: Linux I/O model, 4.5 (measured).
+// Source: fsync(2), rename(2), and the measurements of docs/evidence/crash-states.md.
 class FileSystem {
  public:
   virtual ~FileSystem() = default;

@@ -300,7 +300,7 @@ class Journal final : private CheckpointClient, private LogOwner {
   std::unique_ptr<Transaction> running_;
   std::unique_ptr<Transaction> committing_;
   std::list<Transaction> names_;  // The changes that are held back, oldest first.
-  std::int64_t names_due_ = 0;    // Of these: when they are committed at the latest.
+  std::int64_t names_due_ = 0;    // The held changes are committed by this time.
   Tid names_joined_;
   Phase phase_ = Phase::idle;
   Checkpoint checkpoint_;
