@@ -111,6 +111,7 @@ bool Mount::share_with_previous(Inode& inode, const Worker& worker, std::int64_t
   if (!inode.resident(page)) inode.insert(page, block);
   make_dirty(inode, worker, page);
   *inode.find(page) = block;
+  inode.announce_change(page);
   return true;
 }
 
@@ -311,6 +312,27 @@ bool Mount::try_store(Inode& inode, const Worker& worker, std::int64_t offset,
   return true;
 }
 
+Task<Result<void>> Mount::write_fault(Inode& inode, Worker& worker, PageFaults& faults,
+                                      std::int64_t offset, std::int64_t end) {
+  const std::int64_t page = offset / kPageBytes;
+  // One fault, whatever it takes: if it reads the page, it is counted there.
+  if (!absent(inode, page) && !inode.dirty(page)) ++cache_->faults().minor;
+  // A fault dirties the page and may be throttled; meanwhile the page may have been written back,
+  // and the store faults again.
+  for (bool again = true; again;) {
+    Result<void> storable = co_await make_storable(inode, worker, page, false, &faults);
+    if (!storable) co_return storable;
+    if (end > inode.size) co_return ErrorCode::io_error;  // Cut by somebody: SIGBUS.
+    again = !inode.dirty(page);
+    if (!again) continue;
+    make_dirty(inode, worker, page);
+    again = cache_->throttle_due(inode, worker);
+    if (again) co_await cache_->throttle(inode, worker, clock_, offset);
+  }
+  inode.map_page(page);
+  co_return Result<void>();
+}
+
 Task<Result<void>> Mount::store(Inode& inode, Worker& worker, PageFaults& faults,
                                 std::int64_t offset, SharedBytes bytes) {
   Result<void> entered = co_await enter(worker);
@@ -320,23 +342,9 @@ Task<Result<void>> Mount::store(Inode& inode, Worker& worker, PageFaults& faults
     const std::int64_t room = kPageBytes - offset % kPageBytes;
     const auto part = std::min(rest.size(), static_cast<std::size_t>(room));
     const std::int64_t end = offset + static_cast<std::int64_t>(part);
-    const std::int64_t page = offset / kPageBytes;
-    // One fault, whatever it takes: if it reads the page, it is counted there.
-    if (!absent(inode, page) && !inode.dirty(page)) ++cache_->faults().minor;
-    // A fault dirties the page and may be throttled; meanwhile the page may have been written back,
-    // and the store faults again.
-    for (bool again = true; again;) {
-      Result<void> storable = co_await make_storable(inode, worker, page, false, &faults);
-      if (!storable) co_return storable;
-      if (end > inode.size) co_return ErrorCode::io_error;  // Cut by somebody: SIGBUS.
-      again = !inode.dirty(page);
-      if (!again) continue;
-      make_dirty(inode, worker, page);
-      again = cache_->throttle_due(inode, worker);
-      if (again) co_await cache_->throttle(inode, worker, clock_, offset);
-    }
+    Result<void> dirty = co_await write_fault(inode, worker, faults, offset, end);
+    if (!dirty) co_return dirty;
     store_into(inode, worker, offset, rest.first(part));
-    inode.map_page(page);
     rest = rest.subspan(part);
     offset = end;
   }

@@ -6,6 +6,7 @@
 
 #include "sim/fs/block_allocator.hpp"
 #include "sim/fs/journal.hpp"
+#include "sim/fs/range_locks.hpp"
 #include "sim/pagecache/page_cache.hpp"
 
 namespace drydock::sim {
@@ -78,8 +79,9 @@ class Inode : public CachedFile {
   bool emptied = false;     // Truncated (ext4: to nothing): written out at the next close.
   AllocationWindow window;
   std::vector<std::shared_ptr<PageRead>> reads;
-  std::uint32_t lock_holder = 0;  // Process id.
-  bool locked = false;
+  RangeLocks locks;
+  // What stat(2) reports to a traced program. It is neither enforced nor stored on the disk.
+  std::uint32_t permissions = record.is_directory ? 0755 : 0644;
   bool lazy_times = false;  // Changed in memory alone (lazytime).
 };
 

@@ -15,6 +15,7 @@ sim_sources += files(
   'names.cpp',
   'node_control.cpp',
   'process_files.cpp',
+  'range_locks.cpp',
   'raw_device.cpp',
   'read_io.cpp',
   'sync.cpp',

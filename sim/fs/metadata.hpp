@@ -17,6 +17,7 @@
 //                    allocation, writeback, sync and early_writes are its parts
 //   raw_device       a block device through the page cache
 //   mount_table      which of them a path leads to
+//   range_locks      the locks of a file
 //   process_files    engine/runtime's FileSystem, File, MappedFile as one process sees them
 //   host_files       a host's disks across its power losses: what a world builds
 //   node_control     engine/runtime's HostControl: mounting, checking, purging

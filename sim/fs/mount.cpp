@@ -139,9 +139,7 @@ void Mount::closed(Inode& inode) {
 
 void Mount::process_ended(std::uint32_t process_id) {
   if (dead()) return;
-  for (auto& [number, inode] : inodes_) {
-    if (inode->lock_holder == process_id) inode->locked = false;
-  }
+  for (auto& [number, inode] : inodes_) inode->locks.release_of_process(process_id);
 }
 
 void Mount::free_if_unused(Inode& inode) {

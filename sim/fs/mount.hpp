@@ -103,6 +103,8 @@ class Mount final : public PageBacking,
   Task<Result<FileInfo>> info(Worker& worker, std::string path);
   Task<Result<InodeHandle>> open_directory(Worker& worker, std::string path);
   Task<Result<SpaceInfo>> space(Worker& worker, std::string path);
+  // Returns null if there is no such file or directory. The pointer is valid until the next wait.
+  Inode* inode_at(const std::string& path);
 
   // file_io.cpp
   Task<Result<void>> write(Inode& inode, Worker& worker, std::int64_t offset, SharedBytes bytes);
@@ -114,6 +116,10 @@ class Mount final : public PageBacking,
                  std::span<const std::byte> bytes);
   Task<Result<void>> store(Inode& inode, Worker& worker, PageFaults& faults, std::int64_t offset,
                            SharedBytes bytes);
+  // The fault of a write to the mapped bytes [offset, end), which lie in one page. After a success,
+  // that page is dirty until the next wait. An error stands for SIGBUS.
+  Task<Result<void>> write_fault(Inode& inode, Worker& worker, PageFaults& faults,
+                                 std::int64_t offset, std::int64_t end);
 
   // read_io.cpp
   // As much of the range as the file has.

@@ -358,10 +358,15 @@ Task<Result<FileInfo>> Mount::info(Worker& worker, std::string path) {
   co_return info_of(location->name, *location->found);
 }
 
-bool Mount::has_file(const std::string& path) {
-  if (state_ != State::ready) return false;
+Inode* Mount::inode_at(const std::string& path) {
+  if (state_ != State::ready) return nullptr;
   const Result<Location> location = locate(path);
-  return location && location->found != nullptr && !location->found->record.is_directory;
+  return location ? location->found : nullptr;
+}
+
+bool Mount::has_file(const std::string& path) {
+  const Inode* const found = inode_at(path);
+  return found != nullptr && !found->record.is_directory;
 }
 
 std::vector<BlockRun> Mount::blocks_of(const std::string& path, PageRange range) {

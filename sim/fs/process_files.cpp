@@ -73,6 +73,7 @@ class SimFile final : public KernelFile {
 
   Result<std::int64_t> size() const override { return inode().size; }
   std::int64_t direct_alignment() const override { return mount().direct_alignment(); }
+  InodeHandle* handle() override { return &handle_; }
 
  private:
   Mount& mount() const { return handle_.mount(); }
@@ -187,7 +188,7 @@ class SimFileLock final : public FileLock {
   SimFileLock(InodeHandle handle, Descriptors& open)
       : descriptor_(open), handle_(std::move(handle)) {}
   ~SimFileLock() override {
-    if (!handle_.mount().dead()) handle_.inode().locked = false;
+    if (!handle_.mount().dead()) handle_.inode().locks.release(this);
   }
 
  private:
@@ -286,10 +287,10 @@ Task<Result<std::unique_ptr<FileLock>>> ProcessFiles::lock(Worker& worker, std::
   Result<InodeHandle> handle = co_await place->mount->open(worker, place->path, Create::if_missing);
   if (!handle) co_return handle.error();
   Inode& inode = handle->inode();
-  if (inode.locked) co_return ErrorCode::busy;
-  inode.locked = true;
-  inode.lock_holder = process_.value();
-  co_return std::make_unique<SimFileLock>(std::move(*handle), descriptors_);
+  if (inode.locks.conflict(RangeLock()) != nullptr) co_return ErrorCode::busy;
+  auto held = std::make_unique<SimFileLock>(std::move(*handle), descriptors_);
+  inode.locks.set({.owner = held.get(), .process = process_.value()});
+  co_return std::move(held);
 }
 
 Task<Result<SpaceInfo>> ProcessFiles::space(Worker& worker, std::string path) {

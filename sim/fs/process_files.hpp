@@ -27,10 +27,10 @@ class ProcessFiles final : public FileSystem {
   Task<Result<std::unique_ptr<FileLock>>> lock(Worker& worker, std::string path) override;
   Task<Result<SpaceInfo>> space(Worker& worker, std::string path) override;
 
- private:
   // Where a path of files leads to.
   Result<MountTable::Place> file_at(const std::string& path) const;
 
+ private:
   std::shared_ptr<MountTable> table_;
   ProcessId process_;
   Descriptors& descriptors_;

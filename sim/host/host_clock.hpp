@@ -18,6 +18,7 @@
 
 #include "engine/runtime/executor.hpp"
 #include "sim/kernel/kernel.hpp"
+#include "sim/kernel/wake_list.hpp"
 
 namespace drydock::sim {
 
@@ -42,7 +43,11 @@ class HostClock : public Clock {
   // Wall time at monotonic time 0 of the host, ns since the Unix epoch.
   void set_wall_offset(std::int64_t offset_ns) { wall_offset_ns_ = offset_ns; }
   // Steps the wall clock forward or back, as a time daemon or an operator does.
-  void jump_wall(Duration by) { wall_offset_ns_ += by.count_ns(); }
+  void jump_wall(Duration by) {
+    wall_offset_ns_ += by.count_ns();
+    wall_jumps_.wake_all();
+  }
+  WakeList& wall_jumps() { return wall_jumps_; }
   // From now on the host's clock gains `parts_per_billion` ns per second of virtual time (may be
   // negative, > -500,000,000). Armed timers keep their host time and move in virtual time.
   void set_drift(std::int64_t parts_per_billion);
@@ -62,6 +67,7 @@ class HostClock : public Clock {
   std::int64_t host_origin_ns_ = 0;
   std::int64_t drift_ppb_ = 0;
   std::int64_t wall_offset_ns_ = 0;
+  WakeList wall_jumps_;
 };
 
 }  // namespace drydock::sim

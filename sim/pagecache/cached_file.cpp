@@ -90,6 +90,7 @@ void CachedFile::set_dirty(std::int64_t page) {
 }
 
 void CachedFile::clear_dirty(std::int64_t page) {
+  announce_change(page);
   const auto number = static_cast<std::size_t>(page / kChunk);
   Chunk& chunk = *chunks_[number];
   const std::size_t index = index_of(page);
@@ -116,6 +117,7 @@ void CachedFile::clear_writeback(std::int64_t page) {
 
 void CachedFile::drop(PageRange range) {
   ENSURE(in_flight(range, started_) == nullptr);
+  announce_change(range);
   std::int64_t dropped = 0;
   for (std::int64_t page = first_dirty(range); page < range.end; page = first_dirty(range)) {
     clear_dirty(page);
@@ -151,6 +153,7 @@ void CachedFile::set_pinned(bool pinned) {
 void CachedFile::evict(std::int64_t page) {
   ENSURE(!dirty(page));
   ENSURE(!under_writeback(page));
+  announce_change(page);
   release(*chunk_of(page), index_of(page));
 }
 
@@ -225,7 +228,14 @@ void CachedFile::unmap() {
   }
 }
 
+void CachedFile::watch(PageWatcher& watcher) {
+  watchers_.push_back(&watcher);
+  if (watchers_.size() == 1) return;
+  for (PageWatcher* const each : watchers_) each->shares_file();
+}
+
 void CachedFile::drop_clean(PageRange range, Mapped mapped) {
+  announce_change(range);
   const auto end = std::min(range.end, static_cast<std::int64_t>(chunks_.size()) * kChunk);
   for (std::int64_t page = range.first; page < end;) {
     Chunk* const chunk = chunk_of(page);

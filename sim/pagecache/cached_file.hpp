@@ -14,6 +14,7 @@
 //   read_ahead          what a read of an open file brings in besides what it asked for
 //   page_faults         the same for a touched page of a mapping
 //   page_range          ranges of pages
+//   page_watcher        how the mappings of traced programs learn of changes
 //   memory_domain       which pages go when memory runs out, and who waits meanwhile
 //   page_packing        when pages are packed to save the simulator's memory
 //   page_list           an LRU list as runs of pages
@@ -65,6 +66,7 @@
 #include "sim/pagecache/error_sequence.hpp"
 #include "sim/pagecache/page_list.hpp"
 #include "sim/pagecache/page_range.hpp"
+#include "sim/pagecache/page_watcher.hpp"
 
 namespace drydock::sim {
 
@@ -140,6 +142,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
 
   // The memory of a dirty page, for storing. Copies the page first if somebody shares it.
   std::byte* writable(std::int64_t page) {
+    announce_change(page);
     SharedBytes& bytes = *find(page);
     if (!bytes.sole_holder() || PagePacker::is_packed(bytes)) [[unlikely]]
       bytes = own_copy(bytes);
@@ -152,6 +155,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
     const std::size_t index = index_of(page);
     if ((chunk->dirty[index / 64] >> (index % 64) & 1) == 0) return nullptr;
     chunk->young[index / 64] |= std::uint64_t{1} << (index % 64);
+    announce_change(page);
     SharedBytes& bytes = chunk->slots.edit(index).bytes;
     if (!bytes.sole_holder() || PagePacker::is_packed(bytes)) [[unlikely]]
       bytes = own_copy(bytes);
@@ -176,6 +180,13 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   void map_page(std::int64_t page) { map_resident({page, page + 1}, true); }
   // The last mapping is gone.
   void unmap();
+
+  void watch(PageWatcher& watcher);
+  void unwatch(PageWatcher& watcher) { std::erase(watchers_, &watcher); }
+  void announce_change(PageRange range) const {
+    for (PageWatcher* const watcher : watchers_) watcher->pages_change(range);
+  }
+  void announce_change(std::int64_t page) const { announce_change({page, page + 1}); }
 
   // The mark of read-ahead: a flag of a page that is in memory or on its way.
   bool ahead_marked(std::int64_t page) const { return test(page, &Chunk::ahead); }
@@ -323,6 +334,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   std::int64_t chunk_end_ = 0;  // Where background writeback goes on.
   std::uint64_t started_ = 0;
   ErrorSequence errors_;
+  std::vector<PageWatcher*> watchers_;
   bool pinned_ = false;
   MemoryDomain* domain_;              // Null: memory never runs out.
   std::uint32_t number_ = 0;          // In the domain; 0: none yet.

@@ -324,6 +324,7 @@ void MemoryDomain::look_at(CachedFile& file, std::int64_t page, Round& round) {
   take_off(file, page);
   if (mapped) ++round.mapped;
   if (!writeback) {
+    file.announce_change(page);
     const bool young = test_and_clear(chunk.young, index) && mapped;
     const bool referenced = test_and_clear(lists.referenced, index);
     if (young && referenced) {
@@ -361,6 +362,7 @@ void MemoryDomain::shrink_active(std::int64_t scan, Round& round) {
     ++round.scanned;
     CachedFile::Chunk& chunk = *file->chunk_of(place.page);
     const std::size_t index = CachedFile::index_of(place.page);
+    file->announce_change(place.page);
     test_and_clear(chunk.young, index);
     take_off(*file, place.page);
     make_inactive(*file, place.page);
