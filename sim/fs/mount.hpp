@@ -98,6 +98,8 @@ class Mount final : public PageBacking,
   Task<Result<InodeHandle>> open(Worker& worker, std::string path, Create create);
   Task<Result<void>> rename(Worker& worker, std::string from, std::string to);
   Task<Result<void>> remove(Worker& worker, std::string path);
+  // mkdir(2), for a path that has been looked up. The pointer is valid until the next wait.
+  Task<Result<Inode*>> create_directory(Worker& worker, std::string path);
   Task<Result<void>> create_directories(Worker& worker, std::string path);
   Task<Result<std::vector<FileInfo>>> list(Worker& worker, std::string path);
   Task<Result<FileInfo>> info(Worker& worker, std::string path);

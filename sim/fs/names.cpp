@@ -296,6 +296,15 @@ Task<Result<void>> Mount::remove(Worker& worker, std::string path) {
   co_return Result<void>();
 }
 
+Task<Result<Inode*>> Mount::create_directory(Worker& worker, std::string path) {
+  if (inode_at(path) != nullptr) co_return ErrorCode::exists;
+  Result<Location> location = co_await locate_to_change(worker, path, Making::directory);
+  if (!location) co_return location.error();
+  if (location->found != nullptr) co_return ErrorCode::exists;
+  if (!has_inode()) co_return ErrorCode::no_space;
+  co_return &make(*location, true);
+}
+
 Task<Result<void>> Mount::create_directories(Worker& worker, std::string path) {
   Result<void> entered = co_await enter(worker);
   if (!entered) co_return entered;
@@ -308,18 +317,10 @@ Task<Result<void>> Mount::create_directories(Worker& worker, std::string path) {
   std::string prefix;
   for (const std::string& name : *names) {
     prefix += "/" + name;
-    Result<Location> location = locate(prefix);
-    if (!location) co_return location.error();
-    if (location->found == nullptr) {
-      Result<Location> place = co_await locate_to_change(worker, prefix, Making::directory);
-      if (!place) co_return place.error();
-      location = std::move(place);
-    }
-    if (location->found == nullptr) {
-      if (!has_inode()) co_return ErrorCode::no_space;
-      make(*location, true);
-    }
-    const bool is_file = !location->found->record.is_directory;
+    Result<Inode*> made = co_await create_directory(worker, prefix);
+    if (made) continue;
+    if (made.error() != ErrorCode::exists) co_return made.error();
+    const bool is_file = has_file(prefix);
     if (is_file && prefix.size() < path.size()) co_return ErrorCode::invalid_argument;  // ENOTDIR.
     if (is_file) co_return ErrorCode::exists;
   }

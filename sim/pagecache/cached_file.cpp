@@ -228,6 +228,15 @@ void CachedFile::unmap() {
   }
 }
 
+void CachedFile::unmap(PageRange range) {
+  announce_change(range);
+  const auto end = std::min(range.end, std::ssize(chunks_) * kChunk);
+  for (std::int64_t page = range.first; page < end; ++page) {
+    const std::size_t index = index_of(page);
+    if (mapped(page)) chunk_of(page)->mapped[index / 64] &= ~(std::uint64_t{1} << (index % 64));
+  }
+}
+
 void CachedFile::watch(PageWatcher& watcher) {
   watchers_.push_back(&watcher);
   if (watchers_.size() == 1) return;

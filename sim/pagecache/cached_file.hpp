@@ -180,6 +180,8 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   void map_page(std::int64_t page) { map_resident({page, page + 1}, true); }
   // The last mapping is gone.
   void unmap();
+  // The next access to these pages takes a fault (MADV_DONTNEED).
+  void unmap(PageRange range);
 
   void watch(PageWatcher& watcher);
   void unwatch(PageWatcher& watcher) { std::erase(watchers_, &watcher); }

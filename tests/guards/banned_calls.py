@@ -2,7 +2,8 @@
 write instead. Text level: comments and strings are dropped first.
 
 The rules hold where code runs in virtual time or decides anything. They don't hold in the Linux arm,
-its composition root and injector, in tools and the readers of files, and in tests that run on Linux by their nature.
+its composition root and injector, in the tracer, in tools and the readers of files, and in tests that run on Linux
+by their nature.
 """
 
 import dataclasses
@@ -13,7 +14,7 @@ import cpp_text
 import guard
 from guard import Plant, Violation
 
-ON_LINUX = re.compile(r"(?:engine/linux|faults/(?:on_linux|real_disk)"
+ON_LINUX = re.compile(r"(?:engine/linux|sim/traced|faults/(?:on_linux|real_disk)"
                       r"|scenarios/src/world_(?:linux|hosts)|tools"
                       r"|scenarios/src/readers"
                       r"|tests/(?:bench|kernel|interop|\w*linux\w*|contract/\w*linux\w*))[/.]")

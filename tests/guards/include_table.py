@@ -40,6 +40,7 @@ TABLE = {
     "engine/fencing": ["engine/wire"],
     "engine/linux": ["engine/runtime"],
     "sim/cloud": ["engine/types"],
+    "sim/traced": ["sim"],
     "sim/*": ["engine/runtime"],
     "faults/plan": ["engine/types"],
     "faults/nemesis": ["faults/plan"],
@@ -72,7 +73,7 @@ OUTSIDE_HEADERS = re.compile(
     r"|pthread\.h|sched\.h|poll\.h|dirent\.h|netdb\.h|ifaddrs\.h|dlfcn\.h|liburing\.h"
     r"|(?:sys|linux|net|netinet|arpa|asm)/[^>]*|boost/asio[^>]*)>")
 MAY_REACH_OUTSIDE = ("engine/linux/", "faults/on_linux/", "faults/real_disk/", "scenarios/src/world_linux/",
-                     "scenarios/src/world_hosts/", "scenarios/src/readers/", "tools/", "tests/")
+                     "scenarios/src/world_hosts/", "scenarios/src/readers/", "sim/traced/", "tools/", "tests/")
 
 _INCLUDE = re.compile(r'#\s*include\s*([<"])([^>"]+)[>"]')
 _REPLICATION_MODE = re.compile(r"engine/replication/\w+/")

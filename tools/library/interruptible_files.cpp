@@ -13,8 +13,7 @@ template <class Object, class T, class... Arguments>
 Task<T> system_call(Slot& slot, const char* point, Object& object,
                     Task<T> (Object::*call)(Worker&, Arguments...), Worker& worker,
                     Arguments... arguments) {
-  [[maybe_unused]] const Result<void> slept = co_await sleep_for(*slot.clock, kSystemCall);
-  if (point != kNoPoint) co_await slot.programs.reach(slot, point);
+  co_await enter_file_call(slot, point);
   Task<T> task = (object.*call)(worker, std::move(arguments)...);
   co_return co_await std::move(task);
 }
@@ -29,8 +28,8 @@ class InterruptibleFile final : public File {
   }
   Task<Result<void>> write_at(Worker& worker, std::int64_t offset, SharedBytes bytes) override {
     slot_.programs.recorder.output(slot_.process->id(), bytes.span());
-    return system_call(slot_, "file.write", *this, &InterruptibleFile::write_or_tear, worker,
-                       offset, bytes);
+    return system_call(slot_, "file.write", *this, &InterruptibleFile::write, worker, offset,
+                       bytes);
   }
   Task<Result<void>> sync_data(Worker& worker) override {
     return system_call(slot_, "file.sync", *file_, &File::sync_data, worker);
@@ -51,27 +50,8 @@ class InterruptibleFile final : public File {
   std::int64_t direct_alignment() const override { return file_->direct_alignment(); }
 
  private:
-  // Linux copies a write page by page, and a kill stops it between two pages (generic_perform_write
-  // in mm/filemap.c). Writeback can make the first pages durable at any time.
-  Task<Result<void>> write_or_tear(Worker& worker, std::int64_t offset, SharedBytes bytes) {
-    const std::int64_t first = offset / sim::kPageBytes;
-    const std::int64_t last = (offset + std::ssize(bytes) - 1) / sim::kPageBytes;
-    if (offset >= 0 && last > first) {
-      if (slot_.programs.awaited(slot_, kTornWrite)) {
-        const std::int64_t page =
-            slot_.programs.world.kernel().stream(kTornWrite).between(first + 1, last);
-        const std::int64_t length = page * sim::kPageBytes - offset;
-        const SharedBytes start = bytes.slice(0, length);
-        const Result<void> written = co_await file_->write_at(worker, offset, start);
-        if (!written) co_return written;
-        auto& file = dynamic_cast<sim::KernelFile&>(*file_);
-        co_await file.write_back(worker);
-        offset += length;
-        bytes = bytes.slice(length, bytes.size() - length);
-      }
-      co_await slot_.programs.reach(slot_, kTornWrite);
-    }
-    co_return co_await file_->write_at(worker, offset, bytes);
+  Task<Result<void>> write(Worker& worker, std::int64_t offset, SharedBytes bytes) {
+    return write_or_tear(slot_, *file_, worker, offset, std::move(bytes));
   }
 
   std::unique_ptr<File> file_;
@@ -163,6 +143,35 @@ class InterruptibleFiles final : public FileSystem {
 };
 
 }  // namespace
+
+Task<void> enter_file_call(Slot& slot, const char* point) {
+  [[maybe_unused]] const Result<void> slept = co_await sleep_for(*slot.clock, kSystemCall);
+  if (point != kNoPoint) co_await slot.programs.reach(slot, point);
+}
+
+// Linux copies a write page by page, and a kill stops it between two pages (generic_perform_write
+// in mm/filemap.c). Writeback can make the first pages durable at any time.
+Task<Result<void>> write_or_tear(Slot& slot, File& file, Worker& worker, std::int64_t offset,
+                                 SharedBytes bytes) {
+  const std::int64_t first = offset / sim::kPageBytes;
+  const std::int64_t last = (offset + std::ssize(bytes) - 1) / sim::kPageBytes;
+  if (offset >= 0 && last > first) {
+    if (slot.programs.awaited(slot, kTornWrite)) {
+      const std::int64_t page =
+          slot.programs.world.kernel().stream(kTornWrite).between(first + 1, last);
+      const std::int64_t length = page * sim::kPageBytes - offset;
+      const SharedBytes start = bytes.slice(0, length);
+      const Result<void> written = co_await file.write_at(worker, offset, start);
+      if (!written) co_return written;
+      auto& in_kernel = dynamic_cast<sim::KernelFile&>(file);
+      co_await in_kernel.write_back(worker);
+      offset += length;
+      bytes = bytes.slice(length, bytes.size() - length);
+    }
+    co_await slot.programs.reach(slot, kTornWrite);
+  }
+  co_return co_await file.write_at(worker, offset, bytes);
+}
 
 std::unique_ptr<FileSystem> interruptible(FileSystem& files, Slot& slot) {
   return std::make_unique<InterruptibleFiles>(files, slot);

@@ -27,9 +27,10 @@ constexpr std::array kDefaultKinds = {FaultKind::process_kill,  FaultKind::host_
                                       FaultKind::net_delay,     FaultKind::net_reset,
                                       FaultKind::disk_hang,     FaultKind::disk_slow};
 constexpr std::array kFurtherKinds = {
-    FaultKind::host_panic, FaultKind::host_pause, FaultKind::host_destroy, FaultKind::disk_error,
-    FaultKind::disk_fill,  FaultKind::disk_cut,   FaultKind::disk_wipe,    FaultKind::fs_read_only,
-    FaultKind::clock_step, FaultKind::clock_drift};
+    FaultKind::host_panic,  FaultKind::host_pause,      FaultKind::host_destroy,
+    FaultKind::disk_error,  FaultKind::disk_fill,       FaultKind::disk_cut,
+    FaultKind::disk_wipe,   FaultKind::fs_read_only,    FaultKind::clock_step,
+    FaultKind::clock_drift, FaultKind::operator_restart};
 
 FaultKind generated_kind(const std::string& call, const std::string& name) {
   std::vector<std::string_view> known;
@@ -78,7 +79,8 @@ PlanGenerator::PlanGenerator(const std::string& call, const SimTest& test,
     if (EventKind(event.kind) == EventKind::resume && event.time_ns < window_.count_ns())
       busy_ns_.push_back(event.time_ns);
   }
-  for (std::uint64_t seed = 1; seed < kFirstRuns; ++seed) learn(run_test(test, of_seed(seed)));
+  for (std::uint64_t seed = 1; seed < kFirstRuns && !first_runs_.back()->abandoned; ++seed)
+    learn(run_test(test, of_seed(seed)));
 }
 
 void PlanGenerator::learn(std::shared_ptr<const RunRecord> run) {

@@ -81,6 +81,7 @@ class Process {
   void show_state(const std::string& state);
 
  private:
+  friend library::Slot& slot_of(Process& process) { return process.slot_; }
   Task<void> answer(std::unique_ptr<Stream> stream, const Handler& handler);
 
   library::Programs& programs_;

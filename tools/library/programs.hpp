@@ -3,6 +3,7 @@
 
 #include <deque>
 
+#include "sim/traced/program.hpp"
 #include "tools/library/declarations.hpp"
 #include "tools/library/recorder.hpp"
 
@@ -48,6 +49,7 @@ class Programs final : private faults::Targets, private scenarios::WorldListener
   Recorder recorder;
   faults::Scheduler& scheduler;
   std::deque<Slot> slots;
+  std::vector<sim::traced::Program*> commands;  // Those that are running.
   bool healed = false;
 
  private:

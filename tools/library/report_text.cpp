@@ -36,6 +36,7 @@ void print_counts(std::ostream& out, const char* title,
 }  // namespace library
 
 SimVerdict RunReport::verdict() const { return record_->verdict; }
+bool RunReport::abandoned() const { return record_->abandoned; }
 const std::string& RunReport::message() const { return record_->message; }
 const FaultPlan& RunReport::plan() const { return record_->plan; }
 std::size_t RunReport::fault_count() const { return record_->faults.faults.size(); }
@@ -86,8 +87,11 @@ std::ostream& operator<<(std::ostream& out, const RunReport& report) {
 
 std::ostream& operator<<(std::ostream& out, const SearchReport& report) {
   const std::string runs = fmt::format("{} run{}", report.runs, report.runs == 1 ? "" : "s");
-  if (report.failure)
-    return out << fmt::format("Seed {} failed, after {}.\n", report.seed, runs) << *report.failure;
+  if (report.failure) {
+    const char* const outcome = report.failure->abandoned() ? "could not be simulated" : "failed";
+    return out << fmt::format("Seed {} {}, after {}.\n", report.seed, outcome, runs)
+               << *report.failure;
+  }
   library::print_counts(out, "Faults injected: ", report.faults);
   library::print_counts(out, "Faults at crash points: ", report.crash_points);
   return out << report.verdict << ": " << reports::plain_text(report.message) << " (" << runs

@@ -12,6 +12,7 @@
 //   plan_generator  from a seed to a plan
 //   report_text     reports as text and as a page
 //   blocking        fibers for code that is not written as coroutines
+//   command         unmodified executables, on top of sim/traced
 //
 // This file has what remains of a run.
 #pragma once
@@ -42,6 +43,8 @@ struct RunRecord {
   std::string usage_error;  // If it is not empty, the verdict means nothing.
   bool checked = false;     // Whether the test has checked anything.
   bool unfinished = false;  // Whether a fault has prevented a client or a verifier from finishing.
+  bool abandoned =
+      false;  // Whether the run has ended early, because a command cannot be simulated.
   std::map<std::string, bool> sometimes;
 
   // How often each program has reached each crash point. The key is (program, point).
@@ -66,10 +69,15 @@ struct RunRecord {
   }
   // Only the first failure counts.
   void fail(const std::string& its_signature, const std::string& its_message) {
-    if (failed()) return;
+    if (failed() || abandoned) return;
     verdict = SimVerdict::fail;
     signature = its_signature;
     message = its_message;
+  }
+  void abandon(const std::string& why) {
+    if (failed() || std::exchange(abandoned, true)) return;
+    verdict = SimVerdict::inconclusive;
+    message = why;
   }
   void doubt(const std::string& why) {
     if (verdict != SimVerdict::pass) return;

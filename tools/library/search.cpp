@@ -18,9 +18,11 @@ using SharedRecord = std::shared_ptr<const RunRecord>;
 constexpr std::uint64_t kRepeatEvery = 16;
 
 // Returns a second run of the same plan, whose verdict says if it differs from the first.
-SharedRecord repeated(const SimTest& test, const RunRecord& first) {
-  std::shared_ptr<RunRecord> second = run_test(test, first.plan);
-  if (std::optional<std::string> difference = first_difference(first, *second)) {
+SharedRecord repeated(const SimTest& test, const SharedRecord& first) {
+  if (first->abandoned) return first;
+  std::shared_ptr<RunRecord> second = run_test(test, first->plan);
+  if (second->abandoned) return first->failed() ? first : second;
+  if (std::optional<std::string> difference = first_difference(*first, *second)) {
     second->verdict = SimVerdict::not_deterministic;
     second->message = std::move(*difference);
   }
@@ -53,7 +55,7 @@ SharedRecord shrunk(const SimTest& test, const SharedRecord& failure, std::int64
   means.may_go_on = [&runs] { return runs-- > 0; };
   means.stepped = [&](const scenarios::Trial&, const scenarios::Outcome&) { best = latest; };
   scenarios::shrink(as_trial(failure->faults, failure->plan.seed), means);
-  return repeated(test, *best);
+  return repeated(test, best);
 }
 
 // What the runs of a search have tested.
@@ -107,7 +109,7 @@ class Tally {
 
 RunReport replay(const SimTest& test, const FaultPlan& plan) {
   library::check_can_run("replay", test);
-  return RunReport(library::repeated(test, *library::run_test(test, plan)));
+  return RunReport(library::repeated(test, library::run_test(test, plan)));
 }
 
 SearchReport explore(const SimTest& test, const SearchOptions& options) {
@@ -118,8 +120,8 @@ SearchReport explore(const SimTest& test, const SearchOptions& options) {
   library::Tally tally(options, report);
   const auto fails = [&](library::SharedRecord run, bool repeat) {
     report.seed = run->plan.seed;
-    if (repeat || run->failed()) run = library::repeated(test, *run);
-    if (!run->failed()) return false;
+    if (repeat || run->failed()) run = library::repeated(test, run);
+    if (!run->failed() && !run->abandoned) return false;
     if (run->verdict == SimVerdict::fail) run = library::shrunk(test, run, options.shrink_runs);
     report.verdict = run->verdict;
     report.message = run->message;
@@ -141,7 +143,7 @@ SearchReport explore(const SimTest& test, const SearchOptions& options) {
   }
   // A failure that the generator has seen counts, even if its seed was not asked for.
   for (const library::SharedRecord& run : plans.first_runs()) {
-    if (run->failed() && fails(run, true)) return report;
+    if ((run->failed() || run->abandoned) && fails(run, true)) return report;
   }
   report.message = tally.doubt();
   if (!report.message.empty()) return report;
@@ -158,7 +160,7 @@ void library::refuse_inconclusive(const std::string& call, const SimTest& test,
     options.runs = std::min(runs, most);
     const SearchReport report = explore(test, options);
     if (report.verdict != SimVerdict::inconclusive) return;
-    if (runs >= most)
+    if (runs >= most || report.failure)
       misuse(fmt::format("{}: {} runs prove nothing: {}", call, most, report.message));
   }
 }

@@ -45,6 +45,8 @@ class RunReport {
 
   SimVerdict verdict() const;
   bool passed() const { return verdict() == SimVerdict::pass; }
+  // Returns true if the run is inconclusive because a command could not be simulated.
+  bool abandoned() const;
   const std::string& message() const;
   const FaultPlan& plan() const;
   std::size_t fault_count() const;
@@ -76,7 +78,7 @@ struct SearchReport {
   std::string message = {};
   std::int64_t runs = 0;                  // The number of seeds.
   std::uint64_t seed = 0;                 // The seed of the last run.
-  std::optional<RunReport> failure = {};  // The run that failed, after shrinking.
+  std::optional<RunReport> failure = {};  // The run that failed, after shrinking, or was abandoned.
   // How many faults took effect, by kind, and at each crash point that a program reached.
   std::map<std::string, std::int64_t> faults = {};
   std::map<std::string, std::int64_t> crash_points = {};

@@ -38,7 +38,7 @@ void fail_on_exception(RunRecord& record, const std::function<void()>& body) {
 }
 
 void unwind_if_over(const RunRecord& record) {
-  if (record.failed() || !record.usage_error.empty()) throw Unwind();
+  if (record.failed() || record.abandoned || !record.usage_error.empty()) throw Unwind();
 }
 
 class PhaseRunner {
@@ -70,11 +70,16 @@ class PhaseRunner {
       programs_.start(slot);
       await_end(slot, after(record_.phases.timeout));
     }
+    check_commands();
     inspect();
   }
 
  private:
   std::int64_t after(Duration length) const { return kernel_.now() + length.count_ns(); }
+
+  void check_commands() {
+    for (sim::traced::Program* const command : programs_.commands) command->check_progress();
+  }
 
   // A disk error can abort the journal or fail a mount. Only a new mount heals that.
   void reset_hosts_with_stopped_files() {
@@ -124,6 +129,7 @@ class PhaseRunner {
         return record_.doubt(name + " did not finish, because it was killed or has lost its host");
       }
       if (step(deadline_ns)) continue;
+      check_commands();
       record_.fail("timeout " + name,
                    fmt::format("{} did not finish within {} without faults (SimPhases::timeout)",
                                name, scenarios::text_of(record_.phases.timeout)));
@@ -197,7 +203,10 @@ std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan) 
     record->fail("abort",
                  "abort() was called, as by a failed assert() or by block_on() in a destructor; "
                  "see standard error");
-    if (run != nullptr && run->programs) run->programs->recorder.finish();
+    if (run != nullptr && run->programs) {
+      run->programs->recorder.finish();
+      for (sim::traced::Program* const command : run->programs->commands) command->discard();
+    }
   }
   if (!record->usage_error.empty()) throw UsageError(record->usage_error);
   conclude(*record);

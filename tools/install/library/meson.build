@@ -3,14 +3,14 @@
 
 # This library has no sources of its own. Because it is installed, meson copies the objects of the
 # internal libraries that it depends on into its archive, so nothing is compiled twice.
-drydock_lib = static_library('drydock', link_with: simulator_libs + registry_lib + own_code_lib,
+drydock_lib = static_library('drydock', link_with: simulator_libs + registry_lib + own_code_lib + traced_lib,
   dependencies: simulator_deps, install: true)
 
 # The library is rebuilt whenever one of its headers changes, and this target follows it.
 installable += custom_target('public-headers',
   command: [python3_of_build, files('copy_headers.py'), meson.project_source_root(), '@OUTPUT@',
     'scenarios/world_sim/testbed.hpp', 'tools/library/drydock/sim.hpp', 'tools/library/drydock/blocking.hpp',
-    'tools/library/drydock/rapidcheck.hpp'],
+    'tools/library/drydock/command.hpp', 'tools/library/drydock/rapidcheck.hpp'],
   depends: [drydock_lib, blocking_lib],
   depend_files: files('../../library/drydock/rapidcheck.hpp'), # No library includes it.
   output: 'drydock',

@@ -24,11 +24,11 @@ inline rc::Gen<FaultPlan> fault_plans(const SimTest& test, const SearchOptions& 
 }
 
 // Fails the property if the test fails under the plan. A run that is inconclusive or has no fault
-// is discarded, so that it does not count as a success.
+// is discarded, so that it does not count as a success. An abandoned run fails the property.
 inline void rc_assert_passes(const SimTest& test, const FaultPlan& plan) {
   using Case = rc::detail::CaseResult;
   const RunReport report = replay(test, plan);
-  if (report.verdict() == SimVerdict::inconclusive)
+  if (report.verdict() == SimVerdict::inconclusive && !report.abandoned())
     throw Case(Case::Type::Discard, report.message());
   if (!report.passed()) throw Case(Case::Type::Failure, (std::ostringstream() << report).str());
   RC_PRE(report.fault_count() > 0U);

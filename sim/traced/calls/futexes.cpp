@@ -1,0 +1,86 @@
+// Source: futex(2).
+#include <linux/futex.h>
+
+#include "sim/traced/calls/table.hpp"
+
+namespace drydock::sim::traced {
+namespace {
+
+Timeout futex_timeout(const Call& call) {
+  if (call[3] == 0) return {};
+  const Word ns = ns_of(call.tracee.get<timespec>(call[3]));
+  if ((call.integer(1) & FUTEX_CMD_MASK) == FUTEX_WAIT) return call.process.clock.after(ns);
+  return {ns, (call[1] & FUTEX_CLOCK_REALTIME) != 0 ? ClockKind::wall : ClockKind::monotonic};
+}
+
+Task<Word> wait_for_futex(Call& call, std::uint32_t bits) {
+  Process& process = call.process;
+  Thread& thread = call.thread;
+  const Timeout timeout = futex_timeout(call);
+  const int expected = call.integer(2);
+  const SharedBytes value = co_await process.mappings.load(thread.worker, call[0], sizeof expected);
+  if (std::memcmp(value.data(), &expected, sizeof expected) != 0) co_return -EAGAIN;
+  thread.futex = process.mappings.futex_key(call[0]);
+  thread.futex_bits = bits;
+  process.futex_waiters.push_back(&thread);
+  while (thread.futex != 0) {
+    const Word woken = co_await process.wait(thread, timeout);
+    if (woken == 0 || thread.futex == 0) continue;
+    std::erase(process.futex_waiters, &thread);
+    co_return woken == -EINTR&& call[3] == 0 ? -kRestartable : woken;
+  }
+  co_return 0;
+}
+
+Word requeue_futex(Call& call) {
+  const Word from = call.process.mappings.futex_key(call[0]);
+  const Word to = call.process.mappings.futex_key(call[4]);
+  const Word woken = wake_futex(call.process, call[0], call.integer(2));
+  int moved = 0;
+  for (Thread* const waiter : call.process.futex_waiters) {
+    if (waiter->futex != from || moved == call.integer(3)) continue;
+    waiter->futex = to;
+    ++moved;
+  }
+  return woken + moved;
+}
+
+Task<Word> sys_futex(Call& call) {
+  const int operation = call.integer(1) & FUTEX_CMD_MASK;
+  const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
+  const std::uint32_t bits = has_bits ? call.integer(5) : UINT32_MAX;
+  fail_if(call[0] % 4 != 0 || bits == 0, EINVAL);
+  if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET)
+    co_return co_await wait_for_futex(call, bits);
+  Word woken = 0;
+  if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) {
+    woken = wake_futex(call.process, call[0], std::max(call.integer(2), 1), bits);
+  } else if (operation == FUTEX_REQUEUE || operation == FUTEX_CMP_REQUEUE) {
+    fail_if(operation == FUTEX_CMP_REQUEUE && call.tracee.get<int>(call[0]) != call.integer(5),
+            EAGAIN);
+    woken = requeue_futex(call);
+  } else {
+    throw Unsupported{"with the operation " + std::to_string(operation)};
+  }
+  if (woken > 0) call.process.maybe_yield(call.thread);
+  co_return woken;
+}
+
+}  // namespace
+
+Word wake_futex(Process& process, Word address, int most, std::uint32_t bits) {
+  const Word key = process.mappings.futex_key(address);
+  Word woken = 0;
+  for (Thread* const waiter : process.futex_waiters) {
+    if (woken == most || waiter->futex != key || (waiter->futex_bits & bits) == 0) continue;
+    waiter->futex = 0;
+    waiter->wake.set();
+    ++woken;
+  }
+  std::erase_if(process.futex_waiters, [](const Thread* waiter) { return waiter->futex == 0; });
+  return woken;
+}
+
+CallFamily futex_calls() { return {{SYS_futex, sys_futex}}; }
+
+}  // namespace drydock::sim::traced

@@ -1,0 +1,74 @@
+// What a program learns about its machine and its user, and random numbers.
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+
+#include "sim/host/host.hpp"
+#include "sim/traced/calls/table.hpp"
+
+namespace drydock::sim::traced {
+namespace {
+
+constexpr Word kDefaultMemoryBytes = Word{16} << 30;  // For a host whose memory has no size.
+constexpr std::uint64_t kRandomBytesMax = 32 << 20;
+
+Task<Word> sys_getrandom(Call& call) {
+  const SharedBytes bytes =
+      random_bytes(call.process.random, std::min<std::uint64_t>(call[1], kRandomBytesMax));
+  co_await call.process.mappings.store(call.thread.worker, call[0], bytes);
+  co_return std::ssize(bytes);
+}
+
+Word sys_uname(Call& call) {
+  utsname names{"Linux", "", "6.1.0", "#1 Drydock", "x86_64"};
+  call.process.owner.host().name().copy(names.nodename, sizeof names.nodename - 1);
+  call.tracee.put(call[0], names);
+  return 0;
+}
+
+Word sys_sysinfo(Call& call) {
+  const Word bytes = call.process.owner.host().options().memory.bytes;
+  struct sysinfo machine = {};
+  machine.uptime = call.process.clock.now() / kSecondNs;
+  machine.totalram = bytes > 0 ? bytes : kDefaultMemoryBytes;
+  machine.freeram = machine.totalram / 2;
+  machine.mem_unit = 1;
+  call.tracee.put(call[0], machine);
+  return 0;
+}
+
+Word exchange_limit(Call& call, int resource, Word wanted_at, Word before_at) {
+  fail_if(resource < 0 || resource >= RLIM_NLIMITS, EINVAL);
+  const rlimit before = call.process.limits[resource];
+  if (wanted_at != 0) {
+    const rlimit wanted = call.tracee.get<rlimit>(wanted_at);
+    fail_if(wanted.rlim_cur > wanted.rlim_max, EINVAL);
+    fail_if(wanted.rlim_max > before.rlim_max, EPERM);
+    unsupported_if(resource != RLIMIT_NOFILE && wanted.rlim_cur != before.rlim_cur,
+                   "to change a limit other than RLIMIT_NOFILE");
+    call.process.limits[resource] = wanted;
+  }
+  call.tracee.put_unless_null(before_at, before);
+  return 0;
+}
+
+Word sys_prlimit64(Call& call) {
+  unsupported_if(call.integer(0) != 0 && call.integer(0) != call.process.id, "for another process");
+  return exchange_limit(call, call.integer(1), call[2], call[3]);
+}
+Word sys_getrlimit(Call& call) { return exchange_limit(call, call.integer(0), 0, call[1]); }
+Word sys_setrlimit(Call& call) { return exchange_limit(call, call.integer(0), call[1], 0); }
+
+}  // namespace
+
+CallFamily machine_calls() {
+  return {
+      {SYS_getrandom, sys_getrandom},   {SYS_uname, sys_uname},
+      {SYS_sysinfo, sys_sysinfo},       {SYS_prlimit64, sys_prlimit64},
+      {SYS_getrlimit, sys_getrlimit},   {SYS_setrlimit, sys_setrlimit},
+      {SYS_getuid, &constant<kUserId>}, {SYS_geteuid, &constant<kUserId>},
+      {SYS_getgid, &constant<kUserId>}, {SYS_getegid, &constant<kUserId>},
+      {SYS_getgroups, &constant<0>},    {SYS_get_mempolicy, Refused{ENOSYS}},
+  };
+}
+
+}  // namespace drydock::sim::traced

@@ -1,0 +1,75 @@
+// The system calls that a program may make. Any other call makes the run inconclusive.
+#pragma once
+
+#include <sys/syscall.h>
+
+#include <map>
+#include <variant>
+#include <vector>
+
+#include "sim/traced/process.hpp"
+
+namespace drydock::sim::traced {
+
+// The real kernel executes the call, without a stop.
+struct Native {};
+// The call fails as on a kernel without that feature. Programs have a fallback for these.
+struct Refused {
+  int error;
+};
+// A handler returns the result, a negated errno, or one of the two constants below. It can also
+// throw the types of errors.hpp.
+using Immediate = Word (*)(Call&);
+using Waiting = Task<Word> (*)(Call&);
+
+// The real kernel executes the call. The handler must not have waited, or injected a call.
+inline constexpr Word kPassToKernel = INT64_MIN;
+// The thread makes the same call again.
+inline constexpr Word kRepeatCall = INT64_MIN + 1;
+
+// When a call reaches its handler. Otherwise it concerns private memory, and is native.
+enum class Stops : std::uint8_t { always, in_window, in_window_or_for_file };
+
+struct CallEntry {
+  int number;
+  std::variant<Native, Refused, Immediate, Waiting> action;
+  Stops stops = Stops::always;
+};
+using CallFamily = std::vector<CallEntry>;
+
+CallFamily descriptor_calls();
+CallFamily file_calls();
+CallFamily futex_calls();
+CallFamily io_calls();
+CallFamily lock_calls();
+CallFamily machine_calls();
+CallFamily memory_calls();
+CallFamily name_calls();
+CallFamily signal_calls();
+CallFamily socket_calls();
+CallFamily status_calls();
+CallFamily thread_calls();
+CallFamily time_calls();
+
+const std::map<Word, CallEntry>& call_table();
+
+// The handler of a call whose answer never changes.
+template <Word result>
+Word constant(Call& /*call*/) {
+  return result;
+}
+
+// The older form of a call such as openat, which has no directory and `count` other arguments.
+template <Waiting handler, std::size_t count>
+Task<Word> in_working_directory(Call& call) {
+  const Arguments given = std::exchange(call.arguments, {AT_FDCWD});
+  std::copy_n(given.begin(), count, call.arguments.begin() + 1);
+  return handler(call);
+}
+
+// Wakes up to `most` threads that wait for the futex, and returns their number.
+Word wake_futex(Process& process, Word address, int most, std::uint32_t bits = UINT32_MAX);
+// The commands of fcntl for record locks.
+Task<Word> record_lock(Call& call);
+
+}  // namespace drydock::sim::traced

@@ -1,0 +1,39 @@
+// The addresses that the tracer uses in every program. Linux puts nothing there by itself.
+#pragma once
+
+#include <cstdint>
+
+namespace drydock::sim::traced {
+
+// Shared mappings of simulated files lie in this window, so the filter knows them by address.
+inline constexpr std::int64_t kWindowBegin = 0x6000'0000'0000;
+inline constexpr std::int64_t kWindowEnd = 0x7000'0000'0000;
+constexpr bool in_window(std::int64_t address) {
+  return address >= kWindowBegin && address < kWindowEnd;
+}
+
+// These three pages are the start of the memory that the program shares with the tracer.
+inline constexpr std::int64_t kGadgetPage = kWindowBegin - 0x10000;  // Code for injected calls.
+inline constexpr std::int64_t kClockPage = kGadgetPage + 0x1000;
+inline constexpr std::int64_t kScratchPage = kClockPage + 0x1000;  // Arguments of injected calls.
+inline constexpr std::int64_t kFixedBytes = 0x3000;
+
+inline constexpr std::int64_t kSyscallBytes = 2;  // The length of the instruction.
+
+// Reading a clock takes this long, so that a loop on the clock ends.
+inline constexpr std::int64_t kClockReadNs = 200;
+inline constexpr std::int64_t kSecondNs = 1'000'000'000;
+
+struct ClockPage {
+  std::int64_t now_ns;          // The program's monotonic time.
+  std::int64_t wall_offset_ns;  // The wall clock is this far ahead of it.
+  std::int64_t slice_end_ns;    // From this time on, reading a clock stops the thread.
+};
+
+// The real descriptor of the shared memory, in the program.
+inline constexpr int kSharedDescriptor = 0;
+inline constexpr const char* kShimPath = "/proc/drydock-shim.so";
+// The user and the group of every program.
+inline constexpr int kUserId = 1000;
+
+}  // namespace drydock::sim::traced

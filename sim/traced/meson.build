@@ -1,0 +1,52 @@
+# This folder calls the operating system, so it is not a part of the sealed unit `sim`.
+can_trace = host_machine.cpu_family() == 'x86_64'
+untraced_sources = files('unavailable.cpp')
+traced_sources = untraced_sources
+if not can_trace
+  subdir_done()
+endif
+
+# The shim must not get the build's options, such as a sanitizer.
+traced_shim = custom_target('traced-shim',
+  command: [compiler.cmd_array(), '-std=c++2b', '-O2', '-s', '-shared', '-fPIC', '-nostdlib', '-fno-stack-protector',
+    '-fno-exceptions', '-Wl,-z,noseparate-code,-z,norelro,-Bsymbolic', '-I', meson.project_source_root(),
+    '@INPUT@', '-o', '@OUTPUT@'],
+  input: 'shim.cpp',
+  depend_files: 'layout.hpp',
+  output: 'shim.so')
+
+traced_sources = files(
+  'calls/descriptors.cpp',
+  'calls/files.cpp',
+  'calls/futexes.cpp',
+  'calls/io.cpp',
+  'calls/locks.cpp',
+  'calls/machine.cpp',
+  'calls/memory.cpp',
+  'calls/names.cpp',
+  'calls/signals.cpp',
+  'calls/sockets.cpp',
+  'calls/status.cpp',
+  'calls/table.cpp',
+  'calls/threads.cpp',
+  'calls/time.cpp',
+  'filter.cpp',
+  'launch.cpp',
+  'mappings.cpp',
+  'open_file.cpp',
+  'page_copies.cpp',
+  'paths.cpp',
+  'process.cpp',
+  'real_file.cpp',
+  'signals.cpp',
+  'simulated_file.cpp',
+  'spin.cpp',
+  'streams.cpp',
+  'thread_loop.cpp',
+  'tracee.cpp',
+)
+traced_sources += custom_target('traced-embedded',
+  command: [python3_of_build, files('embed.py'), '@INPUT@', compiler.cmd_array()],
+  input: traced_shim,
+  capture: true,
+  output: 'traced_embedded.cpp')

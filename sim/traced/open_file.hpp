@@ -1,0 +1,83 @@
+// Open file descriptions, and the descriptors that refer to them. Source: open(2).
+#pragma once
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+
+#include <map>
+#include <memory>
+
+#include "engine/types/bytes.hpp"
+#include "sim/fs/range_locks.hpp"
+#include "sim/traced/errors.hpp"
+
+namespace drydock::sim::traced {
+
+struct Call;
+using FileStatus = struct stat;
+
+// Returns the status of a file that the program's user owns.
+FileStatus plain_status(mode_t mode, Word size = 0);
+
+class OpenFile {
+ public:
+  explicit OpenFile(int its_flags) : flags(its_flags) {}
+  virtual ~OpenFile() = default;
+
+  virtual FileStatus status() const = 0;
+  virtual bool seekable() const { return true; }
+  // Returns at most `length` bytes, and none at the end of the file.
+  virtual Task<SharedBytes> read(Call& /*call*/, Word /*offset*/, Word /*length*/) {
+    throw CallError{EINVAL};
+  }
+  // Returns the number of bytes written. An append changes `offset` to where they begin.
+  virtual Task<Word> write(Call& /*call*/, Word& /*offset*/, SharedBytes /*bytes*/) {
+    throw CallError{EINVAL};
+  }
+  // Returns the events of poll(2) that hold, and the list that is woken when they change.
+  virtual int readiness() const { return POLLIN | POLLOUT; }
+  virtual WakeList* readiness_changes() { return nullptr; }
+  // Returns null if the file cannot be locked.
+  virtual RangeLocks* locks() { return nullptr; }
+
+  bool readable() const { return (flags & O_ACCMODE) != O_WRONLY && (flags & O_PATH) == 0; }
+  bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
+
+  int flags;
+  Word position = 0;
+  Mutex position_lock;  // A call that uses the position holds it.
+};
+
+// The table's address is the owner of the program's POSIX record locks.
+class DescriptorTable {
+ public:
+  struct Entry {
+    std::shared_ptr<OpenFile> file;
+    bool close_on_exec = false;
+  };
+
+  // `limit` is the current RLIMIT_NOFILE, and must outlive the table.
+  explicit DescriptorTable(const rlim_t& limit) : limit_(limit) {}
+  ~DescriptorTable();
+
+  // Returns null if the descriptor is not open.
+  Entry* find(int number);
+  // Ends the call with EBADF if the descriptor is not open.
+  Entry& at(int number);
+  // Ends the call with EMFILE if there is none.
+  int lowest_free(int from = 0) const;
+  // Of the flags, only O_CLOEXEC counts. Both calls return the descriptor.
+  int add(std::shared_ptr<OpenFile> file, int flags) {
+    return place(lowest_free(), std::move(file), flags);
+  }
+  int place(int number, std::shared_ptr<OpenFile> file, int flags);
+  void close(int number);
+
+ private:
+  const rlim_t& limit_;
+  std::map<int, Entry> entries_;
+};
+
+}  // namespace drydock::sim::traced

@@ -1,0 +1,154 @@
+#include "sim/traced/process.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+
+#include <filesystem>
+
+#include "sim/host/host.hpp"
+#include "sim/traced/streams.hpp"
+#include "sim/traced/thread_loop.hpp"
+
+namespace drydock::sim::traced {
+namespace {
+
+constexpr std::size_t kRecordsInBatch = 1024;
+constexpr Duration kYieldMax = Duration::us(20);
+// At the end of a run, a shorter spin counts as an ordinary wait for a lock.
+constexpr Duration kFinalSpinMax = Duration::ms(10);
+
+// Programs that run at the same time need different ids, because lock files contain them. Every
+// thread has a worker, so this also holds for several programs of one simulated process.
+int next_process_id(const SimProcess& owner) {
+  return static_cast<int>(1000 * (1 + owner.id().value() % 4000) + owner.workers().all().size());
+}
+
+}  // namespace
+
+Process::Process(SimProcess& its_owner, Options its_options, Supervisor& its_supervisor)
+    : owner(its_owner),
+      options(std::move(its_options)),
+      supervisor(its_supervisor),
+      id(next_process_id(owner)),
+      random(owner.context().random.stream(fmt::format("traced/{}", owner.workers().all().size()))),
+      tracee(options, random),
+      clock(owner.host().clock(), tracee.clock_page()),
+      signals(*this, owner.context().scope),
+      paths(*this),
+      descriptors(limits[RLIMIT_NOFILE].rlim_cur),
+      mappings(tracee, supervisor),
+      tasks_(owner.context().scope) {
+  const auto open_files = static_cast<rlim_t>(std::max(owner.host().options().open_files_max, 3));
+  limits.fill({RLIM_INFINITY, RLIM_INFINITY});
+  limits[RLIMIT_NOFILE] = {open_files, open_files};
+  limits[RLIMIT_STACK] = {kStackBytes, kStackBytes};
+  limits[RLIMIT_CORE] = {0, 0};
+  descriptors.add(open_text(options.input), 0);
+  descriptors.add(open_output(STDOUT_FILENO), 0);
+  descriptors.add(open_output(STDERR_FILENO), 0);
+}
+
+Task<Ending> Process::run() {
+  add_thread(tracee.first_thread(), std::filesystem::path(options.executable).filename());
+  TaskScope forwarder(tasks_);
+  forwarder.spawn(guarded(forward_sigterm()));
+  // As on Linux, the program's files stay open until its last thread has left the kernel.
+  co_await tasks_.join();
+  flush_records();
+  co_return ending_.value_or(Ending());
+}
+
+Task<void> Process::forward_sigterm() {
+  const Result<void> asked = co_await owner.context().terminate.wait();
+  signals.send(nullptr, asked ? SIGTERM : SIGKILL, SI_USER, 1);
+}
+
+void Process::check_progress() {
+  flush_records();
+  for (const Thread& thread : threads) {
+    if (thread.spun > kFinalSpinMax && !ended())
+      supervisor.give_up(spin_message(thread, "at the end of the run"));
+  }
+}
+
+Thread& Process::add_thread(const RealThread& real, std::string name) {
+  const int thread_id = next_thread_id_++;
+  Worker& worker = owner.context().workers.add(fmt::format("thread {}", thread_id));
+  Thread& thread = threads.emplace_back(thread_id, std::move(name), real, worker);
+  tasks_.spawn(run_thread(thread));
+  return thread;
+}
+
+Task<void> Process::run_thread(Thread& thread) {
+  co_await guarded(thread_loop(*this, thread));
+  threads.erase(std::ranges::find(threads, thread.id, &Thread::id));
+}
+
+Task<void> Process::guarded(Task<void> task) {
+  try {
+    co_await std::move(task);
+  } catch (const GiveUp& problem) {
+    if (!ended()) supervisor.give_up(problem.reason);
+    end({.signal = SIGKILL});
+  } catch (const Died& death) {
+    end({.signal = death.signal});
+  }
+}
+
+Thread* Process::thread_of(int thread_id) {
+  const auto found = std::ranges::find(threads, thread_id, &Thread::id);
+  return found == threads.end() ? nullptr : &*found;
+}
+
+Task<Word> Process::wait(Thread& thread, Timeout timeout) {
+  if (ended() || thread.interrupted_by != 0) co_return -EINTR;
+  std::optional<WakeList::Entry> follows_jumps;
+  if (timeout.clock == ClockKind::wall) follows_jumps.emplace(clock.wall_jumps(), thread.wake);
+  thread.busy = Duration();
+  thread.wake.reset();
+  const Result<void> woken = co_await thread.wake.wait(clock.deadline_of(timeout));
+  if (tasks_.cancelled()) end({.signal = SIGKILL});
+  co_return woken ? 0 : -ETIMEDOUT;
+}
+
+Task<void> Process::wait_in(Thread& thread, WakeList& list) {
+  const WakeList::Entry entry(list, thread.wake);
+  const Timeout never;
+  const Word woken = co_await wait(thread, never);
+  fail_if(woken != 0, kRestartable);
+}
+
+void Process::maybe_yield(Thread& thread) {
+  if (random.chance(1, 2))
+    thread.yields_for = Duration::ns(random.between(1, kYieldMax.count_ns()));
+}
+
+void Process::end(Ending how) {
+  if (ended()) return;
+  ending_ = how;
+  for (Thread& thread : threads) thread.wake.set();
+}
+
+void Process::record(Word value) {
+  records_.push_back(value);
+  if (records_.size() == kRecordsInBatch) flush_records();
+}
+
+void Process::flush_records() {
+  supervisor.record(std::as_bytes(std::span(records_)));
+  records_.clear();
+}
+
+std::unique_ptr<Program> start_program(SimProcess& owner, Options options, Supervisor& supervisor) {
+  try {
+    return std::make_unique<Process>(owner, std::move(options), supervisor);
+  } catch (const GiveUp& problem) {
+    supervisor.give_up(problem.reason);
+  } catch (const Died&) {
+    supervisor.give_up(
+        "Linux cannot load the executable; check that it runs outside the simulator");
+  }
+  return nullptr;
+}
+
+}  // namespace drydock::sim::traced

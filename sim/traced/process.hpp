@@ -1,0 +1,93 @@
+// What the kernel would keep for a process. The system calls work on its members.
+#pragma once
+
+#include <sys/resource.h>
+
+#include <list>
+
+#include "sim/traced/mappings.hpp"
+#include "sim/traced/paths.hpp"
+#include "sim/traced/signals.hpp"
+
+namespace drydock::sim::traced {
+
+struct Process final : Program {
+  Process(SimProcess& its_owner, Options its_options, Supervisor& its_supervisor);
+
+  Task<Ending> run() override;
+  void check_progress() override;
+  void discard() override { tracee.kill(); }
+
+  Thread& add_thread(const RealThread& real, std::string name);
+  // Returns null if there is no such thread.
+  Thread* thread_of(int thread_id);
+  // Waits for `thread.wake`. Returns 0, -ETIMEDOUT, or -EINTR for a signal or the program's end.
+  // A result of 0 can be spurious.
+  Task<Word> wait(Thread& thread, Timeout timeout);
+  // Waits until the list is woken, or spuriously. A signal ends the call with kRestartable.
+  Task<void> wait_in(Thread& thread, WakeList& list);
+  // The thread has made another one runnable. The seed decides which of them continues first.
+  void maybe_yield(Thread& thread);
+
+  // No code of the program runs afterwards. Only the first call counts.
+  void end(Ending how);
+  bool ended() const { return ending_.has_value(); }
+  // Runs the task, and ends the program if that throws GiveUp or Died.
+  Task<void> guarded(Task<void> task);
+  // Adds a value to the fingerprint.
+  void record(Word value);
+
+  SimProcess& owner;
+  const Options options;
+  Supervisor& supervisor;
+  const int id;  // What getpid returns.
+  RandomStream random;
+  Tracee tracee;
+  ProgramClock clock;
+  Duration cpu_time;  // The virtual time that its calls and clock readings have taken.
+  std::array<rlimit, RLIM_NLIMITS> limits;
+  std::list<Thread> threads;
+  std::vector<Thread*> futex_waiters;  // In the order of their arrival.
+  Signals signals;
+  Paths paths;
+  DescriptorTable descriptors;
+  Mappings mappings;
+
+ private:
+  Task<void> run_thread(Thread& thread);
+  Task<void> forward_sigterm();
+  void flush_records();
+
+  int next_thread_id_ = id;
+  std::optional<Ending> ending_;
+  std::vector<Word> records_;
+  TaskScope tasks_;
+};
+
+// A system call of a thread.
+struct Call {
+  Process& process;
+  Thread& thread;
+  Tracee& tracee;
+  Word number;
+  Arguments arguments;
+
+  Word operator[](std::size_t index) const { return arguments[index]; }
+  // Returns an argument of the type int, whose register has arbitrary upper bits.
+  int integer(std::size_t index) const { return static_cast<int>(arguments[index]); }
+  // Returns the file of a descriptor argument, or ends the call with EBADF.
+  std::shared_ptr<OpenFile> file(std::size_t index) const {
+    return process.descriptors.at(integer(index)).file;
+  }
+  // Returns the path of two arguments: a directory's descriptor, and a name.
+  Path path(std::size_t index) const {
+    return process.paths.resolve(integer(index), arguments[index + 1]);
+  }
+  // See Supervisor::enter_file_call.
+  Task<void> enter_file_call(const char* point) const {
+    thread.busy = Duration();
+    return process.supervisor.enter_file_call(point);
+  }
+};
+
+}  // namespace drydock::sim::traced

@@ -1,0 +1,79 @@
+// sim/traced runs unmodified Linux executables, and answers their system calls from the simulator.
+// Each program is a real child process under ptrace. Each of its threads is a task, and real code
+// runs only inside an event of that task, so one thread runs at a time.
+//
+//   program                 the interface (this file); `unavailable` implements it without x86-64
+//   process                 the state of a program, and the loop of each thread
+//   calls/                  the table of system calls, with one file for each family
+//   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
+//   watchdog, spin          threads that run without a system call
+//   clock, shim             time; the shim is preloaded, and reads the clocks without a stop
+//   signals                 who gets a signal, and what it interrupts
+//   paths                   the names that a program sees
+//   open_file               descriptors; simulated_file, real_file and streams implement them
+//   mappings, page_copies   shared mappings of simulated files
+//
+// The real kernel executes only calls that concern the program's private memory and signal state.
+// The program owns no real descriptor. This protects against accidents, but it is no sandbox.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "sim/fs/kernel_file.hpp"
+#include "sim/host/process.hpp"
+
+namespace drydock::sim::traced {
+
+// All paths are absolute and normalised.
+struct Options {
+  std::string executable;
+  std::vector<std::string> arguments;    // The first one is the program's name.
+  std::vector<std::string> environment;  // Entries of the form NAME=VALUE.
+  std::string directory = "/";
+  std::string input;
+  std::vector<std::string> real_paths;  // They are visible besides the system's directories.
+  Duration compute_limit;               // The real CPU time that a thread may use without a stop.
+};
+
+// The world that runs the program.
+class Supervisor {
+ public:
+  // The program has written to its standard output (1) or error (2).
+  virtual void printed(int stream, std::string_view text) = 0;
+  // These bytes must be equal in every run of the seed.
+  virtual void record(std::span<const std::byte> bytes) = 0;
+  // Precedes each operation on a simulated file. `point` names a crash point, or is null.
+  virtual Task<void> enter_file_call(const char* point) = 0;
+  // Does File::write_at, possibly with a fault in the middle.
+  virtual Task<Result<void>> write(KernelFile& file, Worker& worker, std::int64_t offset,
+                                   SharedBytes bytes) = 0;
+  // The program cannot be simulated. The run must end after this event, and must not pass.
+  virtual void give_up(const std::string& reason) = 0;
+
+ protected:
+  ~Supervisor() = default;
+};
+
+struct Ending {
+  int status = 0;  // The exit status, if `signal` is 0.
+  int signal = 0;
+};
+
+// Its destruction kills the real process.
+class Program {
+ public:
+  virtual ~Program() = default;
+  // Returns when the program has ended. SIGTERM for the simulated process reaches the program.
+  virtual Task<Ending> run() = 0;
+  // Gives up if a thread is still spinning. Call it at the end of a run.
+  virtual void check_progress() = 0;
+  // Kills the real process, for an owner that cannot run destructors.
+  virtual void discard() = 0;
+};
+
+// Starts the program as a part of `owner`. Returns null after it has given up.
+std::unique_ptr<Program> start_program(SimProcess& owner, Options options, Supervisor& supervisor);
+
+}  // namespace drydock::sim::traced

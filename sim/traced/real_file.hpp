@@ -1,0 +1,38 @@
+// Files of the real machine, such as libraries. The tracer reads them for the program.
+#pragma once
+
+#include "sim/traced/directory.hpp"
+#include "sim/traced/real_handles.hpp"
+
+namespace drydock::sim::traced {
+
+class RealFile : public OpenFile {
+ public:
+  RealFile(int descriptor, std::string path, const FileStatus& status, int its_flags)
+      : OpenFile(its_flags),
+        descriptor_(descriptor, "open"),
+        path_(std::move(path)),
+        status_(status) {}
+
+  const std::string& real_path() const { return path_; }
+  FileStatus status() const override { return status_; }
+  Task<SharedBytes> read(Call& call, Word offset, Word length) override;
+
+ private:
+  RealDescriptor descriptor_;
+  std::string path_;
+  FileStatus status_;
+};
+
+class RealFiles {
+ public:
+  // The result has nothing that depends on the machine, except the time of modification.
+  FileStatus status(const std::string& path, bool follow_link);
+  // Ends the call with EROFS if the flags could change anything.
+  std::shared_ptr<OpenFile> open(const std::string& path, int flags);
+
+ private:
+  std::map<std::pair<dev_t, ino_t>, ino_t> numbers_;  // Files are numbered as they are first seen.
+};
+
+}  // namespace drydock::sim::traced

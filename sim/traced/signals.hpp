@@ -1,0 +1,63 @@
+// The signals of a program. Source: signal(7).
+//
+// The real kernel keeps the masks and the pending signals, and calls the handlers. Signals are sent
+// only while all threads are stopped, so each arrives at a defined instruction.
+#pragma once
+
+#include <sys/time.h>
+
+#include <array>
+
+#include "sim/traced/clock.hpp"
+#include "sim/traced/thread.hpp"
+
+namespace drydock::sim::traced {
+
+struct Process;
+
+// The kernel's struct sigaction.
+struct SignalAction {
+  static constexpr Word kDefault = 0;
+  static constexpr Word kIgnore = 1;
+  Word handler = kDefault;
+  Word flags = 0;
+  Word restorer = 0;
+  SignalSet mask = 0;
+};
+
+class Signals {
+ public:
+  Signals(Process& process, TaskScope& scope) : process_(process), alarm_task_(scope) {}
+
+  SignalAction& action(int signal) { return actions_.at(signal); }
+
+  // Sends a signal to a thread, or to the process if `target` is null. `code` is its si_code, and
+  // `origin` its si_pid or si_addr.
+  void send(Thread* target, int signal, int code, Word origin);
+  // Sends the SIGBUS of a failed access, which cannot be blocked or ignored.
+  void bus_error(Thread& thread, Word address);
+  // The thread has stopped for the signal. Returns true if it should get it.
+  bool admit(Thread& thread, const siginfo_t& signal);
+  // Returns a queued signal as the program must see it.
+  static siginfo_t decoded(const siginfo_t& signal);
+  // These threads are woken by every signal, also a blocked one.
+  WakeList& arrivals() { return arrivals_; }
+
+  itimerval alarm() const;
+  void set_alarm(itimerval timer);
+
+ private:
+  enum class Effect : std::uint8_t { none, handler, end };
+  Effect effect_of(int signal);
+  bool blocks(const Thread& thread, int signal) const;
+  Task<void> ring();
+
+  Process& process_;
+  std::array<SignalAction, NSIG> actions_;
+  WakeList arrivals_;
+  Word alarm_ns_ = 0;  // When SIGALRM is due, or 0.
+  Word alarm_interval_ns_ = 0;
+  TaskScope alarm_task_;
+};
+
+}  // namespace drydock::sim::traced

@@ -1,0 +1,108 @@
+#include "sim/traced/simulated_file.hpp"
+
+#include "sim/traced/process.hpp"
+
+namespace drydock::sim::traced {
+
+FileStatus inode_status(const Inode& inode, dev_t device) {
+  FileStatus status = inode.record.is_directory ? plain_status(S_IFDIR, kPageBytes)
+                                                : plain_status(S_IFREG, inode.size);
+  status.st_mode |= inode.permissions;
+  status.st_dev = device;
+  status.st_ino = inode.number.value();
+  status.st_nlink = inode.record.links;
+  status.st_atim = status.st_ctim = status.st_mtim = timespec_of(inode.modified().count_ns());
+  return status;
+}
+
+void check_file_range(Word offset, Word length) {
+  fail_if(offset < 0 || length < 0, EINVAL);
+  fail_if(offset > kFilePagesMax * kPageBytes - length, EFBIG);
+}
+
+Task<Word> SimulatedInode::sync(Call& call, PageRange range, Mount::SyncKind kind) {
+  co_await call.enter_file_call("file.sync");
+  const Result<void> synced = co_await mount().sync(*handle_, call.thread.worker, range, kind);
+  co_return status_of(synced);
+}
+
+Task<SharedBytes> SimulatedFile::read(Call& call, Word offset, Word length) {
+  co_await call.enter_file_call(nullptr);
+  Result<ByteChain> bytes = co_await file_.read_at(call.thread.worker, offset, length);
+  co_return checked(std::move(bytes)).flatten();
+}
+
+Task<Word> SimulatedFile::write(Call& call, Word& offset, SharedBytes bytes) {
+  co_await call.enter_file_call("file.write");
+  Task<Word> writing =
+      (flags & O_APPEND) != 0 ? append(call, offset, bytes) : write_at(call, offset, bytes);
+  const Word count = co_await std::move(writing);
+  if ((flags & O_DSYNC) == 0 || count == 0) co_return count;
+  // Such a write makes only its own pages durable.
+  const PageRange written = pages_of(offset, count);
+  const auto kind = (flags & O_SYNC) == O_SYNC ? Mount::SyncKind::all : Mount::SyncKind::data;
+  const Word synced = co_await sync(call, written, kind);
+  fail_if(synced < 0, static_cast<int>(-synced));
+  co_return count;
+}
+
+Task<Word> SimulatedFile::write_at(Call& call, Word offset, SharedBytes bytes) {
+  check_file_range(offset, std::ssize(bytes));
+  Supervisor& supervisor = call.process.supervisor;
+  supervisor.record(bytes.span());
+  const Word end_before = std::max(inode().size, offset);
+  const Result<void> written = co_await supervisor.write(file_, call.thread.worker, offset, bytes);
+  // A write that fills the disk is short, and only the next one fails.
+  const Word stored = inode().size - offset;
+  if (status_of(written) == -ENOSPC && inode().size > end_before && stored < std::ssize(bytes))
+    co_return stored;
+  checked(written);
+  co_return std::ssize(bytes);
+}
+
+// A write can wait between two pages, and no other append may use the file's size meanwhile.
+Task<Word> SimulatedFile::append(Call& call, Word& offset, SharedBytes bytes) {
+  struct Turn {
+    RangeLocks& locks;
+    ~Turn() { locks.release(this); }
+  };
+  const Turn turn{inode().locks};
+  const RangeLock lock{.owner = &turn, .family = RangeLock::Family::append};
+  while (turn.locks.conflict(lock) != nullptr) {
+    Event changed;
+    const WakeList::Entry entry(turn.locks.changes(), changed);
+    const Result<void> woken = co_await changed.wait();
+    checked(woken);
+  }
+  turn.locks.set(lock);
+  offset = inode().size;
+  co_return co_await write_at(call, offset, bytes);
+}
+
+SimulatedDirectory::SimulatedDirectory(InodeHandle handle, Paths& paths, std::string path,
+                                       int its_flags)
+    : SimulatedInode(std::make_shared<InodeHandle>(std::move(handle)), paths.device_of(path),
+                     its_flags),
+      paths_(paths),
+      path_(std::move(path)) {}
+
+std::string SimulatedDirectory::path() const {
+  fail_if(inode().record.links == 0, ENOENT);
+  unsupported_if(paths_.inode_at(path_) != &inode(), "in a directory that has been renamed");
+  return path_;
+}
+
+Task<std::vector<DirectoryEntry>> SimulatedDirectory::list(Call& call) {
+  co_await call.enter_file_call(nullptr);
+  Result<std::vector<FileInfo>> files = co_await paths_.files.list(call.thread.worker, path());
+  std::vector<DirectoryEntry> entries;
+  for (const FileInfo& file : checked(std::move(files))) {
+    if (const Inode* const found = paths_.inode_at(path_ + "/" + file.name))
+      entries.push_back({file.name, inode_status(*found, 0)});
+  }
+  // Linux lists names in the order of a hash, so a program must not rely on any order.
+  call.process.random.shuffle(std::span(entries));
+  co_return entries;
+}
+
+}  // namespace drydock::sim::traced

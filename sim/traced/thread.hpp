@@ -1,0 +1,32 @@
+// A thread of a program.
+#pragma once
+
+#include <string>
+
+#include "sim/traced/tracee.hpp"
+
+namespace drydock::sim::traced {
+
+struct Thread {
+  int id;  // What gettid returns.
+  std::string name;
+  RealThread real;
+  Worker& worker;
+
+  bool exited = false;
+  Word clear_at_exit = 0;  // See set_tid_address(2).
+
+  Event wake;  // Ends Process::wait.
+  // The futex that it waits for, or 0 once it has been woken.
+  Word futex = 0;
+  std::uint32_t futex_bits = 0;
+
+  // A signal whose handler runs as soon as the thread continues, or 0.
+  int interrupted_by = 0;
+
+  Duration yields_for;  // Other threads run for this time before it continues.
+  Duration busy;        // The time that it has used since it last waited or did I/O.
+  Duration spun;        // The time that it has been spinning.
+};
+
+}  // namespace drydock::sim::traced

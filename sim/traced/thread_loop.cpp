@@ -1,0 +1,200 @@
+#include "sim/traced/thread_loop.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/traced/calls/table.hpp"
+#include "sim/traced/embedded.hpp"
+#include "sim/traced/spin.hpp"
+
+namespace drydock::sim::traced {
+namespace {
+
+constexpr Duration kStopTime = Duration::us(1);  // Assumed.
+// A thread that only polls, as in a loop on the clock, costs real time. After kBusyMin, it loses
+// the processor after each slice, for up to kBusyPauseMax.
+constexpr Duration kBusyMin = Duration::ms(1);
+constexpr Duration kBusyPauseMax = Duration::ms(10);
+constexpr Duration kSpinPauseMax = Duration::ms(100);
+constexpr Duration kSpinMax = Duration::s(10);
+constexpr int kPassesInRowMax = 200'000;
+constexpr Word kCyclesPerNs = 2;
+
+std::string description_of(const Thread& thread) {
+  return fmt::format("thread {} ({})", thread.id, thread.name);
+}
+
+class ThreadLoop {
+ public:
+  ThreadLoop(Process& process, Thread& thread)
+      : process_(process),
+        thread_(thread),
+        tracee_(process.tracee),
+        runner_(tracee_, thread.real) {}
+
+  Task<void> run() {
+    while (!process_.ended() && !thread_.exited) {
+      const Stop stop = run_to_stop();
+      if (stop == Stop::call) {
+        co_await on_call();
+      } else if (stop == Stop::signal) {
+        co_await on_signal();
+      } else {
+        co_await on_spin();
+      }
+      if (passes_ || thread_.exited) continue;
+      process_.clock.advance(kStopTime);
+      account(kStopTime);
+      if (thread_.yields_for > Duration() || process_.clock.slice_is_over()) co_await yield();
+    }
+  }
+
+ private:
+  void account(Duration used) {
+    thread_.busy += used;
+    process_.cpu_time += used;
+  }
+
+  Stop run_to_stop() {
+    if (!std::exchange(passes_, false)) {
+      passes_in_row_ = 0;
+      process_.mappings.settle(thread_.real);
+    } else if (++passes_in_row_ > kPassesInRowMax) {
+      throw GiveUp{description_of(thread_) +
+                   " spins on a signal; look for a fault that its handler does not resolve"};
+    }
+    process_.clock.publish();
+    thread_.interrupted_by = 0;
+    const Word began_ns = process_.clock.now();
+    const Stop stop = runner_.run(std::exchange(signal_, 0), process_.options.compute_limit);
+    if (stop == Stop::interrupt) {
+      throw GiveUp{fmt::format(
+          "{} spins or computes for more than {} ms of CPU time without a system call; let its "
+          "loop sleep or yield, raise compute_limit, or give a JVM the option -Xbatch",
+          description_of(thread_), process_.options.compute_limit.count_ms())};
+    }
+    account(Duration::ns(process_.clock.now() - began_ns));
+    if (stop != Stop::spin) thread_.spun = Duration();
+    process_.mappings.publish();
+    process_.record(thread_.id);
+    return stop;
+  }
+
+  Task<void> yield() {
+    const Duration pause = std::exchange(thread_.yields_for, Duration()) +
+                           std::clamp(thread_.busy - kBusyMin, Duration(), kBusyPauseMax);
+    const Deadline end = Deadline::at_ns(process_.clock.now()) + pause;
+    const Result<void> slept = co_await sleep_until(end);
+    if (!slept) process_.end({.signal = SIGKILL});
+  }
+
+  Task<void> on_call() {
+    const user_regs_struct& given = thread_.real.registers;
+    Call call{process_, thread_, tracee_, static_cast<Word>(given.orig_rax),
+              std::bit_cast<Arguments>(
+                  std::array{given.rdi, given.rsi, given.rdx, given.r10, given.r8, given.r9})};
+    try {
+      const auto entry = call_table().find(call.number);
+      unsupported_if(entry == call_table().end(), "");
+      if (const auto* const immediate = std::get_if<Immediate>(&entry->second.action)) {
+        finish(call, (*immediate)(call));
+      } else {
+        const Waiting handler = std::get<Waiting>(entry->second.action);
+        const Word result = co_await handler(call);
+        finish(call, result);
+      }
+    } catch (const CallError& error) {
+      finish(call, -error.number);
+    } catch (const Unsupported& form) {
+      throw GiveUp{fmt::format(
+          "{} makes the system call {}{}{}, which is not simulated; turn off the feature that "
+          "needs it (docs/reference/commands.md lists what is simulated)",
+          description_of(thread_), call_name(call.number), form.detail.empty() ? "" : " ",
+          form.detail)};
+    }
+  }
+
+  void finish(const Call& call, Word result) {
+    process_.record(call.number);
+    process_.record(result);
+    passes_ = result == kPassToKernel;
+    if (passes_) return;
+    if (result == -kRestartable) {
+      const bool restarts =
+          (process_.signals.action(thread_.interrupted_by).flags & SA_RESTART) != 0;
+      result = restarts ? kRepeatCall : -EINTR;
+    }
+    user_regs_struct& registers = thread_.real.edit();
+    registers.rax = result == kRepeatCall ? call.number : result;
+    if (result == kRepeatCall) registers.rip -= kSyscallBytes;
+  }
+
+  Task<void> on_signal() {
+    const siginfo_t signal = tracee_.signal();
+    const auto address = reinterpret_cast<Word>(signal.si_addr);
+    if (signal.si_signo == SIGSYS && signal.si_code > 0)
+      throw GiveUp{description_of(thread_) +
+                   " makes a 32-bit system call; build the program for x86-64"};
+    if (signal.si_signo == SIGSEGV && signal.si_code == SI_KERNEL && read_cycle_counter())
+      co_return;
+    if (signal.si_signo == SIGSEGV && signal.si_code == SEGV_ACCERR &&
+        process_.mappings.is_page_fault(address)) {
+      thread_.busy = Duration();
+      const Result<void> resolved =
+          co_await process_.mappings.resolve_fault(thread_.worker, address);
+      if (!resolved) process_.signals.bus_error(thread_, address);
+      co_return;
+    }
+    passes_ = process_.signals.admit(thread_, signal);
+    if (passes_) signal_ = signal.si_signo;
+  }
+
+  // Executes RDTSC or RDTSCP. Returns false if the thread is at another instruction.
+  bool read_cycle_counter() {
+    std::string code(3, '\0');
+    tracee_.peek(static_cast<Word>(thread_.real.registers.rip),
+                 std::as_writable_bytes(std::span(code)));
+    const bool with_core = code == "\x0f\x01\xf9";
+    if (!with_core && !code.starts_with("\x0f\x31")) return false;
+    const Word cycles = kCyclesPerNs * process_.clock.now();
+    user_regs_struct& registers = thread_.real.edit();
+    registers.rax = cycles & UINT32_MAX;
+    registers.rdx = cycles >> 32;
+    if (with_core) registers.rcx = 0;
+    registers.rip += with_core ? 3 : 2;
+    return true;
+  }
+
+  Task<void> on_spin() {
+    if (thread_.spun > kSpinMax)
+      throw GiveUp{spin_message(
+          thread_, fmt::format("after {} s of virtual time", kSpinMax / Duration::s(1)))};
+    const Duration pause = std::clamp(thread_.spun / 4, kStopTime * 50, kSpinPauseMax);
+    thread_.spun += pause;
+    const Timeout timeout = process_.clock.after(pause.count_ns());
+    co_await process_.wait(thread_, timeout);
+  }
+
+  Process& process_;
+  Thread& thread_;
+  Tracee& tracee_;
+  SpinDetector runner_;
+  // Whether the real kernel handles the latest stop. An injected call would lose that stop, so the
+  // thread then continues at once.
+  bool passes_ = false;
+  int passes_in_row_ = 0;
+  int signal_ = 0;  // The signal that it continues with.
+};
+
+}  // namespace
+
+Task<void> thread_loop(Process& process, Thread& thread) {
+  ThreadLoop loop(process, thread);
+  co_await loop.run();
+}
+
+std::string spin_message(const Thread& thread, std::string_view when) {
+  return fmt::format("{} still spins {}, at the address {:#x}; let its loop sleep or yield",
+                     description_of(thread), when, thread.real.registers.rip);
+}
+
+}  // namespace drydock::sim::traced

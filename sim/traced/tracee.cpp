@@ -1,0 +1,288 @@
+#include "sim/traced/tracee.hpp"
+
+#include <elf.h>
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/ptrace.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+
+#include <filesystem>
+
+#include "engine/types/present.hpp"
+#include "sim/traced/embedded.hpp"
+
+namespace drydock::sim::traced {
+namespace {
+
+// The second call returns control to the tracer. A breakpoint would change the handling of SIGTRAP.
+constexpr std::array<std::uint8_t, 8> kGadget = {
+    0x0f, 0x05,  // syscall
+    0x48, 0x97,  // xchg %rax, %rdi
+    0x31, 0xc0,  // xor %eax, %eax
+    0x0f, 0x05,  // syscall
+};
+constexpr unsigned kCodeSegment64 = 0x33;
+constexpr const char* kKilledFromOutside =
+    "the real process was killed from outside the simulator; check this machine's free memory";
+constexpr const char* kArgumentInMapping = "with a name or a structure inside a mapped file";
+
+template <class Address, class Data>
+void trace(int request, pid_t thread, Address address, Data data) {
+  if (syscall(SYS_ptrace, request, thread, address, data) >= 0) return;
+  if (errno == ESRCH) throw GiveUp{kKilledFromOutside};
+  check_real(false, "ptrace");
+}
+
+}  // namespace
+
+SharedBytes random_bytes(RandomStream& random, Word count) {
+  SharedBytes bytes = SharedBytes::allocate(count);
+  for (std::byte& each : bytes.writable()) each = static_cast<std::byte>(random.next());
+  return bytes;
+}
+
+Tracee::Tracee(const Options& options, RandomStream& random)
+    : shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
+      fixed_(shared_.get(), 0, kFixedBytes),
+      child_(options, shared_.get()),
+      watchdog_(child_.id()),
+      first_{child_.id()} {
+  check_real(ftruncate(shared_.get(), kSharedBytes) == 0, "ftruncate");
+  wait_for(first_.id);
+  trace(PTRACE_SETOPTIONS, first_.id, 0L, long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP});
+  trace(PTRACE_GETREGS, first_.id, 0L, &first_.registers);
+  if (first_.registers.cs != kCodeSegment64)
+    throw GiveUp{options.executable + " is a 32-bit program; build it for x86-64"};
+  set_blocked_signals(first_, 0);
+  edit_auxiliary_vector(random);
+  map_fixed_pages();
+}
+
+void Tracee::edit_auxiliary_vector(RandomStream& random) const {
+  Word address = static_cast<Word>(first_.registers.rsp);
+  address += (get<Word>(address) + 2) * sizeof(Word);  // This skips the arguments.
+  while (get<Word>(address) != 0) address += sizeof(Word);
+  for (address += sizeof(Word);; address += 2 * sizeof(Word)) {
+    const auto [type, value] = get<std::array<Word, 2>>(address);
+    if (type == AT_NULL) return;
+    // Without the vDSO, the C library reads the clocks by system calls.
+    if (type == AT_SYSINFO_EHDR) put<Word>(address, AT_IGNORE);
+    if (type == AT_RANDOM) write(value, random_bytes(random, 16).span());
+    if (type >= AT_UID && type <= AT_EGID) put<Word>(address + sizeof(Word), kUserId);
+  }
+}
+
+// Until its own page exists, the gadget replaces the program's first instructions.
+void Tracee::map_fixed_pages() {
+  std::memcpy(fixed_.data(), kGadget.data(), kGadget.size());
+  gadget_ = static_cast<Word>(first_.registers.rip);
+  const Word original = get<Word>(gadget_);
+  trace(PTRACE_POKETEXT, first_.id, gadget_, std::bit_cast<Word>(kGadget));
+  must_inject(
+      first_, SYS_mmap,
+      {kGadgetPage, kFixedBytes, PROT_READ | PROT_EXEC, MAP_SHARED | MAP_FIXED, kSharedDescriptor});
+  trace(PTRACE_POKETEXT, first_.id, std::exchange(gadget_, kGadgetPage), original);
+  must_inject(first_, SYS_mprotect,
+              {kClockPage, kGadgetPage + kFixedBytes - kClockPage, PROT_READ | PROT_WRITE});
+}
+
+ClockPage& Tracee::clock_page() const {
+  return *reinterpret_cast<ClockPage*>(fixed_.data() + (kClockPage - kGadgetPage));
+}
+
+std::string Tracee::executable() const {
+  std::error_code error;
+  return std::filesystem::read_symlink(fmt::format("/proc/{}/exe", first_.id), error);
+}
+
+Duration Tracee::cpu_time() const {
+  clockid_t clock = 0;
+  timespec used{};
+  check_real(clock_getcpuclockid(first_.id, &clock) == 0 && clock_gettime(clock, &used) == 0,
+             "clock_gettime");
+  return Duration::s(used.tv_sec) + Duration::ns(used.tv_nsec);
+}
+
+void Tracee::kill() {
+  watchdog_.reset();
+  child_.kill();
+}
+
+int Tracee::wait_for(pid_t thread) {
+  for (;;) {
+    int status = 0;
+    // The death of the first thread is reported only after that of all others.
+    const pid_t reported = waitpid(thread == first_.id ? -thread : thread, &status, __WALL);
+    if (reported < 0 && errno == EINTR) continue;
+    check_real(reported > 0, "waitpid");
+    if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) throw GiveUp{kKilledFromOutside};
+    if (WIFSIGNALED(status)) throw Died{WTERMSIG(status)};
+    if (reported == thread) return status;
+    stopped_early_ = reported;
+  }
+}
+
+Stop Tracee::run(RealThread& thread, int request, int signal) {
+  if (std::exchange(thread.edited, false)) trace(PTRACE_SETREGS, thread.id, 0L, &thread.registers);
+  present(watchdog_).resumes(thread.id);
+  trace(request, thread.id, 0L, long{signal});
+  const int status = wait_for(thread.id);
+  present(watchdog_).stopped();
+  trace(PTRACE_GETREGS, thread.id, 0L, &thread.registers);
+  if (status >> 16 == PTRACE_EVENT_SECCOMP) return Stop::call;
+  trace(PTRACE_GETSIGINFO, thread.id, 0L, &signal_);
+  if (was_queued(signal_)) return Stop::signal;
+  if (signal_.si_code <= 0) return Stop::interrupt;
+  const bool stepped =
+      request == PTRACE_SINGLESTEP && signal_.si_signo == SIGTRAP && signal_.si_code != SI_KERNEL;
+  return stepped ? Stop::stepped : Stop::signal;
+}
+
+Stop Tracee::resume(RealThread& thread, int signal) { return run(thread, PTRACE_CONT, signal); }
+
+Stop Tracee::step(RealThread& thread) { return run(thread, PTRACE_SINGLESTEP, 0); }
+
+user_fpregs_struct Tracee::vector_registers(const RealThread& thread) const {
+  user_fpregs_struct registers{};
+  trace(PTRACE_GETFPREGS, thread.id, 0L, &registers);
+  return registers;
+}
+
+Word Tracee::inject(RealThread& thread, Word number, const Arguments& arguments) {
+  thread.edit();
+  RealThread borrowed = thread;
+  user_regs_struct& registers = borrowed.registers;
+  registers.rip = gadget_;
+  registers.rax = number;
+  std::tie(registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9) =
+      std::tuple_cat(arguments);
+  std::vector<siginfo_t> deferred;  // No handler may run on top of the gadget.
+  for (;;) {
+    const Stop stop = resume(borrowed);
+    if (stop == Stop::call && registers.rip == gadget_ + kGadget.size()) break;
+    if (stop != Stop::signal) continue;
+    if (!was_queued(signal_))
+      throw GiveUp{"the program has removed the tracer's pages from its memory"};
+    deferred.push_back(signal_);
+  }
+  for (const siginfo_t& signal : deferred) queue_signal(&thread, signal);
+  return static_cast<Word>(registers.rdi);
+}
+
+Word Tracee::must_inject(RealThread& thread, Word number, const Arguments& arguments) {
+  const Word result = inject(thread, number, arguments);
+  if (result >= 0) return result;
+  const std::string name = call_name(number);
+  errno = static_cast<int>(-result);
+  check_real(false, name.c_str());
+  return result;
+}
+
+Word Tracee::lend_file(RealThread& thread, const std::string& path) {
+  if (path == lent_path_) return lent_descriptor_;
+  if (lent_descriptor_ >= 0) must_inject(thread, SYS_close, {lent_descriptor_});
+  write(kScratchPage, std::as_bytes(std::span(path.c_str(), path.size() + 1)));
+  lent_descriptor_ = must_inject(thread, SYS_open, {kScratchPage, O_RDONLY});
+  lent_path_ = path;
+  return lent_descriptor_;
+}
+
+RealThread Tracee::clone(RealThread& thread) {
+  constexpr Word kFlags =
+      CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_PTRACE;
+  const auto id = static_cast<pid_t>(must_inject(thread, SYS_clone, {kFlags}));
+  if (std::exchange(stopped_early_, 0) != id) wait_for(id);
+  return {.id = id, .registers = thread.registers, .edited = true};
+}
+
+void Tracee::exit(RealThread& thread) {
+  // The first thread stays stopped instead, because its id gives access to the memory.
+  if (thread.id == first_.id) return;
+  set_blocked_signals(thread, ~SignalSet{0});
+  thread.edit().rip = gadget_;
+  thread.registers.rax = SYS_exit;
+  trace(PTRACE_SETREGS, thread.id, 0L, &thread.registers);
+  do {
+    trace(PTRACE_CONT, thread.id, 0L, 0L);
+  } while (WIFSTOPPED(wait_for(thread.id)));
+}
+
+void Tracee::replace_signal(const RealThread& thread, const siginfo_t& signal) const {
+  trace(PTRACE_SETSIGINFO, thread.id, 0L, &signal);
+}
+
+void Tracee::queue_signal(const RealThread* thread, siginfo_t signal) const {
+  signal.si_code = SI_QUEUE;
+  signal.si_pid = getpid();
+  const long result =
+      thread == nullptr
+          ? syscall(SYS_rt_sigqueueinfo, first_.id, signal.si_signo, &signal)
+          : syscall(SYS_rt_tgsigqueueinfo, first_.id, thread->id, signal.si_signo, &signal);
+  check_real(result == 0, "sigqueue");
+}
+
+bool Tracee::was_queued(const siginfo_t& signal) {
+  return signal.si_code == SI_QUEUE && signal.si_pid == getpid();
+}
+
+SignalSet Tracee::pending_signals(const RealThread& thread) const {
+  SignalSet pending = 0;
+  for (const unsigned queue : {0U, unsigned{PTRACE_PEEKSIGINFO_SHARED}}) {
+    siginfo_t signal{};
+    for (__ptrace_peeksiginfo_args next{0, queue, 1};
+         ptrace(PTRACE_PEEKSIGINFO, thread.id, &next, &signal) == 1; ++next.off) {
+      if (was_queued(signal)) pending |= signal_bit(signal.si_signo);
+    }
+  }
+  return pending;
+}
+
+SignalSet Tracee::blocked_signals(const RealThread& thread) const {
+  SignalSet blocked = 0;
+  trace(PTRACE_GETSIGMASK, thread.id, sizeof blocked, &blocked);
+  return blocked;
+}
+
+void Tracee::set_blocked_signals(const RealThread& thread, SignalSet blocked) const {
+  trace(PTRACE_SETSIGMASK, thread.id, sizeof blocked, &blocked);
+}
+
+std::size_t Tracee::peek(Word address, std::span<std::byte> into) const {
+  const iovec local{into.data(), into.size()};
+  const iovec remote{reinterpret_cast<void*>(address), into.size()};
+  const ssize_t count = process_vm_readv(first_.id, &local, 1, &remote, 1, 0);
+  check_real(count >= 0 || errno == EFAULT, "process_vm_readv");
+  return std::max<ssize_t>(count, 0);
+}
+
+void Tracee::read(Word address, std::span<std::byte> into) const {
+  if (peek(address, into) == into.size()) return;
+  unsupported_if(in_window(address), kArgumentInMapping);
+  throw CallError{EFAULT};
+}
+
+void Tracee::write(Word address, std::span<const std::byte> bytes) const {
+  unsupported_if(in_window(address), kArgumentInMapping);
+  const iovec local{const_cast<std::byte*>(bytes.data()), bytes.size()};
+  const iovec remote{reinterpret_cast<void*>(address), bytes.size()};
+  const ssize_t count = process_vm_writev(first_.id, &local, 1, &remote, 1, 0);
+  check_real(count >= 0 || errno == EFAULT, "process_vm_writev");
+  fail_if(count != std::ssize(bytes), EFAULT);
+}
+
+std::string Tracee::text(Word address, std::size_t bytes_max) const {
+  std::string text;
+  while (text.size() < bytes_max) {
+    // An aligned piece never reaches into the next page, which may be missing.
+    std::array<char, 256> piece;
+    const std::size_t size = piece.size() - (address + text.size()) % piece.size();
+    read(address + std::ssize(text), std::as_writable_bytes(std::span(piece.data(), size)));
+    const std::size_t length = strnlen(piece.data(), size);
+    text.append(piece.data(), length);
+    if (length < size) break;
+  }
+  return text.substr(0, bytes_max);
+}
+
+}  // namespace drydock::sim::traced

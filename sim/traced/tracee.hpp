@@ -1,0 +1,128 @@
+// The real process of a program, as ptrace(2) shows it. Between calls, all its threads are stopped.
+#pragma once
+
+#include <sys/user.h>
+
+#include <array>
+#include <csignal>
+#include <optional>
+
+#include "sim/traced/launch.hpp"
+#include "sim/traced/layout.hpp"
+#include "sim/traced/real_handles.hpp"
+#include "sim/traced/watchdog.hpp"
+
+namespace drydock::sim::traced {
+
+using Arguments = std::array<Word, 6>;
+
+// Bit N - 1 stands for the signal N.
+using SignalSet = std::uint64_t;
+constexpr SignalSet signal_bit(int signal) { return SignalSet{1} << (signal - 1); }
+
+struct RealThread {
+  pid_t id = 0;
+  user_regs_struct registers{};  // The thread continues with these.
+  bool edited = false;           // Whether they differ from the kernel's.
+
+  // Returns the registers for a change. The system call at which the thread has stopped is skipped.
+  user_regs_struct& edit() {
+    edited = true;
+    registers.orig_rax = -1;
+    return registers;
+  }
+};
+
+enum class Stop : std::uint8_t {
+  call,       // It is about to make a system call.
+  signal,     // It has caused a signal, or gets one from `queue_signal`.
+  stepped,    // It has executed one instruction.
+  interrupt,  // It got a signal from the watchdog or from outside, which must leave no trace.
+  spin,       // It is in a loop that only another thread can end; see spin.hpp.
+};
+
+class Tracee {
+ public:
+  static constexpr Word kSharedBytes = Word{1} << 62;  // Only the used pages take memory.
+
+  Tracee(const Options& options, RandomStream& random);
+
+  const RealThread& first_thread() const { return first_; }
+  int shared_memory() const { return shared_.get(); }
+  ClockPage& clock_page() const;
+  std::string executable() const;
+  Duration cpu_time() const;
+  void kill();
+
+  // Runs the thread to its next stop. A signal can be delivered only from a Stop::signal.
+  Stop resume(RealThread& thread, int signal = 0);
+  Stop step(RealThread& thread);
+  user_fpregs_struct vector_registers(const RealThread& thread) const;
+
+  // Makes a real system call in the thread, and returns its result. The call must not block.
+  Word inject(RealThread& thread, Word number, const Arguments& arguments);
+  // Like `inject`, but gives up if the call fails.
+  Word must_inject(RealThread& thread, Word number, const Arguments& arguments);
+  // Returns a descriptor of the real process for reading the file. It lasts until the next call.
+  Word lend_file(RealThread& thread, const std::string& path);
+  // Returns a new stopped thread with the same registers.
+  RealThread clone(RealThread& thread);
+  void exit(RealThread& thread);
+
+  // Returns the signal of the latest Stop::signal.
+  const siginfo_t& signal() const { return signal_; }
+  void replace_signal(const RealThread& thread, const siginfo_t& signal) const;
+  // Makes a signal pending for a thread, or for the process if `thread` is null. It arrives with
+  // the code SI_QUEUE, and keeps only si_signo, si_errno and si_value.
+  void queue_signal(const RealThread* thread, siginfo_t signal) const;
+  static bool was_queued(const siginfo_t& signal);
+  // Returns the signals from `queue_signal` that are pending for the thread or its process.
+  SignalSet pending_signals(const RealThread& thread) const;
+  SignalSet blocked_signals(const RealThread& thread) const;
+  void set_blocked_signals(const RealThread& thread, SignalSet blocked) const;
+
+  // These access the program's memory, and end the call with EFAULT if they cannot. Data that may
+  // lie in a mapped file must go through Mappings instead.
+  void read(Word address, std::span<std::byte> into) const;
+  void write(Word address, std::span<const std::byte> bytes) const;
+  // Reads a C string, but at most `bytes_max` of it.
+  std::string text(Word address, std::size_t bytes_max) const;
+  template <class T>
+  T get(Word address) const {
+    T value;
+    read(address, std::as_writable_bytes(std::span(&value, 1)));
+    return value;
+  }
+  template <class T>
+  void put(Word address, const T& value) const {
+    write(address, std::as_bytes(std::span(&value, 1)));
+  }
+  template <class T>
+  void put_unless_null(Word address, const T& value) const {
+    if (address != 0) put(address, value);
+  }
+  // Reads as much as is accessible, and returns the number of bytes.
+  std::size_t peek(Word address, std::span<std::byte> into) const;
+
+ private:
+  void edit_auxiliary_vector(RandomStream& random) const;
+  void map_fixed_pages();
+  int wait_for(pid_t thread);
+  Stop run(RealThread& thread, int request, int signal);
+
+  RealDescriptor shared_;
+  RealMapping fixed_;
+  Child child_;
+  std::optional<Watchdog> watchdog_;
+  RealThread first_;
+  Word gadget_ = kGadgetPage;
+  siginfo_t signal_{};
+  pid_t stopped_early_ = 0;  // A new thread whose first stop has already been reported.
+  std::string lent_path_;
+  Word lent_descriptor_ = -1;
+};
+
+// Returns the next bytes of the stream.
+SharedBytes random_bytes(RandomStream& random, Word count);
+
+}  // namespace drydock::sim::traced

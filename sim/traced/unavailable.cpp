@@ -1,0 +1,12 @@
+// Replaces the rest of this folder on processors other than x86-64.
+#include "sim/traced/program.hpp"
+
+namespace drydock::sim::traced {
+
+std::unique_ptr<Program> start_program(SimProcess&, Options, Supervisor& supervisor) {
+  supervisor.give_up(
+      "unmodified programs can be simulated only on x86-64; run this test on such a machine");
+  return nullptr;
+}
+
+}  // namespace drydock::sim::traced
