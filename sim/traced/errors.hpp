@@ -41,11 +41,19 @@ inline void unsupported_if(bool lacking, const char* detail) {
   if (lacking) throw Unsupported{detail};
 }
 
+inline constexpr const char* kAllowTracing =
+    "allow it (in Docker: --cap-add SYS_PTRACE --security-opt seccomp=unconfined; on a host: "
+    "kernel.yama.ptrace_scope at most 1), and do not run the test under strace -f";
+
 // Checks a real call that the simulator has made for its own needs.
 inline void check_real(bool succeeded, const char* call) {
   if (succeeded) return;
-  throw GiveUp{std::string(call) + " failed in the tracer: " + std::strerror(errno) +
-               "; check this machine's free memory and its limits (ulimit -a)"};
+  const int error = errno;
+  const char* const remedy = error == EPERM || error == ENOSYS
+                                 ? kAllowTracing
+                                 : "check this machine's free memory and its limits (ulimit -a)";
+  throw GiveUp{std::string(call) + " failed in the tracer (" + std::strerror(error) + "); " +
+               remedy};
 }
 
 inline int errno_of(Error error) {

@@ -125,7 +125,8 @@ Task<Result<void>> Mappings::resolve_fault(Worker& worker, Word address) {
 
 Task<SharedBytes> Mappings::load(Worker& worker, Word address, Word length) {
   if (!in_window(address)) {
-    SharedBytes bytes = SharedBytes::allocate(length);
+    // The pool keeps a slab for every size below a page that was ever used.
+    SharedBytes bytes = SharedBytes::allocate(std::max(length, kPageBytes)).slice(0, length);
     tracee_.read(address, bytes.writable());
     co_return bytes;
   }

@@ -8,6 +8,7 @@ namespace {
 constexpr int kReadWrite = PROT_READ | PROT_WRITE;
 // Comparing a page at this many stops costs about as much as one more fault.
 constexpr int kIdleStopsMax = 256;
+constexpr Word kViewBytesMin = 64 << 20;  // A view takes only addresses.
 constexpr std::size_t kWritableMax = 64;
 // Each copy can split a mapping in three, and Linux allows 65,530 mappings (vm.max_map_count).
 constexpr std::size_t kCopiesMax = 24'576;
@@ -45,10 +46,12 @@ void MappedInode::set_pinned(bool pinned) {
   if (std::exchange(pinned_, pinned) != pinned) inode().set_pinned(pinned);
 }
 
-const std::byte* MappedInode::view(Word page) {
+std::byte* MappedInode::view(Word page) {
   const Word offset = page * kPageBytes;
   if (view_ && offset < view_->bytes()) return view_->data() + offset;
-  return view_.emplace(copies_.shared_memory_, base * kPageBytes, 2 * (offset + kPageBytes))
+  return view_
+             .emplace(copies_.shared_memory_, base * kPageBytes,
+                      std::max(2 * offset, kViewBytesMin))
              .data() +
          offset;
 }
@@ -82,8 +85,7 @@ void PageCopies::fill(MappedInode& file, Word page) {
   if (is_new ? block.empty() : !was_stale) return;
   block =
       block.empty() ? SharedBytes::zeros(kPageBytes) : file.inode().slice_of(block, 0, kPageBytes);
-  check_real(pwrite(shared_memory_, block.data(), kPageBytes, key * kPageBytes) == kPageBytes,
-             "pwrite");
+  std::memcpy(file.view(page), block.data(), kPageBytes);
 }
 
 void PageCopies::allow_read(MappedInode& file, Word page) {

@@ -38,7 +38,7 @@ class MappedInode final : public PageWatcher {
   Inode& inode() const { return handle_.inode(); }
   void set_pinned(bool pinned);
   // Returns the tracer's view of the page's copy. It is valid until the next call.
-  const std::byte* view(Word page);
+  std::byte* view(Word page);
 
   void pages_change(PageRange range) override;
   void shares_file() override { shared = true; }

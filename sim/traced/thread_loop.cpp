@@ -107,7 +107,7 @@ class ThreadLoop {
     } catch (const Unsupported& form) {
       throw GiveUp{fmt::format(
           "{} makes the system call {}{}{}, which is not simulated; turn off the feature that "
-          "needs it (docs/reference/commands.md lists what is simulated)",
+          "needs it (docs/reference/traced-programs.md lists what is simulated)",
           description_of(thread_), call_name(call.number), form.detail.empty() ? "" : " ",
           form.detail)};
     }

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 
@@ -48,6 +49,9 @@ Tracee::Tracee(const Options& options, RandomStream& random)
       child_(options, shared_.get()),
       watchdog_(child_.id()),
       first_{child_.id()} {
+  // Exceeding this limit would kill the test with SIGXFSZ.
+  if (rlimit size{}; getrlimit(RLIMIT_FSIZE, &size) == 0 && size.rlim_cur < kSharedBytes)
+    throw GiveUp{"the tracer needs a large sparse file in memory; run 'ulimit -f unlimited' first"};
   check_real(ftruncate(shared_.get(), kSharedBytes) == 0, "ftruncate");
   wait_for(first_.id);
   trace(PTRACE_SETOPTIONS, first_.id, 0L, long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP});
@@ -63,14 +67,19 @@ void Tracee::edit_auxiliary_vector(RandomStream& random) const {
   Word address = static_cast<Word>(first_.registers.rsp);
   address += (get<Word>(address) + 2) * sizeof(Word);  // This skips the arguments.
   while (get<Word>(address) != 0) address += sizeof(Word);
-  for (address += sizeof(Word);; address += 2 * sizeof(Word)) {
-    const auto [type, value] = get<std::array<Word, 2>>(address);
-    if (type == AT_NULL) return;
+  address += sizeof(Word);
+  std::array<std::array<Word, 2>, 64> entries{};
+  const std::span bytes = std::as_writable_bytes(std::span(entries));
+  peek(address, bytes);
+  std::size_t count = 0;
+  for (; entries.at(count)[0] != AT_NULL; ++count) {
+    auto& [type, value] = entries[count];
     // Without the vDSO, the C library reads the clocks by system calls.
-    if (type == AT_SYSINFO_EHDR) put<Word>(address, AT_IGNORE);
+    if (type == AT_SYSINFO_EHDR) type = AT_IGNORE;
     if (type == AT_RANDOM) write(value, random_bytes(random, 16).span());
-    if (type >= AT_UID && type <= AT_EGID) put<Word>(address + sizeof(Word), kUserId);
+    if (type >= AT_UID && type <= AT_EGID) value = kUserId;
   }
+  write(address, bytes.first(count * sizeof entries[0]));
 }
 
 // Until its own page exists, the gadget replaces the program's first instructions.

@@ -1,4 +1,4 @@
-"""Runs clang-tidy on every C++ file that is not in released_files.txt.
+"""Runs clang-tidy on every C and C++ file that is not in released_files.txt.
 
     python3 tests/guards/clang_tidy.py            all new files, then the planted violations; prints TAP
     python3 tests/guards/clang_tidy.py FILE...    only these files; prints the findings
@@ -25,8 +25,8 @@ RULES = {"clang-tidy": "new C++ files pass clang-tidy 19"}
 
 _SETTINGS = linters.SETTINGS / "clang-tidy.yaml"
 # The build is a unity build, so compile_commands.json has no flags for a single file.
-_MACROS = ("DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES")
-_FLAGS = ("-std=c++2b", "-w", "-I.", "-Itools/library", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
+_MACROS = ("DRYDOCK_SOURCE_ROOT", "DRYDOCK_EXAMPLES", "DRYDOCK_SUBJECT")
+_FLAGS = ("-w", "-I.", "-Itools/library", "-DSPDLOG_COMPILED_LIB", "-DSPDLOG_FMT_EXTERNAL",
           *(f'-D{name}="text"' for name in _MACROS))
 # The shallow mode follows calls only into small functions.
 _ANALYZER = ("--checks=clang-analyzer-core.*,clang-analyzer-cplusplus.*,clang-analyzer-unix.Malloc,"
@@ -35,12 +35,12 @@ _ANALYZER = ("--checks=clang-analyzer-core.*,clang-analyzer-cplusplus.*,clang-an
 _COMPILE_ERROR = "[clang-diagnostic-error]"
 
 
-def _clean_mark(root, text):
+def _clean_mark(root, text, flags):
     """Returns the file whose existence says that this translation unit has no findings."""
     digest = hashlib.sha256(repr((sizes.LONG, text)).encode())
     for settings in (_SETTINGS, Path(__file__)):
         digest.update(settings.read_bytes())
-    for arguments in (["--version"], [*_FLAGS, "-E", "-frewrite-includes", "-x", "c++", "-"]):
+    for arguments in (["--version"], [*flags, "-E", "-frewrite-includes", "-"]):
         digest.update(subprocess.run(["clang++-19", *arguments], cwd=root, input=text.encode(),
                                      capture_output=True, check=False).stdout)
     return linters.CACHE / "clang-tidy" / digest.hexdigest()
@@ -52,7 +52,8 @@ def _lint_together(root, paths):
     Files that do not compile together, such as two programs, are linted by folder, and then one by one.
     """
     text = "".join(f'#include "{path}"\n' for path in paths)
-    mark = _clean_mark(root, text)
+    flags = (*_FLAGS, *(("-xc",) if paths[0].endswith(".c") else ("-xc++", "-std=c++2b")))
+    mark = _clean_mark(root, text, flags)
     if mark.exists():
         return []
     # The analyzer follows paths through included .cpp files only if the main file has this name.
@@ -61,7 +62,7 @@ def _lint_together(root, paths):
         unit.flush()
         found = linters.run(root, "clang-tidy",
                             ["clang-tidy-19", "--quiet", f"--config-file={_SETTINGS}",
-                             *sizes.size((), _ANALYZER), unit.name, "--", *_FLAGS], paths)
+                             *sizes.size((), _ANALYZER), unit.name, "--", *flags], paths)
     errors = [finding for finding in found if _COMPILE_ERROR in finding.message]
     if len(paths) > 1 and errors:
         print(f"# linting in smaller units, which is slower: {errors[0]}", file=sys.stderr)
@@ -81,15 +82,19 @@ def _translation_unit(path):
         return path
     if path.startswith("docs/"):  # Each example is a program.
         return path
-    if "/library/" in path:  # Its public names would clash with those of other tools and tests.
-        return "library"
+    if path.endswith((".c", "/shim.cpp", "linux_traced/driver.cpp")) or "linux_traced/stores/" in path:
+        return path  # It is compiled by itself.
+    if path.startswith("sim/traced/"):  # Its two variants define the same function.
+        return "engine" if path.endswith("/unavailable.cpp") else "traced"
+    if "/library/" in path or "/linux_traced/" in path:
+        return "library"  # Its public names would clash with those of other tools and tests.
     top = path.split("/")[0]
     return "engine" if top in ("sim", "faults") else top
 
 
 def lint(root, paths):
-    """Returns the findings in those of `paths` that are C++ and not released."""
-    sources = set(guard.cpp_sources(root, guard.WITH_EXAMPLES))
+    """Returns the findings in those of `paths` that are C or C++ and not released."""
+    sources = set(guard.cpp_sources(root, guard.WITH_EXAMPLES)) | {path for path in paths if path.endswith(".c")}
     new = sorted(set(paths) & sources - set(released_files.read(root)))
     units = sorted(linters.grouped(new, _translation_unit), key=len, reverse=True)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:
@@ -106,6 +111,8 @@ _HALF = '#include "sim/old.hpp"\ndouble half(Number n) { return 1.0 * (n / 2); }
 
 SELF_TESTS = (
     Plant("an integer division in a test", "clang-tidy", {"tests/unit/a.cpp": _BAD_CPP}),
+    Plant("a finding in C", "clang-tidy", {"tests/a.c": _BAD_CPP}),
+    Plant("C that is not C++", None, {"tests/a.c": "char* f(void* new) { return new; }\n"}),
     Plant("a finding in a header that nothing includes", "clang-tidy", {"sim/a.hpp": _BAD_CPP}),
     Plant("a finding in one of two programs", "clang-tidy",
           {"tools/a.cpp": _MAIN, "tools/b.cpp": _BAD_CPP + _MAIN}),

@@ -23,7 +23,7 @@ def check(root):
         return [Violation(".clang-format", 1, "formatting",
                           "NOT CHECKED: clang-format-19 NOT FOUND; run tools/install-packages test")]
     paths = [path for path in guard.project_files(root, tracked_only=True)
-             if path.endswith(guard.CPP_SUFFIXES)]
+             if path.endswith((*guard.CPP_SUFFIXES, ".c", ".h"))]
     batches = [paths[i:i + _BATCH] for i in range(0, len(paths), _BATCH)]
     found = []
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:

@@ -86,7 +86,7 @@ def check_own_code(report, prefix, folder):
     step(report, "the examples of docs/guide/own-code.md compile with the command on that page",
          ["sh", "-c", re.search(r"^g\+\+ .*", page, re.MULTILINE)[0]], folder, **found)
     output = step(report, "they run", ["./my_test"], folder, RC_PARAMS="seed=1")
-    report.check("they pass", "[  PASSED  ] 3 tests" in output, output)
+    report.check("they pass", "[  PASSED  ] 4 tests" in output, output)
     step(report, "blocking code links through pkg-config",
          ["sh", "-c", 'g++ "$0" $(pkg-config --cflags --libs drydock-blocking sqlite3) && ./a.out FULL 10',
           docs / "examples/own-code/sqlite.cpp"], folder, **found)

@@ -17,14 +17,9 @@ public class Threads {
   static final int RECORD_BYTES = 256;
 
   static volatile boolean released;
-  static WeakReference<Object> canary = new WeakReference<>(new Object());
-  static int collections;
+  static volatile boolean collected;
 
   static synchronized void append(MappedByteBuffer log, int hash) {
-    if (canary.get() == null) {
-      canary = new WeakReference<>(new Object());
-      ++collections;
-    }
     int start = log.position();
     log.putLong(System.nanoTime());
     Thread.yield();
@@ -33,8 +28,10 @@ public class Threads {
 
   static void write(MappedByteBuffer log) {
     for (int round = 1; round <= ROUNDS; ++round) {
+      WeakReference<Object> canary = new WeakReference<>(new Object());
       List<byte[]> garbage = new ArrayList<>();
       for (int i = 0; i < 500; ++i) garbage.add(new byte[4 * i]);
+      if (canary.get() == null) collected = true;
       append(log, garbage.hashCode());
       if (round % 10 == 0) log.force();
       released = true;
@@ -60,7 +57,7 @@ public class Threads {
     byte[] mapped = new byte[log.position()];
     log.flip().get(mapped);
     if (!Arrays.equals(mapped, Files.readAllBytes(file.toPath()))) throw new AssertionError("the file differs");
-    if (collections == 0) throw new AssertionError("no garbage was collected");
-    System.out.println(collections + " collections, hash " + Arrays.hashCode(mapped) + ", " + UUID.randomUUID());
+    if (!collected) throw new AssertionError("no garbage was collected");
+    System.out.println("hash " + Arrays.hashCode(mapped) + ", " + UUID.randomUUID());
   }
 }

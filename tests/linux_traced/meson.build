@@ -1,6 +1,10 @@
 # Unmodified programs in the simulator: sim/traced and <drydock/command.hpp>.
-traced_driver = executable('traced-driver', 'driver.cpp',
-  dependencies: [own_code_dep, unoptimised_dep], build_by_default: false)
+traced_driver = executable('traced-driver', 'driver.cpp', dependencies: own_code_dep, build_by_default: false)
+# The same program as it is built for other processors.
+untraced_driver = executable('untraced-driver', untraced_sources,
+  objects: traced_driver.extract_all_objects(recursive: false), dependencies: own_code_dep, build_by_default: false)
+test('traced-other-processor', python3, args: [files('programs.py'), 'other-processor', untraced_driver],
+  suite: 'unit', protocol: 'tap')
 if not can_trace
   subdir_done()
 endif
@@ -19,4 +23,30 @@ foreach name, source : {'leveldb': 'lsm', 'rocksdb': 'lsm', 'lmdb': 'lmdb', 'sql
       '@INPUT@', '-o', '@OUTPUT@', '-l' + name],
     input: 'stores' / source + '.cpp',
     depend_files: 'stores/writer.hpp')}
+endforeach
+
+commands_test = executable('unit-commands', 'faults.cpp', 'mappings.cpp', 'refusals.cpp',
+  cpp_args: '-DDRYDOCK_SUBJECT="@0@"'.format(traced_subject.full_path()),
+  dependencies: [own_code_dep, gtest_dep, rapidcheck_dep, unoptimised_dep], build_by_default: false)
+test('unit-commands', commands_test, depends: traced_subject, suite: 'unit', protocol: 'gtest', timeout: 600)
+
+rocksdb_example = executable('example-rocksdb', '../../docs/examples/own-code/rocksdb.cpp',
+  dependencies: [own_code_dep, unoptimised_dep], build_by_default: false)
+
+# The suites and the arguments of each test.
+traced_checks = {
+  'contract': ['contract', ['contract', traced_driver, traced_contract]],
+  'lifetime': ['unit', ['lifetime', traced_driver, traced_subject]],
+  'example': ['property', ['example', rocksdb_example]],
+  'java': ['property', ['java', traced_driver]],
+  'java-in-full': [['property', 'full'], ['java-in-full', traced_driver]],
+}
+foreach name, program : stores
+  traced_checks += {
+    name: ['property', ['store', traced_driver, program]],
+    name + '-in-full': [['property', 'full'], ['store-in-full', traced_driver, program]],
+  }
+endforeach
+foreach name, check : traced_checks
+  test('traced-' + name, python3, args: [files('programs.py'), check[1]], suite: check[0], protocol: 'tap', timeout: 900)
 endforeach

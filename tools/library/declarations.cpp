@@ -30,6 +30,7 @@ Json with_default_disks(Json topology) {
     for (Json& shared : topology["disks"]) default_disk(shared, "cloud-essd-pl1");
   }
   for (Json& host : topology["hosts"]) {
+    scenarios::fill_dirty_defaults(&host);
     host.emplace("disk", Json::object());
     default_disk(host["disk"], "sata-ssd");
     if (host["disk"].is_null()) host.erase("disk");

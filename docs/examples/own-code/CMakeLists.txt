@@ -4,7 +4,7 @@ project(examples CXX)
 find_package(Drydock 0.3 REQUIRED COMPONENTS blocking)
 find_package(SQLite3 REQUIRED)
 
-foreach(name wal lease)
+foreach(name wal lease rocksdb)
   add_executable(${name} ${name}.cpp)
   target_link_libraries(${name} Drydock::drydock)
 endforeach()

@@ -131,8 +131,7 @@ ClusterShape fill_topology(Json* topology, std::int64_t aged_log) {
   for (const auto& [name, host] : children_of(hosts)) {
     fill_disk(find_member(host, "disk"), "local-nvme", aged_log);
     set_default(find_member(host, "cpu"), "profile", "cpu-rocketmq");
-    set_default(find_member(host, "dirty"), "expire", "30 s");
-    set_default(find_member(host, "dirty"), "writeback", "5 s");
+    fill_dirty_defaults(host);
   }
   for (const auto& [name, disk] : shared_disks) {
     fill_disk(disk, "cloud-essd-pl1", aged_log);
@@ -294,6 +293,11 @@ void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Durat
 }
 
 }  // namespace
+
+void fill_dirty_defaults(Json* host) {
+  set_default(find_member(host, "dirty"), "expire", "30 s");
+  set_default(find_member(host, "dirty"), "writeback", "5 s");
+}
 
 void fill_fault_defaults(Json& list) {
   if (!list.is_array()) return;

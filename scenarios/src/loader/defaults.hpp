@@ -14,5 +14,7 @@ namespace drydock::scenarios {
 void fill_defaults(const std::string& file, Json& scenario);
 // Adds the defaults to a list of faults that stands alone.
 void fill_fault_defaults(Json& list);
+// Adds the defaults to the member `dirty` of a host, if it has that.
+void fill_dirty_defaults(Json* host);
 
 }  // namespace drydock::scenarios

@@ -56,6 +56,7 @@ Task<Word> sys_mmap(Call& call) {
   fail_if(file != nullptr && !file->readable(), EACCES);
   const auto simulated = std::dynamic_pointer_cast<SimulatedFile>(file);
   if (simulated != nullptr && (call[3] & MAP_SHARED) != 0) co_return map_shared(call, simulated);
+  const Arguments given = call.arguments;
   if (in_window(call[0])) {
     unsupported_if((call[3] & kFixedFlags) != 0,
                    "for private memory at an address that is reserved for mapped files");
@@ -67,6 +68,7 @@ Task<Word> sys_mmap(Call& call) {
     fail_if(!file->seekable() || S_ISDIR(file->status().st_mode), ENODEV);
     co_return co_await map_copy(call, *file);
   }
+  if (call.arguments == given && !call.thread.real.edited) co_return kPassToKernel;
   co_return call.tracee.inject(call.thread.real, SYS_mmap, call.arguments);
 }
 

@@ -2,6 +2,7 @@
 tools/bench explore|classic --against PROGRAM
 tools/bench production [--long]
 tools/bench incidents|own-code
+tools/bench traced [--against PROGRAM]
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
@@ -34,6 +35,7 @@ import programs
 import quarterly_time
 import report
 import topic_growth
+import traced
 from catalogue import BENCHMARKS, PROGRAMS
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -56,7 +58,8 @@ def parse(arguments):
     parser.add_argument("--peers", action="store_true", help="also ns-3, SystemC and SimGrid")
     parser.add_argument("--repeats", type=int, default=5, help="runs per contestant (5)")
     parser.add_argument("--against", type=Path, metavar="PROGRAM",
-                        help="for main-job, explore and classic: another build of drydock to compare with")
+                        help="for main-job, explore and classic: another build of drydock to compare with;"
+                        " for traced: another build of traced-driver")
     parser.add_argument("--program", type=Path, metavar="PROGRAM",
                         help="the drydock to measure, such as a packaged one (default: build it)")
     parser.add_argument("--long", action="store_true", help="for production: also ten times the duration")
@@ -84,6 +87,7 @@ def list_benchmarks():
     print(f"{'explore':12} CPU time of drydock explore, as a ratio to --against PROGRAM")
     print(f"{'classic':12} explored runs per CPU hour, as a ratio to a build of commit 9c03889 (--against)")
     print(f"{'own-code':12} runs per CPU second and memory of the examples for <drydock/sim.hpp>")
+    print(f"{'traced':12} runs per CPU second and memory of unmodified storage engines and a JVM")
     print(f"{'linux-io':12} synced appends through the Linux backend, as a ratio to fio")
     print(f"{'rocketmq':12} drydock serve broker against RocketMQ's own broker; has options of its own")
 
@@ -129,9 +133,9 @@ def main(arguments):
         return 0
     of_drydock = ("main-job", "cluster", "aged", "production", "incidents", "report", "quarterly",
                   "explore", "classic", "counts", "topics")
-    if options.name not in ("all", *of_drydock, "linux-io", "own-code", *BENCHMARKS):
+    if options.name not in ("all", *of_drydock, "linux-io", "own-code", "traced", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all,"
-                    f" {', '.join(of_drydock)}, linux-io, own-code")
+                    f" {', '.join(of_drydock)}, linux-io, own-code, traced")
     compares = options.name in ("main-job", "explore", "classic")
     if compares and not (options.against and options.against.is_file()):
         return fail(f"{options.name} needs --against PROGRAM, the path of another build of drydock")
@@ -145,12 +149,17 @@ def main(arguments):
         return fail("--repeats must be at least 1")
     if options.name == "linux-io":
         return measure_linux_io(options)
-    if options.name == "own-code":
+    core = measure.quietest_core() if options.core is None else options.core
+    if options.name in ("own-code", "traced"):
+        wanted = traced.PROGRAMS if options.name == "traced" else own_code.EXAMPLES
         try:
-            built = programs.build(ROOT, options.build.resolve(), own_code.EXAMPLES)
+            built = programs.build(ROOT, options.build.resolve(), wanted)
         except programs.BuildFailed as failure:
             return fail(failure)
-        return own_code.measure({name: path for name, (path, _) in built.items()}, ROOT, options.repeats)
+        paths = {name: path for name, (path, _) in built.items()}
+        if options.name == "traced":
+            return traced.measure(paths, options.against, ROOT, options.repeats, core)
+        return own_code.measure(paths, ROOT, options.repeats)
     if options.name in of_drydock:
         try:
             drydock = (options.program.resolve() if options.program else
@@ -185,7 +194,6 @@ def main(arguments):
         built = programs.build(ROOT, options.build.resolve(), needed)
     except programs.BuildFailed as failure:
         return fail(failure)
-    core = measure.quietest_core() if options.core is None else options.core
 
     results = []
     status = 0

@@ -38,6 +38,8 @@ def folder_of(name):
     """Below the top of sources and builds alike. Nothing includes tools: those programs lie there."""
     if name.startswith("example-"):
         return "tests/library"
+    if name.startswith(("traced-", "store-")):
+        return "tests/linux_traced"
     return "tools/cli" if name == "drydock" else "tests/bench"
 
 

@@ -1,4 +1,4 @@
-// Unmodified Linux executables as simulated programs; see docs/reference/commands.md.
+// Unmodified Linux executables as simulated programs; see docs/reference/traced-programs.md.
 #pragma once
 
 #include <functional>
