@@ -45,8 +45,6 @@ void add_rule(Filter& filter, std::uint32_t action, const std::vector<Condition>
 
 void add_entry(Filter& filter, const CallEntry& entry) {
   const Condition is_call{kNumberAt, entry.number};
-  if (const auto* const refused = std::get_if<Refused>(&entry.action))
-    add_rule(filter, SECCOMP_RET_ERRNO | refused->error, {is_call});
   if (entry.stops == Stops::in_window_or_for_file)
     add_rule(filter, SECCOMP_RET_TRACE, {is_call, kMapsFile});
   if (entry.stops != Stops::always) add_rule(filter, SECCOMP_RET_TRACE, {is_call, kInWindow});

@@ -68,13 +68,12 @@ void become_program(Launch& launch) {
   step(prctl(PR_SET_PDEATHSIG, SIGKILL), "prctl", kAllowTracing);
   if (getppid() != launch.parent) _exit(1);
   step(setpgid(0, 0), "setpgid", kAllowTracing);
-  // With the standard numbers taken, a lent file usually gets the number that the program uses.
-  for (int number = kSharedDescriptor; number <= STDERR_FILENO; ++number) {
+  for (int number = kSharedDescriptor; number <= kLentDescriptor; ++number) {
     step(dup2(launch.shared_memory, number), "dup2", kAllowTracing);
     fcntl(number, F_SETFD, 0);
   }
   // Before Linux 5.9, the test's other descriptors stay open. The program cannot use them.
-  syscall(SYS_close_range, STDERR_FILENO + 1, ~0U, 0);
+  syscall(SYS_close_range, kLentDescriptor + 1, ~0U, 0);
   // An ignored signal would stay ignored.
   const std::array<Word, 4> default_action{};
   for (int signal = 1; signal < NSIG; ++signal)

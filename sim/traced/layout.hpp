@@ -12,11 +12,12 @@ constexpr bool in_window(std::int64_t address) {
   return address >= kWindowBegin && address < kWindowEnd;
 }
 
-// These three pages are the start of the memory that the program shares with the tracer.
+// These four pages are the start of the memory that the program shares with the tracer.
 inline constexpr std::int64_t kGadgetPage = kWindowBegin - 0x10000;  // Code for injected calls.
 inline constexpr std::int64_t kClockPage = kGadgetPage + 0x1000;
 inline constexpr std::int64_t kScratchPage = kClockPage + 0x1000;  // Arguments of injected calls.
-inline constexpr std::int64_t kFixedBytes = 0x3000;
+inline constexpr std::int64_t kBatchPage = kScratchPage + 0x1000;  // The list of injected calls.
+inline constexpr std::int64_t kFixedBytes = 0x4000;
 
 inline constexpr std::int64_t kSyscallBytes = 2;  // The length of the instruction.
 
@@ -32,6 +33,9 @@ struct ClockPage {
 
 // The real descriptor of the shared memory, in the program.
 inline constexpr int kSharedDescriptor = 0;
+// The real descriptor of the real file that it has mapped last. All lower ones are always open.
+// The dynamic loader uses the same number, so most of its calls of mmap need no change.
+inline constexpr int kLentDescriptor = 3;
 inline constexpr const char* kShimPath = "/proc/drydock-shim.so";
 // The user and the group of every program.
 inline constexpr int kUserId = 1000;

@@ -51,7 +51,7 @@ std::shared_ptr<MappedInode> Mappings::mapped_inode(const SimulatedFile& opened)
   return file;
 }
 
-void Mappings::map(RealThread& thread, Region region) {
+void Mappings::map(Region region) {
   unsupported_if((region.protection & PROT_EXEC) != 0, "for shared code on the simulated disk");
   unsupported_if(!in_window(region.begin) || region.end > kWindowEnd,
                  "for a shared file at an address of its own choice");
@@ -59,16 +59,16 @@ void Mappings::map(RealThread& thread, Region region) {
   check_file_range(region.offset, region.end - region.begin);
   if (region.protection != PROT_NONE) region.protection |= PROT_READ;
   region.file = mapped_inode(*region.opened);
-  tracee_.must_inject(thread, SYS_mmap,
-                      {region.begin, region.end - region.begin, PROT_NONE, MAP_SHARED | MAP_FIXED,
-                       kSharedDescriptor, region.keys().first * kPageBytes});
+  tracee_.defer(SYS_mmap,
+                {region.begin, region.end - region.begin, PROT_NONE, MAP_SHARED | MAP_FIXED,
+                 kSharedDescriptor, region.keys().first * kPageBytes});
   forget(region.begin, region.end);
   copies_.report_again(region.keys());
   regions_.emplace(region.end, region);
 }
 
-void Mappings::unmap(RealThread& thread, Word begin, Word end) {
-  tracee_.must_inject(thread, SYS_munmap, {begin, end - begin});
+void Mappings::unmap(Word begin, Word end) {
+  tracee_.defer(SYS_munmap, {begin, end - begin});
   forget(begin, end);
 }
 
@@ -82,7 +82,7 @@ void Mappings::forget(Word begin, Word end) {
   }
 }
 
-void Mappings::settle(RealThread& thread) {
+void Mappings::settle() {
   for (const PageCopies::Run& run : copies_.refresh()) {
     for (const auto& [end, region] : regions_) {
       const PageRange keys = region.keys();
@@ -90,8 +90,7 @@ void Mappings::settle(RealThread& thread) {
       const Word count = std::min(keys.end, run.keys.end) - first;
       if (count <= 0) continue;
       const Word address = region.begin + (first - keys.first) * kPageBytes;
-      tracee_.must_inject(thread, SYS_mprotect,
-                          {address, count * kPageBytes, run.access & region.protection});
+      tracee_.defer(SYS_mprotect, {address, count * kPageBytes, run.access & region.protection});
     }
   }
 }
@@ -125,8 +124,7 @@ Task<Result<void>> Mappings::resolve_fault(Worker& worker, Word address) {
 
 Task<SharedBytes> Mappings::load(Worker& worker, Word address, Word length) {
   if (!in_window(address)) {
-    // The pool keeps a slab for every size below a page that was ever used.
-    SharedBytes bytes = SharedBytes::allocate(std::max(length, kPageBytes)).slice(0, length);
+    SharedBytes bytes = call_buffer(length);
     tracee_.read(address, bytes.writable());
     co_return bytes;
   }

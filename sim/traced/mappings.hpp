@@ -31,13 +31,14 @@ class Mappings {
   // Returns free addresses in the window, or ends the call with ENOMEM.
   Word free_address(Word length) const;
   // Maps the region, in place of what was there. `region.file` need not be set.
-  void map(RealThread& thread, Region region);
-  void unmap(RealThread& thread, Word begin, Word end);
+  void map(Region region);
+  void unmap(Word begin, Word end);
   // Returns the regions of [begin, end), or ends the call with `error` if they leave a gap.
   std::vector<Region> covering(Word begin, Word end, int error) const;
 
-  // Must be called before a thread runs, and after it has stopped.
-  void settle(RealThread& thread);
+  // `settle` must be called before a thread runs, and `publish` after it has stopped. Changes of
+  // the real mappings are left to Tracee::inject_deferred.
+  void settle();
   void publish() { copies_.publish(); }
 
   // Returns false if a SIGSEGV at this address is the program's own.

@@ -16,6 +16,11 @@ FileStatus plain_status(mode_t mode, Word size) {
   return status;
 }
 
+// The pool would keep a slab for every size below a page that was ever used.
+SharedBytes call_buffer(Word length) {
+  return SharedBytes::allocate(std::max(length, kPageBytes)).slice(0, length);
+}
+
 DescriptorTable::~DescriptorTable() {
   while (!entries_.empty()) close(entries_.begin()->first);
 }

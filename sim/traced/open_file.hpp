@@ -21,6 +21,9 @@ using FileStatus = struct stat;
 // Returns the status of a file that the program's user owns.
 FileStatus plain_status(mode_t mode, Word size = 0);
 
+// Returns uninitialised bytes for the data of one call.
+SharedBytes call_buffer(Word length);
+
 class OpenFile {
  public:
   explicit OpenFile(int its_flags) : flags(its_flags) {}

@@ -32,7 +32,7 @@ class RealDirectory final : public RealFile, public Directory {
 }  // namespace
 
 Task<SharedBytes> RealFile::read(Call& /*call*/, Word offset, Word length) {
-  SharedBytes bytes = SharedBytes::allocate(std::clamp<Word>(status_.st_size - offset, 0, length));
+  SharedBytes bytes = call_buffer(std::clamp<Word>(status_.st_size - offset, 0, length));
   const ssize_t count = pread(descriptor_.get(), bytes.writable().data(), bytes.size(), offset);
   fail_if(count < 0, errno);
   co_return bytes.slice(0, count);

@@ -28,8 +28,11 @@ Task<Word> SimulatedInode::sync(Call& call, PageRange range, Mount::SyncKind kin
 
 Task<SharedBytes> SimulatedFile::read(Call& call, Word offset, Word length) {
   co_await call.enter_file_call(nullptr);
-  Result<ByteChain> bytes = co_await file_.read_at(call.thread.worker, offset, length);
-  co_return checked(std::move(bytes)).flatten();
+  Result<ByteChain> found = co_await file_.read_at(call.thread.worker, offset, length);
+  const ByteChain pieces = checked(std::move(found));
+  SharedBytes bytes = call_buffer(std::ssize(pieces));
+  pieces.copy_to(0, bytes.writable());
+  co_return bytes;
 }
 
 Task<Word> SimulatedFile::write(Call& call, Word& offset, SharedBytes bytes) {

@@ -57,7 +57,8 @@ class ThreadLoop {
   Stop run_to_stop() {
     if (!std::exchange(passes_, false)) {
       passes_in_row_ = 0;
-      process_.mappings.settle(thread_.real);
+      process_.mappings.settle();
+      tracee_.inject_deferred(thread_.real);
     } else if (++passes_in_row_ > kPassesInRowMax) {
       throw GiveUp{description_of(thread_) +
                    " spins on a signal; look for a fault that its handler does not resolve"};

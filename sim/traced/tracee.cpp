@@ -16,13 +16,20 @@
 namespace drydock::sim::traced {
 namespace {
 
-// The second call returns control to the tracer. A breakpoint would change the handling of SIGTRAP.
-constexpr std::array<std::uint8_t, 8> kGadget = {
-    0x0f, 0x05,  // syscall
-    0x48, 0x97,  // xchg %rax, %rdi
-    0x31, 0xc0,  // xor %eax, %eax
-    0x0f, 0x05,  // syscall
+// It makes %ebx calls, or fewer if one fails. The first is in the registers, and the others are on
+// the stack. A last call returns to the tracer; a breakpoint would change the handling of SIGTRAP.
+constexpr std::array<std::uint8_t, 32> kGadget = {
+    0x0f, 0x05,                          // 0: syscall
+    0x48, 0x85, 0xc0, 0x78, 0x10,        // test %rax, %rax; js 1f
+    0xff, 0xcb, 0x74, 0x0c,              // dec %ebx; jz 1f
+    0x58, 0x5f, 0x5e, 0x5a,              // pop %rax, %rdi, %rsi and %rdx
+    0x41, 0x5a, 0x41, 0x58, 0x41, 0x59,  // pop %r10, %r8 and %r9
+    0xeb, 0xe9,                          // jmp 0b
+    0x48, 0x97,                          // 1: xchg %rax, %rdi
+    0xb8, 0,    0,    0,    0,           // mov $SYS_read, %eax
+    0x0f, 0x05,                          // syscall
 };
+constexpr std::size_t kBatchCallsMax = 64;
 constexpr unsigned kCodeSegment64 = 0x33;
 constexpr const char* kKilledFromOutside =
     "the real process was killed from outside the simulator; check this machine's free memory";
@@ -86,14 +93,19 @@ void Tracee::edit_auxiliary_vector(RandomStream& random) const {
 void Tracee::map_fixed_pages() {
   std::memcpy(fixed_.data(), kGadget.data(), kGadget.size());
   gadget_ = static_cast<Word>(first_.registers.rip);
-  const Word original = get<Word>(gadget_);
-  trace(PTRACE_POKETEXT, first_.id, gadget_, std::bit_cast<Word>(kGadget));
-  must_inject(
-      first_, SYS_mmap,
-      {kGadgetPage, kFixedBytes, PROT_READ | PROT_EXEC, MAP_SHARED | MAP_FIXED, kSharedDescriptor});
-  trace(PTRACE_POKETEXT, first_.id, std::exchange(gadget_, kGadgetPage), original);
-  must_inject(first_, SYS_mprotect,
-              {kClockPage, kGadgetPage + kFixedBytes - kClockPage, PROT_READ | PROT_WRITE});
+  using Code = std::array<Word, kGadget.size() / sizeof(Word)>;
+  const auto place = [this](const Code& code) {
+    for (std::size_t i = 0; i < code.size(); ++i)
+      trace(PTRACE_POKETEXT, first_.id, gadget_ + i * sizeof(Word), code[i]);
+  };
+  const Code original = get<Code>(gadget_);
+  place(std::bit_cast<Code>(kGadget));
+  defer(SYS_mmap, {kGadgetPage, kFixedBytes, PROT_READ | PROT_EXEC, MAP_SHARED | MAP_FIXED,
+                   kSharedDescriptor});
+  defer(SYS_mprotect, {kClockPage, kBatchPage - kClockPage, PROT_READ | PROT_WRITE});
+  inject_deferred(first_);
+  place(original);
+  gadget_ = kGadgetPage;
 }
 
 ClockPage& Tracee::clock_page() const {
@@ -158,49 +170,68 @@ user_fpregs_struct Tracee::vector_registers(const RealThread& thread) const {
   return registers;
 }
 
-Word Tracee::inject(RealThread& thread, Word number, const Arguments& arguments) {
+Word Tracee::run_batch(RealThread& thread, std::span<const InjectedCall> calls) {
+  const auto& [number, arguments, may_fail] = calls.front();
+  Word* list = reinterpret_cast<Word*>(fixed_.data() + (kBatchPage - kGadgetPage));
+  for (const InjectedCall& call : calls.subspan(1)) {
+    *list = call.number;
+    list = std::ranges::copy(call.arguments, list + 1).out;
+  }
   thread.edit();
   RealThread borrowed = thread;
   user_regs_struct& registers = borrowed.registers;
   registers.rip = gadget_;
+  registers.rsp = kBatchPage;
+  registers.rbx = calls.size();
   registers.rax = number;
   std::tie(registers.rdi, registers.rsi, registers.rdx, registers.r10, registers.r8, registers.r9) =
       std::tuple_cat(arguments);
-  std::vector<siginfo_t> deferred;  // No handler may run on top of the gadget.
+  std::vector<siginfo_t> held;  // No handler may run on top of the gadget.
   for (;;) {
     const Stop stop = resume(borrowed);
     if (stop == Stop::call && registers.rip == gadget_ + kGadget.size()) break;
     if (stop != Stop::signal) continue;
     if (!was_queued(signal_))
       throw GiveUp{"the program has removed the tracer's pages from its memory"};
-    deferred.push_back(signal_);
+    held.push_back(signal_);
   }
-  for (const siginfo_t& signal : deferred) queue_signal(&thread, signal);
-  return static_cast<Word>(registers.rdi);
-}
-
-Word Tracee::must_inject(RealThread& thread, Word number, const Arguments& arguments) {
-  const Word result = inject(thread, number, arguments);
-  if (result >= 0) return result;
-  const std::string name = call_name(number);
-  errno = static_cast<int>(-result);
-  check_real(false, name.c_str());
+  for (const siginfo_t& signal : held) queue_signal(&thread, signal);
+  const auto result = static_cast<Word>(registers.rdi);
+  if (result < 0) {
+    const InjectedCall& failed = calls[calls.size() - registers.rbx];
+    const std::string name = call_name(failed.number);
+    errno = static_cast<int>(-result);
+    check_real(failed.may_fail, name.c_str());
+  }
   return result;
 }
 
-Word Tracee::lend_file(RealThread& thread, const std::string& path) {
-  if (path == lent_path_) return lent_descriptor_;
-  if (lent_descriptor_ >= 0) must_inject(thread, SYS_close, {lent_descriptor_});
+Word Tracee::inject_deferred(RealThread& thread) {
+  const std::vector<InjectedCall> calls = std::exchange(deferred_, {});
+  Word result = 0;
+  for (std::size_t first = 0; first < calls.size(); first += kBatchCallsMax)
+    result = run_batch(
+        thread, std::span(calls).subspan(first, std::min(kBatchCallsMax, calls.size() - first)));
+  return result;
+}
+
+Word Tracee::inject(RealThread& thread, Word number, const Arguments& arguments) {
+  deferred_.push_back({number, arguments, true});
+  return inject_deferred(thread);
+}
+
+void Tracee::lend_file(const std::string& path) {
+  if (std::exchange(lent_path_, path) == path) return;
   write(kScratchPage, std::as_bytes(std::span(path.c_str(), path.size() + 1)));
-  lent_descriptor_ = must_inject(thread, SYS_open, {kScratchPage, O_RDONLY});
-  lent_path_ = path;
-  return lent_descriptor_;
+  defer(SYS_close, {kLentDescriptor});
+  defer(SYS_open, {kScratchPage, O_RDONLY});
 }
 
 RealThread Tracee::clone(RealThread& thread) {
   constexpr Word kFlags =
       CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_PTRACE;
-  const auto id = static_cast<pid_t>(must_inject(thread, SYS_clone, {kFlags}));
+  defer(SYS_clone, {kFlags});
+  const auto id = static_cast<pid_t>(inject_deferred(thread));
   if (std::exchange(stopped_early_, 0) != id) wait_for(id);
   return {.id = id, .registers = thread.registers, .edited = true};
 }

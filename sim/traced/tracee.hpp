@@ -59,12 +59,17 @@ class Tracee {
   Stop step(RealThread& thread);
   user_fpregs_struct vector_registers(const RealThread& thread) const;
 
-  // Makes a real system call in the thread, and returns its result. The call must not block.
+  // Queues a real system call, which must not block. The tracer gives up if it fails.
+  void defer(Word number, const Arguments& arguments) {
+    deferred_.push_back({number, arguments, false});
+  }
+  bool has_deferred() const { return !deferred_.empty(); }
+  // Makes the queued calls in the thread, with one stop for many. Returns the last one's result.
+  Word inject_deferred(RealThread& thread);
+  // Makes the queued calls and one more, which may fail.
   Word inject(RealThread& thread, Word number, const Arguments& arguments);
-  // Like `inject`, but gives up if the call fails.
-  Word must_inject(RealThread& thread, Word number, const Arguments& arguments);
-  // Returns a descriptor of the real process for reading the file. It lasts until the next call.
-  Word lend_file(RealThread& thread, const std::string& path);
+  // From the next injection on, kLentDescriptor reads this real file.
+  void lend_file(const std::string& path);
   // Returns a new stopped thread with the same registers.
   RealThread clone(RealThread& thread);
   void exit(RealThread& thread);
@@ -105,6 +110,13 @@ class Tracee {
   std::size_t peek(Word address, std::span<std::byte> into) const;
 
  private:
+  struct InjectedCall {
+    Word number;
+    Arguments arguments;
+    bool may_fail;
+  };
+
+  Word run_batch(RealThread& thread, std::span<const InjectedCall> calls);
   void edit_auxiliary_vector(RandomStream& random) const;
   void map_fixed_pages();
   int wait_for(pid_t thread);
@@ -119,7 +131,7 @@ class Tracee {
   siginfo_t signal_{};
   pid_t stopped_early_ = 0;  // A new thread whose first stop has already been reported.
   std::string lent_path_;
-  Word lent_descriptor_ = -1;
+  std::vector<InjectedCall> deferred_;
 };
 
 // Returns the next bytes of the stream.

@@ -89,7 +89,7 @@ CallFamily descriptor_calls() {
   return {
       {SYS_close, sys_close}, {SYS_dup, sys_dup},     {SYS_dup2, sys_dup2},
       {SYS_dup3, sys_dup3},   {SYS_pipe, sys_pipe},   {SYS_pipe2, sys_pipe2},
-      {SYS_fcntl, sys_fcntl}, {SYS_ioctl, sys_ioctl}, {SYS_close_range, Refused{ENOSYS}},
+      {SYS_fcntl, sys_fcntl}, {SYS_ioctl, sys_ioctl}, {SYS_close_range, &refused<ENOSYS>},
   };
 }
 

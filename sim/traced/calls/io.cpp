@@ -139,11 +139,11 @@ CallFamily io_calls() {
       {SYS_pwritev, &sys_transfer<gather, Buffers::several, Offset::given>},
       {SYS_lseek, sys_lseek},
       {SYS_poll, sys_poll},
-      {SYS_preadv2, Refused{ENOSYS}},
-      {SYS_pwritev2, Refused{ENOSYS}},
-      {SYS_copy_file_range, Refused{ENOSYS}},
-      {SYS_io_uring_setup, Refused{ENOSYS}},
-      {SYS_sendfile, Refused{EINVAL}},
+      {SYS_preadv2, &refused<ENOSYS>},
+      {SYS_pwritev2, &refused<ENOSYS>},
+      {SYS_copy_file_range, &refused<ENOSYS>},
+      {SYS_io_uring_setup, &refused<ENOSYS>},
+      {SYS_sendfile, &refused<EINVAL>},
   };
 }
 

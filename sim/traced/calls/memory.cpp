@@ -32,7 +32,7 @@ Task<Word> map_copy(Call& call, OpenFile& file) {
     call.tracee.write(address + done, bytes.span());
   }
   if (call[2] != (PROT_READ | PROT_WRITE))
-    call.tracee.must_inject(real, SYS_mprotect, {address, length, call[2]});
+    call.tracee.defer(SYS_mprotect, {address, length, call[2]});
   co_return address;
 }
 
@@ -44,8 +44,7 @@ Word map_shared(Call& call, std::shared_ptr<SimulatedFile> file) {
   const Word length = whole_pages(call[1]);
   const Word address = (call[3] & MAP_FIXED) != 0 ? call[0] : mappings.free_address(length);
   fail_if(address % kPageBytes != 0, EINVAL);
-  mappings.map(call.thread.real,
-               {address, address + length, call[5], call.integer(2), std::move(file)});
+  mappings.map({address, address + length, call[5], call.integer(2), std::move(file)});
   return address;
 }
 
@@ -63,25 +62,26 @@ Task<Word> sys_mmap(Call& call) {
     call.arguments[0] = 0;
   }
   if (const auto* const real = dynamic_cast<RealFile*>(file.get())) {
-    call.arguments[4] = call.tracee.lend_file(call.thread.real, real->real_path());
+    call.tracee.lend_file(real->real_path());
+    call.arguments[4] = kLentDescriptor;
   } else if (file != nullptr) {
     fail_if(!file->seekable() || S_ISDIR(file->status().st_mode), ENODEV);
     co_return co_await map_copy(call, *file);
   }
-  if (call.arguments == given && !call.thread.real.edited) co_return kPassToKernel;
+  if (call.arguments == given && !call.tracee.has_deferred()) co_return kPassToKernel;
   co_return call.tracee.inject(call.thread.real, SYS_mmap, call.arguments);
 }
 
 Word sys_munmap(Call& call) {
   fail_if(call[0] % kPageBytes != 0 || call[1] == 0, EINVAL);
-  call.process.mappings.unmap(call.thread.real, call[0], call[0] + whole_pages(call[1]));
+  call.process.mappings.unmap(call[0], call[0] + whole_pages(call[1]));
   return 0;
 }
 
 Word sys_mprotect(Call& call) {
   for (Region& region : regions_of(call)) {
     region.protection = call.integer(2);
-    call.process.mappings.map(call.thread.real, region);
+    call.process.mappings.map(region);
   }
   return 0;
 }
@@ -99,8 +99,8 @@ Word sys_mremap(Call& call) {
     region.begin = mappings.free_address(length);
   }
   region.end = region.begin + length;
-  mappings.unmap(call.thread.real, old.front().begin, old.front().end);
-  mappings.map(call.thread.real, region);
+  mappings.unmap(old.front().begin, old.front().end);
+  mappings.map(region);
   return region.begin;
 }
 

@@ -158,7 +158,7 @@ CallFamily name_calls() {
       {SYS_fchdir, sys_fchdir},
       {SYS_getcwd, sys_getcwd},
       {SYS_umask, sys_umask},
-      {SYS_openat2, Refused{ENOSYS}},
+      {SYS_openat2, &refused<ENOSYS>},
   };
 }
 

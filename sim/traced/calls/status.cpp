@@ -129,11 +129,11 @@ CallFamily status_calls() {
       {SYS_fchown, sys_fchown},
       {SYS_statfs, sys_statfs},
       {SYS_fstatfs, sys_fstatfs},
-      {SYS_statx, Refused{ENOSYS}},
+      {SYS_statx, &refused<ENOSYS>},
   };
   // There are no extended attributes.
   for (int number = SYS_setxattr; number <= SYS_fremovexattr; ++number)
-    calls.push_back({number, Refused{EOPNOTSUPP}});
+    calls.push_back({number, &refused<EOPNOTSUPP>});
   return calls;
 }
 

@@ -13,16 +13,12 @@ namespace drydock::sim::traced {
 
 // The real kernel executes the call, without a stop.
 struct Native {};
-// The call fails as on a kernel without that feature. Programs have a fallback for these.
-struct Refused {
-  int error;
-};
 // A handler returns the result, a negated errno, or one of the two constants below. It can also
 // throw the types of errors.hpp.
 using Immediate = Word (*)(Call&);
 using Waiting = Task<Word> (*)(Call&);
 
-// The real kernel executes the call. The handler must not have waited, or injected a call.
+// The real kernel executes the call. The handler must not have waited, injected or deferred.
 inline constexpr Word kPassToKernel = INT64_MIN;
 // The thread makes the same call again.
 inline constexpr Word kRepeatCall = INT64_MIN + 1;
@@ -32,7 +28,7 @@ enum class Stops : std::uint8_t { always, in_window, in_window_or_for_file };
 
 struct CallEntry {
   int number;
-  std::variant<Native, Refused, Immediate, Waiting> action;
+  std::variant<Native, Immediate, Waiting> action;
   Stops stops = Stops::always;
 };
 using CallFamily = std::vector<CallEntry>;
@@ -57,6 +53,12 @@ const std::map<Word, CallEntry>& call_table();
 template <Word result>
 Word constant(Call& /*call*/) {
   return result;
+}
+
+// The call fails as on a system without that feature. Programs have a fallback for these.
+template <int error>
+Word refused(Call& /*call*/) {
+  return -error;
 }
 
 // The older form of a call such as openat, which has no directory and `count` other arguments.

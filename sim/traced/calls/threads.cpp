@@ -124,11 +124,11 @@ CallFamily thread_calls() {
       {SYS_set_robust_list, Native()},
       {SYS_sched_get_priority_min, Native()},
       {SYS_sched_get_priority_max, Native()},
-      {SYS_clone3, Refused{ENOSYS}},
-      {SYS_rseq, Refused{ENOSYS}},
-      {SYS_membarrier, Refused{ENOSYS}},
-      {SYS_setpriority, Refused{EPERM}},
-      {SYS_sched_setscheduler, Refused{EPERM}},
+      {SYS_clone3, &refused<ENOSYS>},
+      {SYS_rseq, &refused<ENOSYS>},
+      {SYS_membarrier, &refused<ENOSYS>},
+      {SYS_setpriority, &refused<EPERM>},
+      {SYS_sched_setscheduler, &refused<EPERM>},
   };
 }
 
