@@ -232,7 +232,7 @@ std::optional<FaultPlan> PlanGenerator::crash_at_file_call(const RunRecord& run)
   RandomStream random(run.plan.seed, "own-code/crash-at-file-call");
   const std::size_t index = random.below(run.file_calls.size());
   const RunRecord::FileCall& call = run.file_calls[index];
-  const std::string host = host_named(topology(), call.program);
+  const std::string host = host_named(topology(), call.program());
   if (std::ranges::count(targets_of(kind), host) == 0) return std::nullopt;
   faults::Fault crash{.kind = kind,
                       .on = {.value = host},
@@ -240,9 +240,10 @@ std::optional<FaultPlan> PlanGenerator::crash_at_file_call(const RunRecord& run)
   // Unlike a time, a crash point stays at its call when shrinking removes earlier faults.
   if (index + 1 < run.file_calls.size()) {
     const RunRecord::FileCall& next = run.file_calls[index + 1];
-    if (next.program == call.program && next.time_ns - call.time_ns < kAtOnce.count_ns()) {
-      crash.on.value = call.program;
-      crash.when = next.before;
+    if (next.program() == call.program() && next.time_ns - call.time_ns < kAtOnce.count_ns()) {
+      crash.on.value = call.program();
+      crash.when = faults::AtCrashPoint{.occurrence = next.occurrence,
+                                        .own_name = faults::PointName(next.point->second)};
     }
   }
   draw_members(random, crash);

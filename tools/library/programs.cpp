@@ -87,12 +87,12 @@ bool Programs::awaited(const Slot& slot, const std::string& point) {
 
 Task<void> Programs::reach(Slot& slot, std::string point) {
   if (healed) co_return;
-  const std::uint64_t count = ++record_.crash_points[{slot.program.name, point}];
+  const auto counted = record_.crash_points.try_emplace({slot.program.name, point}).first;
+  const std::uint64_t count = ++counted->second;
   const bool is_call =
       point.starts_with("file.") && point != "file.open" && point != "file.torn-write";
   if (is_call && record_.file_calls.size() < kFileCallsMax) {
-    const faults::AtCrashPoint before{.occurrence = count, .own_name = faults::PointName(point)};
-    record_.file_calls.push_back({world.kernel().now(), slot.program.name, before});
+    record_.file_calls.push_back({world.kernel().now(), &counted->first, count});
   }
   bool fires = false;
   for (const Slot::ArmedPoint& armed : slot.armed) {

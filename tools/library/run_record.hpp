@@ -52,8 +52,10 @@ struct RunRecord {
   // When a program has changed or synced a file under faults. A long run keeps the first ones.
   struct FileCall {
     std::int64_t time_ns = 0;
-    std::string program;
-    faults::AtCrashPoint before;
+    const std::pair<std::string, std::string>* point = nullptr;  // A key of `crash_points`.
+    std::uint64_t occurrence = 0;
+
+    const std::string& program() const { return point->first; }
   };
   std::vector<FileCall> file_calls;
   std::vector<reports::FaultFact> fault_facts;
