@@ -1,6 +1,6 @@
 """Prints the C++ source that defines the functions of embedded.hpp.
 
-    python3 embed.py SHIM COMPILER...
+python3 embed.py SHIM COMPILER...
 """
 
 import re
@@ -21,10 +21,13 @@ std::string drydock::sim::traced::call_name(std::int64_t number) {{
 
 
 def source_of(shim: bytes, compiler: list[str]) -> str:
-    macros = subprocess.check_output([*compiler, "-E", "-dM", "-x", "c++", "-"], text=True,
-                                     input="#include <sys/syscall.h>\n")
-    cases = (f'case {number}: name = "{name}"; break;\n'
-             for name, number in sorted(re.findall(r"#define __NR_(\w+) (\d+)", macros)))
+    macros = subprocess.check_output(
+        [*compiler, "-E", "-dM", "-x", "c++", "-"], text=True, input="#include <sys/syscall.h>\n"
+    )
+    cases = (
+        f'case {number}: name = "{name}"; break;\n'
+        for name, number in sorted(re.findall(r"#define __NR_(\w+) (\d+)", macros))
+    )
     return SOURCE.format(shim="".join(f"\\{byte:o}" for byte in shim), size=len(shim), cases="".join(cases))
 
 

@@ -53,6 +53,7 @@ std::vector<std::string> environment_of(const Options& options) {
   entry("TZ=", "UTC0");
   entry("HOME=", "/");
   entry("PATH=", "/usr/bin:/bin");
+  entry("PYTHONUNBUFFERED=", "1");  // A kill must not hide lines that it has printed.
   entry("LD_PRELOAD=", "").append(" ").append(kShimPath);
   return entries;
 }

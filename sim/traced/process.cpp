@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "sim/host/host.hpp"
+#include "sim/traced/embedded.hpp"
 #include "sim/traced/streams.hpp"
 #include "sim/traced/thread_loop.hpp"
 
@@ -17,20 +18,14 @@ constexpr Duration kYieldMax = Duration::us(20);
 // At the end of a run, a shorter spin counts as an ordinary wait for a lock.
 constexpr Duration kFinalSpinMax = Duration::ms(10);
 
-// Programs that run at the same time need different ids, because lock files contain them. Every
-// thread has a worker, so this also holds for several programs of one simulated process.
-int next_process_id(const SimProcess& owner) {
-  return static_cast<int>(1000 * (1 + owner.id().value() % 4000) + owner.workers().all().size());
-}
-
 }  // namespace
 
 Process::Process(SimProcess& its_owner, Options its_options, Supervisor& its_supervisor)
     : owner(its_owner),
       options(std::move(its_options)),
       supervisor(its_supervisor),
-      id(next_process_id(owner)),
-      random(owner.context().random.stream(fmt::format("traced/{}", owner.workers().all().size()))),
+      id(owner.host().task_ids().add_process()),
+      random(owner.context().random.stream(fmt::format("traced/{}", id))),
       tracee(options, random),
       clock(owner.host().clock(), tracee.clock_page()),
       signals(*this, owner.context().scope),
@@ -47,6 +42,8 @@ Process::Process(SimProcess& its_owner, Options its_options, Supervisor& its_sup
   descriptors.add(open_output(STDOUT_FILENO), 0);
   descriptors.add(open_output(STDERR_FILENO), 0);
 }
+
+Process::~Process() { owner.host().task_ids().remove_process(id); }
 
 Task<Ending> Process::run() {
   add_thread(tracee.first_thread(), std::filesystem::path(options.executable).filename());
@@ -65,14 +62,26 @@ Task<void> Process::forward_sigterm() {
 
 void Process::check_progress() {
   flush_records();
+  if (ended() || threads.empty()) return;
+  std::string waits;
+  bool deadlocked = ns_of(signals.alarm().it_value) == 0;
   for (const Thread& thread : threads) {
-    if (thread.spun > kFinalSpinMax && !ended())
-      supervisor.give_up(spin_message(thread, "at the end of the run"));
+    if (thread.spun > kFinalSpinMax)
+      return supervisor.give_up(spin_message(thread, "at the end of the run"));
+    deadlocked = deadlocked && thread.futex != 0 && !thread.futex_times_out;
+    waits += fmt::format("\n  {} is in {}", description_of(thread), call_name(thread.latest_call));
+  }
+  if (deadlocked) {
+    supervisor.give_up(
+        "every thread waits for another one without a time-out; look for a deadlock" + waits);
+  } else if (owner.context().terminate.is_set()) {
+    supervisor.give_up("it has not exited after SIGTERM; look for a hang, or lengthen the run" +
+                       waits);
   }
 }
 
 Thread& Process::add_thread(const RealThread& real, std::string name) {
-  const int thread_id = next_thread_id_++;
+  const int thread_id = threads.empty() ? id : owner.host().task_ids().add_thread();
   Worker& worker = owner.context().workers.add(fmt::format("thread {}", thread_id));
   Thread& thread = threads.emplace_back(thread_id, std::move(name), real, worker);
   tasks_.spawn(run_thread(thread));

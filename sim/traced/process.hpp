@@ -13,6 +13,7 @@ namespace drydock::sim::traced {
 
 struct Process final : Program {
   Process(SimProcess& its_owner, Options its_options, Supervisor& its_supervisor);
+  ~Process() override;
 
   Task<Ending> run() override;
   void check_progress() override;
@@ -58,7 +59,6 @@ struct Process final : Program {
   Task<void> forward_sigterm();
   void flush_records();
 
-  int next_thread_id_ = id;
   std::optional<Ending> ending_;
   std::vector<Word> records_;
   TaskScope tasks_;

@@ -41,7 +41,7 @@ struct Options {
 class Supervisor {
  public:
   // The program has written to its standard output (1) or error (2).
-  virtual void printed(int stream, std::string_view text) = 0;
+  virtual Task<void> printed(int stream, std::string_view text) = 0;
   // These bytes must be equal in every run of the seed.
   virtual void record(std::span<const std::byte> bytes) = 0;
   // Precedes each operation on a simulated file. `point` names a crash point, or is null.
@@ -67,7 +67,8 @@ class Program {
   virtual ~Program() = default;
   // Returns when the program has ended. SIGTERM for the simulated process reaches the program.
   virtual Task<Ending> run() = 0;
-  // Gives up if a thread is still spinning. Call it at the end of a run.
+  // Gives up if the program spins, is deadlocked, or has not obeyed SIGTERM. Call it at the end of
+  // a run.
   virtual void check_progress() = 0;
   // Kills the real process, for an owner that cannot run destructors.
   virtual void discard() = 0;

@@ -46,7 +46,7 @@ class OutputStream final : public OpenFile {
   }
   bool seekable() const override { return false; }
   Task<Word> write(Call& call, Word& /*offset*/, SharedBytes bytes) override {
-    call.process.supervisor.printed(stream_, as_text(bytes));
+    co_await call.process.supervisor.printed(stream_, as_text(bytes));
     co_return std::ssize(bytes);
   }
 

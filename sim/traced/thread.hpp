@@ -13,13 +13,15 @@ struct Thread {
   RealThread real;
   Worker& worker;
 
+  Word latest_call = SYS_clone;
   bool exited = false;
   Word clear_at_exit = 0;  // See set_tid_address(2).
 
   Event wake;  // Ends Process::wait.
-  // The futex that it waits for, or 0 once it has been woken.
+  // The futex that it waits for, or 0.
   Word futex = 0;
   std::uint32_t futex_bits = 0;
+  bool futex_times_out = false;
 
   // A signal whose handler runs as soon as the thread continues, or 0.
   int interrupted_by = 0;
@@ -28,5 +30,9 @@ struct Thread {
   Duration busy;        // The time that it has used since it last waited or did I/O.
   Duration spun;        // The time that it has been spinning.
 };
+
+inline std::string description_of(const Thread& thread) {
+  return "thread " + std::to_string(thread.id) + " (" + thread.name + ")";
+}
 
 }  // namespace drydock::sim::traced

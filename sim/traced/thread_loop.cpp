@@ -16,12 +16,11 @@ constexpr Duration kBusyMin = Duration::ms(1);
 constexpr Duration kBusyPauseMax = Duration::ms(10);
 constexpr Duration kSpinPauseMax = Duration::ms(100);
 constexpr Duration kSpinMax = Duration::s(10);
+constexpr std::uint64_t kPreemptions = 8;
+constexpr std::uint64_t kPreemptionOctaves = 12;
+constexpr Duration kPreemptionMax = Duration::ms(8);
 constexpr int kPassesInRowMax = 200'000;
 constexpr Word kCyclesPerNs = 2;
-
-std::string description_of(const Thread& thread) {
-  return fmt::format("thread {} ({})", thread.id, thread.name);
-}
 
 class ThreadLoop {
  public:
@@ -32,6 +31,8 @@ class ThreadLoop {
         runner_(tracee_, thread.real) {}
 
   Task<void> run() {
+    maybe_preempt();
+    co_await yield();
     while (!process_.ended() && !thread_.exited) {
       const Stop stop = run_to_stop();
       if (stop == Stop::call) {
@@ -44,6 +45,7 @@ class ThreadLoop {
       if (passes_ || thread_.exited) continue;
       process_.clock.advance(kStopTime);
       account(kStopTime);
+      maybe_preempt();
       if (thread_.yields_for > Duration() || process_.clock.slice_is_over()) co_await yield();
     }
   }
@@ -52,6 +54,16 @@ class ThreadLoop {
   void account(Duration used) {
     thread_.busy += used;
     process_.cpu_time += used;
+  }
+
+  // Linux can take the processor from a thread at any time. The odds start at one half, and fall
+  // with the number of stops, so that a long run gets only a few more of these delays.
+  void maybe_preempt() {
+    RandomStream& random = process_.random;
+    if (process_.threads.size() == 1 || !random.chance(kPreemptions, 2 * kPreemptions + turns_++))
+      return;
+    const Word longest_ns = kPreemptionMax.count_ns() >> random.below(kPreemptionOctaves);
+    thread_.yields_for += Duration::ns(random.between(1, longest_ns));
   }
 
   Stop run_to_stop() {
@@ -93,6 +105,7 @@ class ThreadLoop {
     Call call{process_, thread_, tracee_, static_cast<Word>(given.orig_rax),
               std::bit_cast<Arguments>(
                   std::array{given.rdi, given.rsi, given.rdx, given.r10, given.r8, given.r9})};
+    thread_.latest_call = call.number;
     try {
       const auto entry = call_table().find(call.number);
       unsupported_if(entry == call_table().end(), "");
@@ -183,7 +196,8 @@ class ThreadLoop {
   // thread then continues at once.
   bool passes_ = false;
   int passes_in_row_ = 0;
-  int signal_ = 0;  // The signal that it continues with.
+  std::uint64_t turns_ = 0;  // The stops at which it could have been preempted.
+  int signal_ = 0;           // The signal that it continues with.
 };
 
 }  // namespace

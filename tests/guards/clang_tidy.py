@@ -94,7 +94,8 @@ def _translation_unit(path):
 
 def lint(root, paths):
     """Returns the findings in those of `paths` that are C or C++ and not released."""
-    sources = set(guard.cpp_sources(root, guard.WITH_EXAMPLES)) | {path for path in paths if path.endswith(".c")}
+    sources = set(guard.cpp_sources(root, guard.WITH_EXAMPLES))
+    sources |= {path for path in paths if path.endswith(".c")}
     new = sorted(set(paths) & sources - set(released_files.read(root)))
     units = sorted(linters.grouped(new, _translation_unit), key=len, reverse=True)
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count() or 1) as pool:

@@ -57,10 +57,10 @@ TEST(Commands, AreKilledPausedAndTerminated) {
 }
 
 TEST(Commands, SigtermInterruptsAFutexWait) {
-  const std::string steps = "catch=15 say=a wait sleep=1500 say=b";
+  const std::string steps = "catch=15 say=a thread idle end wait sleep=1500 say=b";
   EXPECT_EQ(said_in(run_subjects({steps}, one_fault("operator.restart"))),
             "0!a 10!signal 15 25!b 25!a ");
-  EXPECT_TRUE(explore(alone(command(subject(steps))), {.runs = 10, .faults = {"operator.restart"}})
+  EXPECT_TRUE(explore(alone(command(subject("idle"))), {.runs = 10, .faults = {"operator.restart"}})
                   .passed());
 }
 
@@ -79,15 +79,40 @@ TEST(Commands, TheSeedDecidesRandomnessAndTheOrderOfThreads) {
   std::set<std::string> orders;
   for (std::uint64_t seed = 0; seed < 12; ++seed) {
     numbers.insert(marks_of(run_subjects({"random"}, {seed})));
-    orders.insert(said_in(run_subjects({"thread say=a end say=b sleep=1"}, {seed})));
+    orders.insert(said_in(run_subjects({"thread say=a end say=b sleep=90"}, {seed})));
   }
   EXPECT_EQ(numbers.size(), 12U);
   EXPECT_EQ(orders, (std::set<std::string>{"0!a 0!b ", "0!b 0!a "}));
 }
 
+TEST(Commands, ANewThreadCanStartLate) {
+  const Command racy = subject("thread release end sleep=1 need-release");
+  EXPECT_EQ(explore(alone(command(racy)), {.faults = {"clock.step"}, .shrink_runs = 0}).verdict,
+            SimVerdict::fail);
+}
+
+TEST(Commands, ACrashCanFollowEachLine) {
+  const FaultPlan plan =
+      one_fault("process.kill", "p", R"({"crash_point": "command.line", "occurrence": 2})");
+  EXPECT_EQ(said_in(run_subjects({"map=1 load store=1 say=ack store=2"}, plan)),
+            "0!0 0!ack 10!1 10!ack ");
+}
+
+TEST(Commands, AcknowledgementsWithoutALineFeedProveNothing) {
+  const Command writer{.arguments = {"printf", "ready\nack"}, .on_line = [](const std::string&) {}};
+  EXPECT_TRUE(prints(explore(alone(command(writer)), {.runs = 10}),
+                     "never held: p ends its output with a line feed"));
+}
+
+// The first incarnation has the id 100. A JVM makes such a check on the files of earlier ones.
+TEST(Commands, SeeThatAnEarlierIncarnationIsGone) {
+  EXPECT_EQ(said_in(run_subjects({"probe=100 idle"}, one_fault("process.kill"))), "0!0 20!-1 ");
+  EXPECT_EQ(said_in(run_subjects({"idle", "sleep=1 probe=100 probe=101"})), "0!0 0!0 ");
+}
+
 TEST(Commands, ASpinningThreadYieldsButACountingOneDoesNot) {
   EXPECT_EQ(said_in(run_subjects({"thread sleep=200 release end spin say=a"})), "2!a ");
-  EXPECT_EQ(said_in(run_subjects({"thread sleep=1 say=b end count=100000000 say=a sleep=5"})),
+  EXPECT_EQ(said_in(run_subjects({"thread sleep=50 say=b end count=100000000 say=a sleep=200"})),
             "0!a 0!b ");
 }
 

@@ -39,12 +39,12 @@ traced_checks = {
   'lifetime': ['unit', ['lifetime', traced_driver, traced_subject]],
   'example': ['property', ['example', rocksdb_example]],
   'java': ['property', ['java', traced_driver]],
-  'java-in-full': [['property', 'full'], ['java-in-full', traced_driver]],
+  'java-in-full': [['interop', 'full'], ['java-in-full', traced_driver]],
 }
 foreach name, program : stores
   traced_checks += {
     name: ['property', ['store', traced_driver, program]],
-    name + '-in-full': [['property', 'full'], ['store-in-full', traced_driver, program]],
+    name + '-in-full': [['interop', 'full'], ['store-in-full', traced_driver, program]],
   }
 endforeach
 foreach name, check : traced_checks

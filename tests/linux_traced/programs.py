@@ -1,6 +1,6 @@
 """Runs real programs through traced-driver. Prints TAP.
 
-    python3 tests/linux_traced/programs.py CHECK DRIVER [PROGRAM]
+python3 tests/linux_traced/programs.py CHECK DRIVER [PROGRAM]
 """
 
 import json
@@ -23,15 +23,26 @@ NOBODY = 65534
 SEARCHES = {
     "store-leveldb": {"synced": None, "unsafe": "loss:", "hybrid": "hole:"},
     "store-rocksdb": {"synced": None, "unsafe": "loss:"},
-    "store-lmdb": {"synced+renew": None, "synced+renew+writemap": None, "unsafe+renew": "loss:",
-                   "synced": "MDB_INVALID"},
-    "store-sqlite3": {"synced": None, "synced+rollback+extra": None, "unsafe": "loss:", "synced+rollback": "loss:"},
+    "store-lmdb": {
+        "synced+renew": None,
+        "synced+renew+writemap": None,
+        "unsafe+renew": "loss:",
+        "synced": "MDB_INVALID",
+    },
+    "store-sqlite3": {
+        "synced": None,
+        "synced+rollback+extra": None,
+        "unsafe": "loss:",
+        "synced+rollback": "loss:",
+    },
 }
 
 
 def drive(*command, **options):
     """Returns the driver's result, and the lines before it."""
-    output = subprocess.run(list(map(str, command)), stdout=subprocess.PIPE, text=True, check=False, **options).stdout
+    output = subprocess.run(
+        list(map(str, command)), stdout=subprocess.PIPE, text=True, check=False, **options
+    ).stdout
     *lines, last = output.splitlines()
     return json.loads(last), lines
 
@@ -40,17 +51,24 @@ def check_contract(report, driver, program):
     real = subprocess.check_output([program], text=True).splitlines()
     report.check("the program runs to its end on Linux", real[-1] == "end of the contracts")
     runs = [drive(driver, "run", seed, program) for seed in range(sizes.size(4, 40))]
-    report.check("every seed passes and repeats", all(result["verdict"] == "PASS" for result, _ in runs),
-                 str([result for result, _ in runs]))
+    report.check(
+        "every seed passes and repeats",
+        all(result["verdict"] == "PASS" for result, _ in runs),
+        str([result for result, _ in runs]),
+    )
     for index, line in enumerate(real):
-        simulated = {"".join(lines[index:index + 1]) for _, lines in runs}
+        simulated = {"".join(lines[index : index + 1]) for _, lines in runs}
         report.check(line, simulated == {line}, f"in the simulator: {simulated}")
 
 
 def check_store(report, driver, program, runs=15):
     for options, finding in SEARCHES[program.name].items():
         result, lines = drive(driver, "store", 1000 if finding else runs, program, options)
-        holds = result["verdict"] == "FAIL" and finding in result["message"] if finding else result["verdict"] == "PASS"
+        holds = (
+            result["verdict"] == "FAIL" and finding in result["message"]
+            if finding
+            else result["verdict"] == "PASS"
+        )
         report.check(f"{options}: {finding or 'no loss'} in {result['runs']} runs", holds, "\n".join(lines))
 
 
@@ -66,11 +84,21 @@ def check_java(report, driver, collectors=("Serial",), replays=4):
     cores = sorted(os.sched_getaffinity(0))
     unprivileged = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if os.getuid() == 0 else {}
     for collector in collectors:
-        java = ["/usr/bin/java", "-Xbatch", "-Xmx64m", f"-XX:+Use{collector}GC", "-XX:ActiveProcessorCount=2",
-                "-cp", Path.cwd(), "Threads"]
+        java = [
+            "/usr/bin/java",
+            "-Xbatch",
+            "-Xmx64m",
+            f"-XX:+Use{collector}GC",
+            "-XX:ActiveProcessorCount=2",
+            "-cp",
+            Path.cwd(),
+            "Threads",
+        ]
         first, lines = drive(driver, "run", 1, *java)
         report.check(f"{collector}: the program passes", first["verdict"] == "PASS", "\n".join(lines))
-        report.check(f"{collector}: another seed prints other values", drive(driver, "run", 2, *java)[1] != lines)
+        report.check(
+            f"{collector}: another seed prints other values", drive(driver, "run", 2, *java)[1] != lines
+        )
         for index in range(replays):
             pinned = ["taskset", "-c", str(cores[index % len(cores)])]
             loaded, user = index % 3 > 0, unprivileged if index % 4 >= 2 else {}
@@ -79,8 +107,12 @@ def check_java(report, driver, collectors=("Serial",), replays=4):
                     result, _ = drive(*pinned, driver, "run", 1, *java, **user)
                 finally:
                     load.kill()
-            report.check(f"{collector}: replay {index} is equal (core {pinned[2]}, load {loaded}, user "
-                         f"{user.get('user', os.getuid())})", result == first, f"{first}\n{result}")
+            report.check(
+                f"{collector}: replay {index} is equal (core {pinned[2]}, load {loaded}, user "
+                f"{user.get('user', os.getuid())})",
+                result == first,
+                f"{first}\n{result}",
+            )
 
 
 def check_java_in_full(report, driver):
@@ -89,9 +121,13 @@ def check_java_in_full(report, driver):
 
 def start_endless(driver, subject):
     """Returns a running driver, and a descriptor for the process that it traces."""
-    process = subprocess.Popen([driver, "run", "1", subject, "thread", "wait", "end", "say=ready", "count=-1"],
-                               stdout=subprocess.PIPE, text=True, start_new_session=True,
-                               preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+    process = subprocess.Popen(
+        [driver, "run", "1", subject, "thread", "wait", "end", "say=ready", "count=-1"],
+        stdout=subprocess.PIPE,
+        text=True,
+        start_new_session=True,
+        preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+    )
     assert process.stdout.readline() == "!ready\n"
     return process, os.pidfd_open(int(subprocess.check_output(["pgrep", "-P", str(process.pid)])))
 
@@ -105,21 +141,30 @@ def check_lifetime(report, driver, subject):
     process, traced = start_endless(driver, subject)
     signal.pidfd_send_signal(traced, signal.SIGKILL)
     result = json.loads(process.communicate()[0].splitlines()[-1])
-    report.check("a kill from outside is inconclusive",
-                 result["verdict"] == "INCONCLUSIVE" and "outside" in result["message"], str(result))
+    report.check(
+        "a kill from outside is inconclusive",
+        result["verdict"] == "INCONCLUSIVE" and "outside" in result["message"],
+        str(result),
+    )
 
 
 def check_other_processor(report, driver):
     result, _ = drive(driver, "run", 1, "true")
-    report.check("without the tracer, a command is inconclusive",
-                 result["verdict"] == "INCONCLUSIVE" and "x86-64" in result["message"], str(result))
+    report.check(
+        "without the tracer, a command is inconclusive",
+        result["verdict"] == "INCONCLUSIVE" and "x86-64" in result["message"],
+        str(result),
+    )
 
 
 def check_example(report, example):
     for variant, status, verdict in (("wal", 1, "is lost"), ("compact", 0, "PASS")):
         done = subprocess.run([example, variant, "5"], capture_output=True, text=True, check=False)
-        report.check(f"{variant}: {verdict}", done.returncode == status and verdict in done.stdout,
-                     done.stdout + done.stderr)
+        report.check(
+            f"{variant}: {verdict}",
+            done.returncode == status and verdict in done.stdout,
+            done.stdout + done.stderr,
+        )
 
 
 def main():

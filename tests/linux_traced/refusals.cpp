@@ -48,7 +48,7 @@ TEST(CommandRefusals, AnUnsupportedCallIsNamedWithItsThread) {
 
 TEST(CommandRefusals, ACallThatOnlyARecoveryMakesEndsEverySearch) {
   const SimTest test = alone_blocking(
-      [](Process& p) { block_on(run_command(p, subject(p.incarnation() > 1 ? "fork" : "wait"))); });
+      [](Process& p) { block_on(run_command(p, subject(p.incarnation() > 1 ? "fork" : "idle"))); });
   EXPECT_TRUE(replay(test, {}).passed());
   EXPECT_TRUE(gives_up(explore(test), "clone"));
   EXPECT_THROW(fault_plans(test), UsageError);
@@ -71,6 +71,13 @@ TEST(CommandRefusals, AThreadThatSpinsWithoutEndIsNamed) {
   counter.compute_limit = Duration::ms(100);
   EXPECT_TRUE(gives_up(explore(alone(command(counter))), "(counter) spins or computes"));
   EXPECT_FALSE(has_children());
+}
+
+TEST(CommandRefusals, AProgramThatHangsDoesNotPass) {
+  EXPECT_TRUE(gives_up(run_subjects({"thread name=second wait end wait"}), "(second) is in futex"));
+  EXPECT_TRUE(gives_up(run_subjects({"catch=15 idle idle"}, one_fault("operator.restart")),
+                       "has not exited after SIGTERM"));
+  EXPECT_TRUE(run_subjects({"thread wait end idle"}).passed());
 }
 
 TEST(CommandRefusals, AMachineThatRefusesTracingGetsTheRemedy) {

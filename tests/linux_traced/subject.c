@@ -113,6 +113,9 @@ static void run_step(const char* step) {
   else if (is(step, "sleep")) usleep(number * 1000);
   else if (is(step, "wall-sleep")) sleep_on_wall_clock(number);
   else if (is(step, "wait")) wait_for_semaphore(mapped ? (sem_t*)mapped : &semaphore);
+  else if (is(step, "idle")) pause();
+  else if (is(step, "probe")) printf("!%d\n", kill((pid_t)number, 0));
+  else if (is(step, "need-release")) exit(counter == 0);
   else if (is(step, "catch")) sysv_signal((int)number, say_signal);
   else if (is(step, "swallow")) signal((int)number, ignore_signal);
   else if (is(step, "random")) print_random();

@@ -16,7 +16,7 @@ namespace library {
 namespace {
 
 constexpr int kSignalStatus = 128;
-constexpr int kLoaderStatus = 127;
+constexpr Duration kOpenLineMax = Duration::ms(100);  // A line can take several writes.
 constexpr std::size_t kOutputBytesMax = 64 << 20;
 
 std::string absolute_path(const std::string& path) {
@@ -84,7 +84,11 @@ class CommandRun final : sim::traced::Supervisor {
         command_(command),
         slot_(slot_of(process)),
         record_(*thread_state().run) {}
-  ~CommandRun() { std::erase(slot_.programs.commands, program_.get()); }
+  ~CommandRun() {
+    std::erase(slot_.programs.commands, program_.get());
+    if (slot_.programs.healed && process_.now() - output_.line_began > kOpenLineMax)
+      doubt_open_line();
+  }
 
   Task<CommandResult> run() {
     auto& owner = dynamic_cast<sim::SimProcess&>(process_.context.scope.process());
@@ -93,8 +97,9 @@ class CommandRun final : sim::traced::Supervisor {
     if (program_ == nullptr) co_await process_.sleep(Duration::max());
     slot_.programs.commands.push_back(program_.get());
     const sim::traced::Ending ending = co_await program_->run();
+    if (ending.signal == 0) doubt_open_line();
     for (Stream* const stream : {&output_, &errors_}) {
-      if (stream->line_start < stream->text.size()) take_line(*stream, stream->text.size());
+      if (stream->has_open_line()) take_line(*stream, stream->text.size());
     }
     const int status = ending.signal == 0 ? ending.status : kSignalStatus + ending.signal;
     process_.log(fmt::format("the command ends with status {}", status));
@@ -106,7 +111,18 @@ class CommandRun final : sim::traced::Supervisor {
   struct Stream {
     std::string text;
     std::size_t line_start = 0;
+    MonotonicTime line_began;
+
+    bool has_open_line() const { return line_start < text.size(); }
   };
+
+  // A crash would hide an acknowledgement without a line feed, so the search must not pass.
+  void doubt_open_line() {
+    if (command_.on_line && slot_.program.role == ProgramRole::restartable &&
+        output_.has_open_line())
+      record_.sometimes[process_.name() +
+                        " ends its output with a line feed, as Command::on_line needs"] = false;
+  }
 
   void take_line(Stream& stream, std::size_t end) {
     const std::string line = stream.text.substr(stream.line_start, end - stream.line_start);
@@ -115,15 +131,18 @@ class CommandRun final : sim::traced::Supervisor {
     if (&stream == &output_ && command_.on_line) command_.on_line(line);
   }
 
-  void printed(int number, std::string_view text) override {
+  Task<void> printed(int number, std::string_view text) override {
     Stream& stream = number == STDOUT_FILENO ? output_ : errors_;
     if (stream.text.size() + text.size() > kOutputBytesMax)
-      return give_up(fmt::format("the command prints more than {} MiB; let it print less",
-                                 kOutputBytesMax >> 20));
+      co_return give_up(fmt::format("the command prints more than {} MiB; let it print less",
+                                    kOutputBytesMax >> 20));
     for (const char character : text) {
+      if (!stream.has_open_line()) stream.line_began = process_.now();
       stream.text += character;
       if (character == '\n') take_line(stream, stream.text.size() - 1);
     }
+    if (number == STDOUT_FILENO && text.contains('\n'))
+      co_await slot_.programs.reach(slot_, "command.line");
   }
   void record(std::span<const std::byte> bytes) override {
     slot_.programs.recorder.output(slot_.process->id(), bytes);
@@ -159,7 +178,7 @@ std::string failure_text(const std::string& name, const CommandResult& result) {
   std::string last = result.errors.empty() ? result.output : result.errors;
   last.erase(last.find_last_not_of('\n') + 1);
   if (!last.empty()) text += ": " + last.substr(last.rfind('\n') + 1);
-  if (result.status == kLoaderStatus)
+  if (result.errors.contains("No such file") || result.errors.contains("ClassNotFound"))
     text += "; if a real file is missing, add it to Command::real_paths";
   return text;
 }

@@ -22,10 +22,12 @@ Task<Word> wait_for_futex(Call& call, std::uint32_t bits) {
   if (std::memcmp(value.data(), &expected, sizeof expected) != 0) co_return -EAGAIN;
   thread.futex = process.mappings.futex_key(call[0]);
   thread.futex_bits = bits;
+  thread.futex_times_out = call[3] != 0;
   process.futex_waiters.push_back(&thread);
   while (thread.futex != 0) {
     const Word woken = co_await process.wait(thread, timeout);
     if (woken == 0 || thread.futex == 0) continue;
+    thread.futex = 0;
     std::erase(process.futex_waiters, &thread);
     co_return woken == -EINTR&& call[3] == 0 ? -kRestartable : woken;
   }

@@ -1,7 +1,7 @@
 // Opening, creating, renaming, removing and listing.
 #include <dirent.h>
 
-#include <cstdio>
+#include <climits>
 
 #include "sim/traced/calls/table.hpp"
 
@@ -43,6 +43,7 @@ Task<Word> sys_unlinkat(Call& call) {
   const Inode* const found = co_await paths.begin_change(call, path, "file.remove");
   if (found == nullptr) co_return -ENOENT;
   fail_if(found->record.is_directory != directory, directory ? ENOTDIR : EISDIR);
+  fail_if(("/" + call.tracee.text(call[1], PATH_MAX)).ends_with("/."), EINVAL);
   fail_if(paths.is_implied(path.name), EBUSY);
   const Result<void> removed = co_await paths.files.remove(call.thread.worker, path.name);
   co_return status_of(removed);
@@ -67,6 +68,7 @@ Task<Word> sys_renameat(Call& call) {
   unsupported_if((paths.working_directory + "/").starts_with(from.name + "/"),
                  "for its working directory");
   const bool directory = moved->record.is_directory;
+  fail_if(to.must_be_directory && !directory, ENOTDIR);
   if (const Inode* const replaced = paths.inode_at(to.name))
     fail_if(replaced->record.is_directory != directory, directory ? ENOTDIR : EISDIR);
   const Result<void> renamed = co_await paths.files.rename(call.thread.worker, from.name, to.name);

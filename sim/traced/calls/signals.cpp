@@ -1,4 +1,5 @@
 // Sending signals, and waiting for them.
+#include "sim/host/host.hpp"
 #include "sim/traced/calls/table.hpp"
 
 namespace drydock::sim::traced {
@@ -23,8 +24,11 @@ Word send_signal(Call& call, Thread* target, int signal) {
 
 Word sys_kill(Call& call) {
   const Word id = call.integer(0);
-  unsupported_if(id != 0 && std::abs(id) != call.process.id, "for another process");
-  return send_signal(call, nullptr, call.integer(1));
+  if (id == 0 || std::abs(id) == call.process.id)
+    return send_signal(call, nullptr, call.integer(1));
+  fail_if(!call.process.owner.host().task_ids().has_process(static_cast<int>(std::abs(id))), ESRCH);
+  unsupported_if(call.integer(1) != 0, "to signal another process");
+  return 0;
 }
 
 Word sys_tkill(Call& call) {

@@ -122,6 +122,8 @@ static void names(void) {
   SHOW(rename("d/new", "d/sub"));
   SHOW(rename("d/sub", "d/new"));
   SHOW(rename("d", "d/sub/d"));
+  SHOW(rename("d/new", "other/"));
+  SHOW(rmdir("d/sub/."));
   SHOW(unlink("d/sub"));
   SHOW(rmdir("d/new"));
   SHOW(rmdir("d"));
