@@ -3,7 +3,7 @@
 // runs only inside an event of that task, so one thread runs at a time.
 //
 //   program                 the interface (this file); `unavailable` implements it without x86-64
-//   process                 the state of a program, and the loop of each thread
+//   process, thread_loop    the state of a program, and the loop of each thread
 //   calls/                  the table of system calls, with one file for each family
 //   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
 //   watchdog, spin          threads that run without a system call
