@@ -2,7 +2,7 @@
 
 The engine reaches the world through the seam only. Whatever its text looks like, a clock, a thread,
 a file or a source of randomness shows as an undefined symbol of its archive, so this reads those.
-engine/linux is the seam on Linux and exempt.
+engine/linux is the seam on Linux and exempt. So is sim/traced, which controls real processes.
 """
 
 import argparse
@@ -19,7 +19,7 @@ from pathlib import Path
 import guard
 import tap
 
-EXEMPT = "engine/linux/"
+EXEMPT = ("engine/linux/", "sim/traced/")
 
 
 @dataclasses.dataclass(frozen=True)
