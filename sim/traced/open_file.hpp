@@ -71,7 +71,7 @@ class DescriptorTable {
   Entry& at(int number);
   // Ends the call with EMFILE if there is none.
   int lowest_free(int from = 0) const;
-  // Of the flags, only O_CLOEXEC counts. Both calls return the descriptor.
+  // Both calls return the descriptor, and ignore every flag except O_CLOEXEC.
   int add(std::shared_ptr<OpenFile> file, int flags) {
     return place(lowest_free(), std::move(file), flags);
   }
