@@ -10,27 +10,41 @@ namespace drydock::sim {
 // Unlike with a WaitList, a thread can be in several of these lists while it waits for one Event.
 class WakeList {
  public:
-  // Keeps the event in the list, which must outlive this object.
+  // Keeps the event in the list, for as long as both the entry and the list exist.
   class Entry {
    public:
-    Entry(WakeList& list, Event& event) : list_(list), event_(event) {
-      list_.events_.push_back(&event_);
+    Entry(WakeList& list, Event& event) : list_(&list), event_(event) {
+      list.entries_.push_back(this);
     }
-    ~Entry() { std::erase(list_.events_, &event_); }
+    ~Entry() {
+      if (list_ != nullptr) std::erase(list_->entries_, this);
+    }
     Entry(const Entry&) = delete;
     Entry& operator=(const Entry&) = delete;
 
    private:
-    WakeList& list_;
+    friend class WakeList;
+    WakeList* list_;
     Event& event_;
   };
 
-  void wake_all() const {
-    for (Event* const event : events_) event->set();
+  WakeList() = default;
+  ~WakeList() {
+    for (Entry* const entry : entries_) entry->list_ = nullptr;
   }
+  WakeList(const WakeList&) = delete;
+  WakeList& operator=(const WakeList&) = delete;
+
+  void wake_all() {
+    ++wakes_;
+    for (Entry* const entry : entries_) entry->event_.set();
+  }
+  // Returns how often `wake_all` has been called.
+  std::uint64_t wakes() const { return wakes_; }
 
  private:
-  std::vector<Event*> events_;
+  std::vector<Entry*> entries_;
+  std::uint64_t wakes_ = 0;
 };
 
 }  // namespace drydock::sim

@@ -20,7 +20,8 @@ void Socket::on_syn() {
   if (state_ == State::established) return;
   if (state_ == State::closed) {
     SimListener* const listener = host_.listener(connection_.server_port());
-    if (listener == nullptr) return send_reset();
+    if (listener == nullptr || !listener->listens_on(connection_.end_of(*this).address))
+      return send_reset();
     if (!listener->has_room()) return peer_.handshake_lost();
     listener_ = listener;
     listener->expect(*this);

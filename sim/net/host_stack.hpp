@@ -21,6 +21,7 @@ class HostStack {
 
   NetworkCore& core() const { return core_; }
   HostId id() const { return host_.id(); }
+  const std::string& name() const { return host_.name(); }
   std::uint32_t address() const { return host_.address(); }
   bool answers() const { return host_.answers(); }
 

@@ -24,17 +24,22 @@ Task<Result<std::unique_ptr<Stream>>> SimListener::accept(Deadline deadline) {
     Result<void> waited = co_await some_ready_.wait(deadline);
     if (!waited) co_return waited.error();
   }
+  std::unique_ptr<Stream> stream = take_ready();
+  co_return stream;
+}
+
+std::unique_ptr<SimStream> SimListener::take_ready() {
   Socket& socket = *ready_.front();
   ready_.pop_front();
   if (ready_.empty()) some_ready_.reset();
-  std::unique_ptr<Stream> stream = std::make_unique<SimStream>(owner_, socket);
-  co_return stream;
+  return std::make_unique<SimStream>(owner_, socket);
 }
 
 void SimListener::established(Socket& socket) {
   forget(socket);
   ready_.push_back(&socket);
   some_ready_.set();
+  if (pollers_ != nullptr) pollers_->wake_all();
 }
 
 }  // namespace drydock::sim

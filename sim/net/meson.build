@@ -5,6 +5,7 @@ sim_sources += files(
   'link.cpp',
   'listener.cpp',
   'network.cpp',
+  'polling.cpp',
   'process_network.cpp',
   'receiver.cpp',
   'sender.cpp',

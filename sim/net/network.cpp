@@ -51,8 +51,8 @@ HostStack* SimNetwork::find(std::uint32_t address, HostStack& asking) {
   return found == by_address_.end() ? nullptr : found->second;
 }
 
-Socket& SimNetwork::open(HostStack& client, HostStack& server, Endpoint to) {
-  const Endpoint from{&client == &server ? to.address : client.address(), client.pick_port()};
+Socket& SimNetwork::open(HostStack& client, std::uint16_t port, HostStack& server, Endpoint to) {
+  const Endpoint from{&client == &server ? to.address : client.address(), port};
   return (new Connection(core_, client, server, from, to))->client();
 }
 

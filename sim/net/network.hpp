@@ -66,7 +66,9 @@ class SimNetwork : public HostListener {
   // For the processes' networks. Null if nobody has the address.
   HostStack* find(std::uint32_t address, HostStack& asking);
   // The client's end of a new connection.
-  Socket& open(HostStack& client, HostStack& server, Endpoint to);
+  Socket& open(HostStack& client, std::uint16_t port, HostStack& server, Endpoint to);
+
+  const std::vector<std::unique_ptr<HostStack>>& hosts() const { return stacks_; }
 
   // HostListener.
   void power_lost(Host& host) override;

@@ -22,13 +22,20 @@ Result<std::unique_ptr<Listener>> ProcessNetwork::listen(std::uint16_t port) {
   return std::make_unique<SimListener>(*this, host_, port);
 }
 
+std::unique_ptr<SimStream> ProcessNetwork::start_connect(Endpoint to, const KeepAlive& keep_alive,
+                                                         std::uint16_t port) {
+  HostStack* const target = network_.find(to.address, host_);
+  if (target == nullptr) return nullptr;
+  auto stream = std::make_unique<SimStream>(
+      *this, network_.open(host_, port == 0 ? host_.pick_port() : port, *target, to));
+  stream->socket().connect(keep_alive);
+  return stream;
+}
+
 Task<Result<std::unique_ptr<Stream>>> ProcessNetwork::connect(Endpoint to, ConnectOptions options) {
   if (full()) co_return ErrorCode::too_many_open_files;
-  HostStack* const target = network_.find(to.address, host_);
-  if (target == nullptr) co_return co_await find_nobody(options.deadline);
-
-  auto stream = std::make_unique<SimStream>(*this, network_.open(host_, *target, to));
-  stream->socket().connect(options.keep_alive);
+  std::unique_ptr<SimStream> stream = start_connect(to, options.keep_alive);
+  if (stream == nullptr) co_return co_await find_nobody(options.deadline);
   Result<void> connected = co_await stream->connected(options.deadline);
   if (!connected) co_return connected.error();
   std::unique_ptr<Stream> result = std::move(stream);

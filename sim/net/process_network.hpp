@@ -7,6 +7,7 @@
 namespace drydock::sim {
 
 class SimNetwork;
+class SimStream;
 
 class ProcessNetwork final : public Network {
  public:
@@ -16,6 +17,12 @@ class ProcessNetwork final : public Network {
   Result<std::unique_ptr<Listener>> listen(std::uint16_t port) override;
   Task<Result<std::unique_ptr<Stream>>> connect(Endpoint to, ConnectOptions options) override;
   std::uint32_t address() const override { return host_.address(); }
+
+  // Sends the SYN, from a free port if `port` is 0. Returns null if nobody has the address.
+  std::unique_ptr<SimStream> start_connect(Endpoint to, const KeepAlive& keep_alive,
+                                           std::uint16_t port = 0);
+  SimNetwork& whole() const { return network_; }
+  HostStack& stack() const { return host_; }
 
   // Descriptors of its sockets.
   bool full() const { return process_.descriptors().full(); }

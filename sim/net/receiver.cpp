@@ -48,4 +48,12 @@ ByteChain Receiver::take(std::size_t max_bytes) {
   return taken;
 }
 
+SharedBytes Receiver::peek(std::size_t max_bytes) {
+  ByteChain seen;
+  for (ListLink* link = unread_.empty() ? nullptr : unread_.front();
+       link != nullptr && seen.size() < max_bytes; link = unread_.after(link))
+    seen.append(static_cast<Segment&>(*link).payload);
+  return seen.flatten().slice(0, std::min(max_bytes, seen.size()));
+}
+
 }  // namespace drydock::sim

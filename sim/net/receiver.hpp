@@ -25,9 +25,17 @@ class Receiver {
   // At least one and at most `max_bytes` bytes. Only if has_unread().
   ByteChain take(std::size_t max_bytes);
 
+  std::int64_t unread_bytes() const { return next_ - consumed_ - (finished_ ? 1 : 0); }
+  // Returns at most `max_bytes` bytes, and leaves them unread.
+  SharedBytes peek(std::size_t max_bytes);
+  void resize(std::int64_t window, bool sender_knows) {
+    window_ = window;
+    if (sender_knows) advertised_ = window;
+  }
+
   std::int64_t next() const { return next_; }
   // How far the sender may send now. The answer counts as told.
-  std::int64_t advertise() { return advertised_ = consumed_ + window_; }
+  std::int64_t advertise() { return advertised_ = std::max(advertised_, consumed_ + window_); }
   // Whether reading has opened the window so far that the sender is told unasked: to twice what it
   // knows of, and by a segment at least. Source: Linux, tcp_cleanup_rbuf and __tcp_select_window.
   bool wants_update() const {

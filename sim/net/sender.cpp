@@ -133,7 +133,8 @@ void Sender::lose_acknowledgements() {
 
 void Sender::await_acknowledgement() {
   if (acknowledgements_.empty() || acknowledged_.linked()) return;
-  const bool wanted = stalled() || !unsent_.empty() || socket_.writer_waits();
+  const bool wanted =
+      stalled() || !unsent_.empty() || socket_.writer_waits() || socket_.poller_waits();
   if (wanted) core_.kernel.at(acknowledged_, acknowledgements_.front().arrives_at);
 }
 
@@ -144,6 +145,7 @@ void Sender::on_acknowledged() {
 
 void Sender::go_on() {
   pump();
+  if (socket_.poller_waits()) socket_.wake_poller_if_writable();
   Stream::WriteAwaiter* const fed = socket_.feed_writer();
   await_acknowledgement();
   if (fed != nullptr) fed->complete_now();

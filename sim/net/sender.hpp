@@ -26,7 +26,15 @@ class Sender {
   Sender(Socket& socket, NetworkCore& core, std::uint32_t connection);
 
   // Free bytes of the send buffer.
-  std::int64_t space() const { return core_.options.send_buffer_bytes - (queued_ - acked_); }
+  std::int64_t space() const { return buffer_bytes_ - (queued_ - acked_); }
+  bool writable() const { return space() > buffer_bytes_ / 3; }
+  void resize(std::int64_t buffer_bytes) { buffer_bytes_ = buffer_bytes; }
+  // Changes the window of the handshake. Returns false, without an effect, if that is too late.
+  bool replace_first_window(std::int64_t bytes) {
+    if (queued_ > 0 || !acknowledgements_.empty()) return false;
+    window_end_ = bytes;
+    return true;
+  }
   // Queues bytes, or the FIN, behind everything else, and sends what may be sent.
   void queue(SharedBytes bytes);
   void queue_fin();
@@ -100,6 +108,7 @@ class Sender {
   std::int64_t sent_ = 0;
   std::int64_t queued_ = 0;
   std::int64_t window_end_;
+  std::int64_t buffer_bytes_ = core_.options.send_buffer_bytes;
   std::int64_t heard_at_ = 0;
   std::int64_t trouble_since_ = kNone;
   std::int64_t doubted_at_ = kNone;  // When we last had reason to.

@@ -53,6 +53,16 @@ class Socket {
   // The holder lets go: close(2).
   void close();
 
+  // For a holder that polls (polling.cpp).
+  Receiver& receiver() { return receiver_; }
+  // Returns true if a third of the send buffer is free, as Linux's sk_stream_is_writeable does.
+  // Otherwise the stream's pollers are woken when that is so.
+  bool poll_writable();
+  // Queues what fits into the send buffer of an established socket, and returns its length.
+  std::size_t write_some(const SharedBytes& bytes);
+  void set_receive_window(std::int64_t bytes);
+  void set_keep_alive(const KeepAlive& keep_alive);
+
   // For the listening socket.
   void withdraw();  // It closes and nobody has accepted this one.
 
@@ -72,6 +82,8 @@ class Socket {
   void give_up() { fail(ErrorCode::timed_out); }
   void send_probe() { send(SegmentKind::probe); }
   bool writer_waits() const;
+  bool poller_waits() const { return poller_waits_; }
+  void wake_poller_if_writable();
   // Takes what there is room for from the write that waits. The write, if that was its last byte.
   Stream::WriteAwaiter* feed_writer();
 
@@ -119,6 +131,7 @@ class Socket {
   NetworkCore& core_;
   State state_ = State::closed;
   bool write_cut_short_ = false;  // A write was kept; no other may follow until it is complete.
+  bool poller_waits_ = false;     // It has found too little room in the send buffer.
   SimStream* stream_ = nullptr;
   SimListener* listener_ = nullptr;
   std::int64_t last_arrival_ = 0;  // Of what we sent: nothing overtakes.

@@ -1,6 +1,7 @@
 // A process's end of a connection.
 #pragma once
 
+#include "sim/kernel/wake_list.hpp"
 #include "sim/net/socket.hpp"
 
 namespace drydock::sim {
@@ -42,11 +43,20 @@ class SimStream final : public Stream {
   };
   ConnectAwaiter connected(Deadline deadline) { return ConnectAwaiter(*this, deadline); }
 
+  // For a holder that polls the socket instead of waiting in a read or a write. The list is woken
+  // when the socket's readiness changes, and must outlive the stream.
+  void report_changes_to(WakeList& pollers) { pollers_ = &pollers; }
+
   // For the socket.
+  void wake_pollers() {
+    if (pollers_ != nullptr) pollers_->wake_all();
+  }
   void wake_reader_now() {
-    if (!readers_.empty()) readers_.front().complete_now();
+    if (readers_.empty()) return wake_pollers();
+    readers_.front().complete_now();
   }
   void wake_all() {
+    wake_pollers();
     if (!readers_.empty()) readers_.front().complete();
     if (writer() == nullptr) return;
     writer()->fail(*socket_.error());
@@ -74,6 +84,7 @@ class SimStream final : public Stream {
   Socket& socket_;
   WaitList readers_;  // At most one; before the handshake is over, who waits for that.
   WaitList writers_;  // At most one.
+  WakeList* pollers_ = nullptr;
 };
 
 }  // namespace drydock::sim

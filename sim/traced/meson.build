@@ -16,6 +16,7 @@ traced_shim = custom_target('traced-shim',
   output: 'shim.so')
 
 traced_sources = files(
+  'calls/counters.cpp',
   'calls/descriptors.cpp',
   'calls/files.cpp',
   'calls/futexes.cpp',
@@ -24,6 +25,7 @@ traced_sources = files(
   'calls/machine.cpp',
   'calls/memory.cpp',
   'calls/names.cpp',
+  'calls/polling.cpp',
   'calls/signals.cpp',
   'calls/sockets.cpp',
   'calls/status.cpp',
@@ -31,6 +33,7 @@ traced_sources = files(
   'calls/threads.cpp',
   'calls/time.cpp',
   'filter.cpp',
+  'interval_timer.cpp',
   'launch.cpp',
   'mappings.cpp',
   'open_file.cpp',
@@ -40,6 +43,7 @@ traced_sources = files(
   'real_file.cpp',
   'signals.cpp',
   'simulated_file.cpp',
+  'socket_file.cpp',
   'spin.cpp',
   'streams.cpp',
   'thread_loop.cpp',

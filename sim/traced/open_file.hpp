@@ -42,6 +42,11 @@ class OpenFile {
   // Returns the events of poll(2) that hold, and the list that is woken when they change.
   virtual int readiness() const { return POLLIN | POLLOUT; }
   virtual WakeList* readiness_changes() { return nullptr; }
+  // Answers FIONREAD.
+  virtual Word unread_bytes() const {
+    fail_if(!S_ISREG(status().st_mode), ENOTTY);
+    return status().st_size - position;
+  }
   // Returns null if the file cannot be locked.
   virtual RangeLocks* locks() { return nullptr; }
 
@@ -51,6 +56,20 @@ class OpenFile {
   int flags;
   Word position = 0;
   Mutex position_lock;  // A call that uses the position holds it.
+};
+
+// A file without a position, whose readiness changes.
+class PolledFile : public OpenFile {
+ public:
+  using OpenFile::OpenFile;
+
+  FileStatus status() const override { return plain_status(0600); }
+  bool seekable() const override { return false; }
+  WakeList* readiness_changes() override { return &changes_; }
+
+ protected:
+  // Each wake-up is an edge for epoll(7), so a read must not wake the list of its own file.
+  WakeList changes_;
 };
 
 // The table's address is the owner of the program's POSIX record locks.

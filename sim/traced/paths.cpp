@@ -5,7 +5,7 @@
 #include <climits>
 #include <filesystem>
 
-#include "sim/host/host.hpp"
+#include "sim/net/network.hpp"
 #include "sim/traced/embedded.hpp"
 #include "sim/traced/process.hpp"
 #include "sim/traced/streams.hpp"
@@ -35,16 +35,22 @@ std::string normalised(std::string_view name) {
   return result.empty() ? "/" : result;
 }
 
-std::map<std::string, std::string> fixed_texts(const Host& host) {
-  const std::uint32_t address = host.address();
+std::map<std::string, std::string> fixed_texts(const SimNetwork& network) {
+  std::string hosts = "127.0.0.1 localhost\n";
+  for (const std::unique_ptr<HostStack>& host : network.hosts()) {
+    const std::uint32_t address = host->address();
+    hosts += fmt::format("{}.{}.{}.{} {}\n", address >> 24, address >> 16 & 255, address >> 8 & 255,
+                         address & 255, host->name());
+  }
   return {
       {kShimPath, std::string(shim_library())},
       {"/etc/passwd", fmt::format("drydock:x:{0}:{0}::/:/bin/sh\n", kUserId)},
       {"/etc/group", fmt::format("drydock:x:{}:\n", kUserId)},
       {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\n"},
-      {"/etc/hosts",
-       fmt::format("127.0.0.1 localhost\n{}.{}.{}.{} {}\n", address >> 24, address >> 16 & 255,
-                   address >> 8 & 255, address & 255, host.name())},
+      {"/etc/hosts", hosts},
+      {"/etc/host.conf", ""},
+      {"/etc/gai.conf", ""},
+      {"/etc/resolv.conf", ""},
       {"/sys/devices/system/cpu/online", "0\n"},
       {"/sys/devices/system/cpu/possible", "0\n"},
   };
@@ -70,7 +76,7 @@ Paths::Paths(Process& process)
                   "/usr",
                   process.options.executable,
                   process.tracee.executable()},
-      texts_(fixed_texts(process.owner.host())) {
+      texts_(fixed_texts(process.network.whole())) {
   for (const std::string& path : process.options.real_paths) {
     std::error_code error;
     real_roots_.insert(real_roots_.end(), {path, std::filesystem::canonical(path, error)});

@@ -24,11 +24,12 @@ Process::Process(SimProcess& its_owner, Options its_options, Supervisor& its_sup
     : owner(its_owner),
       options(std::move(its_options)),
       supervisor(its_supervisor),
+      network(dynamic_cast<ProcessNetwork&>(owner.context().network)),
       id(owner.host().task_ids().add_process()),
       random(owner.context().random.stream(fmt::format("traced/{}", id))),
       tracee(options, random),
       clock(owner.host().clock(), tracee.clock_page()),
-      signals(*this, owner.context().scope),
+      signals(*this),
       paths(*this),
       descriptors(limits[RLIMIT_NOFILE].rlim_cur),
       mappings(tracee, supervisor),
@@ -120,11 +121,11 @@ Task<Word> Process::wait(Thread& thread, Timeout timeout) {
   co_return woken ? 0 : -ETIMEDOUT;
 }
 
-Task<void> Process::wait_in(Thread& thread, WakeList& list) {
+Task<void> Process::wait_in(Thread& thread, WakeList& list, Timeout timeout) {
   const WakeList::Entry entry(list, thread.wake);
-  const Timeout never;
-  const Word woken = co_await wait(thread, never);
-  fail_if(woken != 0, kRestartable);
+  const Word woken = co_await wait(thread, timeout);
+  fail_if(woken == -ETIMEDOUT, EAGAIN);
+  fail_if(woken != 0, timeout.at_ns == INT64_MAX ? kRestartable : EINTR);
 }
 
 void Process::maybe_yield(Thread& thread) {

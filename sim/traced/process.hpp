@@ -2,9 +2,11 @@
 #pragma once
 
 #include <sys/resource.h>
+#include <sys/socket.h>
 
 #include <list>
 
+#include "sim/net/process_network.hpp"
 #include "sim/traced/mappings.hpp"
 #include "sim/traced/paths.hpp"
 #include "sim/traced/signals.hpp"
@@ -25,8 +27,10 @@ struct Process final : Program {
   // Waits for `thread.wake`. Returns 0, -ETIMEDOUT, or -EINTR for a signal or the program's end.
   // A result of 0 can be spurious.
   Task<Word> wait(Thread& thread, Timeout timeout);
-  // Waits until the list is woken, or spuriously. A signal ends the call with kRestartable.
-  Task<void> wait_in(Thread& thread, WakeList& list);
+  // Waits until the list is woken, or spuriously. A signal ends the call, and so does the
+  // time-out, with EAGAIN.
+  Task<void> wait_in(Thread& thread, WakeList& list, Timeout timeout);
+  Task<void> wait_in(Thread& thread, WakeList& list) { return wait_in(thread, list, {}); }
   // The thread has made another one runnable. The seed decides which of them continues first.
   void maybe_yield(Thread& thread);
 
@@ -41,6 +45,7 @@ struct Process final : Program {
   SimProcess& owner;
   const Options options;
   Supervisor& supervisor;
+  ProcessNetwork& network;
   const int id;  // What getpid returns.
   RandomStream random;
   Tracee tracee;
@@ -71,6 +76,7 @@ struct Call {
   Tracee& tracee;
   Word number;
   Arguments arguments;
+  int message_flags = 0;  // The flags of send(2) and recv(2).
 
   Word operator[](std::size_t index) const { return arguments[index]; }
   // Returns an argument of the type int, whose register has arbitrary upper bits.
@@ -82,6 +88,18 @@ struct Call {
   // Returns the path of two arguments: a directory's descriptor, and a name.
   Path path(std::size_t index) const {
     return process.paths.resolve(integer(index), arguments[index + 1]);
+  }
+  // Waits for a change of the file's readiness. Ends the call with EAGAIN if it must not block.
+  Task<void> await_change(OpenFile& polled) const { return await_change(polled, {}); }
+  Task<void> await_change(OpenFile& polled, Timeout timeout) const {
+    fail_if((polled.flags & O_NONBLOCK) != 0 || (message_flags & MSG_DONTWAIT) != 0, EAGAIN);
+    return process.wait_in(thread, *polled.readiness_changes(), timeout);
+  }
+  // Ends a write that nobody can read.
+  [[noreturn]] void break_pipe() const {
+    if ((message_flags & MSG_NOSIGNAL) == 0)
+      process.signals.send(&thread, SIGPIPE, SI_USER, process.id);
+    throw CallError{EPIPE};
   }
   // See Supervisor::enter_file_call.
   Task<void> enter_file_call(const char* point) const {

@@ -7,10 +7,10 @@
 //   calls/                  the table of system calls, with one file for each family
 //   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
 //   watchdog, spin          threads that run without a system call
-//   clock, shim             time; the shim is preloaded, and reads the clocks without a stop
+//   clock, interval_timer   time; the shim is preloaded, and reads the clocks without a stop
 //   signals                 who gets a signal, and what it interrupts
 //   paths                   the names that a program sees
-//   open_file               descriptors; simulated_file, real_file and streams implement them
+//   open_file               descriptors; see simulated_file, real_file, socket_file and streams
 //   mappings, page_copies   shared mappings of simulated files
 //
 // The real kernel executes only calls that concern the program's private memory and signal state.

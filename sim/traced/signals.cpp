@@ -71,29 +71,4 @@ bool Signals::admit(Thread& thread, const siginfo_t& signal) {
   return true;
 }
 
-itimerval Signals::alarm() const {
-  const Word left_ns = alarm_ns_ == 0 ? 0 : std::max<Word>(alarm_ns_ - process_.clock.now(), 1000);
-  return {timeval_of(alarm_interval_ns_), timeval_of(left_ns)};
-}
-
-void Signals::set_alarm(itimerval timer) {
-  const Word delay_ns = ns_of(timer.it_value);
-  alarm_interval_ns_ = ns_of(timer.it_interval);
-  alarm_ns_ = delay_ns == 0 ? 0 : process_.clock.now() + delay_ns;
-  alarm_task_.destroy_tasks();
-  alarm_task_.spawn(process_.guarded(ring()));
-}
-
-Task<void> Signals::ring() {
-  while (alarm_ns_ != 0) {
-    const Result<void> slept = co_await sleep_until(Deadline::at_ns(alarm_ns_));
-    if (!slept) co_return;
-    const Word now = process_.clock.now();
-    alarm_ns_ = alarm_interval_ns_ == 0
-                    ? 0
-                    : now + alarm_interval_ns_ - (now - alarm_ns_) % alarm_interval_ns_;
-    send(nullptr, SIGALRM, SI_KERNEL, 0);
-  }
-}
-
 }  // namespace drydock::sim::traced

@@ -8,7 +8,7 @@
 
 #include <array>
 
-#include "sim/traced/clock.hpp"
+#include "sim/traced/interval_timer.hpp"
 #include "sim/traced/thread.hpp"
 
 namespace drydock::sim::traced {
@@ -27,7 +27,7 @@ struct SignalAction {
 
 class Signals {
  public:
-  Signals(Process& process, TaskScope& scope) : process_(process), alarm_task_(scope) {}
+  explicit Signals(Process& process) : process_(process) {}
 
   SignalAction& action(int signal) { return actions_.at(signal); }
 
@@ -43,21 +43,20 @@ class Signals {
   // These threads are woken by every signal, also a blocked one.
   WakeList& arrivals() { return arrivals_; }
 
-  itimerval alarm() const;
-  void set_alarm(itimerval timer);
+  itimerval alarm() const {
+    return {timeval_of(alarm_.interval_ns()), timeval_of(alarm_.left_ns())};
+  }
+  void set_alarm(itimerval timer) { alarm_.set(ns_of(timer.it_value), ns_of(timer.it_interval)); }
 
  private:
   enum class Effect : std::uint8_t { none, handler, end };
   Effect effect_of(int signal);
   bool blocks(const Thread& thread, int signal) const;
-  Task<void> ring();
 
   Process& process_;
   std::array<SignalAction, NSIG> actions_;
   WakeList arrivals_;
-  Word alarm_ns_ = 0;  // When SIGALRM is due, or 0.
-  Word alarm_interval_ns_ = 0;
-  TaskScope alarm_task_;
+  IntervalTimer alarm_{process_, [this](Word) { send(nullptr, SIGALRM, SI_KERNEL, 0); }};
 };
 
 }  // namespace drydock::sim::traced

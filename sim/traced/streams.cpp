@@ -71,41 +71,38 @@ class DeviceFile final : public OpenFile {
   Device device_;
 };
 
-struct ChannelState {
-  mode_t type = 0;
-  std::array<std::string, 2> unread;  // By the end that reads it.
-  bool broken = false;                // Whether one end is closed.
-  WakeList changes;
-};
-
-class ChannelEnd final : public OpenFile {
+// One end of a pipe or of a pair of sockets.
+class ChannelEnd final : public PolledFile {
  public:
-  ChannelEnd(std::shared_ptr<ChannelState> channel, std::size_t end, int its_flags)
-      : OpenFile(its_flags),
-        channel_(std::move(channel)),
-        incoming_(channel_->unread[end]),
-        outgoing_(channel_->unread[1 - end]) {}
-  ~ChannelEnd() override {
-    channel_->broken = true;
-    channel_->changes.wake_all();
+  ChannelEnd(mode_t type, ChannelEnd* peer, int its_flags)
+      : PolledFile(its_flags), type_(type), peer_(peer) {
+    if (peer_ != nullptr) peer_->peer_ = this;
+  }
+  ~ChannelEnd() override { disconnect(); }
+
+  void disconnect() {
+    if (peer_ == nullptr) return;
+    peer_->peer_ = nullptr;
+    std::exchange(peer_, nullptr)->changes_.wake_all();
+    changes_.wake_all();
   }
 
-  FileStatus status() const override { return plain_status(channel_->type | 0600); }
-  bool seekable() const override { return false; }
+  FileStatus status() const override { return plain_status(type_ | 0600); }
+  Word unread_bytes() const override { return std::ssize(unread_); }
   int readiness() const override {
-    int events = incoming_.empty() ? 0 : POLLIN;
+    int events = unread_.empty() ? 0 : POLLIN;
     if (writable() && room() >= PIPE_BUF) events |= POLLOUT;
-    if (channel_->broken) events |= readable() ? POLLHUP : POLLERR;
-    if (channel_->broken && channel_->type == S_IFSOCK) events |= POLLIN;
+    if (peer_ == nullptr) events |= readable() ? POLLHUP : POLLERR;
+    if (peer_ == nullptr && type_ == S_IFSOCK) events |= POLLIN | POLLRDHUP;
     return events;
   }
-  WakeList* readiness_changes() override { return &channel_->changes; }
 
   Task<SharedBytes> read(Call& call, Word /*offset*/, Word length) override {
-    while (incoming_.empty() && !channel_->broken && length > 0) co_await await_change(call);
-    const SharedBytes bytes = SharedBytes::copy_of(incoming_.substr(0, length));
-    incoming_.erase(0, length);
-    channel_->changes.wake_all();
+    while (unread_.empty() && peer_ != nullptr && length > 0) co_await call.await_change(*this);
+    const SharedBytes bytes = SharedBytes::copy_of(unread_.substr(0, length));
+    if ((call.message_flags & MSG_PEEK) != 0) co_return bytes;
+    if (peer_ != nullptr && peer_->room() < PIPE_BUF) peer_->changes_.wake_all();
+    unread_.erase(0, length);
     co_return bytes;
   }
 
@@ -114,14 +111,12 @@ class ChannelEnd final : public OpenFile {
     std::size_t written = 0;
     try {
       while (written < bytes.size()) {
-        while (room() < least && !channel_->broken) co_await await_change(call);
-        if (channel_->broken)
-          call.process.signals.send(&call.thread, SIGPIPE, SI_USER, call.process.id);
-        fail_if(channel_->broken, EPIPE);
+        while (room() < least) co_await call.await_change(*this);
+        if (peer_ == nullptr) call.break_pipe();
         const std::string_view part = as_text(bytes).substr(written, room());
-        outgoing_ += part;
+        peer_->unread_ += part;
         written += part.size();
-        channel_->changes.wake_all();
+        peer_->changes_.wake_all();
       }
     } catch (const CallError&) {
       if (written == 0) throw;
@@ -131,15 +126,11 @@ class ChannelEnd final : public OpenFile {
   }
 
  private:
-  std::size_t room() const { return kPipeBytes - outgoing_.size(); }
-  Task<void> await_change(Call& call) {
-    fail_if((flags & O_NONBLOCK) != 0, EAGAIN);
-    return call.process.wait_in(call.thread, channel_->changes);
-  }
+  std::size_t room() const { return kPipeBytes - (peer_ == nullptr ? 0 : peer_->unread_.size()); }
 
-  std::shared_ptr<ChannelState> channel_;
-  std::string& incoming_;
-  std::string& outgoing_;
+  mode_t type_;
+  ChannelEnd* peer_;  // Null once the other end is closed.
+  std::string unread_;
 };
 
 }  // namespace
@@ -160,13 +151,22 @@ Word open_channel(Call& call, mode_t type, int flags, Word address) {
   const int first = table.lowest_free();
   const std::array numbers{first, table.lowest_free(first + 1)};
   call.tracee.put(address, numbers);
-  const auto channel = std::make_shared<ChannelState>();
-  channel->type = type;
-  for (const std::size_t end : {0, 1}) {
-    const int access = type == S_IFSOCK ? O_RDWR : std::array{O_RDONLY, O_WRONLY}[end];
-    table.place(numbers[end], std::make_shared<ChannelEnd>(channel, end, flags | access), flags);
-  }
+  const bool duplex = type == S_IFSOCK;
+  const auto reader =
+      std::make_shared<ChannelEnd>(type, nullptr, flags | (duplex ? O_RDWR : O_RDONLY));
+  table.place(numbers[0], reader, flags);
+  table.place(
+      numbers[1],
+      std::make_shared<ChannelEnd>(type, reader.get(), flags | (duplex ? O_RDWR : O_WRONLY)),
+      flags);
   return 0;
+}
+
+bool shut_down_channel(OpenFile& file, int how) {
+  auto* const end = dynamic_cast<ChannelEnd*>(&file);
+  if (end == nullptr || !S_ISSOCK(end->status().st_mode) || how != SHUT_RDWR) return false;
+  end->disconnect();
+  return true;
 }
 
 }  // namespace drydock::sim::traced

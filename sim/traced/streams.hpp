@@ -17,5 +17,7 @@ std::shared_ptr<OpenFile> open_device(Device device, int flags);
 // `type` is S_IFIFO for a pipe, whose first end reads, or S_IFSOCK for a pair of stream sockets.
 // Returns 0 after it has stored both descriptors at `address`.
 Word open_channel(Call& call, mode_t type, int flags, Word address);
+// Does shutdown(2) if the file is one of a pair of sockets and `how` is SHUT_RDWR, and says so.
+bool shut_down_channel(OpenFile& file, int how);
 
 }  // namespace drydock::sim::traced

@@ -13,7 +13,7 @@ endif
 compile_c = [find_program('gcc-12', 'cc', 'gcc', 'clang'), '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
   '@INPUT@', '-o', '@OUTPUT@']
 traced_contract = custom_target(output: 'traced-contract', command: compile_c,
-  input: ['contract/files.c', 'contract/main.c', 'contract/mappings.c', 'contract/process.c'],
+  input: ['contract/files.c', 'contract/main.c', 'contract/mappings.c', 'contract/network.c', 'contract/process.c'],
   depend_files: 'contract/contract.h')
 traced_subject = custom_target(output: 'traced-subject', command: compile_c, input: 'subject.c')
 stores = {}
@@ -25,7 +25,7 @@ foreach name, source : {'leveldb': 'lsm', 'rocksdb': 'lsm', 'lmdb': 'lmdb', 'sql
     depend_files: 'stores/writer.hpp')}
 endforeach
 
-commands_test = executable('unit-commands', 'faults.cpp', 'mappings.cpp', 'refusals.cpp',
+commands_test = executable('unit-commands', 'faults.cpp', 'mappings.cpp', 'network.cpp', 'refusals.cpp',
   cpp_args: '-DDRYDOCK_SUBJECT="@0@"'.format(traced_subject.full_path()),
   dependencies: [own_code_dep, gtest_dep, rapidcheck_dep, unoptimised_dep], build_by_default: false)
 test('unit-commands', commands_test, depends: traced_subject, suite: 'unit', protocol: 'gtest', timeout: 600)

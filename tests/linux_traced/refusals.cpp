@@ -124,8 +124,8 @@ TEST(CommandRefusals, NoRealSocketIsOpened) {
   ASSERT_EQ(bind(listener, reinterpret_cast<sockaddr*>(&address), size), 0);
   ASSERT_EQ(getsockname(listener, reinterpret_cast<sockaddr*>(&address), &size), 0);
   ASSERT_EQ(listen(listener, 4), 0);
-  const std::string step = "connect=" + std::to_string(ntohs(address.sin_port));
-  EXPECT_TRUE(gives_up(run_subjects({step}), "connect to a network address"));
+  const std::string step = "connect=localhost:" + std::to_string(ntohs(address.sin_port));
+  EXPECT_EQ(said_in(run_subjects({step})), "0!Connection refused ");
   EXPECT_EQ(accept(listener, nullptr, nullptr), -1);
   // The control: on Linux, the same step connects.
   ASSERT_EQ(std::system(("'" DRYDOCK_SUBJECT "' " + step).c_str()), 0);

@@ -5,6 +5,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
@@ -86,9 +87,31 @@ static void change_file(const char* path) {
   printf("!%d changes\n", count);
 }
 
-static void connect_to_loopback(long port) {
-  const struct sockaddr_in address = {AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {0}};
-  connect(socket(AF_INET, SOCK_STREAM, 0), (const struct sockaddr*)&address, sizeof address);
+static struct sockaddr_in address_of(const char* name_and_port) {
+  const struct hostent* const host =
+      gethostbyname(strndupa(name_and_port, strcspn(name_and_port, ":")));
+  if (host == NULL) exit(98);
+  return (struct sockaddr_in){
+      AF_INET, htons(atoi(strchr(name_and_port, ':') + 1)), *(struct in_addr*)host->h_addr, {0}};
+}
+
+static void connect_to(struct sockaddr_in address) {
+  file = socket(AF_INET, SOCK_STREAM, 0);
+  if (connect(file, (struct sockaddr*)&address, sizeof address) != 0) printf("!%m\n");
+}
+
+static void accept_at(struct sockaddr_in address) {
+  const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  if (bind(listener, (struct sockaddr*)&address, sizeof address) != 0) printf("!%m\n");
+  listen(listener, 1);
+  file = accept(listener, NULL, NULL);
+}
+
+static void transfer(int sends, long count) {
+  static char bytes[16 << 20];
+  const long done =
+      sends ? send(file, bytes, count, MSG_NOSIGNAL) : recv(file, bytes, count, MSG_WAITALL);
+  printf(done < 0 ? "!%m\n" : "!%s %ld\n", sends ? "sent" : "received", done);
 }
 
 static void count_up_to(long end) {
@@ -134,7 +157,10 @@ static void run_step(const char* step) {
   else if (is(step, "call")) syscall(number, 0L, 0L, 0L, 0L);
   else if (is(step, "fork")) fork();
   else if (is(step, "change")) change_file(text);
-  else if (is(step, "connect")) connect_to_loopback(number);
+  else if (is(step, "connect")) connect_to(address_of(text));
+  else if (is(step, "accept")) accept_at(address_of(text));
+  else if (is(step, "send")) transfer(1, number);
+  else if (is(step, "receive")) transfer(0, number);
   else exit(99);
   // clang-format on
 }

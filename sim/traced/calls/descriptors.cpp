@@ -74,11 +74,12 @@ Word sys_ioctl(Call& call) {
       file.flags =
           (file.flags & ~O_NONBLOCK) | (call.tracee.get<int>(call[2]) != 0 ? O_NONBLOCK : 0);
       return 0;
+    case FIONREAD: call.tracee.put(call[2], static_cast<int>(file.unread_bytes())); return 0;
     case FICLONE: return -EOPNOTSUPP;
     case FS_IOC_GETVERSION: return -ENOTTY;
     default:
-      if (_IOC_TYPE(request) == 'T' && request != FIONREAD)
-        return -ENOTTY;  // Nothing is a terminal.
+      if (_IOC_TYPE(request) == _IOC_TYPE(SIOCGIFCONF)) return interface_request(call);
+      if (_IOC_TYPE(request) == 'T') return -ENOTTY;  // Nothing is a terminal.
       throw Unsupported{fmt::format("with the request {:#x}", request)};
   }
 }

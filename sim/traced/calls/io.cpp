@@ -1,6 +1,5 @@
-// Reading, writing and polling, on every kind of descriptor.
+// Reading and writing, on every kind of descriptor.
 #include <climits>
-#include <deque>
 
 #include "sim/traced/calls/table.hpp"
 
@@ -34,11 +33,30 @@ std::vector<Buffer> buffers_of(const Call& call, Buffers form) {
   return buffers;
 }
 
+// Continues a read of a socket until it has `length` bytes, or ends early.
+Task<SharedBytes> read_rest(Call& call, OpenFile& file, SharedBytes first, Word length) {
+  ByteChain all(std::move(first));
+  try {
+    while (std::ssize(all) < length) {
+      const SharedBytes more = co_await file.read(call, 0, length - std::ssize(all));
+      if (more.empty()) break;
+      all.append(more);
+    }
+  } catch (const CallError&) {
+    if (all.empty()) throw;
+  }
+  co_return all.flatten();
+}
+
 Task<Word> scatter(Call& call, OpenFile& file, const std::vector<Buffer>& buffers, Word& offset) {
   fail_if(!file.readable(), EBADF);
   Word length = 0;
   for (const Buffer& buffer : buffers) length += buffer.length;
-  const SharedBytes bytes = co_await file.read(call, offset, length);
+  SharedBytes bytes = co_await file.read(call, offset, length);
+  if ((call.message_flags & MSG_WAITALL) != 0) {
+    SharedBytes all = co_await read_rest(call, file, bytes, length);
+    bytes = std::move(all);
+  }
   Word done = 0;
   for (const Buffer& buffer : buffers) {
     const SharedBytes part = bytes.slice(done, std::min(buffer.length, std::ssize(bytes) - done));
@@ -96,33 +114,39 @@ Task<Word> sys_lseek(Call& call) {
   co_return file->position;
 }
 
-Task<Word> sys_poll(Call& call) {
-  Process& process = call.process;
-  fail_if(static_cast<rlim_t>(call[1]) > process.limits[RLIMIT_NOFILE].rlim_cur, EINVAL);
-  std::vector<pollfd> polled(call[1]);
-  call.tracee.read(call[0], std::as_writable_bytes(std::span(polled)));
-  const Duration patience = Duration::ms(call.integer(2));
-  const Timeout timeout =
-      patience < Duration() ? Timeout() : process.clock.after(patience.count_ns());
-  for (bool last_round = patience == Duration();;) {
-    std::vector<std::shared_ptr<OpenFile>> files;
-    std::deque<WakeList::Entry> entries;
-    for (pollfd& each : polled) {
-      each.revents = each.fd < 0 ? 0 : POLLNVAL;
-      const DescriptorTable::Entry* const found = process.descriptors.find(each.fd);
-      if (found == nullptr) continue;
-      OpenFile& file = *files.emplace_back(found->file);
-      each.revents = static_cast<short>(file.readiness() & (each.events | POLLERR | POLLHUP));
-      if (WakeList* const changes = file.readiness_changes())
-        entries.emplace_back(*changes, call.thread.wake);
-    }
-    const Word ready = std::ranges::count_if(polled, &pollfd::revents);
-    call.tracee.write(call[0], std::as_bytes(std::span(polled)));
-    if (ready > 0 || last_round) co_return ready;
-    const Word woken = co_await process.wait(call.thread, timeout);
-    if (woken == -EINTR) co_return woken;
-    last_round = woken == -ETIMEDOUT;
+template <Transfer transfer>
+Task<Word> transfer_message(Call& call, Buffers form, int flags) {
+  constexpr int kKnown =
+      MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK | MSG_WAITALL | MSG_MORE | MSG_CMSG_CLOEXEC;
+  fail_if(!S_ISSOCK(call.file(0)->status().st_mode), ENOTSOCK);
+  unsupported_if((flags & ~kKnown) != 0 || (~flags & (MSG_PEEK | MSG_WAITALL)) == 0,
+                 "with these flags");
+  call.message_flags = flags;
+  return run_transfer(call, transfer, form, Offset::position);
+}
+
+// A stream has no address for each message.
+Task<Word> sys_sendto(Call& call) {
+  return transfer_message<gather>(call, Buffers::one, call.integer(3));
+}
+
+Task<Word> sys_recvfrom(Call& call) {
+  if (call[4] != 0) call.tracee.put<socklen_t>(call[5], 0);
+  return transfer_message<scatter>(call, Buffers::one, call.integer(3));
+}
+
+template <Transfer transfer>
+Task<Word> sys_message(Call& call) {
+  auto header = call.tracee.get<msghdr>(call[1]);
+  const int flags = call.integer(2);
+  if (call.number == SYS_recvmsg) {
+    header.msg_controllen = header.msg_namelen = header.msg_flags = 0;
+    call.tracee.put(call[1], header);
   }
+  unsupported_if(header.msg_controllen != 0, "with ancillary data");
+  call.arguments = {call[0], reinterpret_cast<Word>(header.msg_iov),
+                    static_cast<Word>(header.msg_iovlen)};
+  return transfer_message<transfer>(call, Buffers::several, flags);
 }
 
 }  // namespace
@@ -138,7 +162,12 @@ CallFamily io_calls() {
       {SYS_pwrite64, &sys_transfer<gather, Buffers::one, Offset::given>},
       {SYS_pwritev, &sys_transfer<gather, Buffers::several, Offset::given>},
       {SYS_lseek, sys_lseek},
-      {SYS_poll, sys_poll},
+      {SYS_sendto, sys_sendto},
+      {SYS_recvfrom, sys_recvfrom},
+      {SYS_sendmsg, &sys_message<gather>},
+      {SYS_recvmsg, &sys_message<scatter>},
+      {SYS_sendmmsg, &refused<ENOSYS>},
+      {SYS_recvmmsg, &refused<ENOSYS>},
       {SYS_preadv2, &refused<ENOSYS>},
       {SYS_pwritev2, &refused<ENOSYS>},
       {SYS_copy_file_range, &refused<ENOSYS>},

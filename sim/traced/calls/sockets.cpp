@@ -1,9 +1,12 @@
-// There is no network. Runtimes create sockets to learn what the machine supports, so that works.
-// An attempt to use one makes the run inconclusive.
-#include <sys/socket.h>
-#include <sys/un.h>
+// Creating, connecting and configuring sockets, and the host's network interfaces.
+#include <fmt/format.h>
+#include <net/if.h>
+#include <net/if_arp.h>
+#include <netinet/in.h>
+#include <sys/ioctl.h>
 
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/socket_file.hpp"
 #include "sim/traced/streams.hpp"
 
 namespace drydock::sim::traced {
@@ -11,22 +14,52 @@ namespace {
 
 constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-class UnconnectedSocket final : public OpenFile {
- public:
-  using OpenFile::OpenFile;
-
-  FileStatus status() const override { return plain_status(S_IFSOCK | ACCESSPERMS); }
-  bool seekable() const override { return false; }
-};
-
-void check_socket(const Call& call) {
+bool is_unix_socket(const Call& call) {
+  const auto socket = std::dynamic_pointer_cast<SocketFile>(call.file(0));
   fail_if(!S_ISSOCK(call.file(0)->status().st_mode), ENOTSOCK);
+  return socket == nullptr || socket->option({SOL_SOCKET, SO_DOMAIN}) == AF_UNIX;
+}
+
+std::shared_ptr<SocketFile> socket_of(const Call& call) {
+  unsupported_if(is_unix_socket(call), "for a Unix socket");
+  return std::static_pointer_cast<SocketFile>(call.file(0));
+}
+
+// Returns the address of the second and third arguments.
+Endpoint given_endpoint(const Call& call) {
+  fail_if(std::cmp_less(call.integer(2), sizeof(sockaddr_in)), EINVAL);
+  const auto address = call.tracee.get<sockaddr_in>(call[1]);
+  fail_if(address.sin_family != AF_INET, EAFNOSUPPORT);
+  return {ntohl(address.sin_addr.s_addr), ntohs(address.sin_port)};
+}
+
+sockaddr socket_address(Endpoint endpoint) {
+  return std::bit_cast<sockaddr>(
+      sockaddr_in{AF_INET, htons(endpoint.port), {htonl(endpoint.address)}});
+}
+
+// Writes a result to the argument `index`. The next argument points to the length of its buffer.
+template <class T>
+Word report_sized(const Call& call, std::size_t index, const T& value) {
+  const int room = call.tracee.get<int>(call[index + 1]);
+  fail_if(room < 0, EINVAL);
+  call.tracee.write(
+      call[index],
+      std::as_bytes(std::span(&value, 1)).first(std::min<std::size_t>(room, sizeof value)));
+  call.tracee.put<int>(call[index + 1], sizeof value);
+  return 0;
 }
 
 Word sys_socket(Call& call) {
-  if (call.integer(0) != AF_UNIX && call.integer(0) != AF_INET) return -EAFNOSUPPORT;
+  const int domain = call.integer(0);
+  const int type = call.integer(1) & ~kSocketFlags;
+  const int protocol = call.integer(2);
+  fail_if(domain != AF_UNIX && domain != AF_INET, EAFNOSUPPORT);
+  fail_if(protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP),
+          EPROTONOSUPPORT);
   const int flags = O_RDWR | (call.integer(1) & kSocketFlags);
-  return call.process.descriptors.add(std::make_shared<UnconnectedSocket>(flags), flags);
+  return call.process.descriptors.add(
+      std::make_shared<SocketFile>(call.process.network, domain, type, flags), flags);
 }
 
 Word sys_socketpair(Call& call) {
@@ -35,33 +68,149 @@ Word sys_socketpair(Call& call) {
   return open_channel(call, S_IFSOCK, call.integer(1) & kSocketFlags, call[3]);
 }
 
-// The C library looks for the sockets of nscd and syslog. No simulated host has such a file.
-Word sys_connect(Call& call) {
-  check_socket(call);
-  unsupported_if(call.tracee.get<sa_family_t>(call[1]) != AF_UNIX, "to a network address");
-  return -ENOENT;
+Word sys_bind(Call& call) {
+  socket_of(call)->bind(given_endpoint(call));
+  return 0;
 }
 
-// The JDK tries SO_REUSEPORT when it starts. Linux before 3.9 lacks that option.
-Word sys_setsockopt(Call& call) {
-  check_socket(call);
-  unsupported_if(call.integer(1) != SOL_SOCKET || call.integer(2) != SO_REUSEPORT, "");
-  return -ENOPROTOOPT;
+Word sys_listen(Call& call) {
+  socket_of(call)->listen(call.integer(1));
+  return 0;
 }
 
-// Programs use this to learn whether their standard input is a socket.
+Task<Word> sys_accept4(Call& call) {
+  const int flags = call.number == SYS_accept ? 0 : call.integer(3);
+  fail_if((flags & ~kSocketFlags) != 0, EINVAL);
+  const std::shared_ptr<SocketFile> listener = socket_of(call);
+  const std::shared_ptr<SocketFile> accepted = co_await listener->accept(call, O_RDWR | flags);
+  if (call[1] != 0) report_sized(call, 1, socket_address(accepted->peer(true)));
+  co_return call.process.descriptors.add(accepted, flags);
+}
+
+Task<Word> sys_connect(Call& call) {
+  // The C library looks for the sockets of nscd and syslog. No simulated host has such a file.
+  fail_if(is_unix_socket(call), ENOENT);
+  const std::shared_ptr<SocketFile> socket = socket_of(call);
+  const Endpoint to = given_endpoint(call);
+  co_return co_await socket->connect(call, to);
+}
+
+Word sys_shutdown(Call& call) {
+  if (!shut_down_channel(*call.file(0), call.integer(1)))
+    socket_of(call)->shutdown(call.integer(1));
+  return 0;
+}
+
 Word sys_getsockname(Call& call) {
-  check_socket(call);
-  throw Unsupported{};
+  if (is_unix_socket(call)) return report_sized<sa_family_t>(call, 1, AF_UNIX);
+  const std::shared_ptr<SocketFile> socket = socket_of(call);
+  return report_sized(
+      call, 1,
+      socket_address(call.number == SYS_getsockname ? socket->local() : socket->peer(false)));
+}
+
+bool is_timeout(SocketFile::Option name) {
+  return name.first == SOL_SOCKET && (name.second == SO_RCVTIMEO || name.second == SO_SNDTIMEO);
+}
+
+template <class T>
+T given_option(const Call& call) {
+  fail_if(std::cmp_less(call.integer(4), sizeof(T)), EINVAL);
+  return call.tracee.get<T>(call[3]);
+}
+
+Word sys_setsockopt(Call& call) {
+  const std::shared_ptr<SocketFile> socket = socket_of(call);
+  const SocketFile::Option name{call.integer(1), call.integer(2)};
+  if (name == std::pair(SOL_SOCKET, SO_LINGER)) {
+    const auto wanted = given_option<linger>(call);
+    unsupported_if(wanted.l_onoff != 0 && wanted.l_linger != 0, "to make close wait (SO_LINGER)");
+    socket->set_option(name, wanted.l_onoff != 0);
+  } else {
+    socket->set_option(
+        name, is_timeout(name) ? ns_of(given_option<timeval>(call)) : given_option<int>(call));
+  }
+  return 0;
+}
+
+Word sys_getsockopt(Call& call) {
+  const std::shared_ptr<SocketFile> socket = socket_of(call);
+  const SocketFile::Option name{call.integer(1), call.integer(2)};
+  if (name == std::pair(SOL_SOCKET, SO_ERROR)) return report_sized(call, 3, socket->take_error());
+  if (is_timeout(name)) return report_sized(call, 3, timeval_of(socket->option(name)));
+  const auto value = static_cast<int>(socket->option(name));
+  if (name == std::pair(SOL_SOCKET, SO_LINGER)) return report_sized(call, 3, linger{value, 0});
+  return report_sized(call, 3, value);
+}
+
+struct Interface {
+  std::string_view name;
+  int index;
+  std::uint32_t address;
+  short flags;
+  int mtu;
+};
+
+Word list_interfaces(const Call& call, std::span<const Interface> interfaces) {
+  auto list = call.tracee.get<ifconf>(call[2]);
+  const auto buffer = reinterpret_cast<Word>(list.ifc_buf);
+  const int room = std::exchange(list.ifc_len, 0);
+  for (const Interface& interface : interfaces) {
+    ifreq entry{};
+    if (buffer != 0 && std::cmp_greater(list.ifc_len + sizeof entry, room)) break;
+    interface.name.copy(entry.ifr_name, IFNAMSIZ);
+    entry.ifr_addr = socket_address({interface.address});
+    if (buffer != 0) call.tracee.put(buffer + list.ifc_len, entry);
+    list.ifc_len += sizeof entry;
+  }
+  call.tracee.put(call[2], list);
+  return 0;
 }
 
 }  // namespace
 
+// Source: netdevice(7).
+Word interface_request(Call& call) {
+  const std::array interfaces{
+      Interface{"lo", 1, INADDR_LOOPBACK, IFF_UP | IFF_RUNNING | IFF_LOOPBACK, 65536},
+      Interface{"eth0", 2, call.process.network.address(), IFF_UP | IFF_RUNNING, 1500}};
+  if (call.integer(1) == SIOCGIFCONF) return list_interfaces(call, interfaces);
+  auto entry = call.tracee.get<ifreq>(call[2]);
+  const auto found =
+      std::ranges::find(interfaces, call.tracee.text(call[2], IFNAMSIZ), &Interface::name);
+  fail_if(found == interfaces.end(), ENODEV);
+  switch (call.integer(1)) {
+    case SIOCGIFFLAGS: entry.ifr_flags = found->flags; break;
+    case SIOCGIFINDEX: entry.ifr_ifindex = found->index; break;
+    case SIOCGIFMTU: entry.ifr_mtu = found->mtu; break;
+    case SIOCGIFADDR: entry.ifr_addr = socket_address({found->address}); break;
+    case SIOCGIFNETMASK: entry.ifr_netmask = socket_address({IN_CLASSA_NET}); break;
+    case SIOCGIFHWADDR:
+      // The Ethernet address is 02:00, followed by the IP address.
+      entry.ifr_hwaddr = socket_address({found->address, 0x0200});
+      entry.ifr_hwaddr.sa_family = ARPHRD_ETHER;
+      if ((found->flags & IFF_LOOPBACK) != 0) entry.ifr_hwaddr = {ARPHRD_LOOPBACK};
+      break;
+    default: throw Unsupported{fmt::format("with the request {:#x}", call.integer(1))};
+  }
+  call.tracee.put(call[2], entry);
+  return 0;
+}
+
 CallFamily socket_calls() {
   return {
-      {SYS_socket, sys_socket},           {SYS_socketpair, sys_socketpair},
-      {SYS_connect, sys_connect},         {SYS_setsockopt, sys_setsockopt},
-      {SYS_getsockname, sys_getsockname}, {SYS_getpeername, sys_getsockname},
+      {SYS_socket, sys_socket},
+      {SYS_socketpair, sys_socketpair},
+      {SYS_bind, sys_bind},
+      {SYS_listen, sys_listen},
+      {SYS_accept, sys_accept4},
+      {SYS_accept4, sys_accept4},
+      {SYS_connect, sys_connect},
+      {SYS_shutdown, sys_shutdown},
+      {SYS_setsockopt, sys_setsockopt},
+      {SYS_getsockopt, sys_getsockopt},
+      {SYS_getsockname, sys_getsockname},
+      {SYS_getpeername, sys_getsockname},
   };
 }
 

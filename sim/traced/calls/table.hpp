@@ -33,6 +33,7 @@ struct CallEntry {
 };
 using CallFamily = std::vector<CallEntry>;
 
+CallFamily counter_calls();
 CallFamily descriptor_calls();
 CallFamily file_calls();
 CallFamily futex_calls();
@@ -41,6 +42,7 @@ CallFamily lock_calls();
 CallFamily machine_calls();
 CallFamily memory_calls();
 CallFamily name_calls();
+CallFamily polling_calls();
 CallFamily signal_calls();
 CallFamily socket_calls();
 CallFamily status_calls();
@@ -71,6 +73,8 @@ Task<Word> in_working_directory(Call& call) {
 
 // Wakes up to `most` threads that wait for the futex, and returns their number.
 Word wake_futex(Process& process, Word address, int most, std::uint32_t bits = UINT32_MAX);
+// The requests of ioctl for network interfaces.
+Word interface_request(Call& call);
 // The commands of fcntl for record locks.
 Task<Word> record_lock(Call& call);
 

@@ -84,15 +84,6 @@ Task<Word> sys_clock_nanosleep(Call& call) {
 
 Task<Word> sys_pause(Call& call) { return sleep_thread(call, {}, 0); }
 
-// Some programs sleep with select(2).
-Task<Word> sys_pselect6(Call& call) {
-  unsupported_if(call.integer(0) != 0 || call[5] != 0, "with descriptors or a signal mask");
-  if (call[4] == 0) return sys_pause(call);
-  const Word ns = ns_of(call.tracee.get<timespec>(call[4]));
-  call.tracee.put(call[4], timespec{});
-  return sleep_thread(call, call.process.clock.after(ns), call[4]);
-}
-
 Word sys_getitimer(Call& call) {
   unsupported_if(call.integer(0) != ITIMER_REAL, "on a clock of CPU time");
   call.tracee.put(call[1], call.process.signals.alarm());
@@ -126,7 +117,6 @@ CallFamily time_calls() {
       {SYS_nanosleep, sys_nanosleep},
       {SYS_clock_nanosleep, sys_clock_nanosleep},
       {SYS_pause, sys_pause},
-      {SYS_pselect6, sys_pselect6},
       {SYS_getitimer, sys_getitimer},
       {SYS_setitimer, sys_setitimer},
       {SYS_alarm, sys_alarm},

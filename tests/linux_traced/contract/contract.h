@@ -26,4 +26,5 @@ long join_thread(pthread_t thread);
 
 void file_contracts(void);
 void mapping_contracts(void);
+void network_contracts(void);
 void process_contracts(void);

@@ -42,6 +42,7 @@ int main(void) {
   file_contracts();
   mapping_contracts();
   process_contracts();
+  network_contracts();
   start_thread(outlive_main, (void*)pthread_self());
   pthread_exit((void*)7);
 }
