@@ -80,7 +80,7 @@ sealed_units = ['engine_store', 'engine_replication', 'engine_broker', 'sim']
 profiled_units = ['run'] + sealed_units + ['checker']
 profile_args = meson.get_external_property('profile_args', [], native: true)
 # These make up the installed library.
-core_units = profiled_units + ['drill', 'faults']
+core_units = profiled_units + ['drill', 'faults', 'traced']
 simulator_units = core_units + ['spec', 'readers', 'page']
 hot_units = core_units + ['linux', 'render', 'batch']
 # These mostly wait, or run once per command. Optimising them fully would only slow the build.

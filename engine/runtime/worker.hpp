@@ -25,6 +25,7 @@ class Worker {
   virtual ~Worker() = default;
   WorkerId id() const { return id_; }
   const std::string& name() const { return name_; }
+  void rename(std::string name) { name_ = std::move(name); }
 
   // Where it is stuck now, and since when on its host's clock. Written by the world.
   WaitPlace wait_place() const { return place_; }

@@ -32,7 +32,7 @@ class SimProcessHandle final : public ProcessHandle {
   ProcessId id() const override { return process_.id(); }
   bool alive() const override { return process_.alive(); }
   bool ending() const override { return process_.ending(); }
-  bool crashed() const override { return process_.jvm() != nullptr && process_.jvm()->crashed(); }
+  bool crashed() const override { return process_.crashed(); }
   bool killed() const override {
     return ending() && process_.end() != sim::ProcessEnd::exited && !crashed();
   }

@@ -1065,6 +1065,10 @@ std::optional<Probe> missing_probe(const Expectation& expectation, const RunResu
       std::ranges::count(run.sends, expectation.process, &SendsReport::producer) == 0) {
     needed = Probe::broker_counters;
   }
+  // Only the model of a JVM reports safepoints, and only Drydock's broker uses processor time.
+  if ((expectation.place == WaitPlace::safepoint || expectation.place == WaitPlace::cpu) &&
+      !run.missing_probes.contains(Probe::kernel_waits))
+    needed = Probe::engine_events;
   return needed && run.missing_probes.contains(*needed) ? needed : std::nullopt;
 }
 

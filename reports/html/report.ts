@@ -73,7 +73,7 @@ function firstCell(report: Report): number {
 }
 
 function whyNoTimeline(report: Report): string {
-  if (report.world !== "sim") return "Only a run in the simulator has a timeline.";
+  if (!report.world.startsWith("sim")) return "Only a run in the simulator has a timeline.";
   const recorded = report.cells.filter((cell) => cell.timeline).length;
   const fact = recorded === 0 ? "No timelines were recorded." : "This row has no timeline.";
   return `${fact} --timelines or DRYDOCK_TIMELINES sets how many rows get one. An interrupted run has none.`;
@@ -175,7 +175,7 @@ export function showReport(main: HTMLElement, report: Report): void {
   const diagnoses = table("Symptoms", [["Row", "Seed", "Symptom and cause", "Remedy"], ...report.diagnoses]);
 
   main.replaceChildren(
-    hint(`Drydock ${report.drydock} · ${report.drill} · ${report.world === "sim" ? "simulated" : "real processes"}`),
+    hint(`Drydock ${report.drydock} · ${report.drill} · ${report.world.startsWith("sim") ? "simulated" : "real processes"}`),
     el("h1", {}, el("span", { class: `verdict ${word.toLowerCase().replace(/ /g, "-")}` }, word), ` ${capitalised(report.verdict)}`),
     el("p", { id: "heading" }, report.heading),
     ...notes("warnings", report.warnings),

@@ -229,6 +229,15 @@ struct CellResult {
   std::map<Metric, std::int64_t> allowed = {};  // The damage that occurred under an "allow".
 };
 
+// What a run of RocketMQ's jars depends on besides its scenario.
+struct JarFacts {
+  std::string version;     // Empty if each cell has the release that the scenario names.
+  bool own_build = false;  // True if the jars came from --rocketmq-home.
+  std::vector<std::pair<std::string, std::string>> new_keys;  // Drydock does not know these.
+  // For each broker, the values of its file as they are written.
+  std::map<std::string, std::map<std::string, std::string>> written;
+};
+
 // What the reports need to know of the drill itself.
 struct DrillFacts {
   std::string version;  // Of drydock.
@@ -271,6 +280,7 @@ struct DrillFacts {
   std::optional<Upgrade> upgrade = std::nullopt;
   std::vector<std::string> message_kinds =
       {};  // Those of the load, such as "ordinary" or "delayed".
+  std::optional<JarFacts> jars = std::nullopt;  // Set with --world sim-rocketmq.
 };
 
 struct Advice;

@@ -538,6 +538,7 @@ std::string why_not_checked(Probe missing);
 
 // The signature of a run that was stopped for its memory. Its verdict is `inconclusive`.
 inline constexpr std::string_view kOutOfMemory = "inconclusive/out-of-memory";
+inline constexpr const char* kNotSimulated = "inconclusive/not-simulated";
 
 struct RunResult {
   std::uint64_t seed = 0;
@@ -594,6 +595,8 @@ struct RunResult {
   RunScope scope = {};
   std::vector<Account> accounts = {};  // One for each topic and consumer group.
   std::vector<Doubt> doubts = {};
+  // With --world sim-rocketmq, the processor, the kernel and the digest of each real file in use.
+  std::map<std::string, std::string> platform = {};
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.
@@ -607,7 +610,9 @@ struct RunResult {
   // Whether anything was broken, so that there is an outage to speak of.
   bool fault_took_effect() const { return fault() != nullptr && fault()->began_ns >= 0; }
   // False if the run did not finish. Its figures are then left out of all statistics.
-  bool has_figures() const { return verdict != Verdict::harness && signature != kOutOfMemory; }
+  bool has_figures() const {
+    return verdict != Verdict::harness && signature != kOutOfMemory && signature != kNotSimulated;
+  }
 
   friend bool operator==(const RunResult&, const RunResult&) = default;
 };

@@ -342,6 +342,7 @@ Answer answer_of(const DrillResult& result) {
   if (result.study && result.advice) answer.change = best_fix_in_words(*result.advice);
   answer.sure = (result.facts.world == "linux"      ? "on Linux, "
                  : result.facts.world == "rocketmq" ? "on real RocketMQ, "
+                 : result.facts.jars                ? "RocketMQ's jars on simulated machines, "
                                                     : "simulated, ") +
                 certainty(own.cells.empty() ? configurations.back() : own, configurations);
   return answer;

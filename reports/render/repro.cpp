@@ -12,6 +12,8 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr const char* kFormat = "drydock-repro-2";
+// Only runs of the jars get this format, because an older program would replay them on the model.
+constexpr const char* kJarFormat = "drydock-repro-3";
 
 Verdict verdict_named(const std::string& name) {
   for (const Verdict verdict : {Verdict::pass, Verdict::safety, Verdict::slo, Verdict::liveness,
@@ -22,12 +24,14 @@ Verdict verdict_named(const std::string& name) {
 }
 
 Json json_of(const ReproRun& run) {
-  return {{"cell", run.cell},
-          {"seed", run.seed},
-          {"fingerprint", run.fingerprint},
-          {"verdict", name_of(run.verdict)},
-          {"note", run.note},
-          {"signature", run.signature}};
+  Json json = {{"cell", run.cell},
+               {"seed", run.seed},
+               {"fingerprint", run.fingerprint},
+               {"verdict", name_of(run.verdict)},
+               {"note", run.note},
+               {"signature", run.signature}};
+  if (!run.platform.empty()) json["platform"] = run.platform;
+  return json;
 }
 
 // Without the "[json.exception.out_of_range.403] " in front.
@@ -38,9 +42,9 @@ std::string reason_of(const Json::exception& error) {
 }
 
 void check_format(const Json& format) {
-  if (format == kFormat) return;
+  if (format == kFormat || format == kJarFormat) return;
   if (format.is_string() && is_same_file_kind(format.get<std::string>(), kFormat))
-    throw std::runtime_error(unknown_format_text(format.get<std::string>(), kFormat));
+    throw std::runtime_error(unknown_format_text(format.get<std::string>(), kJarFormat));
   throw std::runtime_error(std::string("is not a repro.json, because its format is not ") +
                            kFormat);
 }
@@ -50,13 +54,14 @@ void check_format(const Json& format) {
 std::optional<Repro> repro_of(const DrillResult& result, const std::string& effective_scenario,
                               bool perturb) {
   if (!result.facts.deterministic) return std::nullopt;
-  Repro repro{result.facts.version, effective_scenario, perturb, {}, result.facts.commit};
+  Repro repro{result.facts.version, effective_scenario, perturb, {},
+              result.facts.commit,  result.facts.jars};
   for (const CellResult& cell : result.cells) {
     if (cell.verdict == Verdict::pass) continue;
     const auto run = std::ranges::find(cell.runs, cell.verdict, &RunResult::verdict);
     if (run == cell.runs.end()) continue;
-    repro.runs.push_back(
-        {cell.id, run->seed, run->fingerprint, run->verdict, run->note, run->signature});
+    repro.runs.push_back({cell.id, run->seed, run->fingerprint, run->verdict, run->note,
+                          run->signature, run->platform});
   }
   if (repro.runs.empty()) return std::nullopt;
   return repro;
@@ -65,9 +70,16 @@ std::optional<Repro> repro_of(const DrillResult& result, const std::string& effe
 std::string render_repro(const Repro& repro) {
   Json runs = Json::array();
   for (const ReproRun& run : repro.runs) runs.push_back(json_of(run));
-  const Json whole = {{"format", kFormat},      {"drydock", repro.version},
-                      {"commit", repro.commit}, {"perturb", repro.perturb},
-                      {"runs", runs},           {"scenario", Json::parse(repro.scenario)}};
+  Json whole = {{"format", kFormat},      {"drydock", repro.version},
+                {"commit", repro.commit}, {"perturb", repro.perturb},
+                {"runs", runs},           {"scenario", Json::parse(repro.scenario)}};
+  if (const std::optional<JarFacts>& jars = repro.jars) {
+    whole["format"] = kJarFormat;
+    whole["jars"] = {{"version", jars->version},
+                     {"own_build", jars->own_build},
+                     {"new_keys", jars->new_keys},
+                     {"written", jars->written}};
+  }
   return whole.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
@@ -79,13 +91,19 @@ Repro parse_repro(const std::string& text) {
     repro.version = json.at("drydock");
     repro.commit = json.value("commit", "");
     repro.perturb = json.at("perturb");
+    if (json.at("format") == kJarFormat) {
+      const Json& jars = json.at("jars");
+      repro.jars = JarFacts{jars.at("version"), jars.at("own_build"), jars.at("new_keys"),
+                            jars.at("written")};
+    }
     // A file without a timing profile was recorded before there were any.
     Json scenario = json.at("scenario");
     if (scenario.is_object()) scenario.emplace("timing", "legacy");
     repro.scenario = scenario.dump(2) + "\n";
     for (const Json& run : json.at("runs")) {
       repro.runs.push_back({run.at("cell"), run.at("seed"), run.at("fingerprint"),
-                            verdict_named(run.at("verdict")), run.at("note"), run.at("signature")});
+                            verdict_named(run.at("verdict")), run.at("note"), run.at("signature"),
+                            run.value("platform", Json::object())});
     }
     if (repro.runs.empty()) throw std::runtime_error("is not a valid repro.json: /runs is empty");
     return repro;
@@ -102,6 +120,25 @@ std::string compare(const ReproRun& recorded, const RunResult& again) {
   }
   const bool equal = again.fingerprint == recorded.fingerprint;
   return (equal ? "the same failure, bit for bit: " : "the same failure, on another way: ") + now;
+}
+
+std::vector<std::string> platform_changes(const ReproRun& recorded, const RunResult& again) {
+  if (recorded.platform.empty() || again.platform.empty()) return {};
+  std::vector<std::string> lines;
+  for (const auto& [name, before] : recorded.platform) {
+    const auto now = again.platform.find(name);
+    if (now == again.platform.end()) {
+      lines.push_back(name + " is no longer used");
+    } else if (now->second != before) {
+      lines.push_back(name + (name.contains('/') ? " has changed"
+                                                 : " was " + before + ", and is " + now->second));
+    }
+  }
+  for (const auto& [name, now] : again.platform) {
+    if (!recorded.platform.contains(name)) lines.push_back(name + " is new");
+  }
+  std::ranges::stable_partition(lines, [](const std::string& line) { return !line.contains('/'); });
+  return lines;
 }
 
 }  // namespace drydock::reports

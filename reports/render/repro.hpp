@@ -16,6 +16,7 @@ struct ReproRun {
   Verdict verdict = Verdict::inconclusive;
   std::string note;
   std::string signature;
+  std::map<std::string, std::string> platform = {};  // See RunResult.
 };
 
 struct Repro {
@@ -24,6 +25,7 @@ struct Repro {
   bool perturb = false;
   std::vector<ReproRun> runs;
   std::string commit = {};  // The commit of that program. Files before 0.4.0 have none.
+  std::optional<JarFacts> jars = std::nullopt;
 };
 
 // For each cell that did not pass, the first run with that verdict. None if there is no such run.
@@ -37,5 +39,7 @@ Repro parse_repro(const std::string& text);
 // What a run says beside the recorded one: "the same failure, bit for bit", "another failure: …",
 // "no longer fails".
 std::string compare(const ReproRun& recorded, const RunResult& again);
+// Returns a line for each part of the platform that differs between the two runs.
+std::vector<std::string> platform_changes(const ReproRun& recorded, const RunResult& again);
 
 }  // namespace drydock::reports

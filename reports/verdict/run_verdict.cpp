@@ -174,4 +174,11 @@ void give_up_for_memory(RunResult& run, std::string why) {
   run.doubts = {{DoubtKind::out_of_memory, run.note}};
 }
 
+void give_up_unsimulated(RunResult& run, std::string why) {
+  give_up(run, std::move(why));
+  run.verdict = Verdict::inconclusive;
+  run.signature = kNotSimulated;
+  run.doubts = {{DoubtKind::unsimulated, run.note}};
+}
+
 }  // namespace drydock::reports

@@ -21,5 +21,7 @@ void give_up(RunResult& run, std::string why, std::string_view cause = "exceptio
 
 // Does the same for a run that was stopped for its memory, which is inconclusive.
 void give_up_for_memory(RunResult& run, std::string why);
+// The run is inconclusive, because one of its programs cannot be simulated.
+void give_up_unsimulated(RunResult& run, std::string why);
 
 }  // namespace drydock::reports

@@ -145,9 +145,11 @@ void Jvm::touch(std::int64_t bytes) {
   touched_ = bytes;
 }
 
+bool Jvm::crashed() const { return process_.crashed(); }
+
 void Jvm::copy_failed() {
-  if (!options_.crashes_on_failed_copy || crashed_) return;
-  crashed_ = true;
+  if (!options_.crashes_on_failed_copy || crashed()) return;
+  process_.note_crash();
   process_.host().log(process_.name(), LogLevel::error,
                       "the JVM crashed with SIGBUS while it accessed a mapped file");
   process_.kill();

@@ -91,7 +91,7 @@ class Jvm {
   void copy_failed();
   // HotSpot 17 skips a write that raises SIGBUS, and throws only after the caller has gone on.
   bool drops_failed_writes() const { return options_.drops_failed_writes; }
-  bool crashed() const { return crashed_; }
+  bool crashed() const;
 
   // Java's direct memory, touched at once. False: an OutOfMemoryError ("Direct buffer memory"),
   // nothing was taken.
@@ -152,7 +152,6 @@ class Jvm {
   std::int64_t direct_ = 0;
   int in_mapped_ = 0;  // Threads inside an access to a mapped file.
   Event nobody_in_mapped_;
-  bool crashed_ = false;
   JvmCounters counters_;
 };
 

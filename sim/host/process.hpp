@@ -48,6 +48,9 @@ class SimProcess : public ProcessState {
 
   // SIGKILL: takes effect as the next event. Idempotent.
   void kill();
+  // The program is about to end by a fault of its own, such as SIGBUS.
+  void note_crash() { crashed_ = true; }
+  bool crashed() const { return crashed_; }
   // SIGTERM.
   void terminate() { terminate_.set(); }
 
@@ -99,6 +102,7 @@ class SimProcess : public ProcessState {
   Host& host_;
   std::string name_;
   ProcessEnd end_ = ProcessEnd::alive;
+  bool crashed_ = false;
   Program program_;
   SimRandom random_;
   SimChaos chaos_{random_};

@@ -33,4 +33,10 @@ void Fingerprint::flush() {
 
 Digest Fingerprint::digest() const { return extend(digest_, pending()); }
 
+void Fingerprint::record_content(std::int64_t time_ns, std::uint32_t subject, std::uint16_t detail,
+                                 std::span<const std::byte> content) {
+  record(time_ns, EventKind::user, subject, detail);
+  record_value(static_cast<std::int64_t>(XXH3_64bits(content.data(), content.size())));
+}
+
 }  // namespace drydock::sim

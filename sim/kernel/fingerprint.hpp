@@ -60,6 +60,10 @@ class Fingerprint {
   // Events with values of their own take further records, whose `time` field carries the value.
   void record_value(std::int64_t value) { record(value, EventKind::none, 0, 0); }
 
+  // Records a user event with the hash of its content.
+  void record_content(std::int64_t time_ns, std::uint32_t subject, std::uint16_t detail,
+                      std::span<const std::byte> content);
+
   // The digest of everything recorded so far.
   Digest digest() const;
   std::uint64_t count() const { return flushed_ + filled_; }

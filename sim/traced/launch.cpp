@@ -17,13 +17,17 @@
 
 #include "sim/traced/filter.hpp"
 #include "sim/traced/layout.hpp"
+#include "sim/traced/real_file.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
+constexpr int kExecutableDescriptor = kLentDescriptor + 1;
+
 // The child shares this memory until its execve.
 struct Launch {
   const char* executable;
+  const char* hidden_path;  // If not null, `executable` is a descriptor of this file.
   std::vector<const char*> arguments;
   std::vector<const char*> environment;
   sock_fprog filter;
@@ -75,6 +79,10 @@ void become_program(Launch& launch) {
   }
   // Before Linux 5.9, the test's other descriptors stay open. The program cannot use them.
   syscall(SYS_close_range, kLentDescriptor + 1, ~0U, 0);
+  if (launch.hidden_path != nullptr) {
+    close(kExecutableDescriptor);
+    step(open(launch.hidden_path, O_PATH | O_CLOEXEC), "open", "check that the file exists");
+  }
   // An ignored signal would stay ignored.
   const std::array<Word, 4> default_action{};
   for (int signal = 1; signal < NSIG; ++signal)
@@ -114,7 +122,12 @@ void become_program(Launch& launch) {
 Child::Child(const Options& options, int shared_memory) {
   const std::vector<std::string> environment = environment_of(options);
   Filter filter = call_filter();
-  Launch launch{.executable = options.executable.c_str(),
+  // Linux puts the executable's path on the stack, so its length would move the program's data.
+  const std::optional<std::string> hidden = original_name(options, options.executable);
+  const std::string executable =
+      hidden ? fmt::format("/proc/self/fd/{}", kExecutableDescriptor) : options.executable;
+  Launch launch{.executable = executable.c_str(),
+                .hidden_path = hidden ? hidden->c_str() : nullptr,
                 .arguments = c_strings(options.arguments),
                 .environment = c_strings(environment),
                 .filter = {static_cast<unsigned short>(filter.size()), filter.data()},
@@ -123,8 +136,9 @@ Child::Child(const Options& options, int shared_memory) {
   id_ = fork_program(launch);
   if (launch.failed_call == nullptr) return;
   waitpid(id_, nullptr, 0);
-  throw GiveUp{fmt::format("{} cannot start, because {} is refused ({}); {}", options.executable,
-                           +launch.failed_call, std::strerror(launch.error), +launch.remedy)};
+  throw GiveUp{fmt::format("{} cannot start, because {} is refused ({}); {}",
+                           hidden.value_or(executable), +launch.failed_call,
+                           std::strerror(launch.error), +launch.remedy)};
 }
 
 void Child::kill() {

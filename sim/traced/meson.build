@@ -40,6 +40,7 @@ traced_sources = files(
   'page_copies.cpp',
   'paths.cpp',
   'process.cpp',
+  'processor.cpp',
   'real_file.cpp',
   'signals.cpp',
   'simulated_file.cpp',

@@ -127,6 +127,7 @@ void PageCopies::discard(PageRange keys) {
 }
 
 void PageCopies::publish() {
+  bool changed = false;
   for (Writable& each : writable_) {
     Inode& inode = each.file->inode();
     ENSURE(inode.dirty(each.page));
@@ -141,7 +142,9 @@ void PageCopies::publish() {
     std::memcpy(inode.writable_if_dirty(each.page), bytes.data(), bytes.size());
     stale_.erase(each.file->base + each.page);
     supervisor_.record(bytes);
+    changed = true;
   }
+  if (changed) supervisor_.mapping_changed();
 }
 
 std::vector<PageCopies::Run> PageCopies::refresh() {

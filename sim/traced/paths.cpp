@@ -15,11 +15,6 @@ namespace {
 
 constexpr dev_t kFirstSimulatedDevice = 2;
 
-bool is_at_or_below(std::string_view name, std::string_view directory) {
-  return directory == "/" || (name.starts_with(directory) &&
-                              (name.size() == directory.size() || name[directory.size()] == '/'));
-}
-
 std::string normalised(std::string_view name) {
   std::string result;
   while (!name.empty()) {
@@ -66,17 +61,17 @@ OpenOptions open_options(int flags) {
 
 Paths::Paths(Process& process)
     : files(process.owner.context().files),
+      real_files(process.options, process.supervisor),
+      executable(original_name(process.options, process.options.executable)
+                     ? process.options.executable
+                     : process.tracee.executable()),
       working_directory(process.options.directory),
       process_(process),
-      real_roots_{"/bin",
-                  "/etc",
-                  "/lib",
-                  "/lib64",
-                  "/sbin",
-                  "/usr",
-                  process.options.executable,
-                  process.tracee.executable()},
-      texts_(fixed_texts(process.network.whole())) {
+      real_roots_(process.options.system_paths),
+      texts_(process.options.texts) {
+  texts_.merge(fixed_texts(process.network.whole()));
+  real_roots_.insert(real_roots_.end(), {process.options.executable, executable});
+  for (const auto& [shown, real] : process.options.renamed) real_roots_.push_back(shown);
   for (const std::string& path : process.options.real_paths) {
     std::error_code error;
     real_roots_.insert(real_roots_.end(), {path, std::filesystem::canonical(path, error)});
@@ -92,7 +87,9 @@ bool Paths::is_real(const std::string& name) const {
 bool Paths::is_implied(const std::string& name) const {
   const auto leads_to = [&](const std::string& path) { return is_at_or_below(path, name); };
   return name == "/tmp" || leads_to(process_.options.directory) ||
-         std::ranges::any_of(real_roots_, leads_to);
+         std::ranges::any_of(real_roots_, leads_to) ||
+         std::ranges::any_of(process_.options.texts,
+                             [&](const auto& text) { return text.first.starts_with(name + "/"); });
 }
 
 Path Paths::resolve(int base, Word address) const {
@@ -111,9 +108,12 @@ Path Paths::resolve(int base, Word address) const {
   if (texts_.contains(path.name)) return path;
   // Real paths can have links, so the real kernel must interpret their "..".
   if (is_real(path.name))
-    return {Path::Kind::real, is_real(given) && given.contains("/..") ? given : path.name,
+    return {Path::Kind::real,
+            is_real(given) && given.contains("/..") && !original_name(process_.options, given)
+                ? given
+                : path.name,
             path.must_be_directory};
-  for (const char* const special : {"/dev", "/proc", "/sys"}) {
+  for (const std::string& special : process_.options.special_paths) {
     if (is_at_or_below(path.name, special)) return path;
   }
   path.kind = Path::Kind::simulated;
@@ -188,7 +188,7 @@ std::shared_ptr<OpenFile> Paths::open_special(const std::string& name, int flags
   if (name == "/dev/stdin") return process_.descriptors.at(STDIN_FILENO).file;
   if (name == "/dev/stdout") return process_.descriptors.at(STDOUT_FILENO).file;
   if (name == "/dev/stderr") return process_.descriptors.at(STDERR_FILENO).file;
-  if (name == "/proc/self/exe") return real_files.open(process_.tracee.executable(), flags);
+  if (name == "/proc/self/exe") return real_files.open(executable, flags);
   fail_if(!texts_.contains(name), ENOENT);
   fail_if((flags & O_ACCMODE) != O_RDONLY, EROFS);
   return open_text(texts_.at(name));

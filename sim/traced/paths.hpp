@@ -46,6 +46,7 @@ class Paths {
 
   FileSystem& files;
   RealFiles real_files;
+  const std::string executable;  // The target of /proc/self/exe.
   std::string working_directory;
   mode_t creation_mask = 022;
 

@@ -8,6 +8,7 @@
 //   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
 //   watchdog, spin          threads that run without a system call
 //   clock, interval_timer   time; the shim is preloaded, and reads the clocks without a stop
+//   processor               the answers of CPUID
 //   signals                 who gets a signal, and what it interrupts
 //   paths                   the names that a program sees
 //   open_file               descriptors; see simulated_file, real_file, socket_file and streams
@@ -17,6 +18,7 @@
 // The program owns no real descriptor. This protects against accidents, but it is no sandbox.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -35,6 +37,16 @@ struct Options {
   std::string input;
   std::vector<std::string> real_paths;  // They are visible besides the system's directories.
   Duration compute_limit;               // The real CPU time that a thread may use without a stop.
+
+  // The other options make a run independent of the real machine.
+  std::vector<std::string> system_paths = {"/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr"};
+  // No simulated disk is consulted below these directories.
+  std::vector<std::string> special_paths = {"/dev", "/etc", "/proc", "/sys"};
+  // Real files and directories, by the names that the program and `executable` use for them. They
+  // show no links, permissions or times.
+  std::map<std::string, std::string> renamed = {};
+  std::map<std::string, std::string> texts = {};  // The contents of further read-only files.
+  bool pins_processor = false;                    // See processor.hpp.
 };
 
 // The world that runs the program.
@@ -51,6 +63,13 @@ class Supervisor {
                                    SharedBytes bytes) = 0;
   // The program cannot be simulated. The run must end after this event, and must not pass.
   virtual void give_up(const std::string& reason) = 0;
+
+  // A write to a mapped file has reached the page cache.
+  virtual void mapping_changed() {}
+  // The program has begun to accept connections.
+  virtual void listens(std::uint16_t /*port*/) {}
+  // The program has opened a real file, which it knows as `name`.
+  virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
 
  protected:
   ~Supervisor() = default;
@@ -73,6 +92,9 @@ class Program {
   // Kills the real process, for an owner that cannot run destructors.
   virtual void discard() = 0;
 };
+
+// Describes the processor that a program with `pins_processor` sees on this machine.
+std::string pinned_processor();
 
 // Starts the program as a part of `owner`. Returns null after it has given up.
 std::unique_ptr<Program> start_program(SimProcess& owner, Options options, Supervisor& supervisor);

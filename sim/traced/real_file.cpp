@@ -15,21 +15,39 @@ constexpr dev_t kRealDevice = 1;
 
 class RealDirectory final : public RealFile, public Directory {
  public:
-  using RealFile::RealFile;
+  RealDirectory(int descriptor, std::string real, std::string name, const FileStatus& status,
+                int its_flags)
+      : RealFile(descriptor, std::move(real), status, its_flags), name_(std::move(name)) {}
 
-  std::string path() const override { return real_path(); }
+  std::string path() const override { return name_; }
   Task<std::vector<DirectoryEntry>> list(Call& call) override {
     std::error_code error;
-    const std::set<std::filesystem::path> paths(std::filesystem::directory_iterator(path(), error),
-                                                {});
+    const std::set<std::filesystem::path> paths(
+        std::filesystem::directory_iterator(real_path(), error), {});
     std::vector<DirectoryEntry> entries;
     for (const std::filesystem::path& each : paths)
-      entries.push_back({each.filename(), call.process.paths.real_files.status(each, false)});
+      entries.push_back(
+          {each.filename(), call.process.paths.real_files.status(name_ / each.filename(), false)});
     co_return entries;
   }
+
+ private:
+  std::string name_;
 };
 
 }  // namespace
+
+bool is_at_or_below(std::string_view name, std::string_view directory) {
+  return directory == "/" || (name.starts_with(directory) &&
+                              (name.size() == directory.size() || name[directory.size()] == '/'));
+}
+
+std::optional<std::string> original_name(const Options& options, const std::string& name) {
+  for (const auto& [shown, real] : options.renamed) {
+    if (is_at_or_below(name, shown)) return real + name.substr(shown.size());
+  }
+  return std::nullopt;
+}
 
 Task<SharedBytes> RealFile::read(Call& /*call*/, Word offset, Word length) {
   SharedBytes bytes = call_buffer(std::clamp<Word>(status_.st_size - offset, 0, length));
@@ -38,7 +56,10 @@ Task<SharedBytes> RealFile::read(Call& /*call*/, Word offset, Word length) {
   co_return bytes.slice(0, count);
 }
 
-FileStatus RealFiles::status(const std::string& path, bool follow_link) {
+FileStatus RealFiles::status(const std::string& name, bool follow_link) {
+  const std::optional<std::string> original = original_name(options_, name);
+  const std::string path = original.value_or(name);
+  follow_link = follow_link || (original && access(path.c_str(), F_OK) == 0);
   FileStatus real{};
   if (fstatat(AT_FDCWD, path.c_str(), &real, follow_link ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
     throw CallError{errno};
@@ -46,14 +67,17 @@ FileStatus RealFiles::status(const std::string& path, bool follow_link) {
   shown.st_dev = kRealDevice;
   shown.st_ino =
       numbers_.try_emplace({real.st_dev, real.st_ino}, numbers_.size() + 1).first->second;
+  if (original) shown.st_mode = (real.st_mode & S_IFMT) | 0555;
   // Java's class archives and Python's caches compare this time with that of their sources.
-  if (S_ISREG(real.st_mode)) shown.st_atim = shown.st_ctim = shown.st_mtim = real.st_mtim;
+  if (S_ISREG(real.st_mode) && !original)
+    shown.st_atim = shown.st_ctim = shown.st_mtim = real.st_mtim;
   return shown;
 }
 
-std::shared_ptr<OpenFile> RealFiles::open(const std::string& path, int flags) {
+std::shared_ptr<OpenFile> RealFiles::open(const std::string& name, int flags) {
+  const std::string path = original_name(options_, name).value_or(name);
   fail_if((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0, EROFS);
-  const FileStatus found = status(path, true);
+  const FileStatus found = status(name, true);
   // A link can lead to a device, a pipe or the tracer's own /proc.
   struct statfs system = {};
   statfs(path.c_str(), &system);
@@ -63,7 +87,8 @@ std::shared_ptr<OpenFile> RealFiles::open(const std::string& path, int flags) {
       ::open(path.c_str(), O_RDONLY | O_CLOEXEC | (flags & (O_DIRECTORY | O_NOFOLLOW)));
   fail_if(descriptor < 0 && errno != EMFILE && errno != ENFILE, errno);
   if (S_ISDIR(found.st_mode))
-    return std::make_shared<RealDirectory>(descriptor, path, found, flags);
+    return std::make_shared<RealDirectory>(descriptor, path, name, found, flags);
+  supervisor_.uses_real_file(name, path);
   return std::make_shared<RealFile>(descriptor, path, found, flags);
 }
 

@@ -2,9 +2,14 @@
 #pragma once
 
 #include "sim/traced/directory.hpp"
+#include "sim/traced/program.hpp"
 #include "sim/traced/real_handles.hpp"
 
 namespace drydock::sim::traced {
+
+bool is_at_or_below(std::string_view name, std::string_view directory);
+// Returns the real path of a name, if Options::renamed covers it.
+std::optional<std::string> original_name(const Options& options, const std::string& name);
 
 class RealFile : public OpenFile {
  public:
@@ -26,12 +31,17 @@ class RealFile : public OpenFile {
 
 class RealFiles {
  public:
+  RealFiles(const Options& options, Supervisor& supervisor)
+      : options_(options), supervisor_(supervisor) {}
+
   // The result has nothing that depends on the machine, except the time of modification.
-  FileStatus status(const std::string& path, bool follow_link);
+  FileStatus status(const std::string& name, bool follow_link);
   // Ends the call with EROFS if the flags could change anything.
-  std::shared_ptr<OpenFile> open(const std::string& path, int flags);
+  std::shared_ptr<OpenFile> open(const std::string& name, int flags);
 
  private:
+  const Options& options_;
+  Supervisor& supervisor_;
   std::map<std::pair<dev_t, ino_t>, ino_t> numbers_;  // Files are numbered as they are first seen.
 };
 

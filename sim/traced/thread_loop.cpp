@@ -4,6 +4,7 @@
 
 #include "sim/traced/calls/table.hpp"
 #include "sim/traced/embedded.hpp"
+#include "sim/traced/processor.hpp"
 #include "sim/traced/spin.hpp"
 
 namespace drydock::sim::traced {
@@ -129,7 +130,8 @@ class ThreadLoop {
 
   void finish(const Call& call, Word result) {
     process_.record(call.number);
-    process_.record(result);
+    // The real kernel chooses the address of a mapping.
+    process_.record(call.number == SYS_mmap ? std::min<Word>(result, 0) : result);
     passes_ = result == kPassToKernel;
     if (passes_) return;
     if (result == -kRestartable) {
@@ -148,8 +150,7 @@ class ThreadLoop {
     if (signal.si_signo == SIGSYS && signal.si_code > 0)
       throw GiveUp{description_of(thread_) +
                    " makes a 32-bit system call; build the program for x86-64"};
-    if (signal.si_signo == SIGSEGV && signal.si_code == SI_KERNEL && read_cycle_counter())
-      co_return;
+    if (signal.si_signo == SIGSEGV && signal.si_code == SI_KERNEL && execute_trapped()) co_return;
     if (signal.si_signo == SIGSEGV && signal.si_code == SEGV_ACCERR &&
         process_.mappings.is_page_fault(address)) {
       thread_.busy = Duration();
@@ -162,11 +163,16 @@ class ThreadLoop {
     if (passes_) signal_ = signal.si_signo;
   }
 
-  // Executes RDTSC or RDTSCP. Returns false if the thread is at another instruction.
-  bool read_cycle_counter() {
+  // Executes CPUID, RDTSC or RDTSCP. Returns false if the thread is at another instruction.
+  bool execute_trapped() {
     std::string code(3, '\0');
     tracee_.peek(static_cast<Word>(thread_.real.registers.rip),
                  std::as_writable_bytes(std::span(code)));
+    if (code.starts_with("\x0f\xa2")) {
+      answer_cpuid(thread_.real.edit());
+      thread_.real.registers.rip += 2;
+      return true;
+    }
     const bool with_core = code == "\x0f\x01\xf9";
     if (!with_core && !code.starts_with("\x0f\x31")) return false;
     const Word cycles = kCyclesPerNs * process_.clock.now();

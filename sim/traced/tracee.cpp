@@ -1,5 +1,6 @@
 #include "sim/traced/tracee.hpp"
 
+#include <asm/prctl.h>
 #include <elf.h>
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -68,6 +69,7 @@ Tracee::Tracee(const Options& options, RandomStream& random)
   set_blocked_signals(first_, 0);
   edit_auxiliary_vector(random);
   map_fixed_pages();
+  if (options.pins_processor) inject(first_, SYS_arch_prctl, {ARCH_SET_CPUID, 0});
 }
 
 void Tracee::edit_auxiliary_vector(RandomStream& random) const {

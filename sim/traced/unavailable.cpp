@@ -3,6 +3,8 @@
 
 namespace drydock::sim::traced {
 
+std::string pinned_processor() { return "none"; }
+
 std::unique_ptr<Program> start_program(SimProcess&, Options, Supervisor& supervisor) {
   supervisor.give_up(
       "unmodified programs can be simulated only on x86-64; run this test on such a machine");

@@ -53,6 +53,7 @@ TABLE = {
     "scenarios/world_sim": ["scenarios/*", "sim", "faults/on_sim"],
     "scenarios/world_linux": ["scenarios/world_sim", "faults/real_disk"],
     "scenarios/world_hosts": ["scenarios/world_linux", "scenarios/world_sim", "scenarios/readers"],
+    "scenarios/world_sim_rocketmq": ["scenarios/world_linux", "sim/traced"],
     "scenarios/advice": ["scenarios/readers"],  # A fix edits the addresses and paths that they read.
     "scenarios/experiment": ["scenarios/world_sim", "scenarios/readers"],
     "scenarios/readers": ["scenarios/*", "sim"],
@@ -73,7 +74,8 @@ OUTSIDE_HEADERS = re.compile(
     r"|pthread\.h|sched\.h|poll\.h|dirent\.h|netdb\.h|ifaddrs\.h|dlfcn\.h|liburing\.h"
     r"|(?:sys|linux|net|netinet|arpa|asm)/[^>]*|boost/asio[^>]*)>")
 MAY_REACH_OUTSIDE = ("engine/linux/", "faults/on_linux/", "faults/real_disk/", "scenarios/src/world_linux/",
-                     "scenarios/src/world_hosts/", "scenarios/src/readers/", "sim/traced/", "tools/", "tests/")
+                     "scenarios/src/world_hosts/", "scenarios/src/world_sim_rocketmq/",
+                     "scenarios/src/readers/", "sim/traced/", "tools/", "tests/")
 
 _INCLUDE = re.compile(r'#\s*include\s*([<"])([^>"]+)[>"]')
 _REPLICATION_MODE = re.compile(r"engine/replication/\w+/")

@@ -95,6 +95,18 @@ std::int64_t anonymous_memory(pid_t process) {
   return (resident - shared) * ::sysconf(_SC_PAGESIZE);
 }
 
+std::int64_t memory_of_tracees(pid_t tracer) {
+  std::int64_t kibibytes = 0;
+  std::ifstream children(fmt::format("/proc/{0}/task/{0}/children", tracer));
+  for (pid_t child = 0; children >> child;) {
+    const std::string status = fmt::format("/proc/{}/status", child);
+    if (number_in(status, "TracerPid:") != tracer) continue;
+    for (const char* const key : {"RssAnon:", "RssShmem:"})
+      kibibytes += number_in(status, key).value_or(0);
+  }
+  return kibibytes * 1024;
+}
+
 std::int64_t oom_kill_count() { return number_in("/proc/vmstat", "oom_kill").value_or(0); }
 
 int memory_check_interval_ms(std::int64_t room, std::size_t processes) {

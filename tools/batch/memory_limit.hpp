@@ -26,6 +26,8 @@ std::int64_t max_memory();
 std::optional<std::int64_t> available_memory(const std::string& root = "");
 // Returns the resident memory of a process that no file backs, or 0 if the process has ended.
 std::int64_t anonymous_memory(pid_t process);
+// Returns the memory of the programs that the process traces, without the pages of files.
+std::int64_t memory_of_tracees(pid_t tracer);
 // Returns how many processes the kernel's OOM killer has ended since the machine started.
 std::int64_t oom_kill_count();
 

@@ -65,7 +65,15 @@ const scenarios::Cell& ReproFile::cell_of(const reports::ReproRun& run) const {
   return *found;
 }
 
+void ReproFile::require_model() const {
+  if (!jars()) return;
+  throw InputError(file_ +
+                   ": a run of --world sim-rocketmq can only be replayed as a whole; use drydock "
+                   "replay FILE, or read the logs that --out has kept");
+}
+
 scenarios::Trial ReproFile::trial_of(const reports::ReproRun& run) const {
+  require_model();
   return scenarios::trial_of(experiment_, cell_of(run), run.seed);
 }
 

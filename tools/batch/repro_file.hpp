@@ -16,6 +16,9 @@ class ReproFile {
 
   const scenarios::Experiment& experiment() const { return experiment_; }
   const std::vector<reports::ReproRun>& runs() const { return repro_.runs; }
+  const std::optional<reports::JarFacts>& jars() const { return repro_.jars; }
+  // Throws if the runs are those of RocketMQ's jars. `trial_of` does that too.
+  void require_model() const;
   // `number`: of --run, from 1.
   const reports::ReproRun& run(std::int64_t number) const;
   const scenarios::Cell& cell_of(const reports::ReproRun& run) const;

@@ -34,6 +34,7 @@ bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& opti
       });
   Progress progress(count);
   progress.remark(options.remark);
+  if (experiment.servers) progress.print_lines();
   return pool.run(count, [&](std::uint64_t number, const Answer& answer) {
     const auto [cell, seed] = run_at(number);
     std::string_view rest = answer.crashed ? std::string_view() : answer.text;

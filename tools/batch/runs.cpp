@@ -59,6 +59,12 @@ Duration limit_of(const std::optional<std::string>& limit, const scenarios::Phas
   return longest;
 }
 
+Duration run_limit_of(const std::optional<std::string>& limit,
+                      const scenarios::Experiment& experiment) {
+  const Duration usual = limit_of(limit, experiment.drill.phases);
+  return limit || !experiment.servers ? usual : std::max(usual, kUnannouncedLimitMax);
+}
+
 std::string packed_run(const reports::RunResult& run) {
   std::string bytes;
   pack(run, bytes);
@@ -91,7 +97,7 @@ std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment
     return packed_run(scenarios::run_one(run.experiment == nullptr ? experiment : *run.experiment,
                                          *run.cell, run.seed, scenarios::Verification::none, next));
   };
-  WorkerPool pool(jobs, limit_of(limit, experiment.drill.phases), work);
+  WorkerPool pool(jobs, run_limit_of(limit, experiment), work);
   std::vector<reports::RunResult> results(wanted.size());
   Progress progress(wanted.size());
   const bool finished = pool.run(wanted.size(), [&](std::uint64_t number, const Answer& answer) {

@@ -24,6 +24,9 @@ Duration duration_of(const std::string& option, const std::string& text);
 // it is none. Without it, the longer one of ten minutes and what the phases may take in virtual
 // time; more than an hour is announced on the standard error stream.
 Duration limit_of(const std::optional<std::string>& limit, const scenarios::Phases& phases);
+// The same, but a run of RocketMQ's jars gets an hour by default.
+Duration run_limit_of(const std::optional<std::string>& limit,
+                      const scenarios::Experiment& experiment);
 
 // Returns the result of a run. One that crashed or hung has the verdict `harness`, and one that ran
 // out of memory is inconclusive.

@@ -249,7 +249,8 @@ void WorkerPool::limit_memory(const Done& done) {
   std::vector<std::pair<std::int64_t, Worker*>> sizes;
   for (Worker& worker : workers_) {
     if (!worker.busy || worker.out_of_time) continue;
-    const std::int64_t own = anonymous_memory(worker.pid) - worker.inherited;
+    const std::int64_t own =
+        anonymous_memory(worker.pid) + memory_of_tracees(worker.pid) - worker.inherited;
     room -= sizes.emplace_back(std::max<std::int64_t>(own, 0), &worker).first;
   }
   next_look_ = std::chrono::steady_clock::now() +

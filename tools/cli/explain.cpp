@@ -38,7 +38,7 @@ struct ListedRuns {
 
 ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
   if (json.value("world", "sim") != "sim")
-    throw scenarios::InputError(file + ": only a simulated run can be repeated");
+    throw scenarios::InputError(file + ": only a run of --world sim can be explained");
   if (!json.contains("scenario")) {
     throw scenarios::InputError(file +
                                 ": this result does not contain its scenario; run the drill "
@@ -74,6 +74,7 @@ ListedRuns runs_of_file(const std::string& file) {
                                 "drydock run --out DIR");
   }
   const ReproFile repro(file);
+  repro.require_model();
   ListedRuns listed{repro.experiment(), {}};
   for (const reports::ReproRun& run : repro.runs())
     listed.runs.push_back({reports::text_of(run.cell), run.seed, run.fingerprint, {}});

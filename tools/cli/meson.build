@@ -33,6 +33,7 @@ cli_sources = files(
   'run_arguments.cpp',
   'run_comparison.cpp',
   'run_files.cpp',
+  'run_jars.cpp',
   'run_linux.cpp',
   'run_remote.cpp',
   'run_suite.cpp',

@@ -11,6 +11,7 @@
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
+#include "tools/cli/run_jars.hpp"
 #include "tools/cli/search_commands.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
@@ -22,12 +23,15 @@ using scenarios::InputError;
 using scenarios::Outcome;
 
 int replay_whole(const ReproFile& repro, const std::vector<reports::ReproRun>& recorded,
-                 const PoolOptions& options) {
+                 const ReplayOptions& options) {
+  scenarios::Experiment experiment = repro.experiment();
+  if (const auto& jars = repro.jars())
+    use_recorded_jars(*jars, options.file, options.home, experiment);
   std::vector<WantedRun> wanted;
   for (const reports::ReproRun& run : recorded) wanted.push_back({&repro.cell_of(run), run.seed});
   const std::vector<reports::RunResult> again =
-      run_each(repro.experiment(), wanted, jobs_of(options.jobs), options.limit);
-  reports::DrillResult result{repro.experiment().facts};
+      run_each(experiment, wanted, jobs_of(options.pool.jobs), options.pool.limit);
+  reports::DrillResult result{experiment.facts};
   for (std::size_t i = 0; i < again.size(); ++i) {
     // A single run cannot answer an expectation about several, and has answered the others.
     result.cells.push_back({.id = recorded[i].cell, .runs = {again[i]}});
@@ -36,6 +40,8 @@ int replay_whole(const ReproFile& repro, const std::vector<reports::ReproRun>& r
         recorded[i].cell.empty() ? "" : ", " + reports::text_of(recorded[i].cell);
     print_plain(fmt::format("--seed {}{}: {}\n", recorded[i].seed, printable(cell),
                             printable(reports::compare(recorded[i], again[i]))));
+    for (const std::string& line : platform_changes(recorded[i], again[i]))
+      print_plain("  differs: " + printable(line) + "\n");
   }
   const reports::Brief brief{.judgement = judge(result)};
   if (brief.judgement.status == reports::Status::inconclusive)
@@ -144,11 +150,14 @@ bool watch(const scenarios::Trial& trial, const ReplayOptions& options) {
 int replay(const ReplayOptions& options) {
   const ReproFile repro(options.file);
   const reports::ReproRun& run = repro.run(options.run.value_or(1));
+  if (options.home && !repro.jars())
+    throw InputError("--rocketmq-home: " + options.file +
+                     " is no run of --world sim-rocketmq; remove the option");
   if (options.at) return branch(repro.trial_of(run), run, options);
   if (options.until) return watch(repro.trial_of(run), options) ? 0 : kInconclusive;
   if (options.trace) watch(repro.trial_of(run), options);
   const bool one = options.trace || options.run;
-  return replay_whole(repro, one ? std::vector{run} : repro.runs(), options.pool);
+  return replay_whole(repro, one ? std::vector{run} : repro.runs(), options);
 }
 
 }  // namespace drydock::cli

@@ -21,6 +21,7 @@
 #include "tools/cli/run_comparison.hpp"
 #include "tools/cli/run_drill.hpp"
 #include "tools/cli/run_files.hpp"
+#include "tools/cli/run_jars.hpp"
 #include "tools/cli/run_linux.hpp"
 #include "tools/cli/run_options.hpp"
 #include "tools/experiment/cluster_advice.hpp"
@@ -35,6 +36,8 @@
 
 namespace drydock::cli {
 namespace {
+
+constexpr int kTimelines = 24;
 
 std::optional<std::string> faults_of(const RunOptions& options) {
   const char* const variable = std::getenv("DRYDOCK_FAULTS");
@@ -147,7 +150,7 @@ void print_hidden_warnings(const RunOptions& options, const reports::Brief& brie
 
 LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& cluster) {
   const int jobs = jobs_of(options.jobs);
-  const bool on_linux = options.world != "sim";
+  const bool on_linux = !options.world.starts_with("sim");
   if (on_linux) check_linux_options(options);
   if (options.hosts && options.world != "linux")
     throw scenarios::InputError("--hosts needs --world linux");
@@ -167,12 +170,13 @@ LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& 
   if (options.perturb) experiment.facts.replay += " --perturb";
   if (options.verify) experiment.facts.replay += " --verify";
   if (on_linux) drill.hosts_file = prepare_for_linux(options, experiment);
+  if (options.world == "sim-rocketmq") prepare_for_jars(options, experiment);
   drill.batch_options = {.seeds = options.seeds
                                       ? scenarios::parse_seed_range(*options.seeds, "--seed")
                                       : experiment.drill.seeds,
                          .jobs = jobs,
                          .limit = on_linux ? limit_on_linux(options, experiment)
-                                           : limit_of(options.limit, experiment.drill.phases),
+                                           : run_limit_of(options.limit, experiment),
                          .verification = options.verify ? scenarios::Verification::side_by_side
                                                         : scenarios::Verification::none,
                          .prepares_json = options.out || options.json};
@@ -191,7 +195,8 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   const RunOptions& options = drill.options;
   const scenarios::Experiment& experiment = drill.experiment;
   const BatchOptions& batch_options = drill.batch_options;
-  const bool on_linux = options.world != "sim";
+  const bool on_linux = !options.world.starts_with("sim");
+  if (experiment.servers) announce_jar_time(experiment, batch_options);
   result = on_linux ? run_batch_on_linux(experiment, batch_options, options, drill.hosts_file)
                     : run_batch(experiment, batch_options);
   std::string written;
@@ -225,7 +230,9 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   for (const PlannedBatch& planned :
        options.out && !on_linux ? batches_of(drill) : std::vector<PlannedBatch>()) {
     if (result.interrupted ||
-        record_timelines(planned.experiment, batch_options, brief, options.timelines, timelines))
+        record_timelines(planned.experiment, batch_options, brief,
+                         options.timelines.value_or(experiment.servers ? 0 : kTimelines),
+                         timelines))
       continue;
     result.interrupted = true;
     brief = report();

@@ -58,11 +58,12 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->type_name("SEEDS");
   command
       ->add_option("--world", options->world,
-                   "Where the drill runs: sim is the simulator; linux uses real processes, files "
+                   "Where the drill runs: sim is the simulator; sim-rocketmq runs RocketMQ's own "
+                   "jars in it; linux uses real processes, files "
                    "and sockets, in real time; rocketmq does that with RocketMQ's own programs "
                    "(default: sim)")
       ->type_name("WORLD")
-      ->check(CLI::IsMember({"sim", "linux", "rocketmq"}).description(""));
+      ->check(CLI::IsMember({"sim", "sim-rocketmq", "linux", "rocketmq"}).description(""));
   add_real_options(*command, options->real);
   CLI::Option* const hosts =
       command
@@ -101,9 +102,9 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->add_option(
           "--timelines", options->timelines,
           "Maximum number of cells that --out repeats to record a timeline for report.html, or 0 "
-          "for none. The environment variable DRYDOCK_TIMELINES also sets it")
-      ->check(CLI::Range(0, 1'000'000))
-      ->capture_default_str();
+          "for none. The environment variable DRYDOCK_TIMELINES also sets it (default: 24, or 0 "
+          "with --world sim-rocketmq)")
+      ->check(CLI::Range(0, 1'000'000));
   // CLI11 would otherwise also read the variable for other commands, and refuse them for a bad
   // value.
   command->preparse_callback(

@@ -15,6 +15,7 @@
 #include "scenarios/src/world_sim/timeline_recorder.hpp"
 #include "tools/batch/run_batch.hpp"
 #include "tools/batch/worker_pool.hpp"
+#include "tools/cli/run_jars.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/progress.hpp"
 
@@ -78,6 +79,7 @@ void invalidate_run_files(const RunOptions& options, const scenarios::Experiment
   result.facts.notices.emplace_back("This run has not finished.");
   write_run_files(files, experiment, result);
   write_page(files, result, reports::brief_of(result), {});
+  if (options.out) reset_rocketmq_logs(*options.out, experiment);
 }
 
 void write_run_files(const RunOptions& options, const scenarios::Experiment& experiment,

@@ -65,7 +65,7 @@ void check_linux_options(const RunOptions& options) {
 std::optional<hosts::HostsFile> prepare_for_linux(const RunOptions& options,
                                                   scenarios::Experiment& experiment) {
   if (options.world == "rocketmq") {
-    prepare_for_rocketmq(experiment, options.real);
+    prepare_for_rocketmq(options.world, experiment, options.real);
     return std::nullopt;
   }
   if (options.hosts)

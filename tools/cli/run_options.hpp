@@ -21,7 +21,7 @@ struct RunOptions {
   std::optional<std::string> seeds;  // None: those of the drill.
   std::optional<int> jobs;           // None: one per core.
   std::optional<std::string> limit;  // Real time for each run. None: see limit_of.
-  std::string world = "sim";         // "sim", "linux" or "rocketmq".
+  std::string world = "sim";         // "sim", "sim-rocketmq", "linux" or "rocketmq".
   RealOptions real;
   std::optional<std::string> hosts;  // The hosts file of a drill on real hosts.
   bool destroy_data = false;
@@ -34,7 +34,7 @@ struct RunOptions {
   bool json = false;
   std::optional<std::string> out;
   std::optional<std::string> junit;
-  int timelines = 24;  // Each costs one more run, and some 40 kB of report.html.
+  std::optional<int> timelines;  // Each costs one more run, and some 40 kB of report.html.
   RemoteOptions remote;
 };
 

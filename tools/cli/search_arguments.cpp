@@ -151,6 +151,11 @@ void add_replay(CLI::App& app, Chosen& chosen) {
                           "network and disk timing, and count the outcomes");
   at->needs(branch)->excludes(trace)->excludes(until);
   branch->needs(at)->check(from_one_to(100'000));
+  command
+      ->add_option("--rocketmq-home", options->home,
+                   "For a run of --world sim-rocketmq, use the jars of this unpacked distribution "
+                   "(default: download the recorded release with Maven)")
+      ->type_name("DIR");
   add_pool(*command, options->pool);
   command->footer(
       "Exit status: 0 if no run fails any more; 1 if a run fails; 3 after an internal error; 4 if "

@@ -54,6 +54,7 @@ struct ReplayOptions {
   bool trace = false;
   std::optional<std::string> at;
   std::int64_t branches = 0;
+  std::optional<std::string> home;  // --rocketmq-home
   PoolOptions pool;
 };
 

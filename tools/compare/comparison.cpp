@@ -261,7 +261,7 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
     notes.emplace_back("BASE did not try NEW's loss windows, so they are not compared.");
   for (const std::string& version : std::set{base.rocketmq, next.rocketmq}) {
     const RocketMqRelease release = release_named(version).value_or(kDefaultRelease);
-    if (next.world != "rocketmq" && nearest_modelled(release) != release)
+    if (!next.world.ends_with("rocketmq") && nearest_modelled(release) != release)
       notes.push_back(approximation_text(release));
   }
   note_own_harm("NEW", next, base, notes);

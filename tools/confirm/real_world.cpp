@@ -12,6 +12,7 @@
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
+#include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "tools/confirm/installation.hpp"
 #include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"
@@ -35,7 +36,7 @@ std::optional<std::string> named_version(std::optional<std::string> rocketmq,
 std::string nearest_release(const std::string& version) {
   if (const auto release = release_for(version)) return std::string(version_of(*release));
   throw InputError(printable(
-      fmt::format("--world rocketmq: unknown version '{}'; use RocketMQ 4.2 or later", version)));
+      fmt::format("--rocketmq: unknown version '{}'; use RocketMQ 4.2 or later", version)));
 }
 
 bool may_have_new_keys(const RealOptions& options) {
@@ -56,6 +57,22 @@ bool take_new_key(const std::string& text, RealOptions& options) {
   }
   options.new_keys.emplace_back(key, value);
   return true;
+}
+
+// If that would leave no cell, the drill is refused later.
+void leave_out_own_behaviour(scenarios::Experiment& experiment) {
+  std::set<std::string> names;
+  const auto own = [&](const scenarios::Cell& cell) {
+    const scenarios::Reason why = why_not_behaviour(drill_of(experiment, cell).behaviour);
+    if (why) names.insert(*why);
+    return why.has_value();
+  };
+  const auto count = std::ranges::count_if(experiment.cells, own);
+  if (count == 0 || count == std::ssize(experiment.cells)) return;
+  std::erase_if(experiment.cells, own);
+  experiment.facts.notices.push_back(fmt::format("Left out: {} with what only Drydock has: {}.",
+                                                 reports::counted(count, "cell"),
+                                                 fmt::join(names, ", ")));
 }
 
 }  // namespace
@@ -79,10 +96,10 @@ std::optional<std::string> simulated_version(const std::optional<std::string>& r
 
 void choose_world(const std::string& world, RealOptions& options,
                   scenarios::ClusterOptions& cluster) {
-  if (world == "sim" && !options.disk_dir.empty())
-    throw InputError("--disk-dir has no effect in the simulator; remove it, or add --world");
-  if (world != "rocketmq") {
-    if (options.home) throw InputError("--rocketmq-home needs --world rocketmq");
+  if (world.starts_with("sim") && !options.disk_dir.empty())
+    throw InputError("--disk-dir has no effect in the simulator; remove it, or use a real --world");
+  if (!world.ends_with("rocketmq")) {
+    if (options.home) throw InputError("--rocketmq-home needs --world rocketmq or sim-rocketmq");
     return;
   }
   options.version = named_version(cluster.rocketmq, options);
@@ -119,32 +136,32 @@ void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& opti
   }
 }
 
-void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& options) {
+void prepare_for_rocketmq(const std::string& world, scenarios::Experiment& experiment,
+                          const RealOptions& options) {
   reports::DrillFacts& facts = experiment.facts;
-  scenarios::use_small_heaps(experiment);
-  const auto own = [&experiment](const scenarios::Cell& cell) {
-    return has_own_behaviour(drill_of(experiment, cell));
-  };
-  if (const auto count = std::ranges::count_if(experiment.cells, own);
-      count > 0 && count < std::ssize(experiment.cells)) {
-    std::erase_if(experiment.cells, own);
-    facts.notices.push_back(fmt::format("Left out: {} with a switch that only Drydock has.",
-                                        reports::counted(count, "cell")));
-  }
+  const bool simulated = world == scenarios::kJarWorld;
+  if (!simulated) scenarios::use_small_heaps(experiment);
+  leave_out_own_behaviour(experiment);
   for (const scenarios::Cell& cell : experiment.cells) {
     const scenarios::Drill& drill = drill_of(experiment, cell);
-    if (const auto why = drill.store ? "an aged store" : why_not_on_rocketmq(experiment, cell)) {
+    const auto why_not = simulated ? scenarios::why_not_on_jars : scenarios::why_not_on_rocketmq;
+    if (const auto why = drill.store ? "an aged store" : why_not(experiment, cell)) {
+      const bool on_linux = simulated && !drill.store && !why_not_on_rocketmq(experiment, cell);
       throw InputError(printable(
-          fmt::format("{}: --world rocketmq does not support {}; remove this, or use --world sim",
-                      drill.source.file, *why)));
+          fmt::format("{}: --world {} does not support {}; remove this, or use --world {}",
+                      drill.source.file, world, *why, on_linux ? "rocketmq" : "sim")));
     }
-    refuse_what_this_machine_lacks(experiment, cell, options);
+    if (!simulated) refuse_what_this_machine_lacks(experiment, cell, options);
   }
   const std::string known(version_of(behaviour_in(experiment.drill).release()));
   const std::string flag = " --rocketmq " + known;
   if (const std::size_t at = facts.replay.find(flag); at != std::string::npos)
     facts.replay.erase(at, flag.size());
-  describe_for_linux(experiment, options.disk_dir, true);
+  if (simulated) {
+    describe_for_jars(experiment);
+  } else {
+    describe_for_linux(experiment, options.disk_dir, true);
+  }
   facts.replay += flags_of(options);
   facts.message_kinds = message_kinds_of(experiment, true);
   accept_unsimulated_keys(facts, options);

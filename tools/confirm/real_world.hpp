@@ -25,7 +25,7 @@ std::string flags_of(const RealOptions& options);
 std::optional<std::string> simulated_version(const std::optional<std::string>& rocketmq,
                                              const RealOptions& options);
 
-// Refuses the options that `world` has no use for. With the world "rocketmq", any version can run:
+// Refuses the options that `world` has no use for. With RocketMQ's jars, any version can run:
 // `cluster` then gets the nearest release that Drydock knows, and loses the `new_keys`.
 void choose_world(const std::string& world, RealOptions& options,
                   scenarios::ClusterOptions& cluster);
@@ -39,8 +39,9 @@ void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
 // the keys of a file that the build may have, but does not get.
 void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& options);
 
-// Checks a drill for --world rocketmq, and updates its facts. It leaves out the cells that are
-// about Drydock's own switches.
-void prepare_for_rocketmq(scenarios::Experiment& experiment, const RealOptions& options);
+// Checks a drill for --world rocketmq or sim-rocketmq, and updates its facts. It leaves out the
+// cells that are about Drydock's own switches.
+void prepare_for_rocketmq(const std::string& world, scenarios::Experiment& experiment,
+                          const RealOptions& options);
 
 }  // namespace drydock::cli

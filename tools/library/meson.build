@@ -1,5 +1,4 @@
 # Tests of users' own programs. The program drydock does not contain these libraries.
-traced_lib = static_library('traced', traced_sources, dependencies: simulator_deps)
 own_code_lib = static_library('own_code',
   'assertions.cpp',
   'command.cpp',
@@ -25,4 +24,4 @@ blocking_lib = static_library('drydock-blocking', 'blocking.cpp',
 
 # With this directory, <drydock/sim.hpp> is found as in an installation.
 own_code_dep = declare_dependency(include_directories: '.', dependencies: simulator_deps,
-  link_with: [blocking_lib, own_code_lib, traced_lib] + simulator_libs + registry_lib)
+  link_with: [blocking_lib, own_code_lib] + simulator_libs + registry_lib)

@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
 #include <algorithm>
 
 #include "reports/render/plain_text.hpp"
@@ -19,13 +16,6 @@ constexpr std::int64_t kTimelineSteps = 2'000;
 // The details of an event of the kind `user`. The subject of a line is its index in the log.
 constexpr std::uint16_t kLineLogged = 0;
 constexpr std::uint16_t kOutput = 1;
-
-void record_content(sim::Kernel& kernel, std::uint16_t detail, std::uint32_t subject,
-                    std::span<const std::byte> content) {
-  kernel.fingerprint().record(kernel.now(), EventKind::user, subject, detail);
-  kernel.fingerprint().record_value(
-      static_cast<std::int64_t>(XXH3_64bits(content.data(), content.size())));
-}
 
 bool is_value(const RunRecord& run, std::size_t index) {
   return index < run.events.size() && EventKind(run.events[index].kind) == EventKind::none;
@@ -81,13 +71,14 @@ void Recorder::keep(std::span<const sim::EventRecord> events) {
 
 void Recorder::log(const std::string& source, std::string text) {
   if (finished_) return;
-  record_content(kernel_, kLineLogged, static_cast<std::uint32_t>(record_.log.size()),
-                 std::as_bytes(std::span(text)));
+  kernel_.fingerprint().record_content(kernel_.now(),
+                                       static_cast<std::uint32_t>(record_.log.size()), kLineLogged,
+                                       std::as_bytes(std::span(text)));
   record_.log.push_back({Duration::ns(kernel_.now()), source, std::move(text)});
 }
 
 void Recorder::output(ProcessId writer, std::span<const std::byte> content) {
-  record_content(kernel_, kOutput, writer.value(), content);
+  kernel_.fingerprint().record_content(kernel_.now(), writer.value(), kOutput, content);
 }
 
 std::size_t Recorder::add_lane(const std::string& kind, const std::string& name) {

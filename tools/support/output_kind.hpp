@@ -20,6 +20,7 @@ enum class OutputKind : std::uint8_t {
   trace,
   fidelity,
   database,
+  rocketmq_log,
 };
 
 // Returns true if `file` is a regular file of this kind that some version of Drydock wrote.

@@ -19,6 +19,11 @@ Progress::~Progress() {
 void Progress::step() {
   ++done_;
   const auto now = Clock::now();
+  if (lines_) {
+    fmt::print(stderr, "drydock: {} of {} runs after {} s{}{}\n", done_, total_.value_or(done_),
+               (now - started_) / std::chrono::seconds(1), remark_.empty() ? "" : "; ", remark_);
+    return;
+  }
   if (!terminal_ || now - printed_ < std::chrono::milliseconds(100)) return;
   printed_ = now;
   shown_ = true;

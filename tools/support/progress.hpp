@@ -18,6 +18,8 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void step();
+  // For runs that take long: each step prints a line that stays, also without a terminal.
+  void print_lines() { lines_ = true; }
   // Shown behind the figures from now on, as far as the line has room.
   void remark(std::string text) { remark_ = std::move(text); }
 
@@ -27,6 +29,7 @@ class Progress {
   std::string remark_;
   std::uint64_t done_ = 0;
   bool shown_ = false;
+  bool lines_ = false;
   bool terminal_;
   Clock::time_point started_;
   Clock::time_point printed_;

@@ -169,6 +169,7 @@ Undo reconfigure_broker(ActionState& state, const Hit& hit) {
   std::vector<ConfigurationNote> already_reported;
   for (const auto& [key, value] : settings) {
     set_broker_property(*broker.configuration, key, value, 0, already_reported);
+    broker.reconfigured[key] = value;
   }
   if (broker.alive()) broker.terminate();
   return [&state, &broker] { state.cluster.supervisor.restart(broker); };

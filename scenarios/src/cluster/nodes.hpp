@@ -73,6 +73,7 @@ struct Node final : Wakeup {
   std::size_t index = 0;  // The position in Drill::brokers.
   std::int32_t group = 0;
   std::optional<BrokerConfiguration> configuration;  // Used by the next incarnation.
+  std::map<std::string, std::string> reconfigured;   // What operators have changed in it.
   std::vector<std::shared_ptr<StoreStats>> stats;    // One for each incarnation.
   std::string volume;    // The shared disk with its store. If empty, the host's own disk has it.
   int master_since = 0;  // Orders promotions. It is 0 for a broker that was never promoted.

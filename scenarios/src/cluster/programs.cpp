@@ -176,7 +176,7 @@ ProgramSpec broker_program(Cluster& cluster, Node& broker) {
   broker.configuration->master_epoch = Epoch(static_cast<std::uint32_t>(
       broker.volume.empty() ? broker.master_since : broker.incarnations));
   const auto stats = std::make_shared<StoreStats>();
-  return {.program = BrokerProgram{&*broker.configuration, stats},
+  return {.program = BrokerProgram{&*broker.configuration, stats, &broker.reconfigured},
           .tap = [&cluster, &broker, stats](Observer& next) -> Observer& {
             broker.stats.push_back(stats);
             return cluster.events.tap(next, broker.index, broker.is_master(), broker.host.name(),

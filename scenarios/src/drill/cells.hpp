@@ -1,6 +1,7 @@
 // The expansion of a drill: its matrix into cells, a cell's faults into the plan of one seed.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -13,6 +14,8 @@
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::scenarios {
+
+class OtherServers;
 
 // A broker.conf of the user's.
 struct UserConfiguration {
@@ -56,6 +59,11 @@ struct Experiment {
   // For each broker's name, the values of its file as they are written, unless the drill or --set
   // replaces them. Comments and secrets are redacted.
   std::map<std::string, std::map<std::string, std::string>> written = {};
+  // If set, it makes the servers of each simulated run. `repeat` is true if the run was made
+  // before.
+  std::function<std::shared_ptr<OtherServers>(const Experiment&, const Cell&, std::uint64_t seed,
+                                              bool repeat)>
+      servers = {};
 };
 
 // The drill as a cell has it.

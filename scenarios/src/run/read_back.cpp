@@ -162,7 +162,9 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
     return log.committed_to >= 0 && log.committed_to < log.appended_to;
   };
   if (node.is_master()) request.consume = cluster_.world.final_consumer(node.host, node.endpoint());
-  if (request.consume && store.has_transient_pool()) request.pool_owner = node.endpoint();
+  // Under simulated faults, a real broker can append after a record that it has damaged.
+  if (request.consume && (store.has_transient_pool() || cluster_.experiment.servers))
+    request.pool_owner = node.endpoint();
   const Program audit = [request, &findings](Context& context) {
     return run_audit(context, request, findings);
   };

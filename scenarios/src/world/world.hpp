@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <variant>
@@ -33,6 +34,8 @@ struct BrokerProgram {
   const BrokerConfiguration* configuration = nullptr;
   // The broker counts into this object, if the world can read its counters.
   std::shared_ptr<StoreStats> stats;
+  // The settings of operator.reconfigure so far, or null. `configuration` already has them.
+  const std::map<std::string, std::string>* reconfigured = nullptr;
 };
 
 struct ClientProgram;

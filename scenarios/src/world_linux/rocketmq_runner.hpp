@@ -8,18 +8,10 @@
 
 #include "reports/record/run_result.hpp"
 #include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/rocketmq/java_command.hpp"
 #include "scenarios/src/world_linux/scratch_directory.hpp"
 
 namespace drydock::scenarios {
-
-// A JDK and one release of RocketMQ. All paths are absolute.
-struct RocketMqInstall {
-  std::string java;        // The `java` program of a JDK. A JRE cannot compile the client.
-  std::string class_path;  // The broker, the name server, the client and their dependencies.
-  std::string version;     // For example "5.3.3".
-  std::string cache;       // A writable directory, which keeps the compiled client between runs.
-  Settings new_keys = {};  // Drydock does not know these keys, so each broker must log them.
-};
 
 // One measured start or stop of a server.
 struct ProcessTime {
@@ -51,9 +43,6 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
 // a remedy, or nothing. `images` is the value of --disk-dir, or empty.
 std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell,
                                                    const std::string& images);
-
-// Returns true if the drill changes RocketMQ's behaviour, for example with a hardened switch.
-bool has_own_behaviour(const Drill& drill);
 
 // Returns true if each run gets its own network namespace. Without one, partitions are impossible,
 // and the peers of a destroyed host see resets instead of silence.

@@ -88,6 +88,17 @@ bool has_effect_in_drydock(const std::string& key) {
   return find_honoured(key) != nullptr && !is_location_key(key);
 }
 
+// The drill decides where a broker is, and its clients have no credentials.
+bool is_never_passed(const std::string& key) {
+  return is_location_key(key) || is_access_control_key(key) || is_secret_key(key) ||
+         key.ends_with("Port");
+}
+
+bool is_passed(const std::string& key, const std::string& value, const HostPlace& host) {
+  return is_safe_for_rocketmq(key, value) ||
+         (host.simulated && !is_never_passed(key) && key != "bindAddress" && key != "rocketmqHome");
+}
+
 std::string properties_text(const ConfValues& values) {
   std::string text;
   for (const auto& [key, value] : values) {
@@ -100,7 +111,8 @@ std::string properties_text(const ConfValues& values) {
 // they mean. A line is left out if the cell, the topology or an operator gives its key another
 // value.
 std::string lines_as_written(const Experiment& experiment, const Cell& cell,
-                             const std::string& broker, const BrokerConfiguration& configuration) {
+                             const std::string& broker, const BrokerConfiguration& configuration,
+                             const HostPlace& host) {
   const auto found = experiment.written.find(broker);
   if (found == experiment.written.end()) return "";
   ConfValues written = found->second;
@@ -110,7 +122,7 @@ std::string lines_as_written(const Experiment& experiment, const Cell& cell,
   const ConfValues decided = values_from_cluster(configuration);
   std::string text;
   for (const auto& [key, value] : written) {
-    if (!is_safe_for_rocketmq(key, value) || has_placeholder(value)) continue;
+    if (!is_passed(key, value, host) || has_placeholder(value)) continue;
     const std::string line =
         fmt::format("{}={}{}\n", key, value.starts_with(' ') ? "\\" : "", escaped_property(value));
     ConfValues meant =
@@ -139,9 +151,7 @@ std::string escaped_property(const std::string& value) {
 
 bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
   if (has_effect_in_drydock(key)) return true;
-  if (is_location_key(key) || is_access_control_key(key) || is_secret_key(key) ||
-      key.ends_with("Port"))
-    return false;
+  if (is_never_passed(key)) return false;
   const std::span<const ConfigurationProperty> known = find_properties(key);
   if (!known.empty() && known.front().type != PropertyType::text) return true;
   const auto is_plain = [](unsigned char c) {
@@ -208,7 +218,7 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
   ConfValues values = values_from_scenario(experiment, cell, broker);
   const bool names_master = !values["haMasterAddress"].empty();
   std::erase_if(values,
-                [](const auto& entry) { return !is_safe_for_rocketmq(entry.first, entry.second); });
+                [&host](const auto& entry) { return !is_passed(entry.first, entry.second, host); });
   for (const auto& [key, value] : values_from_cluster(configuration)) values[key] = value;
   const StoreConfiguration& store = configuration.store;
   // In release 5, a slave with this key never replicates: BrokerController passes the address on
@@ -224,7 +234,21 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
   values["haListenPort"] = fmt::to_string(configuration.ha_port());
   values["brokerIP1"] = values["brokerIP2"] = address_text(host.address);
   // The last line of a key counts.
-  return properties_text(values) + lines_as_written(experiment, cell, broker, configuration);
+  return properties_text(values) + lines_as_written(experiment, cell, broker, configuration, host);
+}
+
+std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, const HostPlace& host) {
+  if (const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program))
+    return controller_conf_of(*controller, host.root);
+  if (const auto* const name_server = std::get_if<NameServerConfiguration>(&spec.program))
+    return fmt::format("listenPort={}\nsupportActingMaster=true\n", name_server->listen_port);
+  const auto& broker = std::get<BrokerProgram>(spec.program);
+  Cell cell = all.cell;
+  if (broker.reconfigured != nullptr)
+    std::ranges::copy(*broker.reconfigured, std::back_inserter(cell.settings));
+  std::string conf = rocketmq_conf_of(all.experiment, cell, spec.node, *broker.configuration, host);
+  for (const auto& [key, value] : all.install.new_keys) conf += fmt::format("{}={}\n", key, value);
+  return conf;
 }
 
 // The values are applied as the cell applied them, without the fallbacks for a user's file.

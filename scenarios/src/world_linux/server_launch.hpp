@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engine/controller/controller_configuration.hpp"
-#include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/rocketmq/server_events.hpp"
 
 namespace drydock::scenarios {
 
@@ -38,13 +38,16 @@ ControllerConfiguration parse_drill_controller_conf(const std::string& text,
 
 struct HostPlace {
   std::uint32_t address = 0;
-  std::string root;  // The directory that is the root of the host's paths.
+  std::string root;        // The directory that is the root of the host's paths.
+  bool simulated = false;  // No setting can reach anything outside the run.
 };
 // Returns the broker.conf for RocketMQ's own broker. It also has the keys that have no effect in
 // Drydock, except those that can hold an address, a port, a path or a secret.
 std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
                              const std::string& broker, const BrokerConfiguration& configuration,
                              const HostPlace& host);
+// Returns the file for any of RocketMQ's servers.
+std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, const HostPlace& host);
 
 // Returns the value as a Java properties file needs it.
 std::string escaped_property(const std::string& value);

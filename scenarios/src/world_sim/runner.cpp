@@ -51,12 +51,14 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
     while (run.advance()) {
     }
     result = run.result();
-    result.monitoring = sampler.finish(result);
+    if (!experiment.servers) result.monitoring = sampler.finish(result);
     if (verification == Verification::side_by_side) {
       further(2);
       result.divergence = compare(experiment, cell, seed, result.fingerprint);
     }
     run.judge(result);
+  } catch (const NotSimulated& limit) {
+    reports::give_up_unsimulated(result, limit.what());
   } catch (const std::exception& error) {
     reports::give_up(result, error.what());
   }

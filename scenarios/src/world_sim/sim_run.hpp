@@ -15,18 +15,29 @@ class SimRun : public sim::Verifiable {
   // The experiment outlives the run. Provenance changes nothing in the run but what is kept of it.
   SimRun(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
          Provenance provenance = Provenance::latest)
-      : world_(drill_of(experiment, cell), seed, experiment.perturb),
-        run_(world_, experiment, cell, seed, provenance) {}
+      : servers_(experiment.servers
+                     ? experiment.servers(experiment, cell, seed, provenance != Provenance::full)
+                     : nullptr),
+        world_(drill_of(experiment, cell), seed, experiment.perturb, servers_.get()),
+        // A trace of each copy of a lost message needs the flushes of Drydock's broker.
+        run_(world_, experiment, cell, seed, servers_ ? Provenance::latest : provenance) {}
 
   sim::Kernel& kernel() override { return world_.kernel(); }
   bool advance() override { return advance_within(std::numeric_limits<std::int64_t>::max()); }
 
   // See DrillRun.
-  bool advance_within(std::int64_t limit_ns) { return run_.advance_within(limit_ns); }
+  bool advance_within(std::int64_t limit_ns) {
+    if (servers_) servers_->check();
+    return run_.advance_within(limit_ns);
+  }
   bool over() const { return run_.over(); }
   bool judging() const { return run_.judging(); }
   void prolong_phase(Duration extra) { run_.prolong_phase(extra); }
-  reports::RunResult result() { return run_.result(); }
+  reports::RunResult result() {
+    reports::RunResult run = run_.result();
+    if (servers_) servers_->amend(run);
+    return run;
+  }
   void judge(reports::RunResult& result) const { run_.judge(result); }
   const faults::Plan& plan() const { return run_.plan(); }
   Cluster& cluster() { return run_.cluster(); }
@@ -34,6 +45,7 @@ class SimRun : public sim::Verifiable {
   SimWorld& world() { return world_; }
 
  private:
+  std::shared_ptr<OtherServers> servers_;
   SimWorld world_;
   DrillRun run_;
 };

@@ -21,8 +21,9 @@ Task<void> run_with_timing(Context& context, ProcessTiming timing, Task<void> pr
 
 }  // namespace
 
-SimWorld::SimWorld(const Drill& drill, std::uint64_t seed, bool perturb)
+SimWorld::SimWorld(const Drill& drill, std::uint64_t seed, bool perturb, OtherServers* servers)
     : drill_(drill),
+      servers_(servers),
       behaviour_(behaviour_in(drill)),
       kernel_(sim::KernelOptions{.seed = seed, .perturb_schedule = perturb}),
       hardware_(kernel_, drill) {}
@@ -67,7 +68,9 @@ ProcessHandle& SimWorld::spawn(HostHandle& host, ProgramSpec spec) {
       process.chaos().enable(site, static_cast<std::uint32_t>(percent), 100);
     }
   }
-  if (spec.jvm != nullptr) {
+  if (is_replaced(spec)) {
+    spec.timing.exit = Duration();  // The real program does its own waits.
+  } else if (spec.jvm != nullptr) {
     sim::JvmOptions jvm = jvm_options(*spec.jvm, behaviour_);
     if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
       jvm.transient_pool_bytes += pool_bytes_of(*broker->configuration);
@@ -91,6 +94,7 @@ Task<void> SimWorld::run(Spawned& spawned, Context& context) {
   ProgramSpec& spec = spawned.spec;
   Context& used =
       spec.tap ? spawned.tapped.emplace(observed_by(context, spec.tap(context.observer))) : context;
+  if (is_replaced(spec)) return servers_->run(spawned.process, spec, used.observer);
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
     BrokerWatch watch{.stats = broker->stats, .gauges = &spawned.gauges, .objects = &objects_};
     if (drill_.store == nullptr) return run_broker(used, *broker->configuration, std::move(watch));
@@ -167,6 +171,7 @@ void SimWorld::report(reports::RunResult& run) {
   run.fingerprint = kernel_.fingerprint().digest().hex();
   run.events = kernel_.events();
   run.ownership = hardware_.storage().ownership();
+  if (servers_ != nullptr) run.missing_probes = {reports::Probe::broker_counters};
   SimProbes all = probes_;
   for (const auto& [id, spawned] : spawned_) {
     if (spawned.process.alive()) all.count(spawned.spec, spawned.process);

@@ -20,6 +20,7 @@
 #include "faults/on_sim/sim_injector.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/world_sim/aged_stores.hpp"
+#include "scenarios/src/world_sim/other_servers.hpp"
 #include "scenarios/src/world_sim/sim_hardware.hpp"
 #include "scenarios/src/world_sim/sim_object_store.hpp"
 #include "scenarios/src/world_sim/sim_probes.hpp"
@@ -29,7 +30,7 @@ namespace drydock::scenarios {
 class SimWorld final : public World, private sim::HostListener {
  public:
   // The drill outlives the world. With `perturb`, the seed draws the order of simultaneous events.
-  SimWorld(const Drill& drill, std::uint64_t seed, bool perturb);
+  SimWorld(const Drill& drill, std::uint64_t seed, bool perturb, OtherServers* servers = nullptr);
 
   faults::Scheduler& attach(faults::Targets& targets, WorldListener& listener) override;
   void shut_down() override;
@@ -39,6 +40,9 @@ class SimWorld final : public World, private sim::HostListener {
   HostHandle& host(const std::string& name) override { return hardware_.machine(name); }
   ProcessHandle& spawn(HostHandle& host, ProgramSpec spec) override;
   void route(std::uint32_t address, const HostHandle* host) override;
+  FinalConsumer final_consumer(const HostHandle& /*host*/, Endpoint broker) override {
+    return servers_ == nullptr ? nullptr : servers_->final_consumer(broker);
+  }
   SharedStorage* shared_storage() override { return &hardware_.storage(); }
   std::vector<reports::DiskUse> disk_use() override;
   std::int64_t disk_commands(HostHandle& host, const std::string& volume) override;
@@ -63,6 +67,9 @@ class SimWorld final : public World, private sim::HostListener {
     BrokerGauges gauges;
   };
 
+  bool is_replaced(const ProgramSpec& spec) const {
+    return servers_ != nullptr && !std::holds_alternative<Program>(spec.program);
+  }
   Task<void> run(Spawned& spawned, Context& context);
   void power_lost(sim::Host& /*host*/) override {}
   void power_restored(sim::Host& host) override;
@@ -71,6 +78,7 @@ class SimWorld final : public World, private sim::HostListener {
 
   // Order matters: what is declared first outlives what follows.
   const Drill& drill_;
+  OtherServers* servers_;  // Null if the servers are Drydock's own.
   Behaviour behaviour_;
   sim::Kernel kernel_;
   faults::SimTimeline timeline_{kernel_};

@@ -350,7 +350,8 @@ reports::RunTimeline record_timeline(const Experiment& experiment, const Cell& c
                                      const reports::RunResult& run) {
   const Drill& drill = drill_of(experiment, cell);
   std::optional<LoadEnd> end;
-  if (load_ends_at_recovery(drill.phases, run)) end = find_load_end(experiment, cell, run);
+  if (!experiment.servers && load_ends_at_recovery(drill.phases, run))
+    end = find_load_end(experiment, cell, run);
   const Duration added = end ? std::clamp(end->load / 4, kAddedLoadMin, kAddedLoadMax) : Duration();
 
   SimRun again(experiment, cell, run.seed);

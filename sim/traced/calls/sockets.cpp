@@ -75,6 +75,7 @@ Word sys_bind(Call& call) {
 
 Word sys_listen(Call& call) {
   socket_of(call)->listen(call.integer(1));
+  call.process.supervisor.listens(socket_of(call)->local().port);
   return 0;
 }
 

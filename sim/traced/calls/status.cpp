@@ -45,11 +45,12 @@ Task<Word> sys_readlinkat(Call& call) {
   const Path path = call.path(0);
   std::string target;
   if (path.name == "/proc/self/exe") {
-    target = call.tracee.executable();
+    target = call.process.paths.executable;
   } else {
     const FileStatus status = co_await call.process.paths.status(call, path, false);
     if (!S_ISLNK(status.st_mode)) co_return -EINVAL;
-    target = std::filesystem::read_symlink(path.name);
+    target = std::filesystem::read_symlink(
+        original_name(call.process.options, path.name).value_or(path.name));
   }
   target = target.substr(0, call.integer(3));
   call.tracee.write(call[2], std::as_bytes(std::span(target)));

@@ -92,6 +92,7 @@ Word sys_prctl(Call& call) {
   switch (call.integer(0)) {
     case PR_SET_NAME:
       call.thread.name = call.tracee.text(call[1], kThreadNameMax);
+      call.thread.worker.rename(call.thread.name);
       return kPassToKernel;
     case PR_GET_NAME: return kPassToKernel;
     case PR_SET_VMA: return -EINVAL;  // As without CONFIG_ANON_VMA_NAME.

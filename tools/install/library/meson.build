@@ -3,7 +3,7 @@
 
 # This library has no sources of its own. Because it is installed, meson copies the objects of the
 # internal libraries that it depends on into its archive, so nothing is compiled twice.
-drydock_lib = static_library('drydock', link_with: simulator_libs + registry_lib + own_code_lib + traced_lib,
+drydock_lib = static_library('drydock', link_with: simulator_libs + registry_lib + own_code_lib,
   dependencies: simulator_deps, install: true)
 
 # The library is rebuilt whenever one of its headers changes, and this target follows it.

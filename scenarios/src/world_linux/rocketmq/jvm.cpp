@@ -21,18 +21,6 @@
 namespace drydock::scenarios {
 namespace {
 
-// An exception is printed on the line of its message.
-std::string logback_configuration(std::string_view level) {
-  return fmt::format(R"(<configuration>
-  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>%level %replace(%msg %ex{{0}}){{'\s+', ' '}}%nopex%n</pattern></encoder>
-  </appender>
-  <root level="{}"><appender-ref ref="out"/></root>
-</configuration>
-)",
-                     level);
-}
-
 std::string host_name() {
   utsname system = {};
   ::uname(&system);
@@ -47,13 +35,6 @@ std::vector<std::string> common_options(const JvmEnvironment& environment, const
     write_whole_file(hosts, fmt::format("{} {} localhost\n", address, host_name()));
   }
   return {"java",
-          "--add-opens=java.base/java.nio=ALL-UNNAMED",
-          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-          "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-          "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
-          "-XX:-UsePerfData",  // Its file would be in /tmp.
-          "-XX:-CreateCoredumpOnCrash",
-          "-Djava.net.preferIPv4Stack=true",
           "-Djdk.net.hosts.file=" + hosts,
           "-Ddrydock.host=" + address,
           "-Duser.home=" + host.root(),
@@ -80,10 +61,8 @@ JvmEnvironment::JvmEnvironment(const RocketMqInstall& its_install,
   if (::write(library.get(), bytes.data(), bytes.size()) != std::ssize(bytes)) {
     throw std::runtime_error("cannot write the library for the JVMs to memory");
   }
-  // RocketMQ 4.9 requires the first two names.
-  write_whole_file(directory + "/conf/logback_broker.xml", logback_configuration("INFO"));
-  write_whole_file(directory + "/conf/logback_namesrv.xml", logback_configuration("ERROR"));
-  write_whole_file(directory + "/conf/logback_client.xml", logback_configuration("OFF"));
+  for (const auto& [name, text] : home_files())
+    write_whole_file(std::filesystem::path(directory) / name, text);
 }
 
 Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
@@ -97,6 +76,7 @@ Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
   faults::Pipe pipe = faults::polled_pipe();
   output_ = std::move(pipe.read_end);
   std::vector<std::string> words = common_options(environment, host);
+  std::ranges::move(java_options(), std::back_inserter(words));
   words.insert(words.end(), arguments.begin(), arguments.end());
   const int library = environment.library.get();
   // The user's environment is left out: NAMESRV_ADDR and JAVA_TOOL_OPTIONS would change the run.
@@ -154,22 +134,6 @@ void Jvm::write(std::string_view text) {
     if (count < 0 && errno != EINTR) return;
     if (count > 0) text.remove_prefix(static_cast<std::size_t>(count));
   }
-}
-
-void Jvm::remember(const std::string& line) {
-  constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
-  const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
-  if (line.size() < 2 || std::ranges::any_of(kHarmless, begins_line)) return;
-  if (line.starts_with("ERROR ")) {
-    last_error_ = line.substr(line.find(' ') + 1);
-  } else if (first_message_.empty() || first_message_.ends_with("initialization of VM")) {
-    first_message_ = line;
-  }
-}
-
-std::string Jvm::failure() const {
-  if (!first_message_.empty()) return first_message_;
-  return last_error_.empty() ? "it printed no error" : last_error_;
 }
 
 std::string text_of_wait_status(int status) {

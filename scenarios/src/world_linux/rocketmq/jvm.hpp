@@ -53,9 +53,9 @@ class Jvm {
   void write(std::string_view text);
 
   // Notes a line that may explain a failure later.
-  void remember(const std::string& line);
+  void remember(const std::string& line) { failure_.remember(line); }
   // Returns the remembered line that explains a failure best.
-  std::string failure() const;
+  std::string failure() const { return failure_.text(); }
 
  private:
   pid_t pid_ = 0;
@@ -64,8 +64,7 @@ class Jvm {
   std::ofstream log_;
   std::string partial_line_;
   bool output_ended_ = false;
-  std::string first_message_;  // The first line that is not from RocketMQ's logger.
-  std::string last_error_;     // The last error from RocketMQ's logger.
+  FailureLine failure_;
 };
 
 // Returns "exit status N" or "signal N" for a status from waitpid(2).

@@ -1,12 +1,10 @@
 // This folder runs Apache RocketMQ in the Linux world.
 //
-//   rocketmq_runner   one run: which programs are replaced, and what is not observed
+//   rocketmq_runner   one run, and which programs are replaced
 //   rocketmq_support  what RocketMQ or this machine cannot reproduce
 //   recovery_run      one recovery of an aged store, which aged_files writes
 //   jvm               a Java process; host_sockets confines it to its host's address
-//   java_server       the name server, the controller and the broker; log_follower finds the
-//                     broker's appends, entry_follower in DLedger mode; controller_lines and
-//                     log_text read what they log
+//   java_server       the name server, the controller and the broker
 //   java_client       producers and consumers; client_classes compiles the folder `java`
 //   java_reader       the final read with RocketMQ's consumer
 //   first_leader      gives a DLedger group the leader that the drill names
@@ -17,6 +15,7 @@
 #include <map>
 
 #include "faults/plan/catalogue.hpp"
+#include "scenarios/src/rocketmq/limits.hpp"
 #include "scenarios/src/run/drill_run.hpp"
 #include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/rocketmq/java_client.hpp"
@@ -89,25 +88,6 @@ class RocketMqPrograms {
     };
   }
 
-  // Flushes and the transient pool are invisible from outside the broker.
-  void remove_unobserved(reports::RunResult& run) const {
-    run.missing_probes.insert(reports::Probe::engine_events);
-    run.loss.at_risk = 0;
-    // The logs do not say why a master has removed a replica from the SyncStateSet.
-    if (run.failover) run.failover->exclusions.clear();
-    for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
-    const bool pool = std::ranges::any_of(servers_.cell.brokers, [](const auto& broker) {
-      return broker.store.has_pool_as_master();
-    });
-    for (reports::LostMessage& message : run.loss.lost) {
-      message.behind_last_flush = false;
-      const bool about_flush = std::ranges::any_of(message.copies, [](reports::CopyFate fate) {
-        return fate != reports::CopyFate::not_received && fate != reports::CopyFate::destroyed;
-      });
-      if (pool || about_flush) message.copies.clear();
-    }
-  }
-
   const std::vector<ProcessTime>& times() const { return servers_.times; }
 
  private:
@@ -140,7 +120,7 @@ RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& given, std
     DrillRun drill(world, experiment, cell, seed, Provenance::latest);
     run_to_end(drill);
     reports::RunResult result = drill.result();
-    programs.remove_unobserved(result);
+    remove_unobserved(cell, result);
     drill.judge(result);
     run.times = programs.times();
     return result;

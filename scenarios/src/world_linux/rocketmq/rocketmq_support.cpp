@@ -10,55 +10,13 @@
 #include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/rocketmq/limits.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
 namespace drydock::scenarios {
 namespace {
-
-using Reason = std::optional<std::string>;
-
-// The drill sees every occurrence of these events in RocketMQ.
-constexpr std::array kObservedEvents = {
-    EventName::process_started,      EventName::process_killed,
-    EventName::process_exited,       EventName::store_recovery_finished,
-    EventName::store_appended,       EventName::store_file_deleted,
-    EventName::ha_slave_connected,   EventName::send_acknowledged,
-    EventName::serving_started,      EventName::broker_registered,
-    EventName::client_route_changed, EventName::slave_metadata_pulled,
-    EventName::broker_role_changed,  EventName::controller_broker_inactive};
-
-Reason why_not_observed(EventName name) {
-  if (std::ranges::count(kObservedEvents, name) > 0) return std::nullopt;
-  return fmt::format("the event {}", name_of(name));
-}
-
-Reason why_not_fault(const Drill& drill, const FaultSpec& fault) {
-  if (!faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
-      !ha_mode_of(drill).offers(fault.kind)) {
-    return fmt::format("the fault {}", name_of(fault.kind));
-  }
-  if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
-    return fmt::format("the crash point {}", name_of(at->point));
-  }
-  const auto* const level = std::get_if<faults::AtLevel>(&fault.when);
-  if (level != nullptr && level->gauge == faults::Gauge::unflushed) {
-    return fmt::format("the gauge {}", name_of(level->gauge));
-  }
-  const auto* const event = std::get_if<faults::AtEvent>(&fault.when);
-  return event == nullptr ? std::nullopt : why_not_observed(event->name);
-}
-
-Reason why_not_behaviour(const BehaviourSpec& behaviour) {
-  if (!behaviour.preset.starts_with("rocketmq-")) return "the preset " + behaviour.preset;
-  for (const auto& [name, value] : behaviour.set) {
-    if (value != "faithful") return fmt::format("the {} switch {}", value, name);
-  }
-  if (!behaviour.bugs.empty()) return "the seeded bug " + behaviour.bugs.front();
-  if (!behaviour.buggify.empty()) return "buggify";
-  return std::nullopt;
-}
 
 Reason why_not_producer(const ProducerSpec& producer) {
   if (producer.transaction) return "transactional messages";
@@ -165,22 +123,12 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
                : why_not_hardware(drill);
   }
   if (Reason why = why_not_programs(drill)) return why;
-  for (const BrokerConfiguration& broker : cell.brokers) {
-    if (broker.tiered.enabled) return "tiered storage";
-  }
   for (const FaultSpec& fault : cell.faults) {
-    if (Reason why = why_not_fault(drill, fault)) return why;
+    if (!faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
+        !ha_mode_of(drill).offers(fault.kind))
+      return fmt::format("the fault {}", name_of(fault.kind));
   }
-  if (Reason why = why_not_behaviour(drill.behaviour)) return why;
-  if (drill.name_servers.empty() && drill.brokers.size() > drill.groups.size() &&
-      !behaviour_in(drill).has(ReleaseRule::slave_uses_master_address)) {
-    return "a slave without name servers, because RocketMQ 5 does not use haMasterAddress";
-  }
-  const Phases& phases = drill.phases;
-  for (const PhaseSpec& phase : {phases.warm, phases.inject, phases.hold, phases.heal}) {
-    if (phase.until != PhaseEnd::event) continue;
-    if (Reason why = why_not_observed(phase.event)) return why;
-  }
+  if (Reason why = why_not_with_real_servers(drill, cell)) return why;
   if (Reason why = unsupported_by_disks(drill, cell)) return why;
   return why_not_hardware(drill);
 }
@@ -207,10 +155,6 @@ std::optional<std::string> why_not_on_this_machine(const Experiment& experiment,
   const std::vector<std::string> taken = why_not_free(ports);
   if (taken.empty()) return std::nullopt;
   return taken.front();
-}
-
-bool has_own_behaviour(const Drill& drill) {
-  return why_not_behaviour(drill.behaviour).has_value();
 }
 
 bool rocketmq_runs_are_isolated() { return !faults::PrivateNetwork::why_unavailable(); }

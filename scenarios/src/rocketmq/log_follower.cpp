@@ -1,12 +1,8 @@
-#include "scenarios/src/world_linux/rocketmq/log_follower.hpp"
+#include "scenarios/src/rocketmq/log_follower.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <filesystem>
 #include <utility>
 #include <vector>
 
@@ -18,11 +14,10 @@ namespace drydock::scenarios {
 namespace {
 
 // Returns the offset of the first file in the directory, or 0 if there is none.
-std::int64_t first_log_file(const std::string& directory) {
+std::int64_t first_log_file(const CommitLogFiles& log) {
   std::optional<std::int64_t> first;
-  std::error_code missing;
-  for (const auto& entry : std::filesystem::directory_iterator(directory, missing)) {
-    const std::int64_t offset = position_of_name(entry.path().filename());
+  for (const std::string& name : log.files.list(log.directory)) {
+    const std::int64_t offset = position_of_name(name);
     if (offset >= 0) first = std::min(first.value_or(offset), offset);
   }
   return first.value_or(0);
@@ -30,19 +25,16 @@ std::int64_t first_log_file(const std::string& directory) {
 
 }  // namespace
 
-bool LogFollower::open_file() {
-  // An empty slave begins with its master's last file.
-  if (end_ == 0) end_ = first_log_file(directory_);
-  const std::string path = fmt::format("{}/{:020}", directory_, end_ - end_ % file_bytes_);
-  file_ = on_linux::OwnedDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  return static_cast<bool>(file_);
+std::vector<std::byte> CommitLogFiles::read(std::int64_t position, std::int64_t length) const {
+  const std::int64_t at = position % file_bytes;
+  return files.read_file(fmt::format("{}/{:020}", directory, position - at), at,
+                         std::min(length, file_bytes - at));
 }
 
 void LogFollower::truncate(std::int64_t end, std::uint32_t writer) {
   end_ = end;
   truncated_store_ms_ = std::exchange(last_store_ms_, 0);
   ignored_writer_ = writer;
-  file_.close();
 }
 
 bool LogFollower::drop_stale_records(std::int64_t end) {
@@ -50,31 +42,30 @@ bool LogFollower::drop_stale_records(std::int64_t end) {
   last_store_ms_ = truncated_store_ms_ + 1;
   if (end >= end_) return false;
   end_ = end;
-  file_.close();
   return true;
 }
 
 std::optional<LogFollower::Record> LogFollower::next() {
+  // An empty slave begins with its master's last file.
+  if (end_ == 0) end_ = first_log_file(log_);
   for (;;) {
-    if (!file_ && !open_file()) return std::nullopt;
-    const std::int64_t at = end_ % file_bytes_;
-    std::array<std::byte, 8> head = {};  // The size and the magic number.
-    if (::pread(file_.get(), head.data(), head.size(), at) != std::ssize(head)) return std::nullopt;
+    const std::int64_t at = end_ % log_.file_bytes;
+    const std::vector<std::byte> head = log_.read(end_, 8);  // The size and the magic number.
+    if (head.size() < 8) return std::nullopt;
     std::int64_t size = 0;
     for (const std::byte byte : std::span(head).first(4))
       size = size << 8 | std::to_integer<int>(byte);
-    if (size == 0 || size > file_bytes_ - at) return std::nullopt;
+    if (size == 0 || size > log_.file_bytes - at) return std::nullopt;
     if (whole_messages(head).blank_bytes > 0) {
-      end_ += file_bytes_ - at;
-      file_.close();
+      end_ += log_.file_bytes - at;
       continue;
     }
-    std::vector<std::byte> bytes(static_cast<std::size_t>(size));
-    if (::pread(file_.get(), bytes.data(), bytes.size(), at) != size) return std::nullopt;
+    const std::vector<std::byte> bytes = log_.read(end_, size);
+    if (std::ssize(bytes) < size) return std::nullopt;
     const DecodedRecord record = decode_record(bytes);
     // A recovery leaves the truncated records in the file. They are older than any new one.
     if (record.kind != DecodedRecord::Kind::message || !record.body_checksum_right ||
-        record.physical_offset != end_ || record.store_ms < last_store_ms_) {
+        record.physical_offset != end_ || record.store_ms < last_store_ms_ - clock_error_ms_) {
       return std::nullopt;
     }
     // The store host is at this offset if the producer has an IPv4 address, as in every drill.

@@ -4,10 +4,30 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-
-#include "engine/linux/descriptor.hpp"
+#include <vector>
 
 namespace drydock::scenarios {
+
+// Looks at the files of a running server, without an effect on it.
+class ServerFiles {
+ public:
+  // Returns fewer bytes if the file is missing or ends earlier.
+  virtual std::vector<std::byte> read_file(const std::string& path, std::int64_t offset,
+                                           std::int64_t length) const = 0;
+  virtual std::vector<std::string> list(const std::string& directory) const = 0;
+
+ protected:
+  ~ServerFiles() = default;
+};
+
+struct CommitLogFiles {
+  const ServerFiles& files;
+  std::string directory;
+  std::int64_t file_bytes;
+
+  // Returns fewer bytes if the file of that position is missing or ends earlier.
+  std::vector<std::byte> read(std::int64_t position, std::int64_t length) const;
+};
 
 class LogFollower {
  public:
@@ -18,8 +38,9 @@ class LogFollower {
   };
 
   // `end` is the offset at which the broker's recovery has left the log.
-  LogFollower(std::string directory, std::int64_t file_bytes, std::int64_t end)
-      : directory_(std::move(directory)), file_bytes_(file_bytes), end_(end) {}
+  // Faults can set the times of new records back by up to `clock_error_ms`.
+  LogFollower(CommitLogFiles log, std::int64_t end, std::int64_t clock_error_ms)
+      : log_(std::move(log)), clock_error_ms_(clock_error_ms), end_(end) {}
 
   // Returns the next record, or nothing if it is not complete yet.
   std::optional<Record> next();
@@ -34,15 +55,12 @@ class LogFollower {
   bool drop_stale_records(std::int64_t end);
 
  private:
-  bool open_file();
-
-  std::string directory_;
-  std::int64_t file_bytes_;
+  CommitLogFiles log_;
+  std::int64_t clock_error_ms_;
   std::int64_t end_;
   std::int64_t last_store_ms_ = 0;
   std::int64_t truncated_store_ms_ = 0;  // The time of the last record that was truncated.
   std::optional<std::uint32_t> ignored_writer_;
-  on_linux::OwnedDescriptor file_;  // The file that contains `end_`, once it exists.
 };
 
 }  // namespace drydock::scenarios

@@ -3,15 +3,15 @@
 
 #include <vector>
 
-#include "scenarios/src/world_linux/rocketmq/log_follower.hpp"
+#include "scenarios/src/rocketmq/log_follower.hpp"
 
 namespace drydock::scenarios {
 
 class EntryFollower {
  public:
   // `committed` is the end of the entries that the broker's recovery knows to be committed.
-  EntryFollower(std::string directory, std::int64_t file_bytes, std::int64_t committed)
-      : directory_(std::move(directory)), file_bytes_(file_bytes), end_(committed) {}
+  EntryFollower(CommitLogFiles log, std::int64_t committed)
+      : log_(std::move(log)), end_(committed) {}
 
   // Returns the next entry with its header, or nothing if it is not complete yet. A follower does
   // not log its truncations, so this goes back by itself when entries have been overwritten.
@@ -23,12 +23,9 @@ class EntryFollower {
     std::int64_t term;
   };
 
-  // Returns fewer bytes if the file is missing or ends earlier.
-  std::vector<std::byte> read(std::int64_t position, std::int64_t length) const;
   std::optional<std::int64_t> term_at(std::int64_t position) const;
 
-  std::string directory_;
-  std::int64_t file_bytes_;
+  CommitLogFiles log_;
   std::int64_t end_;
   std::vector<Seen> seen_;
 };

@@ -1,7 +1,7 @@
-#include "scenarios/src/world_linux/rocketmq/controller_lines.hpp"
+#include "scenarios/src/rocketmq/controller_lines.hpp"
 
 #include "engine/raft/raft_types.hpp"
-#include "scenarios/src/world_linux/rocketmq/log_text.hpp"
+#include "scenarios/src/rocketmq/log_text.hpp"
 
 namespace drydock::scenarios {
 namespace {

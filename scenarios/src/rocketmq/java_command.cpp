@@ -1,0 +1,82 @@
+#include "scenarios/src/rocketmq/java_command.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace drydock::scenarios {
+namespace {
+
+// An exception is printed on the line of its message.
+std::string logback_configuration(std::string_view level) {
+  return fmt::format(R"(<configuration>
+  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder><pattern>%level %replace(%msg %ex{{0}}){{'\s+', ' '}}%nopex%n</pattern></encoder>
+  </appender>
+  <root level="{}"><appender-ref ref="out"/></root>
+</configuration>
+)",
+                     level);
+}
+
+}  // namespace
+
+std::vector<std::string> java_options() {
+  return {"--add-opens=java.base/java.nio=ALL-UNNAMED",
+          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+          "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+          "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
+          "-XX:-UsePerfData",  // Its file would be in /tmp.
+          "-XX:-CreateCoredumpOnCrash",
+          "-Djava.net.preferIPv4Stack=true"};
+}
+
+// RocketMQ 4.9 requires the first two names.
+std::map<std::string, std::string> home_files() {
+  return {{"conf/logback_broker.xml", logback_configuration("INFO")},
+          {"conf/logback_namesrv.xml", logback_configuration("ERROR")},
+          {"conf/logback_client.xml", logback_configuration("OFF")}};
+}
+
+std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::string& home,
+                                          const std::string& conf) {
+  const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program);
+  const bool name_server = std::holds_alternative<NameServerConfiguration>(spec.program);
+  // A controller's events are in its INFO lines, so it logs as a broker does.
+  const std::string logging = fmt::format("-Drmq.logback.configurationFile={}/conf/logback_{}.xml",
+                                          home, name_server ? "namesrv" : "broker");
+  if (name_server || controller != nullptr) {
+    return {"-Xmx256m", logging,
+            name_server || controller->name_server
+                ? "org.apache.rocketmq.namesrv.NamesrvStartup"
+                : "org.apache.rocketmq.controller.ControllerStartup",
+            "-c", conf};
+  }
+  // The options are those of RocketMQ's runbroker.sh.
+  return {fmt::format("-Xmx{}", spec.jvm->heap_bytes),
+          fmt::format("-XX:MaxDirectMemorySize={}", spec.jvm->direct_bytes),
+          "-XX:SoftRefLRUPolicyMSPerMB=0",
+          "-XX:-OmitStackTraceInFastThrow",
+          logging,
+          "org.apache.rocketmq.broker.BrokerStartup",
+          "-c",
+          conf};
+}
+
+void FailureLine::remember(const std::string& line) {
+  constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
+  const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
+  if (line.size() < 2 || std::ranges::any_of(kHarmless, begins_line)) return;
+  if (line.starts_with("ERROR ")) {
+    last_error_ = line.substr(line.find(' ') + 1);
+  } else if (first_message_.empty() || first_message_.ends_with("initialization of VM")) {
+    first_message_ = line;
+  }
+}
+
+std::string FailureLine::text() const {
+  if (!first_message_.empty()) return first_message_;
+  return last_error_.empty() ? "it printed no error" : last_error_;
+}
+
+}  // namespace drydock::scenarios

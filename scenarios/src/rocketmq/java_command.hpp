@@ -1,0 +1,46 @@
+// scenarios/src/rocketmq has what both worlds need to run RocketMQ's own servers.
+//
+//   java_command     the JDK and the jars, and how a server is started (this file)
+//   server_events    what a server does, from its output (controller_lines, log_text) and from its
+//                    CommitLog (log_follower, or entry_follower in DLedger mode)
+//   consumed_queues  the final read through the broker
+//   limits           what a drill cannot ask of these servers, or learn about them
+#pragma once
+
+#include <map>
+
+#include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/world/world.hpp"
+
+namespace drydock::scenarios {
+
+// A JDK and one release of RocketMQ. All paths are absolute.
+struct RocketMqInstall {
+  std::string java;        // The `java` program of a JDK. A JRE cannot compile the client.
+  std::string class_path;  // The broker, the name server, the client and their dependencies.
+  std::string version;     // For example "5.3.3".
+  std::string cache;       // A writable directory, which keeps the compiled client between runs.
+  Settings new_keys = {};  // Drydock does not know these keys, so each broker must log them.
+};
+
+// Returns the options that every JVM needs.
+std::vector<std::string> java_options();
+// Returns the files of ROCKETMQ_HOME by their relative paths. They send all logs to standard
+// output.
+std::map<std::string, std::string> home_files();
+// Returns the end of a server's command line, from its last options to the file `conf`.
+std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::string& home,
+                                          const std::string& conf);
+
+// Finds the line of a JVM's output that explains a failure best.
+class FailureLine {
+ public:
+  void remember(const std::string& line);
+  std::string text() const;
+
+ private:
+  std::string first_message_;  // The first line that is not from RocketMQ's logger.
+  std::string last_error_;     // The last error from RocketMQ's logger.
+};
+
+}  // namespace drydock::scenarios

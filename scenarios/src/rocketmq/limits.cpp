@@ -1,0 +1,88 @@
+#include "scenarios/src/rocketmq/limits.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace drydock::scenarios {
+namespace {
+
+// The drill sees every occurrence of these events in RocketMQ.
+constexpr std::array kObservedEvents = {
+    EventName::process_started,      EventName::process_killed,
+    EventName::process_exited,       EventName::store_recovery_finished,
+    EventName::store_appended,       EventName::store_file_deleted,
+    EventName::ha_slave_connected,   EventName::send_acknowledged,
+    EventName::serving_started,      EventName::broker_registered,
+    EventName::client_route_changed, EventName::slave_metadata_pulled,
+    EventName::broker_role_changed,  EventName::controller_broker_inactive};
+
+Reason why_not_observed(EventName name) {
+  if (std::ranges::count(kObservedEvents, name) > 0) return std::nullopt;
+  return fmt::format("the event {}", name_of(name));
+}
+
+Reason why_not_trigger(const FaultSpec& fault) {
+  if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
+    return fmt::format("the crash point {}", name_of(at->point));
+  }
+  const auto* const level = std::get_if<faults::AtLevel>(&fault.when);
+  if (level != nullptr && level->gauge == faults::Gauge::unflushed) {
+    return fmt::format("the gauge {}", name_of(level->gauge));
+  }
+  const auto* const event = std::get_if<faults::AtEvent>(&fault.when);
+  return event == nullptr ? std::nullopt : why_not_observed(event->name);
+}
+
+}  // namespace
+
+Reason why_not_behaviour(const BehaviourSpec& behaviour) {
+  if (!behaviour.preset.starts_with("rocketmq-")) return "the preset " + behaviour.preset;
+  for (const auto& [name, value] : behaviour.set) {
+    if (value != "faithful") return fmt::format("the {} switch {}", value, name);
+  }
+  if (!behaviour.bugs.empty()) return "the seeded bug " + behaviour.bugs.front();
+  if (!behaviour.buggify.empty()) return "buggify";
+  return std::nullopt;
+}
+
+Reason why_not_with_real_servers(const Drill& drill, const Cell& cell) {
+  for (const BrokerConfiguration& broker : cell.brokers) {
+    if (broker.tiered.enabled) return "tiered storage";
+  }
+  for (const FaultSpec& fault : cell.faults) {
+    if (Reason why = why_not_trigger(fault)) return why;
+  }
+  if (Reason why = why_not_behaviour(drill.behaviour)) return why;
+  if (drill.name_servers.empty() && drill.brokers.size() > drill.groups.size() &&
+      !behaviour_in(drill).has(ReleaseRule::slave_uses_master_address)) {
+    return "a slave without name servers, because RocketMQ 5 does not use haMasterAddress";
+  }
+  const Phases& phases = drill.phases;
+  for (const PhaseSpec& phase : {phases.warm, phases.inject, phases.hold, phases.heal}) {
+    if (phase.until != PhaseEnd::event) continue;
+    if (Reason why = why_not_observed(phase.event)) return why;
+  }
+  return std::nullopt;
+}
+
+// Flushes and the transient pool are invisible from outside the broker.
+void remove_unobserved(const Cell& cell, reports::RunResult& run) {
+  run.missing_probes.insert(reports::Probe::engine_events);
+  run.loss.at_risk = 0;
+  // The logs do not say why a master has removed a replica from the SyncStateSet.
+  if (run.failover) run.failover->exclusions.clear();
+  for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
+  const bool pool = std::ranges::any_of(
+      cell.brokers, [](const auto& broker) { return broker.store.has_pool_as_master(); });
+  for (reports::LostMessage& message : run.loss.lost) {
+    message.behind_last_flush = false;
+    const bool about_flush = std::ranges::any_of(message.copies, [](reports::CopyFate fate) {
+      return fate != reports::CopyFate::not_received && fate != reports::CopyFate::destroyed;
+    });
+    if (pool || about_flush) message.copies.clear();
+  }
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,19 @@
+// What a drill cannot ask of RocketMQ's own servers, or learn about them, in any world.
+#pragma once
+
+#include "reports/record/run_result.hpp"
+#include "scenarios/src/drill/cells.hpp"
+
+namespace drydock::scenarios {
+
+// What cannot run, such as "the crash point store.after-append", or nothing.
+using Reason = std::optional<std::string>;
+
+// Returns a switch, a seeded bug or a preset that only Drydock's broker has.
+Reason why_not_behaviour(const BehaviourSpec& behaviour);
+Reason why_not_with_real_servers(const Drill& drill, const Cell& cell);
+
+// Removes the figures that would need the events of Drydock's broker.
+void remove_unobserved(const Cell& cell, reports::RunResult& run);
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,9 @@
+real_world_sources += files(
+  'consumed_queues.cpp',
+  'controller_lines.cpp',
+  'entry_follower.cpp',
+  'java_command.cpp',
+  'limits.cpp',
+  'log_follower.cpp',
+  'server_events.cpp',
+)

@@ -1,0 +1,29 @@
+// Servers that a simulated run has in place of Drydock's own; see Experiment::servers.
+#pragma once
+
+#include <stdexcept>
+
+#include "scenarios/src/world/world.hpp"
+#include "sim/host/process.hpp"
+
+namespace drydock::scenarios {
+
+// The run cannot continue, and is inconclusive.
+struct NotSimulated : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+class OtherServers {
+ public:
+  virtual ~OtherServers() = default;
+
+  // Runs one incarnation of a broker, a name server or a controller.
+  virtual Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) = 0;
+  // Throws NotSimulated. It is called after each event.
+  virtual void check() const = 0;
+  virtual World::FinalConsumer final_consumer(Endpoint broker) = 0;
+  // Completes a result before it is judged.
+  virtual void amend(reports::RunResult& run) = 0;
+};
+
+}  // namespace drydock::scenarios

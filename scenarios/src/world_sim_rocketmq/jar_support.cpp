@@ -1,0 +1,59 @@
+#include <fmt/format.h>
+
+#include "scenarios/src/drill/conf_findings.hpp"
+#include "scenarios/src/drill/real_only.hpp"
+#include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/world_sim/jvm_of_program.hpp"
+#include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// Returns a key of the scenario that only the model of a JVM obeys.
+Reason modelled_jvm_key(const JvmSpec& jvm) {
+  if (!jvm.gc_log.empty()) return "gc_log";
+  if (!jvm.perf_data.empty()) return "perf_data";
+  if (jvm.states_safepoint_interval) return "safepoint_interval";
+  if (jvm.young_pause != JvmSpec().young_pause) return "young_pause";
+  return std::nullopt;
+}
+
+}  // namespace
+
+Reason why_not_on_jars(const Experiment& experiment, const Cell& cell) {
+  const Drill& drill = drill_of(experiment, cell);
+  if (drill.brokers.empty()) return "a drill without brokers";
+  if (const std::string_view mode = outer_mode_of(drill).name(); mode != "classic")
+    return fmt::format("the HA mode {}", mode);
+  if (!real_only_workloads(drill).empty()) return "timed messages and pop consumers";
+  return why_not_with_real_servers(drill, cell);
+}
+
+void describe_for_jars(Experiment& experiment) {
+  reports::DrillFacts& facts = experiment.facts;
+  facts.world = kJarWorld;
+  facts.replay += " --world " + facts.world;
+  for (const std::string& line : jvm_assumptions(experiment.drill)) std::erase(facts.assumed, line);
+  facts.assumed.insert(
+      facts.assumed.end(),
+      {"servers: their timers start with the run, so each seed finds them in about the same phase",
+       "servers: a clean stop takes as long as RocketMQ waits; their logs are not on the simulated "
+       "disk",
+       "JVMs: they have 4 processors and the serial collector, and a collection takes no time"});
+  facts.notices.insert(
+      facts.notices.begin(),
+      "Computation takes no virtual time here, so latencies and throughput mean little.");
+  for (const Cell& cell : experiment.cells) {
+    const Drill& drill = drill_of(experiment, cell);
+    for (const BrokerSpec& broker : drill.brokers) {
+      Reason key = modelled_jvm_key(broker.jvm);
+      if (std::ranges::find(drill.hosts, broker.host, &HostSpec::name)->cpu) key = "cpu";
+      if (key)
+        add_once(facts.unsimulated, fmt::format("The scenario's {} has no effect on RocketMQ's "
+                                                "jars. Remove it, or use --world sim.",
+                                                *key));
+    }
+  }
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,74 @@
+#include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
+
+#include <fmt/format.h>
+
+#include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/digest.hpp"
+#include "scenarios/src/rocketmq/consumed_queues.hpp"
+#include "scenarios/src/world_sim/other_servers.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// If the cell's values do not fit into a file name, a digest keeps the names distinct.
+std::string log_name_of(const reports::CellId& cell, std::uint64_t seed) {
+  std::string values;
+  for (const auto& [axis, value] : cell) values += value + ".";
+  std::string name = values.substr(0, 120);
+  std::ranges::replace_if(
+      name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-' && c != '.'; }, '_');
+  if (name != values) name += digest(values).substr(0, 8) + ".";
+  return fmt::format("{}seed-{}.log", name, seed);
+}
+
+class JarServers final : public OtherServers {
+ public:
+  explicit JarServers(ServerGroup group) : run_{std::move(group)} {}
+
+  void log_to(const std::string& directory, std::uint64_t seed) {
+    log_path_ = directory + "/" + log_name_of(run_.group.cell.id, seed);
+    run_.log.open(log_path_);
+    run_.log
+        << "# RocketMQ's output, recorded by Drydock. Columns: virtual seconds, process, line.\n";
+  }
+
+  Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
+    return run_traced_server(run_, process, spec, observer);
+  }
+  void check() const override {
+    if (!run_.problem.empty()) throw NotSimulated(run_.problem);
+    if (!run_.log) throw std::runtime_error(log_path_ + ": cannot be written; use another --out");
+  }
+  World::FinalConsumer final_consumer(Endpoint broker) override {
+    return [&drill = drill_of(run_.group.experiment, run_.group.cell), broker](
+               Context& context, reports::FinalStore& store) {
+      return read_with_pulls(context, drill, broker, store);
+    };
+  }
+  void amend(reports::RunResult& run) override {
+    check();
+    remove_unobserved(run_.group.cell, run);
+    run.platform = platform_of(run_.group.install, run_.real_files);
+  }
+
+ private:
+  TracedRun run_;
+  std::string log_path_;
+};
+
+}  // namespace
+
+void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
+              std::string logs) {
+  experiment.servers = [installs = std::move(installs), logs = std::move(logs)](
+                           const Experiment& whole, const Cell& cell, std::uint64_t seed,
+                           bool repeat) {
+    auto servers = std::make_shared<JarServers>(ServerGroup{whole, cell, installs.at(cell.id)});
+    if (!logs.empty() && !repeat) servers->log_to(logs, seed);
+    return servers;
+  };
+}
+
+}  // namespace drydock::scenarios

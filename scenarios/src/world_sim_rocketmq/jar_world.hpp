@@ -1,0 +1,25 @@
+// scenarios/src/world_sim_rocketmq runs RocketMQ's own servers in the simulated world.
+//
+//   jar_world      the servers of one run (this file)
+//   jar_support    which drills can run, and what their reports must say
+//   traced_server  one incarnation of a server
+//   traced_jvm     its command line, and the real files that it sees
+#pragma once
+
+#include "scenarios/src/rocketmq/java_command.hpp"
+#include "scenarios/src/rocketmq/limits.hpp"
+
+namespace drydock::scenarios {
+
+inline constexpr const char* kJarWorld = "sim-rocketmq";
+
+Reason why_not_on_jars(const Experiment& experiment, const Cell& cell);
+// Replaces the facts about Drydock's own broker.
+void describe_for_jars(Experiment& experiment);
+
+// Makes every simulated run of the experiment use the jars. Unless `logs` is empty, each run writes
+// its servers' output to a file in that existing directory.
+void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
+              std::string logs);
+
+}  // namespace drydock::scenarios

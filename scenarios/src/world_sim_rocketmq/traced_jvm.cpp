@@ -1,0 +1,118 @@
+#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+
+#include <fmt/format.h>
+#include <sys/utsname.h>
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "scenarios/src/drill/digest.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+constexpr std::string_view kShownRoot = "/drydock";
+constexpr const char* kShownJdk = "/drydock/jdk";
+constexpr const char* kShownJava = "/drydock/jdk/bin/java";
+constexpr const char* kShownHome = "/drydock/rocketmq";
+constexpr const char* kShownConf = "/drydock/rocketmq/conf/server.conf";
+
+std::filesystem::path jdk_directory(const RocketMqInstall& install) {
+  return std::filesystem::canonical(install.java).parent_path().parent_path();
+}
+
+// Returns the real jars by their fixed names. The same jars give the same order in any directory.
+std::map<std::string, std::string> shown_jars(const RocketMqInstall& install) {
+  std::map<std::string, std::string> jars;
+  const auto add = [&jars](const std::filesystem::path& jar) {
+    if (jar.extension() == ".jar")
+      jars[fmt::format("{}/lib/{}", kShownHome, jar.filename().string())] = jar;
+  };
+  if (install.class_path.ends_with("/*")) {
+    for (const auto& entry : std::filesystem::directory_iterator(
+             std::filesystem::path(install.class_path).parent_path()))
+      add(entry);
+  } else {
+    std::istringstream paths(install.class_path);
+    for (std::string path; std::getline(paths, path, ':');) add(path);
+  }
+  return jars;
+}
+
+std::vector<std::string> tracing_options() {
+  return {kShownJava,
+          "-XX:+IgnoreUnrecognizedVMOptions",  // JDK 8 lacks some of the options.
+          // A thread that waits in an interpreted loop would starve a background compiler.
+          "-Xbatch",
+          // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
+          "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
+          // RocketMQ sizes its thread pools by this number.
+          "-XX:ActiveProcessorCount=4",
+          // This option matters only where CPUID cannot be pinned.
+          "-XX:UseAVX=0", "-XX:ErrorFile=/dev/null", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC",
+          "-Duser.home=/home/rocketmq"};
+}
+
+std::string digest_of_file(const std::string& path) {
+  std::ifstream file(path);
+  std::string piece(1 << 20, 0);
+  std::string digests;
+  while (file.read(piece.data(), std::ssize(piece)).gcount() > 0)
+    digests += digest(std::string_view(piece).substr(0, file.gcount()));
+  return digest(digests);
+}
+
+std::string jdk_version(const RocketMqInstall& install) {
+  std::ifstream release(jdk_directory(install) / "release");
+  for (std::string line; std::getline(release, line);) {
+    std::erase(line, '"');
+    if (line.starts_with("JAVA_VERSION=")) return line.substr(line.find('=') + 1);
+  }
+  return "of an unknown version";
+}
+
+}  // namespace
+
+sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
+                                const std::string& conf) {
+  sim::traced::Options options{
+      .executable = kShownJava,
+      .arguments = tracing_options(),
+      // Without the second variable, RocksDB's loader starts a shell to look for musl.
+      .environment = {fmt::format("ROCKETMQ_HOME={}", kShownHome), "ROCKSDB_MUSL_LIBC=false"},
+      .compute_limit = Duration::s(120),
+      .system_paths = {"/lib", "/lib64", "/usr/lib", "/usr/lib64"},
+      .renamed = shown_jars(install),
+      .texts = {{kShownConf, conf}},
+      .pins_processor = true};
+  std::string class_path;
+  for (const auto& [shown, real] : options.renamed)
+    class_path += (class_path.empty() ? "" : ":") + shown;
+  options.arguments.insert(options.arguments.end(), {"-cp", class_path});
+  for (const std::vector<std::string>& words :
+       {java_options(), server_arguments(spec, kShownHome, kShownConf)})
+    options.arguments.insert(options.arguments.end(), words.begin(), words.end());
+  options.special_paths.emplace_back(kShownRoot);
+  options.renamed[kShownJdk] = jdk_directory(install);
+  for (const auto& [name, text] : home_files())
+    options.texts[fmt::format("{}/{}", kShownHome, name)] = text;
+  return options;
+}
+
+std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
+                                               std::map<std::string, std::string> opened) {
+  utsname system = {};
+  ::uname(&system);
+  std::map<std::string, std::string> platform = {{"processor", sim::traced::pinned_processor()},
+                                                 {"kernel", system.release},
+                                                 {"JDK", jdk_version(install)}};
+  opened.merge(shown_jars(install));
+  opened[kShownJava] = install.java;
+  for (const auto& [name, real] : opened)
+    platform[name.substr(name.starts_with(kShownRoot) ? kShownRoot.size() + 1 : 0)] =
+        digest_of_file(real);
+  return platform;
+}
+
+}  // namespace drydock::scenarios

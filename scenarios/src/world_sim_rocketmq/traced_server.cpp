@@ -1,0 +1,166 @@
+#include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
+
+#include <fmt/format.h>
+
+#include <csignal>
+
+#include "scenarios/src/world_linux/server_launch.hpp"
+#include "scenarios/src/world_sim/pool_of_broker.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "sim/fs/process_files.hpp"
+#include "sim/host/host.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+constexpr Duration kTurnPoll = Duration::ms(10);
+
+class TracedServer final : sim::traced::Supervisor, ServerWatcher {
+ public:
+  TracedServer(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
+               Observer& observer)
+      : run_(run),
+        process_(process),
+        kernel_(process.host().kernel()),
+        spec_(spec),
+        observer_(observer),
+        events_(run.group, spec, process.host().address(), process.clock(), *this) {}
+  ~TracedServer() {
+    events_.end_turn();
+    write_log("drydock: the process has ended");
+  }
+
+  Task<void> run() {
+    while (!events_.may_start()) {
+      const Result<void> slept = co_await sleep_for(process_.clock(), kTurnPoll);
+      if (!slept) co_return;
+    }
+    events_.start();
+    write_log("drydock: the JVM starts");
+    if (events_.is_broker()) begin_broker();
+    const HostPlace place{.address = process_.host().address(), .simulated = true};
+    const std::unique_ptr<sim::traced::Program> jvm = sim::traced::start_program(
+        process_, traced_jvm(run_.group.install, spec_, server_conf_of(run_.group, spec_, place)),
+        *this);
+    if (jvm == nullptr) co_return;
+    const sim::traced::Ending ending = co_await jvm->run();
+    report_end(ending);
+  }
+
+ private:
+  // The page cache competes with the heap of the user's broker, which is larger than the real one.
+  void begin_broker() {
+    const JvmSpec& jvm = *spec_.jvm;
+    process_.charge_memory((jvm.pre_touch ? jvm.heap_bytes : jvm.young_bytes) +
+                           jvm.transient_pool_bytes +
+                           pool_bytes_of(*std::get<BrokerProgram>(spec_.program).configuration));
+    observer_.event(EventName::broker_loading, 0, 0);
+  }
+
+  void report_end(sim::traced::Ending ending) {
+    if (events_.crashed() || (ending.signal != 0 && ending.signal != SIGTERM))
+      process_.note_crash();
+    if (process_.context().terminate.is_set() && !process_.crashed()) return;
+    const std::string how = fmt::format(
+        "RocketMQ {} with {} {}: {}", events_.serving() ? "ended" : "did not start; it ended",
+        ending.signal == 0 ? "exit status" : "signal",
+        ending.signal == 0 ? ending.status : ending.signal, failure_.text());
+    if (!events_.is_broker()) return give_up(how);
+    observer_.log(LogLevel::error, how);
+  }
+
+  void write_log(std::string_view line) {
+    if (!run_.log.is_open()) return;
+    const std::int64_t us = kernel_.now() / 1000;
+    run_.log << fmt::format("{:4}.{:06} {} {}\n", us / 1'000'000, us % 1'000'000, spec_.name, line)
+             << std::flush;
+  }
+
+  Task<void> printed(int stream, std::string_view text) override {
+    record(std::as_bytes(std::span(text)));
+    std::string& line = open_lines_[stream];
+    for (const char character : text) {
+      if (character != '\n') {
+        line += character;
+        continue;
+      }
+      write_log(line);
+      failure_.remember(line);
+      events_.take_line(std::exchange(line, {}));
+    }
+    co_return;
+  }
+  void record(std::span<const std::byte> bytes) override {
+    kernel_.fingerprint().record_content(kernel_.now(), process_.id().value(), 0, bytes);
+  }
+  Task<void> enter_file_call(const char* /*point*/) override { co_return; }
+  Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
+                           SharedBytes bytes) override {
+    const Result<void> written = co_await file.write_at(worker, offset, std::move(bytes));
+    events_.follow_log();
+    co_return written;
+  }
+  void give_up(const std::string& reason) override {
+    if (run_.problem.empty()) run_.problem = spec_.node + ": " + reason;
+  }
+  void mapping_changed() override { events_.follow_log(); }
+  void listens(std::uint16_t port) override {
+    if (!events_.listens(port)) return;
+    if (const std::optional<std::string> error = events_.unlogged_key()) give_up(*error);
+  }
+  void uses_real_file(const std::string& name, const std::string& real) override {
+    run_.real_files[name] = real;
+  }
+
+  const sim::Inode* inode_at(const std::string& path) const {
+    const auto place = dynamic_cast<sim::ProcessFiles&>(process_.context().files).file_at(path);
+    return place ? place->mount->inode_at(place->path) : nullptr;
+  }
+  // It reads only the page cache, which has what the broker has just written.
+  std::vector<std::byte> read_file(const std::string& path, std::int64_t offset,
+                                   std::int64_t length) const override {
+    std::vector<std::byte> bytes;
+    const sim::Inode* const inode = inode_at(path);
+    for (std::int64_t at = offset; inode != nullptr && at < offset + length;
+         at = offset + std::ssize(bytes)) {
+      const SharedBytes page = inode->content(at / sim::kPageBytes);
+      if (page.empty()) break;
+      const std::int64_t begin = at % sim::kPageBytes;
+      const SharedBytes part =
+          inode->slice_of(page, begin, std::min(sim::kPageBytes - begin, offset + length - at));
+      bytes.insert(bytes.end(), part.span().begin(), part.span().end());
+    }
+    return bytes;
+  }
+  std::vector<std::string> list(const std::string& directory) const override {
+    std::vector<std::string> names;
+    if (const sim::Inode* const inode = inode_at(directory)) {
+      for (const auto& [name, number] : inode->record.entries) names.push_back(name);
+    }
+    return names;
+  }
+  void happened(MonotonicTime /*time*/, LoggedEvent event) override {
+    const bool has_id =
+        event.name == EventName::serving_started || event.name == EventName::broker_registered;
+    observer_.event(event.name, has_id ? process_.id().value() : event.a, event.b);
+  }
+
+  TracedRun& run_;
+  sim::SimProcess& process_;
+  sim::Kernel& kernel_;
+  const ProgramSpec& spec_;
+  Observer& observer_;
+  ServerEvents events_;
+  FailureLine failure_;
+  std::map<int, std::string> open_lines_;  // By stream.
+};
+
+}  // namespace
+
+Task<void> run_traced_server(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
+                             Observer& observer) {
+  TracedServer server(run, process, spec, observer);
+  co_await server.run();
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,119 @@
+#include "tools/cli/run_jars.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <filesystem>
+
+#include "engine/config/release_keys.hpp"
+#include "reports/record/numbers.hpp"
+#include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
+#include "tools/support/output_file.hpp"
+#include "tools/support/terminal.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::InputError;
+
+constexpr const char* kLogFolder = "/rocketmq-logs";
+constexpr std::uint64_t kJarSeeds = 2;
+
+void check_jar_options(const RunOptions& options) {
+  for (const auto& [given, option] :
+       {std::pair(options.remote.wanted(), "--on"), std::pair(options.evidence, "--evidence"),
+        std::pair(options.search.has_value(), "--search"),
+        std::pair(options.fix_out.has_value(), "--fix-out")}) {
+    if (given)
+      throw InputError(fmt::format(
+          "{} cannot be used with --world sim-rocketmq; remove one of the two", option));
+  }
+}
+
+void install_jars(const RealOptions& options, const std::string& logs,
+                  scenarios::Experiment& experiment) {
+  std::map<reports::CellId, scenarios::RocketMqInstall> installs;
+  for (const scenarios::Cell& cell : experiment.cells)
+    installs[cell.id] = install_of(real_version(drill_of(experiment, cell), options), options);
+  use_jars(experiment, std::move(installs), logs);
+  experiment.facts.jars = {options.version.value_or(""), options.home.has_value(), options.new_keys,
+                           experiment.written};
+}
+
+// The costs are in CPU seconds; see docs/evidence/sim-rocketmq.md.
+double cost_on_jars(const scenarios::Drill& drill, const reports::RunResult& modelled) {
+  constexpr double kStart = 7;
+  constexpr double kSend = 0.002;
+  const double idle_second =
+      has_key(behaviour_in(drill).release(), "timerWheelEnable") ? 0.15 : 0.05;
+  const double broker = kStart + idle_second * static_cast<double>(modelled.virtual_ns) / 1e9;
+  return kStart + broker * static_cast<double>(drill.brokers.size()) +
+         kSend * static_cast<double>(modelled.loss.acked);
+}
+
+}  // namespace
+
+void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experiment) {
+  check_jar_options(options);
+  prepare_for_rocketmq(options.world, experiment, options.real);
+  install_jars(options.real, options.out ? *options.out + kLogFolder : "", experiment);
+  if (!options.experiment.scenario.empty()) return;
+  scenarios::SeedRange& seeds = experiment.drill.seeds;
+  seeds.last = seeds.first + std::min(seeds.count(), kJarSeeds) - 1;
+  experiment.facts.notices.emplace_back(
+      "Without --world, Drydock tries more faults and seeds, and searches for fixes.");
+}
+
+void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
+                       const std::optional<std::string>& home, scenarios::Experiment& experiment) {
+  // The version becomes a part of a path and of Maven's input.
+  if (!std::ranges::all_of(jars.version, [](unsigned char c) {
+        return std::isalnum(c) != 0 || std::string_view(".-_+").contains(c);
+      }))
+    throw InputError(file + ": /jars/version: must be a release of RocketMQ, such as 5.3.3");
+  if (jars.own_build && !home)
+    throw InputError(
+        fmt::format("{}: was recorded with your own RocketMQ {}; name it with --rocketmq-home DIR",
+                    file, jars.version));
+  RealOptions options{.home = home, .new_keys = jars.new_keys};
+  scenarios::ClusterOptions cluster;
+  if (!home && !jars.version.empty()) cluster.rocketmq = jars.version;
+  choose_world(scenarios::kJarWorld, options, cluster);
+  experiment.written = jars.written;
+  prepare_for_rocketmq(scenarios::kJarWorld, experiment, options);
+  install_jars(options, "", experiment);
+}
+
+void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment) {
+  const std::string logs = out + kLogFolder;
+  std::error_code unknown;
+  for (const std::filesystem::path& file : std::filesystem::directory_iterator(logs, unknown)) {
+    if (!file.filename().string().contains("seed-") || file.extension() != ".log") continue;
+    if (experiment.servers) check_output_file("--out", file, OutputKind::rocketmq_log);
+    remove_earlier_output(file, OutputKind::rocketmq_log);
+  }
+  if (experiment.servers) make_directory(logs);
+}
+
+// One run of the model for each cell shows how long its runs are.
+void announce_jar_time(const scenarios::Experiment& experiment, const BatchOptions& options) {
+  scenarios::Experiment model = experiment;
+  model.servers = nullptr;
+  double seconds = 0;
+  make_runs(
+      model, {.jobs = options.jobs, .limit = options.limit}, model.cells.size(),
+      [&options](std::uint64_t cell) { return CellAndSeed{cell, options.seeds.first}; },
+      [&](std::size_t cell, const reports::RunResult& run, std::string_view /*json*/) {
+        seconds += cost_on_jars(drill_of(model, model.cells[cell]), run);
+      });
+  const auto runs = static_cast<std::int64_t>(options.seeds.count() * model.cells.size());
+  const std::int64_t jobs = std::min<std::int64_t>(options.jobs, runs);
+  seconds *= static_cast<double>(options.seeds.count()) / static_cast<double>(jobs);
+  if (options.verification != scenarios::Verification::none) seconds *= 3;
+  fmt::print(stderr,
+             "drydock: {} of RocketMQ's jars, {} at a time, will take roughly {:.0f} min{}\n",
+             reports::counted(runs, "run"), jobs, std::ceil(seconds / 60),
+             options.seeds.count() > 1 ? "; --seed N runs only one seed" : "");
+}
+
+}  // namespace drydock::cli
