@@ -23,14 +23,15 @@ std::vector<Risk> distinct_losses(const std::vector<Risk>& risks) {
   return losses;
 }
 
-BriefTable table_of_losses(const std::vector<Risk>& losses, bool advised) {
+BriefTable table_of_losses(const std::vector<Risk>& losses, const DrillResult& result) {
+  const char* const unseen = result.facts.jars ? "on its jars" : "only simulated";
   BriefTable table{
       {{"How this cluster can lose acked messages", "Faults", "Closed by", "On real RocketMQ"}}};
   for (const Risk& loss : losses) {
     std::string closers = fmt::format("{}", fmt::join(loss.fixes, ", "));
-    if (closers.empty()) closers = advised ? "no fix" : "-";
+    if (closers.empty()) closers = result.advice ? "no fix" : "-";
     table.rows.push_back({capitalised(loss.condition), std::to_string(loss.needs), closers,
-                          loss.seen_on_rocketmq ? "seen" : "only simulated"});
+                          loss.seen_on_rocketmq ? "seen" : unseen});
     table.links.push_back({loss.cell, loss.why});
   }
   // In a long table, the losses that need several faults share a row.
@@ -92,8 +93,7 @@ void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, B
 
 void add_losses_and_fixes(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief) {
   const std::vector<Risk> losses = distinct_losses(risks);
-  if (!losses.empty())
-    brief.more_tables.push_back(table_of_losses(losses, result.advice != nullptr));
+  if (!losses.empty()) brief.more_tables.push_back(table_of_losses(losses, result));
   if (!result.advice) return;
   const Advice& advice = *result.advice;
   if (!advice.fixes.empty()) {

@@ -50,3 +50,9 @@ endforeach
 foreach name, check : traced_checks
   test('traced-' + name, python3, args: [files('programs.py'), check[1]], suite: check[0], protocol: 'tap', timeout: 900)
 endforeach
+
+foreach part : ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings']
+  test('jars-' + part, python3, args: [files('jars.py'), part],
+    env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
+    suite: part in ['loss', 'refusals'] ? 'interop' : ['interop', 'full'], protocol: 'tap', timeout: 3000)
+endforeach

@@ -42,10 +42,9 @@ void install_jars(const RealOptions& options, const std::string& logs,
 
 // The costs are in CPU seconds; see docs/evidence/sim-rocketmq.md.
 double cost_on_jars(const scenarios::Drill& drill, const reports::RunResult& modelled) {
-  constexpr double kStart = 7;
+  constexpr double kStart = 10;
   constexpr double kSend = 0.002;
-  const double idle_second =
-      has_key(behaviour_in(drill).release(), "timerWheelEnable") ? 0.15 : 0.05;
+  const double idle_second = has_key(behaviour_in(drill).release(), "timerWheelEnable") ? 0.4 : 0.1;
   const double broker = kStart + idle_second * static_cast<double>(modelled.virtual_ns) / 1e9;
   return kStart + broker * static_cast<double>(drill.brokers.size()) +
          kSend * static_cast<double>(modelled.loss.acked);

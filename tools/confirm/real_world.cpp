@@ -171,6 +171,7 @@ void prepare_for_rocketmq(const std::string& world, scenarios::Experiment& exper
     report_release(drill_of(experiment, cell), of_simulation);
   for (const std::string& line : of_simulation.notices) std::erase(facts.notices, line);
   const std::string version = real_version(experiment.drill, options);
+  if (simulated && version == known) return;
   facts.notices.insert(
       facts.notices.begin(),
       "The programs are those of Apache RocketMQ" +

@@ -40,9 +40,6 @@ void describe_for_jars(Experiment& experiment) {
        "servers: a clean stop takes as long as RocketMQ waits; their logs are not on the simulated "
        "disk",
        "JVMs: they have 4 processors and the serial collector, and a collection takes no time"});
-  facts.notices.insert(
-      facts.notices.begin(),
-      "Computation takes no virtual time here, so latencies and throughput mean little.");
   for (const Cell& cell : experiment.cells) {
     const Drill& drill = drill_of(experiment, cell);
     for (const BrokerSpec& broker : drill.brokers) {

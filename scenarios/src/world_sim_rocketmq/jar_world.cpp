@@ -62,6 +62,11 @@ class JarServers final : public OtherServers {
 
 void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
               std::string logs) {
+  experiment.facts.notices.insert(
+      experiment.facts.notices.begin(),
+      fmt::format("RocketMQ's own servers run on JDK {}, with Drydock's clients. Computation takes "
+                  "no virtual time here, so latencies and throughput mean little.",
+                  jdk_version(installs.begin()->second)));
   experiment.servers = [installs = std::move(installs), logs = std::move(logs)](
                            const Experiment& whole, const Cell& cell, std::uint64_t seed,
                            bool repeat) {

@@ -17,6 +17,7 @@ constexpr const char* kShownJdk = "/drydock/jdk";
 constexpr const char* kShownJava = "/drydock/jdk/bin/java";
 constexpr const char* kShownHome = "/drydock/rocketmq";
 constexpr const char* kShownConf = "/drydock/rocketmq/conf/server.conf";
+constexpr const char* kLoader = "/lib64/ld-linux-x86-64.so.2";
 
 std::filesystem::path jdk_directory(const RocketMqInstall& install) {
   return std::filesystem::canonical(install.java).parent_path().parent_path();
@@ -45,6 +46,11 @@ std::vector<std::string> tracing_options() {
           "-XX:+IgnoreUnrecognizedVMOptions",  // JDK 8 lacks some of the options.
           // A thread that waits in an interpreted loop would starve a background compiler.
           "-Xbatch",
+          // Runs are short, so only hot code is compiled, and only very hot code is optimised.
+          "-XX:Tier3InvocationThreshold=3000", "-XX:Tier3MinInvocationThreshold=1000",
+          "-XX:Tier3CompileThreshold=20000", "-XX:Tier4InvocationThreshold=1000000",
+          "-XX:Tier4MinInvocationThreshold=1000000", "-XX:Tier4CompileThreshold=5000000",
+          "-XX:Tier4BackEdgeThreshold=2000000",
           // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
           "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
           // RocketMQ sizes its thread pools by this number.
@@ -63,16 +69,16 @@ std::string digest_of_file(const std::string& path) {
   return digest(digests);
 }
 
+}  // namespace
+
 std::string jdk_version(const RocketMqInstall& install) {
   std::ifstream release(jdk_directory(install) / "release");
   for (std::string line; std::getline(release, line);) {
     std::erase(line, '"');
     if (line.starts_with("JAVA_VERSION=")) return line.substr(line.find('=') + 1);
   }
-  return "of an unknown version";
+  return std::filesystem::exists(jdk_directory(install) / "jre/lib/rt.jar") ? "8" : "(unknown)";
 }
-
-}  // namespace
 
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
                                 const std::string& conf) {
@@ -84,7 +90,7 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpe
       .compute_limit = Duration::s(120),
       .system_paths = {"/lib", "/lib64", "/usr/lib", "/usr/lib64"},
       .renamed = shown_jars(install),
-      .texts = {{kShownConf, conf}},
+      .texts = {{kShownConf, conf}, {"/etc/os-release", ""}},
       .pins_processor = true};
   std::string class_path;
   for (const auto& [shown, real] : options.renamed)
@@ -108,7 +114,8 @@ std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
                                                  {"kernel", system.release},
                                                  {"JDK", jdk_version(install)}};
   opened.merge(shown_jars(install));
-  opened[kShownJava] = install.java;
+  // The real kernel opens these two.
+  opened.insert({{kShownJava, install.java}, {kLoader, kLoader}});
   for (const auto& [name, real] : opened)
     platform[name.substr(name.starts_with(kShownRoot) ? kShownRoot.size() + 1 : 0)] =
         digest_of_file(real);

@@ -7,6 +7,8 @@
 
 namespace drydock::scenarios {
 
+std::string jdk_version(const RocketMqInstall& install);
+
 // `conf` is the text of the server's configuration file.
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
                                 const std::string& conf);
