@@ -115,6 +115,7 @@ Task<Word> Process::wait(Thread& thread, Timeout timeout) {
   std::optional<WakeList::Entry> follows_jumps;
   if (timeout.clock == ClockKind::wall) follows_jumps.emplace(clock.wall_jumps(), thread.wake);
   thread.busy = Duration();
+  thread.disk_errors = 0;
   thread.wake.reset();
   const Result<void> woken = co_await thread.wake.wait(clock.deadline_of(timeout));
   if (tasks_.cancelled()) end({.signal = SIGKILL});

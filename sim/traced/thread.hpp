@@ -29,6 +29,7 @@ struct Thread {
   Duration yields_for;  // Other threads run for this time before it continues.
   Duration busy;        // The time that it has used since it last waited or did I/O.
   Duration spun;        // The time that it has been spinning.
+  int disk_errors = 0;  // Those that it has got since it last slept or waited for another thread.
 };
 
 inline std::string description_of(const Thread& thread) {

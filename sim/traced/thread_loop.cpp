@@ -15,6 +15,10 @@ constexpr Duration kStopTime = Duration::us(1);  // Assumed.
 // the processor after each slice, for up to kBusyPauseMax.
 constexpr Duration kBusyMin = Duration::ms(1);
 constexpr Duration kBusyPauseMax = Duration::ms(10);
+// So does a thread that retries after disk errors without a pause. After kFreeErrors, each further
+// one delays it twice as long, from 1 ms to 64 ms.
+constexpr int kFreeErrors = 16;
+constexpr int kErrorDoublings = 6;
 constexpr Duration kSpinPauseMax = Duration::ms(100);
 constexpr Duration kSpinMax = Duration::s(10);
 constexpr std::uint64_t kPreemptions = 8;
@@ -65,6 +69,11 @@ class ThreadLoop {
       return;
     const Word longest_ns = kPreemptionMax.count_ns() >> random.below(kPreemptionOctaves);
     thread_.yields_for += Duration::ns(random.between(1, longest_ns));
+  }
+
+  void count_disk_error() {
+    const int excess = thread_.disk_errors++ - kFreeErrors;
+    if (excess >= 0) thread_.yields_for += Duration::ms(1 << std::min(excess, kErrorDoublings));
   }
 
   Stop run_to_stop() {
@@ -134,6 +143,7 @@ class ThreadLoop {
     process_.record(call.number == SYS_mmap ? std::min<Word>(result, 0) : result);
     passes_ = result == kPassToKernel;
     if (passes_) return;
+    if (result == -EIO || result == -ENOSPC || result == -EROFS) count_disk_error();
     if (result == -kRestartable) {
       const bool restarts =
           (process_.signals.action(thread_.interrupted_by).flags & SA_RESTART) != 0;

@@ -56,6 +56,12 @@ TEST(Commands, AreKilledPausedAndTerminated) {
   EXPECT_EQ(said_in(run_subjects({steps}, one_fault("operator.restart"))), "0!a 20!a 35!b ");
 }
 
+TEST(Commands, ALoopOnDiskErrorsIsSlowedDown) {
+  const FaultPlan errors{
+      1, R"([{"do": "disk.error", "on": "h", "part": "data-writes", "when": "1s", "for": "1s"}])"};
+  EXPECT_EQ(said_in(run_subjects({"map=1 sleep=1100 insist"}, errors)), "20!dozens ");
+}
+
 TEST(Commands, SigtermInterruptsAFutexWait) {
   const std::string steps = "catch=15 say=a thread idle end wait sleep=1500 say=b";
   EXPECT_EQ(said_in(run_subjects({steps}, one_fault("operator.restart"))),

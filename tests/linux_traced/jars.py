@@ -139,10 +139,8 @@ def outcomes(session):
     def on_small_broker(name, file, status):
         return run(session, name, [file, "--rocketmq", "4.9.4"], status)[0]
 
-    damage = {"do": "fs.corrupt", "on": "a", "file": "/store/config/topics.json", "when": "400 ms"}
-    damage |= {"damage": "truncate", "offset": "9 B"}
     kill = POWER_LOSS | {"do": "process.kill"}
-    failed = on_small_broker("a failed start fails", drill(session, kill, damage), 1)
+    failed = on_small_broker("a failed start fails", drill(session, conf={"adminBrokerThreadPoolNums": 0}), 1)
     session.check("with its exception", "Exception" in failed["health"]["troubles"][0]["detail"])
 
     conditions = ["wait.safepoint.count = 0", "flushed_loss = 0"]

@@ -114,6 +114,12 @@ static void transfer(int sends, long count) {
   printf(done < 0 ? "!%m\n" : "!%s %ld\n", sends ? "sent" : "received", done);
 }
 
+static void insist_on_sync(void) {
+  int failures = 0;
+  while (pwrite(file, "a", 1, 0) < 0 || fdatasync(file) != 0) ++failures;
+  printf("!%s\n", failures > 16 && failures < 50 ? "dozens" : "other");
+}
+
 static void count_up_to(long end) {
   for (long i = 0; i != end; ++i) {
   }
@@ -150,6 +156,7 @@ static void run_step(const char* step) {
   else if (is(step, "msync")) msync((void*)mapped, number * kPage, MS_SYNC);
   else if (is(step, "msync-async")) msync((void*)mapped, number * kPage, MS_ASYNC);
   else if (is(step, "write-synced")) write(open("/data", O_WRONLY | O_DSYNC), &number, 1);
+  else if (is(step, "insist")) insist_on_sync();
   else if (is(step, "lock")) lockf(file, F_LOCK, 0);
   else if (is(step, "spin")) spin_until(mapped ? mapped : (volatile char*)&counter);
   else if (is(step, "release")) counter = 1;

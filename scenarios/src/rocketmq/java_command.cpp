@@ -64,6 +64,10 @@ std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::st
 }
 
 void FailureLine::remember(const std::string& line) {
+  // An exception without a message says little, so it gets its first place in the broker.
+  const bool bare = !first_message_.empty() && !first_message_.contains(' ');
+  if (bare && line.starts_with("\tat org.apache.rocketmq.") && !line.contains(".common."))
+    first_message_ += " " + line.substr(1);
   constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
   const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
   if (line.size() < 2 || std::ranges::any_of(kHarmless, begins_line)) return;

@@ -55,6 +55,8 @@ std::vector<std::string> tracing_options() {
           "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
           // RocketMQ sizes its thread pools by this number.
           "-XX:ActiveProcessorCount=4",
+          // Without this option, JNA starts ldconfig to find the C library.
+          "-Djna.platform.library.path=/lib/x86_64-linux-gnu:/lib64:/usr/lib",
           // This option matters only where CPUID cannot be pinned.
           "-XX:UseAVX=0", "-XX:ErrorFile=/dev/null", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC",
           "-Duser.home=/home/rocketmq"};
