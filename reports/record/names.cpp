@@ -110,7 +110,7 @@ std::string_view name_of(Probe probe) {
 }
 
 std::string why_not_checked(Probe missing) {
-  return "not checked, because only the simulator has the probe " + std::string(name_of(missing));
+  return "not checked, because only --world sim has the probe " + std::string(name_of(missing));
 }
 
 std::string_view name_of(Comparison comparison) {

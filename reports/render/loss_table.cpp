@@ -24,7 +24,7 @@ std::vector<Risk> distinct_losses(const std::vector<Risk>& risks) {
 }
 
 BriefTable table_of_losses(const std::vector<Risk>& losses, const DrillResult& result) {
-  const char* const unseen = result.facts.jars ? "on its jars" : "only simulated";
+  const char* const unseen = result.facts.jars ? "in this run" : "only simulated";
   BriefTable table{
       {{"How this cluster can lose acked messages", "Faults", "Closed by", "On real RocketMQ"}}};
   for (const Risk& loss : losses) {

@@ -1,5 +1,7 @@
 #include "reports/render/repro.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
@@ -124,18 +126,21 @@ std::string compare(const ReproRun& recorded, const RunResult& again) {
 
 std::vector<std::string> platform_changes(const ReproRun& recorded, const RunResult& again) {
   if (recorded.platform.empty() || again.platform.empty()) return {};
+  auto before = recorded.platform;
+  auto now = again.platform;
+  for (const auto& [name, value] : before) now.try_emplace(name);
+  const bool other_jdk = before["JDK"] != now["JDK"];
   std::vector<std::string> lines;
-  for (const auto& [name, before] : recorded.platform) {
-    const auto now = again.platform.find(name);
-    if (now == again.platform.end()) {
-      lines.push_back(name + " is no longer used");
-    } else if (now->second != before) {
-      lines.push_back(name + (name.contains('/') ? " has changed"
-                                                 : " was " + before + ", and is " + now->second));
+  for (const auto& [name, value] : now) {
+    const std::string& earlier = before[name];
+    if (earlier == value || (other_jdk && name.starts_with("jdk/"))) continue;
+    if (!name.contains('/')) {
+      lines.push_back(fmt::format("{} was {}, and is {}", name, earlier, value));
+    } else if (earlier.empty() || value.empty()) {
+      lines.push_back(name + (value.empty() ? " is no longer used" : " is new"));
+    } else {
+      lines.push_back(name + " has changed");
     }
-  }
-  for (const auto& [name, now] : again.platform) {
-    if (!recorded.platform.contains(name)) lines.push_back(name + " is new");
   }
   std::ranges::stable_partition(lines, [](const std::string& line) { return !line.contains('/'); });
   return lines;

@@ -101,7 +101,8 @@ class RiskFinder {
     if ((failed_start || trouble.kind == TroubleKind::process_death) && !broker->serving &&
         !predicts({Metric::failed_starts, Metric::process_deaths})) {
       add(RiskKind::broker_down,
-          trouble.broker + (failed_start ? " did not start again" : " crashed and stayed down"));
+          trouble.broker + (failed_start ? " did not start again" : " crashed and stayed down") +
+              (run_.platform.empty() ? "" : " (" + trouble.detail + ")"));
     }
     if (trouble.kind == TroubleKind::diverged_slave && !broker->read &&
         !predicts({Metric::replicas_unequal}))

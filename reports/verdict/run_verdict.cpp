@@ -28,6 +28,7 @@ class RunJudge {
     }
     for (const Damage& damage : damage_of(run_, expectations_))
       fail(Verdict::safety, damage.checker, damage.text);
+    find_failed_first_starts();
     find_unfinished_work();
     if (find_fault_doubts()) {
       find_stalls(stall);
@@ -82,6 +83,20 @@ class RunJudge {
                         : "Lengthen phases/heal until every group has a master that serves.",
            !expects_failed_start()});
     if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
+  }
+
+  // For Drydock's own broker, the loader reports what prevents a start. RocketMQ's can fail for any
+  // reason, and the faults then meet another cluster than the drill describes.
+  void find_failed_first_starts() {
+    if (run_.platform.empty() || expects_failed_start()) return;
+    for (const Trouble& trouble : run_.health.troubles) {
+      const auto came_before = [&trouble](const FaultFact& fault) {
+        return fault.began_ns >= 0 && fault.began_ns <= trouble.first_ns;
+      };
+      if (trouble.kind == TroubleKind::failed_start &&
+          std::ranges::none_of(run_.faults, came_before))
+        fail(Verdict::liveness, "failed-start", trouble.broker + ": " + trouble.detail);
+    }
   }
 
   void find_unfinished_work() {

@@ -22,6 +22,7 @@ _MAY_NAME = {
     "readers/": ("controller", "dledger", "k8s"),
     "spec/grouping.cpp": ("controller", "dledger"),
     "spec/controller_file.": ("controller",),
+    "rocketmq/": ("controller", "dledger"),
     "world_linux/": ("controller", "dledger"),
     "world_hosts/": ("fenced",),
     # These still test a key of broker.conf where they should ask the mode. Add no file here.

@@ -24,7 +24,7 @@ def drill(session, *faults, conf=None, **keys):
     scenario = {
         "timing": {"pre_touch": "instant", "host_boot": "1 s"},
         "topology": {"brokers": {"a": {}}},
-        "conf": {"a": conf or {}},
+        "conf": conf or {},
         "load": {"producers": {"p": {"rate": "50/s"}}},
         "phases": {"warm": "1 s", "inject": "1 s", "heal": "1 s"},
         "expectations": ["acked_loss = 0"],
@@ -96,7 +96,15 @@ def refusals(session):
     refused(switch, drill(session, behaviour={"set": {switch: "hardened"}}))
     for kind, name in (("crash_point", "store.after-append"), ("event", "store.flushed")):
         refused(name, drill(session, POWER_LOSS | {"when": {kind: name, "occurrence": 1}}))
-    refused("dledger", "--conf", ROOT / "docs/examples/dledger")
+    for mode in ("controller", "dledger", "fenced", "k8s-pv", "shared-fs"):
+        refused(f"the HA mode {mode}", "--conf", ROOT / "docs/examples/broker.conf", "--ha", mode)
+    presets = {"behaviour/preset": ["rocketmq-4.9.4", "rocketmq-5.3.3"]}
+    refused("different releases", drill(session, behaviour={}, matrix=presets), "--rocketmq", "4.9.4")
+    refused("--rocketmq 5.3.77", drill(session, rocketmq="5.3.77"))
+    (session.folder / "lib").mkdir()
+    for jar in ("broker-5.3.3", "namesrv-5.3.3", "store-5.3.3", "store-5.3.4-FIX"):
+        (session.folder / f"lib/rocketmq-{jar}.jar").touch()
+    refused("rocketmq-store-5.3.4-FIX.jar", drill(session), "--rocketmq-home", ".")
     refused("pop consumers", "rocketmq/pop")
     refused("--fix-out", "--conf", ROOT / "docs/examples/broker.conf", "--fix-out", "fixed")
     for command in (["shrink"], ["why"], ["explain"], ["replay", "--trace"]):
@@ -140,8 +148,12 @@ def outcomes(session):
         return run(session, name, [file, "--rocketmq", "4.9.4"], status)[0]
 
     kill = POWER_LOSS | {"do": "process.kill"}
-    failed = on_small_broker("a failed start fails", drill(session, conf={"adminBrokerThreadPoolNums": 0}), 1)
-    session.check("with its exception", "Exception" in failed["health"]["troubles"][0]["detail"])
+    pair = {"brokers": {"a": {}, "b": {"role": "slave"}}}
+    file = drill(session, topology=pair, conf={"b": {"adminBrokerThreadPoolNums": 0}})
+    failed = on_small_broker("a slave that never starts fails", file, 1)
+    session.check("with its exception", "IllegalArgumentException" in failed["note"], failed["note"])
+
+    on_small_broker("another JDK", drill(session, topology={"brokers": {"a": {"jvm": {"jdk": 11}}}}), 4)
 
     conditions = ["wait.safepoint.count = 0", "flushed_loss = 0"]
     unseen = on_small_broker("the model's metrics", drill(session, kill, expectations=conditions), 4)
@@ -165,7 +177,7 @@ def settings(session):
         {"warmMapedFileEnable": True, "transientStorePoolEnable": True, "mappedFileSizeCommitLog": 1 << 20},
     ):
         restart = POWER_LOSS | {"do": "operator.restart"}
-        run(session, f"a restart loses nothing with {conf}", [drill(session, restart, conf=conf)], 0)
+        run(session, f"a restart loses nothing with {conf}", [drill(session, restart, conf={"a": conf})], 0)
 
 
 if __name__ == "__main__":

@@ -119,7 +119,7 @@ TEST(Verdicts, AnExpectationThatNeedsAMissingProbeIsNotChecked) {
   for (const Over over : {Over::every_run, Over::total, Over::p50}) {
     no_wait.over = over;
     const CellResult cell = judged({run}, {no_wait, kNoLoss});
-    const std::string why = "not checked, because only the simulator has the probe kernel-waits";
+    const std::string why = "not checked, because only --world sim has the probe kernel-waits";
     EXPECT_EQ(cell.verdict, Verdict::inconclusive);
     EXPECT_EQ(cell.runs[0].note, "wait.journal.count: " + why);
     EXPECT_FALSE(cell.expectations[0].evaluated());

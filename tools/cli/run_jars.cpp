@@ -7,6 +7,7 @@
 
 #include "engine/config/release_keys.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
@@ -27,6 +28,26 @@ void check_jar_options(const RunOptions& options) {
     if (given)
       throw InputError(fmt::format(
           "{} cannot be used with --world sim-rocketmq; remove one of the two", option));
+  }
+}
+
+// A row of the report must not name a release that has not run.
+void check_jar_releases(const RealOptions& options, const scenarios::Experiment& experiment) {
+  std::set<std::string> stated;
+  for (const scenarios::Cell& cell : experiment.cells) {
+    const scenarios::Drill& drill = drill_of(experiment, cell);
+    const scenarios::ScenarioText scenario(drill.canonical);
+    stated.insert(scenario.at("/rocketmq") + scenario.at("/behaviour/preset"));
+    if (options.version && stated.size() > 1)
+      throw InputError(
+          printable(drill.source.file +
+                    ": its cells have different releases; remove --rocketmq and --rocketmq-home"));
+    const std::string& version = drill.behaviour.version;
+    if (!options.version && !version.empty() && !release_named(version))
+      throw InputError(
+          printable(fmt::format("Drydock does not know RocketMQ {0}; to run its jars, add "
+                                "--rocketmq {0} or --rocketmq-home DIR",
+                                version)));
   }
 }
 
@@ -55,7 +76,11 @@ double cost_on_jars(const scenarios::Drill& drill, const reports::RunResult& mod
 void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experiment) {
   check_jar_options(options);
   prepare_for_rocketmq(options.world, experiment, options.real);
+  check_jar_releases(options.real, experiment);
   install_jars(options.real, options.out ? *options.out + kLogFolder : "", experiment);
+  if (options.out)
+    experiment.facts.notices.emplace_back(
+        "RocketMQ's logs are in the folder rocketmq-logs of --out.");
   if (!options.experiment.scenario.empty()) return;
   scenarios::SeedRange& seeds = experiment.drill.seeds;
   seeds.last = seeds.first + std::min(seeds.count(), kJarSeeds) - 1;

@@ -128,6 +128,9 @@ void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
 void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& options) {
   for (const std::string& line : facts.only_on_rocketmq) std::erase(facts.unsimulated, line);
   for (const std::string& line : facts.unused_keys) std::erase(facts.warnings, line);
+  std::erase_if(facts.notices, [](const std::string& line) {
+    return line.starts_with(scenarios::kUnreadSettings);
+  });
   if (!may_have_new_keys(options)) return;
   for (const std::string& line : facts.unknown_keys) {
     facts.unsimulated.push_back(line +

@@ -46,7 +46,9 @@ class Audit {
 
   Task<void> run() {
     if (request_.pool_owner) {
-      store_.note = "the broker was still committing its transient pool; lengthen phases.judge";
+      store_.note =
+          "the broker did not report that its log is complete; read its own log, or with a "
+          "transient pool lengthen phases.judge";
       const Result<std::int64_t> end = co_await await_empty_pool(context_, *request_.pool_owner);
       if (!end) co_return;
       request_.end_offset = *end;

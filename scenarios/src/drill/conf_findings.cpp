@@ -193,8 +193,7 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
     }
   }
   if (unread.empty()) return;
-  add_once(facts.notices, fmt::format("These settings have no effect in the simulation: {}.",
-                                      fmt::join(unread, ", ")));
+  add_once(facts.notices, fmt::format("{}: {}.", kUnreadSettings, fmt::join(unread, ", ")));
 }
 
 bool ignores_master_address(const Drill& drill, const BrokerConfiguration& slave) {

@@ -38,7 +38,9 @@ Task<std::string> pull_queue(Context& context, RequestConnection& connection, st
     }
     const std::optional<PullMessageResponse> place =
         decode_pull_message_response(answer->ext_fields.span());
-    if (!place) co_return fmt::format("the broker answered with code {}", answer->head.code);
+    if (!place)
+      co_return fmt::format("the broker answered with code {}: {}", answer->head.code,
+                            as_text(answer->remark.span()));
     queue.min_offset = place->min.value();
     queue.max_offset = end = std::min(end, place->max.value());
     const auto take = [&offsets](auto /*bytes*/, const RecordView& record, auto... /*fault*/) {

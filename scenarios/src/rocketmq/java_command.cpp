@@ -7,6 +7,12 @@
 namespace drydock::scenarios {
 namespace {
 
+constexpr std::size_t kLoggedErrorBytesMax = 300;
+
+bool names_exception(const std::string& line) {
+  return line.contains("Exception") || line.contains("Error:");
+}
+
 // An exception is printed on the line of its message.
 std::string logback_configuration(std::string_view level) {
   return fmt::format(R"(<configuration>
@@ -71,16 +77,20 @@ void FailureLine::remember(const std::string& line) {
   constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
   const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
   if (line.size() < 2 || std::ranges::any_of(kHarmless, begins_line)) return;
+  if (names_exception(first_message_)) return;
   if (line.starts_with("ERROR ")) {
-    last_error_ = line.substr(line.find(' ') + 1);
-  } else if (first_message_.empty() || first_message_.ends_with("initialization of VM")) {
+    last_error_ = line.substr(line.find(' ') + 1, kLoggedErrorBytesMax);
+    last_error_.erase(last_error_.find_last_not_of(' ') + 1);
+  } else if (first_message_.empty() || first_message_.ends_with("initialization of VM") ||
+             names_exception(line)) {
     first_message_ = line;
   }
 }
 
+// A broker that cannot load a file logs that, and often throws something unrelated afterwards.
 std::string FailureLine::text() const {
-  if (!first_message_.empty()) return first_message_;
-  return last_error_.empty() ? "it printed no error" : last_error_;
+  if (first_message_.empty()) return last_error_.empty() ? "it printed no error" : last_error_;
+  return last_error_.empty() ? first_message_ : last_error_ + "; then " + first_message_;
 }
 
 }  // namespace drydock::scenarios

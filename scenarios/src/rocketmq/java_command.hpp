@@ -39,8 +39,8 @@ class FailureLine {
   std::string text() const;
 
  private:
-  std::string first_message_;  // The first line that is not from RocketMQ's logger.
-  std::string last_error_;     // The last error from RocketMQ's logger.
+  std::string first_message_;  // The first exception or other line that is not from the logger.
+  std::string last_error_;     // The last error from RocketMQ's logger before that exception.
 };
 
 }  // namespace drydock::scenarios

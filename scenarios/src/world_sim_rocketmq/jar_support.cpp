@@ -2,6 +2,7 @@
 
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/real_only.hpp"
+#include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_sim/jvm_of_program.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
@@ -23,8 +24,8 @@ Reason modelled_jvm_key(const JvmSpec& jvm) {
 Reason why_not_on_jars(const Experiment& experiment, const Cell& cell) {
   const Drill& drill = drill_of(experiment, cell);
   if (drill.brokers.empty()) return "a drill without brokers";
-  if (const std::string_view mode = outer_mode_of(drill).name(); mode != "classic")
-    return fmt::format("the HA mode {}", mode);
+  if (drill.ha->elects_masters() || drill.platform != nullptr || !drill.shared_disks.empty())
+    return fmt::format("the HA mode {}", outer_mode_of(drill).name());
   if (!real_only_workloads(drill).empty()) return "timed messages and pop consumers";
   return why_not_with_real_servers(drill, cell);
 }
@@ -49,6 +50,28 @@ void describe_for_jars(Experiment& experiment) {
         add_once(facts.unsimulated, fmt::format("The scenario's {} has no effect on RocketMQ's "
                                                 "jars. Remove it, or use --world sim.",
                                                 *key));
+    }
+  }
+}
+
+void describe_jdk(const std::string& version, Experiment& experiment) {
+  experiment.facts.notices.insert(
+      experiment.facts.notices.begin(),
+      fmt::format("RocketMQ's own servers run on JDK {}, with Drydock's clients. Computation takes "
+                  "no virtual time here, so latencies and throughput mean little.",
+                  version));
+  const std::string major = version.starts_with("1.8") ? "8" : version.substr(0, version.find('.'));
+  for (const Cell& cell : experiment.cells) {
+    const Drill& drill = drill_of(experiment, cell);
+    for (const BrokerSpec& broker : drill.brokers) {
+      std::string stated =
+          ScenarioText(drill.canonical).at("/topology/brokers/" + broker.name + "/jvm/jdk");
+      std::erase(stated, '"');
+      if (stated.empty() || stated == major) continue;
+      add_once(experiment.facts.unsimulated,
+               fmt::format("The scenario asks for JDK {}, but JDK {} runs. Set JAVA_HOME, or "
+                           "change the key jdk.",
+                           stated, major));
     }
   }
 }

@@ -62,11 +62,8 @@ class JarServers final : public OtherServers {
 
 void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
               std::string logs) {
-  experiment.facts.notices.insert(
-      experiment.facts.notices.begin(),
-      fmt::format("RocketMQ's own servers run on JDK {}, with Drydock's clients. Computation takes "
-                  "no virtual time here, so latencies and throughput mean little.",
-                  jdk_version(installs.begin()->second)));
+  for (const auto& [cell, install] : installs) check_jars(install);
+  describe_jdk(jdk_version(installs.begin()->second), experiment);
   experiment.servers = [installs = std::move(installs), logs = std::move(logs)](
                            const Experiment& whole, const Cell& cell, std::uint64_t seed,
                            bool repeat) {

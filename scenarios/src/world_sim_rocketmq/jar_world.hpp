@@ -16,6 +16,8 @@ inline constexpr const char* kJarWorld = "sim-rocketmq";
 Reason why_not_on_jars(const Experiment& experiment, const Cell& cell);
 // Replaces the facts about Drydock's own broker.
 void describe_for_jars(Experiment& experiment);
+// Names the JDK in the facts. A scenario that states another one cannot pass.
+void describe_jdk(const std::string& version, Experiment& experiment);
 
 // Makes every simulated run of the experiment use the jars. Unless `logs` is empty, each run writes
 // its servers' output to a file in that existing directory.

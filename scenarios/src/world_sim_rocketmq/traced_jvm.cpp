@@ -82,6 +82,18 @@ std::string jdk_version(const RocketMqInstall& install) {
   return std::filesystem::exists(jdk_directory(install) / "jre/lib/rt.jar") ? "8" : "(unknown)";
 }
 
+void check_jars(const RocketMqInstall& install) {
+  std::map<std::string, std::string> modules;
+  for (const auto& [shown, real] : shown_jars(install)) {
+    const std::string name = std::filesystem::path(shown).stem().string() + "-";
+    const auto [first, is_new] =
+        modules.emplace(name.substr(0, name.find_first_of("0123456789")), real);
+    if (!is_new && name.starts_with("rocketmq-"))
+      throw InputError(fmt::format("{} would hide the classes of {}; remove one of the two",
+                                   first->second, real));
+  }
+}
+
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
                                 const std::string& conf) {
   sim::traced::Options options{

@@ -9,6 +9,9 @@ namespace drydock::scenarios {
 
 std::string jdk_version(const RocketMqInstall& install);
 
+// Throws InputError if one of RocketMQ's jars would hide another version of itself.
+void check_jars(const RocketMqInstall& install);
+
 // `conf` is the text of the server's configuration file.
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
                                 const std::string& conf);
