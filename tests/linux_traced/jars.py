@@ -96,7 +96,9 @@ def refusals(session):
     refused(switch, drill(session, behaviour={"set": {switch: "hardened"}}))
     for kind, name in (("crash_point", "store.after-append"), ("event", "store.flushed")):
         refused(name, drill(session, POWER_LOSS | {"when": {kind: name, "occurrence": 1}}))
-    for mode in ("controller", "dledger", "fenced", "k8s-pv", "shared-fs"):
+    for mode in ("controller", "dledger"):
+        refused(f"the HA mode {mode}", "--conf", ROOT / "docs/examples" / mode)
+    for mode in ("fenced", "k8s-pv", "shared-fs"):
         refused(f"the HA mode {mode}", "--conf", ROOT / "docs/examples/broker.conf", "--ha", mode)
     presets = {"behaviour/preset": ["rocketmq-4.9.4", "rocketmq-5.3.3"]}
     refused("different releases", drill(session, behaviour={}, matrix=presets), "--rocketmq", "4.9.4")

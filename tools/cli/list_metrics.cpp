@@ -23,7 +23,7 @@ constexpr std::string_view kMetricsIntroduction = R"(# Metrics
 | Unit | `every_run`, `p50`, `p90` and `p99` work with every unit, and `total` with every unit but time. |
 | `of` | What the key `of` can name. By default, an optional one covers all of them. |
 | Examines | The evidence for the figure. An expectation that examined nothing [does not pass](verdicts.md#evidence). |
-| Needs | What the drill or the run must have. Only the simulator has every probe. If a run lacks one, the expectation is reported as not checked, and the result is inconclusive (status 4). |
+| Needs | What the drill or the run must have. Only `--world sim` has every probe. If a run lacks one, the expectation is reported as not checked, and the result is inconclusive (status 4). |
 | If false | The verdict if an expectation about the metric is false. |
 
 For each run, `metrics` in `result.json` has the measured values that need no `of`, wait site, stage, inventory or expectation.
