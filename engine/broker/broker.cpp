@@ -126,8 +126,8 @@ class Broker : private FrameServer::Handler,
     if (gauges_ != nullptr) *gauges_ = {};
   }
 
-  // Errors: what kept it from serving; the log has a line about it.
-  Task<Result<void>> start() {
+  // Reads the state files and recovers the store. Returns the end of the log, or logs an error.
+  Task<Result<std::int64_t>> load() {
     if (is_controlled() && configuration_.ha.controlled.controllers.empty()) {
       co_return failed("controllerAddr must list IPv4 addresses with ports, such as 10.0.0.5:9878",
                        ErrorCode::invalid_argument);
@@ -166,6 +166,13 @@ class Broker : private FrameServer::Handler,
     if (!deleted) co_return failed("the deleted topics can't be loaded", deleted.error());
     Result<void> epochs = co_await replication_->load();
     if (!epochs) co_return failed("the epoch file cannot be loaded", epochs.error());
+    co_return store_.commit_log().max_offset().value();
+  }
+
+  // Errors: what kept it from serving; the log has a line about it.
+  Task<Result<void>> start() {
+    Result<std::int64_t> loaded = co_await load();
+    if (!loaded) co_return loaded.error();
     Result<void> started = co_await store_.start();
     if (!started) co_return failed("the store can't be started", started.error());
     if (tiered_ != nullptr) co_await tiered_->load();
@@ -582,6 +589,14 @@ class Broker : private FrameServer::Handler,
 };
 
 }  // namespace
+
+Task<Result<std::int64_t>> load_broker(Context& context, BrokerConfiguration configuration) {
+  configuration.tiered.enabled = false;
+  configuration.store.transient_store_pool_enable = false;
+  BrokerWatch unwatched;
+  Broker broker(context, std::move(configuration), std::move(unwatched));
+  co_return co_await broker.load();
+}
 
 Task<void> run_broker(Context& context, BrokerConfiguration configuration) {
   BrokerWatch unwatched;

@@ -19,6 +19,10 @@ namespace drydock {
 // A scope that is cancelled from outside ends it without the orderly stop.
 Task<void> run_broker(Context& context, BrokerConfiguration configuration);
 
+// Does what a start does before it takes the store's lock, and may change the files as recovery
+// does. Returns the end of the recovered CommitLog. If it fails, the log has an error line.
+Task<Result<std::int64_t>> load_broker(Context& context, BrokerConfiguration configuration);
+
 class MessageStore;
 class ObjectStore;
 class WorkerPool;

@@ -36,7 +36,8 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"out-of-memory", "Use a smaller heap or transient pool, or give the host more memory."},
     {"out-of-files", "Raise the broker's limit of open files (ulimit -n)."},
     {"failed-start",
-     "Correct what the error names. 'drydock store verify' lists a store's faults."},
+     "Correct what the error names. If it is a damaged file in config/, restore or remove that "
+     "file and its .bak. 'drydock store verify' lists a store's faults."},
     {"second-master", "Stop or demote the old master before you promote a slave."},
     {"retries", "Make consumers idempotent, because a retry can always store a message again."},
     {"stale-offsets", "Make consumers idempotent, because offsets are saved only periodically."},
@@ -107,6 +108,8 @@ RootCause cause_of(const Trouble& trouble, const RunResult& run) {
       return {Cause::process_death, fmt::format("{} crashed{}{}", broker, after, error)};
     case TroubleKind::failed_start:
       return {Cause::failed_start, fmt::format("{} could not start{}", broker, error)};
+    case TroubleKind::repair:
+      return {Cause::failed_start, fmt::format("{} started only without {}", broker, detail)};
     case TroubleKind::second_master:
       return {
           Cause::second_master,

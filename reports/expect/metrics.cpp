@@ -345,6 +345,16 @@ constexpr MetricDef kMessages[] = {
      .value = field<&RunResult::loss, &LossReport::replicas_unequal>,
      .needs = kStore | kExpectation,
      .generated = true},
+    {.metric = Metric::latent_loss,
+     .source = sources::kAuditedCopies,
+     .name = "latent_loss",
+     .description = "Acked messages that the worst surviving broker would lose at its next "
+                    "restart, or if it became the master.",
+     .value = [](const RunResult& run, const Expectation&) -> MetricValue {
+       return run.copies.empty() ? 0
+                                 : std::ranges::max(run.copies, {}, &CopyAudit::missing).missing;
+     },
+     .needs = kStore},
     {.metric = Metric::properties_broken,
      .source = sources::kProperties,
      .name = "properties_broken",

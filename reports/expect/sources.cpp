@@ -315,6 +315,21 @@ const MetricSource kReplicaRecords{
     "Lengthen phases/hold until the slaves run again, and check their brokerName.",
     DrillPart::slave,
     "of the slaves had nothing to compare"};
+const MetricSource kAuditedCopies{
+    .counts = "copies of acked messages",
+    .examine =
+        [](const RunResult& run, const Expectation&) {
+          Examined found;
+          for (const CopyAudit& copy : run.copies) {
+            found.count += copy.compared;
+            if (copy.state != CopyState::intact && copy.compared == 0) found.rest += run.loss.acked;
+          }
+          return found;
+        },
+    .if_none = "no surviving copy of an acked message was audited",
+    .remedy = "The audit needs a simulated world, and brokers that run at the end.",
+    .rest = "copies of acked messages are on a broker that could not be read"};
+
 const MetricSource kProperties{"checks of properties", examine_properties,
                                "no property was checked", kCheckLoad, DrillPart::broker};
 

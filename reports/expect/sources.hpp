@@ -54,6 +54,7 @@ extern const MetricSource kRecoveredConsumers;
 extern const MetricSource kRecoveredIndex;
 extern const MetricSource kRecoveryScans;
 extern const MetricSource kReplicaRecords;
+extern const MetricSource kAuditedCopies;
 extern const MetricSource kProperties;
 extern const MetricSource kOwedMessages;
 extern const MetricSource kQueuedMessages;

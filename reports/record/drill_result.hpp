@@ -138,6 +138,7 @@ enum class Metric : std::uint8_t {
   pod_failed_mounts,
   pod_forced_detaches,
   delivery_backlog_rate,
+  latent_loss,
   count_,
 };
 // Drydock 0.1.0 measured the metrics up to this one. New metrics are added at the end.

@@ -34,10 +34,11 @@ enum class TroubleKind : std::uint8_t {
   stranded_slave,   // The master had deleted what a slave needed.
   diverged_slave,   // A slave appended to records that its master had lost.
   store_erased,     // The detail is what the store was lost with: "pod" or "container".
+  repair,           // The phase `repair` removed a state file. The detail is its name.
 };
 inline constexpr auto kTroubleNames = std::to_array<std::string_view>(
     {"disk-full", "forced-deletion", "expiry", "failed-write", "process-death", "failed-start",
-     "second-master", "stranded-slave", "diverged-slave", "store-erased"});
+     "second-master", "stranded-slave", "diverged-slave", "store-erased", "repair"});
 
 // All occurrences of one kind of trouble at one broker. The time and detail are those of the first.
 struct Trouble {

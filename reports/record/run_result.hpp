@@ -13,6 +13,7 @@
 
 #include "engine/types/run_properties.hpp"
 #include "engine/types/wait_place.hpp"
+#include "reports/record/copy_audit.hpp"
 #include "reports/record/deferred.hpp"
 #include "reports/record/detailed_stage.hpp"
 #include "reports/record/doubt.hpp"
@@ -597,6 +598,7 @@ struct RunResult {
   std::vector<Doubt> doubts = {};
   // With --world sim-rocketmq, the processor, the kernel and the digest of each real file in use.
   std::map<std::string, std::string> platform = {};
+  std::vector<CopyAudit> copies = {};  // One for each surviving broker of a simulated run.
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

@@ -77,4 +77,29 @@ Health health_from(const nlohmann::json& json) {
   return health;
 }
 
+nlohmann::json copies_json(const std::vector<CopyAudit>& copies) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const CopyAudit& copy : copies) {
+    list.push_back({{"broker", copy.broker},
+                    {"state", kCopyStateNames.at(static_cast<std::size_t>(copy.state))},
+                    {"leads", copy.leads},
+                    {"compared", copy.compared},
+                    {"missing", copy.missing},
+                    {"unqueued", copy.unqueued},
+                    {"detail", copy.detail}});
+  }
+  return list;
+}
+
+std::vector<CopyAudit> copies_from(const nlohmann::json& json) {
+  std::vector<CopyAudit> copies;
+  for (const nlohmann::json& copy : json) {
+    const auto state = std::ranges::find(kCopyStateNames, copy.at("state").get<std::string>());
+    copies.push_back({copy.at("broker"), static_cast<CopyState>(state - kCopyStateNames.begin()),
+                      copy.at("leads"), copy.at("compared"), copy.at("missing"),
+                      copy.at("unqueued"), copy.at("detail")});
+  }
+  return copies;
+}
+
 }  // namespace drydock::reports

@@ -596,6 +596,7 @@ Json json_of(const RunResult& run) {
                {"takeovers", takeovers}};
   json["statuses"] = run.statuses;
   json["health"] = health_json(run.health);
+  json["copies"] = copies_json(run.copies);
   json["findings"] = run.findings;
   for (const Probe probe : run.missing_probes) json["missing_probes"].push_back(name_of(probe));
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));
@@ -910,6 +911,7 @@ RunResult run_from_json(const std::string& text) {
   run.ownership = {json.at("ownership").at("stale_reads"),
                    json.at("ownership").at("foreign_writes")};
   run.needless_scan_bytes = json.at("needless_scan_bytes");
+  if (json.contains("copies")) run.copies = copies_from(json.at("copies"));
   if (json.contains("health")) run.health = health_from(json.at("health"));
   run.findings = json.value("findings", decltype(run.findings)());
   run.statuses = json.value("statuses", decltype(run.statuses)());

@@ -1,3 +1,4 @@
 checker_sources += files(
+  'copy_check.cpp',
   'replicas.cpp',
 )

@@ -19,6 +19,7 @@ class RiskFinder {
   std::vector<RiskNote> find() {
     for (const Account& account : run_.accounts) find_in(account);
     find_outages();
+    for (const CopyAudit& copy : run_.copies) find_in(copy);
     for (const Trouble& trouble : run_.health.troubles) find_in(trouble);
     for (const FaultFact& fault : run_.faults) find_unread_damage(fault);
     const std::int64_t dead_letters = run_.deferred.retries.value_or(RetryReport()).dead_letters;
@@ -94,15 +95,40 @@ class RiskFinder {
     }
   }
 
+  void find_in(const CopyAudit& copy) {
+    using enum Metric;
+    if (copy.state == CopyState::damaged && !predicts({replicas_unequal, latent_loss})) {
+      const bool cached = copy.leads && run_.health.first(TroubleKind::failed_write) != nullptr;
+      add(RiskKind::damaged_copy,
+          fmt::format("{} would lose {} {}, because {}", copy.broker,
+                      counted(copy.missing, "acked message"),
+                      copy.leads ? "at its next restart" : "as the next master",
+                      cached ? "failed writes left data only in its page cache" : copy.detail));
+    }
+    if (copy.state == CopyState::no_start && !predicts({failed_starts, process_deaths})) {
+      add(RiskKind::broker_down, fmt::format("{} {} not start again ({})", copy.broker,
+                                             copy.compared > 0 ? "would" : "did", copy.detail));
+    }
+    if (copy.state == CopyState::unchecked && run_.loss.read) {
+      add(RiskKind::unchecked,
+          fmt::format("the copy of {} was not checked, because {}", copy.broker, copy.detail));
+    }
+  }
+
   void find_in(const Trouble& trouble) {
+    if (trouble.kind == TroubleKind::repair && !predicts({Metric::failed_starts})) {
+      add(RiskKind::broker_down,
+          fmt::format("{} did not start until {} was removed", trouble.broker, trouble.detail));
+    }
+    // The rest stands in for the audit, which runs on Linux do not have.
+    if (!run_.copies.empty()) return;
     const auto broker = std::ranges::find(run_.replicas, trouble.broker, &ReplicaFacts::broker);
     if (broker == run_.replicas.end() || broker->destroyed) return;
     const bool failed_start = trouble.kind == TroubleKind::failed_start;
     if ((failed_start || trouble.kind == TroubleKind::process_death) && !broker->serving &&
         !predicts({Metric::failed_starts, Metric::process_deaths})) {
       add(RiskKind::broker_down,
-          trouble.broker + (failed_start ? " did not start again" : " crashed and stayed down") +
-              (run_.platform.empty() ? "" : " (" + trouble.detail + ")"));
+          trouble.broker + (failed_start ? " did not start again" : " crashed and stayed down"));
     }
     if (trouble.kind == TroubleKind::diverged_slave && !broker->read &&
         !predicts({Metric::replicas_unequal}))
@@ -120,7 +146,7 @@ class RiskFinder {
 
   void find_unread_damage(const FaultFact& fault) {
     if (fault.began_ns < 0 || !run_.loss.read || run_.scope.replica_records > 0 ||
-        (fault.kind != "fs.corrupt" && fault.kind != "fs.remove"))
+        !run_.copies.empty() || (fault.kind != "fs.corrupt" && fault.kind != "fs.remove"))
       return;
     // A broker that refuses to start has shown its damage.
     if (std::ranges::count(risks_, RiskKind::broker_down, &RiskNote::kind) > 0) return;

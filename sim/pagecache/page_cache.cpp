@@ -247,6 +247,12 @@ void PageCache::drop_clean() {
   }
 }
 
+void PageCache::drop_all_clean() {
+  for (ListLink* link = files_.empty() ? nullptr : files_.front(); link != nullptr;
+       link = files_.after(link))
+    static_cast<CachedFile::Registration*>(link)->file().drop_clean(PageRange());
+}
+
 void PageCache::forget_dirty(CachedFile& file, std::int64_t pages) {
   domain_.dirty -= pages;
   file.device().dirty_ -= pages;

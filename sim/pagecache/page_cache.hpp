@@ -93,6 +93,8 @@ class PageCache {
   // Forgets all clean pages of all files, as writing 1 to vm.drop_caches does: those that a mapping
   // reaches stay.
   void drop_clean();
+  // Forgets the mapped and the locked ones too.
+  void drop_all_clean();
 
   // The memory that may become dirty has changed; counts where limits are ratios, and where the
   // host's memory has no size. (Where it has one, ratios follow it.)

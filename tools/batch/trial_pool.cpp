@@ -13,7 +13,7 @@
 namespace drydock::scenarios {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outcome, verdict, signature, note, fingerprint, virtual_ns,
                                    acked, lost, rto_ns, p99_ns, faults_began_ns, features, cpu_ns,
-                                   excused, loss_kinds)
+                                   excused, loss_kinds, causes)
 }
 
 namespace drydock::cli {

@@ -34,6 +34,11 @@ void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options) 
   add("--disk", options.disk, "FILE",
       "Disk profile of the brokers: a name such as sata-ssd, or a file from drydock calibrate "
       "(default: the drill's, usually local-nvme)");
+  add("--file-system", options.file_system, "TYPE[,OPTION...]",
+      "File system of the stores, such as xfs or ext4,dioread_lock (default: the drill's, usually "
+      "ext4)");
+  add("--jdk", options.jdk, "VERSION",
+      "JDK of the brokers: 8, 11 or 17 (default: the drill's, usually 8)");
   add("--memory", options.memory, "SIZE",
       "Memory of each broker's host, such as 64GiB (default: the drill's, usually unlimited)");
   add("--rate", options.rate, "RATE",

@@ -30,7 +30,10 @@ int import_files(const ImportOptions& options) {
     throw scenarios::InputError(
         "nothing to import; give --conf, --from, --k8s, --jvm, --sysctl, --fio or --store");
   }
-  readers::ImportSources sources{.memory = options.memory, .fio_files = options.fio};
+  readers::ImportSources sources{.memory = options.memory,
+                                 .file_system = options.file_system,
+                                 .jdk = options.jdk,
+                                 .fio_files = options.fio};
   if (options.rocketmq) {
     sources.release = release_of(options.rocketmq);
     // The release decides whether a pod's CommitLog is on its volume.

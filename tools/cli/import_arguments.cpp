@@ -57,6 +57,16 @@ void add_import(CLI::App& app, Chosen& chosen) {
           "The memory of that host, such as 64G. It is needed for vm.dirty_ratio (default: "
           "unlimited)")
       ->type_name("SIZE");
+  command
+      ->add_option("--file-system", options->file_system,
+                   "The file system of the store, as findmnt -no FSTYPE,OPTIONS -T STORE prints it "
+                   "(default: ext4)")
+      ->type_name("TYPE[,OPTION...]");
+  command
+      ->add_option("--jdk", options->jdk,
+                   "The brokers' JDK: 8, 11 or 17 (default: the one in the path of java in --jvm, "
+                   "or else 8)")
+      ->type_name("VERSION");
   CLI::Option* const fio =
       command->add_option("--fio", options->fio, "The JSON output of fio for a broker's disk")
           ->type_name("FILE...");

@@ -14,6 +14,8 @@ struct ImportOptions {
   std::optional<std::string> jvm;
   std::optional<std::string> sysctl;
   std::optional<std::string> memory;
+  std::optional<std::string> file_system;
+  std::optional<std::string> jdk;
   std::vector<std::string> fio;
   std::optional<std::string> base;
   std::optional<std::string> rocketmq;

@@ -83,6 +83,9 @@ ClusterInput combined_sources(const ImportSources& sources) {
   if (sources.release) {
     findings.values[kReleaseName] = {std::string(version_of(*sources.release)), "--rocketmq"};
   }
+  if (sources.file_system)
+    findings.values[scenarios::kFileSystemName] = {*sources.file_system, "--file-system"};
+  if (sources.jdk) findings.values[scenarios::kJdkName] = {*sources.jdk, "--jdk"};
   if (sources.memory) findings.values["host/memory/size"] = {*sources.memory, "--memory"};
   if (sources.jvm) read_jvm_flags(sources.jvm->file, sources.jvm->text, findings);
   if (sources.sysctl) read_sysctl(sources.sysctl->file, sources.sysctl->text, findings);

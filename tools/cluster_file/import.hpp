@@ -18,6 +18,8 @@ struct ImportSources {
   std::optional<scenarios::Source> jvm;
   std::optional<scenarios::Source> sysctl;
   std::optional<std::string> memory;
+  std::optional<std::string> file_system;
+  std::optional<std::string> jdk;
   std::optional<RocketMqRelease> release;
   std::optional<sim::Calibration> disk;
   std::vector<std::string> fio_files;

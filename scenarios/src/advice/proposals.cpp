@@ -73,6 +73,10 @@ std::vector<Remedies> against_cause(Cause cause, const Drill& drill, const Cell&
     case Cause::slow_disk:
     case Cause::broker_busy: return against_slow_disk(store);
     case Cause::missing_topic: return {{setting("autoCreateTopicEnable", "true")}};
+    case Cause::failed_start:
+      return {{{Remedy::Of::hosts, "disk/mount/dioread", R"("lock")",
+                "To start a broker that is down, restore or remove the file and its .bak.",
+                "the mount option dioread_lock"}}};
     case Cause::out_of_files: return {{{Remedy::Of::hosts, "open_files", "65536"}}};
     case Cause::retries:
       return {{{Remedy::Of::producers, "retries", "0",

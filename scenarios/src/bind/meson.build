@@ -2,6 +2,7 @@ spec_sources += files(
   'bind.cpp',
   'cluster.cpp',
   'expansion.cpp',
+  'mount_options.cpp',
   'shape.cpp',
   'values.cpp',
 )

@@ -6,6 +6,7 @@
 
 #include "engine/config/release_keys.hpp"
 #include "scenarios/src/bind/bind.hpp"
+#include "scenarios/src/bind/mount_options.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/loader/loader.hpp"
@@ -37,6 +38,7 @@ class Fitter {
 
   void put_machine();
   void put_disk();
+  void put_platform();
   void put_release();
   void put_store();
   void put_pod();
@@ -122,6 +124,24 @@ void Fitter::put_disk() {
            "the drill needs a particular one");
     }
   }
+}
+
+void Fitter::put_platform() {
+  const auto put = [this](const char* name, const std::string& path, const Json& value) {
+    if (!cluster_.values.contains(name)) return;
+    if (stating(path) > 0 && !cluster_.flags.contains(name))
+      return note(fmt::format("The value {}", name), "the drill has its own");
+    at(path) = value;
+  };
+  for (const HostSpec* host : hosts_) {
+    const SharedDiskSpec* const shared = shared_disk_of(drill_, host->name);
+    put(kFileSystemName,
+        shared == nullptr ? "/topology/hosts/" + host->name + "/disk/mount"
+                          : "/topology/disks/" + shared->name + "/mount",
+        mount_section(cluster_.value(kFileSystemName)));
+  }
+  for (const BrokerSpec& broker : drill_.brokers)
+    put(kJdkName, "/topology/brokers/" + broker.name + "/jvm/jdk", cluster_.value(kJdkName));
 }
 
 void Fitter::put_release() {
@@ -278,6 +298,7 @@ void add_values(BoundDrill& bound) {
   Fitter fitter(bound);
   fitter.put_machine();
   fitter.put_disk();
+  fitter.put_platform();
   fitter.put_release();
   fitter.put_store();
   fitter.put_producers();

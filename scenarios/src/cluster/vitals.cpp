@@ -137,7 +137,25 @@ void Vitals::broker_ended(const Node& broker) {
   } else if (!process.killed() && !process.terminating() && broker.host.powered() &&
              !cluster_.events.serving(process.id())) {
     add(TroubleKind::failed_start, broker, error);
+  } else {
+    stores_[broker.index].fatal_error.reset();
+    return;
   }
+  stores_[broker.index].fatal_error = error;
+}
+
+std::string Vitals::first_error(const std::string& incarnation) const {
+  const auto found = first_errors_.find(incarnation);
+  return found == first_errors_.end() ? "" : found->second;
+}
+
+std::optional<std::string> Vitals::why_down(const Node& broker) const {
+  const auto store = stores_.find(broker.index);
+  return store == stores_.end() ? std::nullopt : store->second.fatal_error;
+}
+
+void Vitals::repaired(const Node& broker, const std::string& file) {
+  add(TroubleKind::repair, broker, file);
 }
 
 std::int64_t Vitals::reported_by(const Node& slave) const {

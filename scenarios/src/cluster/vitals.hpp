@@ -30,6 +30,12 @@ class Vitals {
   void route_event(EventName name, std::int64_t a);
   void error_logged(const std::string& incarnation, const std::string& line);
   void broker_ended(const Node& broker);
+  void repaired(const Node& broker, const std::string& file);
+
+  // Returns the first error that a process has logged, or an empty string.
+  std::string first_error(const std::string& incarnation) const;
+  // Returns that error if the broker's last exit was a failed start or a crash.
+  std::optional<std::string> why_down(const Node& broker) const;
 
   // Returns true if the broker's settings let it delete the file that starts at `offset` now. The
   // file's age and the disk's use are measured here, not taken from the broker.
@@ -42,6 +48,7 @@ class Vitals {
 
  private:
   struct Store {
+    std::optional<std::string> fatal_error;
     std::map<std::int64_t, std::int64_t> written_ns;  // The last append, by the file's number.
     // One look at a full disk lets a broker delete a whole batch of files.
     std::int64_t forced_deletions_left = 0;

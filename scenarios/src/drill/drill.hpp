@@ -426,6 +426,8 @@ struct Phases {
   // Time limit of the optional step before `warm`, which creates topics and consumer groups and
   // waits until the cluster is in sync.
   std::optional<Duration> prepare = std::nullopt;
+  // Time limit of the optional step before `judge`, which repairs the brokers that do not start.
+  std::optional<Duration> repair = std::nullopt;
   // Of all of them together, in virtual time.
   Duration at_most() const {
     return prepare.value_or(Duration()) + warm.at_most + inject.at_most + hold.at_most +

@@ -16,8 +16,8 @@ constexpr std::size_t kLineWidth = 120;
 constexpr auto kKeyOrder = std::to_array<std::string_view>(
     {"format",  "drill",     "title",  "why",    "seeds",  "demands", "topology",
      "conf",    "behaviour", "load",   "phases", "faults", "allow",   "expectations",
-     "prepare", "warm",      "inject", "hold",   "heal",   "settle",  "judge",
-     "do",      "on",        "when",   "for"});
+     "prepare", "warm",      "inject", "hold",   "heal",   "settle",  "repair",
+     "judge",   "do",        "on",     "when",   "for"});
 
 std::string dumped(const SortedJson& json) {
   return json.dump(-1, ' ', false, SortedJson::error_handler_t::replace);

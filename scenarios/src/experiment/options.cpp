@@ -32,6 +32,8 @@ constexpr ValueFlag kValueFlags[] = {
     {"--ha", &ClusterOptions::ha, kModeName},
     {"--pod-volume", &ClusterOptions::pod_volume, kPodVolumeName},
     {"--disk", &ClusterOptions::disk, kDiskName},
+    {"--file-system", &ClusterOptions::file_system, kFileSystemName},
+    {"--jdk", &ClusterOptions::jdk, kJdkName},
     {"--memory", &ClusterOptions::memory, "host/memory/size"},
     {"--rate", &ClusterOptions::rate, "producer/rate"},
     {"--body", &ClusterOptions::body, "producer/body"},
@@ -209,6 +211,8 @@ void check_values(const ClusterInput& input) {
     line = line.substr(0, line.find('\n'));
     for (const auto& [place, name] :
          {std::pair("/topology/hosts/broker-a-host/disk/profile", kDiskName),
+          std::pair("/topology/hosts/broker-a-host/disk/mount", kFileSystemName),
+          std::pair("/topology/brokers/broker-a/jvm/jdk", kJdkName),
           std::pair("/topology/hosts/broker-a-host", "host"),
           std::pair("/topology/brokers/broker-a/jvm", "jvm"),
           std::pair("/topology/brokers/broker-a/pod", "pod"),
@@ -218,6 +222,7 @@ void check_values(const ClusterInput& input) {
       if (found == line.npos) continue;
       const std::string rest = line.substr(found + std::string_view(place).size());
       const std::size_t colon = rest.find(": ");
+      if (name == std::string_view(kFileSystemName)) refuse(name, rest.substr(1));
       if (colon != rest.npos) refuse(name + rest.substr(0, colon), rest.substr(colon + 2));
     }
     refuse("values", line);

@@ -40,6 +40,7 @@ struct Outcome {
   std::int64_t cpu_ns = 0;   // Of whoever can measure it.
   std::int64_t excused = 0;  // Lost messages that the configuration permits; not part of `lost`.
   std::vector<std::string> loss_kinds = {};  // The names of the kinds of `lost`.
+  std::vector<std::string> causes = {};      // The names of the causes of all its harm.
 
   // An inconclusive run has neither failed nor passed.
   bool failed() const {

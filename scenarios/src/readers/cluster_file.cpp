@@ -43,6 +43,8 @@ scenarios::UserConfiguration read_conf_entry(const JsonAt& entry) {
 void read_values(const JsonAt& values, ClusterInput& cluster) {
   values.allow_only({kReleaseName,
                      kDiskName,
+                     scenarios::kFileSystemName,
+                     scenarios::kJdkName,
                      scenarios::kModeName,
                      "producer/timeout",
                      "producer/retries",

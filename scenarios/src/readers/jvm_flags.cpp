@@ -58,6 +58,17 @@ std::vector<std::string> words_of(std::string line) {
   return words;
 }
 
+// Returns the version in a path such as /usr/lib/jvm/java-17-openjdk/bin/java, or null.
+const char* jdk_in(const std::string& word) {
+  if (!word.ends_with("/bin/java")) return nullptr;
+  for (const char* version : {"8", "11", "17"}) {
+    for (const char* name : {"java-", "java-1.", "jdk", "jdk-", "jdk1.", "jre-", "temurin-"}) {
+      if (word.contains(fmt::format("{}{}", name, version))) return version;
+    }
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 void read_jvm_flags(const std::string& file, const std::string& text, ClusterInput& findings) {
@@ -90,6 +101,8 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
             flag_size(place, word, std::string_view(word).substr(flag->first.size())), source};
       } else if (word == "-XX:+AlwaysPreTouch" || word == "-XX:-AlwaysPreTouch") {
         values["jvm/pre_touch"] = {word.contains('+') ? "true" : "false", source};
+      } else if (const char* const jdk = jdk_in(word)) {
+        values[scenarios::kJdkName] = {jdk, source};
       } else if (word.starts_with("-X") || word.starts_with("-D")) {
         // A value may be a password, so only the name is kept.
         scenarios::add_once(

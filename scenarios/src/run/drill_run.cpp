@@ -4,6 +4,7 @@
 
 #include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/run/copy_audit.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/result.hpp"
 
@@ -66,6 +67,7 @@ const PhaseSpec* DrillRun::spec_of(Phase phase) const {
     case Phase::judge: return &phases.judge;
     case Phase::start:
     case Phase::prepare:
+    case Phase::repair:
     case Phase::over: break;
   }
   return nullptr;
@@ -74,6 +76,7 @@ const PhaseSpec* DrillRun::spec_of(Phase phase) const {
 DrillRun::Phase DrillRun::next(Phase phase) const {
   if (phase == Phase::start && !preparation_limit(cluster_.drill, cluster_.cell))
     return Phase::warm;
+  if (phase == Phase::settle && !cluster_.drill.phases.repair) return Phase::judge;
   return static_cast<Phase>(static_cast<int>(phase) + 1);
 }
 
@@ -152,6 +155,7 @@ bool DrillRun::ends_early() {
   if (phase_ == Phase::settle)
     return !cluster_.producers_running() && cluster_.deployment->settled() &&
            cluster_.recorder.is_quiet(times_.settle_ns);
+  if (phase_ == Phase::repair) return repair_.advance();
   if (phase_ == Phase::judge) return !read_back_->running();
   if (waiting_for_restarts_) {
     if (!ending_early_ && healing_->healed() && cluster_.brokers_serving()) {
@@ -211,6 +215,9 @@ void DrillRun::enter(Phase phase) {
       disks_.end_seconds();
       cluster_.supervisor.stop_writing();
       return;
+    case Phase::repair:
+      phase_end_ns_ = now + present(cluster_.drill.phases.repair).count_ns();
+      return;
     case Phase::judge:
       times_.judge_ns = now;
       cluster_.supervisor.stop_reading();
@@ -234,6 +241,10 @@ reports::RunResult DrillRun::result() {
     run.evidence = reports::Evidence{.seconds = disks_.seconds(), .lines = cluster_.broker_lines};
   }
   return run;
+}
+
+void DrillRun::audit(reports::RunResult& result) {
+  result.copies = audit_copies(cluster_, present(read_back_));
 }
 
 void DrillRun::judge(reports::RunResult& result) const {

@@ -3,14 +3,17 @@
 //   drill_run   the phases
 //   heal_watch  whether the cluster has recovered
 //   disk_meter  disk use during the phases
+//   repair      brokers that do not start
 //   read_back   what the stores hold at the end
 //   result      the checkers and measurements
+//   copy_audit  what every surviving copy is worth
 #pragma once
 
 #include "scenarios/src/cluster/preparation.hpp"
 #include "scenarios/src/run/disk_meter.hpp"
 #include "scenarios/src/run/heal_watch.hpp"
 #include "scenarios/src/run/read_back.hpp"
+#include "scenarios/src/run/repair.hpp"
 
 namespace drydock::scenarios {
 
@@ -35,6 +38,8 @@ class DrillRun {
 
   // Returns everything but the verdict. Call it once, when the run is over.
   reports::RunResult result();
+  // Adds the audit of the copies to the result, and shuts the cluster down.
+  void audit(reports::RunResult& result);
   // Gives the result its verdict.
   void judge(reports::RunResult& result) const;
 
@@ -42,7 +47,18 @@ class DrillRun {
   Cluster& cluster() { return cluster_; }
 
  private:
-  enum class Phase : std::uint8_t { start, prepare, warm, inject, hold, heal, settle, judge, over };
+  enum class Phase : std::uint8_t {
+    start,
+    prepare,
+    warm,
+    inject,
+    hold,
+    heal,
+    settle,
+    repair,
+    judge,
+    over
+  };
 
   Phase next(Phase phase) const;
   const PhaseSpec* spec_of(Phase phase) const;
@@ -65,6 +81,7 @@ class DrillRun {
   std::optional<reports::Traffic> traffic_before_load_;
   std::optional<Preparation> preparation_;
   std::optional<HealWatch> healing_;
+  Repair repair_{cluster_};
   std::optional<ReadBack> read_back_;
   std::string preparation_note_;
   std::optional<reports::Stall> stall_;

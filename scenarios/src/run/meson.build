@@ -1,9 +1,11 @@
 run_sources += files(
+  'copy_audit.cpp',
   'deferred_result.cpp',
   'disk_meter.cpp',
   'drill_run.cpp',
   'fault_reach.cpp',
   'heal_watch.cpp',
   'read_back.cpp',
+  'repair.cpp',
   'result.cpp',
 )

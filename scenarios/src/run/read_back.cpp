@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "scenarios/src/audit/audit.hpp"
 #include "scenarios/src/audit/record_audit.hpp"
 
 namespace drydock::scenarios {
@@ -37,8 +36,8 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
 }
 
-// A broker that has lost its master never learns that the end of its log is committed. The next
-// master would dispatch the records after the confirm offset, so they are not lost.
+}  // namespace
+
 void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store) {
   for (std::size_t i = 0; i < store.copies.size(); ++i) {
     store.copies.update(i, [&survivor](reports::StoredCopy& copy) {
@@ -48,7 +47,45 @@ void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store
   }
 }
 
-}  // namespace
+AuditRequest request_to_read(const Cluster& cluster, const Node& node) {
+  const std::size_t broker = node.index;
+  const StoreConfiguration& store = cluster.cell.brokers[broker].store;
+  AuditRequest request;
+  request.commit_log_path = store.commit_log_path();
+  request.file_bytes = store.mapped_file_size_commit_log;
+  request.end_offset = cluster.events.end_of_log(broker);
+  request.consume_queue_path = store.consume_queue_path();
+  request.queue_file_bytes = store.mapped_file_size_consume_queue;
+  request.begin_offset = [&cluster, broker] { return cluster.events.begin_of_log(broker); };
+  // Messages in the transient pool are not in the files before the next commit. The wait for
+  // that is limited because commits can fail, and it starts again after each slow one.
+  const Duration commit_time =
+      store.commit_commit_log_thorough_interval + store.commit_interval_commit_log * 2;
+  std::int64_t committed_by_ns = cluster.world.timeline().now_ns() + commit_time.count_ns();
+  // The connection of a rebooted slave holds the confirm offset back until the master closes it.
+  // The slave then joins again, and learns the offset from a heartbeat.
+  const HaConfiguration& ha = node.configuration->ha;
+  const Duration delay = ha.housekeeping_interval + ha.heartbeat_interval * 2 + kRejoinTime;
+  const std::int64_t confirmed_by_ns = cluster.world.timeline().now_ns() + delay.count_ns();
+  // A confirm offset that has just arrived is dispatched only at the next poll.
+  const bool look_twice = ha.is_elected();
+  request.dispatching = [&cluster, broker, commit_time, committed_by_ns, confirmed_by_ns,
+                         first = look_twice]() mutable {
+    if (std::exchange(first, false)) return true;
+    const Node& now = cluster.nodes.broker(broker);
+    if (!now.alive() || now.stats.empty()) return false;
+    if (now.stats.back()->committing())
+      committed_by_ns = cluster.world.timeline().now_ns() + commit_time.count_ns();
+    if (now.stats.back()->dispatching()) return true;
+    const bool unconfirmed =
+        now.stats.back()->awaits_confirmation(cluster.events.end_of_log(broker));
+    if (unconfirmed && cluster.world.timeline().now_ns() < confirmed_by_ns) return true;
+    if (cluster.world.timeline().now_ns() >= committed_by_ns) return false;
+    const reports::StoreFacts log = cluster.events.store_facts(broker, -1);
+    return log.committed_to >= 0 && log.committed_to < log.appended_to;
+  };
+  return request;
+}
 
 bool asks_for(const Cell& cell, reports::Metric metric) {
   return std::ranges::count(cell.expectations, metric, &reports::Expectation::metric) > 0;
@@ -120,47 +157,13 @@ void ReadBack::judge_group(std::int32_t group) {
 }
 
 void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
-  const std::size_t broker = node.index;
-  const StoreConfiguration& store = cluster_.cell.brokers[broker].store;
-  AuditRequest request;
-  request.commit_log_path = store.commit_log_path();
-  request.file_bytes = store.mapped_file_size_commit_log;
-  request.end_offset = cluster_.events.end_of_log(broker);
-  request.consume_queue_path = store.consume_queue_path();
-  request.queue_file_bytes = store.mapped_file_size_consume_queue;
-  if (reads_index(cluster_.cell) && !slaves_.contains(broker)) {
+  const StoreConfiguration& store = cluster_.cell.brokers[node.index].store;
+  AuditRequest request = request_to_read(cluster_, node);
+  if (reads_index(cluster_.cell) && !slaves_.contains(node.index)) {
     request.index = IndexRequest{.directory = store.index_path(),
                                  .slots = store.index.slots,
                                  .entries_max = store.index.entries};
   }
-  request.begin_offset = [this, broker] { return cluster_.events.begin_of_log(broker); };
-  // Messages in the transient pool are not in the files before the next commit. The wait for
-  // that is limited because commits can fail, and it starts again after each slow one.
-  const Duration commit_time =
-      store.commit_commit_log_thorough_interval + store.commit_interval_commit_log * 2;
-  std::int64_t committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
-  // The connection of a rebooted slave holds the confirm offset back until the master closes it.
-  // The slave then joins again, and learns the offset from a heartbeat.
-  const HaConfiguration& ha = node.configuration->ha;
-  const Duration delay = ha.housekeeping_interval + ha.heartbeat_interval * 2 + kRejoinTime;
-  const std::int64_t confirmed_by_ns = cluster_.world.timeline().now_ns() + delay.count_ns();
-  // A confirm offset that has just arrived is dispatched only at the next poll.
-  const bool look_twice = ha.is_elected();
-  request.dispatching = [this, broker, commit_time, committed_by_ns, confirmed_by_ns,
-                         first = look_twice]() mutable {
-    if (std::exchange(first, false)) return true;
-    const Node& now = cluster_.nodes.broker(broker);
-    if (!now.alive() || now.stats.empty()) return false;
-    if (now.stats.back()->committing())
-      committed_by_ns = cluster_.world.timeline().now_ns() + commit_time.count_ns();
-    if (now.stats.back()->dispatching()) return true;
-    const bool unconfirmed =
-        now.stats.back()->awaits_confirmation(cluster_.events.end_of_log(broker));
-    if (unconfirmed && cluster_.world.timeline().now_ns() < confirmed_by_ns) return true;
-    if (cluster_.world.timeline().now_ns() >= committed_by_ns) return false;
-    const reports::StoreFacts log = cluster_.events.store_facts(broker, -1);
-    return log.committed_to >= 0 && log.committed_to < log.appended_to;
-  };
   if (node.is_master()) request.consume = cluster_.world.final_consumer(node.host, node.endpoint());
   // Under simulated faults, a real broker can append after a record that it has damaged.
   if (request.consume && (store.has_transient_pool() || cluster_.experiment.servers))
@@ -248,6 +251,8 @@ reports::FinalStore ReadBack::take_store() {
     count_tail_as_queued(*survivor->stats.back(),
                          stores_[static_cast<std::size_t>(survivor->group)]);
   }
+  for (const reports::FinalStore& store : stores_)
+    served_.push_back(reports::served_keys(cluster_.recorder.history(), store));
   reports::FinalStore all;
   if (stores_.size() == 1) all = std::move(stores_.front());
   if (stores_.size() > 1) {

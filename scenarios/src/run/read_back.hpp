@@ -4,7 +4,9 @@
 #include <map>
 
 #include "reports/record/final_store.hpp"
+#include "reports/replicas/copy_check.hpp"
 #include "reports/replicas/replicas.hpp"
+#include "scenarios/src/audit/audit.hpp"
 #include "scenarios/src/cluster/cluster.hpp"
 
 namespace drydock::scenarios {
@@ -13,6 +15,12 @@ namespace drydock::scenarios {
 bool asks_for(const Cell& cell, reports::Metric metric);
 // Returns true if the masters' index files are read back, because an expectation needs them.
 bool reads_index(const Cell& cell);
+
+// Returns the request for a broker's CommitLog and queues. It refers to the cluster.
+AuditRequest request_to_read(const Cluster& cluster, const Node& node);
+// A broker that has lost its master never learns that the end of its log is committed. The next
+// master would dispatch the records after the confirm offset, so they are not lost.
+void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store);
 
 class ReadBack {
  public:
@@ -33,6 +41,8 @@ class ReadBack {
   reports::ReplicaDifferences compare_replicas() const;
   // Returns all that was read. Call it once, after `compare_replicas`.
   reports::FinalStore take_store();
+  // After that, returns the messages that each group serves. It is empty if nothing was read.
+  const std::vector<reports::KeySet>& served() const { return served_; }
 
   bool read_broker(std::size_t broker) const { return std::ranges::count(judged_, broker) > 0; }
   bool read_file(std::size_t writer) const { return writer < files_.size() && files_[writer].read; }
@@ -52,6 +62,7 @@ class ReadBack {
   std::vector<reports::FinalStore> files_;             // By writer.
   std::map<std::size_t, reports::FinalStore> slaves_;  // By broker, if an expectation needs them.
   std::vector<const Node*> survivors_;  // The brokers that are read for groups without a master.
+  std::vector<reports::KeySet> served_;
   std::vector<ProcessHandle*> judges_;
   std::vector<std::size_t> judged_;  // The masters whose stores are read.
 };

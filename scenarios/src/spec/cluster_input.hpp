@@ -14,6 +14,8 @@ namespace drydock::scenarios {
 // "producer/", and continue as in that part of a scenario.
 inline constexpr const char* kReleaseName = "rocketmq";
 inline constexpr const char* kDiskName = "disk";
+inline constexpr const char* kJdkName = "jdk";
+inline constexpr const char* kFileSystemName = "file_system";
 inline constexpr const char* kModeName = "ha";  // A mode that broker.conf cannot state.
 inline constexpr const char* kPodVolumeName = "pod/volume";  // "movable", or as in a scenario.
 

@@ -27,6 +27,8 @@ struct ClusterOptions {
   std::optional<std::string> operator_delay = {};
   std::vector<std::string> expect = {};  // Conditions that must hold in every run.
   bool as_read = false;
+  std::optional<std::string> jdk = {};
+  std::optional<std::string> file_system = {};
 
   bool names_cluster() const { return !conf.empty() || cluster || ha; }
   bool sets_times() const { return timing || boot_time || operator_delay; }

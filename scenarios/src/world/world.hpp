@@ -84,6 +84,9 @@ class HostHandle {
   virtual std::optional<SpaceInfo> space(const std::string& /*volume*/) const {
     return std::nullopt;
   }
+  // Drops all clean pages, so that reads show what a clean reboot would leave. Returns false if
+  // that is not possible, as after the file system of `volume` has stopped itself.
+  virtual bool expose_disk(const std::string& /*volume*/) { return false; }
   // Sets what a broker would learn from this host, such as the size of its memory.
   virtual void describe_to(StoreConfiguration& store) const = 0;
 

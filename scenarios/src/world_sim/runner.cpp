@@ -52,6 +52,7 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
     }
     result = run.result();
     if (!experiment.servers) result.monitoring = sampler.finish(result);
+    run.audit(result);
     if (verification == Verification::side_by_side) {
       further(2);
       result.divergence = compare(experiment, cell, seed, result.fingerprint);

@@ -67,11 +67,22 @@ bool SimMachine::files_damaged() const { return disk != nullptr && files->mount(
 
 std::string SimMachine::file_system() const { return file_system_of(drill, host_spec.name); }
 
-std::optional<SpaceInfo> SimMachine::space(const std::string& volume) const {
-  if (volume.empty()) return has_files() ? files->mount().space_now() : std::nullopt;
+sim::Mount* SimMachine::mount_of(const std::string& volume) const {
+  if (volume.empty()) return has_files() ? &files->mount() : nullptr;
   const std::shared_ptr<sim::Attachment> attached = files->find(device_of(volume));
-  if (!host->powered() || attached == nullptr || attached->mount == nullptr) return std::nullopt;
-  return attached->mount->space_now();
+  return host->powered() && attached != nullptr ? attached->mount.get() : nullptr;
+}
+
+std::optional<SpaceInfo> SimMachine::space(const std::string& volume) const {
+  const sim::Mount* const mount = mount_of(volume);
+  return mount == nullptr ? std::nullopt : mount->space_now();
+}
+
+bool SimMachine::expose_disk(const std::string& volume) {
+  sim::Mount* const mount = mount_of(volume);
+  if (mount == nullptr || mount->journal().aborted()) return false;
+  mount->cache().drop_all_clean();
+  return true;
 }
 
 void SimMachine::describe_to(StoreConfiguration& store) const {

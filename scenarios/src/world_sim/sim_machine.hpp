@@ -22,10 +22,13 @@ struct SimMachine final : HostHandle {
   bool files_damaged() const override;
   std::string file_system() const override;
   std::optional<SpaceInfo> space(const std::string& volume) const override;
+  bool expose_disk(const std::string& volume) override;
   void describe_to(StoreConfiguration& store) const override;
 
   // Returns true if the host is powered and has a disk of its own.
   bool has_files() const { return host->powered() && disk != nullptr; }
+  // Returns the file system of a shared disk, or of its own if `volume` is empty. It may be null.
+  sim::Mount* mount_of(const std::string& volume) const;
   void add_own_disk();
   void attach(const SharedDiskSpec& shared_spec, sim::SimDisk& shared_disk);
 

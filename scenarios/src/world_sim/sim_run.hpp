@@ -38,6 +38,10 @@ class SimRun : public sim::Verifiable {
     if (servers_) servers_->amend(run);
     return run;
   }
+  void audit(reports::RunResult& result) {
+    run_.audit(result);
+    if (servers_) servers_->check();
+  }
   void judge(reports::RunResult& result) const { run_.judge(result); }
   const faults::Plan& plan() const { return run_.plan(); }
   Cluster& cluster() { return run_.cluster(); }

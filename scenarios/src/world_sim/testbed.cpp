@@ -159,6 +159,7 @@ Outcome run_trial(const Trial& trial, const std::optional<Branch>& branch) {
     SimRun run(experiment, experiment.cells.front(), trial.seed, Provenance::full);
     features = run_covered(run, experiment.drill, branch);
     result = run.result();
+    run.audit(result);
     run.judge(result);
   } catch (const std::exception& error) {
     reports::give_up(result, error.what());
