@@ -221,9 +221,9 @@ constexpr std::array kHonoured =
                     [](Configuration& c, std::string_view v) {
                       return set_integer(c.store.access_message_in_memory_hot_ratio, v, 1, 100);
                     }},
-        HonouredKey{"accessMessageInMemoryMaxRatio", "percent, a whole number from 1 to 100",
+        HonouredKey{"accessMessageInMemoryMaxRatio", "percent, a whole number from 0 to 100",
                     [](Configuration& c, std::string_view v) {
-                      return set_integer(c.store.access_message_in_memory_max_ratio, v, 1, 100);
+                      return set_integer(c.store.access_message_in_memory_max_ratio, v, 0, 100);
                     }},
         HonouredKey{"allAckInSyncStateSet", kBool,
                     [](Configuration& c, std::string_view v) {

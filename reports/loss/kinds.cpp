@@ -1,8 +1,9 @@
 #include "reports/loss/kinds.hpp"
 
 #include <algorithm>
-#include <array>
 #include <optional>
+
+#include "reports/record/harm_cause.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -23,7 +24,20 @@ LossKind kind_of_copy(CopyEnd end) {
   return LossKind::log_damaged;
 }
 
-// Returns the broker of that group that was the last to become the master by that time.
+// A broker truncates its log to follow a master that lacks the message. The cause of the loss is
+// then that of the master, even if this broker leads later.
+CopyEnd deciding_end(const LostMessage& message, const RunResult& run, std::size_t broker) {
+  const CopyHistory& copy = message.histories.at(broker);
+  if (copy.end != CopyEnd::cut_by_recovery) return copy.end;
+  const std::size_t master = master_at(run, message.group, copy.ended_ns).value_or(broker);
+  const CopyHistory& followed = message.histories.at(master);
+  const bool lacked_it = followed.end != CopyEnd::kept && followed.end != CopyEnd::destroyed &&
+                         followed.ended_ns < copy.ended_ns;
+  return lacked_it ? deciding_end(message, run, master) : copy.end;
+}
+
+}  // namespace
+
 std::optional<std::size_t> master_at(const RunResult& run, std::int32_t group,
                                      std::int64_t time_ns) {
   std::optional<std::size_t> master;
@@ -37,18 +51,6 @@ std::optional<std::size_t> master_at(const RunResult& run, std::int32_t group,
     }
   }
   return master;
-}
-
-// A broker truncates its log to follow a master that lacks the message. The cause of the loss is
-// then that of the master, even if this broker leads later.
-CopyEnd deciding_end(const LostMessage& message, const RunResult& run, std::size_t broker) {
-  const CopyHistory& copy = message.histories.at(broker);
-  if (copy.end != CopyEnd::cut_by_recovery) return copy.end;
-  const std::size_t master = master_at(run, message.group, copy.ended_ns).value_or(broker);
-  const CopyHistory& followed = message.histories.at(master);
-  const bool lacked_it = followed.end != CopyEnd::kept && followed.end != CopyEnd::destroyed &&
-                         followed.ended_ns < copy.ended_ns;
-  return lacked_it ? deciding_end(message, run, master) : copy.end;
 }
 
 LossKind kind_of_message(const LostMessage& message, const RunResult& run) {
@@ -66,14 +68,9 @@ LossKind kind_of_message(const LostMessage& message, const RunResult& run) {
                                           : LossKind::log_damaged;
 }
 
-}  // namespace
-
 std::string_view name_of(LossKind kind) {
-  constexpr auto kNames = std::to_array<std::string_view>(
-      {"store-destroyed", "store-erased", "not-replicated", "unflushed", "in-pool", "flush-lie",
-       "log-damaged", "not-in-queue"});
-  static_assert(kNames.size() == static_cast<std::size_t>(LossKind::count_));
-  return kNames.at(static_cast<std::size_t>(kind));
+  static_assert(static_cast<HarmCause>(LossKind::count_) == HarmCause::failed_write);
+  return definition_of(static_cast<HarmCause>(kind)).name;
 }
 
 LossKinds loss_kinds_of(const RunResult& run) {

@@ -23,6 +23,10 @@ enum class LossKind : std::uint8_t {
 using LossKinds = std::set<LossKind>;
 
 std::string_view name_of(LossKind kind);
+// Returns the broker of that group that was the last to become the master by that time.
+std::optional<std::size_t> master_at(const RunResult& run, std::int32_t group,
+                                     std::int64_t time_ns);
+LossKind kind_of_message(const LostMessage& message, const RunResult& run);
 // Returns the kinds of the run's lost messages. Those of excused messages are not known.
 LossKinds loss_kinds_of(const RunResult& run);
 

@@ -1,5 +1,6 @@
 checker_sources += files(
   'explain.cpp',
+  'harm_causes.cpp',
   'kinds.cpp',
   'loss.cpp',
   'message_life.cpp',

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "reports/record/drill_result.hpp"
+#include "reports/record/harm_cause.hpp"
 
 namespace drydock::reports {
 
@@ -21,6 +22,8 @@ struct FaultCase {
   std::int64_t lost = 0;
   std::uint64_t seed = 0;   // The seed of the worst run.
   std::string defect = {};  // A sentence, if only a defect of RocketMQ explains a loss here.
+  HarmCause cause = HarmCause::count_;  // It is set in lists of harms.
+  Onset onset = Onset::now;
 };
 using FaultCases = std::vector<FaultCase>;
 
@@ -28,13 +31,31 @@ inline bool lists(const FaultCases& cases, const std::string& name) {
   return std::ranges::count(cases, name, &FaultCase::name) > 0;
 }
 
+// Keeps for each cause the first of the cases for which least must go wrong.
+inline FaultCases one_per_cause(FaultCases harms) {
+  std::ranges::stable_sort(harms, {}, [](const FaultCase& each) {
+    return std::pair(each.needs, each.onset != Onset::now);
+  });
+  FaultCases ways;
+  for (FaultCase& each : harms) {
+    if (std::ranges::count(ways, each.cause, &FaultCase::cause) == 0)
+      ways.push_back(std::move(each));
+  }
+  return ways;
+}
+
+inline bool loses_messages(HarmCause cause) {
+  return definition_of(cause).harm == RiskKind::loss || cause == HarmCause::deleted_unread;
+}
+
 // What the faults do to the cluster, with or without a change.
 struct Outlook {
   std::int64_t single_faults = 0;  // The number of cases that need one fault.
   std::int64_t combinations = 0;   // The number of cases that need several.
   FaultCases losses;
-  FaultCases unanswered;               // A store could not be read, or the fault missed.
-  FaultCases endless;                  // Writes never resumed after one fault.
+  FaultCases harms;       // One for each entry and cause, including the harm that is no loss.
+  FaultCases unanswered;  // A store could not be read, or the fault missed.
+  FaultCases endless;     // Writes never resumed after one fault.
   std::int64_t longest_outage_ns = 0;  // The longest median of the outages that ended.
   std::int64_t send_ns = 0;            // The median without a fault, or 0 if it is not known.
 };

@@ -5,13 +5,15 @@
 #include <vector>
 
 #include "reports/record/drill_result.hpp"
+#include "reports/record/harm_cause.hpp"
 
 namespace drydock::reports {
 
 enum class FaultTier : std::uint8_t {
-  basic,   // One of the three faults that decide the verdict by default.
-  single,  // Another single fault.
-  window,  // A known way to lose messages. Its outage means nothing.
+  basic,    // One of the three faults that decide the verdict by default.
+  single,   // Another single fault.
+  window,   // A known way to lose messages. Its outage means nothing.
+  crossed,  // A fault, a role and a state. Its outage matters only if it never ends.
 };
 
 // One entry of the catalogue, bound to one broker group.
@@ -34,14 +36,24 @@ struct StudiedFault {
   bool seen_on_rocketmq = false;
   bool variant = false;   // If true, it is another form of a fault that every cluster has.
   std::string when = {};  // It is `condition` without the name of the group.
+  HarmCause gap_cause = HarmCause::unflushed;  // What `gap` allows.
+  int tries = 0;  // Without a loss or a skip, the entry gets up to this many more seeds.
 };
 
-// A loss that --search has found, of a kind that no fault of the catalogue showed.
-struct FoundLoss {
-  std::string kind;
-  std::vector<std::string> faults;  // The kinds of the faults that are left after shrinking.
+// A cause of harm in runs with generated faults.
+struct FoundCause {
+  HarmCause cause = HarmCause::count_;
+  std::int64_t runs = 0;
+  // The main job's entry that shows it. It is empty if the cause is new, or if it needs only one
+  // fault here and several there.
+  std::string known_from = {};
+  // The rest describes a saved example.
+  std::vector<std::string> faults = {};  // The kinds of the faults that are left after shrinking.
   std::int64_t lost = 0;
-  std::string replay;
+  std::vector<std::string> loss_kinds = {};
+  std::string replay = {};
+
+  bool is_new() const { return known_from.empty(); }
 };
 
 struct ConfStudy {
@@ -54,7 +66,8 @@ struct ConfStudy {
   std::string untried = {};                // A sentence, if the ungated faults could not be run.
   std::string replay = {};                 // The command, without --faults.
   std::int64_t searched_runs = 0;
-  std::vector<FoundLoss> found = {};
+  std::vector<FoundCause> found = {};
+  std::vector<std::string> message_kinds = {};  // Those of the gated and the ungated faults.
 
   const StudiedFault& fault_of(const CellResult& cell) const {
     return *std::ranges::find(faults, cell.id.at("fault"), &StudiedFault::cell);

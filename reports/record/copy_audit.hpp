@@ -24,6 +24,7 @@ struct CopyAudit {
   std::int64_t compared = 0;  // The acked messages that its group serves now.
   std::int64_t missing = 0;   // Those of them that it would not serve.
   std::int64_t unqueued = 0;  // The part of `missing` that is in its CommitLog, but in no queue.
+  std::int64_t uncopied = 0;  // The part of `missing` that lies beyond the end of its CommitLog.
   std::string detail = {};    // A clause that explains any state but `intact`.
 
   friend bool operator==(const CopyAudit&, const CopyAudit&) = default;

@@ -1,6 +1,7 @@
 checker_sources += files(
   'detailed_stage.cpp',
   'expiry.cpp',
+  'harm_cause.cpp',
   'log_origins.cpp',
   'names.cpp',
   'numbers.cpp',

@@ -4,7 +4,11 @@ namespace drydock::reports {
 namespace {
 
 nlohmann::json case_json(const FaultCase& fault) {
-  return {{"name", fault.name}, {"condition", fault.condition}, {"faults_needed", fault.needs}};
+  nlohmann::json json = {
+      {"name", fault.name}, {"condition", fault.condition}, {"faults_needed", fault.needs}};
+  if (fault.cause != HarmCause::count_)
+    json.update({{"cause", definition_of(fault.cause).name}, {"onset", name_of(fault.onset)}});
+  return json;
 }
 
 nlohmann::json cases_json(const FaultCases& cases) {
@@ -15,6 +19,7 @@ nlohmann::json cases_json(const FaultCases& cases) {
 
 nlohmann::json outlook_json(const Outlook& outlook) {
   return {{"losses", cases_json(outlook.losses)},
+          {"causes", cases_json(one_per_cause(outlook.harms))},
           {"unanswered", cases_json(outlook.unanswered)},
           {"endless_outages", cases_json(outlook.endless)},
           {"longest_ended_outage_ns", outlook.longest_outage_ns},
@@ -45,6 +50,34 @@ nlohmann::json fix_json(const Fix& fix) {
 }
 
 }  // namespace
+
+nlohmann::json causes_json(const std::vector<CauseRow>& rows) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const CauseRow& row : rows) {
+    const HarmCauseDef& cause = definition_of(row.example.cause);
+    list.push_back(case_json(row.example));
+    list.back().update({{"harm", name_of(row.harm())},
+                        {"why", row.why},
+                        {"prevention", cause.prevention},
+                        {"repair", cause.repair},
+                        {"entries", row.entries},
+                        {"closed_by", row.closed_by},
+                        {"reduced_by", row.reduced_by},
+                        {"replay", row.replay}});
+  }
+  return list;
+}
+
+nlohmann::json causes_json(const std::vector<FoundCause>& found) {
+  nlohmann::json list = nlohmann::json::array();
+  for (const FoundCause& each : found) {
+    list.push_back({{"cause", definition_of(each.cause).name},
+                    {"runs", each.runs},
+                    {"new", each.is_new()},
+                    {"replay", each.replay}});
+  }
+  return list;
+}
 
 nlohmann::json advice_json(const Advice& advice) {
   nlohmann::json fixes = nlohmann::json::array();

@@ -19,12 +19,36 @@ std::int64_t with_several_faults(const FaultCases& cases) {
   return std::ssize(cases) - std::ssize(with_one_fault(cases));
 }
 
+// Returns one case for each cause of a loss, now or later.
+FaultCases ways_to_lose(const Outlook& outlook) {
+  FaultCases ways = one_per_cause(outlook.harms);
+  std::erase_if(ways, [](const FaultCase& each) { return !loses_messages(each.cause); });
+  return ways;
+}
+
+// Returns the ways in which one fault loses messages, either at once or only later.
+FaultCases single_ways(const Outlook& outlook, bool later) {
+  FaultCases ways = with_one_fault(ways_to_lose(outlook));
+  std::erase_if(ways,
+                [later](const FaultCase& each) { return (each.onset != Onset::now) != later; });
+  return ways;
+}
+
 // Returns "if A, or if B". The list must not be empty.
 std::string when_in_words(const FaultCases& cases) {
   if (cases.front().condition.empty()) return "in " + counted(std::ssize(cases), "cell");
   std::vector<std::string> parts;
-  for (const FaultCase& each : cases) parts.push_back("if " + each.condition);
+  for (const FaultCase& each : cases) {
+    if (std::ranges::count(parts, "if " + each.condition) == 0)
+      parts.push_back("if " + each.condition);
+  }
   return in_a_list(parts, ", or ");
+}
+
+std::string ways_in_short(const Outlook& outlook) {
+  const std::size_t later = single_ways(outlook, /*later=*/true).size();
+  return fmt::format("{}{}", single_ways(outlook, /*later=*/false).size(),
+                     later == 0 ? "" : fmt::format(" + {} later", later));
 }
 
 std::string outage_text(std::int64_t outage_ns) {
@@ -134,7 +158,7 @@ std::string best_fix_in_words(const Advice& advice) {
 }
 
 std::string remainder_in_words(const Fix& fix) {
-  const FaultCases losing = with_one_fault(fix.outlook.losses);
+  const FaultCases losing = single_ways(fix.outlook, /*later=*/false);
   std::string text = fmt::format(
       "With {}, {}.", fix.letter,
       losing.empty() ? "no message was lost under " +
@@ -145,9 +169,12 @@ std::string remainder_in_words(const Fix& fix) {
   if (fix.outlook.single_faults == 0)
     text = fmt::format("{} was not tried on single faults.", fix.letter);
   // The table has this figure too. It is repeated where the text would otherwise sound safe.
-  if (const std::int64_t several = with_several_faults(fix.outlook.losses);
+  if (const std::int64_t several = with_several_faults(ways_to_lose(fix.outlook));
       several > 0 && losing.empty())
     text += fmt::format(" Several faults together can lose some in {}.", counted(several, "way"));
+  if (const FaultCases later = single_ways(fix.outlook, /*later=*/true);
+      !later.empty() && losing.empty())
+    text += " A later restart or switchover loses some " + when_in_words(later) + ".";
   if (!fix.outlook.endless.empty())
     text += " Writes never resume " + when_in_words(fix.outlook.endless) + ".";
   return text;
@@ -165,8 +192,8 @@ Rows fix_table(const Advice& advice) {
     const std::vector<std::string> column = {
         title,
         hosts,
-        count_text(std::ssize(with_one_fault(outlook.losses))),
-        count_text(with_several_faults(outlook.losses)),
+        ways_in_short(outlook),
+        count_text(with_several_faults(ways_to_lose(outlook))),
         outage_ns == 0 ? "-" : outage_text(outage_ns),
         outlook.send_ns == 0 ? "-" : duration_text(outlook.send_ns),
         count_text(std::ssize(outlook.unanswered))};

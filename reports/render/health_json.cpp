@@ -86,6 +86,7 @@ nlohmann::json copies_json(const std::vector<CopyAudit>& copies) {
                     {"compared", copy.compared},
                     {"missing", copy.missing},
                     {"unqueued", copy.unqueued},
+                    {"uncopied", copy.uncopied},
                     {"detail", copy.detail}});
   }
   return list;
@@ -97,7 +98,7 @@ std::vector<CopyAudit> copies_from(const nlohmann::json& json) {
     const auto state = std::ranges::find(kCopyStateNames, copy.at("state").get<std::string>());
     copies.push_back({copy.at("broker"), static_cast<CopyState>(state - kCopyStateNames.begin()),
                       copy.at("leads"), copy.at("compared"), copy.at("missing"),
-                      copy.at("unqueued"), copy.at("detail")});
+                      copy.at("unqueued"), copy.at("uncopied"), copy.at("detail")});
   }
   return copies;
 }

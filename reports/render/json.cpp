@@ -740,6 +740,8 @@ void add_study(const DrillResult& result, Json& whole) {
   whole["ungated_cells"] = Json::array();
   for (const CellResult& cell : result.study->ungated)
     whole["ungated_cells"].push_back(outline_of(cell));
+  whole["causes"] = causes_json(cause_rows_of(result));
+  whole["searched_causes"] = causes_json(result.study->found);
   whole["risks"] = Json::array();
   for (const Risk& risk : risks_of(result)) {
     whole["risks"].push_back({{"name", risk.name},
@@ -752,6 +754,7 @@ void add_study(const DrillResult& result, Json& whole) {
                               {"loss_kinds", risk.loss_kinds},
                               {"seen_on_rocketmq", risk.seen_on_rocketmq},
                               {"closed_by", risk.closed_by},
+                              {"causes", risk.causes},
                               {"replay", risk.replay}});
   }
 }

@@ -9,6 +9,7 @@
 #include "reports/record/conf_study.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/defect_notes.hpp"
+#include "reports/verdict/risks.hpp"
 
 namespace drydock::reports {
 namespace {
@@ -96,10 +97,12 @@ std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgemen
   std::vector<const RiskNote*> risks;
   std::map<std::string, std::vector<std::string>> cells;  // By the text of a risk.
   std::vector<std::string> known;
+  const std::size_t rows = risks_of(result).size();  // These come first, and are in the tables.
+  const auto has_row = [&](const RiskNote& risk) { return &risk < judgement.risks.data() + rows; };
   for (const RiskNote& risk : judgement.risks) {
     if (risk.kind == RiskKind::known_loss) {
       known.push_back(risk.text + ".");
-    } else if (!result.study || risk.kind > RiskKind::known_loss) {
+    } else if (!has_row(risk)) {
       if (!cells.contains(risk.text)) risks.push_back(&risk);
       cells[risk.text].push_back(risk.cell);
     }

@@ -8,35 +8,35 @@
 namespace drydock::reports {
 namespace {
 
-// Returns one loss for each entry of the catalogue, however many groups it hits.
-std::vector<Risk> distinct_losses(const std::vector<Risk>& risks) {
-  std::vector<Risk> losses;
-  for (const Risk& risk : risks) {
-    if (risk.kind != RiskKind::loss || risk.cell.empty()) continue;
-    const auto known = std::ranges::find(losses, risk.name, &Risk::name);
-    if (known == losses.end()) {
-      losses.push_back(risk);
-    } else {
-      known->condition += ", " + risk.group;
-    }
-  }
-  return losses;
+std::string way_in_words(const CauseRow& row) {
+  std::string condition = row.example.condition;
+  if (row.cell != row.example.name) condition += fmt::format(" in {}", fmt::join(row.groups, ", "));
+  if (row.example.onset == Onset::now) return capitalised(condition);
+  return fmt::format("At a later {}, if {}", name_of(row.example.onset), condition);
 }
 
-BriefTable table_of_losses(const std::vector<Risk>& losses, const DrillResult& result) {
+std::string closers_of(const CauseRow& row, const DrillResult& result) {
+  std::vector<std::string> parts = row.closed_by;
+  if (!row.reduced_by.empty())
+    parts.push_back(fmt::format("partly {}", fmt::join(row.reduced_by, ", ")));
+  if (!parts.empty()) return fmt::format("{}", fmt::join(parts, ", "));
+  if (!definition_of(row.example.cause).prevention.empty()) return "see Why";
+  return result.advice ? "no fix" : "-";
+}
+
+BriefTable table_of_losses(const std::vector<CauseRow>& losses, const DrillResult& result) {
   const char* const unseen = result.facts.jars ? "in this run" : "only simulated";
   BriefTable table{
       {{"How this cluster can lose acked messages", "Faults", "Closed by", "On real RocketMQ"}}};
-  for (const Risk& loss : losses) {
-    std::string closers = fmt::format("{}", fmt::join(loss.fixes, ", "));
-    if (closers.empty()) closers = result.advice ? "no fix" : "-";
-    table.rows.push_back({capitalised(loss.condition), std::to_string(loss.needs), closers,
-                          loss.seen_on_rocketmq ? "seen" : unseen});
+  for (const CauseRow& loss : losses) {
+    table.rows.push_back({way_in_words(loss), std::to_string(loss.example.needs),
+                          closers_of(loss, result), loss.seen_on_rocketmq ? "seen" : unseen});
     table.links.push_back({loss.cell, loss.why});
   }
   // In a long table, the losses that need several faults share a row.
   constexpr std::ptrdiff_t kLossRowsMax = 8;
-  const std::ptrdiff_t singles = std::ranges::count(losses, 1, &Risk::needs);
+  const std::ptrdiff_t singles =
+      std::ranges::count_if(losses, [](const CauseRow& row) { return row.example.needs == 1; });
   const std::ptrdiff_t rest = std::ssize(losses) - singles;
   if (singles > 0 && rest > 1 && singles + rest > kLossRowsMax) {
     table.brief_rows.assign(table.rows.begin(), table.rows.begin() + 1 + singles);
@@ -47,19 +47,22 @@ BriefTable table_of_losses(const std::vector<Risk>& losses, const DrillResult& r
 }
 
 // A loss is a defect only if it stays under settings that should exclude it.
-void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, Brief& brief) {
+void add_remaining(const DrillResult& result, const std::vector<CauseRow>& losses, Brief& brief) {
   const Fix* const best = result.advice->best();
   const FaultCases& left = (best == nullptr ? result.advice->now : best->outlook).losses;
   std::vector<BriefNote> notes;
   std::int64_t open = 0;
   std::int64_t defects = 0;
-  for (const Risk& loss : losses) {
-    if (!loss.fixes.empty()) continue;
+  for (const CauseRow& row : losses) {
+    const FaultCase& loss = row.example;
+    if (!row.closed_by.empty() || !row.reduced_by.empty() ||
+        !definition_of(loss.cause).prevention.empty())
+      continue;
     ++open;
     const auto stays = std::ranges::find(left, loss.name, &FaultCase::name);
-    if (!loss.closed_by.empty()) {
+    if (!row.precaution.empty()) {
       notes.push_back({"", fmt::format("{}: avoid this loss by {}.", capitalised(loss.condition),
-                                       loss.closed_by)});
+                                       row.precaution)});
     } else if (stays != left.end() && !stays->defect.empty()) {
       ++defects;
       notes.push_back(
@@ -69,7 +72,7 @@ void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, B
   if (best != nullptr) {
     const Fix& first = result.advice->fixes.front();
     brief.notes.push_back({"Remains", remainder_in_words(first)});
-    if (best != &first) brief.notes.push_back({"", remainder_in_words(*best)});
+    if (best != &first) brief.notes.push_back({"", remainder_in_words(*best), true});
     if (result.study->ungated.empty())
       brief.notes.push_back(
           {"", "Other faults can need more changes. Without --faults, all are tried."});
@@ -91,8 +94,10 @@ void add_remaining(const DrillResult& result, const std::vector<Risk>& losses, B
 
 }  // namespace
 
-void add_losses_and_fixes(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief) {
-  const std::vector<Risk> losses = distinct_losses(risks);
+void add_losses_and_fixes(const DrillResult& result, const std::vector<CauseRow>& rows,
+                          Brief& brief) {
+  std::vector<CauseRow> losses = rows;
+  std::erase_if(losses, [](const CauseRow& row) { return !loses_messages(row.example.cause); });
   if (!losses.empty()) brief.more_tables.push_back(table_of_losses(losses, result));
   if (!result.advice) return;
   const Advice& advice = *result.advice;
@@ -101,7 +106,7 @@ void add_losses_and_fixes(const DrillResult& result, const std::vector<Risk>& ri
     if (result.study->ungated.empty())
       brief.more_tables.back().rows[0][0] = "Under these faults only";
   }
-  if (advice.best() == nullptr && (advice.degraded.empty() || !risks.empty()))
+  if (advice.best() == nullptr && (advice.degraded.empty() || !rows.empty()))
     brief.notes.push_back({"Fix", advice.why_no_fix});
   std::ranges::move(fix_notes(advice), std::back_inserter(brief.notes));
   add_remaining(result, losses, brief);

@@ -2,11 +2,12 @@
 #pragma once
 
 #include "reports/render/brief.hpp"
-#include "reports/verdict/risks.hpp"
+#include "reports/verdict/cause_rows.hpp"
 
 namespace drydock::reports {
 
 // Adds the table of losses, the table of fixes, and the notes that explain both.
-void add_losses_and_fixes(const DrillResult& result, const std::vector<Risk>& risks, Brief& brief);
+void add_losses_and_fixes(const DrillResult& result, const std::vector<CauseRow>& rows,
+                          Brief& brief);
 
 }  // namespace drydock::reports

@@ -4,6 +4,7 @@ render_sources += files(
   'answer.cpp',
   'brief.cpp',
   'brief_layout.cpp',
+  'cause_notes.cpp',
   'cell_words.cpp',
   'chrome_trace.cpp',
   'defect_notes.cpp',

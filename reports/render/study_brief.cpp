@@ -11,6 +11,7 @@
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
+#include "reports/render/cause_notes.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/loss_table.hpp"
@@ -28,6 +29,12 @@ std::string failures_in_words(const Degradation& median, const CellSummary& summ
                      std::max<std::int64_t>(median.failing_ns / kNoticeableOutageNs, 1));
 }
 
+bool has_later_loss(const Finding& finding) {
+  return std::ranges::any_of(finding.harm.causes, [](const auto& each) {
+    return risk_kind_of(each.first, each.second.onset) == RiskKind::damaged_copy;
+  });
+}
+
 std::vector<std::string> fault_row(const Finding& finding) {
   const StudiedFault& fault = *finding.fault;
   const CellSummary summary = summarise(*finding.cell);
@@ -35,6 +42,14 @@ std::vector<std::string> fault_row(const Finding& finding) {
   if (loss == "none" && finding.loses())
     loss = fault.group.empty() ? "none seen, but possible" : "possible";
   if (loss == "none" && finding.harm.missed) loss = "the fault missed";
+  if (loss == "none" && finding.harm.causes.contains(HarmCause::deleted_unread))
+    loss = "some deleted unread";
+  if (loss == "none" && has_later_loss(finding)) loss = "none yet; see below";
+  const bool needs_repair = finding.harm.fails_to_start() && runs_never_resumed(summary) > 0;
+  if (finding.harm.fails_to_start() && fault.group.empty()) {
+    return {fault.label, loss, needs_repair ? "until a repair" : outage_in_words(summary),
+            "a broker does not start"};
+  }
   if (fault.tier == FaultTier::window && fault.group.empty()) return {fault.label, loss, "-", ""};
   if (fault.group.empty()) {
     const bool explained =
@@ -61,7 +76,8 @@ std::vector<std::string> fault_row(const Finding& finding) {
 // A higher value is worse. A fault with 0 loses nothing and is over when it ends.
 int severity_of(const Finding& finding) {
   if (finding.loses()) return 3;
-  if (finding.harm.stays_down || !finding.harm.has_answer()) return 2;
+  if (finding.harm.stays_down || finding.harm.fails_to_start() || !finding.harm.has_answer())
+    return 2;
   return finding.harm.skipped > 0 ? 1 : 0;
 }
 
@@ -73,7 +89,7 @@ std::vector<std::string> shared_row(const std::vector<const Finding*>& rest, boo
   for (const Finding* finding : rest) {
     longest_ns = std::max(longest_ns, finding->harm.longest_outage_ns);
     stays_down = stays_down || finding->harm.stays_down;
-    known = known && !finding->loses() && finding->harm.has_answer();
+    known = known && !finding->loses() && !has_later_loss(*finding) && finding->harm.has_answer();
   }
   const std::string label = counted(std::ssize(rest), "other fault");
   const std::string loss = known ? "none" : "see below";
@@ -85,7 +101,8 @@ std::vector<std::string> shared_row(const std::vector<const Finding*>& rest, boo
   return {label, loss, down, ""};
 }
 
-void add_table(const std::vector<Finding>& findings, Brief& brief) {
+void add_table(const std::vector<Finding>& findings, const std::vector<CauseRow>& causes,
+               Brief& brief) {
   const bool groups = !findings.front().fault->group.empty();
   brief.table = {{"Fault", "Acked messages lost", "Writes down (median, max)", "Mostly spent on"}};
   if (groups)
@@ -94,10 +111,17 @@ void add_table(const std::vector<Finding>& findings, Brief& brief) {
   const bool few = findings.size() <= kFaultRowsMax;
   std::vector<const Finding*> shown;
   for (const Finding& finding : findings) {
-    if (few || finding.fault->tier != FaultTier::window) shown.push_back(&finding);
+    // The losses of the windows and of the crossed entries are in the next table.
+    const FaultTier tier = finding.fault->tier;
+    const bool is_example = std::ranges::any_of(causes, [&finding](const CauseRow& row) {
+      return row.harm() == RiskKind::broker_down && row.example.needs == 1 &&
+             row.cell == finding.fault->cell;
+    });
+    if (few || tier < FaultTier::window || is_example ||
+        (tier == FaultTier::crossed && finding.harm.stays_down && !finding.loses()))
+      shown.push_back(&finding);
   }
-  // The basic faults of one or two groups always have rows. Of the others, so have those with harm,
-  // and the one with the longest outage.
+  // The basic faults of one or two groups always have rows. Of the others, so have those with harm.
   const bool basics_fit = std::ranges::count(shown, FaultTier::basic, [](const Finding* finding) {
                             return finding->fault->tier;
                           }) <= 6;
@@ -109,8 +133,9 @@ void add_table(const std::vector<Finding>& findings, Brief& brief) {
   const auto wanted = std::ranges::count_if(shown, [](const Finding* finding) {
     return finding->fault->tier == FaultTier::basic || severity_of(*finding) > 0;
   });
-  const std::ptrdiff_t rows = std::min<std::ptrdiff_t>(
-      {few ? std::ssize(shown) : wanted + 1, std::ssize(shown), kFaultRowsMax});
+  const std::ptrdiff_t rows =
+      std::min<std::ptrdiff_t>({few ? std::ssize(shown) : std::max<std::ptrdiff_t>(wanted, 4),
+                                std::ssize(shown), kFaultRowsMax});
   const std::vector<const Finding*> rest(shown.begin() + rows, shown.end());
   shown.erase(shown.begin() + rows, shown.end());
   std::ranges::sort(shown);
@@ -127,7 +152,10 @@ void add_table(const std::vector<Finding>& findings, Brief& brief) {
   // Only the first cells get timelines, so the losses come before the harmless faults.
   for (const bool losses : {true, false}) {
     for (const Finding& finding : findings) {
-      const bool matters = losses ? finding.loses() : finding.fault->tier != FaultTier::window;
+      const bool matters =
+          losses ? finding.loses() ||
+                       std::ranges::count(causes, finding.fault->cell, &CauseRow::cell) > 0
+                 : finding.fault->tier < FaultTier::window;
       if (matters && std::ranges::count(brief.cells, finding.cell) == 0)
         brief.cells.push_back(finding.cell);
     }
@@ -140,51 +168,21 @@ std::string heading_of(const DrillResult& result, const std::vector<Finding>& fi
                                           [](const Finding& each) { return each.fault->tier; });
   std::string runs = counted(std::ssize(result.cells.front().runs), "run") + " per fault";
   if (!study.ungated.empty()) {
-    runs = fmt::format("{} per basic fault, and {} for each of {} and {}",
-                       counted(std::ssize(result.cells.front().runs), "run"),
-                       study.ungated.front().runs.size(),
-                       counted(std::ssize(study.ungated) - windows, "other fault"),
-                       counted(windows, "loss window"));
+    runs = fmt::format(
+        "{} per basic fault, and {} for each of {} and {}",
+        counted(std::ssize(result.cells.front().runs), "run"),
+        std::ranges::min(study.ungated, {}, [](const CellResult& cell) { return cell.runs.size(); })
+            .runs.size(),
+        counted(std::ssize(study.ungated) - windows, "other fault"),
+        counted(windows, "loss window"));
   }
-  if (!result.facts.message_kinds.empty())
-    runs += fmt::format("; only {} messages were sent", in_a_list(result.facts.message_kinds));
+  if (!study.message_kinds.empty())
+    runs += fmt::format("; only {} messages were sent", in_a_list(study.message_kinds));
   return fmt::format("{}; RocketMQ {}; {}", study.cluster, result.facts.rocketmq, runs);
 }
 
-// Says each cause once, and leaves the losses from several faults to the details if there are worse
-// ones. If the faults hit several groups, a cause starts with those that it applies to.
-void add_causes(const std::vector<Risk>& risks, const ConfStudy& study, Brief& brief) {
-  std::vector<std::string> causes;
-  std::map<std::string, std::set<std::string>> groups;
-  for (const Risk& risk : risks) {
-    const bool detail =
-        risk.needs > 1 && risks.front().needs == 1 && risk.kind != RiskKind::stays_down;
-    if (risk.why.empty() || detail) continue;
-    if (!groups.contains(risk.why)) causes.push_back(risk.why);
-    const auto fault = std::ranges::find(study.faults, risk.cell, &StudiedFault::cell);
-    groups[risk.why].insert(fault == study.faults.end() ? "" : fault->group);
-  }
-  std::erase_if(causes, [&](const std::string& cause) {
-    const auto next = groups.upper_bound(cause);
-    return next != groups.end() && next->first.starts_with(cause) && next->second == groups[cause];
-  });
-  const bool one_group = study.faults.front().group == study.faults.back().group;
-  for (std::size_t i = 0; i < causes.size(); ++i) {
-    const std::string& cause = causes[i];
-    brief.notes.push_back(
-        {i == 0 ? "Why" : "",
-         one_group ? cause : fmt::format("{}: {}", fmt::join(groups[cause], ", "), cause)});
-  }
-  for (const Risk& risk : risks) {
-    if (risk.cell.empty() || risk.why.empty()) continue;
-    brief.notes.push_back(
-        {"", fmt::format("{} (--faults {}): {}", capitalised(risk.condition), risk.name, risk.why),
-         true});
-  }
-}
-
-// Names the risks besides losses that the table may have no room for, and what --search has found.
-void add_other_risks(const std::vector<Risk>& risks, const ConfStudy& study, Brief& brief) {
+// Names the risks besides losses that the table may have no room for.
+void add_other_risks(const std::vector<Risk>& risks, Brief& brief) {
   std::map<RiskKind, std::set<std::string>> names;
   for (const Risk& risk : risks) {
     const auto has_row = [&risk](const CellResult* cell) {
@@ -195,10 +193,6 @@ void add_other_risks(const std::vector<Risk>& risks, const ConfStudy& study, Bri
     if (risk.kind == RiskKind::no_answer ||
         (risk.kind == RiskKind::stays_down && !shown && brief.table.size() > kFaultRowsMax + 1))
       names[risk.kind].insert(risk.condition);
-    if (!risk.cell.empty() || risk.kind != RiskKind::loss) continue;
-    brief.notes.push_back(
-        {"Found", fmt::format("{} lost if {}. To replay it: {}", counted(risk.lost, "message"),
-                              risk.condition, risk.replay)});
   }
   for (const auto& [kind, list] : names) {
     const bool open = kind == RiskKind::no_answer;
@@ -207,11 +201,6 @@ void add_other_risks(const std::vector<Risk>& risks, const ConfStudy& study, Bri
          fmt::format("{} if {}.", open ? "The loss is not known" : "Writes never resume",
                      fmt::join(list, ", or if "))});
   }
-  if (study.searched_runs > 0 && study.found.empty()) {
-    brief.notes.push_back(
-        {"Search", fmt::format("{} with generated faults found no other kind of loss.",
-                               counted(study.searched_runs, "run"))});
-  }
 }
 
 void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
@@ -219,15 +208,13 @@ void add_deliveries(const std::vector<Finding>& findings, Brief& brief) {
   const auto add = [&](std::int64_t Harm::* amount, const auto& words) {
     const Finding* worst = nullptr;
     for (const Finding& finding : findings) {
-      if (finding.fault->tier == FaultTier::window && !finding.harm.skipped) continue;
+      if (finding.fault->tier >= FaultTier::window && !finding.harm.skipped) continue;
       if (finding.harm.*amount > (worst == nullptr ? 0 : worst->harm.*amount)) worst = &finding;
     }
     if (worst == nullptr) return;
-    // A skip is a loss to the application. The rest is a detail.
     brief.notes.push_back(
         {std::exchange(label, ""),
-         fmt::format("{} if {}.", words(worst->harm.*amount), worst->fault->condition),
-         amount != &Harm::skipped});
+         fmt::format("{} if {}.", words(worst->harm.*amount), worst->fault->condition), true});
   };
   add(&Harm::skipped, [](std::int64_t count) {
     return fmt::format("Up to {} {} skipped", counted(count, "message"), count == 1 ? "is" : "are");
@@ -264,10 +251,11 @@ void describe_study(const DrillResult& result, Brief& brief) {
   const std::vector<Finding> findings = findings_of(result);
   const std::vector<Risk> risks = risks_of(result);
   brief.heading = {"Cluster", heading_of(result, findings)};
-  add_table(findings, brief);
-  add_losses_and_fixes(result, risks, brief);
-  add_causes(risks, study, brief);
-  add_other_risks(risks, study, brief);
+  const std::vector<CauseRow> causes = cause_rows_of(result);
+  add_table(findings, causes, brief);
+  add_losses_and_fixes(result, causes, brief);
+  std::ranges::move(cause_notes(causes, risks, study), std::back_inserter(brief.notes));
+  add_other_risks(risks, brief);
   if (result.advice) add_degraded_sends(*result.advice, brief);
   if (!study.faults.front().group.empty()) {
     brief.notes.push_back({"Table",
@@ -291,6 +279,9 @@ void describe_study(const DrillResult& result, Brief& brief) {
   if (brief.judgement.status == Status::pass && !risks.empty() &&
       risks.front().kind == RiskKind::loss)
     brief.hint = "To fail on a loss: --faults single --expect 'acked_loss = 0'. " + brief.hint;
+  if (brief.judgement.status == Status::pass && !risks.empty() &&
+      risks.front().kind == RiskKind::damaged_copy)
+    brief.hint = "To fail on it: --faults single --expect 'latent_loss = 0'. " + brief.hint;
 }
 
 }  // namespace drydock::reports

@@ -42,6 +42,7 @@ void check_copy(const History& history, const CopyDuty& duty, const FinalStore& 
     ++audit.compared;
     if (queued[send.key] && logged[send.key]) continue;
     audit.unqueued += logged[send.key] ? 1 : 0;
+    audit.uncopied += send.physical_offset >= store.end_offset ? 1 : 0;
     if (++audit.missing > 1) continue;
     audit.state = CopyState::damaged;
     audit.detail =

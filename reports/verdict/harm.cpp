@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "reports/diagnosis/diagnosis.hpp"
+#include "reports/loss/harm_causes.hpp"
 #include "reports/verdict/fault_doubts.hpp"
 #include "reports/verdict/summary.hpp"
 
@@ -31,6 +32,7 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
   for (const RunResult& run : cell.runs) {
     degradations.push_back(run.health.degradation);
     harm.torn += run.loss.torn;
+    for (const auto& [cause, seen] : harm_causes_of(run)) add_sighting(harm.causes, cause, seen);
     harm.kinds.merge(loss_kinds_of(run));
     for (const FaultFact& fault : run.faults) harm.missed |= fault.breaks && has_missed(fault, run);
     harm.skipped = std::max(harm.skipped, run.deliveries.skipped);
@@ -44,6 +46,9 @@ Harm harm_of(const CellResult& cell, const std::string& group) {
     worst = rank;
     harm.worst_seed = run.seed;
   }
+  if (harm.causes.contains(HarmCause::state_files) && !harm.causes.contains(HarmCause::no_writes))
+    harm.stays_down = false;
+  if (!harm.stays_down) harm.causes.erase(HarmCause::no_writes);
   std::ranges::stable_sort(degradations, {}, &Degradation::failing_ns);
   if (!degradations.empty()) harm.degradation = degradations[(degradations.size() - 1) / 2];
   return harm;

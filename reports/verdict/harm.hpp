@@ -6,16 +6,18 @@
 
 #include "reports/loss/kinds.hpp"
 #include "reports/record/drill_result.hpp"
+#include "reports/record/harm_cause.hpp"
 
 namespace drydock::reports {
 
 struct Harm {
   LossKinds kinds;
+  HarmCauses causes;
   std::int64_t acked = 0;
   std::int64_t lost = 0;
-  bool unread = false;         // Some run does not show what was lost.
-  bool missed = false;         // In some run, a fault found nothing to break.
-  bool stays_down = false;     // In some run, writes never resumed.
+  bool unread = false;      // Some run does not show what was lost.
+  bool missed = false;      // In some run, a fault found nothing to break.
+  bool stays_down = false;  // In some run, writes never resumed, although every broker could start.
   std::int64_t outage_ns = 0;  // The median.
   std::int64_t shortest_outage_ns = 0;
   std::int64_t longest_outage_ns = 0;
@@ -28,6 +30,9 @@ struct Harm {
   Degradation degradation;   // That of the run with the median time of failing sends.
   std::uint64_t worst_seed = 0;
 
+  bool fails_to_start() const {
+    return causes.contains(HarmCause::state_files) || causes.contains(HarmCause::failed_start);
+  }
   bool has_answer() const { return lost > 0 || (!unread && !missed && acked > 0); }
 };
 

@@ -74,11 +74,20 @@ std::vector<Doubt> merged_doubts(const DrillResult& result) {
   return all;
 }
 
+const char* harm_in_words(RiskKind kind) {
+  switch (kind) {
+    case RiskKind::loss: return "lose acked messages";
+    case RiskKind::damaged_copy: return "lose acked messages at the next restart or switchover";
+    case RiskKind::deleted_unread: return "delete unread messages";
+    case RiskKind::broker_down: return "keep a broker from starting";
+    case RiskKind::skipped: return "make a consumer skip messages";
+    case RiskKind::torn: return "leave a torn or refused message in the log";
+    default: return "stop writes for good";
+  }
+}
+
 std::string catalogue_risk_text(const Risk& risk) {
-  const char* const harm = risk.kind == RiskKind::loss      ? "lose acked messages"
-                           : risk.kind == RiskKind::skipped ? "make a consumer skip messages"
-                           : risk.kind == RiskKind::torn    ? "leave a torn message in the log"
-                                                            : "stop writes for good";
+  const char* const harm = harm_in_words(risk.kind);
   if (risk.kind == RiskKind::no_answer)
     return fmt::format("no loss was seen, but there is no answer for --faults {}", risk.name);
   if (risk.needs > 1 && risk.kind == RiskKind::stays_down)
@@ -87,7 +96,7 @@ std::string catalogue_risk_text(const Risk& risk) {
   return fmt::format("one fault can {}: {}", harm, risk.condition);
 }
 
-// The plan of a window ends before consumers can catch up. A loss outweighs any other harm.
+// Most plans end before consumers can catch up. A loss outweighs any other harm.
 void add_risks_of_entry(const CellResult& cell, const StudiedFault& fault,
                         const std::vector<Risk>& catalogue, std::vector<RiskNote>& risks) {
   if (std::ranges::any_of(catalogue, [&fault](const Risk& risk) {
@@ -96,7 +105,7 @@ void add_risks_of_entry(const CellResult& cell, const StudiedFault& fault,
     return;
   for (const RiskNote& risk : cell.risks) {
     if (risk.kind == RiskKind::stays_down ||
-        (risk.kind == RiskKind::undelivered && fault.tier == FaultTier::window))
+        (risk.kind == RiskKind::undelivered && fault.tier != FaultTier::single))
       continue;
     risks.push_back(risk);
   }
@@ -123,9 +132,9 @@ std::vector<RiskNote> all_risks(const DrillResult& result) {
     for (const CellResult& cell : result.cells)
       risks.insert(risks.end(), cell.risks.begin(), cell.risks.end());
   }
-  std::ranges::stable_sort(risks, {}, [](const RiskNote& risk) {
-    return std::pair(risk.kind == RiskKind::known_loss, risk.kind);
-  });
+  std::ranges::stable_sort(
+      risks.begin() + std::ssize(catalogue), risks.end(), {},
+      [](const RiskNote& risk) { return std::pair(risk.kind == RiskKind::known_loss, risk.kind); });
   return risks;
 }
 
@@ -145,7 +154,7 @@ std::string first_objection(const DrillResult& result, const Judgement& judgemen
 std::string pass_of_main_job(const DrillResult& result, const Judgement& judgement) {
   const std::vector<RiskNote>& risks = judgement.risks;
   const bool has_known = !risks.empty() && risks.back().kind == RiskKind::known_loss;
-  if (!risks.empty() && risks.front().kind < RiskKind::known_loss) {
+  if (!risks_of(result).empty()) {
     const bool is_further = has_known && risks.front().kind != RiskKind::loss;
     return risks.front().text + (is_further ? ". There is a known loss too." : ".");
   }

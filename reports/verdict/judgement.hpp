@@ -4,6 +4,7 @@
 //   run_verdict                                the verdict of a run
 //   cell_risks, cell_verdict                   the verdict, doubts and risks of a cell
 //   summary, harm, risks                       a cell's figures, and the main job's catalogue risks
+//   cause_rows                                 those risks by cause
 //
 // This file: the judgement of a whole result. docs/reference/verdicts.md has the rules.
 #pragma once

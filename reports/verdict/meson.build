@@ -7,6 +7,7 @@ checker_sources += files(
   'run_verdict.cpp',
 )
 render_sources += files(
+  'cause_rows.cpp',
   'harm.cpp',
   'judgement.cpp',
   'risks.cpp',

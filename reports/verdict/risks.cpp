@@ -19,7 +19,7 @@ bool missed_its_window(const CellResult& cell) {
   });
 }
 
-std::optional<RiskKind> risk_kind_of(const Finding& finding) {
+std::optional<RiskKind> worst_kind_of(const Finding& finding) {
   if (finding.loses()) return RiskKind::loss;
   if (finding.harm.skipped > 0) return RiskKind::skipped;
   if (finding.harm.stays_down && finding.fault->tier != FaultTier::window)
@@ -63,10 +63,11 @@ Risk risk_of(RiskKind kind, const Finding& finding, const DrillResult& result) {
             .lost = finding.harm.lost,
             .seen_on_rocketmq = kind == RiskKind::loss && fault.seen_on_rocketmq,
             .group = fault.group,
-            .replay = fmt::format("{} --faults {} --seed {}", result.facts.replay, fault.name,
-                                  finding.harm.worst_seed)};
-  if (fault.tier != FaultTier::basic)
-    risk.replay.replace(0, result.facts.replay.size(), result.study->replay);
+            .replay = replay_of(fault, finding.harm.worst_seed, result)};
+  for (const auto& [cause, seen] : finding.harm.causes) {
+    if (risk_kind_of(cause, seen.onset) == kind)
+      risk.causes.emplace_back(definition_of(cause).name);
+  }
   for (const LossKind each : finding.harm.kinds) risk.loss_kinds.emplace_back(name_of(each));
   if (!result.advice || kind != RiskKind::loss) return risk;
   risk.closed_by = fault.precaution;
@@ -93,12 +94,36 @@ void add_later_losses(const FaultCases& losses, std::vector<Finding>& findings) 
 
 }  // namespace
 
+RiskKind risk_kind_of(HarmCause cause, Onset onset) {
+  const RiskKind harm = definition_of(cause).harm;
+  return harm == RiskKind::loss && onset != Onset::now ? RiskKind::damaged_copy : harm;
+}
+
+bool is_found_by_cause(RiskKind kind) {
+  return kind == RiskKind::damaged_copy || kind == RiskKind::broker_down ||
+         kind == RiskKind::deleted_unread;
+}
+
+std::string replay_of(const StudiedFault& fault, std::uint64_t seed, const DrillResult& result) {
+  return fmt::format("{} --faults {} --seed {}",
+                     fault.tier == FaultTier::basic ? result.facts.replay : result.study->replay,
+                     fault.name, seed);
+}
+
+Harm harm_of(const CellResult& cell, const StudiedFault& fault) {
+  Harm harm = harm_of(cell, fault.group);
+  if (fault.tier == FaultTier::window) harm.causes.erase(HarmCause::no_writes);
+  if (harm.lost == 0 && fault.tier == FaultTier::basic && !fault.gap.empty())
+    add_sighting(harm.causes, fault.gap_cause, {.seed = harm.worst_seed});
+  return harm;
+}
+
 std::vector<Finding> findings_of(const DrillResult& result) {
   std::vector<Finding> findings;
   for (const auto* const cells : {&result.cells, &result.study->ungated}) {
     for (const CellResult& cell : *cells) {
       const StudiedFault& fault = result.study->fault_of(cell);
-      findings.push_back({&fault, &cell, harm_of(cell, fault.group)});
+      findings.push_back({&fault, &cell, harm_of(cell, fault)});
     }
   }
   return findings;
@@ -110,15 +135,30 @@ std::vector<Risk> risks_of(const DrillResult& result) {
   std::vector<Finding> findings = findings_of(result);
   if (result.advice) add_later_losses(result.advice->now.losses, findings);
   for (const Finding& finding : findings) {
-    if (const auto kind = risk_kind_of(finding)) risks.push_back(risk_of(*kind, finding, result));
+    if (const auto kind = worst_kind_of(finding)) risks.push_back(risk_of(*kind, finding, result));
+    for (const auto& [cause, seen] : finding.harm.causes) {
+      const RiskKind kind = risk_kind_of(cause, seen.onset);
+      if (!is_found_by_cause(kind)) continue;
+      Risk& risk = risks.emplace_back(risk_of(kind, finding, result));
+      risk.why = definition_of(cause).why;
+      risk.lost = loses_messages(cause) ? seen.amount : 0;
+      risk.replay = replay_of(*finding.fault, seen.seed, result);
+      risk.causes = {std::string(definition_of(cause).name)};
+    }
   }
-  for (const FoundLoss& found : result.study->found) {
-    risks.push_back({.name = "found-" + found.kind,
-                     .needs = static_cast<int>(found.faults.size()),
-                     .condition = fmt::format("{} occurs", fmt::join(found.faults, " with ")),
-                     .lost = found.lost,
-                     .loss_kinds = {found.kind},
-                     .replay = found.replay});
+  for (const FoundCause& found : result.study->found) {
+    if (!found.is_new()) continue;
+    const HarmCauseDef& cause = definition_of(found.cause);
+    risks.push_back(
+        {.kind = risk_kind_of(found.cause, found.lost > 0 ? Onset::now : Onset::next_restart),
+         .name = fmt::format("found-{}", cause.name),
+         .needs = static_cast<int>(found.faults.size()),
+         .condition = fmt::format("{} occurs", fmt::join(found.faults, " with ")),
+         .why = std::string(cause.why),
+         .lost = found.lost,
+         .loss_kinds = found.loss_kinds,
+         .replay = found.replay,
+         .causes = {std::string(cause.name)}});
   }
   if (!result.study->untried.empty()) {
     risks.push_back({.kind = RiskKind::no_answer,
@@ -128,7 +168,13 @@ std::vector<Risk> risks_of(const DrillResult& result) {
                      .replay = result.study->replay + " --faults all"});
   }
   std::ranges::stable_sort(risks, {}, [](const Risk& risk) {
-    return std::tuple(risk.kind, risk.needs, risk.lost == 0);
+    // Messages that one fault puts at stake come before the losses that need several.
+    const bool at_stake =
+        risk.needs == 1 && (risk.kind == RiskKind::loss || is_found_by_cause(risk.kind));
+    return std::tuple(
+        !at_stake,
+        risk.kind != RiskKind::loss && !(at_stake && risk.kind == RiskKind::damaged_copy),
+        risk.kind, risk.needs, risk.lost == 0);
   });
   return risks;
 }

@@ -20,6 +20,8 @@ struct Finding {
     return harm.lost > 0 || (fault->tier == FaultTier::basic && !fault->gap.empty());
   }
 };
+// Returns the harm of a cell, with the causes that count for this entry.
+Harm harm_of(const CellResult& cell, const StudiedFault& fault);
 // Returns the gated cells, and then the others. `result` must have a study.
 std::vector<Finding> findings_of(const DrillResult& result);
 
@@ -37,9 +39,17 @@ struct Risk {
   std::vector<std::string> fixes = {};  // The letters of the fixes that close it.
   std::string closed_by = {};  // The best change that closes it, or else an operator's precaution.
   std::string replay = {};
+  std::vector<std::string> causes = {};
 };
 // Returns the worst kind first, and within a kind those for which least must go wrong. It is empty
 // without a study.
 std::vector<Risk> risks_of(const DrillResult& result);
+
+// Returns the command that repeats one run of an entry.
+std::string replay_of(const StudiedFault& fault, std::uint64_t seed, const DrillResult& result);
+// Returns the kind of risk for a cause: a loss that is still to come is a damaged copy.
+RiskKind risk_kind_of(HarmCause cause, Onset onset);
+// Returns true for the kinds that `risks_of` takes from the causes, in place of a cell's own notes.
+bool is_found_by_cause(RiskKind kind);
 
 }  // namespace drydock::reports

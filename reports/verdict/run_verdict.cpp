@@ -128,6 +128,8 @@ class RunJudge {
   }
 
   void find_stalls(const std::optional<Stall>& stall) {
+    // A drill with the phase `repair` foresees this outage, so it is a risk.
+    if (run_.health.first(TroubleKind::repair) != nullptr) return;
     if (demands_ == Demands::safety || run_.all_sent || expects_failed_start() ||
         expects(Metric::rto, std::nullopt) || expects(Metric::rto_fault, std::nullopt))
       return;

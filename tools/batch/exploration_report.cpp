@@ -106,6 +106,45 @@ ExploredRun saved_example(const std::string& file, const nlohmann::json& group) 
                   .acked = group.at("acked")}};
 }
 
+using RunGroups = std::map<std::string, ExplorationReport::Group>;
+
+void add_to_group(const ExploredRun& run, ExplorationReport::Group& group) {
+  const bool smaller =
+      run.drawn.trial.plan.faults.size() < group.example.drawn.trial.plan.faults.size();
+  if (++group.runs == 1 || smaller) group.example = run;
+}
+
+nlohmann::json saved_groups(const RunGroups& groups) {
+  nlohmann::json json = nlohmann::json::object();
+  for (const auto& [signature, group] : groups) {
+    const scenarios::DrawnTrial& drawn = group.example.drawn;
+    const scenarios::Outcome& outcome = group.example.outcome;
+    json[signature] = {{"runs", group.runs},
+                       {"faults", drawn.trial.plan.faults.size()},
+                       {"seed", drawn.trial.seed},
+                       {"drill", drawn.drill},
+                       {"cell", drawn.cell},
+                       {"note", outcome.note},
+                       {"virtual_ns", outcome.virtual_ns},
+                       {"acked", outcome.acked},
+                       {"repro", repro_text(drawn.trial, outcome)}};
+  }
+  return json;
+}
+
+void add_saved_groups(const std::string& file, const nlohmann::json& json, RunGroups& groups) {
+  for (const auto& [signature, other] : json.items()) {
+    ExplorationReport::Group& group = groups[signature];
+    const scenarios::Trial& own = group.example.drawn.trial;
+    const std::pair size(other.at("faults").get<std::size_t>(),
+                         other.at("seed").get<std::uint64_t>());
+    if (group.runs == 0 || size < std::pair(own.plan.faults.size(), own.seed)) {
+      group.example = saved_example(file, other);
+    }
+    group.runs += other.at("runs").get<std::int64_t>();
+  }
+}
+
 }  // namespace
 
 void ExplorationReport::take(const ExploredRun& run) {
@@ -121,6 +160,8 @@ void ExplorationReport::take(const ExploredRun& run) {
   for (const auto& [guarantee, reason] : run.drawn.suspended) {
     ++suspended_[guarantee][reason];
   }
+  for (const std::string& cause : outcome.causes) add_to_group(run, causes_[cause]);
+  if (outcome.failed() && outcome.causes.empty()) ++unexplained_;
   if (outcome.verdict == reports::Verdict::pass) {
     ++passed_;
     return;
@@ -128,28 +169,14 @@ void ExplorationReport::take(const ExploredRun& run) {
   if (outcome.failed()) ++failed_;
   if (!outcome.failed() && !run.drawn.suspended.contains(faults::Guarantee::integrity))
     ++unexcused_;
-  Group& group = groups_[outcome.signature];
-  const bool smaller =
-      run.drawn.trial.plan.faults.size() < group.example.drawn.trial.plan.faults.size();
-  if (++group.runs == 1 || smaller) group.example = run;
+  add_to_group(run, groups_[outcome.signature]);
 }
 
 std::string ExplorationReport::saved() const {
-  nlohmann::json json = {{"suspended", suspended_}, {"groups", nlohmann::json::object()}};
+  nlohmann::json json = {{"suspended", suspended_},
+                         {"groups", saved_groups(groups_)},
+                         {"causes", saved_groups(causes_)}};
   for (const std::int64_t* counter : counters(*this)) json["counters"].push_back(*counter);
-  for (const auto& [signature, group] : groups_) {
-    const scenarios::DrawnTrial& drawn = group.example.drawn;
-    const scenarios::Outcome& outcome = group.example.outcome;
-    json["groups"][signature] = {{"runs", group.runs},
-                                 {"faults", drawn.trial.plan.faults.size()},
-                                 {"seed", drawn.trial.seed},
-                                 {"drill", drawn.drill},
-                                 {"cell", drawn.cell},
-                                 {"note", outcome.note},
-                                 {"virtual_ns", outcome.virtual_ns},
-                                 {"acked", outcome.acked},
-                                 {"repro", repro_text(drawn.trial, outcome)}};
-  }
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
@@ -162,16 +189,8 @@ void ExplorationReport::add_saved(const std::string& file, const std::string& te
   for (const auto& [guarantee, reasons] : json.at("suspended").get<decltype(suspended_)>()) {
     for (const auto& [reason, runs] : reasons) suspended_[guarantee][reason] += runs;
   }
-  for (const auto& [signature, other] : json.at("groups").items()) {
-    Group& group = groups_[signature];
-    const scenarios::Trial& own = group.example.drawn.trial;
-    const std::pair size(other.at("faults").get<std::size_t>(),
-                         other.at("seed").get<std::uint64_t>());
-    if (group.runs == 0 || size < std::pair(own.plan.faults.size(), own.seed)) {
-      group.example = saved_example(file, other);
-    }
-    group.runs += other.at("runs").get<std::int64_t>();
-  }
+  add_saved_groups(file, json.at("groups"), groups_);
+  add_saved_groups(file, json.value("causes", nlohmann::json::object()), causes_);
 } catch (const nlohmann::json::exception&) {
   throw scenarios::InputError(file + ": its report is damaged; remove the file to run it again");
 }

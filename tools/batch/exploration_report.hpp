@@ -27,6 +27,11 @@ class ExplorationReport {
 
   // Of what did not pass, by signature.
   const std::map<std::string, Group>& groups() const { return groups_; }
+  // Returns the runs with harm by the name of its cause, including the runs that pass.
+  const std::map<std::string, Group>& causes() const { return causes_; }
+  std::int64_t failed() const { return failed_; }
+  // Returns the number of failed runs that have none of those causes.
+  std::int64_t unexplained() const { return unexplained_; }
   // "safety/acked-loss 3, liveness/no-write 1"
   std::string failures() const;
   std::string summary() const;
@@ -38,15 +43,16 @@ class ExplorationReport {
  private:
   // Returns pointers to all counters of `report`.
   static auto counters(auto& report) {
-    return std::array{&report.runs_,       &report.passed_, &report.failed_, &report.unexcused_,
-                      &report.repeated_,   &report.faults_, &report.acked_,  &report.excused_,
-                      &report.virtual_ms_, &report.cpu_us_};
+    return std::array{&report.runs_,       &report.passed_, &report.failed_,     &report.unexcused_,
+                      &report.repeated_,   &report.faults_, &report.acked_,      &report.excused_,
+                      &report.virtual_ms_, &report.cpu_us_, &report.unexplained_};
   }
 
   std::int64_t runs_ = 0;
   std::int64_t passed_ = 0;
   std::int64_t failed_ = 0;
   std::int64_t unexcused_ = 0;  // Inconclusive, and not for damage that the plan allows.
+  std::int64_t unexplained_ = 0;
   std::int64_t repeated_ = 0;
   std::int64_t faults_ = 0;  // That took effect.
   std::int64_t acked_ = 0;
@@ -55,6 +61,7 @@ class ExplorationReport {
   std::int64_t cpu_us_ = 0;
   std::map<faults::Guarantee, std::map<std::string, std::int64_t>> suspended_;  // Runs by reason.
   std::map<std::string, Group> groups_;
+  std::map<std::string, Group> causes_;
 };
 
 // The matrix of fault kinds and phases, and the properties; from the runs that had each feature.

@@ -9,6 +9,7 @@
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/brief.hpp"
+#include "reports/render/cause_notes.hpp"
 #include "reports/render/layout.hpp"
 #include "tools/batch/exploration_report.hpp"
 #include "tools/batch/failure_folders.hpp"
@@ -18,6 +19,7 @@
 #include "tools/cli/search_commands.hpp"
 #include "tools/confirm/real_plans.hpp"
 #include "tools/confirm/real_runs.hpp"
+#include "tools/experiment/found_causes.hpp"
 #include "tools/remote/shards.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
@@ -148,6 +150,7 @@ struct Exploration {
   const ExploreOptions& options;
   const scenarios::Campaign& campaign;
   const TrialPool& pool;
+  const reports::DrillFacts& facts;  // A setting that is not simulated leaves a clean run open.
   std::string subject;
   Duration shrink_for;
   Explorer::RealRun real = nullptr;  // Set with --world rocketmq.
@@ -184,6 +187,30 @@ std::string finish_examples(const ExplorationReport& report, FailureFolders& fol
   return text;
 }
 
+// For a user's cluster, prints the causes and the verdict. Returns the exit status.
+int finish(const Exploration& exploration, const ExplorationReport& report,
+           const InterruptScope& interrupts) {
+  if (interrupts.interrupted()) return kInterrupted;
+  const ExploreOptions& options = exploration.options;
+  reports::Brief brief{.judgement = reports::judge({exploration.facts})};
+  const bool decides = worst(report.status(), brief.judgement.status) == report.status();
+  if (options.experiment.names_cluster() && options.experiment.scenario.empty() &&
+      !exploration.real) {
+    const auto known = known_causes(options.experiment, options.pool);
+    const auto found = compare_causes(report, known, exploration.pool, options.out);
+    print_plain("\n");
+    for (const reports::FoundCause& each : found) {
+      print_plain(reports::paragraph("cause", text_of(each), 14, terminal_width()) +
+                  fmt::format("{:14}{}\n", "", printable(each.replay)));
+    }
+    if (decides) brief.judgement = judge_exploration(report, known, found);
+  } else if (decides) {
+    return exit_code(report.status());
+  }
+  print(render_verdict(brief, reports::Colour::off));
+  return exit_code(brief.judgement.status);
+}
+
 void print_heading(const Exploration& exploration) {
   print_plain("exploring     " + exploration.subject + "\n");
   if (!exploration.options.experiment.scenario.empty()) print_plain(kOfOwnScenario);
@@ -215,7 +242,7 @@ int explore_here(const Exploration& exploration) {
   }
   print_plain(report.summary() +
               (exploration.real ? "" : coverage_text(explorer.guidance().coverage())) + failures);
-  return interrupts.interrupted() ? kInterrupted : exit_code(report.status());
+  return finish(exploration, report, interrupts);
 }
 
 // Makes the runs of --shard I/N with the shard's part of --runs. It shrinks nothing.
@@ -291,18 +318,12 @@ int explore_remotely(const Exploration& exploration) {
   save_examples(report, folders);
   const std::string failures = finish_examples(report, folders, exploration, interrupts);
   print_plain(report.summary() + (exploration.real ? "" : coverage_text(coverage)) + failures);
-  return interrupts.interrupted() ? kInterrupted : exit_code(report.status());
+  return finish(exploration, report, interrupts);
 }
 
-// Explores here or in shards. A setting that is not simulated leaves a clean exploration open.
-int conclude(const Exploration& exploration, const reports::DrillFacts& facts) {
-  const auto status = static_cast<reports::Status>(exploration.options.remote.wanted()
-                                                       ? explore_remotely(exploration)
-                                                       : explore_here(exploration));
-  const reports::Brief brief{.judgement = reports::judge({facts})};
-  if (worst(status, brief.judgement.status) == status) return exit_code(status);
-  print(render_verdict(brief, reports::Colour::off));
-  return exit_code(brief.judgement.status);
+int conclude(const Exploration& exploration) {
+  return exploration.options.remote.wanted() ? explore_remotely(exploration)
+                                             : explore_here(exploration);
 }
 
 int explore_rocketmq(ExploreOptions options) {
@@ -332,10 +353,10 @@ int explore_rocketmq(ExploreOptions options) {
     return ExploredRun{std::move(drawn), scenarios::outcome_of(result, {})};
   };
   const TrialPool pool(options.pool);
-  const Exploration exploration{options, plans.campaign(), pool, subject, Duration(), run};
+  const Exploration exploration{options, plans.campaign(), pool, facts, subject, Duration(), run};
   if (!options.remote.collects()) return explore_remotely(exploration);
   print_cluster_warnings(facts);
-  return conclude(exploration, facts);
+  return conclude(exploration);
 }
 
 }  // namespace
@@ -387,14 +408,14 @@ int explore(const ExploreOptions& given) {
   const auto limits = options.unlimited ? faults::Limits::unlimited : faults::Limits::atlas;
   const scenarios::Campaign campaign =
       scenarios::campaign_of(std::move(experiments), {limits, options.preset, options.bugs});
-  const Exploration exploration{options, campaign, pool, subject, shrink_for};
+  const Exploration exploration{options, campaign, pool, facts, subject, shrink_for};
   if (!options.remote.collects()) return explore_remotely(exploration);
   print_cluster_warnings(facts);
   for (const std::string& note : facts.notices) {
     if (options.experiment.names_cluster() && std::ranges::count(release_caveats(facts), note) == 0)
       print_plain(reports::paragraph("note", printable(note), 14, terminal_width()));
   }
-  return conclude(exploration, facts);
+  return conclude(exploration);
 }
 
 }  // namespace drydock::cli

@@ -156,7 +156,7 @@ LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& 
     throw scenarios::InputError("--hosts needs --world linux");
   std::optional<MainJob> job;
   if (options.experiment.scenario.empty()) {
-    job = load_main_job(options.experiment, cluster, faults_of(options));
+    job = load_main_job(options.experiment, cluster, faults_of(options), options.world == "sim");
     if (job->ungated) job->ungated->experiment.perturb = options.perturb;
     if (job->ungated && options.perturb) job->ungated->experiment.facts.replay += " --perturb";
     if (options.search) search_limit_of(*options.search);

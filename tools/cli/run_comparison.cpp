@@ -93,8 +93,9 @@ void describe_comparison(const std::vector<std::optional<LoadedDrill>>& drills,
   suite.assumed = fmt::format(
       "* marks an outage that is mostly assumed time. An operator acts after {} "
       "(--operator-delay). The steady state has 64 senders. It depends on the disk, the CPU and "
-      "an assumed 0.5 ms between zones. The low rate can miss a short loss window. Shared disks "
-      "use dioread_lock; without it, a broker may not start after a power loss.",
+      "an assumed 0.5 ms between zones. The low rate can miss a short loss window. With ext4's "
+      "defaults, a broker may not start after a crash; --file-system ext4,dioread_lock shows the "
+      "remedy.",
       scenarios::range_text(drill.timing.operator_delay));
 }
 

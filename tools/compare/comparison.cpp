@@ -259,6 +259,13 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
   }
   if (!next.losses.empty() && base.faults_selected.empty())
     notes.emplace_back("BASE did not try NEW's loss windows, so they are not compared.");
+  const auto added = std::ranges::count_if(next.entries_tried, [&base](const std::string& name) {
+    return !base.faults_selected.empty() && !base.entries_tried.contains(name);
+  });
+  if (added > 0) {
+    notes.push_back(fmt::format(
+        "BASE did not try {} of NEW's entries, so they are not compared; run it again.", added));
+  }
   for (const std::string& version : std::set{base.rocketmq, next.rocketmq}) {
     const RocketMqRelease release = release_named(version).value_or(kDefaultRelease);
     if (!next.world.ends_with("rocketmq") && nearest_modelled(release) != release)
@@ -283,7 +290,10 @@ std::string what_is_missing(const StoredResult& base, const StoredResult& next,
     return fmt::format("NEW lacks the runs of cell {}; use the same matrix and seeds.", cell.id);
   }
   for (const std::string& cell : next.unanswered) {
-    if (!base.faults_selected.empty() && std::ranges::count(base.unanswered, cell) == 0)
+    const bool tried = std::ranges::any_of(base.faults_selected, [&cell](const std::string& name) {
+      return cell.empty() || cell == name || cell.starts_with(name + "-");
+    });
+    if (tried && std::ranges::count(base.unanswered, cell) == 0)
       return "NEW has no answer for a loss window; its own report says why.";
   }
   for (const std::string& name : base.faults_selected) {
@@ -306,6 +316,14 @@ std::string what_is_missing(const StoredResult& base, const StoredResult& next,
 // Like damage, harm in a cell that had none needs no test. But BASE must have run the same seeds.
 void find_new_risks(const StoredResult& base, const StoredResult& next,
                     const std::vector<CommonCell>& cells, Comparison& comparison) {
+  for (const auto& [cause, entry] : next.other_harm) {
+    const std::string text = single_line(fmt::format("{}, if {}", cause, entry.condition));
+    if (base.audited && base.entries_tried.contains(entry.name) && !base.causes.contains(cause)) {
+      comparison.new_risks.push_back(text);
+    } else {
+      comparison.other_risks.push_back({.text = "NEW has the harm " + text});
+    }
+  }
   for (const StoredRisk& risk : next.risks) {
     const auto is_same = [&risk](const StoredRisk& old) {
       return old.kind == risk.kind && old.cell == risk.cell;
@@ -315,7 +333,8 @@ void find_new_risks(const StoredResult& base, const StoredResult& next,
     const std::string text = single_line(risk.cell + (risk.cell.empty() ? "" : ": ") + risk.text);
     if (std::ranges::any_of(base.risks, is_same)) {
       comparison.other_risks.push_back({.text = text});
-    } else if (base.judged && common != cells.end() && common->runs.size() == own->runs.size()) {
+    } else if (base.judged && base.audited >= next.audited && common != cells.end() &&
+               common->runs.size() == own->runs.size()) {
       comparison.new_risks.push_back(text);
     } else {
       comparison.other_risks.push_back({.text = text});

@@ -11,6 +11,7 @@
 #include "reports/expect/metrics.hpp"
 #include "reports/render/json.hpp"
 #include "reports/render/judgement_json.hpp"
+#include "reports/verdict/risks.hpp"
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::compare {
@@ -53,6 +54,11 @@ bool gave_no_answer(const json& run) {
   return std::ranges::any_of(run.at("doubts"), [](const json& doubt) {
     return doubt.at("decisive") == true && !doubt.contains("expectation");
   });
+}
+
+bool is_harm_by_cause(const std::string& kind) {
+  const auto index = std::ranges::find(reports::kRiskNames, kind) - reports::kRiskNames.begin();
+  return is_found_by_cause(static_cast<reports::RiskKind>(index));
 }
 
 void read_judgement(const json& judgement, StoredResult& result) {
@@ -152,6 +158,13 @@ StoredResult result_from(const std::string& file, const json& whole) {
     if (risk.is_object() && risk.at("harm") == "no-answer")
       result.unanswered.push_back(risk.at("cell"));
   }
+  result.entries_tried = {result.faults_selected.begin(), result.faults_selected.end()};
+  for (const json& row : whole.value("causes", json::array())) {
+    const std::string cause = row.at("cause");
+    result.causes.insert(cause);
+    if (is_harm_by_cause(row.at("harm")))
+      result.other_harm[cause] = {row.at("name"), "", row.at("condition"), row.at("replay")};
+  }
   for (const json& cell : whole.at("cells")) {
     const std::string fault = cell.value("/values/fault"_json_pointer, "");
     std::erase_if(result.faults_selected,
@@ -162,11 +175,14 @@ StoredResult result_from(const std::string& file, const json& whole) {
     if (notice.starts_with("Interrupted after")) result.interrupted = true;
   }
   if (whole.contains("judgement")) read_judgement(whole.at("judgement"), result);
+  if (whole.contains("causes"))
+    std::erase_if(result.risks, [](const StoredRisk& risk) { return is_harm_by_cause(risk.kind); });
   for (const json& cell : whole.at("cells")) {
     result.cells.push_back({.id = cell.at("id"), .verdict = cell.at("verdict")});
     for (const json& run : cell.at("runs")) {
       if (!run.at("seed").is_number_unsigned()) throw std::runtime_error("a seed is not a number");
       result.cells.back().runs[run.at("seed").get<std::uint64_t>()] = values_of_run(run);
+      result.audited = result.audited || run.contains("copies");
       result.unmeasured.merge(run.value("unmeasured", std::set<std::string>()));
       for (const json& each : run.value("faults", json::array())) {
         if (each.value("breaks", false))

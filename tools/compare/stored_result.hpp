@@ -72,6 +72,11 @@ struct StoredResult {
   std::vector<StoredLoss> outages = {};      // The ungated faults after which writes never resume.
   std::vector<std::string> unanswered = {};  // The ungated cells whose loss is not known.
   std::set<std::string> unmeasured = {};     // The metrics that examined nothing in some run.
+  bool audited = false;                      // Its runs have an audit of their copies.
+  std::set<std::string> causes = {};         // Those of the main job.
+  // By cause, the entry that damages a copy, deletes messages or keeps a broker from starting.
+  std::map<std::string, StoredLoss> other_harm = {};
+  std::set<std::string> entries_tried = {};  // This includes the gated ones.
   bool interrupted = false;
   bool judged = false;                 // It is false before 0.4.0, and the next two are then empty.
   std::vector<StoredRisk> risks = {};  // Only those that no gate and no loss window covers.

@@ -23,10 +23,13 @@ using scenarios::SeedChoice;
 
 constexpr const char* kAlwaysApplies = "process-kill";
 
-Observation observation_of(const reports::StudiedFault& fault, reports::CellResult result,
+Observation observation_of(const MainJob& job, const reports::StudiedFault& fault,
+                           reports::CellResult result,
                            std::shared_ptr<const scenarios::Experiment> experiment) {
   const auto cell = std::ranges::find(experiment->cells, result.id, &scenarios::Cell::id);
-  const reports::Harm harm = harm_of(result, fault.group);
+  reports::Harm harm = harm_of(result, fault);
+  const bool crossed = fault.tier == reports::FaultTier::crossed;
+  if (crossed) harm.outage_ns = harm.shortest_outage_ns = harm.longest_outage_ns = 0;
   const bool basic = fault.tier == reports::FaultTier::basic;
   return {.name = fault.cell,
           .entry = fault.name,
@@ -38,6 +41,8 @@ Observation observation_of(const reports::StudiedFault& fault, reports::CellResu
           .window = fault.tier == reports::FaultTier::window || fault.needs > 1,
           .variant = fault.variant,
           .may_lose = basic && !fault.gap.empty(),
+          .avoidable = crossed && !fault.precaution.empty(),
+          .unsearched = crossed && job.ungated,
           .experiment = std::move(experiment),
           .cell = &*cell,
           .result = std::move(result),
@@ -55,6 +60,7 @@ class ChangedRuns {
     FaultNames names = job_.selected;
     std::erase_if(names,
                   [&](const auto& name) { return !entries.empty() && !entries.contains(name); });
+    if (seeds == SeedChoice::of_search && job_.ungated) std::erase_if(names, scenarios::is_crossed);
     try {
       Observations all = observe(change, seeds, names);
       // A change can close a window so that it no longer applies. The kill then shows its cost.
@@ -96,7 +102,7 @@ class ChangedRuns {
       return {seen == nullptr ? runs.front().seed : seen->harm.worst_seed};
     const std::uint64_t fresh = runs.at(runs.size() - 1).seed + 1'001;
     if (seeds == SeedChoice::spread) return {fresh + 2, fresh + 3, fresh + 4};
-    if (seen != nullptr && seen->loses()) return {fresh, fresh + 1};
+    if (seen != nullptr && seen->loses() && !seen->unsearched) return {fresh, fresh + 1};
     return {fresh};
   }
 
@@ -136,10 +142,13 @@ class ChangedRuns {
       for (; next < wanted.size() && wanted[next].cell == cell; ++next)
         result.runs.push_back(std::move(runs[next]));
       reports::judge_cell(result, cell->expectations, cell->terms);
-      Observation seen = observation_of(fault, std::move(result), experiment);
+      Observation seen = observation_of(job_, fault, std::move(result), experiment);
       // A few lucky runs do not close a loss that the settings still allow.
       const Observation* const was = named(before_, fault.cell);
-      if (was != nullptr && was->loses() && !fault.gap.empty()) seen.may_lose = true;
+      if (was != nullptr && was->loses() && !fault.gap.empty()) {
+        seen.may_lose = true;
+        if (seen.harm.lost == 0) add_sighting(seen.harm.causes, fault.gap_cause, {});
+      }
       known[fault.name].push_back(std::move(seen));
     }
   }
@@ -161,7 +170,7 @@ struct DegradedRun {
 std::map<reports::Cause, DegradedRun> degraded_runs(const Observations& all) {
   std::map<reports::Cause, DegradedRun> worst;
   for (const Observation& seen : all) {
-    for (std::size_t i = 0; i < seen.result.runs.size() && !seen.window; ++i) {
+    for (std::size_t i = 0; i < seen.result.runs.size() && !seen.window && !seen.unsearched; ++i) {
       const reports::RunResult run = seen.result.runs.at(i);
       const reports::Degradation& found = run.health.degradation;
       for (const reports::Diagnosis& diagnosis : diagnose(run)) {
@@ -212,7 +221,7 @@ std::vector<scenarios::ChangedCluster> advise_on_cluster(const MainJob& job,
     const bool gated = before.size() < result.cells.size();
     const scenarios::Experiment& experiment = (gated ? job.gated : present(job.ungated)).experiment;
     before.push_back(
-        observation_of(*finding.fault, *finding.cell, {std::shared_ptr<void>(), &experiment}));
+        observation_of(job, *finding.fault, *finding.cell, {std::shared_ptr<void>(), &experiment}));
   }
   scenarios::Adviser adviser(before, ChangedRuns(job, pool, before));
   reports::Advice advice = adviser.offer(scenarios::proposals_for, scenarios::alternatives_for);

@@ -23,7 +23,8 @@ using scenarios::InputError;
 ConfirmSubject experiment_to_confirm(const ExperimentOptions& options, const std::string& faults,
                                      std::vector<reports::ReproRun>& recorded) {
   if (options.scenario.empty()) {
-    scenarios::Assembled job = load_main_job(options, read_cluster(options), faults).gated;
+    scenarios::Assembled job =
+        load_main_job(options, read_cluster(options), faults, /*on_model=*/false).gated;
     for (const std::string& name : scenarios::faults_selected(faults)) {
       if (fmt::format(",{},", faults).contains(fmt::format(",{},", name)) &&
           std::ranges::count(job.faults, name, &reports::StudiedFault::name) == 0)

@@ -6,13 +6,9 @@
 #include <charconv>
 #include <chrono>
 
-#include "faults/plan/catalogue.hpp"
-#include "reports/record/shell_word.hpp"
-#include "reports/verdict/risks.hpp"
-#include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
-#include "tools/support/output_file.hpp"
+#include "tools/experiment/found_causes.hpp"
 #include "tools/support/progress.hpp"
 
 namespace drydock::cli {
@@ -27,38 +23,6 @@ Trial without_excuses(Trial trial) {
   trial.scenario.set_json("/expectations", "[]");
   trial.scenario.set("/demands", "safety");
   return trial;
-}
-
-// Any step is taken after which the run still loses a message in this way.
-scenarios::Shrunk shrunk_for(const std::string& kind, const Trial& trial, const TrialPool& pool) {
-  constexpr int kRunsMax = 150;
-  int runs = 0;
-  scenarios::ShrinkMeans means = scenarios::shrink_means();
-  means.may_go_on = [&runs] { return runs < kRunsMax; };
-  means.run = [&](const Trial& step) {
-    ++runs;
-    Outcome outcome = pool.run(step);
-    const bool shows = std::ranges::count(outcome.loss_kinds, kind) > 0;
-    outcome.verdict = shows ? reports::Verdict::safety : reports::Verdict::pass;
-    outcome.signature = shows ? kind : "";
-    return outcome;
-  };
-  return scenarios::shrink(trial, means);
-}
-
-reports::FoundLoss saved_example(const std::string& kind, const Trial& found, const TrialPool& pool,
-                                 const std::string& directory) {
-  const Trial trial = shrunk_for(kind, found, pool).trial;
-  const Outcome outcome = pool.run(trial);
-  const std::string folder = fmt::format("{}/found-{}", directory, kind);
-  make_directory(folder);
-  save_failure(folder, trial, outcome);
-  reports::FoundLoss loss{.kind = kind,
-                          .lost = outcome.lost,
-                          .replay = "drydock run " + reports::shell_word(folder + "/drill.json")};
-  for (const faults::Fault& fault : trial.plan.faults)
-    loss.faults.emplace_back(name_of(fault.kind));
-  return loss;
 }
 
 }  // namespace
@@ -85,9 +49,6 @@ void search_for_losses(const MainJob& job, const SearchLimit& limit, const PoolO
                 [](const auto& value) { return value.first.starts_with("store/"); });
   const scenarios::Campaign campaign =
       scenarios::campaign_of({assemble_job(own, cluster, "explore").experiment});
-  std::set<std::string> known;
-  for (const reports::Risk& risk : risks_of(result))
-    known.insert(risk.loss_kinds.begin(), risk.loss_kinds.end());
 
   const TrialPool pool(options);
   const std::uint64_t first_seed = result.cells.front().runs.front().seed;
@@ -98,7 +59,7 @@ void search_for_losses(const MainJob& job, const SearchLimit& limit, const PoolO
       Clock::now() + std::chrono::nanoseconds(limit.time.value_or(Duration()).count_ns());
   Progress progress(limit.runs);
   progress.remark("searching");
-  std::map<std::string, std::int64_t> examples;
+  ExplorationReport report;
   while (limit.runs ? study.searched_runs < *limit.runs : Clock::now() < end) {
     const std::int64_t first = study.searched_runs;
     const std::int64_t count =
@@ -108,14 +69,11 @@ void search_for_losses(const MainJob& job, const SearchLimit& limit, const PoolO
     };
     for (const Outcome& outcome :
          pool.run(static_cast<std::size_t>(count), work, [&] { progress.step(); })) {
-      for (const std::string& kind : outcome.loss_kinds) {
-        if (!known.contains(kind)) examples.emplace(kind, study.searched_runs);
-      }
+      if (!outcome.causes.empty()) report.take({{trial_at(study.searched_runs)}, outcome});
       ++study.searched_runs;
     }
   }
-  for (const auto& [kind, number] : examples)
-    study.found.push_back(saved_example(kind, trial_at(number), pool, directory));
+  study.found = compare_causes(report, cause_rows_of(result), pool, directory);
 }
 
 }  // namespace drydock::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "reports/record/numbers.hpp"
+#include "reports/verdict/cell_verdict.hpp"
 #include "reports/verdict/risks.hpp"
 #include "scenarios/src/experiment/study.hpp"
 #include "tools/support/version.hpp"
@@ -41,6 +42,36 @@ void name_inapplicable_entries(const std::string& selection, MainJob& job) {
   }
 }
 
+// Gives each entry without a sure aim more seeds, and keeps the first run that shows its harm.
+// Returns false if the user interrupted.
+bool try_more_seeds(const scenarios::Assembled& job, const BatchOptions& options,
+                    std::vector<reports::CellResult>& cells) {
+  const auto is_harmed = [](const reports::RunResult& run) {
+    return !run.loss.lost.empty() || run.deliveries.skipped > 0;
+  };
+  for (int round = 1;; ++round) {
+    std::vector<CellAndSeed> wanted;
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      const auto fault =
+          std::ranges::find(job.faults, cells[i].id.at("fault"), &reports::StudiedFault::cell);
+      if (fault->tries >= round && std::ranges::none_of(cells[i].runs, is_harmed))
+        wanted.push_back({i, options.seeds.last + static_cast<std::uint64_t>(round)});
+    }
+    if (wanted.empty()) return true;
+    const auto keep = [&](std::size_t i, const reports::RunResult& run, std::string_view /*json*/) {
+      if (!is_harmed(run)) return;
+      reports::RunList runs;
+      for (const reports::RunResult& earlier : cells[i].runs) runs.push_back(earlier);
+      runs.push_back(run);
+      cells[i].runs = std::move(runs);
+      const scenarios::Cell& cell = job.experiment.cells[i];
+      judge_cell(cells[i], cell.expectations, terms_of(job.experiment, cell));
+    };
+    const auto run_at = [&wanted](std::uint64_t i) { return wanted[i]; };
+    if (!make_runs(job.experiment, options, wanted.size(), run_at, keep)) return false;
+  }
+}
+
 }  // namespace
 
 ClusterOptions for_further_faults(ClusterOptions options) {
@@ -50,8 +81,8 @@ ClusterOptions for_further_faults(ClusterOptions options) {
 }
 
 MainJob load_main_job(const ClusterOptions& options, const scenarios::ClusterSpec& cluster,
-                      const std::optional<std::string>& faults) {
-  const FaultNames selected = scenarios::faults_selected(faults.value_or("all"));
+                      const std::optional<std::string>& faults, bool on_model) {
+  const FaultNames selected = scenarios::faults_selected(faults.value_or("all"), on_model);
   MainJob job{
       options, selected,
       assemble_main_job(options, cluster, faults ? selected : scenarios::basic_part(selected))};
@@ -91,7 +122,8 @@ reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
   if (!job.ungated) return study;
   reports::DrillResult further{.interrupted = true};
   if (!result.interrupted) further = run_batch(job.ungated->experiment, ungated_options(options));
-  if (further.interrupted) {
+  if (further.interrupted ||
+      !try_more_seeds(*job.ungated, ungated_options(options), further.cells)) {
     if (!result.interrupted)
       result.facts.notices.emplace_back("Interrupted after the basic faults.");
     result.interrupted = true;
@@ -99,6 +131,7 @@ reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
     study.untried = "The other faults did not finish.";
     return study;
   }
+  study.message_kinds = job.ungated->experiment.facts.message_kinds;
   study.ungated = std::move(further.cells);
   study.faults.insert(study.faults.end(), job.ungated->faults.begin(), job.ungated->faults.end());
   return study;

@@ -26,7 +26,7 @@ struct MainJob {
 // gated. Throws scenarios::InputError.
 MainJob load_main_job(const scenarios::ClusterOptions& options,
                       const scenarios::ClusterSpec& cluster,
-                      const std::optional<std::string>& faults);
+                      const std::optional<std::string>& faults, bool on_model = true);
 
 // Removes the user's times and thresholds, which were written for the basic faults.
 scenarios::ClusterOptions for_further_faults(scenarios::ClusterOptions options);

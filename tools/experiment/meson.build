@@ -7,6 +7,7 @@ command_sources += files(
   'fix_copies.cpp',
   'fix_files.cpp',
   'fix_patch.cpp',
+  'found_causes.cpp',
   'loss_search.cpp',
   'main_job.cpp',
 )

@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "reports/record/numbers.hpp"
+#include "reports/verdict/risks.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 
 namespace drydock::scenarios {
@@ -22,7 +23,30 @@ Problem problem_of(const Observation& seen) {
     problem.losses = {LossKind::not_replicated};
     if (seen.may_lose) problem.losses.insert({LossKind::unflushed, LossKind::in_pool});
   }
+  if (seen.harm.causes.contains(reports::HarmCause::not_in_queue) ||
+      seen.harm.causes.contains(reports::HarmCause::queues_truncated))
+    problem.losses.insert(LossKind::not_in_queue);
   return problem;
+}
+
+// Returns true if a change has only moved a loss to the next restart or switchover.
+bool has_postponed_loss(const Observation& was, const Observation& is) {
+  return std::ranges::any_of(was.harm.causes, [&is](const auto& each) {
+    return risk_kind_of(each.first, each.second.onset) == reports::RiskKind::loss &&
+           is.harm.causes.contains(each.first);
+  });
+}
+
+// Counts the causes of damaged copies. Entries are not counted, because most show them by chance.
+std::int64_t later_losses(const Observations& all, const auto& counts) {
+  std::set<reports::HarmCause> causes;
+  for (const Observation& seen : all) {
+    for (const auto& [cause, sighting] : seen.harm.causes) {
+      if (risk_kind_of(cause, sighting.onset) == reports::RiskKind::damaged_copy && counts(cause))
+        causes.insert(cause);
+    }
+  }
+  return std::ssize(causes);
 }
 
 Remedies without_needless(Remedies step, const std::function<bool(const Remedies&)>& is_enough) {
@@ -110,9 +134,16 @@ std::string why_no_fix(const Observations& before, std::size_t tried) {
     return fmt::format("Of {} simulated, none did better.",
                        reports::counted(static_cast<std::int64_t>(tried), "change"));
   const bool harmed = any([](const Observation& seen) {
-    return !seen.is_safe() || (seen.harm.stays_down && (!seen.window || seen.variant)) ||
+    return !seen.is_safe() || !seen.harm.causes.empty() ||
+           (seen.harm.stays_down && (!seen.window || seen.variant)) ||
            seen.result.verdict == reports::Verdict::safety;
   });
+  const bool has_prevention = any([](const Observation& seen) {
+    return std::ranges::any_of(seen.harm.causes, [](const auto& each) {
+      return !definition_of(each.first).prevention.empty();
+    });
+  });
+  if (has_prevention) return "No change was simulated. The notes below say what helps.";
   if (harmed) return "No setting is known that would help.";
   return before.front().experiment->facts.risks.empty()
              ? "No change is needed for these faults."
@@ -161,12 +192,17 @@ const Observations& Adviser::under(const Remedies& change, SeedChoice seeds,
   Observations& all = known->second;
   if (!is_new) return all;
   if (change.empty()) {
-    std::ranges::copy_if(before_, std::back_inserter(all), [&entries](const Observation& seen) {
-      return entries.empty() || entries.contains(seen.entry);
+    std::ranges::copy_if(before_, std::back_inserter(all), [&](const Observation& seen) {
+      return (entries.empty() || entries.contains(seen.entry)) &&
+             (!seen.unsearched || seeds != SeedChoice::of_search);
     });
     return all;
   }
   all = simulate_(change, seeds, entries);
+  for (Observation& seen : all) {
+    const Observation* const was = named(before_, seen.name);
+    if (was != nullptr && has_postponed_loss(*was, seen)) seen.may_lose = true;
+  }
   if (const reports::KnownDefect* const defect = new_defect_in(all, before_)) {
     add_once(avoided_, fmt::format("A fix with {} is not offered, because of a known defect. {}",
                                    fix_of(change, before_, all).title, defect->text));
@@ -184,12 +220,17 @@ Adviser::Score Adviser::score_of(const Observations& after, Goal goal) const {
     if (!seen.window && seen.harm.stays_down) ++score[1];
     if (seen.is_safe()) continue;
     const Observation* const earlier = named(before_, seen.name);
-    if (seen.needs == 1) {
+    if (seen.needs == 1 && !seen.avoidable) {
       ++score[0];
     } else if (goal == Goal::rank || (earlier != nullptr && !earlier->is_safe())) {
       ++score[3];
     }
   }
+  score[4] = later_losses(after, [&](reports::HarmCause cause) {
+    return goal == Goal::rank || std::ranges::any_of(before_, [cause](const Observation& seen) {
+             return seen.harm.causes.contains(cause);
+           });
+  });
   return score;
 }
 
@@ -242,10 +283,15 @@ Observations Adviser::checked(const Remedies& change) {
   Observations all = under(change, SeedChoice::fresh);
   for (Observation& seen : all) {
     const Observation* const searched = named(under(change), seen.name);
+    if (seen.unsearched) continue;
     if (searched == nullptr) return {};
     const reports::Harm fresh = seen.harm;
     const reports::Harm& other = searched->harm;
     if (!seen.loses() && !searched->is_safe()) seen = *searched;
+    for (const reports::Harm* const harm : {&fresh, &other}) {
+      for (const auto& [cause, sighting] : harm->causes)
+        add_sighting(seen.harm.causes, cause, sighting);
+    }
     seen.harm.stays_down = fresh.stays_down || other.stays_down;
     seen.harm.outage_ns = (fresh.outage_ns + other.outage_ns) / 2;
     seen.harm.shortest_outage_ns = std::min(fresh.shortest_outage_ns, other.shortest_outage_ns);

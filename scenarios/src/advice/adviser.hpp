@@ -34,7 +34,10 @@ struct Observation {
   bool basic = false;     // If true, every change is tried on it.
   bool window = false;    // If true, its outage means nothing.
   bool variant = false;   // If true, a change that makes it apply does not cause its outage.
-  bool may_lose = false;  // The settings allow a loss, even if these runs show none.
+  bool may_lose =
+      false;  // These runs lose nothing, but the settings allow it, or a copy still has the loss.
+  bool avoidable = false;  // An operator's care prevents its loss, so it ranks like several faults.
+  bool unsearched = false;  // If true, it runs only in the check of a fix.
   std::shared_ptr<const Experiment> experiment;
   const Cell* cell = nullptr;  // It is in `experiment`.
   reports::CellResult result;
@@ -81,8 +84,9 @@ class Adviser {
                             const Entries& entries = {});
 
  private:
-  // Lower is better: losses from one fault, endless outages, hosts, losses from several faults.
-  using Score = std::array<std::int64_t, 4>;
+  // Lower is better: losses from one fault, endless outages, hosts, losses from several faults,
+  // causes of damaged copies.
+  using Score = std::array<std::int64_t, 5>;
   // With `closing`, neither hosts count nor new losses that need several faults.
   enum class Goal : std::uint8_t { rank, closing };
   Score score_of(const Observations& after, Goal goal) const;

@@ -114,6 +114,10 @@ reports::Outlook outlook_of(const Observations& all) {
     if (names.insert(fault.name).second)
       ++(seen.needs == 1 ? outlook.single_faults : outlook.combinations);
     if (!seen.is_safe()) add_to(seen.loses() ? outlook.losses : outlook.unanswered);
+    for (const auto& [cause, sighting] : seen.harm.causes) {
+      outlook.harms.push_back({fault.name, fault.condition, fault.needs, sighting.amount,
+                               sighting.seed, "", cause, sighting.onset});
+    }
     if (seen.window) continue;
     if (seen.harm.stays_down) {
       add_to(outlook.endless);

@@ -94,8 +94,11 @@ reports::Fix Adviser::with_confirmed_outages(const Remedies& change) {
     widen_outages(more, after);
     // A loss counts wherever it is seen.
     for (Observation& seen : after) {
-      if (const Observation* const other = named(more, seen.name))
-        seen.harm.lost += other->harm.lost;
+      const Observation* const other = named(more, seen.name);
+      if (other == nullptr) continue;
+      seen.harm.lost += other->harm.lost;
+      for (const auto& [cause, sighting] : other->harm.causes)
+        add_sighting(seen.harm.causes, cause, sighting);
     }
   }
   return fix_of(change, before, after);

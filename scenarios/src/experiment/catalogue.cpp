@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "engine/types/json_input.hpp"
+#include "scenarios/src/experiment/crossed_entries.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/src/experiment/real_outcomes.hpp"
 
@@ -16,9 +17,10 @@ namespace {
 const Json& catalogue() {
   static const Json entries = [] {
     Json all;
-    const Json file = parse_json({"catalogue.json", job_text("catalogue")});
+    Json file = parse_json({"catalogue.json", job_text("catalogue")});
+    file["crossed"] = crossed_entries(parse_json({"crossed.json", job_text("crossed")}));
     for (const auto& [tier, section] : file.items()) {
-      for (const auto& [name, entry] : section.items()) (all[name] = entry)["tier"] = tier;
+      for (const auto& [name, entry] : section.items()) (all[name] = entry).emplace("tier", tier);
     }
     return all;
   }();
@@ -44,20 +46,19 @@ Json cell_settings(const Json& entry) {
   const Json& lasts = entry.at("lasts");
   // A consumer may need its next route poll to follow a new master.
   const Json heal = {{"until", "groups-resume"},
-                     {"then", entry.at("tier") == "window" ? "5 s" : "35 s"},
-                     {"at_most", entry.at("tier") == "window" ? "180 s" : "300 s"}};
+                     {"then", entry.at("tier") == "single" ? "35 s" : "5 s"},
+                     {"at_most", entry.at("tier") == "single" ? "300 s" : "180 s"}};
   Json settings = {
       {"load/producers/producer/thin",
        thin_load(warm_s + busy[0].get<int>(), warm_s + busy[1].get<int>())},
       {"load/producers/producer/in_flight", 512},
-      {"load/consumers", {{"consumer", Json::object()}}},
       {"phases/warm", fmt::format("{} s", warm_s)},
       {"phases/inject", (lasts.is_string() ? lasts.get<std::string>() : lasts.dump()) + " s"},
       {"phases/hold", "0 s"},
       {"phases/heal", heal}};
   // A window's plan and its scaled files are timed for this load. Another one could miss the
   // window.
-  if (entry.at("tier") == "window") {
+  if (entry.at("tier") != "single") {
     settings["load/producers/producer/rate"] = "100/s";
     settings["load/producers/producer/body"] = "1 KiB";
     // The group that is hit gets all of it.
@@ -68,38 +69,59 @@ Json cell_settings(const Json& entry) {
   return settings;
 }
 
-// A loss is allowed where one of the entry's gaps explains it. The cells of the basic faults have
-// no consumer, and allow nothing else.
+// A loss is allowed where one of the entry's gaps explains it. The basic faults allow nothing else.
 void add_expectations(const Json& entry, const std::string& cell, Json& job) {
   const auto gaps = entry.value("gaps", std::vector<std::string>());
   const Json cells = {{"fault", cell}};
   const Json allowed = entry.at("tier") == "basic"
                            ? Json::array({"acked_loss"})
                            : Json::array({"acked_loss", "corruption", "order_violations"});
-  job["expectations"].push_back({{"if", fmt::format("{}", fmt::join(gaps, " or "))},
-                                 {"then", {{"cells", cells}, {"allow", allowed}}},
-                                 {"else", {{"cells", cells}, {"every_run", "acked_loss = 0"}}}});
+  job["expectations"].push_back(
+      {{"if",
+        entry.value("informs", false) ? "master" : fmt::format("{}", fmt::join(gaps, " or "))},
+       {"then", {{"cells", cells}, {"allow", allowed}}},
+       {"else", {{"cells", cells}, {"every_run", "acked_loss = 0"}}}});
   job["expectations"].push_back(
       {{"if", "unchecked-properties"}, {"cells", cells}, {"allow", Json::array({"torn_records"})}});
   // A master delivers messages before they are flushed or copied, so no setting excludes a skip.
-  if (entry.at("tier") != "basic")
-    job["expectations"].push_back({{"cells", cells}, {"allow", Json::array({"delivery_skipped"})}});
+  job["expectations"].push_back({{"cells", cells}, {"allow", Json::array({"delivery_skipped"})}});
 }
+
+// The sentence of one gap can stand in several variables. The first of them tells what it allows.
+constexpr auto kGapCauses = std::to_array<std::pair<const char*, reports::HarmCause>>(
+    {{"temporary-store", reports::HarmCause::store_erased},
+     {"election-gap", reports::HarmCause::not_replicated},
+     {"power-gap", reports::HarmCause::unflushed},
+     {"blackout-gap", reports::HarmCause::unflushed},
+     {"kill-gap", reports::HarmCause::in_pool}});
 
 Json row_of(const std::string& name, Json entry) {
   for (const char* key : {"plan", "set", "if"}) entry.erase(key);
   for (Json& gap : entry["gaps"])
     gap = {{"if", gap}, {"name", gap}, {"text", fmt::format("${{{}}}", gap.get<std::string>())}};
+  Json gap_causes = Json::array();
+  for (const auto& [variable, cause] : kGapCauses)
+    gap_causes.push_back(fmt::format("${{{}:-}}", variable));
   entry.update({{"name", name},
                 {"mode", "${mode}"},
+                {"gap_causes", gap_causes},
                 {"group", "${group-name}"},
                 {"suffix", "${cell-suffix}"}});
   return entry;
 }
 
+reports::HarmCause cause_of_gap(const std::string& gap, const Json& texts) {
+  for (std::size_t i = 0; i < std::min(texts.size(), kGapCauses.size()); ++i) {
+    if (texts[i] == gap) return kGapCauses[i].second;
+  }
+  return reports::HarmCause::not_replicated;
+}
+
 }  // namespace
 
-FaultNames faults_selected(const std::string& selection) {
+bool is_crossed(const std::string& name) { return catalogue().at(name).at("tier") == "crossed"; }
+
+FaultNames faults_selected(const std::string& selection, bool on_model) {
   std::set<std::string> words;
   for (const auto word : std::views::split(selection + ",", ','))
     words.emplace(word.begin(), word.end());
@@ -111,6 +133,7 @@ FaultNames faults_selected(const std::string& selection) {
     known.push_back(name);
     std::vector<std::string> selectors = {name, "all"};
     if (entry.value("needs", 1) == 1) selectors.emplace_back("single");
+    if (!on_model && entry.value("informs", false)) selectors = {name};
     if (entry["tier"] == "basic") selectors.emplace_back("basic");
     for (const std::string& selector : selectors) unknown.erase(selector);
     if (std::ranges::any_of(selectors, [&](const auto& each) { return words.contains(each); }))
@@ -158,7 +181,7 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
 
 reports::CellTerms terms_of_entry(const std::string& name, const Settings& given) {
   reports::CellTerms terms{.entry = true};
-  if (!catalogue().contains(name) || catalogue().at(name).at("tier") != "window") return terms;
+  if (!catalogue().contains(name) || catalogue().at(name).at("tier") == "single") return terms;
   const Json needed = catalogue().at(name).value("set", Json::object());
   for (const auto& [key, value] : given) {
     const auto own = needed.find(key);
@@ -181,9 +204,10 @@ std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRele
     reports::StudiedFault fault{
         .cell = cell,
         .name = row.value("name", ""),
-        .tier = tier == "basic"    ? reports::FaultTier::basic
-                : tier == "single" ? reports::FaultTier::single
-                                   : reports::FaultTier::window,
+        .tier = tier == "basic"     ? reports::FaultTier::basic
+                : tier == "single"  ? reports::FaultTier::single
+                : tier == "crossed" ? reports::FaultTier::crossed
+                                    : reports::FaultTier::window,
         .needs = row.value("needs", 1),
         .label = row.value("label", cell),
         .condition =
@@ -194,7 +218,8 @@ std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRele
         .group = group,
         .mode = row.value("mode", ""),
         .variant = row.value("variant", false),
-        .when = row.value("when", "")};
+        .when = row.value("when", ""),
+        .tries = row.value("tries", 0)};
     if (!row.contains("label") && !fault.when.empty()) {
       fault.label = fault.when;
       fault.label.front() = static_cast<char>(std::toupper(fault.label.front()));
@@ -202,6 +227,7 @@ std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRele
     if (const Json gaps = row.value("gaps", Json()); !gaps.empty()) {
       fault.gap = gaps.front().value("text", "");
       fault.gap_name = gaps.front().value("name", "");
+      fault.gap_cause = cause_of_gap(fault.gap, row.value("gap_causes", Json::array()));
     }
     fault.seen_on_rocketmq = has_recorded_loss(fault, release);
     faults.push_back(std::move(fault));

@@ -261,7 +261,8 @@ std::vector<reports::StudiedFault> possible_losses(const ClusterOptions& options
   }
   std::set<std::string> names;
   std::erase_if(faults, [&names](const reports::StudiedFault& fault) {
-    return (fault.gap.empty() && fault.defect.empty()) || !names.insert(fault.name).second;
+    return (fault.gap.empty() && fault.defect.empty()) ||
+           fault.tier == reports::FaultTier::crossed || !names.insert(fault.name).second;
   });
   return faults;
 }

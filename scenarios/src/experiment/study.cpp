@@ -60,10 +60,13 @@ reports::ConfStudy study_of(const Assembled& job) {
   const Experiment& experiment = job.experiment;
   const std::string release =
       fmt::format("RocketMQ {} (name yours with --rocketmq), ", experiment.facts.rocketmq);
+  const std::string platform = std::string(job.cluster.values.contains(kJdkName) ? "" : "JDK 8, ") +
+                               (job.cluster.values.contains(kFileSystemName) ? "" : "ext4, ");
   return {.cluster = cluster_in_words(job.cluster),
-          .assumed = (job.cluster.values.contains(kReleaseName) ? "" : release) +
+          .assumed = (job.cluster.values.contains(kReleaseName) ? "" : release) + platform +
                      assumptions_in_words(experiment),
-          .faults = job.faults};
+          .faults = job.faults,
+          .message_kinds = experiment.facts.message_kinds};
 }
 
 }  // namespace drydock::scenarios

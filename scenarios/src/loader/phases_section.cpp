@@ -77,7 +77,7 @@ EventName read_event(const JsonAt& json) {
 
 void read_phases(const JsonAt& phases, Drill& drill) {
   phases.allow_only({"prepare", "warm", "inject", "hold", "heal", "settle", "repair", "judge"});
-  phases.read("repair", drill.phases.repair, read_preparation);
+  phases.read("repair", drill.phases.repair, &JsonAt::duration);
   phases.read("prepare", drill.phases.prepare, read_preparation);
   phases.require("warm", drill.phases.warm, read_phase, drill);
   phases.require("inject", drill.phases.inject, read_phase, drill);

@@ -102,7 +102,7 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
       } else if (word == "-XX:+AlwaysPreTouch" || word == "-XX:-AlwaysPreTouch") {
         values["jvm/pre_touch"] = {word.contains('+') ? "true" : "false", source};
       } else if (const char* const jdk = jdk_in(word)) {
-        values[scenarios::kJdkName] = {jdk, source};
+        values.emplace(scenarios::kJdkName, SourcedValue{jdk, source});
       } else if (word.starts_with("-X") || word.starts_with("-D")) {
         // A value may be a password, so only the name is kept.
         scenarios::add_once(

@@ -149,7 +149,9 @@ class CopyAuditor {
     reports::CopyDuty duty{read_back_.served().at(group_index(broker)), broker.group};
     duty.range.from = cluster_.events.begin_of_log(broker.index);
     if (copy.catching_up) duty.range.to = copy.store.end_offset;
-    if (copy.loaded && *copy.loaded) duty.recovered_to = **copy.loaded;
+    // A promotion restarts a slave, but an election does not.
+    const bool restarts = audit.leads || !ha_mode_of(cluster_.drill).elects_masters();
+    if (restarts && copy.loaded && *copy.loaded) duty.recovered_to = **copy.loaded;
     check_copy(cluster_.recorder.history(), duty, copy.store, audit);
     if (copy.loaded && !*copy.loaded) {
       audit.state = CopyState::no_start;

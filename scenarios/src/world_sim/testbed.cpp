@@ -1,6 +1,7 @@
 #include "scenarios/world_sim/testbed.hpp"
 
 #include "reports/coverage/coverage.hpp"
+#include "reports/loss/harm_causes.hpp"
 #include "reports/loss/kinds.hpp"
 #include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/loader/loader.hpp"
@@ -99,6 +100,8 @@ Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> fe
                   .excused = result.loss.excused};
   for (const reports::LossKind kind : loss_kinds_of(result))
     outcome.loss_kinds.emplace_back(name_of(kind));
+  for (const auto& [cause, seen] : harm_causes_of(result))
+    outcome.causes.emplace_back(definition_of(cause).name);
   for (const reports::FaultFact& fault : result.faults) {
     outcome.faults_began_ns.push_back(fault.began_ns);
   }

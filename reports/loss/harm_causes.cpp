@@ -1,0 +1,144 @@
+#include "reports/loss/harm_causes.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <tuple>
+
+#include "reports/loss/kinds.hpp"
+
+namespace drydock::reports {
+namespace {
+
+class CauseFinder {
+ public:
+  explicit CauseFinder(const RunResult& run) : run_(run) {}
+
+  HarmCauses find() {
+    find_losses();
+    const bool lost = !causes_.empty() || run_.loss.excused > 0;
+    for (const CopyAudit& copy : run_.copies) find_in(copy);
+    add(HarmCause::state_files, run_.health.count(TroubleKind::repair));
+    if (!lost) find_lesser_harm();
+    if (!causes_.contains(HarmCause::state_files) && !causes_.contains(HarmCause::failed_start))
+      add(HarmCause::no_writes, stays_down() ? 1 : 0);
+    for (const Account& account : run_.accounts) {
+      if (run_.health.first(TroubleKind::forced_deletion) != nullptr)
+        add(HarmCause::deleted_unread, account.deleted_unread);
+    }
+    add(HarmCause::refused_but_stored, run_.loss.failed_stored);
+    return std::move(causes_);
+  }
+
+ private:
+  void add(HarmCause cause, std::int64_t amount, Onset onset = Onset::now) {
+    if (amount > 0) add_sighting(causes_, cause, {onset, amount, run_.seed});
+  }
+
+  // Returns a fault of that kind that took effect, on `broker` if one is given, or null.
+  const FaultFact* fault(std::string_view kind, const ReplicaFacts* broker = nullptr) const {
+    const auto found = std::ranges::find_if(run_.faults, [&](const FaultFact& each) {
+      return each.kind == kind && each.began_ns >= 0 &&
+             (broker == nullptr || each.hits(broker->host));
+    });
+    return found == run_.faults.end() ? nullptr : &*found;
+  }
+
+  bool had(TroubleKind kind, const ReplicaFacts& broker) const {
+    return std::ranges::any_of(run_.health.troubles, [&](const Trouble& trouble) {
+      return trouble.kind == kind && trouble.broker == broker.broker;
+    });
+  }
+
+  bool led_at(const ReplicaFacts& broker, std::int64_t time_ns) const {
+    const auto master = master_at(run_, broker.group, time_ns);
+    return !master || &run_.replicas[*master] == &broker;
+  }
+
+  // The kernel's own writeback can fail without the broker's noticing.
+  bool writes_failed(const ReplicaFacts& broker) const {
+    return had(TroubleKind::failed_write, broker) || fault("disk.error", &broker) != nullptr ||
+           fault("fs.read-only", &broker) != nullptr;
+  }
+
+  // Refines the kind of a message that `broker` lacks.
+  HarmCause cause_at(const ReplicaFacts& broker, LossKind kind) const {
+    using enum LossKind;
+    const auto plain = static_cast<HarmCause>(kind);
+    if (kind == store_destroyed || kind == store_erased || kind == flush_lie) return plain;
+    if (const FaultFact* const wipe = fault("disk.wipe", &broker); wipe && kind != not_in_queue) {
+      if (std::ranges::count(run_.replicas, broker.group, &ReplicaFacts::group) == 1)
+        return HarmCause::store_destroyed;
+      return led_at(broker, wipe->began_ns) ? HarmCause::empty_master : HarmCause::empty_slave;
+    }
+    if (had(TroubleKind::diverged_slave, broker)) return HarmCause::diverged_slave;
+    if (kind == not_replicated) return fault("net.stray-client") ? HarmCause::stray_client : plain;
+    if (writes_failed(broker)) return HarmCause::failed_write;
+    if (kind != not_in_queue) return plain;
+    if (fault("operator.delete-topic")) return HarmCause::recreated_topic;
+    // A store that moves loses its page cache in any failover.
+    const bool lost_cache = fault("host.power-loss") || fault("host.panic") ||
+                            !run_.scope.lacks.contains(DrillPart::shared_disk);
+    return lost_cache ? plain : HarmCause::queues_truncated;
+  }
+
+  void find_losses() {
+    std::map<HarmCause, std::int64_t> counts;
+    for (const LostMessage& message : run_.loss.lost) {
+      const LossKind kind = kind_of_message(message, run_);
+      const auto read = std::ranges::find_if(run_.replicas, [&message](const ReplicaFacts& each) {
+        return each.read && each.group == message.group;
+      });
+      HarmCause cause =
+          read == run_.replicas.end() ? static_cast<HarmCause>(kind) : cause_at(*read, kind);
+      if (cause == HarmCause::unflushed && !led_at(*read, message.acked_ns))
+        cause = HarmCause::slave_memory;
+      ++counts[cause];
+    }
+    for (const auto& [cause, count] : counts) add(cause, count);
+  }
+
+  void find_in(const CopyAudit& copy) {
+    const ReplicaFacts& broker =
+        *std::ranges::find(run_.replicas, copy.broker, &ReplicaFacts::broker);
+    if (copy.state == CopyState::no_start) {
+      add(copy.detail.contains(".json") ? HarmCause::state_files : HarmCause::failed_start, 1,
+          copy.compared > 0 ? Onset::next_restart : Onset::now);
+    }
+    if (copy.missing == 0) return;
+    HarmCause cause = cause_at(
+        broker, copy.unqueued == copy.missing ? LossKind::not_in_queue : LossKind::log_damaged);
+    if (cause == HarmCause::log_damaged && !copy.leads) {
+      // A slave that is ahead of its master has diverged before it appends anything.
+      cause = copy.uncopied == copy.missing            ? HarmCause::stalled_slave
+              : had(TroubleKind::store_erased, broker) ? HarmCause::empty_slave
+              : run_.failover                          ? cause
+                                                       : HarmCause::diverged_slave;
+    }
+    add(cause, copy.missing, copy.leads ? Onset::next_restart : Onset::next_switchover);
+  }
+
+  void find_lesser_harm() {
+    add(fault("operator.create-topic") && run_.deliveries.gone == 0 ? HarmCause::new_queue
+                                                                    : HarmCause::reused_offsets,
+        run_.deliveries.skipped);
+    add(HarmCause::torn_record, run_.loss.torn);
+  }
+
+  bool stays_down() const {
+    return run_.fault_took_effect() && !run_.all_sent &&
+           (!run_.rto.fault_ns || !run_.rto.client_ns ||
+            !std::ranges::all_of(run_.groups, &GroupReport::resumed));
+  }
+
+  const RunResult& run_;
+  HarmCauses causes_;
+};
+
+}  // namespace
+
+HarmCauses harm_causes_of(const RunResult& run) {
+  return run.has_figures() ? CauseFinder(run).find() : HarmCauses();
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,83 @@
+#include "reports/verdict/cause_rows.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace drydock::reports {
+namespace {
+
+// An entry's own sentences are more exact than those of a general cause, because they know the
+// settings and the release. They apply only to a loss of that kind.
+std::string sentence_for(HarmCause cause, const StudiedFault& fault, const Harm& harm) {
+  using enum HarmCause;
+  if (cause == no_writes) return fault.obstacle;
+  if ((cause <= in_pool || cause == slave_memory) && !fault.gap.empty()) return fault.gap;
+  const auto losses = std::ranges::count_if(
+      harm.causes, [](const auto& each) { return each.first <= slave_memory; });
+  return cause <= slave_memory && losses == 1 ? fault.defect : "";
+}
+
+void add_fixes(const Advice& advice, CauseRow& row) {
+  const auto rank = [](const FaultCase& each) {
+    return std::pair(each.needs, each.onset != Onset::now);
+  };
+  for (const Fix& fix : advice.fixes) {
+    const auto is_open = [&fix](const auto& name) { return lists(fix.outlook.unanswered, name); };
+    if (std::ranges::any_of(row.entries, is_open)) continue;
+    const FaultCases left = one_per_cause(fix.outlook.harms);
+    const auto stays = std::ranges::find(left, row.example.cause, &FaultCase::cause);
+    if (stays != left.end()) {
+      if (rank(*stays) > rank(row.example)) row.reduced_by.push_back(fix.letter);
+    } else {
+      row.closed_by.push_back(fix.letter);
+    }
+  }
+}
+
+CauseRow cause_row_of(const FaultCase& example, const std::vector<Finding>& findings,
+                      const DrillResult& result) {
+  CauseRow row{example};
+  for (const Finding& finding : findings) {
+    const StudiedFault& fault = *finding.fault;
+    const bool shows = finding.harm.causes.contains(example.cause);
+    if (fault.name == example.name && row.groups.empty()) {
+      row.cell = fault.cell;
+      row.precaution = fault.precaution;
+      row.replay = replay_of(fault, example.seed, result);
+    }
+    if (!shows) continue;
+    if (fault.name == example.name) row.groups.insert(fault.group);
+    if (std::ranges::count(row.entries, fault.name) == 0) row.entries.push_back(fault.name);
+    const std::string why = sentence_for(example.cause, fault, finding.harm);
+    if (!why.empty() && fault.needs == example.needs && (row.why.empty() || fault.cell == row.cell))
+      row.why = why;
+    // A record has only the size of a loss, so it supports only an entry's direct loss.
+    if (fault.cell == row.cell && row.harm() == RiskKind::loss)
+      row.seen_on_rocketmq = fault.seen_on_rocketmq;
+  }
+  if (row.why.empty()) row.why = definition_of(example.cause).why;
+  if (row.entries.empty()) row.entries = {example.name};
+  if (result.advice) add_fixes(*result.advice, row);
+  return row;
+}
+
+}  // namespace
+
+std::vector<CauseRow> cause_rows_of(const DrillResult& result) {
+  const std::vector<Finding> findings = findings_of(result);
+  FaultCases harms;
+  for (const Finding& finding : findings) {
+    const StudiedFault& fault = *finding.fault;
+    for (const auto& [cause, seen] : finding.harm.causes)
+      harms.push_back(
+          {fault.name, fault.when, fault.needs, seen.amount, seen.seed, "", cause, seen.onset});
+  }
+  // The adviser repeats some faults with more seeds.
+  if (result.advice) std::ranges::copy(result.advice->now.harms, std::back_inserter(harms));
+  std::vector<CauseRow> rows;
+  for (const FaultCase& example : one_per_cause(std::move(harms)))
+    rows.push_back(cause_row_of(example, findings, result));
+  return rows;
+}
+
+}  // namespace drydock::reports
