@@ -65,12 +65,13 @@ class CauseFinder {
   HarmCause cause_at(const ReplicaFacts& broker, LossKind kind) const {
     using enum LossKind;
     const auto plain = static_cast<HarmCause>(kind);
-    if (kind == store_destroyed || kind == store_erased || kind == flush_lie) return plain;
+    if (kind == store_erased || kind == flush_lie) return plain;
     if (const FaultFact* const wipe = fault("disk.wipe", &broker); wipe && kind != not_in_queue) {
       if (std::ranges::count(run_.replicas, broker.group, &ReplicaFacts::group) == 1)
         return HarmCause::store_destroyed;
       return led_at(broker, wipe->began_ns) ? HarmCause::empty_master : HarmCause::empty_slave;
     }
+    if (kind == store_destroyed) return plain;
     if (had(TroubleKind::diverged_slave, broker)) return HarmCause::diverged_slave;
     if (kind == not_replicated) return fault("net.stray-client") ? HarmCause::stray_client : plain;
     if (writes_failed(broker)) return HarmCause::failed_write;
@@ -82,6 +83,19 @@ class CauseFinder {
     return lost_cache ? plain : HarmCause::queues_truncated;
   }
 
+  // After an election, chance decides which of the brokers that lost their page caches is read, and
+  // so which kind the loss has.
+  bool was_in_slave_memory(const LostMessage& message, HarmCause cause,
+                           const ReplicaFacts& read) const {
+    using enum HarmCause;
+    if (!run_.failover) return cause == unflushed && !led_at(read, message.acked_ns);
+    return (cause == unflushed || cause == not_replicated || cause == log_damaged) &&
+           std::ranges::any_of(run_.replicas, [&](const ReplicaFacts& each) {
+             return each.group == message.group && !led_at(each, message.acked_ns) &&
+                    (fault("host.power-loss", &each) || fault("host.panic", &each));
+           });
+  }
+
   void find_losses() {
     std::map<HarmCause, std::int64_t> counts;
     for (const LostMessage& message : run_.loss.lost) {
@@ -91,7 +105,7 @@ class CauseFinder {
       });
       HarmCause cause =
           read == run_.replicas.end() ? static_cast<HarmCause>(kind) : cause_at(*read, kind);
-      if (cause == HarmCause::unflushed && !led_at(*read, message.acked_ns))
+      if (read != run_.replicas.end() && was_in_slave_memory(message, cause, *read))
         cause = HarmCause::slave_memory;
       ++counts[cause];
     }

@@ -175,7 +175,8 @@ std::string remainder_in_words(const Fix& fix) {
   if (const FaultCases later = single_ways(fix.outlook, /*later=*/true);
       !later.empty() && losing.empty())
     text += " A later restart or switchover loses some " + when_in_words(later) + ".";
-  if (!fix.outlook.endless.empty())
+  const auto is_named = [&losing](const FaultCase& each) { return lists(losing, each.name); };
+  if (!std::ranges::all_of(fix.outlook.endless, is_named))
     text += " Writes never resume " + when_in_words(fix.outlook.endless) + ".";
   return text;
 }

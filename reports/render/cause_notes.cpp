@@ -20,8 +20,14 @@ std::string with_remedies(std::string text, HarmCause cause) {
   return text;
 }
 
-// The losses from several faults are left to the details if there are worse ones. If the faults hit
-// several groups, a sentence starts with those that it applies to.
+// Harm from several faults is left to the details if one fault can lose messages.
+bool is_minor(const CauseRow& row, const std::vector<CauseRow>& rows) {
+  return row.example.needs > 1 && std::ranges::any_of(rows, [](const CauseRow& other) {
+           return other.example.needs == 1 && other.harm() == RiskKind::loss;
+         });
+}
+
+// If the faults hit several groups, a sentence starts with those that it applies to.
 void add_reasons(const std::vector<CauseRow>& rows, const std::vector<Risk>& risks,
                  const ConfStudy& study, std::vector<BriefNote>& notes) {
   std::vector<std::string> texts;
@@ -39,14 +45,10 @@ void add_reasons(const std::vector<CauseRow>& rows, const std::vector<Risk>& ris
                                           (fault->tier == FaultTier::basic && !fault->gap.empty()))
       add(risk.why, {risk.group});
   }
-  const bool has_single = std::ranges::any_of(rows, [](const CauseRow& row) {
-    return row.example.needs == 1 && loses_messages(row.example.cause);
-  });
   for (const CauseRow& row : rows) {
     const auto says_it = [&row](const std::string& text) { return text.starts_with(row.why); };
     const bool has_prevention = !definition_of(row.example.cause).prevention.empty();
-    if (loses_messages(row.example.cause) &&
-        (row.example.needs == 1 || !has_single || has_prevention) &&
+    if (loses_messages(row.example.cause) && (!is_minor(row, rows) || has_prevention) &&
         std::ranges::none_of(texts, says_it))
       add(with_remedies(row.why, row.example.cause), row.groups);
   }
@@ -62,7 +64,7 @@ void add_reasons(const std::vector<CauseRow>& rows, const std::vector<Risk>& ris
 }
 
 // Adds the harm that is not in the table of losses.
-void add_other_cause(const CauseRow& row, std::vector<BriefNote>& notes) {
+void add_other_cause(const CauseRow& row, bool minor, std::vector<BriefNote>& notes) {
   const FaultCase& way = row.example;
   const std::string condition = capitalised(way.condition) + ": ";
   if (row.harm() == RiskKind::broker_down) {
@@ -72,7 +74,8 @@ void add_other_cause(const CauseRow& row, std::vector<BriefNote>& notes) {
   } else if (row.harm() == RiskKind::skipped) {
     notes.push_back(
         {"Reads",
-         with_remedies(fmt::format("Messages are skipped if {}.", way.condition), way.cause)});
+         with_remedies(fmt::format("Messages are skipped if {}.", way.condition), way.cause),
+         minor});
     notes.push_back({"", row.why, true});
   } else if (way.cause == HarmCause::refused_but_stored) {
     notes.push_back({"Sends", condition + row.why, true});
@@ -91,7 +94,7 @@ std::vector<BriefNote> cause_notes(const std::vector<CauseRow>& rows,
         {"", fmt::format("{} (--faults {}): {}", capitalised(risk.condition), risk.name, risk.why),
          true});
   }
-  for (const CauseRow& row : rows) add_other_cause(row, notes);
+  for (const CauseRow& row : rows) add_other_cause(row, is_minor(row, rows), notes);
   if (study.searched_runs == 0) return notes;
   notes.push_back(
       {"Search", fmt::format("{} with generated faults showed {}.",

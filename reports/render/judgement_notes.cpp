@@ -87,6 +87,8 @@ std::vector<BriefNote> account_notes(const DrillResult& result) {
   if (total.acked == 0) return {};
   notes.front() = {"Messages", account_in_words(total, stored) +
                                    (several ? " Each counts once per consumer group." : "")};
+  // The sum over a whole catalogue says little.
+  notes.front().detail = result.study && !result.study->ungated.empty();
   // The main job names the kinds in its heading.
   if (!result.study && !result.facts.message_kinds.empty())
     notes.front().text += fmt::format(" Kinds: {}.", fmt::join(result.facts.message_kinds, ", "));

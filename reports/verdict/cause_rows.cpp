@@ -10,7 +10,7 @@ namespace {
 // settings and the release. They apply only to a loss of that kind.
 std::string sentence_for(HarmCause cause, const StudiedFault& fault, const Harm& harm) {
   using enum HarmCause;
-  if (cause == no_writes) return fault.obstacle;
+  if (cause == no_writes || cause == stalled_slave) return fault.obstacle;
   if ((cause <= in_pool || cause == slave_memory) && !fault.gap.empty()) return fault.gap;
   const auto losses = std::ranges::count_if(
       harm.causes, [](const auto& each) { return each.first <= slave_memory; });
@@ -27,7 +27,9 @@ void add_fixes(const Advice& advice, CauseRow& row) {
     const FaultCases left = one_per_cause(fix.outlook.harms);
     const auto stays = std::ranges::find(left, row.example.cause, &FaultCase::cause);
     if (stays != left.end()) {
-      if (rank(*stays) > rank(row.example)) row.reduced_by.push_back(fix.letter);
+      const auto is_closed = [&fix](const auto& name) { return lists(fix.closes, name); };
+      if (rank(*stays) > rank(row.example) || std::ranges::any_of(row.entries, is_closed))
+        row.reduced_by.push_back(fix.letter);
     } else {
       row.closed_by.push_back(fix.letter);
     }
@@ -72,6 +74,13 @@ std::vector<CauseRow> cause_rows_of(const DrillResult& result) {
       harms.push_back(
           {fault.name, fault.when, fault.needs, seen.amount, seen.seed, "", cause, seen.onset});
   }
+  // A later loss is best shown by an entry that loses nothing at once.
+  std::ranges::stable_partition(harms, [&findings](const FaultCase& harm) {
+    return harm.onset == Onset::now || std::ranges::none_of(findings, [&harm](const Finding& each) {
+             return each.fault->name == harm.name && each.loses() &&
+                    each.fault->tier != FaultTier::basic;
+           });
+  });
   // The adviser repeats some faults with more seeds.
   if (result.advice) std::ranges::copy(result.advice->now.harms, std::back_inserter(harms));
   std::vector<CauseRow> rows;

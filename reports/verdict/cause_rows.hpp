@@ -18,9 +18,8 @@ struct CauseRow {
   std::vector<std::string> entries = {};
   std::set<std::string> groups = {};  // Those in which the example shows it.
   bool seen_on_rocketmq = false;
-  std::vector<std::string> closed_by = {};  // The fixes with which no run shows it on any copy.
-  std::vector<std::string> reduced_by =
-      {};  // Those with which it needs more faults, or comes later.
+  std::vector<std::string> closed_by = {};   // The fixes with which no run shows it on any copy.
+  std::vector<std::string> reduced_by = {};  // Those that close only some of its entries.
   std::string replay = {};
 
   RiskKind harm() const { return risk_kind_of(example.cause, example.onset); }

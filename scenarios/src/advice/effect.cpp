@@ -139,7 +139,8 @@ std::vector<reports::OutageChange> outage_changes(const Observations& before,
       changes.push_back({case_of(seen), outage_of(was), outage_of(&seen)});
   }
   std::ranges::stable_sort(changes, {}, [](const reports::OutageChange& change) {
-    return change.after_ns - change.before_ns;
+    return change.before_ns == reports::kEndlessOutage ? -change.before_ns
+                                                       : change.after_ns - change.before_ns;
   });
   return changes;
 }

@@ -121,7 +121,7 @@ reports::HarmCause cause_of_gap(const std::string& gap, const Json& texts) {
 
 bool is_crossed(const std::string& name) { return catalogue().at(name).at("tier") == "crossed"; }
 
-FaultNames faults_selected(const std::string& selection, bool on_model) {
+FaultNames faults_selected(const std::string& selection, bool informing) {
   std::set<std::string> words;
   for (const auto word : std::views::split(selection + ",", ','))
     words.emplace(word.begin(), word.end());
@@ -133,7 +133,7 @@ FaultNames faults_selected(const std::string& selection, bool on_model) {
     known.push_back(name);
     std::vector<std::string> selectors = {name, "all"};
     if (entry.value("needs", 1) == 1) selectors.emplace_back("single");
-    if (!on_model && entry.value("informs", false)) selectors = {name};
+    if (!informing && entry.value("informs", false)) selectors = {name};
     if (entry["tier"] == "basic") selectors.emplace_back("basic");
     for (const std::string& selector : selectors) unknown.erase(selector);
     if (std::ranges::any_of(selectors, [&](const auto& each) { return words.contains(each); }))
@@ -164,6 +164,10 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
   if (thin && !cells_differ) job["load"]["producers"]["producer"]["thin"] = thin_load(0, 4);
   for (const std::string& name : names) {
     const Json& entry = catalogue().at(name);
+    // The user's own consumers replace the one that this entry restarts.
+    if (entry.contains("/set/load~1consumers~1consumer~1group"_json_pointer) &&
+        std::ranges::count(users_keys, "load/consumers") > 0)
+      continue;
     const std::string cell = name + "${cell-suffix}";
     job["faults"][cell] = only_if(entry, cells_differ ? Json::array() : entry.at("plan"));
     job["cluster"]["rows"][cell] = only_if(entry, row_of(name, entry));

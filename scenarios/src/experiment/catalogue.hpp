@@ -14,8 +14,8 @@ namespace drydock::scenarios {
 using FaultNames = std::vector<std::string>;
 
 // `selection` is as for --faults: "basic", "single", "all" or names, joined by commas. Throws
-// InputError. In another world than the model, the entries that only inform must be named.
-FaultNames faults_selected(const std::string& selection, bool on_model = true);
+// InputError. Without `informing`, the entries that only inform must be named.
+FaultNames faults_selected(const std::string& selection, bool informing = true);
 bool is_crossed(const std::string& name);
 // Returns those of `names` that are basic faults, or those that are not.
 FaultNames basic_part(FaultNames names);

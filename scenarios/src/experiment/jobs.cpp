@@ -255,14 +255,14 @@ std::vector<reports::StudiedFault> possible_losses(const ClusterOptions& options
                                                    const ClusterSpec& cluster) {
   std::vector<reports::StudiedFault> faults;
   try {
-    faults = assemble_main_job(options, cluster, faults_selected("all")).faults;
+    faults =
+        assemble_main_job(options, cluster, faults_selected("all", /*informing=*/false)).faults;
   } catch (const InputError&) {
     return {};
   }
   std::set<std::string> names;
   std::erase_if(faults, [&names](const reports::StudiedFault& fault) {
-    return (fault.gap.empty() && fault.defect.empty()) ||
-           fault.tier == reports::FaultTier::crossed || !names.insert(fault.name).second;
+    return (fault.gap.empty() && fault.defect.empty()) || !names.insert(fault.name).second;
   });
   return faults;
 }

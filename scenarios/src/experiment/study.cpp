@@ -51,7 +51,7 @@ std::string assumptions_in_words(const Experiment& experiment) {
   const Duration touch = pre_touch_time(drill.timing, jvm.pre_touch ? jvm.heap_bytes : 0);
   text += fmt::format("A broker starts in {}", range_text(drill.timing.broker_start));
   if (touch > Duration()) text += fmt::format(" plus {} of heap pre-touch", range_text({touch}));
-  return text + ". Change these times with --boot-time, --operator-delay and --timing.";
+  return text + ". See --boot-time, --operator-delay and --timing.";
 }
 
 }  // namespace

@@ -190,7 +190,15 @@ void refuse_varied(const std::vector<PathSetting>& set, const Choice& choice) {
 }
 
 // Reads the drill of every combination. An error that several combinations share is listed once.
-void read_variants_of(const Json& base, Drill& drill) {
+void read_variants_of(Json base, Drill& drill) {
+  // A variant needs no paths of the others. With them, the time would grow with the square of their
+  // number.
+  for (const Axis& axis : drill.matrix) {
+    for (const auto& [name, settings] : axis.variants) {
+      for (const PathSetting& each : paths_of(axis, name))
+        base["matrix"][axis.key][name].erase(each.path);
+    }
+  }
   constexpr std::size_t kListedMax = 50;
   std::set<std::string> seen;
   std::vector<std::string> lines;
@@ -238,7 +246,7 @@ Drill read_scenario(const Source& source, Json json) {
     open_timing(json);
   }
   Drill drill = read_with(source, set, json);
-  read_variants_of(json, drill);
+  read_variants_of(std::move(json), drill);
   return drill;
 }
 
