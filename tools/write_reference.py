@@ -45,10 +45,24 @@ def job_file(name: str) -> dict[str, Any]:
     return dict(json.loads(re.sub(r"(?m)^\s*//.*", "", text)))
 
 
+def crossed_entries() -> dict[str, dict[str, str]]:
+    file = job_file("crossed.json")
+    entries = {}
+    for name, fault in file["faults"].items():
+        for role_name, role in file["roles"].items():
+            for state, aim in fault[role_name].items():
+                when = aim.get("when", fault["when"]).replace("@who", role["@who"])
+                entries[f"{state}-{role_name}-{name}"] = {
+                    "when": when.replace("@while", file["states"][state]["@while"]),
+                    "if": " and ".join(part["if"] for part in (role, fault, aim) if "if" in part)}
+    return entries
+
+
 def catalogue_page() -> str:
-    tiers = job_file("catalogue.json")
+    tiers = {**job_file("catalogue.json"), "crossed": crossed_entries()}
     page = "# Entries of the catalogue\n\n`--faults` takes these names. See [the catalogue](catalogue.md).\n"
-    for tier, title in (("basic", "Basic faults"), ("single", "Other faults"), ("window", "Loss windows")):
+    for tier, title in (("basic", "Basic faults"), ("single", "Other faults"), ("window", "Loss windows"),
+                        ("crossed", "Faults by state and role")):
         page += f"\n## {title}\n\n" + table(("name", "what happens", "needs a cluster with", "faults"), (
             (f"`{name}`", entry["when"],
              ", ".join(CONDITIONS[term] for term in entry.get("if", "").split(" and ") if term),

@@ -20,7 +20,7 @@ class CauseFinder {
     for (const CopyAudit& copy : run_.copies) find_in(copy);
     add(HarmCause::state_files, run_.health.count(TroubleKind::repair));
     if (!lost) find_lesser_harm();
-    if (!causes_.contains(HarmCause::state_files) && !causes_.contains(HarmCause::failed_start))
+    if (!causes_.contains(HarmCause::state_files) && !explains_outage_)
       add(HarmCause::no_writes, stays_down() ? 1 : 0);
     for (const Account& account : run_.accounts) {
       if (run_.health.first(TroubleKind::forced_deletion) != nullptr)
@@ -73,13 +73,16 @@ class CauseFinder {
     }
     if (kind == store_destroyed) return plain;
     if (had(TroubleKind::diverged_slave, broker)) return HarmCause::diverged_slave;
+    if (run_.fencing && run_.fencing->ghost_acks_lost > 0) return HarmCause::failed_write;
     if (kind == not_replicated) return fault("net.stray-client") ? HarmCause::stray_client : plain;
     if (writes_failed(broker)) return HarmCause::failed_write;
+    const bool crashed = fault("host.power-loss") || fault("host.panic");
+    if (kind == log_damaged && !crashed && fault("disk.fill", &broker))
+      return HarmCause::unwritten_records;
     if (kind != not_in_queue) return plain;
     if (fault("operator.delete-topic")) return HarmCause::recreated_topic;
     // A store that moves loses its page cache in any failover.
-    const bool lost_cache = fault("host.power-loss") || fault("host.panic") ||
-                            !run_.scope.lacks.contains(DrillPart::shared_disk);
+    const bool lost_cache = crashed || !run_.scope.lacks.contains(DrillPart::shared_disk);
     return lost_cache ? plain : HarmCause::queues_truncated;
   }
 
@@ -116,8 +119,15 @@ class CauseFinder {
     const ReplicaFacts& broker =
         *std::ranges::find(run_.replicas, copy.broker, &ReplicaFacts::broker);
     if (copy.state == CopyState::no_start) {
+      explains_outage_ = true;
       add(copy.detail.contains(".json") ? HarmCause::state_files : HarmCause::failed_start, 1,
           copy.compared > 0 ? Onset::next_restart : Onset::now);
+    }
+    // What a master acknowledges after its file system has stopped is only in memory.
+    if (copy.leads && !run_.loss.read && copy.state == CopyState::unchecked &&
+        writes_failed(broker)) {
+      add(HarmCause::failed_write, 1, Onset::next_restart);
+      explains_outage_ = true;
     }
     if (copy.missing == 0) return;
     HarmCause cause = cause_at(
@@ -147,6 +157,7 @@ class CauseFinder {
 
   const RunResult& run_;
   HarmCauses causes_;
+  bool explains_outage_ = false;
 };
 
 }  // namespace

@@ -37,7 +37,7 @@ struct StudiedFault {
   bool variant = false;   // If true, it is another form of a fault that every cluster has.
   std::string when = {};  // It is `condition` without the name of the group.
   HarmCause gap_cause = HarmCause::unflushed;  // What `gap` allows.
-  int tries = 0;  // Without a loss or a skip, the entry gets up to this many more seeds.
+  int tries = 0;  // Until it shows its harm, the entry gets up to this many more seeds.
 };
 
 // A cause of harm in runs with generated faults.

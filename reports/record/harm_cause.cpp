@@ -35,6 +35,8 @@ constexpr auto kHarmCauses = std::to_array<HarmCauseDef>({
     {"recreated-topic", RiskKind::loss,
      "A slave keeps the old ConsumeQueues of a deleted topic, and leaves the new messages out of "
      "them."},
+    {"unwritten-records", RiskKind::loss,
+     "On a full disk, a write to a mapped file fails and leaves a record incomplete."},
     {"deleted-unread", RiskKind::deleted_unread, "A nearly full disk loses unread files.",
      "cleanFileForciblyEnable=false prevents it."},
     {"state-files", RiskKind::broker_down, "A crash can zero a file in config/ and its .bak.",

@@ -30,6 +30,7 @@ enum class HarmCause : std::uint8_t {
   stalled_slave,
   stray_client,
   recreated_topic,
+  unwritten_records,
   deleted_unread,
   state_files,
   failed_start,

@@ -39,7 +39,8 @@ void add_reasons(const std::vector<CauseRow>& rows, const std::vector<Risk>& ris
   // These have the gaps and obstacles of each group.
   for (const Risk& risk : risks) {
     const auto fault = std::ranges::find(study.faults, risk.cell, &StudiedFault::cell);
-    if (risk.why.empty() || is_found_by_cause(risk.kind)) continue;
+    const bool is_detail = risk.kind == RiskKind::torn && risks.front().kind == RiskKind::loss;
+    if (risk.why.empty() || is_found_by_cause(risk.kind) || is_detail) continue;
     if (fault == study.faults.end() ? risk.kind == RiskKind::no_answer
                                     : risk.kind != RiskKind::loss ||
                                           (fault->tier == FaultTier::basic && !fault->gap.empty()))

@@ -6,6 +6,7 @@
 #include "engine/types/file_format.hpp"
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
+#include "reports/loss/harm_causes.hpp"
 #include "reports/render/advice_json.hpp"
 #include "reports/render/advice_words.hpp"
 #include "reports/render/deferred.hpp"
@@ -597,6 +598,9 @@ Json json_of(const RunResult& run) {
   json["statuses"] = run.statuses;
   json["health"] = health_json(run.health);
   json["copies"] = copies_json(run.copies);
+  json["causes"] = Json::object();
+  for (const auto& [cause, seen] : harm_causes_of(run))
+    json["causes"][std::string(definition_of(cause).name)] = name_of(seen.onset);
   json["findings"] = run.findings;
   for (const Probe probe : run.missing_probes) json["missing_probes"].push_back(name_of(probe));
   for (const GroupReport& group : run.groups) json["groups"].push_back(json_of(group));

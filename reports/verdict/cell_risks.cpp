@@ -120,20 +120,20 @@ class RiskFinder {
       add(RiskKind::broker_down,
           fmt::format("{} did not start until {} was removed", trouble.broker, trouble.detail));
     }
-    // The rest stands in for the audit, which runs on Linux do not have.
-    if (!run_.copies.empty()) return;
     const auto broker = std::ranges::find(run_.replicas, trouble.broker, &ReplicaFacts::broker);
     if (broker == run_.replicas.end() || broker->destroyed) return;
+    if (trouble.kind == TroubleKind::diverged_slave && !broker->read &&
+        !predicts({Metric::replicas_unequal, Metric::latent_loss}))
+      add(RiskKind::damaged_copy,
+          "the log of " + trouble.broker + " has diverged from its master's");
+    // The rest stands in for the audit, which runs on Linux do not have.
+    if (!run_.copies.empty()) return;
     const bool failed_start = trouble.kind == TroubleKind::failed_start;
     if ((failed_start || trouble.kind == TroubleKind::process_death) && !broker->serving &&
         !predicts({Metric::failed_starts, Metric::process_deaths})) {
       add(RiskKind::broker_down,
           trouble.broker + (failed_start ? " did not start again" : " crashed and stayed down"));
     }
-    if (trouble.kind == TroubleKind::diverged_slave && !broker->read &&
-        !predicts({Metric::replicas_unequal}))
-      add(RiskKind::damaged_copy,
-          "the log of " + trouble.broker + " has diverged from its master's");
     // A store on a shared disk is read by the host that has mounted it last.
     if (trouble.kind == TroubleKind::failed_write && broker->read &&
         run_.scope.lacks.contains(DrillPart::shared_disk) && run_.loss.lost.empty() &&

@@ -104,7 +104,9 @@ void add_risks_of_entry(const CellResult& cell, const StudiedFault& fault,
       }))
     return;
   for (const RiskNote& risk : cell.risks) {
-    if (risk.kind == RiskKind::stays_down ||
+    const bool has_row =
+        is_found_by_cause(risk.kind) && std::ranges::count(catalogue, risk.kind, &Risk::kind) > 0;
+    if (has_row || risk.kind == RiskKind::stays_down ||
         (risk.kind == RiskKind::undelivered && fault.tier != FaultTier::single))
       continue;
     risks.push_back(risk);

@@ -91,7 +91,9 @@ def torn_record(session: Session) -> None:
     conf = write(session, "pod.conf", "brokerName=orders", "flushDiskType=SYNC_FLUSH",
                  "brokerRole=SYNC_MASTER", "inSyncReplicas=2", "flushConsumeQueueLeastPages=0")
     options = ["run", "--conf", conf, "--ha=k8s-pv", "--rocketmq=5.3.0", "--faults=power-loss", "--quiet"]
-    session.expect("a torn record that nobody acknowledged is a risk", options, 0, "torn message")
+    answer = Answer(session, "torn", *options[1:])
+    session.check("a torn record that nobody acknowledged is a risk",
+                  answer.status == 0 and "torn" in [risk["harm"] for risk in answer.risks], answer.shown)
     session.expect("an --expect still fails on it", [*options, "--expect", "corruption = 0"], 1)
 
 

@@ -132,7 +132,7 @@ def counts(report, folder):
             ("axes", 32, lambda n: {"matrix": axes(*[1] * n)}),
             ("values", 1000, lambda n: {"matrix": axes(n)}),
             ("cells", 10_000, lambda n: {"matrix": axes(100, -(-n // 100))}),
-            ("brokers, faults and expectations over all cells", 100_000,
+            ("brokers, faults and expectations over all cells", 250_000,
              lambda n: {**brokers(-(-n // 10_000)), "matrix": axes(100, 100)})):
         (folder / "in.json").write_text(json.dumps(scenario(limit)))
         done = capped(folder, "check", "in.json")

@@ -10,8 +10,8 @@ else
   catch_args = ['--warn', 'NoTests'] # Version 3 fails by default if no test matches.
 endif
 
-# These are left to tools/test --full, because each takes more than 25 CPU seconds. The tests of the main
-# job, the HA modes, the command line and the seeded bugs always run, whatever they cost.
+# These are left to tools/test --full, because each takes more than 25 CPU seconds. The README's answer, the
+# causes, the HA modes, the command line and the seeded bugs are always tested, whatever they cost.
 full_drills = [
   'all_clear',
   'any_cluster',
@@ -76,6 +76,7 @@ foreach script : [
   'broker_groups',
   'calibrate',
   'capacity',
+  'causes',
   'cluster_file',
   'deployments',
   'import_from',
@@ -87,6 +88,7 @@ foreach script : [
   'consume',
   'consumer_groups',
   'controller_mode',
+  'copies',
   'default_gates',
   'degradation',
   'diagnosis',
@@ -125,6 +127,7 @@ foreach script : [
   'quarterly',
   'reader_doubts',
   'reader_originals',
+  'readme_answer',
   'real_disk',
   'real_outcomes',
   'release_choice',

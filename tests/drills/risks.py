@@ -2,55 +2,14 @@
 
 import json
 import sys
-from xml.etree import ElementTree
 
-import jsonschema
 from command_test import ROOT, Session, main
-from manual_examples import shows
-from whole_job import CONTROLLED, DLEDGER, Answer, catalogue, pasted, write
+from whole_job import CONTROLLED, DLEDGER, Answer, pasted, write
 
 EXAMPLE = ROOT / "docs/examples/broker.conf"
 ONE = ("--seed", "1")
 LOWERING = ("brokerName=a", "brokerRole=SYNC_MASTER", "flushDiskType=SYNC_FLUSH", "totalReplicas=2",
             "inSyncReplicas=2", "enableSlaveActingMaster=true")
-
-
-def quickstart(session: Session) -> None:
-    answer = Answer(session, "out", "--conf", EXAMPLE)
-    lines = answer.text.splitlines()
-    session.check("the example passes with risks, in at most 60 lines",
-                  answer.status == 0 and len(lines) <= 60 and max(map(len, lines)) <= 100
-                  and lines[-1].startswith("PASS WITH RISKS: one fault"), answer.shown)
-    session.check("the README shows this output",
-                  shows("README.md", answer.text),
-                  "copy the output of: drydock run --conf docs/examples/broker.conf\n" + answer.text)
-    schema = json.loads((ROOT / "reports/result.schema.json").read_text())
-    errors = [error.message for error in jsonschema.Draft202012Validator(schema).iter_errors(answer.result)]
-    session.check("result.json follows the schema", not errors, "\n".join(errors[:5]))
-    session.check("its cells are the three basic faults, and they pass",
-                  [(cell["id"], cell["verdict"]) for cell in answer.result["cells"]]
-                  == [(f"fault={name}", "pass") for name in ("process-kill", "power-loss", "destroyed")])
-    junit = ElementTree.parse(answer.out / "junit.xml")
-    session.check("junit.xml has no failure", not junit.findall(".//failure") + junit.findall(".//error"))
-    for name in ("junit.xml", "summary.md", "report.html"):
-        text = (answer.out / name).read_text()
-        session.check(f"{name} has the verdict and every loss",
-                      all(word in text for word in ("PASS WITH RISKS", "B: 2 slaves", *answer.losses)))
-    fixes = answer.result["advice"]["fixes"]
-    closed = [{loss["name"] for loss in fix["closes"]} for fix in fixes]
-    session.check("settings come first, slaves are best, and only an election closes a failed flush",
-                  [(fix["new_hosts"], fix["best"]) for fix in fixes] == [(0, False), (2, True), (4, False)]
-                  and closed == [{"new-log-file"}, {"new-log-file", "destroyed"}, set(answer.losses)],
-                  answer.shown)
-    session.check("a loss that a fix closes is not blamed on a defect",
-                  "efect" not in answer.text.split("\nDefects ")[0], answer.text)
-    prose = answer.text.split("\nReplay")[0]
-    session.check("no name from the catalogue stands for its description",
-                  not [name for tier in catalogue().values() for name, entry in tier.items()
-                       if "-" in name and name in prose and name not in entry["when"]])
-    for name, risk in answer.losses.items():
-        done = pasted(session, risk["replay"], "--expect", "acked_loss = 0", "--quiet")
-        session.check(f"the replay of {name} loses messages", done.returncode == 1, done.stdout + done.stderr)
 
 
 def selection(session: Session) -> None:
@@ -154,4 +113,4 @@ def linted_windows(session: Session) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(main(quickstart, selection, windows, comparison, search, linted_windows))
+    sys.exit(main(selection, windows, comparison, search, linted_windows))

@@ -27,6 +27,7 @@ CASES = [
     ("no-free-block", "single", [], None),
     ("disk-full", "single", [], None),
     ("failed-flush", "single", [], None),
+    ("scale-out", "single", [], None),
     ("all-flushes-fail", "controlled", [], None),
     ("slow-disk", "controlled", [], None),
     ("slow-disk", "single", NO_WATCHDOG, None),

@@ -61,8 +61,9 @@ def causes(session: Session) -> None:
         role = (f"brokerId={number}", "brokerRole=SLAVE") if number else ()
         write(session, f"two-slaves/{number}.conf", *CLUSTERS["classic"], *role)
         write(session, f"three-controlled/{number}.conf", *CLUSTERS["controlled"])
-    session.check("every window has a row, except the one that risks.py closes",
-                  set(catalogue()["window"]) - set(WINDOWS) == {"unclean-election"})
+    session.check("every window has a row, except those that risks.py and causes.py close",
+                  set(catalogue()["window"]) - set(WINDOWS)
+                  == {"unclean-election", "failed-saves", "scale-out"})
     for name, (cluster, options, cure) in WINDOWS.items():
         run = ["--conf", cluster, *options, "--faults", name, "--seed", sizes.size("1..2", "1..10")]
         answer = Answer(session, name, *run)

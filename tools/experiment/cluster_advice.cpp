@@ -95,13 +95,17 @@ class ChangedRuns {
 
   // The search repeats the worst run of each cell. The check takes a seed that nothing has used,
   // and two where messages were lost.
-  std::vector<std::uint64_t> seeds_for(const std::string& cell, SeedChoice seeds) const {
+  std::vector<std::uint64_t> seeds_for(const reports::StudiedFault& fault, SeedChoice seeds) const {
     const reports::RunList& runs = before_.front().result.runs;
-    const Observation* const seen = named(before_, cell);
+    const Observation* const seen = named(before_, fault.cell);
     if (seeds == SeedChoice::of_search)
       return {seen == nullptr ? runs.front().seed : seen->harm.worst_seed};
     const std::uint64_t fresh = runs.at(runs.size() - 1).seed + 1'001;
     if (seeds == SeedChoice::spread) return {fresh + 2, fresh + 3, fresh + 4};
+    // One quiet run does not close harm that only some seeds show.
+    if (seen != nullptr && fault.tries > 0 && fault.tier == reports::FaultTier::crossed &&
+        !seen->harm.causes.empty())
+      return {seen->harm.causes.begin()->second.seed, fresh, fresh + 1, fresh + 2};
     if (seen != nullptr && seen->loses() && !seen->unsearched) return {fresh, fresh + 1};
     return {fresh};
   }
@@ -130,7 +134,7 @@ class ChangedRuns {
     };
     std::vector<WantedRun> wanted;
     for (const reports::StudiedFault& fault : job.faults) {
-      for (const std::uint64_t seed : seeds_for(fault.cell, seeds))
+      for (const std::uint64_t seed : seeds_for(fault, seeds))
         wanted.push_back({cell_of(fault), seed});
     }
     std::vector<reports::RunResult> runs =

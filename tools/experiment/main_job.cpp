@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/loss/harm_causes.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/cell_verdict.hpp"
 #include "reports/verdict/risks.hpp"
@@ -46,20 +47,23 @@ void name_inapplicable_entries(const std::string& selection, MainJob& job) {
 // Returns false if the user interrupted.
 bool try_more_seeds(const scenarios::Assembled& job, const BatchOptions& options,
                     std::vector<reports::CellResult>& cells) {
-  const auto is_harmed = [](const reports::RunResult& run) {
-    return !run.loss.lost.empty() || run.deliveries.skipped > 0;
+  const auto fault_of = [&](std::size_t cell) -> const reports::StudiedFault& {
+    return *std::ranges::find(job.faults, cells[cell].id.at("fault"), &reports::StudiedFault::cell);
+  };
+  const auto shows_harm = [&](std::size_t cell, const reports::RunResult& run) {
+    return fault_of(cell).tier == reports::FaultTier::crossed ? !harm_causes_of(run).empty()
+                                                              : !run.loss.lost.empty();
   };
   for (int round = 1;; ++round) {
     std::vector<CellAndSeed> wanted;
     for (std::size_t i = 0; i < cells.size(); ++i) {
-      const auto fault =
-          std::ranges::find(job.faults, cells[i].id.at("fault"), &reports::StudiedFault::cell);
-      if (fault->tries >= round && std::ranges::none_of(cells[i].runs, is_harmed))
+      if (fault_of(i).tries >= round &&
+          std::ranges::none_of(cells[i].runs, std::bind_front(shows_harm, i)))
         wanted.push_back({i, options.seeds.last + static_cast<std::uint64_t>(round)});
     }
     if (wanted.empty()) return true;
     const auto keep = [&](std::size_t i, const reports::RunResult& run, std::string_view /*json*/) {
-      if (!is_harmed(run)) return;
+      if (!shows_harm(i, run)) return;
       reports::RunList runs;
       for (const reports::RunResult& earlier : cells[i].runs) runs.push_back(earlier);
       runs.push_back(run);
@@ -114,7 +118,7 @@ BatchOptions ungated_options(BatchOptions options) {
 
 reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
                                 reports::DrillResult& result) {
-  reports::ConfStudy study = study_of(job.gated);
+  reports::ConfStudy study = study_of(job.gated, result.facts.world == "sim");
   study.selected = job.selected;
   study.untried = job.untried;
   study.replay = job.ungated ? job.ungated->experiment.facts.replay : result.facts.replay;

@@ -81,10 +81,10 @@ void add_expectations(const Json& entry, const std::string& cell, Json& job) {
         entry.value("informs", false) ? "master" : fmt::format("{}", fmt::join(gaps, " or "))},
        {"then", {{"cells", cells}, {"allow", allowed}}},
        {"else", {{"cells", cells}, {"every_run", "acked_loss = 0"}}}});
-  job["expectations"].push_back(
-      {{"if", "unchecked-properties"}, {"cells", cells}, {"allow", Json::array({"torn_records"})}});
   // A master delivers messages before they are flushed or copied, so no setting excludes a skip.
-  job["expectations"].push_back({{"cells", cells}, {"allow", Json::array({"delivery_skipped"})}});
+  const Json torn = {{"if", "unchecked-properties"}, {"then", "torn_records"}};
+  job["expectations"].push_back(
+      {{"cells", cells}, {"allow", Json::array({"delivery_skipped", torn})}});
 }
 
 // The sentence of one gap can stand in several variables. The first of them tells what it allows.

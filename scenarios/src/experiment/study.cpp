@@ -7,6 +7,7 @@
 #include "scenarios/src/bind/cluster.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/world_sim/host_disk.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -56,12 +57,16 @@ std::string assumptions_in_words(const Experiment& experiment) {
 
 }  // namespace
 
-reports::ConfStudy study_of(const Assembled& job) {
+reports::ConfStudy study_of(const Assembled& job, bool on_model) {
   const Experiment& experiment = job.experiment;
   const std::string release =
       fmt::format("RocketMQ {} (name yours with --rocketmq), ", experiment.facts.rocketmq);
-  const std::string platform = std::string(job.cluster.values.contains(kJdkName) ? "" : "JDK 8, ") +
-                               (job.cluster.values.contains(kFileSystemName) ? "" : "ext4, ");
+  const BrokerSpec& broker = experiment.drill.brokers.at(0);
+  std::string platform;
+  if (on_model && !job.cluster.values.contains(kJdkName) && !broker.jvm.jdk_17)
+    platform = "JDK 8, ";
+  if (on_model && !job.cluster.values.contains(kFileSystemName))
+    platform += file_system_of(experiment.drill, broker.host) + ", ";
   return {.cluster = cluster_in_words(job.cluster),
           .assumed = (job.cluster.values.contains(kReleaseName) ? "" : release) + platform +
                      assumptions_in_words(experiment),

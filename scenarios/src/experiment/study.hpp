@@ -6,6 +6,6 @@
 namespace drydock::scenarios {
 
 // Returns the cluster, its faults and the assumptions in words.
-reports::ConfStudy study_of(const Assembled& job);
+reports::ConfStudy study_of(const Assembled& job, bool on_model);
 
 }  // namespace drydock::scenarios

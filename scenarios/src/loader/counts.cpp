@@ -36,7 +36,7 @@ constexpr std::array<CountLimit, 14> kCountLimits = {{
 constexpr std::size_t kFaultsInSetMax = 1'000;
 constexpr std::size_t kAxisValuesMax = 1'000;
 // Every cell has its own copy of the brokers' configurations, its faults and its expectations.
-constexpr std::size_t kCellItemsMax = 100'000;
+constexpr std::size_t kCellItemsMax = 250'000;
 
 std::size_t entries_in(const Json& json) { return json.is_structured() ? json.size() : 0; }
 

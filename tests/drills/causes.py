@@ -1,0 +1,86 @@
+"""The causes of the main job. Each is shown under a release's unchanged preset, and its switch or its
+printed prevention removes it. Explorations and `compare` use the same causes."""
+
+import json
+import sys
+
+from command_test import main
+from whole_job import CONTROLLED, DLEDGER, Answer, pasted, write
+from window_causes import hardened
+
+SINGLE = ("brokerName=a", "flushDiskType=SYNC_FLUSH")
+PAIR = (*SINGLE, "brokerRole=SYNC_MASTER", "inSyncReplicas=2")
+NO_ZEROS = ["--file-system=xfs", "--rocketmq=5.3.4", hardened("config.rewritten-in-place")]
+AIMED = [
+    (SINGLE, "quiet-master-power-loss", "state-files", ["--file-system=ext4,dioread_lock", *NO_ZEROS]),
+    (PAIR, "quiet-slave-power-loss", "state-files", ["--file-system=ext4,dioread_lock"]),
+    (SINGLE, "failed-saves", "state-files", NO_ZEROS),
+    (SINGLE, "delayed-master-nearly-full", "deleted-unread", ["--set=cleanFileForciblyEnable=false"]),
+    (SINGLE, "scale-out", "new-queue", ["--set=load/consumers/consumer/from=first"]),
+    (PAIR, "busy-master-power-loss", "diverged-slave", [hardened("ha.ships-unflushed")]),
+    (PAIR, "new-file-slave-wiped", "empty-slave", [hardened("ha.empty-slave-skips-files")]),
+    (PAIR, "busy-slave-destroyed", "no-writes", ["--set=totalReplicas=3"]),
+    (PAIR, "new-file-master-wiped", "empty-master", []),
+    (DLEDGER, "late-kill", "queues-truncated", ["--set=recheckReputOffsetFromCq=true"]),
+    ((*CONTROLLED, SINGLE[1]), "busy-slave-write-error", "failed-write", []),
+]
+
+
+def result_of(session, *options):
+    done = session.run("run", *options, "--json", "--quiet")
+    assert done.stdout, done.stderr
+    return json.loads(done.stdout)
+
+
+def aims(session):
+    for conf, entry, cause, cures in AIMED:
+        options = ["--conf", write(session, "broker.conf", *conf), "--faults", entry, "--seed=1..3"]
+        result = result_of(session, *options)
+        seen = [run["causes"] for run in result["cells"][0]["runs"]]
+        session.check(f"every run of {entry} shows {cause}", all(cause in each for each in seen), str(seen))
+        session.check("it is a risk", result["judgement"]["verdict"] == "PASS WITH RISKS",
+                      str(result["judgement"]))
+        for cure in cures:
+            left = [row["cause"] for row in result_of(session, *options, cure)["causes"]]
+            session.check(f"{cure} removes it", cause not in left, str(left))
+
+
+def seeds(session):
+    """The first two seeds of the second range miss the window of new-log-file."""
+    for name, conf in (("one broker", SINGLE), ("a pair", PAIR)):
+        options = ["--conf", write(session, "broker.conf", *conf), "--seed"]
+        first, second = (sorted((row["cause"], row["faults_needed"], row["onset"])
+                                for row in result_of(session, *options, each)["causes"])
+                         for each in ("1..2", "15..16"))
+        session.check(f"{name} has the same causes with other seeds", first == second, f"{first}\n{second}")
+        session.check("each has one row", len({row[0] for row in first}) == len(first), str(first))
+
+
+def searches(session):
+    conf = ["--conf", write(session, "broker.conf", *SINGLE)]
+    for faults, is_new in (("quiet-master-power-loss", False), ("process-kill", True)):
+        result = result_of(session, *conf, "--faults", faults, "--seed=1", "--search=100 runs")
+        found, = (each for each in result["searched_causes"] if each["cause"] == "state-files")
+        session.check(f"after {faults}, a failed start is {'new' if is_new else 'known'}", found["new"] == is_new)
+        run, = json.loads(pasted(session, found["replay"], "--json", "--quiet").stdout)["cells"][0]["runs"]
+        session.check("its command shows it", "state-files" in run["causes"], str(run["causes"]))
+    done = session.run("explore", *conf, "--runs=100", "--shrink-for=0s")
+    session.check("an exploration knows it from the main job",
+                  "known from --faults quiet-master-power-loss" in " ".join(done.stdout.split()), done.stdout)
+    session.check("it ends with its verdict",
+                  (done.returncode, done.stdout.splitlines()[-1].split(":")[0]) == (1, "FAIL"), done.stdout)
+
+
+def baselines(session):
+    options = ["--conf", write(session, "broker.conf", *SINGLE), "--seed=1"]
+    both = "--faults=process-kill,delayed-master-nearly-full"
+    Answer(session, "new", *options, both)
+    Answer(session, "fewer", *options, "--faults=process-kill")
+    Answer(session, "safe", *options, both, "--set=cleanFileForciblyEnable=false")
+    session.expect("an entry that the baseline lacks is no regression", ["compare", "fewer", "new"], 0)
+    session.expect("a cause that it did not have is one", ["compare", "safe", "new"], 1, "deleted-unread")
+    session.expect("one that it had is not", ["compare", "new", "new"], 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main(aims, seeds, searches, baselines))
