@@ -232,6 +232,8 @@ std::vector<BriefNote> fix_notes(const Advice& advice) {
     // The table has the number of ways with several faults.
     for (const std::string& text : effects_of(fix))
       notes.push_back({"", text, text == cost_with_several_faults(fix)});
+    if (const FaultCases later = single_ways(fix.outlook, /*later=*/true); !later.empty())
+      notes.push_back({"", "Later: a restart or switchover loses messages " + when_in_words(later) + ".", true});
     for (const FaultCase& opened : fix.opens) {
       if (opened.needs > 1)
         notes.push_back({"", fmt::format("New: {} ({}).", opened.condition, opened.name), true});

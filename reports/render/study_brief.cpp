@@ -164,8 +164,7 @@ void add_table(const std::vector<Finding>& findings, const std::vector<CauseRow>
 
 std::string heading_of(const DrillResult& result, const std::vector<Finding>& findings) {
   const ConfStudy& study = *result.study;
-  const auto windows = std::ranges::count(findings, FaultTier::window,
-                                          [](const Finding& each) { return each.fault->tier; });
+  const auto windows = std::ranges::count_if(findings, [](const Finding& each) { return each.fault->tier >= FaultTier::window; });
   std::string runs = counted(std::ssize(result.cells.front().runs), "run") + " per fault";
   if (!study.ungated.empty()) {
     runs = fmt::format(

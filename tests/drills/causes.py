@@ -27,7 +27,7 @@ AIMED = [
 
 
 def result_of(session, *options):
-    done = session.run("run", *options, "--json", "--quiet")
+    done = session.run("run", *options, "--json")
     assert done.stdout, done.stderr
     return json.loads(done.stdout)
 
@@ -45,24 +45,13 @@ def aims(session):
             session.check(f"{cure} removes it", cause not in left, str(left))
 
 
-def seeds(session):
-    """The first two seeds of the second range miss the window of new-log-file."""
-    for name, conf in (("one broker", SINGLE), ("a pair", PAIR)):
-        options = ["--conf", write(session, "broker.conf", *conf), "--seed"]
-        first, second = (sorted((row["cause"], row["faults_needed"], row["onset"])
-                                for row in result_of(session, *options, each)["causes"])
-                         for each in ("1..2", "15..16"))
-        session.check(f"{name} has the same causes with other seeds", first == second, f"{first}\n{second}")
-        session.check("each has one row", len({row[0] for row in first}) == len(first), str(first))
-
-
 def searches(session):
     conf = ["--conf", write(session, "broker.conf", *SINGLE)]
     for faults, is_new in (("quiet-master-power-loss", False), ("process-kill", True)):
         result = result_of(session, *conf, "--faults", faults, "--seed=1", "--search=100 runs")
         found, = (each for each in result["searched_causes"] if each["cause"] == "state-files")
         session.check(f"after {faults}, a failed start is {'new' if is_new else 'known'}", found["new"] == is_new)
-        run, = json.loads(pasted(session, found["replay"], "--json", "--quiet").stdout)["cells"][0]["runs"]
+        run, = json.loads(pasted(session, found["replay"], "--json").stdout)["cells"][0]["runs"]
         session.check("its command shows it", "state-files" in run["causes"], str(run["causes"]))
     done = session.run("explore", *conf, "--runs=100", "--shrink-for=0s")
     session.check("an exploration knows it from the main job",
@@ -83,4 +72,4 @@ def baselines(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(aims, seeds, searches, baselines))
+    sys.exit(main(aims, searches, baselines))

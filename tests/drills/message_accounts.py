@@ -192,7 +192,7 @@ def risks(session):
                 faults=[{"do": "disk.error", "on": "a", "part": "data-writes", "for": "2 s"}],
             )
         )
-        == qualified("unchecked"),
+        == qualified("damaged-copy"),
     )
 
 
@@ -204,9 +204,9 @@ def hidden_harm(session):
     removal = {"do": "fs.remove", "on": "s", "when": "1 s", "file": "/store/commitlog/" + "0" * 20}
     scenario = drill(faults=[removal], topology=PAIR, phases={"prepare": "120 s"})
     judged = Judged(session, scenario)
-    session.check("a damaged slave that is not read", judged.kinds("risks") == ["unchecked"], str(judged))
+    session.check("a damaged slave is a risk", judged.kinds("risks") == ["damaged-copy"], str(judged))
     judged = Judged(session, scenario, "--expect", "replicas.unequal = 0")
-    session.check("fails when it is read", judged.status == 1, str(judged))
+    session.check("an expectation fails on it", judged.status == 1, str(judged))
 
 
 def new_queues(session):

@@ -44,7 +44,7 @@ def quickstart(session: Session) -> None:
     session.check("an election does not close failed-flush, because the old master keeps the hole",
                   "failed-flush" not in [loss["name"] for loss in fixes[2]["closes"]], answer.shown)
     for row in answer.result["causes"]:
-        run, = json.loads(pasted(session, row["replay"], "--json", "--quiet").stdout)["cells"][0]["runs"]
+        run, = json.loads(pasted(session, row["replay"], "--json").stdout)["cells"][0]["runs"]
         session.check(f"the replay of {row['cause']} shows it", run["causes"].get(row["cause"]) == row["onset"],
                       str(run["causes"]))
     session.check("a loss that a fix closes is not blamed on a defect",
