@@ -327,7 +327,7 @@ const MetricSource kAuditedCopies{
           return found;
         },
     .if_none = "no surviving copy of an acked message was audited",
-    .remedy = "The audit needs a simulated world, and brokers that run at the end.",
+    .remedy = "Every broker must run at the end; see phases/repair. Runs on Linux have no audit.",
     .rest = "copies of acked messages are on a broker that could not be read"};
 
 const MetricSource kProperties{"checks of properties", examine_properties,

@@ -66,8 +66,8 @@ std::string outage_clause(const OutageChange& change) {
 }
 
 std::string cost_with_several_faults(const Fix& fix) {
-  return fmt::format("Cost: {} to lose messages with several faults.",
-                     counted(with_several_faults(fix.opens), "new way"));
+  return fmt::format("Cost: messages can be lost under {} of faults.",
+                     counted(with_several_faults(fix.opens), "more combination"));
 }
 
 // Returns sentences on the new ways to lose messages, and on the outages that grow most.
@@ -233,7 +233,9 @@ std::vector<BriefNote> fix_notes(const Advice& advice) {
     for (const std::string& text : effects_of(fix))
       notes.push_back({"", text, text == cost_with_several_faults(fix)});
     if (const FaultCases later = single_ways(fix.outlook, /*later=*/true); !later.empty())
-      notes.push_back({"", "Later: a restart or switchover loses messages " + when_in_words(later) + ".", true});
+      notes.push_back(
+          {"", "Later: a restart or switchover loses messages " + when_in_words(later) + ".",
+           true});
     for (const FaultCase& opened : fix.opens) {
       if (opened.needs > 1)
         notes.push_back({"", fmt::format("New: {} ({}).", opened.condition, opened.name), true});

@@ -110,12 +110,13 @@ std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgemen
     }
   }
   std::vector<BriefNote> notes = defect_notes(result.facts, known);
-  // A failure has its own explanation, so its side effects are details.
+  // A failure has its own explanation, so its side effects are details, unless a copy is damaged.
   const bool failed = !judgement.failures.empty();
   const auto harm_text = [&](const RiskNote& risk) {
     return prefix_of_cells(result, cells.at(risk.text)) + risk.text + ".";
   };
-  add_list("Harm", texts_by_kind(risks, harm_text), failed, notes);
+  const bool lasts = std::ranges::count(risks, RiskKind::damaged_copy, &RiskNote::kind) > 0;
+  add_list("Harm", texts_by_kind(risks, harm_text), failed && !lasts, notes);
   for (const bool decisive : {false, true}) {
     std::vector<const Doubt*> doubts;
     for (const Doubt& doubt : judgement.doubts) {

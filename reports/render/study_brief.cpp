@@ -46,11 +46,16 @@ std::vector<std::string> fault_row(const Finding& finding) {
     loss = "some deleted unread";
   if (loss == "none" && has_later_loss(finding)) loss = "none yet; see below";
   const bool needs_repair = finding.harm.fails_to_start() && runs_never_resumed(summary) > 0;
-  if (finding.harm.fails_to_start() && fault.group.empty()) {
-    return {fault.label, loss, needs_repair ? "until a repair" : outage_in_words(summary),
-            "a broker does not start"};
-  }
-  if (fault.tier == FaultTier::window && fault.group.empty()) return {fault.label, loss, "-", ""};
+  // A window's plan, and the pauses in it, decide the length of its outage.
+  const bool timed = fault.tier < FaultTier::window && !needs_repair;
+  const bool endless = fault.tier == FaultTier::crossed && finding.harm.stays_down;
+  const std::string down = timed          ? outage_in_words(summary)
+                           : endless      ? "never resumed"
+                           : needs_repair ? "until a repair"
+                                          : "-";
+  if (fault.group.empty() && (!timed || finding.harm.fails_to_start()))
+    return {fault.label, loss, down,
+            finding.harm.fails_to_start() ? "a broker does not start" : ""};
   if (fault.group.empty()) {
     const bool explained =
         !finding.harm.stays_down && finding.harm.outage_ns >= kNoticeableOutageNs;
@@ -64,7 +69,7 @@ std::vector<std::string> fault_row(const Finding& finding) {
   constexpr std::string_view kSubject = "Master ";
   std::string label = fault.label.substr(fault.label.starts_with(kSubject) ? kSubject.size() : 0);
   label.front() = static_cast<char>(std::tolower(label.front()));
-  if (fault.tier == FaultTier::window) return {fault.group, label, loss, "-", "-", "-"};
+  if (!timed) return {fault.group, label, loss, down, "-", "-"};
   return {fault.group,
           label,
           loss,
@@ -164,7 +169,8 @@ void add_table(const std::vector<Finding>& findings, const std::vector<CauseRow>
 
 std::string heading_of(const DrillResult& result, const std::vector<Finding>& findings) {
   const ConfStudy& study = *result.study;
-  const auto windows = std::ranges::count_if(findings, [](const Finding& each) { return each.fault->tier >= FaultTier::window; });
+  const auto windows = std::ranges::count_if(
+      findings, [](const Finding& each) { return each.fault->tier >= FaultTier::window; });
   std::string runs = counted(std::ssize(result.cells.front().runs), "run") + " per fault";
   if (!study.ungated.empty()) {
     runs = fmt::format(
@@ -275,12 +281,13 @@ void describe_study(const DrillResult& result, Brief& brief) {
     brief.notes.push_back({"Apply",
                            "--fix-out DIR --fix LETTER writes the files of a fix, and says how to "
                            "apply and test them."});
-  if (brief.judgement.status == Status::pass && !risks.empty() &&
-      risks.front().kind == RiskKind::loss)
-    brief.hint = "To fail on a loss: --faults single --expect 'acked_loss = 0'. " + brief.hint;
-  if (brief.judgement.status == Status::pass && !risks.empty() &&
-      risks.front().kind == RiskKind::damaged_copy)
-    brief.hint = "To fail on it: --faults single --expect 'latent_loss = 0'. " + brief.hint;
+  if (brief.judgement.status != Status::pass || risks.empty()) return;
+  const std::map<RiskKind, const char*> gates = {{RiskKind::loss, "acked_loss"},
+                                                 {RiskKind::damaged_copy, "latent_loss"},
+                                                 {RiskKind::deleted_unread, "expired_unread"}};
+  if (const auto gate = gates.find(risks.front().kind); gate != gates.end())
+    brief.hint = fmt::format("To fail on a loss: --faults single --expect '{} = 0'. {}",
+                             gate->second, brief.hint);
 }
 
 }  // namespace drydock::reports

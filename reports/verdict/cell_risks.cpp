@@ -98,11 +98,18 @@ class RiskFinder {
   void find_in(const CopyAudit& copy) {
     using enum Metric;
     if (copy.state == CopyState::damaged && !predicts({replicas_unequal, latent_loss})) {
-      const bool cached = copy.leads && run_.health.first(TroubleKind::failed_write) != nullptr;
+      const bool cached = std::ranges::any_of(run_.health.troubles, [&](const Trouble& each) {
+        return each.kind == TroubleKind::failed_write && each.broker == copy.broker &&
+               !lost_its_cache(
+                   *std::ranges::find(run_.replicas, copy.broker, &ReplicaFacts::broker),
+                   each.first_ns);
+      });
       add(RiskKind::damaged_copy,
           fmt::format("{} would lose {} {}, because {}", copy.broker,
                       counted(copy.missing, "acked message"),
-                      copy.leads ? "at its next restart" : "as the next master",
+                      !cached      ? (copy.leads ? "at its next restart" : "as the next master")
+                      : copy.leads ? "at its next reboot"
+                                   : "as the master after a reboot",
                       cached ? "failed writes left data only in its page cache" : copy.detail));
     }
     if (copy.state == CopyState::no_start && !predicts({failed_starts, process_deaths})) {
@@ -118,7 +125,8 @@ class RiskFinder {
   void find_in(const Trouble& trouble) {
     if (trouble.kind == TroubleKind::repair && !predicts({Metric::failed_starts})) {
       add(RiskKind::broker_down,
-          fmt::format("{} did not start until {} was removed", trouble.broker, trouble.detail));
+          fmt::format("{} did not start until damaged files such as {} were removed",
+                      trouble.broker, trouble.detail));
     }
     const auto broker = std::ranges::find(run_.replicas, trouble.broker, &ReplicaFacts::broker);
     if (broker == run_.replicas.end() || broker->destroyed) return;

@@ -112,7 +112,15 @@ std::string replay_of(const StudiedFault& fault, std::uint64_t seed, const Drill
 
 Harm harm_of(const CellResult& cell, const StudiedFault& fault) {
   Harm harm = harm_of(cell, fault.group);
-  if (fault.tier == FaultTier::window) harm.causes.erase(HarmCause::no_writes);
+  // These entries end soon after writes resume, which can be just before a stale route stops them
+  // for another half minute.
+  const auto fails_for_long = [](const RunResult& run) {
+    constexpr std::int64_t kLongNs = 120'000'000'000;
+    return !run.rto.fault_ns || run.health.degradation.failing_ns >= kLongNs;
+  };
+  if (fault.tier == FaultTier::crossed && std::ranges::none_of(cell.runs, fails_for_long))
+    harm.stays_down = false;
+  if (fault.tier == FaultTier::window || !harm.stays_down) harm.causes.erase(HarmCause::no_writes);
   if (harm.lost == 0 && fault.tier == FaultTier::basic && !fault.gap.empty())
     add_sighting(harm.causes, fault.gap_cause, {.seed = harm.worst_seed});
   return harm;

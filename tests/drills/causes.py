@@ -45,17 +45,33 @@ def aims(session):
             session.check(f"{cure} removes it", cause not in left, str(left))
 
 
+def gates(session):
+    for conf, entry, metric in ((SINGLE, "delayed-master-nearly-full", "expired_unread"),
+                                (PAIR, "busy-master-power-loss", "latent_loss"),
+                                (CONTROLLED, "quiet-master-power-loss", "failed_starts"),
+                                (CONTROLLED, "failed-saves", "failed_starts")):
+        session.expect(f"{metric} fails {entry}",
+                       ["run", "--conf", write(session, "broker.conf", *conf), "--faults", entry,
+                        "--seed=1..2", "--expect", f"{metric} = 0", "--quiet"], 1)
+    pair = ["--conf", write(session, "broker.conf", *PAIR), "--seed=1"]
+    session.expect("a limit on the outage applies to every entry",
+                   ["run", *pair, "--faults=late-kill", "--expect=rto < 1s", "--quiet"], 1)
+    row, = result_of(session, *pair, "--faults=busy-master-power-loss")["causes"]
+    session.check("a damaged copy alone gets a fix", row["closed_by"] == ["A"], str(row))
+
+
 def searches(session):
-    conf = ["--conf", write(session, "broker.conf", *SINGLE)]
-    for faults, is_new in (("quiet-master-power-loss", False), ("process-kill", True)):
-        result = result_of(session, *conf, "--faults", faults, "--seed=1", "--search=100 runs")
-        found, = (each for each in result["searched_causes"] if each["cause"] == "state-files")
-        session.check(f"after {faults}, a failed start is {'new' if is_new else 'known'}", found["new"] == is_new)
+    conf = ["--conf", write(session, "broker.conf", "brokerName=a")]
+    for faults, is_new in (("power-loss", False), ("process-kill", True)):
+        result = result_of(session, *conf, "--faults", faults, "--seed=1", "--search=16 runs")
+        found, = (each for each in result["searched_causes"] if each["cause"] == "unflushed")
+        session.check(f"after {faults}, that loss is {'new' if is_new else 'known'}", found["new"] == is_new)
         run, = json.loads(pasted(session, found["replay"], "--json").stdout)["cells"][0]["runs"]
-        session.check("its command shows it", "state-files" in run["causes"], str(run["causes"]))
+        session.check("its command shows it", "unflushed" in run["causes"], str(run["causes"]))
+    conf = ["--conf", write(session, "broker.conf", *SINGLE)]
     done = session.run("explore", *conf, "--runs=100", "--shrink-for=0s")
-    session.check("an exploration knows it from the main job",
-                  "known from --faults quiet-master-power-loss" in " ".join(done.stdout.split()), done.stdout)
+    session.check("an exploration knows a failed write from the main job",
+                  "known from --faults read-only" in " ".join(done.stdout.split()), done.stdout)
     session.check("it ends with its verdict",
                   (done.returncode, done.stdout.splitlines()[-1].split(":")[0]) == (1, "FAIL"), done.stdout)
 
@@ -72,4 +88,4 @@ def baselines(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(aims, searches, baselines))
+    sys.exit(main(aims, gates, searches, baselines))

@@ -55,6 +55,7 @@ STARVED = {
         topology={"name_servers": {"ns": {}}, "brokers": {"a": {}, "s": {"role": "slave"}}},
         conf={"a": {"brokerName": "x"}, "s": {"brokerName": "y"}},
     ),
+    "copies of acked messages": drill(**REFUSING),
     "checks of properties": WRITER,
     "messages due to consumers": drill(consumers={"c": {"after": "2 min"}}),
     "messages due to pop consumers": drill(consumers={"c": {}}),

@@ -156,11 +156,11 @@ def missing_consumer(session):
                        ["run", file, "--expect", f"{metric} = 0"], 4, "there is no consumer")
     session.expect("an allowance needs none", ["run", file, "--expect", "delivery_skipped >= 0"], 0)
     (session.folder / "broker.conf").write_text("flushDiskType=SYNC_FLUSH\n")
-    cases = (("process-kill", 4), ("process-kill,name-server-down", 4), ("name-server-down", 0))
-    for faults, status in cases:
-        session.expect(f"the main job with {faults} exits with {status}",
-                       ["run", "--conf", "broker.conf", "--seed", 1, "--faults", faults,
-                        "--expect", "delivered_gone = 0"], status)
+    done = session.run("run", "--conf", "broker.conf", "--seed", 1, "--faults", "process-kill",
+                       "--expect", "delivered_gone = 0", "--json")
+    account, = json.loads(done.stdout)["cells"][0]["accounts"]
+    session.check("in a basic fault, such a condition covers every message",
+                  (done.returncode, account["delivered"]) == (0, account["acked"]), str(account))
 
 
 def only_on_rocketmq(session):

@@ -56,7 +56,7 @@ std::vector<reports::CauseRow> known_causes(const scenarios::ClusterOptions& opt
   const MainJob job =
       load_main_job(for_further_faults(options), read_cluster(options), std::nullopt);
   const scenarios::Experiment& experiment = job.gated.experiment;
-  const BatchOptions batch{.seeds = experiment.drill.seeds,
+  const BatchOptions batch{.seeds = {1, kUngatedSeeds},
                            .jobs = jobs_of(pool.jobs),
                            .limit = run_limit_of(pool.limit, experiment),
                            .remark = "main job"};

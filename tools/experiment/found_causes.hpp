@@ -11,7 +11,7 @@
 
 namespace drydock::cli {
 
-// Runs the main job without its adviser. Throws Interrupted.
+// Runs the main job with its first seeds, and without its adviser. Throws Interrupted.
 std::vector<reports::CauseRow> known_causes(const scenarios::ClusterOptions& options,
                                             const PoolOptions& pool);
 

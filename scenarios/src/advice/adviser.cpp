@@ -37,6 +37,12 @@ bool has_postponed_loss(const Observation& was, const Observation& is) {
   });
 }
 
+bool has_unread_copy(const reports::RunResult& run) {
+  return std::ranges::any_of(run.copies, [](const reports::CopyAudit& copy) {
+    return copy.state != reports::CopyState::intact && copy.compared == 0;
+  });
+}
+
 // Counts the causes of damaged copies. Entries are not counted, because most show them by chance.
 std::int64_t later_losses(const Observations& all, const auto& counts) {
   std::set<reports::HarmCause> causes;
@@ -202,6 +208,8 @@ const Observations& Adviser::under(const Remedies& change, SeedChoice seeds,
   for (Observation& seen : all) {
     const Observation* const was = named(before_, seen.name);
     if (was != nullptr && has_postponed_loss(*was, seen)) seen.may_lose = true;
+    if (was != nullptr && was->loses() && std::ranges::any_of(seen.result.runs, has_unread_copy))
+      seen.harm.unread = true;
   }
   if (const reports::KnownDefect* const defect = new_defect_in(all, before_)) {
     add_once(avoided_, fmt::format("A fix with {} is not offered, because of a known defect. {}",

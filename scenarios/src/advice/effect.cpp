@@ -169,6 +169,14 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
     if (!lists(fix.outlook.losses, loss.name) && !lists(fix.outlook.unanswered, loss.name))
       fix.closes.push_back(loss);
   }
+  for (const reports::FaultCase& way : one_per_cause(now.harms)) {
+    const bool is_gone =
+        std::ranges::count(fix.outlook.harms, way.cause, &reports::FaultCase::cause) == 0;
+    if (way.onset != reports::Onset::now && is_gone && !lists(now.losses, way.name) &&
+        !lists(fix.closes, way.name) && !lists(fix.outlook.losses, way.name) &&
+        !lists(fix.outlook.unanswered, way.name))
+      fix.closes.push_back(way);
+  }
   for (const reports::FaultCase& loss : fix.outlook.losses) {
     if (!lists(now.losses, loss.name)) fix.opens.push_back(loss);
   }

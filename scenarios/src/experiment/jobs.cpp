@@ -226,6 +226,10 @@ Assembled assemble_main_job(const ClusterOptions& options, const ClusterSpec& cl
     has_own_times = has_own_times || is_about_times(setting.path);
   }
   Json job = parse_json({kMainJob, job_text(kMainJob)});
+  // A condition on deliveries needs the consumer's next route poll, which the basic faults omit.
+  if (std::ranges::any_of(options.expect,
+                          [](const std::string& each) { return each.contains("deliver"); }))
+    job["phases"]["heal"] = "35 s";
   add_faults(faults, load == Load::thin && !has_own_times, users_keys, job);
   ClusterSpec own = cluster;
   // The further faults need real files and small disks.

@@ -310,8 +310,12 @@ reports::Expectation parse_expectation(const std::string& option, const std::str
                       text_of(metric.owner)));
     }
     const auto has_faults = [](const auto& set) { return !set.second.empty(); };
+    const auto varies_faults = [&](const auto& variant) {
+      return std::ranges::any_of(variant.second->fault_sets, has_faults);
+    };
     if (reports::is_outage(expectation.metric) &&
-        std::ranges::none_of(drill.fault_sets, has_faults)) {
+        std::ranges::none_of(drill.fault_sets, has_faults) &&
+        std::ranges::none_of(drill.variants, varies_faults)) {
       condition.refuse("an outage needs a fault, and this drill has none; add one to the scenario");
     }
   });

@@ -103,6 +103,11 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
         values["jvm/pre_touch"] = {word.contains('+') ? "true" : "false", source};
       } else if (const char* const jdk = jdk_in(word)) {
         values.emplace(scenarios::kJdkName, SourcedValue{jdk, source});
+      } else if (word.ends_with("/bin/java") && !values.contains(scenarios::kJdkName)) {
+        scenarios::add_once(
+            findings.ignored,
+            place +
+                ": the path of java does not name JDK 8, 11 or 17; give the nearest with --jdk");
       } else if (word.starts_with("-X") || word.starts_with("-D")) {
         // A value may be a password, so only the name is kept.
         scenarios::add_once(

@@ -7,6 +7,7 @@
 
 #include "engine/broker/broker.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/run/repair.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -53,6 +54,7 @@ class CopyAuditor {
 
   std::vector<reports::CopyAudit> run() {
     await_brokers();
+    repair_brokers();
     for (const Node* const broker : cluster_.nodes.brokers()) {
       if (survives(*broker)) start_reading(*broker);
     }
@@ -104,6 +106,17 @@ class CopyAuditor {
       }
       cluster_.world.run_until(now_ns() + kAuditPoll.count_ns());
     }
+  }
+
+  // A broker that was still booting in the phase `repair` has failed only now.
+  void repair_brokers() {
+    const std::optional<Duration> limit = cluster_.drill.phases.repair;
+    if (!limit || repair_.advance()) return;
+    for (const std::int64_t end_ns = now_ns() + limit->count_ns();
+         now_ns() < end_ns && !repair_.advance();)
+      cluster_.world.run_until(now_ns() + kAuditPoll.count_ns());
+    earlier_ends_.clear();
+    await_brokers();
   }
 
   void await_programs() {
@@ -165,6 +178,7 @@ class CopyAuditor {
   std::vector<std::int64_t> targets_;  // By group, the end of its master's log, or -1.
   // By broker, the end of its log shortly before the wait timed out. Otherwise it is empty.
   std::vector<std::int64_t> earlier_ends_;
+  Repair repair_{cluster_};
   std::deque<Examination> copies_;
   std::vector<ProcessHandle*> programs_;
 };

@@ -245,6 +245,13 @@ reports::RunResult DrillRun::result() {
 
 void DrillRun::audit(reports::RunResult& result) {
   result.copies = audit_copies(cluster_, present(read_back_));
+  if (!cluster_.drill.phases.repair) return;
+  for (const reports::Trouble& trouble : cluster_.vitals.health(times_.settle_ns).troubles) {
+    using enum reports::TroubleKind;
+    if (trouble.first_ns > result.virtual_ns &&
+        (trouble.kind == repair || trouble.kind == failed_start))
+      result.health.troubles.push_back(trouble);
+  }
 }
 
 void DrillRun::judge(reports::RunResult& result) const {
