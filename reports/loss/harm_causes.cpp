@@ -110,6 +110,10 @@ class CauseFinder {
           read == run_.replicas.end() ? static_cast<HarmCause>(kind) : cause_at(*read, kind);
       if (read != run_.replicas.end() && was_in_slave_memory(message, cause, *read))
         cause = HarmCause::slave_memory;
+      // A store that moves leaves its page cache behind, and recovery truncates the rest.
+      if (cause == HarmCause::log_damaged && run_.loss.lost_flushed == 0 &&
+          !run_.scope.lacks.contains(DrillPart::shared_disk))
+        cause = HarmCause::unflushed;
       ++counts[cause];
     }
     for (const auto& [cause, count] : counts) add(cause, count);

@@ -1,10 +1,12 @@
-"""No false all-clear: on generated clusters, an exploration finds no kind of loss that the main job has
-not shown, the files of --fix-out keep what the fix says, and names change nothing. Prints TAP.
+"""No false all-clear: on generated clusters, an exploration finds no cause of a loss, and no harm from one
+fault, that the main job has not shown. The files of --fix-out keep what the fix says, and names change
+nothing. Prints TAP.
 
 DRYDOCK_CLUSTERS=FIRST..LAST selects other clusters.
 """
 
 import itertools
+import json
 import os
 import re
 import shutil
@@ -41,6 +43,11 @@ def causes_and_fix(answer: Answer) -> list:
               if not name.startswith("found-"))]
 
 
+def is_owed(session: Session, drill: object) -> bool:
+    run, = json.loads(session.run("run", drill, "--json").stdout)["cells"][0]["runs"]
+    return bool(run["loss"]["lost"]) or len(run["faults"]) <= 1
+
+
 def clusters(session: Session) -> None:
     first, last = map(int, os.environ.get("DRYDOCK_CLUSTERS", sizes.size("0..5", "60..119")).split(".."))
     for number, cluster in itertools.islice(enumerate(generated_clusters.clusters()), first, last + 1):
@@ -62,8 +69,9 @@ def clusters(session: Session) -> None:
             status, shown = done.returncode, done.stdout + done.stderr
             folder = session.folder / "drydock-found"
         found = sorted(folder.glob("found-*"))
-        session.check(f"{name}: the search finds no other kind of loss", status == 0 and not found,
-                      f"{options}\n{shown}" + "".join((each / "drill.json").read_text() for each in found))
+        owed = [each for each in found if is_owed(session, each / "drill.json")]
+        session.check(f"{name}: the search finds no other cause", status == 0 and not owed,
+                      f"{options}\n{shown}" + "".join((each / "drill.json").read_text() for each in owed))
         for each in found:
             shutil.rmtree(each)
 

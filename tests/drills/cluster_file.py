@@ -102,7 +102,7 @@ def machine(session: Session) -> None:
             drill["rocketmq"],
         )
         == (
-            {"heap": "16 GiB", "pre_touch": True},
+            {"heap": "16 GiB", "pre_touch": True, "jdk": "17"},
             "el8",
             {"size": "64G", "min_free": "88 MiB"},
             {"ratio": "30%", "background_ratio": "10%", "expire": "30 s", "writeback": "5 s"},

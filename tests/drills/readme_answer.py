@@ -15,44 +15,79 @@ EXAMPLE = ROOT / "docs/examples/broker.conf"
 def quickstart(session: Session) -> None:
     answer = Answer(session, "out", "--conf", EXAMPLE)
     lines = answer.text.splitlines()
-    session.check("the example passes with risks, in at most 60 lines",
-                  answer.status == 0 and len(lines) <= 60 and max(map(len, lines)) <= 100
-                  and lines[-1].startswith("PASS WITH RISKS: one fault"), answer.shown)
-    session.check("the README shows this output",
-                  shows("README.md", answer.text),
-                  "copy the output of: drydock run --conf docs/examples/broker.conf\n" + answer.text)
+    session.check(
+        "the example passes with risks, in at most 60 lines",
+        answer.status == 0
+        and len(lines) <= 60
+        and max(map(len, lines)) <= 100
+        and lines[-1].startswith("PASS WITH RISKS: one fault"),
+        answer.shown,
+    )
+    session.check(
+        "the README shows this output",
+        shows("README.md", answer.text),
+        "copy the output of: drydock run --conf docs/examples/broker.conf\n" + answer.text,
+    )
     schema = json.loads((ROOT / "reports/result.schema.json").read_text())
     errors = [error.message for error in jsonschema.Draft202012Validator(schema).iter_errors(answer.result)]
     session.check("result.json follows the schema", not errors, "\n".join(errors[:5]))
-    session.check("its cells are the three basic faults, and they pass",
-                  [(cell["id"], cell["verdict"]) for cell in answer.result["cells"]]
-                  == [(f"fault={name}", "pass") for name in ("process-kill", "power-loss", "destroyed")])
+    session.check(
+        "its cells are the three basic faults, and they pass",
+        [(cell["id"], cell["verdict"]) for cell in answer.result["cells"]]
+        == [(f"fault={name}", "pass") for name in ("process-kill", "power-loss", "destroyed")],
+    )
     junit = ElementTree.parse(answer.out / "junit.xml")
     session.check("junit.xml has no failure", not junit.findall(".//failure") + junit.findall(".//error"))
     for name in ("junit.xml", "summary.md", "report.html"):
         text = (answer.out / name).read_text()
-        session.check(f"{name} has the verdict and every loss",
-                      all(word in text for word in ("PASS WITH RISKS", "B: 2 slaves", *answer.losses)))
+        session.check(
+            f"{name} has the verdict and every loss",
+            all(word in text for word in ("PASS WITH RISKS", "B: 2 slaves", *answer.losses)),
+        )
     fixes = answer.result["advice"]["fixes"]
-    session.check("settings come first, and slaves are best",
-                  [(fix["new_hosts"], fix["best"]) for fix in fixes] == [(0, False), (2, True), (4, False)],
-                  answer.shown)
+    session.check(
+        "settings come first, and slaves are best",
+        [(fix["new_hosts"], fix["best"]) for fix in fixes] == [(0, False), (2, True), (4, False)],
+        answer.shown,
+    )
     closers = {row["cause"]: "".join(row["closed_by"]) for row in answer.result["causes"]}
-    for cause, letters in (("not-in-queue", "ABC"), ("store-destroyed", "BC"), ("failed-write", ""),
-                           ("state-files", ""), ("deleted-unread", "")):
-        session.check(f"{cause} is closed by {letters or 'no fix'}", closers.get(cause) == letters, str(closers))
-    session.check("an election does not close failed-flush, because the old master keeps the hole",
-                  "failed-flush" not in [loss["name"] for loss in fixes[2]["closes"]], answer.shown)
+    for cause, letters in (
+        ("not-in-queue", "ABC"),
+        ("store-destroyed", "BC"),
+        ("failed-write", ""),
+        ("state-files", ""),
+        ("deleted-unread", ""),
+    ):
+        session.check(
+            f"{cause} is closed by {letters or 'no fix'}", closers.get(cause) == letters, str(closers)
+        )
+    session.check(
+        "an election does not close failed-flush, because the old master keeps the hole",
+        "failed-flush" not in [loss["name"] for loss in fixes[2]["closes"]],
+        answer.shown,
+    )
     for row in answer.result["causes"]:
-        run, = json.loads(pasted(session, row["replay"], "--json").stdout)["cells"][0]["runs"]
-        session.check(f"the replay of {row['cause']} shows it", run["causes"].get(row["cause"]) == row["onset"],
-                      str(run["causes"]))
-    session.check("a loss that a fix closes is not blamed on a defect",
-                  "efect" not in answer.text.split("\nDefects ")[0], answer.text)
+        (run,) = json.loads(pasted(session, row["replay"], "--json").stdout)["cells"][0]["runs"]
+        session.check(
+            f"the replay of {row['cause']} shows it",
+            run["causes"].get(row["cause"]) == row["onset"],
+            str(run["causes"]),
+        )
+    session.check(
+        "a loss that a fix closes is not blamed on a defect",
+        "efect" not in answer.text.split("\nDefects ")[0],
+        answer.text,
+    )
     prose = answer.text.split("\nReplay")[0]
-    session.check("no name from the catalogue stands for its description",
-                  not [name for tier in catalogue().values() for name, entry in tier.items()
-                       if "-" in name and name in prose and name not in entry["when"]])
+    session.check(
+        "no name from the catalogue stands for its description",
+        not [
+            name
+            for tier in catalogue().values()
+            for name, entry in tier.items()
+            if "-" in name and name in prose and name not in entry["when"]
+        ],
+    )
     for name, risk in answer.losses.items():
         done = pasted(session, risk["replay"], "--expect", "acked_loss = 0", "--quiet")
         session.check(f"the replay of {name} loses messages", done.returncode == 1, done.stdout + done.stderr)

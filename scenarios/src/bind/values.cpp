@@ -132,6 +132,16 @@ void Fitter::put_platform() {
     if (stating(path) > 0 && !cluster_.flags.contains(name))
       return note(fmt::format("The value {}", name), "the drill has its own");
     at(path) = value;
+    const auto replaces_it = [&path](const auto& setting) {
+      return (path + "/").starts_with("/" + setting.first + "/");
+    };
+    for (const Axis& axis : drill_.matrix) {
+      const auto has_it = [&](const auto& variant) {
+        return std::ranges::any_of(variant.second, replaces_it);
+      };
+      if (std::ranges::any_of(axis.variants, has_it))
+        note(fmt::format("In some cells, the value {}", name), "the matrix replaces it");
+    }
   };
   for (const HostSpec* host : hosts_) {
     const SharedDiskSpec* const shared = shared_disk_of(drill_, host->name);
@@ -140,8 +150,16 @@ void Fitter::put_platform() {
                           : "/topology/disks/" + shared->name + "/mount",
         mount_section(cluster_.value(kFileSystemName)));
   }
-  for (const BrokerSpec& broker : drill_.brokers)
-    put(kJdkName, "/topology/brokers/" + broker.name + "/jvm/jdk", cluster_.value(kJdkName));
+  for (const BrokerSpec& broker : drill_.brokers) {
+    const std::string place = "/topology/brokers/" + broker.name;
+    put(kJdkName, place + "/jvm/jdk", cluster_.value(kJdkName));
+    // The short form of a heap cannot stand beside "jvm".
+    if (!cluster_.values.contains(kJdkName)) continue;
+    if (Json& own = at(place); own.contains("heap")) {
+      own["jvm"]["heap"] = Json(own["heap"]);
+      own.erase("heap");
+    }
+  }
 }
 
 void Fitter::put_release() {
