@@ -22,6 +22,8 @@ def drill_of(name: str) -> object:
 
 def main(file: str, *words: str) -> None:
     result = json.loads(Path(file).read_text())
+    if result.get("world", "rocketmq") != "rocketmq":
+        sys.exit(f"{file}: only runs of RocketMQ on Linux are recorded")
     for cell in result["cells"]:
         subject = ({"entry": cell["entry"], "options": words} if "entry" in cell
                    else {"options": words[1:], "drill": drill_of(words[0])})

@@ -60,8 +60,8 @@ ConfirmationVerdict verdict_of(const Confirmation& confirmation) {
   }
   const std::int64_t left_out = std::ssize(confirmation.cells) - tally.reproducible;
   return {0, "agree",
-          fmt::format("the simulator agrees with {} in {}{}.", confirmation.real_side(),
-                      counted(tally.reproducible, "cell"),
+          fmt::format("the {} agrees with {} in {}{}.", confirmation.model_side(),
+                      confirmation.real_side(), counted(tally.reproducible, "cell"),
                       left_out == 0 ? "" : fmt::format("; {} could not be reproduced", left_out))};
 }
 

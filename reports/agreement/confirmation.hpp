@@ -34,8 +34,12 @@ struct Confirmation {
   std::vector<ConfirmedCell> cells = {};
   bool finished = false;      // False until all runs are done.
   bool own_programs = false;  // The real runs have Drydock's broker instead of RocketMQ's.
+  bool on_jars = false;       // RocketMQ has run in the simulator, and not on Linux.
 
-  std::string real_side() const { return own_programs ? "Linux" : "RocketMQ " + rocketmq; }
+  std::string real_side() const {
+    return own_programs ? "Linux" : (on_jars ? "the jars of RocketMQ " : "RocketMQ ") + rocketmq;
+  }
+  const char* model_side() const { return on_jars ? "model" : "simulator"; }
 };
 
 struct ConfirmationVerdict {

@@ -59,6 +59,9 @@ std::string confirmation_json(const Confirmation& confirmation) {
                          {"version", confirmation.facts.version},
                          {"drill", confirmation.facts.id},
                          {"rocketmq", confirmation.rocketmq},
+                         {"world", confirmation.own_programs ? "linux"
+                                   : confirmation.on_jars    ? "sim-rocketmq"
+                                                             : "rocketmq"},
                          {"verdict", verdict_of(confirmation).word},
                          {"cells", nlohmann::json::array()}};
   for (const ConfirmedCell& cell : confirmation.cells)

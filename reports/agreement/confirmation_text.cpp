@@ -58,7 +58,8 @@ std::string unanswered_runs(const char* side, const std::vector<RunResult>& runs
                    2, width);
 }
 
-std::string confirmed_cell_text(const ConfirmedCell& cell, const char* side, std::size_t width) {
+std::string confirmed_cell_text(const ConfirmedCell& cell, const Confirmation& all,
+                                std::size_t width) {
   if (cell.obstacle) {
     return fmt::format("{}: not reproduced\n", confirmed_cell_name(cell)) +
            paragraph("", "Real runs do not support " + plain_text(*cell.obstacle) + ".", 2, width);
@@ -66,8 +67,12 @@ std::string confirmed_cell_text(const ConfirmedCell& cell, const char* side, std
   const CellAgreement agreement = cell.agreement();
   const std::int64_t real_runs =
       cell.real_recovery_ns ? std::ssize(*cell.real_recovery_ns) : std::ssize(cell.real);
-  Rows rows(1, {"", fmt::format("{} ({})", side, counted(real_runs, "run")),
-                fmt::format("Simulator ({})", counted(std::ssize(cell.simulated), "run")), ""});
+  Rows rows(1, {"",
+                fmt::format("{} ({})", all.own_programs ? "Linux" : "RocketMQ",
+                            counted(real_runs, "run")),
+                fmt::format("{} ({})", all.on_jars ? "Model" : "Simulator",
+                            counted(std::ssize(cell.simulated), "run")),
+                ""});
   for (const ComparedFigure& figure : agreement.figures) {
     if (!is_worth_showing(figure)) continue;
     rows.push_back({(figure.kind == ComparedFigure::Kind::stage ? "    " : "  ") + figure.label,
@@ -107,12 +112,16 @@ std::string confirmation_text(const Confirmation& confirmation, std::size_t widt
   for (const std::string& warning : facts.ignored_values) add("WARNING", warning);
   for (const std::string& warning : facts.unsimulated) add("WARNING", warning);
   add("Drill", facts.title);
-  if (!confirmation.own_programs) add("RocketMQ", confirmation.rocketmq);
+  if (!confirmation.own_programs)
+    add("RocketMQ",
+        confirmation.rocketmq +
+            (confirmation.on_jars ? ", with its own jars in the simulator; this is no run on Linux"
+                                  : ""));
   for (const std::string& notice : facts.notices) add("Note", notice);
   for (const ConfirmedCell& cell : confirmation.cells)
-    text +=
-        "\n" + confirmed_cell_text(cell, confirmation.own_programs ? "Linux" : "RocketMQ", width);
-  if (!confirmation.own_programs && std::ranges::any_of(confirmation.cells, start_time_differs)) {
+    text += "\n" + confirmed_cell_text(cell, confirmation, width);
+  if (!confirmation.own_programs && !confirmation.on_jars &&
+      std::ranges::any_of(confirmation.cells, start_time_differs)) {
     text += "\n";
     add("Note",
         "A JVM's start time depends on the machine. Measure it with `drydock confirm "

@@ -1075,6 +1075,35 @@ std::optional<Probe> missing_probe(const Expectation& expectation, const RunResu
       std::ranges::count(run.sends, expectation.process, &SendsReport::producer) == 0) {
     needed = Probe::broker_counters;
   }
+  // The simulator derives these from the output and the system calls of RocketMQ's jars. All other
+  // worlds lack the kernel's waits.
+  using enum Metric;
+  constexpr std::array kSeenByTracer = {process_deaths,
+                                        route_changes,
+                                        route_unwritable,
+                                        flushed_loss,
+                                        expired,
+                                        expired_unread,
+                                        interrupted_recoveries,
+                                        dual_writers,
+                                        unfenced_takeovers,
+                                        blind_renewals,
+                                        ghost_acks,
+                                        loss_beyond_ghost_acks,
+                                        takeovers,
+                                        rto_service,
+                                        rto_service_error,
+                                        needless_handovers,
+                                        masterless,
+                                        unreserved,
+                                        two_masters,
+                                        elections,
+                                        failover,
+                                        set_single_copy,
+                                        shared_epochs};
+  if (!run.missing_probes.contains(Probe::kernel_waits) &&
+      std::ranges::count(kSeenByTracer, expectation.metric) > 0)
+    return std::nullopt;
   // Only the model of a JVM reports safepoints, and only Drydock's broker uses processor time.
   if ((expectation.place == WaitPlace::safepoint || expectation.place == WaitPlace::cpu) &&
       !run.missing_probes.contains(Probe::kernel_waits))

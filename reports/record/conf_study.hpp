@@ -56,6 +56,8 @@ struct FoundCause {
   bool is_new() const { return known_from.empty(); }
 };
 
+struct JarCheck;
+
 struct ConfStudy {
   std::string cluster;               // "1 master, 1 slave, SYNC_FLUSH, ASYNC_MASTER"
   std::string assumed;               // The assumed parameters that drive the answer.
@@ -67,7 +69,8 @@ struct ConfStudy {
   std::string replay = {};                 // The command, without --faults.
   std::int64_t searched_runs = 0;
   std::vector<FoundCause> found = {};
-  std::vector<std::string> message_kinds = {};  // Those of the gated and the ungated faults.
+  std::vector<std::string> message_kinds = {};     // Those of the gated and the ungated faults.
+  std::shared_ptr<const JarCheck> jar_check = {};  // Set with --confirm.
 
   const StudiedFault& fault_of(const CellResult& cell) const {
     return *std::ranges::find(faults, cell.id.at("fault"), &StudiedFault::cell);

@@ -13,6 +13,7 @@
 #include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/health_json.hpp"
+#include "reports/render/jar_table.hpp"
 #include "reports/render/judgement_json.hpp"
 #include "reports/render/monitoring.hpp"
 #include "reports/render/operations_json.hpp"
@@ -745,6 +746,7 @@ void add_study(const DrillResult& result, Json& whole) {
   for (const CellResult& cell : result.study->ungated)
     whole["ungated_cells"].push_back(outline_of(cell));
   whole["causes"] = causes_json(cause_rows_of(result));
+  if (result.study->jar_check) whole["confirmation"] = jar_check_json(*result.study->jar_check);
   whole["searched_causes"] = causes_json(result.study->found);
   whole["risks"] = Json::array();
   for (const Risk& risk : risks_of(result)) {

@@ -4,16 +4,10 @@
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
+#include "reports/render/jar_table.hpp"
 
 namespace drydock::reports {
 namespace {
-
-std::string way_in_words(const CauseRow& row) {
-  std::string condition = row.example.condition;
-  if (row.cell != row.example.name) condition += fmt::format(" in {}", fmt::join(row.groups, ", "));
-  if (row.example.onset == Onset::now) return capitalised(condition);
-  return fmt::format("At a later {}, if {}", name_of(row.example.onset), condition);
-}
 
 std::string closers_of(const CauseRow& row, const DrillResult& result) {
   std::vector<std::string> parts = row.closed_by;
@@ -26,12 +20,11 @@ std::string closers_of(const CauseRow& row, const DrillResult& result) {
 }
 
 BriefTable table_of_losses(const std::vector<CauseRow>& losses, const DrillResult& result) {
-  const char* const unseen = result.facts.jars ? "in this run" : "only simulated";
   BriefTable table{
       {{"How this cluster can lose acked messages", "Faults", "Closed by", "On real RocketMQ"}}};
   for (const CauseRow& loss : losses) {
     table.rows.push_back({way_in_words(loss), std::to_string(loss.example.needs),
-                          closers_of(loss, result), loss.seen_on_rocketmq ? "seen" : unseen});
+                          closers_of(loss, result), evidence_in_words(loss, result)});
     table.links.push_back({loss.cell, loss.why});
   }
   // In a long table, the losses that need several faults share a row.
@@ -96,11 +89,23 @@ void add_remaining(const DrillResult& result, const std::vector<CauseRow>& losse
 
 }  // namespace
 
+std::string way_in_words(const CauseRow& row) {
+  std::string condition = row.example.condition;
+  if (row.cell != row.example.name) condition += fmt::format(" in {}", fmt::join(row.groups, ", "));
+  if (row.example.onset == Onset::now) return capitalised(condition);
+  return fmt::format("At a later {}, if {}", name_of(row.example.onset), condition);
+}
+
 void add_losses_and_fixes(const DrillResult& result, const std::vector<CauseRow>& rows,
                           Brief& brief) {
   std::vector<CauseRow> losses = rows;
   std::erase_if(losses, [](const CauseRow& row) { return !loses_messages(row.example.cause); });
   if (!losses.empty()) brief.more_tables.push_back(table_of_losses(losses, result));
+  if (result.study->jar_check) {
+    add_jar_table(*result.study->jar_check, rows, brief);
+  } else if (!losses.empty() && result.facts.world == "sim") {
+    brief.hint += " To repeat the losses on RocketMQ's own jars, add --confirm.";
+  }
   if (!result.advice) return;
   const Advice& advice = *result.advice;
   if (!advice.fixes.empty()) {

@@ -14,6 +14,7 @@ render_sources += files(
   'fencing.cpp',
   'groups.cpp',
   'health_json.cpp',
+  'jar_table.cpp',
   'json.cpp',
   'judgement_json.cpp',
   'judgement_notes.cpp',

@@ -11,6 +11,7 @@ render_sources += files(
   'cell_failure.cpp',
   'explanation.cpp',
   'harm.cpp',
+  'jar_check.cpp',
   'judgement.cpp',
   'risks.cpp',
   'summary.cpp',

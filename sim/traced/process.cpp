@@ -134,6 +134,20 @@ void Process::maybe_yield(Thread& thread) {
     thread.yields_for = Duration::ns(random.between(1, kYieldMax.count_ns()));
 }
 
+void Process::delay_waker() {
+  constexpr Duration kDelayMin = Duration::ms(1);
+  constexpr Duration kDelayMax = Duration::ms(250);
+  constexpr Duration kSeriesGapMax = Duration::us(500);
+  Thread* const waker = thread_of(thread_of(running_thread)->woken_by);
+  if (waker == nullptr) return;
+  if (clock.now() - waker->delayed_until_ns > (kSeriesGapMax + waker->delayed / 100).count_ns())
+    waker->delayed = Duration();
+  const Duration delay = std::clamp(waker->delayed / 2, kDelayMin, kDelayMax);
+  waker->yields_for += delay;
+  waker->delayed += delay;
+  waker->delayed_until_ns = clock.now() + delay.count_ns();
+}
+
 void Process::end(Ending how) {
   if (ended()) return;
   ending_ = how;

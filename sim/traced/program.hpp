@@ -26,6 +26,10 @@
 #include "sim/fs/kernel_file.hpp"
 #include "sim/host/process.hpp"
 
+namespace drydock::sim {
+class Inode;
+}  // namespace drydock::sim
+
 namespace drydock::sim::traced {
 
 // All paths are absolute and normalised.
@@ -64,6 +68,10 @@ class Supervisor {
   // The program cannot be simulated. The run must end after this event, and must not pass.
   virtual void give_up(const std::string& reason) = 0;
 
+  // Runs `syncing`, which is an fsync or an msync of the inode.
+  virtual Task<Result<void>> sync(const Inode& /*inode*/, Task<Result<void>> syncing) {
+    return syncing;
+  }
   // A write to a mapped file has reached the page cache.
   virtual void mapping_changed() {}
   // The program has begun to accept connections.
@@ -89,6 +97,9 @@ class Program {
   // Gives up if the program spins, is deadlocked, or has not obeyed SIGTERM. Call it at the end of
   // a run.
   virtual void check_progress() = 0;
+  // Delays the thread that has last woken the running one, because it has computed for long. If
+  // that recurs at once, the delays grow. Call it from Supervisor::printed.
+  virtual void delay_waker() = 0;
   // Kills the real process, for an owner that cannot run destructors.
   virtual void discard() = 0;
 };

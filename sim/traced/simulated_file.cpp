@@ -22,7 +22,8 @@ void check_file_range(Word offset, Word length) {
 
 Task<Word> SimulatedInode::sync(Call& call, PageRange range, Mount::SyncKind kind) {
   co_await call.enter_file_call("file.sync");
-  const Result<void> synced = co_await mount().sync(*handle_, call.thread.worker, range, kind);
+  Task<Result<void>> syncing = mount().sync(*handle_, call.thread.worker, range, kind);
+  const Result<void> synced = co_await call.process.supervisor.sync(inode(), std::move(syncing));
   co_return status_of(synced);
 }
 

@@ -30,6 +30,11 @@ struct Thread {
   Duration busy;        // The time that it has used since it last waited or did I/O.
   Duration spun;        // The time that it has been spinning.
   int disk_errors = 0;  // Those that it has got since it last slept or waited for another thread.
+
+  int woken_by = 0;  // The thread that has last woken it from a futex.
+  // The sum and the end of its latest series of delays from Program::delay_waker.
+  Duration delayed;
+  Word delayed_until_ns = 0;
 };
 
 inline std::string description_of(const Thread& thread) {

@@ -86,6 +86,7 @@ class ThreadLoop {
                    " spins on a signal; look for a fault that its handler does not resolve"};
     }
     process_.clock.publish();
+    process_.running_thread = thread_.id;
     thread_.interrupted_by = 0;
     const Word began_ns = process_.clock.now();
     const Stop stop = runner_.run(std::exchange(signal_, 0), process_.options.compute_limit);

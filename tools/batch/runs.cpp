@@ -89,23 +89,30 @@ reports::RunResult run_of(const Answer& answer, std::uint64_t seed) {
   return run;
 }
 
-std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
-                                         const std::vector<WantedRun>& wanted, int jobs,
-                                         const std::optional<std::string>& limit) {
+void run_each(const scenarios::Experiment& experiment, const std::vector<WantedRun>& wanted,
+              int jobs, const std::optional<std::string>& limit, const RunDone& done) {
   const auto work = [&](std::uint64_t number, const WorkerPool::NextParts& next) {
     const WantedRun& run = wanted[number];
     return packed_run(scenarios::run_one(run.experiment == nullptr ? experiment : *run.experiment,
                                          *run.cell, run.seed, scenarios::Verification::none, next));
   };
   WorkerPool pool(jobs, run_limit_of(limit, experiment), work);
-  std::vector<reports::RunResult> results(wanted.size());
-  Progress progress(wanted.size());
   const bool finished = pool.run(wanted.size(), [&](std::uint64_t number, const Answer& answer) {
     if (answer.out_of_memory()) throw OutOfMemory(answer.text);
-    results[number] = run_of(answer, wanted[number].seed);
-    progress.step();
+    done(number, run_of(answer, wanted[number].seed));
   });
   if (!finished) throw Interrupted();
+}
+
+std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
+                                         const std::vector<WantedRun>& wanted, int jobs,
+                                         const std::optional<std::string>& limit) {
+  std::vector<reports::RunResult> results(wanted.size());
+  Progress progress(wanted.size());
+  run_each(experiment, wanted, jobs, limit, [&](std::size_t index, reports::RunResult run) {
+    results[index] = std::move(run);
+    progress.step();
+  });
   return results;
 }
 

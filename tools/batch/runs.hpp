@@ -37,6 +37,10 @@ struct WantedRun {
   std::uint64_t seed = 0;
   const scenarios::Experiment* experiment = nullptr;  // If the cell is not of the common one.
 };
+using RunDone = std::function<void(std::size_t index, reports::RunResult run)>;
+// Passes each judged run to `done` when it has finished. Throws Interrupted and OutOfMemory.
+void run_each(const scenarios::Experiment& experiment, const std::vector<WantedRun>& wanted,
+              int jobs, const std::optional<std::string>& limit, const RunDone& done);
 // Judged, in the same order. `limit`: see `limit_of`. Throws Interrupted and OutOfMemory.
 std::vector<reports::RunResult> run_each(const scenarios::Experiment& experiment,
                                          const std::vector<WantedRun>& wanted, int jobs,

@@ -139,7 +139,7 @@ void print_refused() {
       "\n## Modes that are not supported yet\n\n`lint-conf` accepts these settings. The other "
       "commands "
       "name the mode and exit with status 2.\nThe RocksDB store only makes a simulation "
-      "inconclusive, and `--world rocketmq` can test it.\n\n| Key | Value | Mode "
+      "inconclusive, and `--world sim-rocketmq` can test it.\n\n| Key | Value | Mode "
       "|\n|---|---|---|\n");
   for (const RefusedKey& key : refused_keys())
     row({code(key.name), code(key.value), std::string(key.mode)});

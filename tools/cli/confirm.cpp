@@ -3,19 +3,23 @@
 
 #include <chrono>
 #include <cmath>
+#include <deque>
 #include <filesystem>
 
 #include "engine/types/present.hpp"
 #include "reports/agreement/confirmation.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
+#include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "tools/batch/runs.hpp"
+#include "tools/cli/run_jars.hpp"
 #include "tools/confirm/installation.hpp"
 #include "tools/confirm/real_runs.hpp"
 #include "tools/experiment/confirm_subject.hpp"
 #include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
+#include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -49,6 +53,7 @@ class ConfirmCommand {
         subject_(subject_to_confirm(options)),
         result_{subject_.experiment.facts, std::string(version_of(subject_.release))} {
     result_.own_programs = options.own_programs;
+    result_.on_jars = options.on_jars();
     for (const CellToConfirm& chosen : subject_.cells) {
       result_.cells.push_back({chosen.cell.id, chosen.obstacle});
       if (aged_store_of(chosen) != nullptr) result_.cells.back().real_recovery_ns.emplace();
@@ -66,12 +71,12 @@ class ConfirmCommand {
       check_output_file("--out", *options_.out + "/confirm.json", OutputKind::confirmation);
     }
     write_result();  // An older result must not be taken for that of this command.
-    prepare_real_runs();
+    options_.on_jars() ? prepare_jars() : prepare_real_runs();
     const InterruptScope interrupts;
     try {
       announce();
       simulate();
-      run_on_rocketmq();
+      jars_ ? run_on_jars(*jars_) : run_on_rocketmq();
       if (options_.save_profile) complete_profile();
       result_.finished = true;
     } catch (const Interrupted&) {
@@ -111,6 +116,20 @@ class ConfirmCommand {
     } else if (real_count_ > 0 || timing_drill_) {
       real_.emplace(find_rocketmq(result_.rocketmq, options_.real.home), options_.real.disk_dir);
     }
+  }
+
+  void prepare_jars() {
+    if (real_count_ == 0) return;
+    scenarios::Experiment& jars = jars_.emplace(subject_.experiment);
+    jars.cells.clear();
+    for (const CellToConfirm& chosen : subject_.cells) {
+      if (!chosen.real_seeds.empty()) jars.cells.push_back(chosen.cell);
+    }
+    describe_for_jars(jars);
+    install_jars(options_.real, options_.out ? *options_.out + kLogFolder : "", jars);
+    if (options_.out) reset_rocketmq_logs(*options_.out, jars);
+    result_.facts.unsimulated = jars.facts.unsimulated;
+    result_.facts.notices = jars.facts.notices;
   }
 
   // One simulated run of each cell shows how long the runs of both sides will take.
@@ -187,6 +206,28 @@ class ConfirmCommand {
     }
   }
 
+  void run_on_jars(const scenarios::Experiment& jars) {
+    std::deque<scenarios::Cell> delayed;
+    std::vector<WantedRun> wanted;
+    for (const CellToConfirm& chosen : subject_.cells) {
+      for (const std::uint64_t seed : chosen.real_seeds) {
+        delayed.push_back(with_longer_warm_up(jars, chosen.cell, fault_delay_of(seed, spread_)));
+        wanted.push_back({&delayed.back(), seed});
+      }
+    }
+    if (!options_.silent) announce_jar_time(jars, wanted, jobs_);
+    Progress progress(wanted.size());
+    if (!options_.silent) progress.print_lines();
+    run_each(jars, wanted, jobs_, {}, [&](std::size_t index, reports::RunResult run) {
+      auto& runs =
+          std::ranges::find(result_.cells, delayed[index].id, &reports::ConfirmedCell::id)->real;
+      runs.push_back(std::move(run));
+      std::ranges::sort(runs, {}, &reports::RunResult::seed);
+      progress.step();
+      defer_write_error([this] { write_result(); });
+    });
+  }
+
   void complete_profile() {
     if (present(real_).profile()) return;
     timing_note_ =
@@ -213,6 +254,7 @@ class ConfirmCommand {
   std::int64_t real_count_ = 0;
   std::int64_t simulated_count_ = 0;
   std::optional<RealRuns> real_;
+  std::optional<scenarios::Experiment> jars_;  // It replaces `real_` with --world sim-rocketmq.
   std::optional<scenarios::Experiment> timing_drill_;  // Set with --save-profile.
   std::string timing_note_;
 };
@@ -222,6 +264,11 @@ class ConfirmCommand {
 int confirm(const ConfirmOptions& options) {
   if (options.save_profile && options.only == "simulator")
     throw scenarios::InputError("--save-profile needs real runs; remove --only simulator");
+  if (options.on_jars() && (options.save_profile || !options.real.disk_dir.empty())) {
+    throw scenarios::InputError(
+        fmt::format("{} needs runs on Linux; remove --world sim-rocketmq",
+                    options.save_profile ? "--save-profile" : "--disk-dir"));
+  }
   if (options.explore) return confirm_plans(options);
   return ConfirmCommand(options).execute();
 }

@@ -50,6 +50,13 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
                    "Run on rocketmq or in the simulator only, and compare nothing (default: both)")
       ->type_name("SIDE")
       ->check(CLI::IsMember({"rocketmq", "simulator"}).description(""));
+  command
+      ->add_option("--world", options->world,
+                   "Where RocketMQ runs: rocketmq is Linux, in real time; sim-rocketmq is the "
+                   "simulator, which needs no root")
+      ->type_name("WORLD")
+      ->capture_default_str()
+      ->check(CLI::IsMember({"rocketmq", "sim-rocketmq"}).description(""));
   add_jobs(*command, options->jobs);
   add_max_memory(*command);
   add_real_options(*command, options->real);
@@ -75,7 +82,8 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
           ->excludes("--cell", "--spread", "--only", "--faults", "--save-profile");
   command
       ->add_option("--mode", options->modes,
-                   "Built-in cluster for --explore: single, classic, controller or dledger. Can be "
+                   "Built-in cluster for --explore: single, classic, controller or dledger; with "
+                   "--world sim-rocketmq also fenced, k8s-pv or shared-fs. Can be "
                    "repeated (default: all that the release has)")
       ->type_name("MODE")
       ->allow_extra_args(false)
@@ -83,7 +91,8 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
       ->excludes("scenario", "--conf", "--cluster", "--ha");
   add_remote(*command, options->remote, {"--out"})->needs(explore);
   command->footer(
-      "Real runs need a JDK, and root for faults of disks, hosts and the network. They are made "
+      "Real runs need a JDK. On Linux, they need root for faults of disks, hosts and the network, "
+      "and are made "
       "one at a time. Outcomes agree if the simulator shows "
       "them in some seed, and a loss has a similar size. Times agree if they lie within the "
       "simulated range, widened by 10 %. "

@@ -101,6 +101,7 @@ nlohmann::json result_of_plan(const ChosenPlan& plan, const std::string& out,
                               .simulated_seeds = options.simulated_seeds,
                               .spread = "0 s",
                               .jobs = options.jobs,
+                              .world = options.world,
                               .real = options.real,
                               .out = folder,
                               .silent = true});
@@ -204,7 +205,7 @@ int report_plans(const std::vector<ChosenPlan>& plans, const std::string& out,
 
 int confirm_plans(const ConfirmOptions& options) {
   ExploreOptions clusters{
-      .experiment = options.experiment, .modes = options.modes, .world = "rocketmq"};
+      .experiment = options.experiment, .modes = options.modes, .world = options.world};
   clusters.experiment.rocketmq = simulated_version(options.experiment.rocketmq, options.real);
   const auto seeds = scenarios::parse_seed_range(options.seeds.value_or("1..20"), "--seed");
   scenarios::refuse_too_many_runs(1, seeds);
@@ -218,10 +219,11 @@ int confirm_plans(const ConfirmOptions& options) {
   }
   // A stored result is used only if its plan has the same text, including this line.
   const std::string origin =
-      printable(fmt::format("// Drydock {}; --sim-seed {}{}", kVersion, options.simulated_seeds,
-                            flags_of(options.real))) +
+      printable(fmt::format("// Drydock {}; --sim-seed {}{}{}", kVersion, options.simulated_seeds,
+                            flags_of(options.real),
+                            options.on_jars() ? " --world sim-rocketmq" : "")) +
       "\n";
-  const RealPlans generator(std::move(experiments), false);
+  const RealPlans generator(std::move(experiments), false, options.world);
   if (!options.remote.wanted()) {
     generator.check_machine(options.real);
     find_rocketmq(version, options.real.home);

@@ -338,7 +338,7 @@ int explore_rocketmq(ExploreOptions options) {
   const std::string subject = subject_of(experiments, options) + "; on real RocketMQ " + version;
   reports::DrillFacts facts = experiments.front().facts;
   accept_unsimulated_keys(facts, options.real);
-  const RealPlans plans(std::move(experiments), options.unlimited);
+  const RealPlans plans(std::move(experiments), options.unlimited, options.world);
   std::optional<RealRuns> runs;
   if (!options.remote.wanted() || options.remote.as_shard) {
     plans.check_machine(options.real);
@@ -372,7 +372,8 @@ std::vector<scenarios::Experiment> experiments_to_explore(const ExploreOptions& 
         "a scenario, such as power-loss");
   }
   if (given == scenarios::ClusterOptions{.rocketmq = given.rocketmq}) {
-    if (options.world == "rocketmq") return real_modes(options.modes, release_of(given.rocketmq));
+    if (options.world.ends_with("rocketmq"))
+      return real_modes(options.modes, release_of(given.rocketmq), options.world);
     auto modes = modes_named(options.modes.empty() ? modes_for(options.bugs) : options.modes);
     if (!given.rocketmq) return modes;
     for (scenarios::Experiment& mode : modes) {

@@ -32,6 +32,7 @@ cli_sources = files(
   'run.cpp',
   'run_arguments.cpp',
   'run_comparison.cpp',
+  'run_confirm.cpp',
   'run_files.cpp',
   'run_jars.cpp',
   'run_linux.cpp',

@@ -19,6 +19,7 @@
 #include "tools/batch/runs.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/run_comparison.hpp"
+#include "tools/cli/run_confirm.hpp"
 #include "tools/cli/run_drill.hpp"
 #include "tools/cli/run_files.hpp"
 #include "tools/cli/run_jars.hpp"
@@ -51,13 +52,13 @@ std::optional<std::string> faults_of(const RunOptions& options) {
 bool wants_advice(const RunOptions& options) {
   if (options.world != "sim") return false;
   if (!options.experiment.scenario.empty()) return !options.json && !options.quiet;
-  return !options.quiet || options.out || options.junit || options.fix_out;
+  return !options.quiet || options.out || options.junit || options.fix_out || options.confirm;
 }
 
-// Runs all that follows the main job's gated faults, and returns the text of --fix-out. Throws
+// Runs all that follows the main job's gated faults. `written` gets the text of --fix-out. Throws
 // Interrupted and OutOfMemory.
-std::string finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
-                            reports::DrillResult& result, std::string* printed) {
+void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
+                     reports::DrillResult& result, std::string* printed, std::string& written) {
   const RunOptions& options = drill.options;
   const MainJob& job = present(drill.main_job);
   const PoolOptions pool{options.jobs, options.limit};
@@ -71,30 +72,30 @@ std::string finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
     search_for_losses(job, search_limit_of(*options.search), pool,
                       options.out.value_or("drydock-found"), result, study);
   }
-  if (!wants_advice(options)) return "";
+  if (!wants_advice(options)) return;
   const auto fixed = advise_on_cluster(job, pool, result);
-  if (!options.fix_out) return "";
   const std::vector<reports::Fix>& fixes = result.advice->fixes;
   const auto fix = std::ranges::find_if(fixes, [&options](const reports::Fix& each) {
     return options.fix ? each.letter == options.fix : each.best;
   });
-  if (fix == fixes.end() && !options.fix) {
-    result.facts.notices.emplace_back("There is no fix, so --fix-out wrote nothing.");
-    return "";
-  }
-  std::string text;
   defer_write_error([&] {
-    if (fix == fixes.end()) {
+    if (fix == fixes.end() && options.fix) {
       throw scenarios::InputError(
-          fmt::format("--fix {}: this answer has no such fix, so nothing was written; use a letter "
+          fmt::format("--fix {}: this answer has no such fix, so nothing was {}; use a letter "
                       "from its table",
-                      present(options.fix)));
+                      present(options.fix), options.fix_out ? "written" : "confirmed"));
     }
-    text = write_fix_files(present(options.fix_out), fix->letter,
-                           options.fix.value_or(fixes.front().letter),
-                           fixed.at(static_cast<std::size_t>(fix - fixes.begin())));
+    if (!options.fix_out) return;
+    if (fix == fixes.end()) {
+      result.facts.notices.emplace_back("There is no fix, so --fix-out wrote nothing.");
+      return;
+    }
+    written = write_fix_files(present(options.fix_out), fix->letter,
+                              options.fix.value_or(fixes.front().letter),
+                              fixed.at(static_cast<std::size_t>(fix - fixes.begin())));
   });
-  return text;
+  if (options.confirm && (fix != fixes.end() || !options.fix))
+    confirm_on_jars(drill, fixed, study, result);
 }
 
 // Returns the drills that an argument stands for, or nothing if it names one drill. A directory
@@ -206,16 +207,22 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
       const auto study = std::make_shared<reports::ConfStudy>(
           study_faults(*drill.main_job, batch_options, result));
       result.study = study;
-      if (!result.interrupted) written = finish_main_job(drill, *study, result, printed);
+      if (!result.interrupted) finish_main_job(drill, *study, result, printed, written);
     } else if (!result.interrupted && wants_advice(options)) {
       advise_briefly(experiment, {options.jobs, options.limit}, result);
     }
   } catch (const Interrupted&) {
     result.interrupted = true;
-    result.facts.notices.emplace_back("The search for a change was interrupted.");
+    result.facts.notices.emplace_back(
+        result.study && result.study->jar_check
+            ? "The finished runs of the jars are kept. Repeat the command to resume."
+            : "The search for a change was interrupted.");
   } catch (const OutOfMemory&) {
     result.doubts.push_back({reports::DoubtKind::out_of_memory,
-                             "the search for a change ran out of memory", "Raise --max-memory."});
+                             result.study && result.study->jar_check
+                                 ? "--confirm ran out of memory"
+                                 : "the search for a change ran out of memory",
+                             "Raise --max-memory."});
   }
   const auto report = [&] {
     defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
@@ -246,7 +253,13 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
 
 int run(const RunOptions& given) {
   RunOptions options = given;
-  choose_world(options.world, options.real, options.experiment);
+  if (options.fix && !options.fix_out && !options.confirm)
+    throw scenarios::InputError("--fix requires --fix-out or --confirm");
+  if (options.confirm && options.real.home) {
+    options.experiment.rocketmq = named_version(options.experiment.rocketmq, options.real);
+  } else {
+    choose_world(options.world, options.real, options.experiment);
+  }
   const scenarios::ClusterSpec cluster = read_cluster(options.experiment);
   std::vector<std::string> drills;
   for (const std::string& argument : given.drills) {
@@ -261,6 +274,7 @@ int run(const RunOptions& given) {
   drill.refuse_if_not_applicable(options.experiment.scenario);
   const bool reports_here = options.remote.collects();
   if (reports_here) check_run_files(options);
+  if (reports_here && options.confirm) prepare_to_confirm(drill);
   if (reports_here && options.fix_out) check_fix_directory(*options.fix_out);
   scenarios::refuse_too_many_runs(drill.experiment.cells.size(), drill.batch_options.seeds);
   const InterruptScope interrupts;

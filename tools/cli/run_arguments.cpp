@@ -45,11 +45,17 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->excludes(drills);
   command
       ->add_option("--fix", options->fix,
-                   "The letter of the fix that --fix-out writes (default: the one that ranks best)")
+                   "The letter of the fix that --fix-out writes (default: the one that ranks best) "
+                   "and that --confirm tries (default: the first)")
       ->type_name("LETTER")
-      ->transform(
-          CLI::IsMember({"A", "B", "C", "D", "E", "F", "G", "H"}, CLI::ignore_case).description(""))
-      ->needs("--fix-out");
+      ->transform(CLI::IsMember({"A", "B", "C", "D", "E", "F", "G", "H"}, CLI::ignore_case)
+                      .description(""));
+  command
+      ->add_flag("--confirm", options->confirm,
+                 "After the main job, repeat each loss on RocketMQ's own jars in the simulator, "
+                 "with your files and with the first fix. It needs a JDK, but no root. Repeat the "
+                 "command to resume")
+      ->excludes(drills);
   command->add_flag(
       "--strict", options->strict,
       "Refuse a broker.conf with a value that RocketMQ silently ignores, or a similar mistake");
@@ -112,7 +118,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
   command->add_option("--junit", options->junit, "Write junit.xml to this file")->type_name("FILE");
   add_remote(*command, options->remote,
              {"--out", "--timelines", "--junit", "--json", "--quiet", "--verbose", "--strict",
-              "--fix-out", "--fix", "--search"});
+              "--fix-out", "--fix", "--search", "--confirm"});
   command->footer(
       "Without a scenario, run builds the cluster that the --conf files describe. It tries the\n"
       "faults and loss windows of docs/reference/catalogue.md, and searches for the best change.\n"

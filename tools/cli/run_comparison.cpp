@@ -39,9 +39,13 @@ std::string setup_in_words(const scenarios::ClusterSpec& cluster, const scenario
 }  // namespace
 
 RunOptions options_of_compared(RunOptions options) {
-  if (!options.limit) options.limit = "10 min";  // The phases are long, but nearly idle.
+  const bool on_jars = options.world == "sim-rocketmq";
+  if (on_jars && !options.seeds) options.seeds = "1";
+  if (!options.limit && !on_jars)
+    options.limit = "10 min";  // The phases are long, but nearly idle.
   options.quiet = !options.verbose && !options.evidence;
   if (!scenarios::measures_steady_state(options.experiment.scenario)) return options;
+  if (on_jars) options.world = "sim";  // The steady state depends on the time of computation.
   if (options.seeds) {
     options.seeds = std::to_string(scenarios::parse_seed_range(*options.seeds, "--seed").first);
   }
@@ -90,6 +94,8 @@ void describe_comparison(const std::vector<std::optional<LoadedDrill>>& drills,
                   suite.modes.front().name == "yours"
                       ? " All modes have your master's settings, except those of replication."
                       : "");
+  if (first.experiment.servers)
+    suite.cluster += " The faults ran on RocketMQ's jars, and the steady state on Drydock's model.";
   suite.assumed = fmt::format(
       "* marks an outage that is mostly assumed time. An operator acts after {} "
       "(--operator-delay). The steady state has 64 senders. It depends on the disk, the CPU and "

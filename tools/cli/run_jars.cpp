@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <cmath>
+#include <deque>
 #include <filesystem>
 
 #include "engine/config/release_keys.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
+#include "tools/batch/memory_limit.hpp"
+#include "tools/support/exit_status.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -17,7 +20,6 @@ namespace {
 
 using scenarios::InputError;
 
-constexpr const char* kLogFolder = "/rocketmq-logs";
 constexpr std::uint64_t kJarSeeds = 2;
 
 void check_jar_options(const RunOptions& options) {
@@ -49,16 +51,6 @@ void check_jar_releases(const RealOptions& options, const scenarios::Experiment&
                                 "--rocketmq {0} or --rocketmq-home DIR",
                                 version)));
   }
-}
-
-void install_jars(const RealOptions& options, const std::string& logs,
-                  scenarios::Experiment& experiment) {
-  std::map<reports::CellId, scenarios::RocketMqInstall> installs;
-  for (const scenarios::Cell& cell : experiment.cells)
-    installs[cell.id] = install_of(real_version(drill_of(experiment, cell), options), options);
-  use_jars(experiment, std::move(installs), logs);
-  experiment.facts.jars = {options.version.value_or(""), options.home.has_value(), options.new_keys,
-                           experiment.written};
 }
 
 // The costs are in CPU seconds; see docs/evidence/sim-rocketmq.md.
@@ -119,25 +111,39 @@ void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& ex
   if (experiment.servers) make_directory(logs);
 }
 
-// One run of the model for each cell shows how long its runs are.
-void announce_jar_time(const scenarios::Experiment& experiment, const BatchOptions& options) {
-  scenarios::Experiment model = experiment;
-  model.servers = nullptr;
+// The same runs of the model show how long they are.
+void announce_jar_time(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted,
+                       int jobs, std::int64_t times) {
+  std::deque<scenarios::Experiment> models(1, experiment);
+  for (WantedRun& run : wanted)
+    run.experiment =
+        run.experiment == nullptr ? &models.front() : &models.emplace_back(*run.experiment);
+  for (scenarios::Experiment& model : models) model.servers = nullptr;
   double seconds = 0;
-  make_runs(
-      model, {.jobs = options.jobs, .limit = options.limit}, model.cells.size(),
-      [&options](std::uint64_t cell) { return CellAndSeed{cell, options.seeds.first}; },
-      [&](std::size_t cell, const reports::RunResult& run, std::string_view /*json*/) {
-        seconds += cost_on_jars(drill_of(model, model.cells[cell]), run);
-      });
-  const auto runs = static_cast<std::int64_t>(options.seeds.count() * model.cells.size());
-  const std::int64_t jobs = std::min<std::int64_t>(options.jobs, runs);
-  seconds *= static_cast<double>(options.seeds.count()) / static_cast<double>(jobs);
-  if (options.verification != scenarios::Verification::none) seconds *= 3;
-  fmt::print(stderr,
-             "drydock: {} of RocketMQ's jars, {} at a time, will take roughly {:.0f} min{}\n",
-             reports::counted(runs, "run"), jobs, std::ceil(seconds / 60),
-             options.seeds.count() > 1 ? "; --seed N runs only one seed" : "");
+  try {
+    run_each(experiment, wanted, jobs, {}, [&](std::size_t i, const reports::RunResult& run) {
+      seconds += cost_on_jars(drill_of(*wanted[i].experiment, *wanted[i].cell), run);
+    });
+  } catch (const Interrupted&) {
+    return;  // The runs that follow notice and report both of these.
+  } catch (const OutOfMemory&) {
+    return;
+  }
+  const std::int64_t runs = times * std::ssize(wanted);
+  const std::int64_t at_once = std::min<std::int64_t>(jobs, runs);
+  seconds *= static_cast<double>(times) / static_cast<double>(at_once);
+  fmt::print(stderr, "drydock: {} of RocketMQ's jars, {} at a time, will take roughly {:.0f} min\n",
+             reports::counted(runs, "run"), at_once, std::ceil(seconds / 60));
+}
+
+void announce_jar_time(const scenarios::Experiment& experiment, const BatchOptions& options) {
+  std::vector<WantedRun> wanted;
+  for (const scenarios::Cell& cell : experiment.cells)
+    wanted.push_back({&cell, options.seeds.first});
+  const auto seeds = static_cast<std::int64_t>(options.seeds.count());
+  const bool repeats = options.verification != scenarios::Verification::none;
+  announce_jar_time(experiment, std::move(wanted), options.jobs, repeats ? 3 * seeds : seeds);
+  if (seeds > 1) fmt::print(stderr, "drydock: --seed N runs only one seed\n");
 }
 
 }  // namespace drydock::cli

@@ -1,11 +1,14 @@
-// The parts of `run` and `replay` that are specific to --world sim-rocketmq. Errors are thrown as
-// scenarios::InputError.
+// The parts of `run`, `confirm` and `replay` that are specific to --world sim-rocketmq. Errors are
+// thrown as scenarios::InputError.
 #pragma once
 
 #include "tools/batch/run_batch.hpp"
+#include "tools/batch/runs.hpp"
 #include "tools/cli/run_options.hpp"
 
 namespace drydock::cli {
+
+inline constexpr const char* kLogFolder = "/rocketmq-logs";
 
 // Checks the options and the drill, finds the JDK and the jars, and makes the experiment use them.
 void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experiment);
@@ -16,7 +19,9 @@ void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
 // Removes the logs of an earlier invocation from --out, and makes room for those of the experiment.
 void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment);
 
-// Prints an estimate of the real time to standard error.
+// These print an estimate of the real time to standard error. Each wanted run counts `times` times.
+void announce_jar_time(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted,
+                       int jobs, std::int64_t times = 1);
 void announce_jar_time(const scenarios::Experiment& experiment, const BatchOptions& options);
 
 }  // namespace drydock::cli

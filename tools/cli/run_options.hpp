@@ -13,11 +13,12 @@ namespace drydock::cli {
 struct RunOptions {
   ExperimentOptions experiment;     // Without a scenario, the main job is run.
   std::vector<std::string> drills;  // The arguments. `run` puts each drill into `experiment`.
-  // These three are for the main job only.
+  // These five are for the main job only.
   std::optional<std::string> faults;
   std::optional<std::string> search;
+  bool confirm = false;
   std::optional<std::string> fix_out;
-  std::optional<std::string> fix;    // The letter of the fix that `fix_out` gets.
+  std::optional<std::string> fix;    // The letter of the fix for `fix_out` and `confirm`.
   std::optional<std::string> seeds;  // None: those of the drill.
   std::optional<int> jobs;           // None: one per core.
   std::optional<std::string> limit;  // Real time for each run. None: see limit_of.

@@ -29,10 +29,11 @@ void remove_unobservable(const scenarios::Drill& drill, scenarios::ScenarioText&
 }  // namespace
 
 std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
-                                              RocketMqRelease release) {
+                                              RocketMqRelease release, const std::string& world) {
   std::vector<std::string> known = {"single", "classic"};
   if (has_key(release, "enableDLegerCommitLog")) known.emplace_back("dledger");
   if (has_key(release, "enableControllerMode")) known.emplace_back("controller");
+  if (world != "rocketmq") known.insert(known.end(), {"fenced", "k8s-pv", "shared-fs"});
   if (names.empty()) names = known;
   std::vector<scenarios::Experiment> modes;
   for (const std::string& name : names) {
@@ -51,14 +52,15 @@ std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
   return modes;
 }
 
-RealPlans::RealPlans(std::vector<scenarios::Experiment> experiments, bool unlimited)
-    : experiments_(std::move(experiments)) {
+RealPlans::RealPlans(std::vector<scenarios::Experiment> experiments, bool unlimited,
+                     std::string world)
+    : world_(std::move(world)), experiments_(std::move(experiments)) {
   const faults::Limits limits = unlimited ? faults::Limits::unlimited : faults::Limits::atlas;
   for (scenarios::Experiment& experiment : experiments_) {
     std::string obstacle;
     for (scenarios::Cell& cell : experiment.cells) cell.faults.clear();
     std::erase_if(experiment.cells, [&](const scenarios::Cell& cell) {
-      obstacle = why_not_on_rocketmq(experiment, cell).value_or("");
+      obstacle = why_not_in(world_, experiment, cell).value_or("");
       return !obstacle.empty();
     });
     if (experiment.cells.empty()) {
@@ -70,6 +72,7 @@ RealPlans::RealPlans(std::vector<scenarios::Experiment> experiments, bool unlimi
 }
 
 void RealPlans::check_machine(const RealOptions& options) const {
+  if (world_ != "rocketmq") return;
   if (const auto why = faults::PrivateNetwork::why_unavailable()) throw scenarios::InputError(*why);
   for (const scenarios::Experiment& experiment : experiments_) {
     for (const scenarios::Cell& cell : experiment.cells) {
@@ -91,10 +94,12 @@ scenarios::DrawnTrial RealPlans::draw(std::uint64_t seed, int candidate) const {
     trial.seed = seed;
     trial.perturb = false;
     // A real kernel keeps its own timing.
-    for (faults::Fault& fault : trial.plan.faults) fault.parameters.first.clear();
+    for (faults::Fault& fault : trial.plan.faults) {
+      if (world_ == "rocketmq") fault.parameters.first.clear();
+    }
     trial.scenario.erase("/behaviour/buggify");
     const scenarios::Experiment experiment = scenarios::load_trial(trial);
-    if (trial.plan.faults.empty() || why_not_on_rocketmq(experiment, experiment.cells.front()))
+    if (trial.plan.faults.empty() || why_not_in(world_, experiment, experiment.cells.front()))
       continue;
     remove_unobservable(experiment.drill, trial.scenario);
     return drawn;

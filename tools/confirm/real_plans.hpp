@@ -7,13 +7,13 @@
 namespace drydock::cli {
 
 // Returns built-in clusters with the release's unchanged preset and measured start times. Without
-// names, it returns all that the release can run.
+// names, it returns all that the release can run in this world.
 std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
-                                              RocketMqRelease release);
+                                              RocketMqRelease release, const std::string& world);
 
 class RealPlans {
  public:
-  RealPlans(std::vector<scenarios::Experiment> experiments, bool unlimited);
+  RealPlans(std::vector<scenarios::Experiment> experiments, bool unlimited, std::string world);
 
   // Checks that this machine can run every plan, whatever its faults are.
   void check_machine(const RealOptions& options) const;
@@ -23,6 +23,7 @@ class RealPlans {
   const scenarios::Campaign& campaign() const { return campaigns_.front(); }
 
  private:
+  std::string world_;
   std::vector<scenarios::Experiment> experiments_;
   std::vector<scenarios::Campaign> campaigns_;
 };

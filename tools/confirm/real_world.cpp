@@ -22,17 +22,6 @@ namespace {
 
 using scenarios::InputError;
 
-std::optional<std::string> named_version(std::optional<std::string> rocketmq,
-                                         const RealOptions& options) {
-  if (const auto release = release_named(rocketmq.value_or(""))) rocketmq = version_of(*release);
-  if (!options.home) return rocketmq;
-  std::string version = version_in_home(*options.home);
-  if (!rocketmq || *rocketmq == version) return version;
-  throw InputError(printable(
-      fmt::format("--rocketmq {}: --rocketmq-home has RocketMQ {}; remove one of the two options",
-                  *rocketmq, version)));
-}
-
 std::string nearest_release(const std::string& version) {
   if (const auto release = release_for(version)) return std::string(version_of(*release));
   throw InputError(printable(
@@ -85,6 +74,17 @@ std::string flags_of(const RealOptions& options) {
   return options.version ? flags + " --rocketmq " + *options.version : flags;
 }
 
+std::optional<std::string> named_version(std::optional<std::string> rocketmq,
+                                         const RealOptions& options) {
+  if (const auto release = release_named(rocketmq.value_or(""))) rocketmq = version_of(*release);
+  if (!options.home) return rocketmq;
+  std::string version = version_in_home(*options.home);
+  if (!rocketmq || *rocketmq == version) return version;
+  throw InputError(printable(
+      fmt::format("--rocketmq {}: --rocketmq-home has RocketMQ {}; remove one of the two options",
+                  *rocketmq, version)));
+}
+
 std::optional<std::string> simulated_version(const std::optional<std::string>& rocketmq,
                                              const RealOptions& options) {
   std::optional<std::string> version = named_version(rocketmq, options);
@@ -99,7 +99,8 @@ void choose_world(const std::string& world, RealOptions& options,
   if (world.starts_with("sim") && !options.disk_dir.empty())
     throw InputError("--disk-dir has no effect in the simulator; remove it, or use a real --world");
   if (!world.ends_with("rocketmq")) {
-    if (options.home) throw InputError("--rocketmq-home needs --world rocketmq or sim-rocketmq");
+    if (options.home)
+      throw InputError("--rocketmq-home needs --world rocketmq or sim-rocketmq, or --confirm");
     return;
   }
   options.version = named_version(cluster.rocketmq, options);
@@ -119,6 +120,23 @@ std::string real_version(const scenarios::Drill& drill, const RealOptions& optio
   return options.version.value_or(std::string(version_of(behaviour_in(drill).release())));
 }
 
+void install_jars(const RealOptions& options, const std::string& logs,
+                  scenarios::Experiment& experiment) {
+  std::map<reports::CellId, scenarios::RocketMqInstall> installs;
+  for (const scenarios::Cell& cell : experiment.cells)
+    installs[cell.id] = install_of(real_version(drill_of(experiment, cell), options), options);
+  use_jars(experiment, std::move(installs), logs);
+  experiment.facts.jars = {options.version.value_or(""), options.home.has_value(), options.new_keys,
+                           experiment.written};
+}
+
+std::optional<std::string> why_not_in(const std::string& world,
+                                      const scenarios::Experiment& experiment,
+                                      const scenarios::Cell& cell) {
+  return world == scenarios::kJarWorld ? why_not_on_jars(experiment, cell)
+                                       : why_not_on_rocketmq(experiment, cell);
+}
+
 void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
                                     const scenarios::Cell& cell, const RealOptions& options) {
   if (const auto why = why_not_on_this_machine(experiment, cell, options.disk_dir))
@@ -126,7 +144,10 @@ void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
 }
 
 void accept_unsimulated_keys(reports::DrillFacts& facts, const RealOptions& options) {
-  for (const std::string& line : facts.only_on_rocketmq) std::erase(facts.unsimulated, line);
+  for (const std::string& line : facts.only_on_rocketmq) {
+    std::erase(facts.unsimulated, line);
+    std::erase(facts.ignored_values, line);
+  }
   for (const std::string& line : facts.unused_keys) std::erase(facts.warnings, line);
   std::erase_if(facts.notices, [](const std::string& line) {
     return line.starts_with(scenarios::kUnreadSettings);
@@ -147,8 +168,7 @@ void prepare_for_rocketmq(const std::string& world, scenarios::Experiment& exper
   leave_out_own_behaviour(experiment);
   for (const scenarios::Cell& cell : experiment.cells) {
     const scenarios::Drill& drill = drill_of(experiment, cell);
-    const auto why_not = simulated ? scenarios::why_not_on_jars : scenarios::why_not_on_rocketmq;
-    if (const auto why = drill.store ? "an aged store" : why_not(experiment, cell)) {
+    if (const auto why = drill.store ? "an aged store" : why_not_in(world, experiment, cell)) {
       const bool on_linux = simulated && !drill.store && !why_not_on_rocketmq(experiment, cell);
       throw InputError(printable(
           fmt::format("{}: --world {} does not support {}; remove this, or use --world {}",

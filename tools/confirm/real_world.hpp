@@ -21,7 +21,10 @@ struct RealOptions {
 // Returns the options as they would end a command line.
 std::string flags_of(const RealOptions& options);
 
-// Returns the version that --rocketmq or --rocketmq-home selects. The simulator must have it.
+// Returns the version that --rocketmq or --rocketmq-home selects.
+std::optional<std::string> named_version(std::optional<std::string> rocketmq,
+                                         const RealOptions& options);
+// Does the same, but the simulator must have that version.
 std::optional<std::string> simulated_version(const std::optional<std::string>& rocketmq,
                                              const RealOptions& options);
 
@@ -32,6 +35,14 @@ void choose_world(const std::string& world, RealOptions& options,
 std::string real_version(const scenarios::Drill& drill, const RealOptions& options);
 scenarios::RocketMqInstall install_of(const std::string& version, const RealOptions& options);
 
+// Makes the simulated runs of the experiment use RocketMQ's jars; see scenarios::use_jars.
+void install_jars(const RealOptions& options, const std::string& logs,
+                  scenarios::Experiment& experiment);
+
+// Returns what keeps the cell from running with --world rocketmq or sim-rocketmq.
+std::optional<std::string> why_not_in(const std::string& world,
+                                      const scenarios::Experiment& experiment,
+                                      const scenarios::Cell& cell);
 void refuse_what_this_machine_lacks(const scenarios::Experiment& experiment,
                                     const scenarios::Cell& cell, const RealOptions& options);
 

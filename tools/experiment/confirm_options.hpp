@@ -19,6 +19,7 @@ struct ConfirmOptions {
   std::string spread = "30 s";
   std::string only;  // "rocketmq", "simulator", or empty for both.
   std::optional<int> jobs;
+  std::string world = "rocketmq";  // That of the real runs: "rocketmq" or "sim-rocketmq".
   RealOptions real;
   std::optional<std::string> save_profile;
   std::optional<std::string> out;
@@ -29,6 +30,8 @@ struct ConfirmOptions {
   // No flag sets these two. They are for the commands that call `confirm`.
   bool own_programs = false;  // The real runs have Drydock's broker instead of RocketMQ's.
   bool silent = false;
+
+  bool on_jars() const { return world == "sim-rocketmq"; }
 };
 
 // Returns the exit status. Throws scenarios::InputError.

@@ -89,11 +89,10 @@ void select_cells(const ConfirmOptions& options, const std::vector<reports::Repr
     if (const auto lines = real_only_workloads(drill_of(subject.experiment, cell)); !lines.empty())
       throw scenarios::InputError("confirm needs a drill that can be simulated. " + lines.front() +
                                   std::string(scenarios::kUseRocketMq));
-    CellToConfirm chosen{cell,
-                         options.own_programs
-                             ? std::nullopt
-                             : scenarios::why_not_on_rocketmq(subject.experiment, cell),
-                         real, simulated};
+    CellToConfirm chosen{
+        cell,
+        options.own_programs ? std::nullopt : why_not_in(options.world, subject.experiment, cell),
+        real, simulated};
     if (failure != recorded.end()) {
       if (!options.seeds) chosen.real_seeds = {failure->seed};
       if (std::ranges::count(simulated, failure->seed) == 0)
@@ -161,9 +160,9 @@ ConfirmSubject subject_to_confirm(const ConfirmOptions& options) {
   }
   select_cells(options, recorded, subject);
   select_release(subject);
-  if (options.only != "simulator") leave_out_what_this_machine_lacks(options, subject);
-  if (options.only != "simulator" &&
-      std::ranges::any_of(subject.cells, [&](const CellToConfirm& chosen) {
+  const bool on_linux = options.only != "simulator" && !options.on_jars();
+  if (on_linux) leave_out_what_this_machine_lacks(options, subject);
+  if (on_linux && std::ranges::any_of(subject.cells, [&](const CellToConfirm& chosen) {
         return !chosen.obstacle &&
                uses_faulty_disks(subject.experiment, chosen.cell, options.real.disk_dir);
       })) {

@@ -22,7 +22,8 @@ namespace drydock::cli {
 namespace {
 
 // The directory has the client's settings too. As flags, they also override those of a drill.
-std::string check_command(const std::string& directory, const scenarios::ChangedCluster& fixed) {
+scenarios::ClusterOptions options_of_copies(const std::string& directory,
+                                            const scenarios::ChangedCluster& fixed) {
   scenarios::ClusterOptions options = fixed.options;
   options.conf = {directory};
   options.cluster.reset();
@@ -33,7 +34,12 @@ std::string check_command(const std::string& directory, const scenarios::Changed
         std::ranges::count(fixed.cluster.missing, name, &scenarios::MissingFact::supplied_by) == 0)
       std::erase(flag->emplace(fixed.cluster.value(name)), ' ');
   }
-  return "drydock run" + text_of(options);
+  return options;
+}
+
+scenarios::ChangedCluster fitted_to_input(scenarios::ChangedCluster fixed) {
+  const auto& manifests = readers::manifests_read();
+  return manifests.empty() ? std::move(fixed) : fitted_to(manifests, std::move(fixed));
 }
 
 std::string step_line(const std::string& text) {
@@ -105,8 +111,7 @@ void check_fix_directory(const std::string& directory) {
 std::string write_fix_files(const std::string& directory, const std::string& letter,
                             const std::string& first, scenarios::ChangedCluster fixed) {
   const std::filesystem::path out(directory);
-  if (const auto& manifests = readers::manifests_read(); !manifests.empty())
-    fixed = fitted_to(manifests, std::move(fixed));
+  fixed = fitted_to_input(std::move(fixed));
   const scenarios::UserConfigurations copies = write_fix_copies(directory, fixed);
   std::string warnings;
   for (const std::string& danger : fixed.dangers)
@@ -129,7 +134,8 @@ std::string write_fix_files(const std::string& directory, const std::string& let
   for (const std::string& step : patch.steps) shown += step_line(step);
   if (!patch.text.empty() && !fixed.steps.empty())
     shown += "The patch only changes your files. The fix needs the other steps too.\n";
-  shown += fmt::format("To test the copies: {}\n", check_command(directory, fixed));
+  shown += fmt::format("To test the copies: drydock run{}\n",
+                       text_of(options_of_copies(directory, fixed)));
   if (!patch.text.empty()) {
     const std::string file = out / readers::kFixPatchFile;
     // patch skips the text before the first file.
@@ -138,6 +144,13 @@ std::string write_fix_files(const std::string& directory, const std::string& let
                          patch.from_root ? "-d / " : "", reports::shell_word(file));
   }
   return shown + "\n";
+}
+
+scenarios::ClusterOptions write_fix_for_test(const std::string& directory,
+                                             scenarios::ChangedCluster fixed) {
+  fixed = fitted_to_input(std::move(fixed));
+  write_fix_copies(directory, fixed);
+  return options_of_copies(directory, fixed);
 }
 
 }  // namespace drydock::cli

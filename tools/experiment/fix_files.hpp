@@ -7,7 +7,7 @@
 
 namespace drydock::cli {
 
-// Both functions throw scenarios::InputError.
+// All functions throw scenarios::InputError.
 
 // Checks that the directory is empty or can be created, so that no file is ever replaced.
 void check_fix_directory(const std::string& directory);
@@ -16,5 +16,8 @@ void check_fix_directory(const std::string& directory);
 // If `first` is another letter, they point to that fix.
 std::string write_fix_files(const std::string& directory, const std::string& letter,
                             const std::string& first, scenarios::ChangedCluster fixed);
+// Writes only the copies, and returns the options that test them.
+scenarios::ClusterOptions write_fix_for_test(const std::string& directory,
+                                             scenarios::ChangedCluster fixed);
 
 }  // namespace drydock::cli

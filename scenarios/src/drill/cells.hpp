@@ -86,7 +86,6 @@ struct DefectScope {
   // If true, the answer is about the user's cluster, so all defects count, for any kind of message.
   // Otherwise only the serious ones do, for the drill's own load.
   bool whole_cluster = false;
-  std::set<std::string> terms = {};  // The settings of other programs, as KEY=VALUE.
 };
 
 // Throws InputError: a value that the broker refuses, a configuration for nobody, a matrix that

@@ -40,9 +40,10 @@ void report_warnings(const std::vector<ConfigurationNote>& notes, const std::str
   }
 }
 
-void add_only_on_rocketmq(const std::string& sentence, reports::DrillFacts& facts) {
-  add_once(facts.unsimulated, sentence + std::string(kUseRocketMq));
-  add_once(facts.only_on_rocketmq, sentence + std::string(kUseRocketMq));
+void add_only_on_rocketmq(const std::string& sentence, reports::DrillFacts& facts,
+                          std::string_view remedy = kUseJars) {
+  add_once(facts.unsimulated, sentence + std::string(remedy));
+  add_once(facts.only_on_rocketmq, sentence + std::string(remedy));
 }
 
 // Returns the settings of `file` to which `overrides` gives another value, as "key=value".
@@ -172,7 +173,15 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
   std::set<std::string> unread;
   for (const Cell& cell : cells) {
     const Drill& own = cell.variant == nullptr ? drill : *cell.variant;
-    for (const std::string& line : real_only_workloads(own)) add_only_on_rocketmq(line, facts);
+    for (const std::string& line : real_only_workloads(own))
+      add_only_on_rocketmq(line, facts, kUseRocketMq);
+    if (!jraft_settings(own).empty()) {
+      const std::string line = fmt::format(
+          "controllerType=jRaft: Drydock has only the DLedger controller, and uses it instead.{}",
+          kUseJars);
+      add_once(facts.ignored_values, line);
+      add_once(facts.only_on_rocketmq, line);
+    }
     for (std::size_t i = 0; i < files.size(); ++i) {
       const std::vector<Setting> given =
           settings_in_cell(drill.brokers[i], files[i], cell, settings);

@@ -8,6 +8,7 @@
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -66,10 +67,11 @@ std::vector<ExposedBroker> exposed_brokers(const Drill& drill, const Cell& cell,
       if (!topic.attributes.empty()) kinds.insert("with attributes");
     }
   }
+  const std::vector<std::string> of_controllers = jraft_settings(drill);
   std::vector<ExposedBroker> brokers;
   for (std::size_t i = 0; i < files.size(); ++i) {
     BrokerSpec spec = drill.brokers[i];
-    std::set<std::string> terms = scope.terms;
+    std::set<std::string> terms(of_controllers.begin(), of_controllers.end());
     if (slaves_of(drill, spec.group) > 0) terms.insert("replicas");
     for (const HaRules* const mode : modes_of(drill)) {
       terms.emplace(mode->name());

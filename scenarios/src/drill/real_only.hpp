@@ -1,13 +1,23 @@
-// The workloads that only real RocketMQ serves: timed messages and pop consumers.
+// What only real RocketMQ has: timed messages, pop consumers and the jRaft controller.
 #pragma once
 
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::scenarios {
 
-// This ends each line of DrillFacts::only_on_rocketmq.
+// These end the lines of DrillFacts::only_on_rocketmq about workloads, and about settings.
 inline constexpr std::string_view kUseRocketMq =
     " Test it with drydock run DRILL --world rocketmq.";
+inline constexpr std::string_view kUseJars = " Test it with --world sim-rocketmq.";
+
+// The keys of a jRaft controller that are no addresses.
+inline constexpr std::array<std::string_view, 3> kJraftTimers = {
+    "jRaftElectionTimeoutMs", "jRaftScanWaitTimeoutMs", "jRaftSnapshotIntervalSecs"};
+inline bool is_jraft_time(std::string_view value) {
+  return !value.empty() && value.size() < 10 && value.find_first_not_of("0123456789") == value.npos;
+}
+// Returns controllerType=jRaft and its timers as KEY=VALUE, or nothing without that setting.
+std::vector<std::string> jraft_settings(const Drill& drill);
 
 // Returns a sentence for each such workload of the drill. Throws InputError
 // if no world can check it.

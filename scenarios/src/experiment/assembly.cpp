@@ -131,9 +131,8 @@ Assembled load_bound(const ClusterOptions& options, const ClusterSpec& cluster, 
     std::ranges::move(unused_times(options, drill), std::back_inserter(notices));
   add_thresholds(options.expect, drill);
   check_simulated(drill);
-  result.experiment = make_experiment(
-      std::move(drill), bound.conf, bound.cluster.settings,
-      {.whole_cluster = !result.faults.empty(), .terms = bound.cluster.controller.lines});
+  result.experiment = make_experiment(std::move(drill), bound.conf, bound.cluster.settings,
+                                      {.whole_cluster = !result.faults.empty()});
   check_pools(result.experiment);
   add_assumptions(result.experiment);
 

@@ -28,19 +28,22 @@ std::int64_t member_bits(std::string_view ids) {
 
 }  // namespace
 
-// DLedgerController and DefaultBrokerHeartbeatManager log these lines.
+// DLedgerController, JRaftControllerStateMachine and their heartbeat managers log these lines.
 std::optional<LoggedEvent> ControllerLines::of_controller(std::string_view line) {
-  if (line.contains(" change role to leader")) {
+  if (line.contains(" change role to leader") || line.contains(" Start Leader, term=")) {
     return {{EventName::raft_role_changed, static_cast<std::int64_t>(RaftRole::leader), ++terms_}};
   }
   if (line.starts_with("WARN The broker channel ")) {
     return {{EventName::controller_broker_inactive, address_after(line, " R:"), 0}};
   }
   if (line.starts_with("INFO Channel ") && line.contains(" inactive, broker ")) {
-    return {{EventName::controller_broker_inactive, address_after(line, ", addr:"), 1}};
+    return {{EventName::controller_broker_inactive,
+             address_after(line, line.contains(", addr:") ? ", addr:" : " R:"), 1}};
   }
-  // This is logged just before the commit.
-  if (line.contains("Event queue run event electMaster") && line.contains("Elected=true")) {
+  // DLedger logs this just before the commit, and jRaft on every controller after it.
+  if ((line.contains("Event queue run event electMaster") ||
+       line.starts_with("INFO elect master, ")) &&
+      line.contains("Elected=true")) {
     return {{EventName::controller_master_elected, number_after(line, "masterEpoch="),
              address_after(line, "masterAddress='")}};
   }

@@ -16,6 +16,7 @@ class EntryFollower {
   // Returns the next entry with its header, or nothing if it is not complete yet. A follower does
   // not log its truncations, so this goes back by itself when entries have been overwritten.
   std::optional<LogFollower::Record> next();
+  std::int64_t end() const { return end_; }
 
  private:
   struct Seen {

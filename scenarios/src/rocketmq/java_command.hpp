@@ -3,6 +3,7 @@
 //   java_command     the JDK and the jars, and how a server is started (this file)
 //   server_events    what a server does, from its output (controller_lines, log_text) and from its
 //                    CommitLog (log_follower, or entry_follower in DLedger mode)
+//   first_leader     gives a DLedger group the leader that the drill names
 //   consumed_queues  the final read through the broker
 //   limits           what a drill cannot ask of these servers, or learn about them
 #pragma once

@@ -18,13 +18,24 @@ constexpr std::array kObservedEvents = {
     EventName::client_route_changed, EventName::slave_metadata_pulled,
     EventName::broker_role_changed,  EventName::controller_broker_inactive};
 
-Reason why_not_observed(EventName name) {
+// The probers and agents are Drydock's own programs.
+bool is_of_fencing(std::string_view name) { return name.starts_with("fence."); }
+
+Reason why_not_observed(EventName name, Watched watched) {
+  const bool of_flush = name == EventName::store_flushed || name == EventName::store_flush_failed;
+  if (watched == Watched::by_tracer && (of_flush || is_of_fencing(name_of(name))))
+    return std::nullopt;
   if (std::ranges::count(kObservedEvents, name) > 0) return std::nullopt;
   return fmt::format("the event {}", name_of(name));
 }
 
-Reason why_not_trigger(const FaultSpec& fault) {
+Reason why_not_trigger(const FaultSpec& fault, Watched watched) {
+  const bool traced = watched == Watched::by_tracer;
   if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
+    if (traced &&
+        (at->point == CrashPoint::store_after_append ||
+         at->point == CrashPoint::config_after_write || is_of_fencing(name_of(at->point))))
+      return std::nullopt;
     return fmt::format("the crash point {}", name_of(at->point));
   }
   const auto* const level = std::get_if<faults::AtLevel>(&fault.when);
@@ -32,7 +43,7 @@ Reason why_not_trigger(const FaultSpec& fault) {
     return fmt::format("the gauge {}", name_of(level->gauge));
   }
   const auto* const event = std::get_if<faults::AtEvent>(&fault.when);
-  return event == nullptr ? std::nullopt : why_not_observed(event->name);
+  return event == nullptr ? std::nullopt : why_not_observed(event->name, watched);
 }
 
 }  // namespace
@@ -47,12 +58,12 @@ Reason why_not_behaviour(const BehaviourSpec& behaviour) {
   return std::nullopt;
 }
 
-Reason why_not_with_real_servers(const Drill& drill, const Cell& cell) {
+Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched watched) {
   for (const BrokerConfiguration& broker : cell.brokers) {
     if (broker.tiered.enabled) return "tiered storage";
   }
   for (const FaultSpec& fault : cell.faults) {
-    if (Reason why = why_not_trigger(fault)) return why;
+    if (Reason why = why_not_trigger(fault, watched)) return why;
   }
   if (Reason why = why_not_behaviour(drill.behaviour)) return why;
   if (drill.name_servers.empty() && drill.brokers.size() > drill.groups.size() &&
@@ -62,21 +73,23 @@ Reason why_not_with_real_servers(const Drill& drill, const Cell& cell) {
   const Phases& phases = drill.phases;
   for (const PhaseSpec& phase : {phases.warm, phases.inject, phases.hold, phases.heal}) {
     if (phase.until != PhaseEnd::event) continue;
-    if (Reason why = why_not_observed(phase.event)) return why;
+    if (Reason why = why_not_observed(phase.event, watched)) return why;
   }
   return std::nullopt;
 }
 
-// Flushes and the transient pool are invisible from outside the broker.
-void remove_unobserved(const Cell& cell, reports::RunResult& run) {
+// Only a tracer sees flushes, and nothing outside the broker sees the transient pool.
+void remove_unobserved(const Cell& cell, Watched watched, reports::RunResult& run) {
   run.missing_probes.insert(reports::Probe::engine_events);
-  run.loss.at_risk = 0;
   // The logs do not say why a master has removed a replica from the SyncStateSet.
   if (run.failover) run.failover->exclusions.clear();
-  for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
   const bool pool = std::ranges::any_of(
       cell.brokers, [](const auto& broker) { return broker.store.has_pool_as_master(); });
+  if (watched == Watched::by_tracer && !pool) return;
+  run.loss.at_risk = 0;
+  for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;
   for (reports::LostMessage& message : run.loss.lost) {
+    message.histories.clear();
     message.behind_last_flush = false;
     const bool about_flush = std::ranges::any_of(message.copies, [](reports::CopyFate fate) {
       return fate != reports::CopyFate::not_received && fate != reports::CopyFate::destroyed;

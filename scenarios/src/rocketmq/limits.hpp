@@ -11,9 +11,12 @@ using Reason = std::optional<std::string>;
 
 // Returns a switch, a seeded bug or a preset that only Drydock's broker has.
 Reason why_not_behaviour(const BehaviourSpec& behaviour);
-Reason why_not_with_real_servers(const Drill& drill, const Cell& cell);
+
+// The simulator sees a traced server's system calls. On Linux, only its output and files are seen.
+enum class Watched : std::uint8_t { from_outside, by_tracer };
+Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched watched);
 
 // Removes the figures that would need the events of Drydock's broker.
-void remove_unobserved(const Cell& cell, reports::RunResult& run);
+void remove_unobserved(const Cell& cell, Watched watched, reports::RunResult& run);
 
 }  // namespace drydock::scenarios

@@ -2,6 +2,7 @@ real_world_sources += files(
   'consumed_queues.cpp',
   'controller_lines.cpp',
   'entry_follower.cpp',
+  'first_leader.cpp',
   'java_command.cpp',
   'limits.cpp',
   'log_follower.cpp',

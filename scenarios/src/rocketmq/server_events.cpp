@@ -195,10 +195,10 @@ bool ServerEvents::leads_too_early() const {
          term_ > 0 && broker.ha.role != BrokerRole::slave;
 }
 
-std::optional<ServerEvents::Transfer> ServerEvents::due_transfer() {
+std::optional<TransferRequest> ServerEvents::due_transfer() {
   if (!entries_ || !leads_too_early() || clock_.now() < next_transfer_) return std::nullopt;
   next_transfer_ = clock_.now() + Duration::s(2);
-  return Transfer{present(broker_), term_, all_.first_leaders[present(broker_).broker_name]};
+  return leadership_transfer(broker(), term_, all_.first_leaders[broker().broker_name]);
 }
 
 // DLedgerRoleChangeHandler logs these lines.
@@ -221,6 +221,11 @@ void ServerEvents::take_dledger_line(std::string_view line) {
     add(EventName::broker_role_changed, term_ + 1,
         dledger_broker_id(present(broker_).store.dledger_self_id).value_or(1));
   }
+}
+
+std::int64_t ServerEvents::end_of_log() const {
+  if (entries_) return entries_->end();
+  return follower_ ? follower_->end() : 0;
 }
 
 // A master's append gets the time in its record, so it is always before the slave's copy of it.

@@ -2,9 +2,11 @@
 // and from the broker's CommitLog, so the drill sends them no requests of its own.
 #pragma once
 
+#include "engine/types/present.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/rocketmq/controller_lines.hpp"
 #include "scenarios/src/rocketmq/entry_follower.hpp"
+#include "scenarios/src/rocketmq/first_leader.hpp"
 #include "scenarios/src/rocketmq/java_command.hpp"
 
 namespace drydock::scenarios {
@@ -59,20 +61,18 @@ class ServerEvents {
   void follow_log();
 
   bool is_broker() const { return broker_.has_value(); }
+  const BrokerConfiguration& broker() const { return present(broker_); }
+  // Returns the end of the last reported record, or 0 during the recovery.
+  std::int64_t end_of_log() const;
   std::uint16_t port() const { return port_; }
   bool serving() const { return serving_; }
   bool crashed() const { return crashed_; }
   // Returns an error message if the broker has ignored one of RocketMqInstall::new_keys so far.
   std::optional<std::string> unlogged_key() const;
 
-  struct Transfer {
-    const BrokerConfiguration& leader;
-    std::int64_t term;
-    std::string successor;
-  };
   // Returns the transfer to request now, if this DLedger member leads before the drill's master
   // has.
-  std::optional<Transfer> due_transfer();
+  std::optional<TransferRequest> due_transfer();
 
  private:
   void report_serving();

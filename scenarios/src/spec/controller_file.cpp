@@ -6,6 +6,7 @@
 #include <map>
 
 #include "engine/config/controller_conf.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
 namespace drydock::scenarios {
@@ -25,6 +26,12 @@ std::map<std::string, std::string> election_settings(const ControllerConf& conf)
   return values;
 }
 
+bool uses_jraft(const ControllerConf& conf) {
+  return std::ranges::any_of(conf.settings, [](const Setting& setting) {
+    return setting.key == "controllerType" && setting.value == "jRaft";
+  });
+}
+
 ControllerFile read_controller_file(const UserConfiguration& file, const ControllerConf& conf) {
   ControllerFile read{.file = file.file,
                       .count = static_cast<int>(conf.configuration.peers.size()),
@@ -33,6 +40,8 @@ ControllerFile read_controller_file(const UserConfiguration& file, const Control
     using enum ConfigurationNote::Severity;
     const std::string text = fmt::format("{}: {}", file.file, describe(note));
     if (note.severity == error || note.severity == refused) throw InputError(text);
+    // The drill reports jRaft itself, because RocketMQ's own programs have it.
+    if (note.key == "controllerType" && uses_jraft(conf)) continue;
     if (note.severity >= assumed) read.warnings.push_back(text + ".");
   }
   if (conf.configuration.enable_elect_unclean_master) {
@@ -60,6 +69,7 @@ bool is_controller_file(const UserConfiguration& file) {
 
 ControllerFile take_controller_file(UserConfigurations& files) {
   ControllerFile first;
+  bool jraft = false;
   std::map<std::string, std::string> settings;
   for (const UserConfiguration& file : files) {
     if (!is_controller_file(file)) continue;
@@ -73,8 +83,12 @@ ControllerFile take_controller_file(UserConfigurations& files) {
           "--conf: {} and {} give the controllers different settings; leave one of them out",
           first.file, file.file));
     }
-    for (const Setting& setting : conf.settings)
-      first.lines.insert(setting.key + "=" + setting.value);
+    if (!uses_jraft(conf) || std::exchange(jraft, true)) continue;
+    first.settings.push_back({"topology/controllers/conf/controllerType", "jRaft"});
+    for (const std::string_view key : kJraftTimers) {
+      if (const std::string value = value_of(file, std::string(key)); is_jraft_time(value))
+        first.settings.push_back({fmt::format("topology/controllers/conf/{}", key), value});
+    }
   }
   std::ranges::copy_if(files, std::back_inserter(first.files), is_controller_file);
   std::erase_if(files, is_controller_file);

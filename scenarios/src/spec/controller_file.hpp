@@ -1,7 +1,6 @@
 // What a drill takes from the user's controller.conf, or from a namesrv.conf with a controller.
 #pragma once
 
-#include <set>
 #include <string>
 #include <vector>
 
@@ -15,8 +14,7 @@ struct ControllerFile {
   bool in_name_servers = false;
   std::vector<PathSetting> settings;  // They put the file's keys into /topology/controllers/conf.
   std::vector<std::string> warnings;
-  UserConfigurations files = {};     // Those of all controllers.
-  std::set<std::string> lines = {};  // The settings in any of those files, as KEY=VALUE.
+  UserConfigurations files = {};  // Those of all controllers.
 };
 
 // Returns true for a file that is given as controller=FILE, or that lists a controller's peers.

@@ -19,7 +19,6 @@ real_world_sources += files(
   'loopback_block.cpp',
   'rocketmq/aged_files.cpp',
   'rocketmq/client_classes.cpp',
-  'rocketmq/first_leader.cpp',
   'rocketmq/java_client.cpp',
   'rocketmq/java_reader.cpp',
   'rocketmq/java_server.cpp',

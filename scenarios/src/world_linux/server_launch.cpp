@@ -15,6 +15,7 @@
 #include "engine/config/redaction.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -132,6 +133,22 @@ std::string lines_as_written(const Experiment& experiment, const Cell& cell,
   return text;
 }
 
+// Brokers use the port of a DLedger peer, and jRaft itself the next one.
+std::string jraft_lines(const Drill& drill, const ControllerConfiguration& controller) {
+  std::vector<std::string> lines = jraft_settings(drill);
+  if (lines.empty()) return "";
+  std::vector<std::string> for_brokers;
+  std::vector<std::string> for_peers;
+  for (ControllerPeer peer : controller.peers) {
+    for_brokers.push_back(to_text(peer.endpoint));
+    ++peer.endpoint.port;
+    for_peers.push_back(to_text(peer.endpoint));
+    if (peer.id == controller.self_id) lines.push_back("jRaftServerId=" + for_peers.back());
+  }
+  return fmt::format("{}\njRaftInitConf={}\njRaftControllerRPCAddr={}\n", fmt::join(lines, "\n"),
+                     fmt::join(for_peers, ","), fmt::join(for_brokers, ","));
+}
+
 Behaviour behaviour_from(const BehaviourSpec& spec) {
   Drill drill;
   drill.behaviour = spec;
@@ -239,7 +256,8 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
 
 std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, const HostPlace& host) {
   if (const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program))
-    return controller_conf_of(*controller, host.root);
+    return controller_conf_of(*controller, host.root) +
+           jraft_lines(drill_of(all.experiment, all.cell), *controller);
   if (const auto* const name_server = std::get_if<NameServerConfiguration>(&spec.program))
     return fmt::format("listenPort={}\nsupportActingMaster=true\n", name_server->listen_port);
   const auto& broker = std::get<BrokerProgram>(spec.program);

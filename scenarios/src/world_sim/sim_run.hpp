@@ -19,8 +19,7 @@ class SimRun : public sim::Verifiable {
                      ? experiment.servers(experiment, cell, seed, provenance != Provenance::full)
                      : nullptr),
         world_(drill_of(experiment, cell), seed, experiment.perturb, servers_.get()),
-        // A trace of each copy of a lost message needs the flushes of Drydock's broker.
-        run_(world_, experiment, cell, seed, servers_ ? Provenance::latest : provenance) {}
+        run_(world_, experiment, cell, seed, provenance) {}
 
   sim::Kernel& kernel() override { return world_.kernel(); }
   bool advance() override { return advance_within(std::numeric_limits<std::int64_t>::max()); }

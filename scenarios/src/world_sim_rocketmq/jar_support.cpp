@@ -3,7 +3,6 @@
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
-#include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_sim/jvm_of_program.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 
@@ -24,10 +23,9 @@ Reason modelled_jvm_key(const JvmSpec& jvm) {
 Reason why_not_on_jars(const Experiment& experiment, const Cell& cell) {
   const Drill& drill = drill_of(experiment, cell);
   if (drill.brokers.empty()) return "a drill without brokers";
-  if (drill.ha->elects_masters() || drill.platform != nullptr || !drill.shared_disks.empty())
-    return fmt::format("the HA mode {}", outer_mode_of(drill).name());
+  if (drill.store != nullptr) return "an aged store";
   if (!real_only_workloads(drill).empty()) return "timed messages and pop consumers";
-  return why_not_with_real_servers(drill, cell);
+  return why_not_with_real_servers(drill, cell, Watched::by_tracer);
 }
 
 void describe_for_jars(Experiment& experiment) {

@@ -49,7 +49,7 @@ class JarServers final : public OtherServers {
   }
   void amend(reports::RunResult& run) override {
     check();
-    remove_unobserved(run_.group.cell, run);
+    remove_unobserved(run_.group.cell, Watched::by_tracer, run);
     run.platform = platform_of(run_.group.install, run_.real_files);
   }
 

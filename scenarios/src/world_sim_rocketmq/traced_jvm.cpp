@@ -53,6 +53,7 @@ std::vector<std::string> tracing_options() {
           "-XX:Tier4BackEdgeThreshold=2000000",
           // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
           "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
+          "-verbose:gc",  // See is_about_collection.
           // RocketMQ sizes its thread pools by this number.
           "-XX:ActiveProcessorCount=4",
           // Without this option, JNA starts ldconfig to find the C library.
@@ -80,6 +81,11 @@ std::string jdk_version(const RocketMqInstall& install) {
     if (line.starts_with("JAVA_VERSION=")) return line.substr(line.find('=') + 1);
   }
   return std::filesystem::exists(jdk_directory(install) / "jre/lib/rt.jar") ? "8" : "(unknown)";
+}
+
+bool is_about_collection(std::string_view line) {
+  return line.starts_with('[') && (line.contains("][info][gc]") || line.starts_with("[GC ") ||
+                                   line.starts_with("[Full GC "));
 }
 
 void check_jars(const RocketMqInstall& install) {

@@ -9,6 +9,9 @@ namespace drydock::scenarios {
 
 std::string jdk_version(const RocketMqInstall& install);
 
+// Returns true for a line that the JVM prints during a garbage collection.
+bool is_about_collection(std::string_view line);
+
 // Throws InputError if one of RocketMQ's jars would hide another version of itself.
 void check_jars(const RocketMqInstall& install);
 

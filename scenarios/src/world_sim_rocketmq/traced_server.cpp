@@ -4,6 +4,7 @@
 
 #include <csignal>
 
+#include "scenarios/src/audit/queue_files.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
@@ -14,6 +15,8 @@ namespace drydock::scenarios {
 namespace {
 
 constexpr Duration kTurnPoll = Duration::ms(10);
+constexpr std::array kStateFiles = {"topics.json", "subscriptionGroup.json", "consumerOffset.json",
+                                    "delayOffset.json"};
 
 class TracedServer final : sim::traced::Supervisor, ServerWatcher {
  public:
@@ -24,7 +27,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
         kernel_(process.host().kernel()),
         spec_(spec),
         observer_(observer),
-        events_(run.group, spec, process.host().address(), process.clock(), *this) {}
+        events_(run.group, spec, process.host().address(), process.clock(), *this),
+        helpers_(process.context().scope) {}
   ~TracedServer() {
     events_.end_turn();
     write_log("drydock: the process has ended");
@@ -43,6 +47,7 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
         process_, traced_jvm(run_.group.install, spec_, server_conf_of(run_.group, spec_, place)),
         *this);
     if (jvm == nullptr) co_return;
+    jvm_ = jvm.get();
     const sim::traced::Ending ending = co_await jvm->run();
     report_end(ending);
   }
@@ -76,6 +81,37 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
              << std::flush;
   }
 
+  void take_line(const std::string& line) {
+    // A loop that waits for another thread and allocates, such as doReput in 5.3.3, stops only for
+    // collections. So the thread that asks for one pays for its computation.
+    if (is_about_collection(line)) {
+      if (line.contains("(Allocation Failure)")) jvm_->delay_waker();
+      return;
+    }
+    write_log(line);
+    failure_.remember(line);
+    events_.take_line(line);
+    if (auto due = events_.due_transfer()) helpers_.spawn(send(std::move(*due)));
+  }
+
+  Task<void> send(TransferRequest request) {
+    const ConnectOptions options;
+    const auto stream = co_await process_.context().network.connect(request.to, options);
+    if (!stream) co_return;
+    const SharedBytes frame = SharedBytes::copy_of(request.frame);
+    [[maybe_unused]] const Result<void> sent = co_await (*stream)->write(frame);
+  }
+
+  Task<void> reach(CrashPoint point) { co_await process_.context().chaos.reach(point); }
+
+  // These are the files at which Drydock's own broker has the crash point config.after-write.
+  bool is_state_file(const sim::Inode& inode) const {
+    const std::string directory = events_.broker().store.store_path_root + "/config/";
+    return std::ranges::any_of(kStateFiles, [&](const char* name) {
+      return &inode == inode_at(directory + name) || &inode == inode_at(directory + name + ".tmp");
+    });
+  }
+
   Task<void> printed(int stream, std::string_view text) override {
     record(std::as_bytes(std::span(text)));
     std::string& line = open_lines_[stream];
@@ -84,9 +120,7 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
         line += character;
         continue;
       }
-      write_log(line);
-      failure_.remember(line);
-      events_.take_line(std::exchange(line, {}));
+      take_line(std::exchange(line, {}));
     }
     co_return;
   }
@@ -98,7 +132,21 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
                            SharedBytes bytes) override {
     const Result<void> written = co_await file.write_at(worker, offset, std::move(bytes));
     events_.follow_log();
+    if (written && events_.is_broker() && is_state_file(file.handle()->inode()))
+      helpers_.spawn(reach(CrashPoint::config_after_write));
     co_return written;
+  }
+  // A flush of a CommitLog file covers the records that were complete when it began.
+  Task<Result<void>> sync(const sim::Inode& inode, Task<Result<void>> syncing) override {
+    const std::int64_t covered = events_.is_broker() ? end_of_records_in(inode) : 0;
+    const Result<void> synced = co_await std::move(syncing);
+    if (covered == 0 || process_.ending()) co_return synced;
+    if (synced) {
+      observer_.event(EventName::store_flushed, covered, 0);
+    } else {
+      observer_.event(EventName::store_flush_failed, covered, synced.error().status());
+    }
+    co_return synced;
   }
   void give_up(const std::string& reason) override {
     if (run_.problem.empty()) run_.problem = spec_.node + ": " + reason;
@@ -115,6 +163,19 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
   const sim::Inode* inode_at(const std::string& path) const {
     const auto place = dynamic_cast<sim::ProcessFiles&>(process_.context().files).file_at(path);
     return place ? place->mount->inode_at(place->path) : nullptr;
+  }
+  // Returns an offset in the CommitLog, or 0 if this is none of its files or has no records.
+  std::int64_t end_of_records_in(const sim::Inode& inode) const {
+    const StoreConfiguration& store = events_.broker().store;
+    const sim::Inode* const directory = inode_at(store.commit_log_path());
+    if (directory == nullptr || inode.size != store.mapped_file_size_commit_log) return 0;
+    for (const auto& [name, number] : directory->record.entries) {
+      if (number != inode.number || inode_at(store.commit_log_path() + "/" + name) != &inode)
+        continue;
+      const std::int64_t begin = position_of_name(name);
+      return begin < events_.end_of_log() ? std::min(events_.end_of_log(), begin + inode.size) : 0;
+    }
+    return 0;
   }
   // It reads only the page cache, which has what the broker has just written.
   std::vector<std::byte> read_file(const std::string& path, std::int64_t offset,
@@ -143,6 +204,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     const bool has_id =
         event.name == EventName::serving_started || event.name == EventName::broker_registered;
     observer_.event(event.name, has_id ? process_.id().value() : event.a, event.b);
+    if (event.name == EventName::store_appended && events_.broker().ha.role != BrokerRole::slave)
+      helpers_.spawn(reach(CrashPoint::store_after_append));
   }
 
   TracedRun& run_;
@@ -153,6 +216,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
   ServerEvents events_;
   FailureLine failure_;
   std::map<int, std::string> open_lines_;  // By stream.
+  sim::traced::Program* jvm_ = nullptr;
+  TaskScope helpers_;
 };
 
 }  // namespace

@@ -76,6 +76,7 @@ Word wake_futex(Process& process, Word address, int most, std::uint32_t bits) {
   for (Thread* const waiter : process.futex_waiters) {
     if (woken == most || waiter->futex != key || (waiter->futex_bits & bits) == 0) continue;
     waiter->futex = 0;
+    waiter->woken_by = process.running_thread;
     waiter->wake.set();
     ++woken;
   }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "engine/config/controller_conf.hpp"
+#include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -47,8 +48,15 @@ void read_controller_host(const JsonAt& json, const Drill& drill, ControllersSpe
 }
 
 void read_controller_key(const std::string& key, const JsonAt& json, ControllersSpec& spec) {
-  if (key == "controllerType")
-    json.refuse("only the DLedger controller is simulated; remove this key");
+  if (key == "controllerType") {
+    if (json.scalar() != "DLedger" && json.scalar() != "jRaft")
+      json.refuse("must be DLedger or jRaft");
+    return;
+  }
+  if (std::ranges::count(kJraftTimers, key) > 0) {
+    if (!is_jraft_time(json.scalar())) json.refuse("must be a whole number, such as 1000");
+    return;
+  }
   if (key.starts_with("controller") || key == "enableControllerInNamesrv" || key == "listenPort") {
     json.refuse("a drill chooses the controllers' addresses and paths itself; remove this key");
   }

@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <netinet/in.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,10 +13,19 @@
 
 #include "engine/linux/file_system.hpp"
 #include "scenarios/src/rocketmq/log_text.hpp"
-#include "scenarios/src/world_linux/rocketmq/first_leader.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
 namespace drydock::scenarios {
+namespace {
+
+void send_transfer(const TransferRequest& request) {
+  const sockaddr_in address{AF_INET, htons(request.to.port), {htonl(request.to.address)}, {}};
+  const on_linux::OwnedDescriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0)
+    ::send(socket.get(), request.frame.data(), request.frame.size(), MSG_NOSIGNAL);
+}
+
+}  // namespace
 
 JavaServer::JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec)
     : all_(all),
@@ -91,8 +102,7 @@ std::vector<ChannelRecord> JavaServer::read() {
                 starting_since_);
   }
   events_.follow_log();
-  if (const auto due = events_.due_transfer())
-    request_leadership_transfer(due->leader, due->term, due->successor);
+  if (const auto due = events_.due_transfer()) send_transfer(*due);
   return std::exchange(records_, {});
 }
 

@@ -7,7 +7,6 @@
 //   java_server       the name server, the controller and the broker
 //   java_client       producers and consumers; client_classes compiles the folder `java`
 //   java_reader       the final read with RocketMQ's consumer
-//   first_leader      gives a DLedger group the leader that the drill names
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
 #include <algorithm>
@@ -120,7 +119,7 @@ RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& given, std
     DrillRun drill(world, experiment, cell, seed, Provenance::latest);
     run_to_end(drill);
     reports::RunResult result = drill.result();
-    remove_unobserved(cell, result);
+    remove_unobserved(cell, Watched::from_outside, result);
     drill.judge(result);
     run.times = programs.times();
     return result;

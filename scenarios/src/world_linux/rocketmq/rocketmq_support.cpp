@@ -128,7 +128,7 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
         !ha_mode_of(drill).offers(fault.kind))
       return fmt::format("the fault {}", name_of(fault.kind));
   }
-  if (Reason why = why_not_with_real_servers(drill, cell)) return why;
+  if (Reason why = why_not_with_real_servers(drill, cell, Watched::from_outside)) return why;
   if (Reason why = unsupported_by_disks(drill, cell)) return why;
   return why_not_hardware(drill);
 }
