@@ -31,6 +31,11 @@ struct ClockPage {
   std::int64_t slice_end_ns;    // From this time on, reading a clock stops the thread.
 };
 
+// The std::int64_t at this address is 0 only if no thread waits for a mutex.
+inline constexpr std::int64_t kLockWaiters = kClockPage + sizeof(ClockPage);
+// The futex of a mutex has this value if its owner must wake a waiter (futex(7), and glibc).
+inline constexpr int kContended = 2;
+
 // The real descriptor of the shared memory, in the program.
 inline constexpr int kSharedDescriptor = 0;
 // The real descriptor of the real file that it has mapped last. All lower ones are always open.

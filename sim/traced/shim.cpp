@@ -1,6 +1,7 @@
 // This library is preloaded into traced programs. It links to nothing, so it suits any C library.
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/types.h>
 
 #include <cerrno>
 #include <ctime>
@@ -37,6 +38,22 @@ int read_time_of_day(timeval* time, struct timezone* zone) {
   if (time != nullptr) *time = {now.tv_sec, now.tv_nsec / 1000};
   if (zone != nullptr) *zone = {};
   return 0;
+}
+
+// Only glibc has the first function. In musl, the second does the same.
+[[gnu::weak]] int unlock_in_glibc(pthread_mutex_t* mutex) asm("__pthread_mutex_unlock");
+[[gnu::weak]] int unlock_in_musl(pthread_mutex_t* mutex) asm("mtx_unlock");
+
+// After each wait for a condition, glibc marks the mutex as contended. Waking nobody would then be
+// half of all stops of an idle program.
+int unlock_mutex(pthread_mutex_t* mutex) asm("pthread_mutex_unlock");
+int unlock_mutex(pthread_mutex_t* mutex) {
+  if (unlock_in_glibc == nullptr) return unlock_in_musl == nullptr ? 0 : unlock_in_musl(mutex);
+  constexpr int kTypeBits = 0xff;  // They are 0 for a plain mutex of one process.
+  if ((mutex->__data.__kind & kTypeBits) == 0 && mutex->__data.__lock == kContended &&
+      *reinterpret_cast<const std::int64_t*>(kLockWaiters) == 0)
+    mutex->__data.__lock = 1;
+  return unlock_in_glibc(mutex);
 }
 
 // The std::random_device of libstdc++ uses the instruction RDSEED, which no tracer can intercept.

@@ -114,6 +114,10 @@ ClockPage& Tracee::clock_page() const {
   return *reinterpret_cast<ClockPage*>(fixed_.data() + (kClockPage - kGadgetPage));
 }
 
+std::int64_t& Tracee::lock_waiters() const {
+  return *reinterpret_cast<std::int64_t*>(fixed_.data() + (kLockWaiters - kGadgetPage));
+}
+
 std::string Tracee::executable() const {
   std::error_code error;
   return std::filesystem::read_symlink(fmt::format("/proc/{}/exe", first_.id), error);

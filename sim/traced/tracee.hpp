@@ -50,6 +50,7 @@ class Tracee {
   const RealThread& first_thread() const { return first_; }
   int shared_memory() const { return shared_.get(); }
   ClockPage& clock_page() const;
+  std::int64_t& lock_waiters() const;  // See kLockWaiters.
   std::string executable() const;
   Duration cpu_time() const;
   void kill();

@@ -30,18 +30,21 @@ def differences(record, simulated):
     return sorted(name for name in set(record["outcomes"]).union(*simulated) if not agrees(name))
 
 
-def unexplained(session, record, batches=("1", "2..3", "4..10", "11..30", "31..100", "101..200")):
-    """Simulates more seeds until every outcome has occurred. Returns the names of the others."""
+def confirm_words(session, record):
     drill = record.get("drill") or "--faults=" + record["entry"]["name"]
     if not isinstance(drill, str):
         (session.folder / "drill.json").write_text(json.dumps(drill))
         drill = "drill.json"
     cell = [f"--cell={axis}={value}" for axis, value in record["cell"].items()]
     spread = "30s" if "entry" in record else "0s"
+    return ["confirm", drill, *cell, *options_of(record), "--spread", spread, "--jobs", 1, "--out", "out"]
+
+
+def unexplained(session, record, batches=("1", "2..3", "4..10", "11..30", "31..100", "101..200")):
+    """Simulates more seeds until every outcome has occurred. Returns the names of the others."""
     simulated = []
     for seeds in batches:
-        done = session.run("confirm", drill, *cell, *options_of(record), "--only", "simulator",
-                           "--spread", spread, "--sim-seed", seeds, "--jobs", 1, "--out", "out")
+        done = session.run(*confirm_words(session, record), "--only", "simulator", "--sim-seed", seeds)
         assert done.returncode == 4, done.stderr
         result = json.loads((session.folder / "out/confirm.json").read_text())
         assert result["rocketmq"] == record["rocketmq"], result["rocketmq"]

@@ -58,6 +58,16 @@ RunOptions options_of_compared(RunOptions options) {
   return options;
 }
 
+RunOptions without_idle_time(const LoadedDrill& drill) {
+  RunOptions options = drill.options;
+  options.experiment.set.insert(
+      options.experiment.set.begin(),
+      {fmt::format(R"(phases/hold={{"until":"writes-resume","then":"5 s","at_most":"{}"}})",
+                   scenarios::text_of(drill.experiment.drill.phases.hold.at_most)),
+       "phases/settle=150s"});
+  return options;
+}
+
 void describe_comparison(const std::vector<std::optional<LoadedDrill>>& drills,
                          reports::Suite& suite) {
   const LoadedDrill& first = present(drills.front());

@@ -59,11 +59,8 @@ class CopyAuditor {
       if (survives(*broker)) start_reading(*broker);
     }
     await_programs();
-    // Drydock's recovery says nothing about another build of RocketMQ.
-    if (!cluster_.experiment.servers) {
-      for (Examination& copy : copies_) start_loading(copy);
-      await_programs();
-    }
+    for (Examination& copy : copies_) start_loading(copy);
+    await_programs();
     std::vector<reports::CopyAudit> all;
     for (Examination& copy : copies_) all.push_back(conclude(copy));
     return all;
@@ -149,7 +146,9 @@ class CopyAuditor {
 
   void start_loading(Examination& copy) {
     if (!copy.store.read || !copy.broker.alive()) return;
-    count_tail_as_queued(*copy.broker.stats.back(), copy.store);
+    count_tail_as_queued(cluster_, copy.broker, copy.store);
+    // Drydock's recovery says nothing about another build of RocketMQ.
+    if (cluster_.experiment.servers) return;
     copy.broker.process->pause();
     const Program load = [&copy](Context& context) { return try_restart(context, copy); };
     programs_.push_back(&cluster_.world.spawn(copy.broker.host, {load, loader_name(copy.broker)}));

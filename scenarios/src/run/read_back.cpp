@@ -38,10 +38,19 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
 
 }  // namespace
 
-void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store) {
+void count_tail_as_queued(const Cluster& cluster, const Node& broker, reports::FinalStore& store) {
+  // RocketMQ's jars do not show their confirm offset, so the last dispatched record stands for it.
+  std::int64_t dispatched = INT64_MAX;
+  if (cluster.experiment.servers && broker.conf().ha.is_elected() && !broker.is_master()) {
+    dispatched = -1;
+    for (const reports::StoredCopy& copy : store.copies) {
+      if (copy.in_queue) dispatched = std::max(dispatched, copy.physical_offset);
+    }
+  }
   for (std::size_t i = 0; i < store.copies.size(); ++i) {
-    store.copies.update(i, [&survivor](reports::StoredCopy& copy) {
-      if (survivor.awaits_confirmation(copy.physical_offset + copy.record_bytes))
+    store.copies.update(i, [&](reports::StoredCopy& copy) {
+      if (copy.physical_offset > dispatched ||
+          broker.stats.back()->awaits_confirmation(copy.physical_offset + copy.record_bytes))
         copy.in_queue = copy.queue >= 0;
     });
   }
@@ -248,8 +257,7 @@ void ReadBack::discard_cached_store(std::size_t broker) {
 
 reports::FinalStore ReadBack::take_store() {
   for (const Node* const survivor : survivors_) {
-    count_tail_as_queued(*survivor->stats.back(),
-                         stores_[static_cast<std::size_t>(survivor->group)]);
+    count_tail_as_queued(cluster_, *survivor, stores_[static_cast<std::size_t>(survivor->group)]);
   }
   for (const reports::FinalStore& store : stores_)
     served_.push_back(reports::served_keys(cluster_.recorder.history(), store));

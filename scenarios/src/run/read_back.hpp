@@ -20,7 +20,7 @@ bool reads_index(const Cell& cell);
 AuditRequest request_to_read(const Cluster& cluster, const Node& node);
 // A broker that has lost its master never learns that the end of its log is committed. The next
 // master would dispatch the records after the confirm offset, so they are not lost.
-void count_tail_as_queued(const StoreStats& survivor, reports::FinalStore& store);
+void count_tail_as_queued(const Cluster& cluster, const Node& broker, reports::FinalStore& store);
 
 class ReadBack {
  public:

@@ -54,6 +54,8 @@ std::vector<std::string> tracing_options() {
           // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
           "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
           "-verbose:gc",  // See is_about_collection.
+          // No client uses TLS, and each start would generate two RSA keys for it.
+          "-Dtls.server.mode=disabled",
           // RocketMQ sizes its thread pools by this number.
           "-XX:ActiveProcessorCount=4",
           // Without this option, JNA starts ldconfig to find the C library.

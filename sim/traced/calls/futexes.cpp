@@ -34,10 +34,20 @@ Task<Word> wait_for_futex(Call& call, std::uint32_t bits) {
   co_return 0;
 }
 
+// The futex of a condition can have the same value, but no thread's id follows it.
+bool may_wait_for_mutex(const Call& call) {
+  if (call.integer(2) != kContended) return false;
+  if ((call.integer(1) & FUTEX_CMD_MASK) == FUTEX_WAIT || in_window(call[0])) return true;
+  pthread_mutex_t mutex = {};
+  call.tracee.peek(call[0], std::as_writable_bytes(std::span(&mutex, 1)));
+  return call[3] != 0 && call.process.thread_of(mutex.__data.__owner) != nullptr;
+}
+
 Word requeue_futex(Call& call) {
   const Word from = call.process.mappings.futex_key(call[0]);
   const Word to = call.process.mappings.futex_key(call[4]);
   const Word woken = wake_futex(call.process, call[0], call.integer(2));
+  ++call.tracee.lock_waiters();  // From now on, any waiter may be one for a mutex.
   int moved = 0;
   for (Thread* const waiter : call.process.futex_waiters) {
     if (waiter->futex != from || moved == call.integer(3)) continue;
@@ -52,8 +62,13 @@ Task<Word> sys_futex(Call& call) {
   const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
   const std::uint32_t bits = has_bits ? call.integer(5) : UINT32_MAX;
   fail_if(call[0] % 4 != 0 || bits == 0, EINVAL);
-  if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET)
-    co_return co_await wait_for_futex(call, bits);
+  if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) {
+    const Word may_be_lock = may_wait_for_mutex(call) ? 1 : 0;
+    call.tracee.lock_waiters() += may_be_lock;
+    const Word result = co_await wait_for_futex(call, bits);
+    call.tracee.lock_waiters() -= may_be_lock;
+    co_return result;
+  }
   Word woken = 0;
   if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) {
     woken = wake_futex(call.process, call[0], std::max(call.integer(2), 1), bits);

@@ -1,0 +1,42 @@
+"""RocketMQ's jars lose as much in the simulator as they did in the recorded runs on Linux.
+
+The rule is that of docs/reference/confirm.md, with up to three seeds and without the records' exemptions.
+The environment variable DRYDOCK_RECORDS selects other lines of real-outcomes.jsonl, with commas.
+"""
+
+import json
+import os
+import random
+import sys
+
+from jars import WORLD, main
+from real_outcomes import RECORDS, confirm_words, differences
+
+DRAWN = sorted(random.Random(89).sample(range(1, 133), 20))
+
+
+def check_record(session, line):
+    record = RECORDS[line - 1] | {"differs": []}
+    runs = []
+    for seed in (1, 2, 3):
+        done = session.run(*confirm_words(session, record), *WORLD, "--only", "rocketmq", "--seed", seed)
+        assert done.returncode in (3, 4), done.stderr
+        runs += json.loads((session.folder / "out/confirm.json").read_text())["cells"][0]["real"]
+        answers = [run["outcomes"] for run in runs if run["answered"]]
+        others = differences(record, answers)
+        agrees = bool(answers) and "acked_loss" not in others
+        if agrees:
+            break
+    lost = [run["outcomes"].get("acked_loss", run["note"]) for run in runs]
+    on_linux = record["outcomes"].get("acked_loss", 0)
+    session.check(f"line {line}: Linux lost {on_linux}, the jars {lost}; differences: {others}", agrees)
+
+
+def drawn_records(session):
+    chosen = os.environ.get("DRYDOCK_RECORDS")
+    for line in map(int, chosen.split(",")) if chosen else DRAWN:
+        check_record(session, line)
+
+
+if __name__ == "__main__":
+    sys.exit(main(drawn_records))
