@@ -35,10 +35,11 @@ void describe_for_jars(Experiment& experiment) {
   for (const std::string& line : jvm_assumptions(experiment.drill)) std::erase(facts.assumed, line);
   facts.assumed.insert(
       facts.assumed.end(),
-      {"servers: their timers start with the run, so each seed finds them in about the same phase",
+      {"servers: their timers start with the run, and a seed moves them by less than a second",
        "servers: a clean stop takes as long as RocketMQ waits; their logs are not on the simulated "
        "disk",
-       "JVMs: they have 4 processors and the serial collector, and a collection takes no time"});
+       "JVMs: they have 4 processors and the serial collector, and a collection stops no other "
+       "thread"});
   for (const Cell& cell : experiment.cells) {
     const Drill& drill = drill_of(experiment, cell);
     for (const BrokerSpec& broker : drill.brokers) {

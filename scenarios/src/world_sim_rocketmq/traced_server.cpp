@@ -102,6 +102,14 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     [[maybe_unused]] const Result<void> sent = co_await (*stream)->write(frame);
   }
 
+  // The load begins after this event. The delay lets each seed meet the flush timers in another
+  // phase.
+  Task<void> report_first_serving() {
+    const Duration delay = Duration::ms(process_.context().random.stream("phase").between(0, 999));
+    const Result<void> slept = co_await sleep_for(process_.clock(), delay);
+    if (slept) observer_.event(EventName::serving_started, process_.id().value(), 0);
+  }
+
   Task<void> reach(CrashPoint point) { co_await process_.context().chaos.reach(point); }
 
   // These are the files at which Drydock's own broker has the crash point config.after-write.
@@ -201,6 +209,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     return names;
   }
   void happened(MonotonicTime /*time*/, LoggedEvent event) override {
+    if (event.name == EventName::serving_started && events_.is_first() && events_.is_broker())
+      return helpers_.spawn(report_first_serving());
     const bool has_id =
         event.name == EventName::serving_started || event.name == EventName::broker_registered;
     observer_.event(event.name, has_id ? process_.id().value() : event.a, event.b);
