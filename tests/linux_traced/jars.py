@@ -94,12 +94,8 @@ def refusals(session):
     refused("index-chain-loops", drill(session, behaviour={"bugs": ["index-chain-loops"]}))
     switch = "route.last-master-wins"
     refused(switch, drill(session, behaviour={"set": {switch: "hardened"}}))
-    for kind, name in (("crash_point", "store.after-append"), ("event", "store.flushed")):
+    for kind, name in (("crash_point", "store.before-flush"), ("event", "store.dispatched")):
         refused(name, drill(session, POWER_LOSS | {"when": {kind: name, "occurrence": 1}}))
-    for mode in ("controller", "dledger"):
-        refused(f"the HA mode {mode}", "--conf", ROOT / "docs/examples" / mode)
-    for mode in ("fenced", "k8s-pv", "shared-fs"):
-        refused(f"the HA mode {mode}", "--conf", ROOT / "docs/examples/broker.conf", "--ha", mode)
     presets = {"behaviour/preset": ["rocketmq-4.9.4", "rocketmq-5.3.3"]}
     refused("different releases", drill(session, behaviour={}, matrix=presets), "--rocketmq", "4.9.4")
     refused("--rocketmq 5.3.77", drill(session, rocketmq="5.3.77"))
@@ -157,7 +153,7 @@ def outcomes(session):
 
     on_small_broker("another JDK", drill(session, topology={"brokers": {"a": {"jvm": {"jdk": 11}}}}), 4)
 
-    conditions = ["wait.safepoint.count = 0", "flushed_loss = 0"]
+    conditions = ["wait.safepoint.count = 0", "properties_broken = 0"]
     unseen = on_small_broker("the model's metrics", drill(session, kill, expectations=conditions), 4)
     kinds = [doubt["kind"] for doubt in unseen["doubts"]]
     session.check("are not checked", kinds == ["missing-probe"] * 2, str(kinds))
@@ -165,6 +161,13 @@ def outcomes(session):
     step = {"do": "clock.step", "on": "a", "by": "-5 s", "when": "0 s"}
     appended = kill | {"when": {"event": "store.appended", "occurrence": 20}}
     on_small_broker("appends are seen after the clock has stepped back", drill(session, step, appended), 0)
+
+    for kind, name, lost in (("event", "store.flushed", 0), ("crash_point", "store.after-append", 1)):
+        fault = POWER_LOSS | {"when": {kind: name, "occurrence": 1}}
+        file = drill(session, fault, allow=["acked_loss"], expectations=["flushed_loss = 0"])
+        aimed = on_small_broker(f"a power loss at {name} keeps what was flushed", file, 0)
+        store = aimed["replicas"][0]["store"]
+        session.check("the flush is seen", 0 < store["flushed_to"] <= store["appended_to"] - lost, str(store))
 
     change = {"do": "operator.reconfigure", "on": "a", "when": "0 s", "for": "0 s"}
     change["set"] = {"maxMessageSize": 500}

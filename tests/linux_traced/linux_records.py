@@ -20,6 +20,9 @@ def check_record(session, line):
     runs = []
     for seed in (1, 2, 3):
         done = session.run(*confirm_words(session, record), *WORLD, "--only", "rocketmq", "--seed", seed)
+        if record["rocketmq"] == "4.9.8" and "could not download" in done.stderr:
+            session.skip(f"line {line}", "Maven Central has no broker of 4.9.8")
+            return
         assert done.returncode in (3, 4), done.stderr
         runs += json.loads((session.folder / "out/confirm.json").read_text())["cells"][0]["real"]
         answers = [run["outcomes"] for run in runs if run["answered"]]

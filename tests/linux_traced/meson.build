@@ -51,8 +51,18 @@ foreach name, check : traced_checks
   test('traced-' + name, python3, args: [files('programs.py'), check[1]], suite: check[0], protocol: 'tap', timeout: 900)
 endforeach
 
-foreach part : ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings']
-  test('jars-' + part, python3, args: [files('jars.py'), part],
-    env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
-    suite: part in ['loss', 'refusals'] ? 'interop' : ['interop', 'full'], protocol: 'tap', timeout: 3000)
+jar_tests = {
+  'jars.py': ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings'],
+  'jar_confirm.py': ['answer', 'limits', 'model'],
+  'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
+  'linux_records.py': ['drawn_records'],
+}
+foreach file, parts : jar_tests
+  foreach part : parts
+    costly = part == 'drawn_records' ? ['long'] : ['full']
+    test('jars-' + part, python3, args: [files(file), part],
+      env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
+      suite: ['interop'] + (part in ['loss', 'refusals', 'answer', 'limits'] ? [] : costly),
+      protocol: 'tap', timeout: 5000)
+  endforeach
 endforeach
