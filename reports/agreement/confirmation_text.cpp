@@ -113,10 +113,8 @@ std::string confirmation_text(const Confirmation& confirmation, std::size_t widt
   for (const std::string& warning : facts.unsimulated) add("WARNING", warning);
   add("Drill", facts.title);
   if (!confirmation.own_programs)
-    add("RocketMQ",
-        confirmation.rocketmq +
-            (confirmation.on_jars ? ", with its own jars in the simulator; this is no run on Linux"
-                                  : ""));
+    add("RocketMQ", confirmation.rocketmq +
+                        (confirmation.on_jars ? ", with its own jars on a simulated kernel" : ""));
   for (const std::string& notice : facts.notices) add("Note", notice);
   for (const ConfirmedCell& cell : confirmation.cells)
     text += "\n" + confirmed_cell_text(cell, confirmation, width);

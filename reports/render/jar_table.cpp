@@ -78,8 +78,8 @@ void add_jar_table(const JarCheck& check, const std::vector<CauseRow>& rows, Bri
   }
   BriefTable table{{{"Repeated on RocketMQ's jars", "Your files", "With fix " + check.fix}}};
   brief.notes.push_back(
-      {"Jars", fmt::format("RocketMQ {}{} ran on JDK {} with simulated disks and networks, and not "
-                           "on Linux. A few runs without a loss do not exclude it.",
+      {"Jars", fmt::format("This check uses RocketMQ {}{} and JDK {} on a simulated kernel. Each "
+                           "figure is from one run, and other seeds can lose more.",
                            check.rocketmq,
                            check.fix_rocketmq.empty() || check.fix_rocketmq == check.rocketmq
                                ? ""
@@ -90,7 +90,9 @@ void add_jar_table(const JarCheck& check, const std::vector<CauseRow>& rows, Bri
     if (checked == nullptr) continue;
     const JarFinding now = finding_of(checked->now, row.example);
     const JarFinding fixed = finding_of(checked->fixed, row.example);
-    const char* const harmless = loses_messages(row.example.cause) ? "none lost" : "starts";
+    // A quiet run speaks for the fix only if the same fault does harm without it.
+    const char* harmless = "not reproduced";
+    if (now.is_harm()) harmless = loses_messages(now.cause) ? "none lost" : "starts";
     table.rows.push_back({way_in_words(row), jar_finding_text(now, "not reproduced"),
                           jar_finding_text(fixed, harmless)});
     const std::string subject = "The fault " + row.example.name;
@@ -103,9 +105,8 @@ void add_jar_table(const JarCheck& check, const std::vector<CauseRow>& rows, Bri
            fmt::format("Do not rely on fix {} if {}. The jars still showed harm with it.",
                        check.fix, row.example.condition)});
     }
-    if (!checked->now.runs.empty())
-      brief.notes.push_back({"", jar_replay_of(checked->now, now), true});
   }
+  for (const std::string& warning : check.warnings) brief.notes.push_back({"WARNING", warning});
   for (std::vector<std::string>& line : table.rows) line.resize(check.fix.empty() ? 2 : 3);
   brief.more_tables.push_back(std::move(table));
 }
@@ -114,6 +115,7 @@ nlohmann::json jar_check_json(const JarCheck& check) {
   nlohmann::json json = {{"rocketmq", check.rocketmq},
                          {"jdk", check.jdk},
                          {"fix", check.fix},
+                         {"warnings", check.warnings},
                          {"fix_rocketmq", check.fix_rocketmq},
                          {"rows", nlohmann::json::array()}};
   for (const JarCheck::Row& row : check.rows) {

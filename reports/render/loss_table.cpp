@@ -104,7 +104,7 @@ void add_losses_and_fixes(const DrillResult& result, const std::vector<CauseRow>
   if (result.study->jar_check) {
     add_jar_table(*result.study->jar_check, rows, brief);
   } else if (!losses.empty() && result.facts.world == "sim") {
-    brief.hint += " To repeat the losses on RocketMQ's own jars, add --confirm.";
+    brief.hint = "Details: --verbose, --out, --confirm.";
   }
   if (!result.advice) return;
   const Advice& advice = *result.advice;

@@ -25,7 +25,11 @@ JarRun jar_run_of(const RunResult& run) {
   JarRun seen{run.seed, run.fingerprint, run.loss.acked, harm_causes_of(run)};
   const auto doubt = std::ranges::find_if(
       run.doubts, [](const Doubt& each) { return each.decisive && each.expectation.empty(); });
-  if (doubt != run.doubts.end()) {
+  const Trouble* const failed_start = run.health.first(TroubleKind::failed_start);
+  if (seen.acked == 0) seen.causes.clear();
+  if (seen.acked == 0 && failed_start != nullptr) {
+    seen.problem = failed_start->detail.empty() ? "a broker did not start" : failed_start->detail;
+  } else if (doubt != run.doubts.end()) {
     seen.problem = doubt->text;
   } else if (!run.has_figures() || !run.loss.read) {
     seen.problem = run.note.empty() ? "the store could not be read" : run.note;

@@ -170,8 +170,9 @@ def only_on_rocketmq(session):
                            ("writeWithoutMmap", drill(conf={"writeWithoutMmap": True}))):
         done = session.run("run", save(session, scenario), "--rocketmq", "5.5.1", "--json")
         line, = json.loads(done.stdout)["unsimulated"]
+        world = "sim-rocketmq" if name in ("RocksDB", "writeWithoutMmap") else "rocketmq"
         session.check(f"{name} is named, and makes the answer inconclusive",
-                      done.returncode == 4 and name in line and "--world rocketmq" in line, line)
+                      done.returncode == 4 and name in line and f"--world {world}" in line, line)
     for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
         session.expect(f"the simulator does not answer {path.name}", ["run", path], 4)
     session.expect("timed messages need a consumer", ["check", save(session, drill({"delay": "1 s"}))], 2,

@@ -30,13 +30,13 @@ def answer(session):
     cache.mkdir(parents=True)
     (cache / "class-path").write_text((CACHE / "rocketmq-4.9.4/class-path").read_text())
     os.environ["XDG_CACHE_HOME"] = str(session.folder)
-    with session.start(*JOB, "--jobs", 1) as process:
+    with session.start(*JOB, "--jobs", 1, "--fix-out", "fixed") as process:
         next(line for line in process.stderr if "1 of 2" in line)
         process.send_signal(signal.SIGINT)
         process.communicate()
     got = process.returncode, outcomes(session)
     session.check("an interruption keeps the first run", got == (130, ("reproduced", "not-run")), str(got))
-    session.expect("the command resumes", JOB, 0, "1 of 1: power-loss with fix A")
+    session.expect("the command resumes", [*JOB, "--fix-out", "fixed"], 0, "1 of 1: power-loss with fix A")
     session.check("the fix closes the loss", outcomes(session) == ("reproduced", "not-reproduced"))
     result = result_of(session)
     jsonschema.validate(result, json.loads((ROOT / "reports/result.schema.json").read_text()))
@@ -57,6 +57,9 @@ def limits(session):
     session.expect("and a JDK", JOB, 2, "JAVA_HOME", env=os.environ | {"JAVA_HOME": "none"})
     session.expect("rows that cannot run are inconclusive", [*JOB, "--set", "store/log=2GiB"], 4)
     session.check("and have no answer", outcomes(session) == ("no-answer", "no-answer"))
+    broken = [*JOB, "--set", "adminBrokerThreadPoolNums=0"]
+    session.expect("so is a broker that never starts", broken, 4, "IllegalArgumentException")
+    session.check("it confirms nothing", outcomes(session) == ("no-answer", "no-answer"))
     profile = ["confirm", "confirm/timing", *WORLD, "--save-profile", "times.json"]
     session.expect("the jars measure no times", profile, 2, "on Linux")
 

@@ -76,8 +76,11 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
   const auto fixed = advise_on_cluster(job, pool, result);
   const std::vector<reports::Fix>& fixes = result.advice->fixes;
   const auto fix = std::ranges::find_if(fixes, [&options](const reports::Fix& each) {
-    return options.fix ? each.letter == options.fix : each.best;
+    return options.fix ? each.letter == options.fix : each.best || options.confirm;
   });
+  // An interruption leaves the directory of --fix-out empty, so the command can be repeated.
+  if (options.confirm && (fix != fixes.end() || !options.fix))
+    confirm_on_jars(drill, fixed, study, result);
   defer_write_error([&] {
     if (fix == fixes.end() && options.fix) {
       throw scenarios::InputError(
@@ -94,8 +97,6 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
                               options.fix.value_or(fixes.front().letter),
                               fixed.at(static_cast<std::size_t>(fix - fixes.begin())));
   });
-  if (options.confirm && (fix != fixes.end() || !options.fix))
-    confirm_on_jars(drill, fixed, study, result);
 }
 
 // Returns the drills that an argument stands for, or nothing if it names one drill. A directory

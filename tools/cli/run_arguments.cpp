@@ -45,8 +45,8 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->excludes(drills);
   command
       ->add_option("--fix", options->fix,
-                   "The letter of the fix that --fix-out writes (default: the one that ranks best) "
-                   "and that --confirm tries (default: the first)")
+                   "The letter of the fix for --fix-out and --confirm (default: the one that ranks "
+                   "best, or with --confirm the first)")
       ->type_name("LETTER")
       ->transform(CLI::IsMember({"A", "B", "C", "D", "E", "F", "G", "H"}, CLI::ignore_case)
                       .description(""));

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <ranges>
+
 #include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/cause_rows.hpp"
@@ -20,6 +22,10 @@ using reports::JarOutcome;
 using reports::JarTrial;
 
 constexpr std::size_t kConfirmSeedsMax = 3;
+
+bool is_confirmed(reports::HarmCause cause) {
+  return loses_messages(cause) || definition_of(cause).harm == reports::RiskKind::broker_down;
+}
 
 // Returns the options of `drydock run --world sim-rocketmq` for this cluster. They name its exact
 // version, also if the model has only a similar one.
@@ -78,6 +84,11 @@ class JarChecker {
     const std::string name = row.cell.empty() ? row.example.name : row.cell;
     pairs_.emplace_back(&subject(name, row, now),
                         &subject(name + " with fix " + check_.fix, row, fixed));
+    for (const std::string& line : pairs_.back().first->experiment.facts.unsimulated) {
+      if (std::ranges::count(check_.warnings, line) > 0) continue;
+      check_.warnings.push_back(line);
+      fmt::print(stderr, "drydock: WARNING: {}\n", printable(line));
+    }
     if (const JarSubject& with_fix = *pairs_.back().second; with_fix.kept)
       check_.fix_rocketmq = with_fix.experiment.facts.rocketmq;
   }
@@ -126,7 +137,11 @@ class JarChecker {
       const reports::FaultCase& predicted = check_.rows[i].predicted;
       const auto [now, fixed] = pairs_[i];
       const reports::JarFinding finding = finding_of(now->trial, predicted);
-      const std::size_t seeds = finding.outcome == JarOutcome::not_run ? 1 : kConfirmSeedsMax;
+      // Another seed does not help if a whole run had no acknowledged send.
+      const bool may_vary = std::ranges::any_of(now->trial.runs, [](const reports::JarRun& run) {
+        return run.acked > 0 || run.fingerprint.empty();
+      });
+      const std::size_t seeds = may_vary ? kConfirmSeedsMax : 1;
       for (std::size_t k = 0; k < seeds && !finding.is_harm(); ++k) want(now, predicted.seed + k);
       want(fixed, finding.is_harm() ? finding.seen.seed : predicted.seed);
     }
@@ -145,6 +160,8 @@ class JarChecker {
       wanted.push_back({&subject->experiment.cells.front(), seed, &subject->experiment});
     const int jobs = jobs_of(options_.jobs);
     const scenarios::Experiment& first = *wanted.front().experiment;
+    if (std::exchange(has_run_, true))
+      fmt::print(stderr, "drydock: some rows need further seeds\n");
     announce_jar_time(first, wanted, jobs);
     std::size_t done = 0;
     run_each(first, wanted, jobs, options_.limit,
@@ -159,11 +176,10 @@ class JarChecker {
   void take(JarSubject& subject, reports::JarRun run, const std::string& progress) {
     const std::vector<std::string>& unsimulated = subject.experiment.facts.unsimulated;
     if (run.problem.empty() && !unsimulated.empty()) run.problem = unsimulated.front();
-    std::vector<std::string_view> words;
-    for (const auto& [cause, seen] : run.causes) words.push_back(definition_of(cause).name);
-    if (words.empty()) words.emplace_back(run.problem.empty() ? "no harm" : "no answer");
+    const char* words = run.problem.empty() ? "nothing lost" : "no answer";
+    if (std::ranges::any_of(run.causes | std::views::keys, is_confirmed)) words = "harm seen";
     fmt::print(stderr, "drydock: {}: {}, seed {}: {}\n", progress, printable(subject.label),
-               run.seed, fmt::join(words, ", "));
+               run.seed, words);
     subject.trial.runs.push_back(std::move(run));
     std::ranges::sort(subject.trial.runs, {}, &reports::JarRun::seed);
     publish();
@@ -178,6 +194,7 @@ class JarChecker {
 
   const RunOptions& options_;
   reports::JarCheck& check_;
+  bool has_run_ = false;
   std::map<std::string, JarSubject> subjects_;              // Rows can share a subject.
   std::vector<std::pair<JarSubject*, JarSubject*>> pairs_;  // Those of each row.
 };
@@ -200,16 +217,22 @@ scenarios::RocketMqInstall jars_to_confirm(const LoadedDrill& drill) {
   return install_of(real_version(drill.experiment.drill, real), real);
 }
 
-void add_jar_doubt(const reports::JarCheck& check, reports::DrillResult& result) {
-  const auto open = std::ranges::count_if(check.rows, [](const reports::JarCheck::Row& row) {
-    return finding_of(row.now, row.predicted).outcome == JarOutcome::no_answer ||
-           finding_of(row.fixed, row.predicted).outcome == JarOutcome::no_answer;
-  });
-  if (open == 0) return;
-  result.doubts.push_back({reports::DoubtKind::unfinished,
-                           fmt::format("--confirm lacks an answer in {} of {}", open,
-                                       reports::counted(std::ssize(check.rows), "row")),
-                           "The note Jars says why.", open == std::ssize(check.rows)});
+void conclude_jar_check(const reports::JarCheck& check, reports::DrillResult& result) {
+  std::int64_t reproduced = 0;
+  std::vector<std::string> open;  // Why each row lacks an answer.
+  for (const reports::JarCheck::Row& row : check.rows) {
+    const reports::JarFinding now = finding_of(row.now, row.predicted);
+    reproduced += now.outcome == JarOutcome::reproduced ? 1 : 0;
+    const std::string why = now.why.empty() ? finding_of(row.fixed, row.predicted).why : now.why;
+    if (!why.empty()) open.push_back(why.substr(0, why.find_last_not_of('.') + 1));
+  }
+  const std::string rows = reports::counted(std::ssize(check.rows), "row");
+  fmt::print(stderr, "drydock: RocketMQ's jars reproduced {} of {}\n", reproduced, rows);
+  if (open.empty()) return;
+  result.doubts.push_back(
+      {reports::DoubtKind::unfinished,
+       fmt::format("--confirm could not check {} of {}: {}", open.size(), rows, open.front()), "",
+       open.size() == check.rows.size()});
 }
 
 }  // namespace
@@ -239,14 +262,12 @@ void confirm_on_jars(const LoadedDrill& drill, const std::vector<scenarios::Chan
     }
     const auto as_it_is = [&options] { return options_on_jars(options, options.experiment, true); };
     for (const reports::CauseRow& row : cause_rows_of(result)) {
-      const reports::HarmCause cause = row.example.cause;
-      if (loses_messages(cause) || definition_of(cause).harm == reports::RiskKind::broker_down)
-        checker.add(row, as_it_is, with_fix);
+      if (is_confirmed(row.example.cause)) checker.add(row, as_it_is, with_fix);
     }
     checker.rename_directory(scratch.path(), "FIXED");
   }
   checker.run();
-  add_jar_doubt(*check, result);
+  conclude_jar_check(*check, result);
 }
 
 }  // namespace drydock::cli

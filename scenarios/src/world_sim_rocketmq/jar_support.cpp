@@ -69,7 +69,7 @@ void describe_jdk(const std::string& version, Experiment& experiment) {
       if (stated.empty() || stated == major) continue;
       add_once(experiment.facts.unsimulated,
                fmt::format("The scenario asks for JDK {}, but JDK {} runs. Set JAVA_HOME, or "
-                           "change the key jdk.",
+                           "change --jdk or the key jdk.",
                            stated, major));
     }
   }

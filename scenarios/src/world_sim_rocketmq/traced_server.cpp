@@ -18,6 +18,17 @@ constexpr Duration kTurnPoll = Duration::ms(10);
 constexpr std::array kStateFiles = {"topics.json", "subscriptionGroup.json", "consumerOffset.json",
                                     "delayOffset.json"};
 
+// A new broker begins to check its disk only after a minute (DefaultMessageStore.addScheduleTask),
+// and at first its state files have no backups. Returns the age that the cell's faults need.
+Duration broker_age_for(const Cell& cell) {
+  const bool needs_age = std::ranges::any_of(cell.faults, [](const FaultSpec& fault) {
+    const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
+    return fault.kind == faults::FaultKind::disk_fill ||
+           (at != nullptr && at->point == CrashPoint::config_after_write);
+  });
+  return needs_age ? Duration::s(60) : Duration();
+}
+
 class TracedServer final : sim::traced::Supervisor, ServerWatcher {
  public:
   TracedServer(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
@@ -105,7 +116,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
   // The load begins after this event. The delay lets each seed meet the flush timers in another
   // phase.
   Task<void> report_first_serving() {
-    const Duration delay = Duration::ms(process_.context().random.stream("phase").between(0, 999));
+    Duration delay = Duration::ms(process_.context().random.stream("phase").between(0, 999));
+    if (spec_.timing.long_running) delay += broker_age_for(run_.group.cell);
     const Result<void> slept = co_await sleep_for(process_.clock(), delay);
     if (slept) observer_.event(EventName::serving_started, process_.id().value(), 0);
   }
