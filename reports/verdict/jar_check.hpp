@@ -57,7 +57,7 @@ struct JarCheck {
   std::string fix = {};  // Its letter, or empty if there is no fix.
   std::string fix_rocketmq = {};
   std::vector<Row> rows = {};
-  std::vector<std::string> warnings = {};  // Sentences on what the jars did not get.
+  std::vector<std::string> warnings = {};  // Sentences on unused settings and on outages.
 
   // Returns null if that cause was not checked.
   const Row* row_of(HarmCause cause) const;

@@ -64,6 +64,15 @@ def limits(session):
     session.expect("the jars measure no times", profile, 2, "on Linux")
 
 
+def lost_master(session):
+    """The model lacks the defect slave-keeps-dead-master, which is in the source of 4.9.4."""
+    job = ["--conf", ROOT / "docs/examples/broker.conf", *OLD, "--faults", "destroyed", "--seed", 1]
+    session.run("run", *job, "--operator-delay", "5s", "--boot-time", "5s", "--confirm", "--out", "out")
+    session.check("two slaves prevent the loss", outcomes(session) == ("reproduced", "not-reproduced"))
+    warnings = result_of(session)["confirmation"]["warnings"]
+    session.check("but the outage is reported", len(warnings) == 1, str(warnings))
+
+
 def model(session):
     words = ["confirm", "windows/async-flush", *OLD, *WORLD, "--sim-seed", "1..30", "--spread", "0s"]
     session.run(*words, "--out", "out")
@@ -76,4 +85,4 @@ def model(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(answer, limits, model))
+    sys.exit(main(answer, limits, lost_master, model))

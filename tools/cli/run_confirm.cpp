@@ -217,6 +217,21 @@ scenarios::RocketMqInstall jars_to_confirm(const LoadedDrill& drill) {
   return install_of(real_version(drill.experiment.drill, real), real);
 }
 
+// Only the basic faults wait long enough to tell.
+void warn_of_endless_outages(const reports::Fix& fix, reports::JarCheck& check) {
+  for (const reports::JarCheck::Row& row : check.rows) {
+    const std::string& name = row.predicted.name;
+    const bool stays_down = std::ranges::any_of(row.fixed.runs, [](const reports::JarRun& run) {
+      return run.causes.contains(reports::HarmCause::no_writes);
+    });
+    if (!stays_down || scenarios::basic_part({name}).empty() || lists(fix.outlook.endless, name))
+      continue;
+    check.warnings.push_back(fmt::format(
+        "With fix {}, writes resume only in the model if {}. On the jars, they did not.",
+        fix.letter, row.predicted.condition));
+  }
+}
+
 void conclude_jar_check(const reports::JarCheck& check, reports::DrillResult& result) {
   std::int64_t reproduced = 0;
   std::vector<std::string> open;  // Why each row lacks an answer.
@@ -267,6 +282,9 @@ void confirm_on_jars(const LoadedDrill& drill, const std::vector<scenarios::Chan
     checker.rename_directory(scratch.path(), "FIXED");
   }
   checker.run();
+  for (const reports::Fix& fix : result.advice->fixes) {
+    if (fix.letter == check->fix) warn_of_endless_outages(fix, *check);
+  }
   conclude_jar_check(*check, result);
 }
 
