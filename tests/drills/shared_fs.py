@@ -20,7 +20,8 @@ def drill_with(name: str, fault: str, **settings: object) -> Json:
 
 def drills(session: Session) -> None:
     for path in sorted(DRILLS.glob("*.json")):
-        session.expect(f"{path.name} holds", ["run", path, "--seed", size("1", "1..20")], 0)
+        seeds = "1..5" if path.stem == "frozen-host" else "1"  # Its loss depends on a race.
+        session.expect(f"{path.name} holds", ["run", path, "--seed", size(seeds, "1..20")], 0)
     session.expect("a seed repeats bit for bit",
                    ["run", DRILLS / "no-fencing.json", "--seed", 1, "--verify"], 0)
     unfenced = drill_with("no-fencing", "partition", fencing=False)

@@ -79,7 +79,9 @@ def model(session):
     result = result_of(session, "confirm.json")
     session.check("confirm.json names the world", result["world"] == "sim-rocketmq")
     got = [(cell["real"][0]["outcomes"]["acked_loss"] > 0, cell["outcomes"]) for cell in result["cells"]]
-    session.check("both sides lose only with ASYNC_FLUSH", got == [(True, "agree"), (False, "agree")], str(got))
+    session.check(
+        "both sides lose only with ASYNC_FLUSH", got == [(True, "agree"), (False, "agree")], str(got)
+    )
     done = session.command(sys.executable, ROOT / "tools/record_outcomes.py", "out/confirm.json", words[1])
     session.check("it is not recorded as a run on Linux", done.returncode == 1 and not done.stdout)
 

@@ -171,7 +171,9 @@ def outcomes(session):
 
     fill = {"do": "disk.fill", "on": "a", "used": 95, "when": "0 s", "for": "15 s"}
     full = on_small_broker("a full disk", drill(session, fill, phases={"inject": "15 s"}), 0)
-    session.check("is noticed within 15 s", "service-not-available" in full["statuses"], str(full["statuses"]))
+    session.check(
+        "is noticed within 15 s", "service-not-available" in full["statuses"], str(full["statuses"])
+    )
 
     change = {"do": "operator.reconfigure", "on": "a", "when": "0 s", "for": "0 s"}
     change["set"] = {"maxMessageSize": 500}

@@ -38,7 +38,14 @@ Task<void> LockClient::run(Context& context) {
   if (node.incarnations == 1) service_.locks.renew(next_renewal_ - spec_.renewal, session_);
   context.scope.spawn(keep_session(context));
   Worker& worker = context.workers.add("main");
+  RandomStream reactions = context.random.stream("reaction");
   for (;;) {
+    // A client needs time to react to a lost lock. After a pause, the broker serves until then.
+    if (!locked_ && broker.alive() && !broker.process->ending()) {
+      const Duration reaction = Duration::us(reactions.between(0, kLeaseStep.count_us()));
+      Result<void> slept = co_await sleep_for(context.clock, reaction);
+      if (!slept) co_return;
+    }
     co_await act(worker);
     Result<void> stopped = co_await context.terminate.wait(context.clock.now() + kLeaseStep);
     if (stopped || stopped.error().code() != ErrorCode::timed_out) co_return;

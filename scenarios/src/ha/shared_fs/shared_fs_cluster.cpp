@@ -25,10 +25,12 @@ class SharedFsCluster final : public ClusterRules {
       topology.add_host("file-server-2", 1);
     }
   }
-  void describe(const ClusterSpec& /*cluster*/, const GroupSpec& /*group*/,
+  void describe(const ClusterSpec& cluster, const GroupSpec& /*group*/,
                 GroupTraits& traits) const override {
     describe_moving_store(traits);
     traits.facts["file-service"] = true;
+    if (has_rule(cluster.release, ReleaseRule::retries_failed_writes)) return;
+    traits.risk = "A host that freezes for longer than its lease can then ack messages that are lost.";
   }
   std::string words(const ClusterSpec& /*cluster*/) const override { return "a lock with a lease"; }
 };
