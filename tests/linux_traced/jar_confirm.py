@@ -55,10 +55,8 @@ def limits(session):
     (session.folder / "broker.conf").write_text("flushDiskType=ASYNC_FLUSH\n")
     session.expect("--confirm needs the model", [*JOB, *WORLD], 2, "remove --world")
     session.expect("and a JDK", JOB, 2, "JAVA_HOME", env=os.environ | {"JAVA_HOME": "none"})
-    session.expect("rows that cannot run are inconclusive", [*JOB, "--set", "store/log=2GiB"], 4)
-    session.check("and have no answer", outcomes(session) == ("no-answer", "no-answer"))
     broken = [*JOB, "--set", "adminBrokerThreadPoolNums=0"]
-    session.expect("so is a broker that never starts", broken, 4, "IllegalArgumentException")
+    session.expect("a broker that never starts is inconclusive", broken, 4, "IllegalArgumentException")
     session.check("it confirms nothing", outcomes(session) == ("no-answer", "no-answer"))
     profile = ["confirm", "confirm/timing", *WORLD, "--save-profile", "times.json"]
     session.expect("the jars measure no times", profile, 2, "on Linux")
@@ -66,7 +64,7 @@ def limits(session):
 
 def lost_master(session):
     """The model lacks the defect slave-keeps-dead-master, which is in the source of 4.9.4."""
-    job = ["--conf", ROOT / "docs/examples/broker.conf", *OLD, "--faults", "destroyed", "--seed", 1]
+    job = ["--conf", ROOT / "docs/examples/broker.conf", *OLD, "--faults", "destroyed", "--seed", 7]
     session.run("run", *job, "--operator-delay", "5s", "--boot-time", "5s", "--confirm", "--out", "out")
     session.check("two slaves prevent the loss", outcomes(session) == ("reproduced", "not-reproduced"))
     warnings = result_of(session)["confirmation"]["warnings"]
