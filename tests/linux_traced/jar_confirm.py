@@ -65,7 +65,7 @@ def limits(session):
 def lost_master(session):
     """The model lacks the defect slave-keeps-dead-master, which is in the source of 4.9.4."""
     job = ["--conf", ROOT / "docs/examples/broker.conf", *OLD, "--faults", "destroyed", "--seed", 7]
-    session.run("run", *job, "--operator-delay", "5s", "--boot-time", "5s", "--confirm", "--out", "out")
+    session.run("run", *job, "--confirm", "--out", "out")
     session.check("two slaves prevent the loss", outcomes(session) == ("reproduced", "not-reproduced"))
     warnings = result_of(session)["confirmation"]["warnings"]
     session.check("but the outage is reported", len(warnings) == 1, str(warnings))

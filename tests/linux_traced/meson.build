@@ -62,7 +62,7 @@ foreach file, parts : jar_tests
     costly = part == 'drawn_records' ? ['long'] : ['full']
     test('jars-' + part, python3, args: [files(file), part],
       env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
-      suite: ['interop'] + (part in ['loss', 'refusals', 'answer', 'limits'] ? [] : costly),
+      suite: ['interop'] + (part in ['loss', 'refusals', 'answer'] ? [] : costly),
       protocol: 'tap', timeout: 5000)
   endforeach
 endforeach
