@@ -11,6 +11,7 @@
 #include "reports/verdict/risks.hpp"
 #include "scenarios/src/advice/adviser.hpp"
 #include "scenarios/src/bind/cluster.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/experiment/drill_advice.hpp"
 
@@ -262,6 +263,12 @@ std::vector<scenarios::ChangedCluster> advise_on_cluster(const MainJob& job,
           fmt::format("An operator must replace a lost master, which is assumed to take {}.",
                       scenarios::range_text(job.gated.experiment.drill.timing.operator_delay)));
     }
+    // The model lacks this defect, so its outage assumes the remedy.
+    const std::string defect =
+        scenarios::defect_text(Behaviour(cluster.release), {"slave-keeps-dead-master"});
+    if (!defect.empty() && needs_promotion(cluster) && cluster.groups.front().slaves > 1)
+      fix.caveats.emplace_back(
+          "After a promotion, restart the other slaves, or they do not follow.");
   }
   advice.degraded = advise_on_sends(before, pool);
   result.advice = std::make_shared<reports::Advice>(std::move(advice));

@@ -12,6 +12,7 @@
 #include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "engine/config/unsimulated_keys.hpp"
+#include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
@@ -175,10 +176,12 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
     const Drill& own = cell.variant == nullptr ? drill : *cell.variant;
     for (const std::string& line : real_only_workloads(own))
       add_only_on_rocketmq(line, facts, kUseRocketMq);
-    if (!jraft_settings(own).empty()) {
-      const std::string line = fmt::format(
-          "controllerType=jRaft: Drydock has only the DLedger controller, and uses it instead.{}",
-          kUseJars);
+    for (const HaRules* const mode : modes_of(own)) {
+      const std::vector<std::string> lacking = mode->real_only_settings(own);
+      if (lacking.empty()) continue;
+      const std::string line =
+          fmt::format("{} is not in Drydock's model, which uses the default instead.{}",
+                      lacking.front(), kUseJars);
       add_once(facts.ignored_values, line);
       add_once(facts.only_on_rocketmq, line);
     }

@@ -8,7 +8,6 @@
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
-#include "scenarios/src/drill/real_only.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -67,14 +66,14 @@ std::vector<ExposedBroker> exposed_brokers(const Drill& drill, const Cell& cell,
       if (!topic.attributes.empty()) kinds.insert("with attributes");
     }
   }
-  const std::vector<std::string> of_controllers = jraft_settings(drill);
   std::vector<ExposedBroker> brokers;
   for (std::size_t i = 0; i < files.size(); ++i) {
     BrokerSpec spec = drill.brokers[i];
-    std::set<std::string> terms(of_controllers.begin(), of_controllers.end());
+    std::set<std::string> terms;
     if (slaves_of(drill, spec.group) > 0) terms.insert("replicas");
     for (const HaRules* const mode : modes_of(drill)) {
       terms.emplace(mode->name());
+      for (const std::string& line : mode->real_only_settings(drill)) terms.insert(line);
       if (mode->elects_masters()) spec.role.clear();  // Its brokerRole is that of its file.
     }
     brokers.push_back({cell.brokers[i].store.behaviour,

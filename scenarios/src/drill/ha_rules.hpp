@@ -66,6 +66,12 @@ class HaRules {
   virtual bool owns_bug(SeededBug /*bug*/) const { return false; }
   virtual bool owns_point(CrashPoint /*point*/) const { return false; }
   virtual bool owns_metric(reports::Metric /*metric*/) const { return false; }
+  // Returns true if an event or a crash point with this name comes from a program that stays
+  // Drydock's own when the servers are RocketMQ's.
+  virtual bool is_of_own_program(std::string_view /*name*/) const { return false; }
+  // Returns the settings of the mode's servers that only RocketMQ obeys, as KEY=VALUE. The others
+  // depend on the first.
+  virtual std::vector<std::string> real_only_settings(const Drill& /*drill*/) const { return {}; }
   // Returns true if the broker may ever run on this host.
   virtual bool runs_on(const BrokerSpec& broker, const std::string& host) const {
     return broker.host == host;

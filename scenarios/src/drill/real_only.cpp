@@ -7,7 +7,6 @@
 #include "engine/config/release_keys.hpp"
 #include "reports/record/deferred.hpp"
 #include "scenarios/src/drill/cells.hpp"
-#include "scenarios/src/drill/scenario_text.hpp"
 
 namespace drydock::scenarios {
 
@@ -32,21 +31,6 @@ std::vector<std::string> real_only_workloads(const Drill& drill) {
                      ": there are no pop consumers or timed messages before RocketMQ 5.0; choose a "
                      "later release");
   }
-  return lines;
-}
-
-std::vector<std::string> jraft_settings(const Drill& drill) {
-  if (!drill.canonical.contains("jRaft")) return {};
-  const ScenarioText scenario(drill.canonical);
-  const auto setting = [&scenario](std::string_view key) {
-    std::string value = scenario.at(fmt::format("/topology/controllers/conf/{}", key));
-    std::erase(value, '"');
-    return fmt::format("{}={}", key, value);
-  };
-  std::vector<std::string> lines = {setting("controllerType")};
-  if (!lines.front().ends_with("=jRaft")) return {};
-  std::ranges::transform(kJraftTimers, std::back_inserter(lines), setting);
-  std::erase_if(lines, [](const std::string& line) { return line.ends_with('='); });
   return lines;
 }
 

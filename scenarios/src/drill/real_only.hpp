@@ -1,4 +1,4 @@
-// What only real RocketMQ has: timed messages, pop consumers and the jRaft controller.
+// The workloads that only real RocketMQ serves: timed messages and pop consumers.
 #pragma once
 
 #include "scenarios/src/drill/drill.hpp"
@@ -9,15 +9,6 @@ namespace drydock::scenarios {
 inline constexpr std::string_view kUseRocketMq =
     " Test it with drydock run DRILL --world rocketmq.";
 inline constexpr std::string_view kUseJars = " Test it with --world sim-rocketmq.";
-
-// The keys of a jRaft controller that are no addresses.
-inline constexpr std::array<std::string_view, 3> kJraftTimers = {
-    "jRaftElectionTimeoutMs", "jRaftScanWaitTimeoutMs", "jRaftSnapshotIntervalSecs"};
-inline bool is_jraft_time(std::string_view value) {
-  return !value.empty() && value.size() < 10 && value.find_first_not_of("0123456789") == value.npos;
-}
-// Returns controllerType=jRaft and its timers as KEY=VALUE, or nothing without that setting.
-std::vector<std::string> jraft_settings(const Drill& drill);
 
 // Returns a sentence for each such workload of the drill. Throws InputError
 // if no world can check it.

@@ -1,9 +1,6 @@
 #include "scenarios/src/rocketmq/first_leader.hpp"
 
-#include <netinet/in.h>
-
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 
 namespace drydock::scenarios {
@@ -20,10 +17,11 @@ TransferRequest leadership_transfer(const BrokerConfiguration& leader, std::int6
                                {"transferId", id},
                                {"transfereeId", successor}};
   const std::string content = header + body.dump();
-  const std::array lengths = {htonl(static_cast<std::uint32_t>(4 + content.size())),
-                              htonl(static_cast<std::uint32_t>(header.size()))};
-  return {std::ranges::find(group.peers, id, &DLedgerPeer::id)->endpoint,
-          std::string(as_text(std::as_bytes(std::span(lengths)))) + content};
+  std::string lengths;
+  for (const std::size_t length : {4 + content.size(), header.size()}) {
+    for (const int shift : {24, 16, 8, 0}) lengths += static_cast<char>(length >> shift & 0xff);
+  }
+  return {std::ranges::find(group.peers, id, &DLedgerPeer::id)->endpoint, lengths + content};
 }
 
 }  // namespace drydock::scenarios

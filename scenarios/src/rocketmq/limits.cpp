@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "scenarios/src/drill/ha_rules.hpp"
+
 namespace drydock::scenarios {
 namespace {
 
@@ -18,23 +20,20 @@ constexpr std::array kObservedEvents = {
     EventName::client_route_changed, EventName::slave_metadata_pulled,
     EventName::broker_role_changed,  EventName::controller_broker_inactive};
 
-// The probers and agents are Drydock's own programs.
-bool is_of_fencing(std::string_view name) { return name.starts_with("fence."); }
-
-Reason why_not_observed(EventName name, Watched watched) {
+Reason why_not_observed(const Drill& drill, EventName name, Watched watched) {
   const bool of_flush = name == EventName::store_flushed || name == EventName::store_flush_failed;
-  if (watched == Watched::by_tracer && (of_flush || is_of_fencing(name_of(name))))
+  if (watched == Watched::by_tracer && (of_flush || drill.ha->is_of_own_program(name_of(name))))
     return std::nullopt;
   if (std::ranges::count(kObservedEvents, name) > 0) return std::nullopt;
   return fmt::format("the event {}", name_of(name));
 }
 
-Reason why_not_trigger(const FaultSpec& fault, Watched watched) {
+Reason why_not_trigger(const Drill& drill, const FaultSpec& fault, Watched watched) {
   const bool traced = watched == Watched::by_tracer;
   if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
-    if (traced &&
-        (at->point == CrashPoint::store_after_append ||
-         at->point == CrashPoint::config_after_write || is_of_fencing(name_of(at->point))))
+    if (traced && (at->point == CrashPoint::store_after_append ||
+                   at->point == CrashPoint::config_after_write ||
+                   drill.ha->is_of_own_program(name_of(at->point))))
       return std::nullopt;
     return fmt::format("the crash point {}", name_of(at->point));
   }
@@ -43,7 +42,7 @@ Reason why_not_trigger(const FaultSpec& fault, Watched watched) {
     return fmt::format("the gauge {}", name_of(level->gauge));
   }
   const auto* const event = std::get_if<faults::AtEvent>(&fault.when);
-  return event == nullptr ? std::nullopt : why_not_observed(event->name, watched);
+  return event == nullptr ? std::nullopt : why_not_observed(drill, event->name, watched);
 }
 
 }  // namespace
@@ -63,7 +62,7 @@ Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched w
     if (broker.tiered.enabled) return "tiered storage";
   }
   for (const FaultSpec& fault : cell.faults) {
-    if (Reason why = why_not_trigger(fault, watched)) return why;
+    if (Reason why = why_not_trigger(drill, fault, watched)) return why;
   }
   if (Reason why = why_not_behaviour(drill.behaviour)) return why;
   if (drill.name_servers.empty() && drill.brokers.size() > drill.groups.size() &&
@@ -73,7 +72,7 @@ Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched w
   const Phases& phases = drill.phases;
   for (const PhaseSpec& phase : {phases.warm, phases.inject, phases.hold, phases.heal}) {
     if (phase.until != PhaseEnd::event) continue;
-    if (Reason why = why_not_observed(phase.event, watched)) return why;
+    if (Reason why = why_not_observed(drill, phase.event, watched)) return why;
   }
   return std::nullopt;
 }

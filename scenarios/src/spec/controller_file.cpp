@@ -6,7 +6,6 @@
 #include <map>
 
 #include "engine/config/controller_conf.hpp"
-#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/spec/conf_file.hpp"
 
 namespace drydock::scenarios {

@@ -17,6 +17,13 @@ struct ControllerFile {
   UserConfigurations files = {};  // Those of all controllers.
 };
 
+// The keys of a jRaft controller that are no addresses.
+inline constexpr std::array<std::string_view, 3> kJraftTimers = {
+    "jRaftElectionTimeoutMs", "jRaftScanWaitTimeoutMs", "jRaftSnapshotIntervalSecs"};
+inline bool is_jraft_time(std::string_view value) {
+  return !value.empty() && value.size() < 10 && value.find_first_not_of("0123456789") == value.npos;
+}
+
 // Returns true for a file that is given as controller=FILE, or that lists a controller's peers.
 bool is_controller_file(const UserConfiguration& file);
 

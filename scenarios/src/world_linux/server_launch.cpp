@@ -15,7 +15,7 @@
 #include "engine/config/redaction.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
-#include "scenarios/src/drill/real_only.hpp"
+#include "scenarios/src/drill/ha_rules.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -135,7 +135,7 @@ std::string lines_as_written(const Experiment& experiment, const Cell& cell,
 
 // Brokers use the port of a DLedger peer, and jRaft itself the next one.
 std::string jraft_lines(const Drill& drill, const ControllerConfiguration& controller) {
-  std::vector<std::string> lines = jraft_settings(drill);
+  std::vector<std::string> lines = drill.ha->real_only_settings(drill);
   if (lines.empty()) return "";
   std::vector<std::string> for_brokers;
   std::vector<std::string> for_peers;

@@ -91,6 +91,14 @@ class ControllerMode final : public HaMode {
   bool elects_masters() const override { return true; }
   void fill_defaults(Json& topology) const override { fill_controller_defaults(topology); }
 
+  std::vector<std::string> real_only_settings(const Drill& drill) const override {
+    const ControllersSpec& spec = controllers_of(drill);
+    if (!spec.jraft) return {};
+    std::vector<std::string> lines = spec.jraft_timers;
+    lines.insert(lines.begin(), "controllerType=jRaft");
+    return lines;
+  }
+
   void complete(const JsonAt& topology, Drill& drill) const override {
     topology.with("controllers", [&](const JsonAt& json) {
       if (!drill.ha->section().empty() && !drill.ha->is_platform()) {

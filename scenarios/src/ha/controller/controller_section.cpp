@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "engine/config/controller_conf.hpp"
-#include "scenarios/src/drill/real_only.hpp"
+#include "scenarios/src/spec/controller_file.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -51,10 +51,12 @@ void read_controller_key(const std::string& key, const JsonAt& json, Controllers
   if (key == "controllerType") {
     if (json.scalar() != "DLedger" && json.scalar() != "jRaft")
       json.refuse("must be DLedger or jRaft");
+    spec.jraft = json.scalar() == "jRaft";
     return;
   }
   if (std::ranges::count(kJraftTimers, key) > 0) {
     if (!is_jraft_time(json.scalar())) json.refuse("must be a whole number, such as 1000");
+    spec.jraft_timers.push_back(key + "=" + json.scalar());
     return;
   }
   if (key.starts_with("controller") || key == "enableControllerInNamesrv" || key == "listenPort") {

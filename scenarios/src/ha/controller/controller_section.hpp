@@ -13,6 +13,8 @@ struct ControllersSpec {
   std::vector<FenceProgramSpec> members;  // In name servers, they have the name servers' names.
   bool in_name_servers = false;
   ControllerConfiguration configuration;  // Without peers, behaviour and bugs.
+  bool jraft = false;
+  std::vector<std::string> jraft_timers;  // As KEY=VALUE.
 };
 
 // Gives the controllers hosts with disks, unless the topology names them.

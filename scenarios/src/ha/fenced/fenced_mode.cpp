@@ -74,6 +74,9 @@ class FencedMode final : public HaMode {
     if (drill.ha != this && offers(fault.kind) && outer_mode_of(drill).offers(fault.kind)) return;
     refuse_misplaced_fence_fault(json, fault, drill);
   }
+  bool is_of_own_program(std::string_view name) const override {
+    return name.starts_with("fence.");
+  }
   bool owns_bug(SeededBug bug) const override { return is_of_fencing(bug); }
   bool owns_point(CrashPoint point) const override { return is_of_fencing(point); }
   bool owns_metric(reports::Metric metric) const override { return reports::is_of_fencing(metric); }

@@ -30,7 +30,8 @@ class SharedFsCluster final : public ClusterRules {
     describe_moving_store(traits);
     traits.facts["file-service"] = true;
     if (has_rule(cluster.release, ReleaseRule::retries_failed_writes)) return;
-    traits.risk = "A host that freezes for longer than its lease can then ack messages that are lost.";
+    traits.risk =
+        "A host that freezes for longer than its lease can then ack messages that are lost.";
   }
   std::string words(const ClusterSpec& /*cluster*/) const override { return "a lock with a lease"; }
 };
