@@ -124,7 +124,9 @@ def releases(session):
         if environment and not (CACHE / "openjdk-8").exists():
             session.skip(name, "install micromamba, and run tools/install-packages test")
             continue
-        file = drill(session, POWER_LOSS, matrix={"flushDiskType": ["ASYNC_FLUSH", "SYNC_FLUSH"]})
+        # A fixed time can fall between a periodic flush and the next send.
+        fault = POWER_LOSS | {"when": {"event": "send.acknowledged", "occurrence": 15}}
+        file = drill(session, fault, matrix={"flushDiskType": ["ASYNC_FLUSH", "SYNC_FLUSH"]})
         runs = run(session, f"{name} runs", [file, "--rocketmq", version], 1, env=environment)
         verdicts = [(each["metrics"]["acked_loss"] > 0, each["verdict"]) for each in runs]
         session.check(f"{name}: only ASYNC_FLUSH loses", verdicts == [(True, "safety"), (False, "pass")])
