@@ -60,6 +60,7 @@ Filter call_filter() {
   add_rule(filter, SECCOMP_RET_ALLOW,
            {{kPointerAt, kInjected}, {kPointerAt + kUpperHalf, kInjected >> 32}});
   add_rule(filter, SECCOMP_RET_TRAP, {{offsetof(seccomp_data, arch), AUDIT_ARCH_I386}});
+  add_rule(filter, SECCOMP_RET_TRACE, {{kNumberAt, SYS_getpid}});  // Every posted call makes it.
   for (const auto& [number, entry] : call_table()) add_entry(filter, entry);
   for (const int number : {SYS_execve, SYS_exit_group}) {
     add_rule(filter, SECCOMP_RET_ALLOW,

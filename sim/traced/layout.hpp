@@ -18,6 +18,9 @@ inline constexpr std::int64_t kClockPage = kGadgetPage + 0x1000;
 inline constexpr std::int64_t kScratchPage = kClockPage + 0x1000;  // Arguments of injected calls.
 inline constexpr std::int64_t kBatchPage = kScratchPage + 0x1000;  // The list of injected calls.
 inline constexpr std::int64_t kFixedBytes = 0x4000;
+// The stubs of posted_calls.hpp follow in that memory. They are mapped near the C library.
+inline constexpr std::int64_t kAllStubsBytes = 0x4000;
+inline constexpr std::int64_t kMailbox = kClockPage + 0x40;
 
 inline constexpr std::int64_t kSyscallBytes = 2;  // The length of the instruction.
 
@@ -33,6 +36,8 @@ struct ClockPage {
 
 // The std::int64_t at this address is 0 only if no thread waits for a mutex.
 inline constexpr std::int64_t kLockWaiters = kClockPage + sizeof(ClockPage);
+// The int at this address is the id of the thread that runs.
+inline constexpr std::int64_t kRunningThread = kLockWaiters + sizeof(std::int64_t);
 // The futex of a mutex has this value if its owner must wake a waiter (futex(7), and glibc).
 inline constexpr int kContended = 2;
 

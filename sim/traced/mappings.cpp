@@ -156,7 +156,7 @@ Task<void> Mappings::store(Worker& worker, Word address, SharedBytes bytes) {
 }
 
 Word Mappings::futex_key(Word address) const {
-  const Region* const region = region_at(address);
+  const Region* const region = in_window(address) ? region_at(address) : nullptr;
   if (region == nullptr) return address;
   unsupported_if(region->file->shared, "in a file that another program has mapped too");
   return -(region->file->base * kPageBytes + region->offset_of(address));

@@ -20,6 +20,7 @@ struct Process final : Program {
   Task<Ending> run() override;
   void check_progress() override;
   void delay_waker() override;
+  std::int64_t stops() const override { return tracee.stops(); }
   void discard() override { tracee.kill(); }
 
   Thread& add_thread(const RealThread& real, std::string name);
@@ -54,8 +55,8 @@ struct Process final : Program {
   Duration cpu_time;  // The virtual time that its calls and clock readings have taken.
   std::array<rlimit, RLIM_NLIMITS> limits;
   std::list<Thread> threads;
-  int running_thread = 0;              // The id of the one that has run last.
-  std::vector<Thread*> futex_waiters;  // In the order of their arrival.
+  int& running_thread = tracee.running_thread();  // The id of the one that has run last.
+  std::vector<Thread*> futex_waiters;             // In the order of their arrival.
   Signals signals;
   Paths paths;
   DescriptorTable descriptors;

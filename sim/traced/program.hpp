@@ -6,6 +6,8 @@
 //   process, thread_loop    the state of a program, and the loop of each thread
 //   calls/                  the table of system calls, with one file for each family
 //   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
+//   posted_calls            cheaper stops for frequent calls
+//   core_binding            the real core on which all of this runs
 //   watchdog, spin          threads that run without a system call
 //   clock, interval_timer   time; the shim is preloaded, and reads the clocks without a stop
 //   processor               the answers of CPUID
@@ -100,6 +102,8 @@ class Program {
   // Delays the thread that has last woken the running one, because it has computed for long. If
   // that recurs at once, the delays grow. Call it from Supervisor::printed.
   virtual void delay_waker() = 0;
+  // Returns how often the real process has stopped for the tracer. A seed repeats this number.
+  virtual std::int64_t stops() const = 0;
   // Kills the real process, for an owner that cannot run destructors.
   virtual void discard() = 0;
 };

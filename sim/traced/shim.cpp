@@ -9,16 +9,22 @@
 #include "sim/traced/layout.hpp"
 
 namespace drydock::sim::traced::shim {
-namespace {
 
-long system_call(long number, long first, long second) {
-  asm volatile("syscall" : "+a"(number) : "D"(first), "S"(second), "d"(0) : "rcx", "r11", "memory");
-  if (number >= 0) return number;
+// A JVM asks for its thread's id in this way, several times for each method that it compiles.
+long system_call(long number, long first, long second, long third = 0, long fourth = 0,
+                 long fifth = 0, long sixth = 0) asm("syscall");
+long system_call(long number, long first, long second, long third, long fourth, long fifth,
+                 long sixth) {
+  constexpr long kErrorMax = 4095;
+  if (number == SYS_gettid) return *reinterpret_cast<const int*>(kRunningThread);
+  asm volatile("mov %4, %%r10; mov %5, %%r8; mov %6, %%r9; syscall"
+               : "+a"(number)
+               : "D"(first), "S"(second), "d"(third), "g"(fourth), "g"(fifth), "g"(sixth)
+               : "rcx", "r8", "r9", "r10", "r11", "memory");
+  if (number >= 0 || number < -kErrorMax) return number;
   errno = static_cast<int>(-number);
   return -1;
 }
-
-}  // namespace
 
 int read_clock(clockid_t id, timespec* time) asm("clock_gettime");
 int read_clock(clockid_t id, timespec* time) {

@@ -84,14 +84,15 @@ Stop SpinDetector::run(int signal, Duration limit) {
   Stop stop = parked_ ? probe() : tracee_.resume(thread_, signal);
   if (stop != Stop::interrupt) return stop;
   const Duration began = tracee_.cpu_time();
-  // A probe costs a few milliseconds, so a long computation gets ever fewer of them.
-  for (Duration next_probe = Duration::ms(5); stop == Stop::interrupt;) {
+  // A probe costs a few milliseconds, so a thread that computes gets ever fewer of them.
+  for (Duration next_probe = std::min(patience_, limit / 32); stop == Stop::interrupt;) {
     stop = tracee_.resume(thread_);
     const Duration used = tracee_.cpu_time() - began;
     if (stop != Stop::interrupt || used > limit) break;
     if (used < next_probe) continue;
     next_probe = used * 2;
     stop = probe();
+    patience_ = stop == Stop::spin ? kPatienceMin : std::min(next_probe, kPatienceMax);
   }
   return stop;
 }

@@ -23,6 +23,9 @@ class SpinDetector {
   // The instruction pointer, and a hash of the registers and the stack.
   using State = std::pair<std::uint64_t, std::uint64_t>;
 
+  static constexpr Duration kPatienceMin = Duration::ms(5);
+  static constexpr Duration kPatienceMax = Duration::ms(100);
+
   State state() const;
   // These return Stop::interrupt if the thread should simply continue.
   Stop step();
@@ -32,7 +35,8 @@ class SpinDetector {
 
   Tracee& tracee_;
   RealThread& thread_;
-  std::optional<State> parked_;  // Where the thread is, if its latest stop was a spin.
+  Duration patience_ = kPatienceMin;  // The real CPU time until the first probe.
+  std::optional<State> parked_;       // Where the thread is, if its latest stop was a spin.
 };
 
 }  // namespace drydock::sim::traced

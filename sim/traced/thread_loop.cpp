@@ -1,5 +1,6 @@
 #include "sim/traced/thread_loop.hpp"
 
+#include <asm/prctl.h>
 #include <fmt/format.h>
 
 #include "sim/traced/calls/table.hpp"
@@ -26,6 +27,8 @@ constexpr std::uint64_t kPreemptionOctaves = 12;
 constexpr Duration kPreemptionMax = Duration::ms(8);
 constexpr int kPassesInRowMax = 200'000;
 constexpr Word kCyclesPerNs = 2;
+// The C library and a JVM examine the processor long before this number of stops.
+constexpr Word kStopsWithPinnedCpuid = 3'000;
 
 class ThreadLoop {
  public:
@@ -76,10 +79,17 @@ class ThreadLoop {
     if (excess >= 0) thread_.yields_for += Duration::ms(1 << std::min(excess, kErrorDoublings));
   }
 
+  // Trapping CPUID adds half to the cost of each stop in a virtual machine.
+  void maybe_release_cpuid() {
+    if (tracee_.stops() > kStopsWithPinnedCpuid && std::exchange(may_trap_cpuid_, false))
+      tracee_.inject(thread_.real, SYS_arch_prctl, {ARCH_SET_CPUID, 1});
+  }
+
   Stop run_to_stop() {
     if (!std::exchange(passes_, false)) {
       passes_in_row_ = 0;
       process_.mappings.settle();
+      maybe_release_cpuid();
       tracee_.inject_deferred(thread_.real);
     } else if (++passes_in_row_ > kPassesInRowMax) {
       throw GiveUp{description_of(thread_) +
@@ -118,12 +128,13 @@ class ThreadLoop {
                   std::array{given.rdi, given.rsi, given.rdx, given.r10, given.r8, given.r9})};
     thread_.latest_call = call.number;
     try {
-      const auto entry = call_table().find(call.number);
-      unsupported_if(entry == call_table().end(), "");
-      if (const auto* const immediate = std::get_if<Immediate>(&entry->second.action)) {
+      const CallEntry* const entry = find_call(call.number);
+      unsupported_if(entry == nullptr, "");
+      if (entry->stops == Stops::always) tracee_.count_call(thread_.real);
+      if (const auto* const immediate = std::get_if<Immediate>(&entry->action)) {
         finish(call, (*immediate)(call));
       } else {
-        const Waiting handler = std::get<Waiting>(entry->second.action);
+        const Waiting handler = std::get<Waiting>(entry->action);
         const Word result = co_await handler(call);
         finish(call, result);
       }
@@ -212,6 +223,7 @@ class ThreadLoop {
   // Whether the real kernel handles the latest stop. An injected call would lose that stop, so the
   // thread then continues at once.
   bool passes_ = false;
+  bool may_trap_cpuid_ = process_.options.pins_processor;
   int passes_in_row_ = 0;
   std::uint64_t turns_ = 0;  // The stops at which it could have been preempted.
   int signal_ = 0;           // The signal that it continues with.

@@ -43,6 +43,23 @@ void trace(int request, pid_t thread, Address address, Data data) {
   check_real(false, "ptrace");
 }
 
+// Turns a posted call into an ordinary stop at its site.
+void leave_stub(RealThread& thread) {
+  if (std::exchange(thread.posted_from, 0) == 0) return;
+  const user_regs_struct wanted = thread.registers;
+  trace(PTRACE_GETREGS, thread.id, 0L, &thread.registers);
+  thread.registers.rip = wanted.rip;
+  thread.registers.orig_rax = wanted.orig_rax;
+  if (std::exchange(thread.edited, true)) thread.registers.rax = wanted.rax;
+}
+
+// The tracer and the thread never run together, and waking another core would double the cost of a
+// stop. A refusal only costs that time.
+void bring_to_own_core(RealThread& thread) {
+  const int core = sched_getcpu();
+  if (std::exchange(thread.core, core) != core) CoreBinding::bind(thread.id, core);
+}
+
 }  // namespace
 
 SharedBytes random_bytes(RandomStream& random, Word count) {
@@ -53,9 +70,10 @@ SharedBytes random_bytes(RandomStream& random, Word count) {
 
 Tracee::Tracee(const Options& options, RandomStream& random)
     : shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
-      fixed_(shared_.get(), 0, kFixedBytes),
+      fixed_(shared_.get(), 0, kFixedBytes + kAllStubsBytes),
       child_(options, shared_.get()),
       watchdog_(child_.id()),
+      posted_(fixed_.data()),
       first_{child_.id()} {
   // Exceeding this limit would kill the test with SIGXFSZ.
   if (rlimit size{}; getrlimit(RLIMIT_FSIZE, &size) == 0 && size.rlim_cur < kSharedBytes)
@@ -105,7 +123,9 @@ void Tracee::map_fixed_pages() {
   defer(SYS_mmap, {kGadgetPage, kFixedBytes, PROT_READ | PROT_EXEC, MAP_SHARED | MAP_FIXED,
                    kSharedDescriptor});
   defer(SYS_mprotect, {kClockPage, kBatchPage - kClockPage, PROT_READ | PROT_WRITE});
-  inject_deferred(first_);
+  defer(SYS_mmap,
+        {0, kAllStubsBytes, PROT_READ | PROT_EXEC, MAP_SHARED, kSharedDescriptor, kFixedBytes});
+  posted_.place_stubs(inject_deferred(first_));
   place(original);
   gadget_ = kGadgetPage;
 }
@@ -116,6 +136,10 @@ ClockPage& Tracee::clock_page() const {
 
 std::int64_t& Tracee::lock_waiters() const {
   return *reinterpret_cast<std::int64_t*>(fixed_.data() + (kLockWaiters - kGadgetPage));
+}
+
+int& Tracee::running_thread() const {
+  return *reinterpret_cast<int*>(fixed_.data() + (kRunningThread - kGadgetPage));
 }
 
 std::string Tracee::executable() const {
@@ -150,20 +174,61 @@ int Tracee::wait_for(pid_t thread) {
   }
 }
 
+void Tracee::write_registers(RealThread& thread) {
+  // A signal's handler would overwrite the mailbox, and could not unwind through a stub.
+  if (!thread.edited || thread.registers.rip != thread.posted_from ||
+      thread.signals_at_stop != queued_signals_)
+    leave_stub(thread);
+  if (!std::exchange(thread.edited, false)) return;
+  if (std::exchange(thread.posted_from, 0) != 0)
+    return posted_.answer(static_cast<Word>(thread.registers.rax));
+  trace(PTRACE_SETREGS, thread.id, 0L, &thread.registers);
+}
+
 Stop Tracee::run(RealThread& thread, int request, int signal) {
-  if (std::exchange(thread.edited, false)) trace(PTRACE_SETREGS, thread.id, 0L, &thread.registers);
+  write_registers(thread);
+  bring_to_own_core(thread);
+  posted_.forget();
   present(watchdog_).resumes(thread.id);
   trace(request, thread.id, 0L, long{signal});
   const int status = wait_for(thread.id);
   present(watchdog_).stopped();
-  trace(PTRACE_GETREGS, thread.id, 0L, &thread.registers);
-  if (status >> 16 == PTRACE_EVENT_SECCOMP) return Stop::call;
+  const bool is_call = status >> 16 == PTRACE_EVENT_SECCOMP;
+  if (is_call && posted_.take(thread.registers)) {
+    thread.posted_from = thread.registers.rip;
+    thread.signals_at_stop = queued_signals_;
+  } else {
+    trace(PTRACE_GETREGS, thread.id, 0L, &thread.registers);
+  }
+  if (is_call) return counted(Stop::call);
   trace(PTRACE_GETSIGINFO, thread.id, 0L, &signal_);
-  if (was_queued(signal_)) return Stop::signal;
+  if (was_queued(signal_)) return counted(Stop::signal);
   if (signal_.si_code <= 0) return Stop::interrupt;
   const bool stepped =
       request == PTRACE_SINGLESTEP && signal_.si_signo == SIGTRAP && signal_.si_code != SI_KERNEL;
-  return stepped ? Stop::stepped : Stop::signal;
+  if (stepped) return Stop::stepped;
+  const std::optional<Word> fallback =
+      posted_.fallback_from(static_cast<Word>(thread.registers.rip));
+  if (!fallback) return counted(Stop::signal);
+  thread.edit().rip = *fallback;
+  return resume(thread);
+}
+
+Stop Tracee::counted(Stop stop) {
+  ++stops_;
+  binding_->review();
+  return stop;
+}
+
+void Tracee::count_call(const RealThread& thread) {
+  const Word site = static_cast<Word>(thread.registers.rip) - kSyscallBytes;
+  if (thread.posted_from != 0 || !posted_.count(site)) return;
+  Word code = 0;
+  const Word before = site - Word{sizeof code};
+  peek(before, std::as_writable_bytes(std::span(&code, 1)));
+  // If the code cannot be changed, its calls remain ordinary ones.
+  if (const auto jump = posted_.redirect(site, code, static_cast<Word>(thread.registers.orig_rax)))
+    syscall(SYS_ptrace, PTRACE_POKETEXT, thread.id, before, *jump);
 }
 
 Stop Tracee::resume(RealThread& thread, int signal) { return run(thread, PTRACE_CONT, signal); }
@@ -183,6 +248,7 @@ Word Tracee::run_batch(RealThread& thread, std::span<const InjectedCall> calls) 
     *list = call.number;
     list = std::ranges::copy(call.arguments, list + 1).out;
   }
+  leave_stub(thread);
   thread.edit();
   RealThread borrowed = thread;
   user_regs_struct& registers = borrowed.registers;
@@ -248,7 +314,7 @@ void Tracee::exit(RealThread& thread) {
   set_blocked_signals(thread, ~SignalSet{0});
   thread.edit().rip = gadget_;
   thread.registers.rax = SYS_exit;
-  trace(PTRACE_SETREGS, thread.id, 0L, &thread.registers);
+  write_registers(thread);
   do {
     trace(PTRACE_CONT, thread.id, 0L, 0L);
   } while (WIFSTOPPED(wait_for(thread.id)));
@@ -258,7 +324,8 @@ void Tracee::replace_signal(const RealThread& thread, const siginfo_t& signal) c
   trace(PTRACE_SETSIGINFO, thread.id, 0L, &signal);
 }
 
-void Tracee::queue_signal(const RealThread* thread, siginfo_t signal) const {
+void Tracee::queue_signal(const RealThread* thread, siginfo_t signal) {
+  ++queued_signals_;
   signal.si_code = SI_QUEUE;
   signal.si_pid = getpid();
   const long result =
@@ -295,6 +362,7 @@ void Tracee::set_blocked_signals(const RealThread& thread, SignalSet blocked) co
 }
 
 std::size_t Tracee::peek(Word address, std::span<std::byte> into) const {
+  if (posted_.recall(address, into)) return into.size();
   const iovec local{into.data(), into.size()};
   const iovec remote{reinterpret_cast<void*>(address), into.size()};
   const ssize_t count = process_vm_readv(first_.id, &local, 1, &remote, 1, 0);
@@ -310,6 +378,7 @@ void Tracee::read(Word address, std::span<std::byte> into) const {
 
 void Tracee::write(Word address, std::span<const std::byte> bytes) const {
   unsupported_if(in_window(address), kArgumentInMapping);
+  posted_.forget();
   const iovec local{const_cast<std::byte*>(bytes.data()), bytes.size()};
   const iovec remote{reinterpret_cast<void*>(address), bytes.size()};
   const ssize_t count = process_vm_writev(first_.id, &local, 1, &remote, 1, 0);

@@ -7,8 +7,10 @@
 #include <csignal>
 #include <optional>
 
+#include "sim/traced/core_binding.hpp"
 #include "sim/traced/launch.hpp"
 #include "sim/traced/layout.hpp"
+#include "sim/traced/posted_calls.hpp"
 #include "sim/traced/real_handles.hpp"
 #include "sim/traced/watchdog.hpp"
 
@@ -24,6 +26,11 @@ struct RealThread {
   pid_t id = 0;
   user_regs_struct registers{};  // The thread continues with these.
   bool edited = false;           // Whether they differ from the kernel's.
+  // If it has stopped in a posted call, this is the return address, and `registers` has only what
+  // PostedCalls::take sets. Otherwise it is 0.
+  std::uint64_t posted_from = 0;
+  Word signals_at_stop = 0;  // The number of signals that had been queued by then.
+  int core = -1;             // The only real core that it may use.
 
   // Returns the registers for a change. The system call at which the thread has stopped is skipped.
   user_regs_struct& edit() {
@@ -51,13 +58,18 @@ class Tracee {
   int shared_memory() const { return shared_.get(); }
   ClockPage& clock_page() const;
   std::int64_t& lock_waiters() const;  // See kLockWaiters.
+  int& running_thread() const;         // See kRunningThread.
   std::string executable() const;
   Duration cpu_time() const;
+  // Returns the number of stops for calls, signals and injections. A seed repeats it.
+  Word stops() const { return stops_; }
   void kill();
 
   // Runs the thread to its next stop. A signal can be delivered only from a Stop::signal.
   Stop resume(RealThread& thread, int signal = 0);
   Stop step(RealThread& thread);
+  // The thread is at a call that always stops. If its site is busy, later calls are posted.
+  void count_call(const RealThread& thread);
   user_fpregs_struct vector_registers(const RealThread& thread) const;
 
   // Queues a real system call, which must not block. The tracer gives up if it fails.
@@ -80,7 +92,7 @@ class Tracee {
   void replace_signal(const RealThread& thread, const siginfo_t& signal) const;
   // Makes a signal pending for a thread, or for the process if `thread` is null. It arrives with
   // the code SI_QUEUE, and keeps only si_signo, si_errno and si_value.
-  void queue_signal(const RealThread* thread, siginfo_t signal) const;
+  void queue_signal(const RealThread* thread, siginfo_t signal);
   static bool was_queued(const siginfo_t& signal);
   // Returns the signals from `queue_signal` that are pending for the thread or its process.
   SignalSet pending_signals(const RealThread& thread) const;
@@ -121,12 +133,18 @@ class Tracee {
   void edit_auxiliary_vector(RandomStream& random) const;
   void map_fixed_pages();
   int wait_for(pid_t thread);
+  void write_registers(RealThread& thread);
+  Stop counted(Stop stop);
   Stop run(RealThread& thread, int request, int signal);
 
   RealDescriptor shared_;
   RealMapping fixed_;
   Child child_;
   std::optional<Watchdog> watchdog_;
+  std::shared_ptr<CoreBinding> binding_ = CoreBinding::of_this_thread();
+  PostedCalls posted_;
+  Word stops_ = 0;
+  Word queued_signals_ = 0;
   RealThread first_;
   Word gadget_ = kGadgetPage;
   siginfo_t signal_{};

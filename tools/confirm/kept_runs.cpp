@@ -28,8 +28,8 @@ KeptRuns::KeptRuns(const scenarios::RocketMqInstall& install,
                    const scenarios::Experiment& experiment, const scenarios::Cell& cell)
     : directory_(install.cache + "/confirmed"),
       name_(scenarios::digest(kept_line(nlohmann::json::array(
-          {platform_of(install, {{"program", "/proc/self/exe"}}), install.new_keys,
-           experiment.effective, experiment.written, experiment.perturb, cell.id})))) {}
+          {digest_of_programs(install), install.new_keys, experiment.effective, experiment.written,
+           experiment.perturb, cell.id})))) {}
 
 std::string KeptRuns::file_of(std::uint64_t seed) const {
   return fmt::format("{}/{}-{}", directory_, name_, seed);

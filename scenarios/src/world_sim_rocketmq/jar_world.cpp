@@ -6,6 +6,7 @@
 #include "scenarios/src/drill/digest.hpp"
 #include "scenarios/src/rocketmq/consumed_queues.hpp"
 #include "scenarios/src/world_sim/other_servers.hpp"
+#include "scenarios/src/world_sim_rocketmq/archive_cache.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
 
@@ -25,7 +26,8 @@ std::string log_name_of(const reports::CellId& cell, std::uint64_t seed) {
 
 class JarServers final : public OtherServers {
  public:
-  explicit JarServers(ServerGroup group) : run_{std::move(group)} {}
+  explicit JarServers(ServerGroup group)
+      : archive_(group.install), run_{std::move(group), archive_.path()} {}
 
   void log_to(const std::string& directory, std::uint64_t seed) {
     log_path_ = directory + "/" + log_name_of(run_.group.cell.id, seed);
@@ -54,6 +56,7 @@ class JarServers final : public OtherServers {
   }
 
  private:
+  CachedArchive archive_;
   TracedRun run_;
   std::string log_path_;
 };

@@ -4,6 +4,8 @@
 //   jar_support    which drills can run, and what their reports must say
 //   traced_server  one incarnation of a server
 //   traced_jvm     its command line, and the real files that it sees
+//   class_archive  the parsed classes, with which a JVM starts faster
+//   archive_cache  keeps them between runs
 #pragma once
 
 #include "scenarios/src/rocketmq/java_command.hpp"

@@ -1,4 +1,6 @@
 real_world_sources += files(
+  'archive_cache.cpp',
+  'class_archive.cpp',
   'jar_support.cpp',
   'jar_world.cpp',
   'traced_jvm.cpp',

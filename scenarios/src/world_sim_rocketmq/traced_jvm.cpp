@@ -17,6 +17,7 @@ constexpr const char* kShownJdk = "/drydock/jdk";
 constexpr const char* kShownJava = "/drydock/jdk/bin/java";
 constexpr const char* kShownHome = "/drydock/rocketmq";
 constexpr const char* kShownConf = "/drydock/rocketmq/conf/server.conf";
+constexpr const char* kShownArchive = "/drydock/classes.jsa";
 constexpr const char* kLoader = "/lib64/ld-linux-x86-64.so.2";
 
 std::filesystem::path jdk_directory(const RocketMqInstall& install) {
@@ -44,13 +45,16 @@ std::map<std::string, std::string> shown_jars(const RocketMqInstall& install) {
 std::vector<std::string> tracing_options() {
   return {kShownJava,
           "-XX:+IgnoreUnrecognizedVMOptions",  // JDK 8 lacks some of the options.
+          "-XX:+UnlockDiagnosticVMOptions",
           // A thread that waits in an interpreted loop would starve a background compiler.
-          "-Xbatch",
+          "-Xbatch", "-XX:CICompilerCount=2", "-XX:-UseDynamicNumberOfCompilerThreads",
           // Runs are short, so only hot code is compiled, and only very hot code is optimised.
           "-XX:Tier3InvocationThreshold=3000", "-XX:Tier3MinInvocationThreshold=1000",
           "-XX:Tier3CompileThreshold=20000", "-XX:Tier4InvocationThreshold=1000000",
           "-XX:Tier4MinInvocationThreshold=1000000", "-XX:Tier4CompileThreshold=5000000",
           "-XX:Tier4BackEdgeThreshold=2000000",
+          // The JVM cannot see whether it needs this. The timer wheel's scan gains a quarter.
+          "-XX:+IntelJccErratumMitigation",
           // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
           "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
           "-verbose:gc",  // See is_about_collection.
@@ -86,8 +90,8 @@ std::string jdk_version(const RocketMqInstall& install) {
 }
 
 bool is_about_collection(std::string_view line) {
-  return line.starts_with('[') && (line.contains("][info][gc]") || line.starts_with("[GC ") ||
-                                   line.starts_with("[Full GC "));
+  return line.starts_with('[') && (line.contains("] GC(") || line.ends_with("] Using Serial") ||
+                                   line.starts_with("[GC ") || line.starts_with("[Full GC "));
 }
 
 void check_jars(const RocketMqInstall& install) {
@@ -102,8 +106,7 @@ void check_jars(const RocketMqInstall& install) {
   }
 }
 
-sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
-                                const std::string& conf) {
+sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::string& archive) {
   sim::traced::Options options{
       .executable = kShownJava,
       .arguments = tracing_options(),
@@ -112,20 +115,41 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpe
       .compute_limit = Duration::s(120),
       .system_paths = {"/lib", "/lib64", "/usr/lib", "/usr/lib64"},
       .renamed = shown_jars(install),
-      .texts = {{kShownConf, conf}, {"/etc/os-release", ""}},
+      .texts = {{"/etc/os-release", ""}},
       .pins_processor = true};
   std::string class_path;
   for (const auto& [shown, real] : options.renamed)
     class_path += (class_path.empty() ? "" : ":") + shown;
   options.arguments.insert(options.arguments.end(), {"-cp", class_path});
-  for (const std::vector<std::string>& words :
-       {java_options(), server_arguments(spec, kShownHome, kShownConf)})
-    options.arguments.insert(options.arguments.end(), words.begin(), words.end());
+  std::ranges::move(java_options(), std::back_inserter(options.arguments));
+  if (!archive.empty()) {
+    options.renamed[kShownArchive] = archive;
+    options.arguments.insert(
+        options.arguments.end(),
+        {"-Xshare:auto", fmt::format("-XX:SharedArchiveFile={}", kShownArchive)});
+  }
   options.special_paths.emplace_back(kShownRoot);
   options.renamed[kShownJdk] = jdk_directory(install);
   for (const auto& [name, text] : home_files())
     options.texts[fmt::format("{}/{}", kShownHome, name)] = text;
   return options;
+}
+
+void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm) {
+  jvm.texts[kShownConf] = conf;
+  std::ranges::move(server_arguments(spec, kShownHome, kShownConf),
+                    std::back_inserter(jvm.arguments));
+}
+
+std::string digest_of_programs(const RocketMqInstall& install) {
+  std::map<std::string, std::string> files = {{"program", "/proc/self/exe"}};
+  for (const char* const name :
+       {"lib/modules", "lib/server/libjvm.so", "jre/lib/rt.jar", "jre/lib/amd64/server/libjvm.so"})
+    files[name] = jdk_directory(install) / name;
+  std::string all;
+  for (const auto& [name, value] : platform_of(install, files))
+    all += fmt::format("{}={}\n", name, value);
+  return digest(all);
 }
 
 std::map<std::string, std::string> platform_of(const RocketMqInstall& install,

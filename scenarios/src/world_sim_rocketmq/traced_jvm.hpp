@@ -15,9 +15,14 @@ bool is_about_collection(std::string_view line);
 // Throws InputError if one of RocketMQ's jars would hide another version of itself.
 void check_jars(const RocketMqInstall& install);
 
-// `conf` is the text of the server's configuration file.
-sim::traced::Options traced_jvm(const RocketMqInstall& install, const ProgramSpec& spec,
-                                const std::string& conf);
+// Returns a JVM with the jars, but without a main class. `archive` is the real path of a class
+// archive, or empty.
+sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::string& archive);
+// Makes the JVM run a server. `conf` is the text of its configuration file.
+void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm);
+
+// Returns a digest of Drydock, the JDK, the jars and the rest of the platform.
+std::string digest_of_programs(const RocketMqInstall& install);
 
 // Returns RunResult::platform. `opened` has the real path of each name that a JVM has opened.
 std::map<std::string, std::string> platform_of(const RocketMqInstall& install,

@@ -42,7 +42,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
         helpers_(process.context().scope) {}
   ~TracedServer() {
     events_.end_turn();
-    write_log("drydock: the process has ended");
+    write_log(fmt::format("drydock: the process has ended, after {} stops for the tracer",
+                          jvm_ ? jvm_->stops() : 0));
   }
 
   Task<void> run() {
@@ -54,12 +55,13 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     write_log("drydock: the JVM starts");
     if (events_.is_broker()) begin_broker();
     const HostPlace place{.address = process_.host().address(), .simulated = true};
-    const std::unique_ptr<sim::traced::Program> jvm = sim::traced::start_program(
-        process_, traced_jvm(run_.group.install, spec_, server_conf_of(run_.group, spec_, place)),
-        *this);
-    if (jvm == nullptr) co_return;
-    jvm_ = jvm.get();
-    const sim::traced::Ending ending = co_await jvm->run();
+    sim::traced::Options command = traced_jvm(run_.group.install, run_.archive);
+    if (run_.class_lines != nullptr)
+      command.arguments.emplace_back("-XX:DumpLoadedClassList=/dev/stderr");
+    add_server(spec_, server_conf_of(run_.group, spec_, place), command);
+    jvm_ = sim::traced::start_program(process_, std::move(command), *this);
+    if (jvm_ == nullptr) co_return;
+    const sim::traced::Ending ending = co_await jvm_->run();
     report_end(ending);
   }
 
@@ -140,6 +142,7 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
         line += character;
         continue;
       }
+      if (stream == 2 && run_.class_lines != nullptr) run_.class_lines->push_back(line);
       take_line(std::exchange(line, {}));
     }
     co_return;
@@ -238,8 +241,8 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
   ServerEvents events_;
   FailureLine failure_;
   std::map<int, std::string> open_lines_;  // By stream.
-  sim::traced::Program* jvm_ = nullptr;
   TaskScope helpers_;
+  std::unique_ptr<sim::traced::Program> jvm_;
 };
 
 }  // namespace

@@ -11,6 +11,9 @@ namespace drydock::scenarios {
 // What the servers of a run share.
 struct TracedRun {
   ServerGroup group;
+  std::string archive = {};  // The real path of their class archive, or empty.
+  // If it is set, it gets their standard error, with a line for each class that they load.
+  std::vector<std::string>* class_lines = nullptr;
   std::ofstream log = {};  // If it is open, it gets their output.
   std::map<std::string, std::string> real_files =
       {};                    // The real path of each name that they opened.

@@ -13,13 +13,30 @@ Timeout futex_timeout(const Call& call) {
   return {ns, (call[1] & FUTEX_CLOCK_REALTIME) != 0 ? ClockKind::wall : ClockKind::monotonic};
 }
 
+// The futex of a condition can have the same value, but no thread's id follows it.
+bool may_wait_for_mutex(const Call& call) {
+  if (call.integer(2) != kContended) return false;
+  if ((call.integer(1) & FUTEX_CMD_MASK) == FUTEX_WAIT || in_window(call[0])) return true;
+  pthread_mutex_t mutex = {};
+  call.tracee.peek(call[0], std::as_writable_bytes(std::span(&mutex, 1)));
+  return call[3] != 0 && call.process.thread_of(mutex.__data.__owner) != nullptr;
+}
+
 Task<Word> wait_for_futex(Call& call, std::uint32_t bits) {
   Process& process = call.process;
   Thread& thread = call.thread;
   const Timeout timeout = futex_timeout(call);
   const int expected = call.integer(2);
-  const SharedBytes value = co_await process.mappings.load(thread.worker, call[0], sizeof expected);
-  if (std::memcmp(value.data(), &expected, sizeof expected) != 0) co_return -EAGAIN;
+  if (in_window(call[0])) {
+    const SharedBytes value =
+        co_await process.mappings.load(thread.worker, call[0], sizeof expected);
+    if (std::memcmp(value.data(), &expected, sizeof expected) != 0) co_return -EAGAIN;
+  } else if (call.tracee.get<int>(call[0]) != expected) {
+    co_return -EAGAIN;
+  }
+  const Word may_be_lock = may_wait_for_mutex(call) ? 1 : 0;
+  call.tracee.lock_waiters() += may_be_lock;
+  Word result = 0;
   thread.futex = process.mappings.futex_key(call[0]);
   thread.futex_bits = bits;
   thread.futex_times_out = call[3] != 0;
@@ -28,19 +45,13 @@ Task<Word> wait_for_futex(Call& call, std::uint32_t bits) {
     const Word woken = co_await process.wait(thread, timeout);
     if (woken == 0 || thread.futex == 0) continue;
     thread.futex = 0;
-    std::erase(process.futex_waiters, &thread);
-    co_return woken == -EINTR&& call[3] == 0 ? -kRestartable : woken;
+    // A thread that polls is near the end.
+    auto& waiters = process.futex_waiters;
+    waiters.erase(std::find(waiters.rbegin(), waiters.rend(), &thread).base() - 1);
+    result = woken == -EINTR && call[3] == 0 ? -kRestartable : woken;
   }
-  co_return 0;
-}
-
-// The futex of a condition can have the same value, but no thread's id follows it.
-bool may_wait_for_mutex(const Call& call) {
-  if (call.integer(2) != kContended) return false;
-  if ((call.integer(1) & FUTEX_CMD_MASK) == FUTEX_WAIT || in_window(call[0])) return true;
-  pthread_mutex_t mutex = {};
-  call.tracee.peek(call[0], std::as_writable_bytes(std::span(&mutex, 1)));
-  return call[3] != 0 && call.process.thread_of(mutex.__data.__owner) != nullptr;
+  call.tracee.lock_waiters() -= may_be_lock;
+  co_return result;
 }
 
 Word requeue_futex(Call& call) {
@@ -57,18 +68,7 @@ Word requeue_futex(Call& call) {
   return woken + moved;
 }
 
-Task<Word> sys_futex(Call& call) {
-  const int operation = call.integer(1) & FUTEX_CMD_MASK;
-  const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
-  const std::uint32_t bits = has_bits ? call.integer(5) : UINT32_MAX;
-  fail_if(call[0] % 4 != 0 || bits == 0, EINVAL);
-  if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) {
-    const Word may_be_lock = may_wait_for_mutex(call) ? 1 : 0;
-    call.tracee.lock_waiters() += may_be_lock;
-    const Word result = co_await wait_for_futex(call, bits);
-    call.tracee.lock_waiters() -= may_be_lock;
-    co_return result;
-  }
+Task<Word> wake_waiters(Call& call, int operation, std::uint32_t bits) {
   Word woken = 0;
   if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) {
     woken = wake_futex(call.process, call[0], std::max(call.integer(2), 1), bits);
@@ -81,6 +81,15 @@ Task<Word> sys_futex(Call& call) {
   }
   if (woken > 0) call.process.maybe_yield(call.thread);
   co_return woken;
+}
+
+Task<Word> sys_futex(Call& call) {
+  const int operation = call.integer(1) & FUTEX_CMD_MASK;
+  const bool has_bits = operation == FUTEX_WAIT_BITSET || operation == FUTEX_WAKE_BITSET;
+  const std::uint32_t bits = has_bits ? call.integer(5) : UINT32_MAX;
+  fail_if(call[0] % 4 != 0 || bits == 0, EINVAL);
+  if (operation == FUTEX_WAIT || operation == FUTEX_WAIT_BITSET) return wait_for_futex(call, bits);
+  return wake_waiters(call, operation, bits);
 }
 
 }  // namespace

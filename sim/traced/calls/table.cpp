@@ -18,4 +18,13 @@ const std::map<Word, CallEntry>& call_table() {
   return table;
 }
 
+const CallEntry* find_call(Word number) {
+  static const std::vector<const CallEntry*> by_number = [] {
+    std::vector<const CallEntry*> entries(call_table().rbegin()->first + 1);
+    for (const auto& [its_number, entry] : call_table()) entries[its_number] = &entry;
+    return entries;
+  }();
+  return number >= 0 && number < std::ssize(by_number) ? by_number[number] : nullptr;
+}
+
 }  // namespace drydock::sim::traced

@@ -50,6 +50,8 @@ CallFamily thread_calls();
 CallFamily time_calls();
 
 const std::map<Word, CallEntry>& call_table();
+// Returns null if the table lacks the call.
+const CallEntry* find_call(Word number);
 
 // The handler of a call whose answer never changes.
 template <Word result>

@@ -1,0 +1,115 @@
+#include "scenarios/src/world_sim_rocketmq/class_archive.hpp"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "engine/types/present.hpp"
+#include "scenarios/src/world_sim/sim_run.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
+#include "scenarios/world_sim/testbed.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+constexpr const char* kClassList = "/drydock/classes.txt";
+constexpr const char* kTrainingDrill = R"({
+  "timing": {"pre_touch": "instant"},
+  "topology": {
+    "hosts": {"host": {"disk": {}}},
+    "name_servers": {"name-server": {}},
+    "brokers": {"broker": {"host": "host"}}
+  },
+  "load": {"producers": {"producer": {"rate": "5/s"}}, "consumers": {"consumer": {}}},
+  "phases": {"prepare": "15 s", "warm": "11 s", "inject": "1 ms", "hold": "1 ms", "heal": "1 ms"}
+})";
+
+class ListingServers final : public OtherServers {
+ public:
+  explicit ListingServers(TracedRun& run) : run_(run) {}
+
+  Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
+    return run_traced_server(run_, process, spec, observer);
+  }
+  void check() const override {
+    if (!run_.problem.empty()) throw NotSimulated(run_.problem);
+  }
+  World::FinalConsumer final_consumer(Endpoint /*broker*/) override { return nullptr; }
+  void amend(reports::RunResult& /*run*/) override {}
+
+ private:
+  TracedRun& run_;
+};
+
+// The JVMs number their classes independently, and print other lines too.
+std::string class_list_of(const std::vector<std::string>& lines) {
+  std::set<std::string> seen;
+  std::string list;
+  for (const std::string& line : lines) {
+    const std::string entry = line.substr(0, line.find(" id: "));
+    const bool is_class = entry.contains('/') && entry.find_first_of(" \t.") == entry.npos;
+    if ((is_class || entry.starts_with("@lambda")) && seen.insert(entry).second)
+      list += entry + "\n";
+  }
+  return list;
+}
+
+// Runs the JVM that writes the archive, which is the only file that it writes.
+class ArchiveWriter final : sim::traced::Supervisor {
+ public:
+  explicit ArchiveWriter(TracedRun& run) : run_(run) {}
+
+  Task<void> run(sim::SimProcess& process) {
+    sim::traced::Options command = traced_jvm(run_.group.install, "");
+    command.texts[kClassList] = class_list_of(*run_.class_lines);
+    command.arguments.insert(command.arguments.end(),
+                             {"-Xmx1g", "-Xshare:dump", "-XX:SharedArchiveFile=/tmp/classes.jsa",
+                              fmt::format("-XX:SharedClassListFile={}", kClassList)});
+    const auto jvm = sim::traced::start_program(process, std::move(command), *this);
+    if (jvm == nullptr) co_return;
+    const sim::traced::Ending ending = co_await jvm->run();
+    archive = ending.status == 0 && ending.signal == 0 ? std::move(written_) : "";
+  }
+
+  std::optional<std::string> archive;  // It is set when the JVM has ended.
+
+ private:
+  Task<void> printed(int /*stream*/, std::string_view /*text*/) override { co_return; }
+  void record(std::span<const std::byte> /*bytes*/) override {}
+  Task<void> enter_file_call(const char* /*point*/) override { co_return; }
+  Task<Result<void>> write(sim::KernelFile& /*file*/, Worker& /*worker*/, std::int64_t offset,
+                           SharedBytes bytes) override {
+    written_.resize(std::max(written_.size(), offset + bytes.size()));
+    written_.replace(offset, bytes.size(), as_text(bytes.span()));
+    co_return Result<void>();
+  }
+  void give_up(const std::string& reason) override { run_.problem = reason; }
+
+  TracedRun& run_;
+  std::string written_;
+};
+
+}  // namespace
+
+std::string make_class_archive(RocketMqInstall install) {
+  install.new_keys.clear();
+  ScenarioText drill(kTrainingDrill);
+  drill.set("/rocketmq", std::string(version_of(present(release_for(install.version)))));
+  Experiment training = load_scenario("the drill for the class archive", drill.at(""));
+  std::vector<std::string> lines;
+  TracedRun traced{.group = {training, training.cells.front(), install}, .class_lines = &lines};
+  const auto servers = std::make_shared<ListingServers>(traced);
+  training.servers = [&servers](const auto&... /*run*/) { return servers; };
+  ArchiveWriter writer(traced);
+  SimRun run(training, training.cells.front(), 1);
+  while (run.advance() && !run.judging()) {
+  }
+  SimHardware& hardware = run.world().hardware();
+  sim::SimProcess& process = hardware.spawn(hardware.machine("host"), "archive");
+  process.start([&](Context& /*context*/) { return writer.run(process); });
+  while (!writer.archive && run.world().step(INT64_MAX)) servers->check();
+  return std::move(writer.archive).value_or("");
+}
+
+}  // namespace drydock::scenarios
