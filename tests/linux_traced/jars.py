@@ -80,7 +80,7 @@ def loss(session):
         "the log has virtual times", lost["faults"][0]["ended_ns"] < recovery_s * 1e9 < lost["virtual_ns"]
     )
     platform = json.loads((session.folder / "out/repro.json").read_text())["runs"][0]["platform"]
-    parts = {"JDK", "processor", "libjvm.so", "libc.so.6", "rocketmq-store-5.3.3.jar"}
+    parts = {"JDK", "processor", "classes.jsa", "libjvm.so", "libc.so.6", "rocketmq-store-5.3.3.jar"}
     session.check("repro.json has the platform", parts <= {Path(name).name for name in platform})
     replay_elsewhere(session)
     (kept,) = run(session, "fix A passes", [*job, "--set", "flushConsumeQueueLeastPages=0"], 0)
@@ -105,7 +105,7 @@ def refusals(session):
     refused("rocketmq-store-5.3.4-FIX.jar", drill(session), "--rocketmq-home", ".")
     refused("pop consumers", "rocketmq/pop")
     refused("--fix-out", "--conf", ROOT / "docs/examples/broker.conf", "--fix-out", "fixed")
-    for command in (["shrink"], ["why"], ["explain"], ["replay", "--trace"]):
+    for command in (["explain"], ["replay", "--trace"]):
         words = [*command, CASES / "formats/0.4.0/repro.json"]
         session.expect(f"{command[0]} does not take the model for the jars", words, 2, "replayed as a whole")
 

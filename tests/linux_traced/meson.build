@@ -13,7 +13,8 @@ endif
 compile_c = [find_program('gcc-12', 'cc', 'gcc', 'clang'), '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
   '@INPUT@', '-o', '@OUTPUT@']
 traced_contract = custom_target(output: 'traced-contract', command: compile_c,
-  input: ['contract/files.c', 'contract/main.c', 'contract/mappings.c', 'contract/network.c', 'contract/process.c'],
+  input: ['contract/files.c', 'contract/frequent.c', 'contract/main.c', 'contract/mappings.c',
+    'contract/network.c', 'contract/process.c'],
   depend_files: 'contract/contract.h')
 traced_subject = custom_target(output: 'traced-subject', command: compile_c, input: 'subject.c')
 stores = {}
@@ -54,6 +55,7 @@ endforeach
 jar_tests = {
   'jars.py': ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings'],
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
+  'jar_costs.py': ['cache', 'memory', 'shrink', 'why'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
   'linux_records.py': ['drawn_records'],
 }

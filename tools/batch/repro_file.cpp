@@ -69,7 +69,7 @@ void ReproFile::require_model() const {
   if (!jars()) return;
   throw InputError(file_ +
                    ": a run of --world sim-rocketmq can only be replayed as a whole; use drydock "
-                   "replay FILE, or read the logs that --out has kept");
+                   "replay, shrink or why with this file, or read the logs that --out has kept");
 }
 
 scenarios::Trial ReproFile::trial_of(const reports::ReproRun& run) const {
@@ -77,10 +77,12 @@ scenarios::Trial ReproFile::trial_of(const reports::ReproRun& run) const {
   return scenarios::trial_of(experiment_, cell_of(run), run.seed);
 }
 
-std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome) {
-  const reports::ReproRun run{{},           trial.seed,       outcome.fingerprint, outcome.verdict,
-                              outcome.note, outcome.signature};
-  const reports::Repro repro{kVersion, trial.drill().at(""), trial.perturb, {run}, kCommit};
+std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome,
+                       const OnJars& on) {
+  const reports::ReproRun run{{},           trial.seed,        outcome.fingerprint, outcome.verdict,
+                              outcome.note, outcome.signature, on.platform};
+  const reports::Repro repro{kVersion, trial.drill().at(""), trial.perturb, {run}, kCommit,
+                             on.jars};
   return scenarios::ScenarioText(reports::render_repro(repro)).readable();
 }
 
@@ -93,13 +95,16 @@ std::string why_failure_cannot_be_saved(const std::string& directory) {
 }
 
 void save_failure(const std::string& directory, const scenarios::Trial& trial,
-                  const scenarios::Outcome& outcome) {
+                  const scenarios::Outcome& outcome, const OnJars& on) {
   if (const std::string why = why_failure_cannot_be_saved(directory); !why.empty())
     throw InputError("--out: " + why);
   make_directory(directory);
-  write_file(directory + "/repro.json", repro_text(trial, outcome));
+  write_file(directory + "/repro.json", repro_text(trial, outcome, on));
   const std::string heading = "// " + printable(outcome.signature + ": " + outcome.note) + "\n" +
-                              (trial.perturb ? "// Run it with --perturb.\n" : "");
+                              (trial.perturb ? "// Run it with --perturb.\n" : "") +
+                              (on.jars ? "// Run it with --world sim-rocketmq and the same jars. "
+                                         "Only repro.json repeats the run exactly.\n"
+                                       : "");
   scenarios::ScenarioText drill = trial.drill();
   drill.set("/format", kDrillFormat);
   write_file(directory + "/drill.json", heading + drill.readable());

@@ -14,6 +14,7 @@ class ReproFile {
   // Or else a scenario.
   static bool is_one(const std::string& file);
 
+  const std::string& file() const { return file_; }
   const scenarios::Experiment& experiment() const { return experiment_; }
   const std::vector<reports::ReproRun>& runs() const { return repro_.runs; }
   const std::optional<reports::JarFacts>& jars() const { return repro_.jars; }
@@ -30,11 +31,18 @@ class ReproFile {
   scenarios::Experiment experiment_;
 };
 
-std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome);
+// What a failure on RocketMQ's jars needs besides its trial.
+struct OnJars {
+  std::optional<reports::JarFacts> jars;
+  std::map<std::string, std::string> platform;
+};
+
+std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome,
+                       const OnJars& on = {});
 
 // Writes repro.json, and drill.json: the same run as a scenario, to be kept as a regression test.
 void save_failure(const std::string& directory, const scenarios::Trial& trial,
-                  const scenarios::Outcome& outcome);
+                  const scenarios::Outcome& outcome, const OnJars& on = {});
 // Returns why save_failure would refuse to replace the files there, or an empty string.
 std::string why_failure_cannot_be_saved(const std::string& directory);
 

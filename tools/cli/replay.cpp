@@ -11,7 +11,7 @@
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
-#include "tools/cli/run_jars.hpp"
+#include "tools/cli/recorded_jars.hpp"
 #include "tools/cli/search_commands.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
@@ -150,9 +150,7 @@ bool watch(const scenarios::Trial& trial, const ReplayOptions& options) {
 int replay(const ReplayOptions& options) {
   const ReproFile repro(options.file);
   const reports::ReproRun& run = repro.run(options.run.value_or(1));
-  if (options.home && !repro.jars())
-    throw InputError("--rocketmq-home: " + options.file +
-                     " is no run of --world sim-rocketmq; remove the option");
+  check_home_option(repro, options.home);
   if (options.at) return branch(repro.trial_of(run), run, options);
   if (options.until) return watch(repro.trial_of(run), options) ? 0 : kInconclusive;
   if (options.trace) watch(repro.trial_of(run), options);

@@ -80,26 +80,6 @@ void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experime
       "Without --world, Drydock tries more faults and seeds, and searches for fixes.");
 }
 
-void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
-                       const std::optional<std::string>& home, scenarios::Experiment& experiment) {
-  // The version becomes a part of a path and of Maven's input.
-  if (!std::ranges::all_of(jars.version, [](unsigned char c) {
-        return std::isalnum(c) != 0 || std::string_view(".-_+").contains(c);
-      }))
-    throw InputError(file + ": /jars/version: must be a release of RocketMQ, such as 5.3.3");
-  if (jars.own_build && !home)
-    throw InputError(
-        fmt::format("{}: was recorded with your own RocketMQ {}; name it with --rocketmq-home DIR",
-                    file, jars.version));
-  RealOptions options{.home = home, .new_keys = jars.new_keys};
-  scenarios::ClusterOptions cluster;
-  if (!home && !jars.version.empty()) cluster.rocketmq = jars.version;
-  choose_world(scenarios::kJarWorld, options, cluster);
-  experiment.written = jars.written;
-  prepare_for_rocketmq(scenarios::kJarWorld, experiment, options);
-  install_jars(options, "", experiment);
-}
-
 void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment) {
   const std::string logs = out + kLogFolder;
   std::error_code unknown;

@@ -1,4 +1,4 @@
-// The parts of `run`, `confirm` and `replay` that are specific to --world sim-rocketmq. Errors are
+// The parts of `run` and `confirm` that are specific to --world sim-rocketmq. Errors are
 // thrown as scenarios::InputError.
 #pragma once
 
@@ -12,9 +12,6 @@ inline constexpr const char* kLogFolder = "/rocketmq-logs";
 
 // Checks the options and the drill, finds the JDK and the jars, and makes the experiment use them.
 void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experiment);
-// Does the same for the experiment of the repro.json `file`.
-void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
-                       const std::optional<std::string>& home, scenarios::Experiment& experiment);
 
 // Removes the logs of an earlier invocation from --out, and makes room for those of the experiment.
 void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment);

@@ -20,6 +20,14 @@ void add_pool(CLI::App& command, PoolOptions& options) {
   add_limit(command, options.limit);
 }
 
+void add_recorded_home(CLI::App& command, std::optional<std::string>& home) {
+  command
+      .add_option("--rocketmq-home", home,
+                  "For a run of --world sim-rocketmq, use the jars of this unpacked distribution "
+                  "(default: download the recorded release with Maven)")
+      ->type_name("DIR");
+}
+
 void add_shrink_for(CLI::App& command, const char* name, std::string& budget) {
   command.add_option(name, budget, "CPU time to spend on shrinking a failure, or 0s for none")
       ->type_name("DURATION")
@@ -113,8 +121,13 @@ void add_shrink(CLI::App& app, Chosen& chosen) {
   command->add_option("--out", options->out, "Directory for repro.json and drill.json")
       ->type_name("DIR")
       ->capture_default_str();
-  add_shrink_for(*command, "--for", options->budget);
-  add_limit(*command, options->pool.limit);
+  command
+      ->add_option("--for", options->budget,
+                   "CPU time to spend on shrinking, or 0s for none (default: 60 s, or 15 min for a "
+                   "run of --world sim-rocketmq)")
+      ->type_name("DURATION");
+  add_recorded_home(*command, options->home);
+  add_pool(*command, options->pool);
   command->footer(
       "Each successful step is saved, so you can interrupt the command and resume from its "
       "output.\n"
@@ -151,11 +164,7 @@ void add_replay(CLI::App& app, Chosen& chosen) {
                           "network and disk timing, and count the outcomes");
   at->needs(branch)->excludes(trace)->excludes(until);
   branch->needs(at)->check(from_one_to(100'000));
-  command
-      ->add_option("--rocketmq-home", options->home,
-                   "For a run of --world sim-rocketmq, use the jars of this unpacked distribution "
-                   "(default: download the recorded release with Maven)")
-      ->type_name("DIR");
+  add_recorded_home(*command, options->home);
   add_pool(*command, options->pool);
   command->footer(
       "Exit status: 0 if no run fails any more; 1 if a run fails; 3 after an internal error; 4 if "
@@ -174,15 +183,22 @@ void add_why(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--seed", options->seeds,
                    "One seed or a range, such as 1..50 (default: ten seeds, starting with the "
-                   "first seed of the scenario)")
+                   "first seed of the scenario; four for a run of --world sim-rocketmq)")
       ->type_name("SEEDS");
+  command
+      ->add_option("--for", options->budget,
+                   "CPU time after which no further change is tried (default: no limit, or 15 min "
+                   "for a run of --world sim-rocketmq)")
+      ->type_name("DURATION");
+  add_recorded_home(*command, options->home);
   add_pool(*command, options->pool);
   command->footer(
       "Drydock repeats the runs with one safer broker.conf setting or one hardened behaviour at a "
       "time. It then reports a minimal set of changes with which nothing is lost. If nothing is "
       "lost, it tries remedies for the other symptoms, such as failed sends.\n"
       "Exit status: 0 if every run passes or a change helps; 1 if no change prevents a loss; 4 if "
-      "a run is inconclusive, or runs fail in another way and no remedy is known.\n"
+      "a run is inconclusive, --for ends the search too early, or runs fail in another way and no "
+      "remedy is known.\n"
       "Example: drydock why power-loss --conf broker.conf");
 }
 

@@ -43,7 +43,8 @@ struct ShrinkOptions {
   std::string file;
   std::int64_t run = 1;
   std::string out = "drydock-found/shrunk";
-  std::string budget = "60 s";
+  std::optional<std::string> budget;  // --for
+  std::optional<std::string> home;    // --rocketmq-home
   PoolOptions pool;
 };
 
@@ -59,8 +60,10 @@ struct ReplayOptions {
 };
 
 struct WhyOptions {
-  std::optional<std::int64_t> run;  // Of a repro.json, from 1.
-  ExperimentOptions experiment;     // Its scenario may be a repro.json.
+  std::optional<std::int64_t> run;    // Of a repro.json, from 1.
+  ExperimentOptions experiment;       // Its scenario may be a repro.json.
+  std::optional<std::string> budget;  // --for
+  std::optional<std::string> home;    // --rocketmq-home
   std::optional<std::string> seeds;
   PoolOptions pool;
 };

@@ -4,6 +4,7 @@
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
 #include "tools/cli/search_commands.hpp"
+#include "tools/cli/shrink_jars.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -11,12 +12,17 @@ namespace drydock::cli {
 
 int shrink(const ShrinkOptions& options) {
   const TrialPool pool(options.pool);
-  const Duration budget = duration_of("--for", options.budget);
   const ReproFile repro(options.file);
-  const scenarios::Trial trial = repro.trial_of(repro.run(options.run));
+  const Duration budget =
+      duration_of("--for", options.budget.value_or(repro.jars() ? kJarBudget : "60 s"));
+  check_home_option(repro, options.home);
+  std::optional<JarTrials> jars;
+  if (repro.jars()) jars.emplace(repro, repro.run(options.run), options.home);
+  const scenarios::Trial trial = jars ? jars->first() : repro.trial_of(repro.run(options.run));
   check_directory(options.out);
 
-  const scenarios::Shrunk shrunk = pool.shrink(trial, budget, options.out);
+  const scenarios::Shrunk shrunk = jars ? shrink_on_jars(*jars, options.pool, budget, options.out)
+                                        : pool.shrink(trial, budget, options.out);
   print_plain(text_of(shrunk, trial) + "\n");
   if (shrunk.end == scenarios::ShrinkEnd::flaky) return kInternalError;
   if (shrunk.end == scenarios::ShrinkEnd::no_failure) return kInconclusive;
@@ -27,9 +33,10 @@ int shrink(const ShrinkOptions& options) {
   }
   print_plain(
       fmt::format("{}{}: {}\nWrote repro.json and drill.json. To see the failure:\n"
-                  "  drydock replay {}\n",
+                  "  drydock replay {}{}\n",
                   fault_lines(shrunk.trial), shrunk.outcome.signature,
-                  printable(shrunk.outcome.note), path_word(options.out + "/repro.json")));
+                  printable(shrunk.outcome.note), path_word(options.out + "/repro.json"),
+                  options.home ? " --rocketmq-home " + path_word(*options.home) : ""));
   return 0;
 }
 

@@ -4,6 +4,7 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/record/advice.hpp"
+#include "reports/record/numbers.hpp"
 #include "reports/render/judgement_notes.hpp"
 #include "reports/render/layout.hpp"
 #include "reports/render/text.hpp"
@@ -13,6 +14,7 @@
 #include "tools/batch/run_batch.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
+#include "tools/cli/recorded_jars.hpp"
 #include "tools/cli/search_commands.hpp"
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/support/terminal.hpp"
@@ -24,12 +26,17 @@ using scenarios::InputError;
 
 // Any change moves a fault against the messages, so one seed alone would find remedies by chance.
 constexpr std::uint64_t kSeedsByDefault = 10;
+constexpr std::uint64_t kSeedsOnJars = 4;
 
 // The cells in question and no others; its drill's seeds begin with the one in question.
-scenarios::Experiment subject_of(const ExperimentOptions& options,
-                                 std::optional<std::int64_t> run) {
+// For a run of RocketMQ's jars, it also sets `means.load`.
+scenarios::Experiment subject_of(const WhyOptions& given, AdviceRuns& means) {
+  const ExperimentOptions& options = given.experiment;
+  const std::optional<std::int64_t> run = given.run;
   if (options.scenario.empty() || !ReproFile::is_one(options.scenario)) {
     if (run) throw InputError("--run: applies only to a repro.json; use --seed with a scenario");
+    if (given.home)
+      throw InputError("--rocketmq-home: applies only to a repro.json of --world sim-rocketmq");
     scenarios::Experiment experiment = experiment_of(options);
     std::erase_if(experiment.cells,
                   [](const scenarios::Cell& cell) { return !cell.changes.empty(); });
@@ -51,7 +58,12 @@ scenarios::Experiment subject_of(const ExperimentOptions& options,
   if (options != scenarios::ClusterOptions())
     throw InputError("a repro.json includes its cluster and its load; name a scenario instead");
   const ReproFile repro(options.scenario);
-  return scenarios::load_trial(repro.trial_of(repro.run(run.value_or(1))));
+  const reports::ReproRun& recorded = repro.run(run.value_or(1));
+  check_home_option(repro, given.home);
+  if (!repro.jars()) return scenarios::load_trial(repro.trial_of(recorded));
+  const JarTrials jars(repro, recorded, given.home);
+  means.load = std::bind_front(&JarTrials::load, jars);
+  return jars.load(jars.first());
 }
 
 reports::DrillResult judged(const scenarios::Experiment& experiment,
@@ -73,8 +85,14 @@ reports::DrillResult judged(const scenarios::Experiment& experiment,
 // Shows the judgement of the runs, and returns the status of the search for a remedy. A failure
 // with a remedy is a success of that search. A failure without a loss and without a remedy leaves
 // it open.
-int conclude_why(const reports::DrillResult& result, bool remedied) {
+int conclude_why(const reports::DrillResult& result, bool remedied, std::int64_t untried) {
   using reports::Status;
+  if (untried > 0) {
+    print_plain(fmt::format("\n{}: no time was left for {}; raise --for.\n",
+                            remedied ? "Note" : "INCONCLUSIVE",
+                            reports::counted(untried, "change")));
+    if (!remedied) return kInconclusive;
+  }
   reports::Brief brief{.judgement = judge(result)};
   brief.notes = judgement_notes(result, brief.judgement);
   const Status of_runs = brief.judgement.status;
@@ -83,38 +101,66 @@ int conclude_why(const reports::DrillResult& result, bool remedied) {
     brief = {.judgement = reports::judge({result.facts})};
     if (brief.judgement.status == Status::pass) return 0;
   } else if (of_runs == Status::fail) {
-    brief.judgement = {.status = Status::inconclusive,
-                       .reason =
-                           "the runs fail, and no remedy is known. drydock replay --trace "
-                           "shows the events of a failed run."};
+    brief.judgement = {
+        .status = Status::inconclusive,
+        .reason =
+            std::string("the runs fail, and no remedy is known.") +
+            (result.facts.jars ? "" : " drydock replay --trace shows the events of a failed run.")};
   }
   print_plain("\n" + render_brief(brief, terminal_width(), reports::Colour::off));
   return exit_code(brief.judgement.status);
 }
 
+// Applies --for. `untried` counts the changes for which no time was left.
+void limit_search(const std::optional<std::string>& given, bool on_jars, std::int64_t& untried,
+                  AdviceRuns& means) {
+  if (!given && !on_jars) return;
+  const Duration budget = duration_of("--for", given.value_or(kJarBudget));
+  if (on_jars)
+    fmt::print(stderr,
+               "drydock: trying changes on RocketMQ's jars, for about {} of CPU time (--for)\n",
+               scenarios::text_of(budget));
+  means.may_try = [end = cpu_used() + budget, on_jars, &untried](const std::string& change) {
+    const bool in_time = cpu_used() < end;
+    if (!in_time) ++untried;
+    if (in_time && on_jars) fmt::print(stderr, "drydock: trying {}\n", printable(change));
+    return in_time;
+  };
+}
+
 }  // namespace
 
 int why(const WhyOptions& options) {
-  const scenarios::Experiment experiment = subject_of(options.experiment, options.run);
+  AdviceRuns means{options.pool};
+  const scenarios::Experiment experiment = subject_of(options, means);
+  const bool on_jars = experiment.servers != nullptr;
   const scenarios::Drill& drill = drill_of(experiment, experiment.cells.front());
   if (drill.brokers.empty()) {
     throw InputError(options.experiment.scenario +
                      ": has no broker, so there are no settings to change");
   }
-  scenarios::SeedRange seeds{drill.seeds.first, drill.seeds.first + kSeedsByDefault - 1};
+  scenarios::SeedRange seeds{drill.seeds.first,
+                             drill.seeds.first + (on_jars ? kSeedsOnJars : kSeedsByDefault) - 1};
   if (options.seeds) seeds = scenarios::parse_seed_range(*options.seeds, "--seed");
   std::vector<WantedRun> runs;
   for (const scenarios::Cell& cell : experiment.cells) {
     for (std::uint64_t i = 0; i < seeds.count(); ++i) runs.push_back({&cell, seeds.first + i});
   }
 
+  std::int64_t untried = 0;
+  limit_search(options.budget, on_jars, untried, means);
   print_cluster_warnings(experiment.facts);
   announce_unmeasurable(experiment);
   reports::DrillResult result = judged(experiment, runs, options.pool);
   std::vector<std::string> idle;
-  const reports::Rows changes = advise_thoroughly(experiment, options.pool, result, idle);
+  const reports::Rows changes = advise_thoroughly(experiment, means, result, idle);
+  if (untried > 0 && result.advice) {
+    reports::Advice advice = *result.advice;
+    advice.why_no_fix = "The search ended early.";
+    result.advice = std::make_shared<reports::Advice>(std::move(advice));
+  }
   print_plain(reports::first_screen(result, terminal_width()));
-  if (!result.advice) return conclude_why(result, !result.remedies.empty());
+  if (!result.advice) return conclude_why(result, !result.remedies.empty(), untried);
   print_plain("\n" + reports::table_of(changes, "lrrrrr") +
               "Counts are sums over all runs, and times are medians. Sends are timed before any "
               "fault.\n");
@@ -122,7 +168,7 @@ int why(const WhyOptions& options) {
     print_plain("\n" + reports::paragraph("no effect", fmt::format("{}", fmt::join(idle, ", ")), 14,
                                           terminal_width()));
   }
-  return conclude_why(result, result.advice->ends_all_loss());
+  return conclude_why(result, result.advice->ends_all_loss(), untried);
 }
 
 }  // namespace drydock::cli

@@ -26,19 +26,22 @@ using scenarios::Remedies;
 using scenarios::Trial;
 
 // Each list of trials becomes one observation. Returns none if the scenario does not accept one of
-// them, such as a pool without the memory for it, or if a run exceeds --max-memory.
-Observations observe_trials(const std::vector<std::vector<Trial>>& trials,
-                            const PoolOptions& pool) {
+// them, such as a pool without the memory for it, or if a run exceeds --max-memory. Unless `change`
+// is empty, the runs need the consent of `may_try`.
+Observations observe_trials(const std::vector<std::vector<Trial>>& trials, const AdviceRuns& means,
+                            const std::string& change) {
   try {
     std::vector<std::shared_ptr<const scenarios::Experiment>> loaded;
     std::vector<WantedRun> wanted;
     for (const std::vector<Trial>& list : trials) {
       for (const Trial& trial : list) {
-        loaded.push_back(std::make_shared<scenarios::Experiment>(scenarios::load_trial(trial)));
+        loaded.push_back(std::make_shared<scenarios::Experiment>(means.load(trial)));
         wanted.push_back({&loaded.back()->cells.front(), trial.seed, loaded.back().get()});
       }
     }
-    std::vector<RunResult> runs = run_each(*loaded.front(), wanted, jobs_of(pool.jobs), pool.limit);
+    if (!change.empty() && !means.may_try(change)) return {};
+    std::vector<RunResult> runs =
+        run_each(*loaded.front(), wanted, jobs_of(means.pool.jobs), means.pool.limit);
     Observations all;
     std::size_t next = 0;
     for (const std::vector<Trial>& list : trials) {
@@ -67,7 +70,7 @@ CellResult with_one_run(const CellResult& cell, const RunResult& run) {
 }
 
 // The experiment and the options must outlive the adviser.
-scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const PoolOptions& pool,
+scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const AdviceRuns& means,
                                const std::vector<CellResult>& cells) {
   constexpr std::uint64_t kFreshOffset = 1'000'003;
   Observations before;
@@ -78,8 +81,8 @@ scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const Po
                       .result = cell,
                       .harm = harm_of(cell)});
   }
-  return {before, [&experiment, &pool, before](const Remedies& change, scenarios::SeedChoice seeds,
-                                               const scenarios::Entries&) {
+  return {before, [&experiment, &means, before](const Remedies& change, scenarios::SeedChoice seeds,
+                                                const scenarios::Entries&) {
             std::vector<std::vector<Trial>> trials;
             try {
               for (const Observation& seen : before) {
@@ -94,7 +97,8 @@ scenarios::Adviser adviser_for(const scenarios::Experiment& experiment, const Po
             } catch (const scenarios::InputError&) {
               return Observations();
             }
-            return observe_trials(trials, pool);
+            return observe_trials(trials, means,
+                                  seeds == scenarios::SeedChoice::fresh ? "" : text_of(change));
           }};
 }
 
@@ -107,7 +111,7 @@ struct ReducedRun {
 
 // Removes one fault after another, for as long as nine tenths of the symptom stay. An operator's
 // step stays too, because it only reacts to a fault.
-ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const PoolOptions& pool,
+ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const AdviceRuns& means,
                               const std::function<std::int64_t(const RunResult&)>& amount_in) {
   const std::int64_t amount = amount_in(whole);
   ReducedRun reduced{whole};
@@ -118,7 +122,7 @@ ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const PoolOpt
     if (!fault.breaks ||
         std::ranges::count(reduced.run.faults, true, &reports::FaultFact::breaks) > 1) {
       const Trial fewer = without_faults(trial, i, 1);
-      const Observations after = observe_trials({{fewer}}, pool);
+      const Observations after = observe_trials({{fewer}}, means, "");
       if (after.empty()) continue;
       left = amount_in(after.front().result.runs.front());
       if (fault.breaks && left >= amount - amount / 10) {
@@ -182,7 +186,7 @@ std::vector<CellResult> losing_cells(const scenarios::Experiment& experiment,
 }
 
 void keep_advice(reports::Advice advice, const CellResult& worst,
-                 const scenarios::Experiment& experiment, const PoolOptions& pool,
+                 const scenarios::Experiment& experiment, const AdviceRuns& means,
                  reports::DrillResult& result) {
   const RunResult& run = worst_loss(worst);
   // Fewer faults can lose messages in another way, which does not explain this loss.
@@ -192,12 +196,12 @@ void keep_advice(reports::Advice advice, const CellResult& worst,
     return most != counts.end() && losses_by_fault(other).contains(most->first) ? 1 : 0;
   };
   advice.needed_faults = needed_in_words(
-      run, with_needed_faults(trial_of(experiment, cell_of(experiment, worst), run.seed), run, pool,
-                              loses));
+      run, with_needed_faults(trial_of(experiment, cell_of(experiment, worst), run.seed), run,
+                              means, loses));
   result.advice = std::make_shared<reports::Advice>(std::move(advice));
 }
 
-void advise_on_symptoms(const scenarios::Experiment& experiment, const PoolOptions& pool, bool all,
+void advise_on_symptoms(const scenarios::Experiment& experiment, const AdviceRuns& means, bool all,
                         reports::DrillResult& result) {
   std::size_t shown = 0;
   for (const reports::CellDiagnosis& found : reports::diagnose(result)) {
@@ -207,7 +211,7 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, const PoolOptio
     const reports::Symptom symptom = found.diagnosis.symptom;
     const std::string name(name_of(symptom));
     const ReducedRun reduced =
-        with_needed_faults(trial_of(experiment, cell, found.run->seed), *found.run, pool,
+        with_needed_faults(trial_of(experiment, cell, found.run->seed), *found.run, means,
                            [symptom](const RunResult& run) { return amount_of(symptom, run); });
     for (const reports::Diagnosis& proved : diagnose(reduced.run)) {
       // With fewer faults, the symptom can have another cause, which does not explain this run.
@@ -220,8 +224,8 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, const PoolOptio
         result.causes[name] += ". These figures are from a run without the other faults";
     }
     const std::string remedy =
-        simulated_remedy(experiment, pool, with_one_run(*found.cell, *found.run), found.diagnosis,
-                         scenarios::proposals_for);
+        adviser_for(experiment, means, {with_one_run(*found.cell, *found.run)})
+            .against(found.diagnosis, scenarios::proposals_for);
     if (!remedy.empty()) result.remedies[name] = remedy;
   }
 }
@@ -253,33 +257,35 @@ std::vector<std::string> change_row(const std::string& change, const Observation
 std::string simulated_remedy(const scenarios::Experiment& experiment, const PoolOptions& pool,
                              const CellResult& cell, const reports::Diagnosis& diagnosis,
                              const scenarios::Propose& propose) {
-  return adviser_for(experiment, pool, {cell}).against(diagnosis, propose);
+  const AdviceRuns means{pool};
+  return adviser_for(experiment, means, {cell}).against(diagnosis, propose);
 }
 
 void advise_briefly(const scenarios::Experiment& experiment, const PoolOptions& pool,
                     reports::DrillResult& result) {
   constexpr std::size_t kCellsMax = 3;
+  const AdviceRuns means{pool};
   std::vector<CellResult> cells = losing_cells(experiment, result);
   cells.resize(std::min(cells.size(), kCellsMax));
   for (CellResult& cell : cells) cell = with_one_run(cell, worst_loss(cell));
   if (!cells.empty()) {
-    keep_advice(adviser_for(experiment, pool, cells).against_loss(scenarios::proposals_for),
-                cells.front(), experiment, pool, result);
+    keep_advice(adviser_for(experiment, means, cells).against_loss(scenarios::proposals_for),
+                cells.front(), experiment, means, result);
   }
-  advise_on_symptoms(experiment, pool, false, result);
+  advise_on_symptoms(experiment, means, false, result);
 }
 
-reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const PoolOptions& pool,
+reports::Rows advise_thoroughly(const scenarios::Experiment& experiment, const AdviceRuns& means,
                                 reports::DrillResult& result, std::vector<std::string>& idle) {
   const std::vector<CellResult> losing = losing_cells(experiment, result);
   if (losing.empty()) {
-    advise_on_symptoms(experiment, pool, true, result);
+    advise_on_symptoms(experiment, means, true, result);
     return {};
   }
-  scenarios::Adviser adviser = adviser_for(experiment, pool, result.cells);
+  scenarios::Adviser adviser = adviser_for(experiment, means, result.cells);
   reports::Advice advice = adviser.against_loss(scenarios::proposals_for);
   if (!advice.ends_all_loss()) advice = adviser.against_loss(scenarios::all_proposals_for);
-  keep_advice(std::move(advice), losing.front(), experiment, pool, result);
+  keep_advice(std::move(advice), losing.front(), experiment, means, result);
 
   std::vector<Remedies> changes = adviser.proposals(scenarios::all_proposals_for);
   if (!adviser.fix().empty() && std::ranges::count(changes, adviser.fix()) == 0)

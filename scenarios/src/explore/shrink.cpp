@@ -61,6 +61,7 @@ class Shrinker {
   void exhaust(std::vector<Trial> (*moves)(const Trial&), std::uint64_t schedules) {
     std::vector<Trial> trials = moves(best_.trial);
     for (std::size_t i = 0; i < trials.size() && best_.end != ShrinkEnd::stopped;) {
+      means_.expect(std::span(trials).subspan(i + 1));
       if (step_to(trials[i], schedules)) {
         trials = moves(best_.trial);
       } else {
@@ -72,7 +73,8 @@ class Shrinker {
   bool step_to(Trial trial, std::uint64_t schedules) {
     const std::optional<faults::Suspensions> suspended = means_.survey(trial);
     if (!suspended || faults::suspends_more(*suspended, suspended_)) return false;
-    for (std::uint64_t schedule = 0; schedule < schedules; ++schedule) {
+    for (std::uint64_t schedule = 0; schedule < std::min(schedules, means_.schedules_max);
+         ++schedule) {
       if (!means_.may_go_on()) {
         best_.end = ShrinkEnd::stopped;
         return false;
@@ -81,6 +83,7 @@ class Shrinker {
       ++best_.runs;
       Outcome outcome = means_.run(trial);
       if (outcome.signature != best_.outcome.signature) continue;
+      means_.expect({});
       if (needs_faults_ && fails_by_itself(trial)) return false;
       best_.trial = std::move(trial);
       best_.outcome = std::move(outcome);
@@ -101,6 +104,7 @@ class Shrinker {
 }  // namespace
 
 Shrunk shrink(const Trial& trial, const ShrinkMeans& means) {
+  means.expect({&trial, 1});
   Shrunk best{.trial = trial, .outcome = means.run(trial), .runs = 2};
   const Outcome again = means.run(trial);
   if (again.fingerprint != best.outcome.fingerprint || again.signature != best.outcome.signature) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 
 #include "faults/nemesis/atlas.hpp"
 #include "scenarios/src/explore/trial.hpp"
@@ -22,6 +23,10 @@ struct ShrinkMeans {
   std::function<bool()> may_go_on = [] { return true; };
   // Told of each step that was taken.
   std::function<void(const Trial&, const Outcome&)> stepped = [](const Trial&, const Outcome&) {};
+  // A step is tried under at most this many seeds.
+  std::uint64_t schedules_max = UINT64_MAX;
+  // It gets the trials that follow if the next step fails, so that `run` can make them in advance.
+  std::function<void(std::span<const Trial>)> expect = [](std::span<const Trial>) {};
 };
 
 enum class ShrinkEnd : std::uint8_t {

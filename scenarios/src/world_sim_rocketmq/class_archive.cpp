@@ -17,9 +17,9 @@ constexpr const char* kClassList = "/drydock/classes.txt";
 constexpr const char* kTrainingDrill = R"({
   "timing": {"pre_touch": "instant"},
   "topology": {
-    "hosts": {"host": {"disk": {}}},
+    "hosts": {"broker-host": {"disk": {}}, "archive-host": {"disk": {}}},
     "name_servers": {"name-server": {}},
-    "brokers": {"broker": {"host": "host"}}
+    "brokers": {"broker": {"host": "broker-host"}}
   },
   "load": {"producers": {"producer": {"rate": "5/s"}}, "consumers": {"consumer": {}}},
   "phases": {"prepare": "15 s", "warm": "11 s", "inject": "1 ms", "hold": "1 ms", "heal": "1 ms"}
@@ -106,7 +106,8 @@ std::string make_class_archive(RocketMqInstall install) {
   while (run.advance() && !run.judging()) {
   }
   SimHardware& hardware = run.world().hardware();
-  sim::SimProcess& process = hardware.spawn(hardware.machine("host"), "archive");
+  hardware.machine("broker-host").host->lose_power();  // An idle broker costs real time.
+  sim::SimProcess& process = hardware.spawn(hardware.machine("archive-host"), "archive");
   process.start([&](Context& /*context*/) { return writer.run(process); });
   while (!writer.archive && run.world().step(INT64_MAX)) servers->check();
   return std::move(writer.archive).value_or("");

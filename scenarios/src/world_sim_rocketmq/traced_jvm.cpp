@@ -43,30 +43,31 @@ std::map<std::string, std::string> shown_jars(const RocketMqInstall& install) {
 }
 
 std::vector<std::string> tracing_options() {
-  return {kShownJava,
-          "-XX:+IgnoreUnrecognizedVMOptions",  // JDK 8 lacks some of the options.
-          "-XX:+UnlockDiagnosticVMOptions",
-          // A thread that waits in an interpreted loop would starve a background compiler.
-          "-Xbatch", "-XX:CICompilerCount=2", "-XX:-UseDynamicNumberOfCompilerThreads",
-          // Runs are short, so only hot code is compiled, and only very hot code is optimised.
-          "-XX:Tier3InvocationThreshold=3000", "-XX:Tier3MinInvocationThreshold=1000",
-          "-XX:Tier3CompileThreshold=20000", "-XX:Tier4InvocationThreshold=1000000",
-          "-XX:Tier4MinInvocationThreshold=1000000", "-XX:Tier4CompileThreshold=5000000",
-          "-XX:Tier4BackEdgeThreshold=2000000",
-          // The JVM cannot see whether it needs this. The timer wheel's scan gains a quarter.
-          "-XX:+IntelJccErratumMitigation",
-          // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
-          "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
-          "-verbose:gc",  // See is_about_collection.
-          // No client uses TLS, and each start would generate two RSA keys for it.
-          "-Dtls.server.mode=disabled",
-          // RocketMQ sizes its thread pools by this number.
-          "-XX:ActiveProcessorCount=4",
-          // Without this option, JNA starts ldconfig to find the C library.
-          "-Djna.platform.library.path=/lib/x86_64-linux-gnu:/lib64:/usr/lib",
-          // This option matters only where CPUID cannot be pinned.
-          "-XX:UseAVX=0", "-XX:ErrorFile=/dev/null", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC",
-          "-Duser.home=/home/rocketmq"};
+  return {
+      kShownJava,
+      "-XX:+IgnoreUnrecognizedVMOptions",  // JDK 8 lacks some of the options.
+      "-XX:+UnlockDiagnosticVMOptions",
+      // A thread that waits in an interpreted loop would starve a background compiler.
+      "-Xbatch", "-XX:CICompilerCount=2", "-XX:-UseDynamicNumberOfCompilerThreads",
+      // Runs are short, so the quick compiler starts early, and only very hot code is optimised.
+      // The timer wheel's scan is such code. It takes twenty times as long without that.
+      "-XX:Tier3BackEdgeThreshold=10000", "-XX:Tier4InvocationThreshold=100000",
+      "-XX:Tier4MinInvocationThreshold=100000", "-XX:Tier4BackEdgeThreshold=100000",
+      "-XX:Tier4CompileThreshold=5000000",
+      // The JVM cannot see whether it needs this. The timer wheel's scan gains a quarter.
+      "-XX:+IntelJccErratumMitigation",
+      // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
+      "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
+      "-verbose:gc",  // See is_about_collection.
+      // No client uses TLS, and each start would generate two RSA keys for it.
+      "-Dtls.server.mode=disabled",
+      // RocketMQ sizes its thread pools by this number.
+      "-XX:ActiveProcessorCount=4",
+      // Without this option, JNA starts ldconfig to find the C library.
+      "-Djna.platform.library.path=/lib/x86_64-linux-gnu:/lib64:/usr/lib",
+      // This option matters only where CPUID cannot be pinned.
+      "-XX:UseAVX=0", "-XX:ErrorFile=/dev/null", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC",
+      "-Duser.home=/home/rocketmq"};
 }
 
 std::string digest_of_file(const std::string& path) {
@@ -124,9 +125,9 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::strin
   std::ranges::move(java_options(), std::back_inserter(options.arguments));
   if (!archive.empty()) {
     options.renamed[kShownArchive] = archive;
-    options.arguments.insert(
-        options.arguments.end(),
-        {"-Xshare:auto", fmt::format("-XX:SharedArchiveFile={}", kShownArchive)});
+    options.arguments.insert(options.arguments.end(),
+                             {"-Xshare:auto", "-XX:ArchiveRelocationMode=0",
+                              fmt::format("-XX:SharedArchiveFile={}", kShownArchive)});
   }
   options.special_paths.emplace_back(kShownRoot);
   options.renamed[kShownJdk] = jdk_directory(install);

@@ -3,6 +3,7 @@ tools/bench explore|classic --against PROGRAM
 tools/bench production [--long]
 tools/bench incidents|own-code
 tools/bench traced [--against PROGRAM]
+tools/bench jars [--against PROGRAM] [--part NAME]
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
@@ -25,6 +26,7 @@ import cluster
 import counts
 import exploration
 import incidents
+import jar_costs
 import linux_io
 import main_job
 import measure
@@ -58,10 +60,12 @@ def parse(arguments):
     parser.add_argument("--peers", action="store_true", help="also ns-3, SystemC and SimGrid")
     parser.add_argument("--repeats", type=int, default=5, help="runs per contestant (5)")
     parser.add_argument("--against", type=Path, metavar="PROGRAM",
-                        help="for main-job, explore and classic: another build of drydock to compare with;"
+                        help="for main-job, explore, classic and jars: another build of drydock;"
                         " for traced: another build of traced-driver")
     parser.add_argument("--program", type=Path, metavar="PROGRAM",
                         help="the drydock to measure, such as a packaged one (default: build it)")
+    parser.add_argument("--part", action="append", choices=jar_costs.PARTS,
+                        help="for jars: measure only this; can be repeated")
     parser.add_argument("--long", action="store_true", help="for production: also ten times the duration")
     parser.add_argument("--dir", type=Path,
                         help="for linux-io: the directory to write in (default: the build folder)")
@@ -88,6 +92,7 @@ def list_benchmarks():
     print(f"{'classic':12} explored runs per CPU hour, as a ratio to a build of commit 9c03889 (--against)")
     print(f"{'own-code':12} runs per CPU second and memory of the examples for <drydock/sim.hpp>")
     print(f"{'traced':12} runs per CPU second and memory of unmodified storage engines and a JVM")
+    print(f"{'jars':12} cost of RocketMQ's jars in the simulator, as a ratio to the same jars on Linux")
     print(f"{'linux-io':12} synced appends through the Linux backend, as a ratio to fio")
     print(f"{'rocketmq':12} drydock serve broker against RocketMQ's own broker; has options of its own")
 
@@ -132,7 +137,7 @@ def main(arguments):
         list_benchmarks()
         return 0
     of_drydock = ("main-job", "cluster", "aged", "production", "incidents", "report", "quarterly",
-                  "explore", "classic", "counts", "topics")
+                  "explore", "classic", "counts", "topics", "jars")
     if options.name not in ("all", *of_drydock, "linux-io", "own-code", "traced", *BENCHMARKS):
         return fail(f"no benchmark '{options.name}'; there are: {', '.join(BENCHMARKS)}, all,"
                     f" {', '.join(of_drydock)}, linux-io, own-code, traced")
@@ -143,6 +148,8 @@ def main(arguments):
         return fail(f"--program applies only to: {', '.join(of_drydock)}")
     if options.program and not is_drydock(options.program.resolve()):
         return fail(f"--program: {options.program} is not a drydock program that runs here")
+    if options.name == "jars" and options.against and not is_drydock(options.against.resolve()):
+        return fail(f"--against: {options.against} is not a drydock program that runs here")
     if options.name == "counts" and not shutil.which("valgrind"):
         return fail("counts needs Valgrind; install the package valgrind")
     if options.repeats < 1:
@@ -168,6 +175,8 @@ def main(arguments):
             return fail(failure)
         if options.name == "counts":
             return counts.measure(drydock)
+        if options.name == "jars":
+            return jar_costs.measure(drydock, options.against, ROOT, options.part)
         if options.name == "topics":
             return topic_growth.measure(drydock, options.repeats)
         if options.name == "explore":

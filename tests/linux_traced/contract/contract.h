@@ -25,6 +25,7 @@ pthread_t start_thread(void* (*body)(void*), void* argument);
 long join_thread(pthread_t thread);
 
 void file_contracts(void);
+void frequent_contracts(void);
 void mapping_contracts(void);
 void network_contracts(void);
 void process_contracts(void);

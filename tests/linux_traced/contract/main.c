@@ -43,6 +43,7 @@ int main(void) {
   mapping_contracts();
   process_contracts();
   network_contracts();
+  frequent_contracts();
   start_thread(outlive_main, (void*)pthread_self());
   pthread_exit((void*)7);
 }
