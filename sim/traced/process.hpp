@@ -20,6 +20,7 @@ struct Process final : Program {
   Task<Ending> run() override;
   void check_progress() override;
   void delay_waker() override;
+  void delay_caller(Duration delay) override { thread_of(running_thread)->yields_for += delay; }
   std::int64_t stops() const override { return tracee.stops(); }
   void discard() override { tracee.kill(); }
 

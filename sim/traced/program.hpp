@@ -102,6 +102,8 @@ class Program {
   // Delays the thread that has last woken the running one, because it has computed for long. If
   // that recurs at once, the delays grow. Call it from Supervisor::printed.
   virtual void delay_waker() = 0;
+  // Delays the thread whose call the supervisor is handling.
+  virtual void delay_caller(Duration delay) = 0;
   // Returns how often the real process has stopped for the tracer. A seed repeats this number.
   virtual std::int64_t stops() const = 0;
   // Kills the real process, for an owner that cannot run destructors.

@@ -57,6 +57,7 @@ Task<SharedBytes> RealFile::read(Call& /*call*/, Word offset, Word length) {
 }
 
 FileStatus RealFiles::status(const std::string& name, bool follow_link) {
+  if (const auto known = renamed_.find(name); known != renamed_.end()) return known->second;
   const std::optional<std::string> original = original_name(options_, name);
   const std::string path = original.value_or(name);
   follow_link = follow_link || (original && access(path.c_str(), F_OK) == 0);
@@ -71,6 +72,7 @@ FileStatus RealFiles::status(const std::string& name, bool follow_link) {
   // Java's class archives and Python's caches compare this time with that of their sources.
   if (S_ISREG(real.st_mode) && !original)
     shown.st_atim = shown.st_ctim = shown.st_mtim = real.st_mtim;
+  if (original && S_ISREG(real.st_mode)) renamed_[name] = shown;
   return shown;
 }
 

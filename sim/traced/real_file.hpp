@@ -43,6 +43,7 @@ class RealFiles {
   const Options& options_;
   Supervisor& supervisor_;
   std::map<std::pair<dev_t, ino_t>, ino_t> numbers_;  // Files are numbered as they are first seen.
+  std::map<std::string, FileStatus> renamed_;         // A JVM examines each jar thousands of times.
 };
 
 }  // namespace drydock::sim::traced

@@ -50,6 +50,20 @@ def cache(session):
     runs_of(session, "a cache that cannot be written gives no pass", [], 4, env=environment)
 
 
+def registration(session):
+    """A faster start must not decide this race. A broker that loses it registers after 10 s."""
+    kill = POWER_LOSS | {"do": "process.kill"}
+    topology = {"brokers": {"a": {}}, "name_servers": {"ns": {}}}
+    phases = SHORT | {"heal": "1 s"}
+    for share, expected in (("0%", [True, True]), ("100%", [True, False])):
+        timing = {"pre_touch": "instant", "first_registration_lost": share}
+        run(session, share, [drill(session, kill, topology=topology, phases=phases, timing=timing)], 0)
+        log = (session.folder / "out/rocketmq-logs/seed-1.log").read_text()
+        first = [re.search(rf"a#{life} INFO (Registering current|The broker)", log)[1] for life in (1, 2)]
+        at_start = [line == "Registering current" for line in first]
+        session.check(f"the profile's {share} decides the registration", at_start == expected, str(first))
+
+
 def memory(session):
     usual = runs_of(session, "two jobs", [], 0)
     limited = runs_of(session, "memory for only one", ["--max-memory", "250MiB"], 0)
@@ -84,4 +98,4 @@ def why(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(cache, memory, shrink, why))
+    sys.exit(main(cache, registration, memory, shrink, why))

@@ -55,7 +55,7 @@ endforeach
 jar_tests = {
   'jars.py': ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings'],
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
-  'jar_costs.py': ['cache', 'memory', 'shrink', 'why'],
+  'jar_costs.py': ['cache', 'registration', 'memory', 'shrink', 'why'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
   'linux_records.py': ['drawn_records'],
 }

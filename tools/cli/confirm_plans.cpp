@@ -17,6 +17,8 @@
 #include "engine/types/version.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "tools/batch/memory_limit.hpp"
+#include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
 #include "tools/cli/search_commands.hpp"
 #include "tools/confirm/installation.hpp"
@@ -25,6 +27,7 @@
 #include "tools/remote/shards.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
+#include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -110,6 +113,29 @@ nlohmann::json result_of_plan(const ChosenPlan& plan, const std::string& out,
   return stored();
 }
 
+// A plan has only one run of the jars, so several plans run at once, each with its share of the
+// memory. One that gets no answer here runs again alone, and then reports why.
+void run_plans_together(const std::vector<ChosenPlan>& plans, const std::string& out,
+                        ConfirmOptions options) {
+  const int jobs =
+      std::min(jobs_of(std::exchange(options.jobs, 1)), static_cast<int>(plans.size()));
+  if (jobs == 1) return;
+  const std::string share = fmt::format("{} MiB", max_memory() / jobs >> 20);
+  WorkerPool pool(jobs, scenarios::kDurationMax,
+                  [&](std::uint64_t number, const WorkerPool::NextParts&) -> std::string {
+                    try {
+                      set_max_memory(share);
+                      return result_of_plan(plans[number], out, options).dump();
+                    } catch (...) {
+                      return "";
+                    }
+                  });
+  Progress progress(plans.size());
+  progress.print_lines();
+  if (!pool.run(plans.size(), [&](std::uint64_t, const Answer&) { progress.step(); }))
+    throw Interrupted();
+}
+
 // Copies the shards' results into `out`. Returns false if this process has nothing to report.
 bool confirm_in_shards(const std::vector<ChosenPlan>& plans, const std::string& out,
                        const ConfirmOptions& options) {
@@ -174,6 +200,7 @@ int report_plans(const std::vector<ChosenPlan>& plans, const std::string& out,
   PlanTally tally;
   const InterruptScope interrupts;
   try {
+    if (options.on_jars() && !options.remote.wanted()) run_plans_together(plans, out, options);
     for (const ChosenPlan& plan : plans) {
       const std::int64_t before = tally.disagree;
       const std::string words = tally.take(result_of_plan(plan, out, options));
@@ -227,7 +254,8 @@ int confirm_plans(const ConfirmOptions& options) {
   if (!options.remote.wanted()) {
     generator.check_machine(options.real);
     find_rocketmq(version, options.real.home);
-    fmt::print(stderr, "drydock: each plan takes 1 to 5 min on RocketMQ {}\n", version);
+    fmt::print(stderr, "drydock: each plan takes {} 5 min on RocketMQ {}\n",
+               options.on_jars() ? "up to" : "1 to", version);
   }
   TrialPool pool({options.jobs, {}});
   std::vector<ChosenPlan> plans;

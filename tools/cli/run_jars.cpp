@@ -54,13 +54,17 @@ void check_jar_releases(const RealOptions& options, const scenarios::Experiment&
 }
 
 // The costs are in CPU seconds; see docs/evidence/sim-rocketmq.md.
-double cost_on_jars(const scenarios::Drill& drill, const reports::RunResult& modelled) {
-  constexpr double kStart = 10;
+double cost_on_jars(const scenarios::Cell& cell, const reports::RunResult& modelled) {
+  constexpr double kStart = 5;
   constexpr double kSend = 0.002;
-  const double idle_second = has_key(behaviour_in(drill).release(), "timerWheelEnable") ? 0.4 : 0.1;
-  const double broker = kStart + idle_second * static_cast<double>(modelled.virtual_ns) / 1e9;
-  return kStart + broker * static_cast<double>(drill.brokers.size()) +
-         kSend * static_cast<double>(modelled.loss.acked);
+  double seconds = kStart;
+  for (const BrokerConfiguration& broker : cell.brokers) {
+    const double idle_second = (has_key(broker.release(), "timerWheelEnable") ? 0.08 : 0.04) +
+                               (broker.ha.is_elected() ? 0.1 : 0);
+    seconds += kStart + idle_second * static_cast<double>(modelled.virtual_ns) / 1e9 +
+               kSend * static_cast<double>(modelled.loss.acked);
+  }
+  return seconds;
 }
 
 }  // namespace
@@ -77,7 +81,8 @@ void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experime
   scenarios::SeedRange& seeds = experiment.drill.seeds;
   seeds.last = seeds.first + std::min(seeds.count(), kJarSeeds) - 1;
   experiment.facts.notices.emplace_back(
-      "Without --world, Drydock tries more faults and seeds, and searches for fixes.");
+      "Without --world, Drydock tries more faults and seeds, and searches for fixes. For a failure "
+      "here, give the repro.json of --out to drydock why.");
 }
 
 void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment) {
@@ -102,7 +107,7 @@ void announce_jar_time(const scenarios::Experiment& experiment, std::vector<Want
   double seconds = 0;
   try {
     run_each(experiment, wanted, jobs, {}, [&](std::size_t i, const reports::RunResult& run) {
-      seconds += cost_on_jars(drill_of(*wanted[i].experiment, *wanted[i].cell), run);
+      seconds += cost_on_jars(*wanted[i].cell, run);
     });
   } catch (const Interrupted&) {
     return;  // The runs that follow notice and report both of these.

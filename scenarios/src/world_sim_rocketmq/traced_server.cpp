@@ -15,6 +15,9 @@ namespace drydock::scenarios {
 namespace {
 
 constexpr Duration kTurnPoll = Duration::ms(10);
+// RocketMQ 5 loses its first registration if its start overtakes a timer of 100 ms; see
+// docs/reference/timing.md. A real start computes for longer, so the timing profile decides.
+constexpr Duration kComputeBeforeRegistration = Duration::ms(200);
 constexpr std::array kStateFiles = {"topics.json", "subscriptionGroup.json", "consumerOffset.json",
                                     "delayOffset.json"};
 
@@ -176,6 +179,9 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
   }
   void mapping_changed() override { events_.follow_log(); }
   void listens(std::uint16_t port) override {
+    if (!std::exchange(has_listened_, true) && events_.is_broker() &&
+        !events_.broker().loses_first_registration)
+      jvm_->delay_caller(kComputeBeforeRegistration);
     if (!events_.listens(port)) return;
     if (const std::optional<std::string> error = events_.unlogged_key()) give_up(*error);
   }
@@ -241,6 +247,7 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
   ServerEvents events_;
   FailureLine failure_;
   std::map<int, std::string> open_lines_;  // By stream.
+  bool has_listened_ = false;
   TaskScope helpers_;
   std::unique_ptr<sim::traced::Program> jvm_;
 };

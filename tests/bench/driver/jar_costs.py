@@ -74,7 +74,18 @@ def cost_of(program: Path, side: str, scenario: Scenario) -> Cost:
     world = "rocketmq" if side == LINUX else "sim-rocketmq"
     with tempfile.TemporaryDirectory() as folder, open(Path(folder, "output"), "w") as output:
         Path(folder, "drill.json").write_text(json.dumps(scenario))
-        words = [str(program), "run", "drill.json", "--world", world, "--seed", "1", "--out", "out", "--quiet"]
+        words = [
+            str(program),
+            "run",
+            "drill.json",
+            "--world",
+            world,
+            "--seed",
+            "1",
+            "--out",
+            "out",
+            "--quiet",
+        ]
         before = os.times()
         with subprocess.Popen(words, cwd=folder, stdout=output, stderr=output) as command:
             servers_s, memory_mib = watch(command)

@@ -69,8 +69,10 @@ static void interruption(int flags) {
   waits = 1;
   const pthread_t waiter = start_thread(wait_nearby, &word);
   for (; waits; nanosleep(&kMoment, NULL)) {
-    pthread_kill(waiter, SIGUSR1);
     if (flags == SA_RESTART && handled > kOften) word = 1;
+    const int before = handled;
+    pthread_kill(waiter, SIGUSR1);
+    while (waits && handled == before) nanosleep(&kMoment, NULL);
   }
   SHOW(join_thread(waiter));
 }
@@ -94,6 +96,9 @@ static void* compare_ids(void* unused) {
 }
 
 void frequent_contracts(void) {
+  sigset_t none;
+  sigemptyset(&none);
+  pthread_sigmask(SIG_SETMASK, &none, NULL);
   futex_arguments();
   similar_instruction();
   interruption(0);
