@@ -85,6 +85,12 @@ def shrink(session):
     kinds = [fault["do"] for fault in small["scenario"]["faults"]["plan"]]
     session.check("only the power loss stays", kinds == ["host.power-loss"], str(kinds))
     session.check("on the same jars", small["jars"] == first["jars"])
+    in_place = ["shrink", "small/repro.json", "--out", "small"]
+    session.expect("another failure is not shrunk", [*in_place, "--limit", "100ms"], 4, "not shrunk")
+    (session.folder / "lib").mkdir()
+    for jar in ("broker", "namesrv"):
+        (session.folder / f"lib/rocketmq-{jar}-5.3.3.jar").touch()
+    session.expect("nor is another release", [*in_place, "--rocketmq-home", "."], 2, "another release")
     session.expect("it replays", ["replay", "small/repro.json"], 1, EQUAL)
 
 
@@ -94,6 +100,10 @@ def why(session):
     run(session, "a loss", [drill(session, AT_AN_ACK, phases=SHORT), "--conf", "broker.conf", *OLD], 1)
     words = ["why", "out/repro.json", "--seed", "1..2"]
     session.expect("the remedy is found", words, 0, "flushDiskType=SYNC_FLUSH")
+    other_seed = session.run(*words[:-1], "2", "--for", "0s").stdout
+    both_seeds = session.run(*words, "--for", "0s").stdout
+    sums = [re.search(r"^none +(\d+)", text, re.M)[1] for text in (other_seed, both_seeds)]
+    session.check("the recorded seed always runs", sums[0] == sums[1], str(sums))
     session.expect("a search without time is inconclusive", [*words, "--for", "0s"], 4, "raise --for")
 
 

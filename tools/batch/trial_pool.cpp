@@ -124,7 +124,7 @@ std::string text_of(const scenarios::Shrunk& shrunk, const Trial& first) {
     return "not shrunk: " + shrunk.outcome.note;
   if (shrunk.end == flaky) return "not shrunk: two runs with the same seed differ";
   if (shrunk.outcome.verdict == reports::Verdict::inconclusive)
-    return "not shrunk: the run does not fail, but is inconclusive: " + shrunk.outcome.note;
+    return "not shrunk: the run does not fail as recorded; " + shrunk.outcome.note;
   if (shrunk.end == no_failure) return "not shrunk: the run does not fail";
   return "shrunk from " + reports::counted(std::ssize(first.plan.faults), "fault") + " to " +
          std::to_string(shrunk.trial.plan.faults.size()) + " in " +

@@ -6,6 +6,7 @@
 #include "engine/types/present.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "scenarios/world_sim/testbed.hpp"
+#include "tools/confirm/installation.hpp"
 #include "tools/confirm/real_world.hpp"
 
 namespace drydock::cli {
@@ -15,7 +16,7 @@ using scenarios::InputError;
 void check_home_option(const ReproFile& repro, const std::optional<std::string>& home) {
   if (home && !repro.jars())
     throw InputError("--rocketmq-home: " + repro.file() +
-                     " is no run of --world sim-rocketmq; remove the option");
+                     " is not a run of --world sim-rocketmq; remove the option");
 }
 
 void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
@@ -45,6 +46,12 @@ JarTrials::JarTrials(const ReproFile& repro, const reports::ReproRun& run,
       home_(std::move(home)),
       first_(trial_of(repro.experiment(), repro.cell_of(run), run.seed)),
       release_(behaviour_in(drill_of(repro.experiment(), repro.cell_of(run))).release()) {
+  if (home_ && release_for(version_in_home(*home_)) != release_) {
+    throw InputError(
+        fmt::format("--rocketmq-home: has another release than {}, which needs RocketMQ {}; name "
+                    "that one, or make a new run with these jars",
+                    file_, version_of(release_)));
+  }
   for (auto& [broker, lines] : jars_.written) {
     for (const auto& [key, value] : repro.cell_of(run).settings)
       lines.erase(std::string(spelling_in(release_, key)));

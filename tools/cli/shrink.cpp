@@ -10,6 +10,8 @@
 
 namespace drydock::cli {
 
+constexpr const char* kTimeLimit = "harness/time-limit";
+
 int shrink(const ShrinkOptions& options) {
   const TrialPool pool(options.pool);
   const ReproFile repro(options.file);
@@ -20,13 +22,20 @@ int shrink(const ShrinkOptions& options) {
   if (repro.jars()) jars.emplace(repro, repro.run(options.run), options.home);
   const scenarios::Trial trial = jars ? jars->first() : repro.trial_of(repro.run(options.run));
   check_directory(options.out);
+  const std::string& recorded = repro.run(options.run).signature;
+  // A --limit that is too short stops every step too, so the result would have no faults left.
+  if (!jars && options.pool.limit && recorded != kTimeLimit &&
+      pool.run(trial).signature == kTimeLimit) {
+    print_plain("not shrunk: the run does not end within --limit; raise it\n");
+    return kInconclusive;
+  }
 
-  const scenarios::Shrunk shrunk = jars ? shrink_on_jars(*jars, options.pool, budget, options.out)
-                                        : pool.shrink(trial, budget, options.out);
+  const scenarios::Shrunk shrunk =
+      jars ? shrink_on_jars(*jars, recorded, options.pool, budget, options.out)
+           : pool.shrink(trial, budget, options.out);
   print_plain(text_of(shrunk, trial) + "\n");
   if (shrunk.end == scenarios::ShrinkEnd::flaky) return kInternalError;
   if (shrunk.end == scenarios::ShrinkEnd::no_failure) return kInconclusive;
-  const std::string& recorded = repro.run(options.run).signature;
   if (shrunk.outcome.signature != recorded) {
     print_plain(fmt::format("This failure differs from the recorded one, which was {}.\n",
                             printable(recorded)));

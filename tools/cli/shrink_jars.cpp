@@ -82,9 +82,11 @@ class LookAheadRuns {
 
 }  // namespace
 
-scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& pool, Duration cpu,
+scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const std::string& signature,
+                                 const PoolOptions& pool, Duration cpu,
                                  const std::string& directory) {
-  fmt::print(stderr, "drydock: shrinking on RocketMQ's jars, for about {} of CPU time (--for)\n",
+  fmt::print(stderr,
+             "drydock: shrinking on RocketMQ's jars, with a budget of {} of CPU time (--for)\n",
              scenarios::text_of(cpu));
   const Duration end = cpu_used() + cpu;
   LookAheadRuns runs(trials, pool);
@@ -93,7 +95,15 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   };
   scenarios::ShrinkMeans means = scenarios::shrink_means();
   means.schedules_max = 1;
-  means.run = std::bind_front(&LookAheadRuns::run, &runs);
+  means.run = [&](const Trial& trial) {
+    Outcome outcome = runs.run(trial);
+    if (outcome.failed() && outcome.signature != signature) {
+      outcome.verdict = reports::Verdict::inconclusive;
+      outcome.note = fmt::format("it ends with {} instead of {}: {}", outcome.signature, signature,
+                                 outcome.note);
+    }
+    return outcome;
+  };
   means.expect = std::bind_front(&LookAheadRuns::expect, &runs);
   means.survey = [&runs, survey = means.survey](const Trial& trial) {
     return runs.loaded(trial) ? survey(trial) : std::nullopt;
@@ -101,7 +111,7 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
   means.may_go_on = [end] { return cpu_used() < end; };
   means.stepped = [&](const Trial& trial, const Outcome& outcome) {
     save(trial, outcome);
-    fmt::print(stderr, "drydock: after {} runs, saved a simpler one with {} and {}\n", runs.count(),
+    fmt::print(stderr, "drydock: after {} runs, saved a simpler drill ({}, {})\n", runs.count(),
                reports::counted(std::ssize(trial.plan.faults), "fault"),
                reports::counted(outcome.acked, "acked message"));
   };

@@ -35,9 +35,9 @@ scenarios::Experiment subject_of(const WhyOptions& given, AdviceRuns& means) {
   const std::optional<std::int64_t> run = given.run;
   if (options.scenario.empty() || !ReproFile::is_one(options.scenario)) {
     if (run) throw InputError("--run: applies only to a repro.json; use --seed with a scenario");
+    scenarios::Experiment experiment = experiment_of(options);
     if (given.home)
       throw InputError("--rocketmq-home: applies only to a repro.json of --world sim-rocketmq");
-    scenarios::Experiment experiment = experiment_of(options);
     std::erase_if(experiment.cells,
                   [](const scenarios::Cell& cell) { return !cell.changes.empty(); });
     if (!experiment.cells.empty()) return experiment;
@@ -45,6 +45,11 @@ scenarios::Experiment subject_of(const WhyOptions& given, AdviceRuns& means) {
                      ": every cell changes your configuration; run the drill with --out, and give "
                      "drydock why its repro.json");
   }
+  const ReproFile repro(options.scenario);
+  if (repro.jars() && options != scenarios::ClusterOptions())
+    throw InputError(
+        "a repro.json includes its cluster and its load; to change them, make a new one with "
+        "drydock run --world sim-rocketmq");
   if (!options.conf.empty() || !options.set.empty()) {
     throw InputError(
         "--conf, --set: a repro.json includes its configuration; name a scenario instead");
@@ -57,7 +62,6 @@ scenarios::Experiment subject_of(const WhyOptions& given, AdviceRuns& means) {
   }
   if (options != scenarios::ClusterOptions())
     throw InputError("a repro.json includes its cluster and its load; name a scenario instead");
-  const ReproFile repro(options.scenario);
   const reports::ReproRun& recorded = repro.run(run.value_or(1));
   check_home_option(repro, given.home);
   if (!repro.jars()) return scenarios::load_trial(repro.trial_of(recorded));
@@ -117,9 +121,10 @@ void limit_search(const std::optional<std::string>& given, bool on_jars, std::in
   if (!given && !on_jars) return;
   const Duration budget = duration_of("--for", given.value_or(kJarBudget));
   if (on_jars)
-    fmt::print(stderr,
-               "drydock: trying changes on RocketMQ's jars, for about {} of CPU time (--for)\n",
-               scenarios::text_of(budget));
+    fmt::print(
+        stderr,
+        "drydock: trying changes on RocketMQ's jars, with a budget of {} of CPU time (--for)\n",
+        scenarios::text_of(budget));
   means.may_try = [end = cpu_used() + budget, on_jars, &untried](const std::string& change) {
     const bool in_time = cpu_used() < end;
     if (!in_time) ++untried;
@@ -131,7 +136,7 @@ void limit_search(const std::optional<std::string>& given, bool on_jars, std::in
 }  // namespace
 
 int why(const WhyOptions& options) {
-  AdviceRuns means{options.pool};
+  AdviceRuns means{{jobs_of(options.pool.jobs), options.pool.limit}};
   const scenarios::Experiment experiment = subject_of(options, means);
   const bool on_jars = experiment.servers != nullptr;
   const scenarios::Drill& drill = drill_of(experiment, experiment.cells.front());
@@ -146,6 +151,9 @@ int why(const WhyOptions& options) {
   for (const scenarios::Cell& cell : experiment.cells) {
     for (std::uint64_t i = 0; i < seeds.count(); ++i) runs.push_back({&cell, seeds.first + i});
   }
+  // A few other seeds could pass, and hide the recorded failure.
+  if (on_jars && std::ranges::count(runs, drill.seeds.first, &WantedRun::seed) == 0)
+    runs.push_back({&experiment.cells.front(), drill.seeds.first});
 
   std::int64_t untried = 0;
   limit_search(options.budget, on_jars, untried, means);
@@ -164,6 +172,12 @@ int why(const WhyOptions& options) {
   print_plain("\n" + reports::table_of(changes, "lrrrrr") +
               "Counts are sums over all runs, and times are medians. Sends are timed before any "
               "fault.\n");
+  if (on_jars) {
+    print_plain(
+        "These runs are of RocketMQ's jars, so send times mean little. Any change also moves "
+        "the\nthreads, which can prevent a loss by chance. Only the fix was checked with further "
+        "seeds.\n");
+  }
   if (!idle.empty()) {
     print_plain("\n" + reports::paragraph("no effect", fmt::format("{}", fmt::join(idle, ", ")), 14,
                                           terminal_width()));

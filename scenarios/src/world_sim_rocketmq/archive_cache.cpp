@@ -57,6 +57,9 @@ CachedArchive::CachedArchive(const RocketMqInstall& install) {
   require(lock.get() >= 0);
   ::flock(lock.get(), LOCK_EX);
   if (!is_whole_archive(file)) {
+    fmt::print(stderr,
+               "drydock: the first run with these jars also makes their class archive, which "
+               "counts against --limit and --max-memory\n");
     std::string archive;
     try {
       archive = make_class_archive(install);
