@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "engine/config/release_keys.hpp"
+#include "engine/config/configuration_keys.hpp"
 #include "engine/types/present.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "scenarios/world_sim/testbed.hpp"

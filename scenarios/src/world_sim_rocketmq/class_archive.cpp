@@ -99,7 +99,7 @@ std::string make_class_archive(RocketMqInstall install) {
   Experiment training = load_scenario("the drill for the class archive", drill.at(""));
   std::vector<std::string> lines;
   TracedRun traced{.group = {training, training.cells.front(), install}, .class_lines = &lines};
-  const auto servers = std::make_shared<ListingServers>(traced);
+  auto servers = std::make_shared<ListingServers>(traced);
   training.servers = [&servers](const auto&... /*run*/) { return servers; };
   ArchiveWriter writer(traced);
   SimRun run(training, training.cells.front(), 1);
