@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <sys/file.h>
 #include <unistd.h>
+#include <utime.h>
 
 #include <filesystem>
 #include <fstream>
@@ -71,7 +72,7 @@ CachedArchive::CachedArchive(const RocketMqInstall& install) {
     std::ofstream(file) << archive << digest(archive);
     require(is_whole_archive(file));
   }
-  std::filesystem::last_write_time(file, std::filesystem::file_time_type::clock::now(), ignored);
+  ::utime(file.c_str(), nullptr);  // This marks it as used.
   if (std::filesystem::file_size(file, ignored) == kArchiveDigestBytes) return;
   file_ = on_linux::OwnedDescriptor(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
   require(file_.get() >= 0);
