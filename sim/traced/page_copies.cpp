@@ -11,7 +11,8 @@ constexpr int kIdleStopsMax = 256;
 constexpr Word kViewBytesMin = 64 << 20;  // A view takes only addresses.
 constexpr std::size_t kWritableMax = 64;
 // Each copy can split a mapping in three, and Linux allows 65,530 mappings (vm.max_map_count).
-constexpr std::size_t kCopiesMax = 24'576;
+// The copies also take real memory, and those of a log are rarely needed again.
+constexpr std::size_t kCopiesMax = 16'384;
 
 // Once reclaim has cleared the young bit, the next access must fault to set it again.
 bool needs_no_fault(const Inode& inode, Word page) {

@@ -138,6 +138,8 @@ def measure_units(sides: dict[str, Path]) -> None:
     for load in ((SHORT_S, 0), (LONG_S, 0), (SHORT_S, LIGHT_RATE), (SHORT_S, HEAVY_RATE)):
         for side, program in sides.items():
             runs[side].append(cost_of(program, side, one_broker(*load)))
+    for side, costs in runs.items():
+        show("heavy-run", costs[-1].acked, f"acked messages of about {SHORT_S * HEAVY_RATE}, {side}")
     for name, target in {"boot": None, "idle-second": 1.0, "message": 1.5}.items():
         times = {side: units_of(runs[side], lambda run: 1000 * run.cpu_s)[name] for side in sides}
         show_sides(name, times, "ms of CPU", target)
