@@ -60,7 +60,7 @@ struct ReplayOptions {
 };
 
 struct WhyOptions {
-  std::optional<std::int64_t> run;    // Of a repro.json, from 1.
+  std::optional<std::int64_t> run;    // The run's number in a repro.json, starting at 1.
   ExperimentOptions experiment;       // Its scenario may be a repro.json.
   std::optional<std::string> budget;  // --for
   std::optional<std::string> home;    // --rocketmq-home
