@@ -159,7 +159,7 @@ constexpr KindEntry kCatalogue[] = {
      R"("file": "/store/commitlog/00000000000000000000", "when": {"at": "1 s"}})",
      "", path_detail},
     {FaultKind::operator_promote, "operator.promote", Subject::broker, Harm::none, "",
-     "restarts a slave as the master", "",
+     "restarts a slave as the master, or in Controller mode asks the controller to elect it", "",
      R"({"do": "operator.promote", "on": "role:slave", "when": {"at": "1 s"}})",
      "apache/rocketmq#1440, apache/rocketmq#3210", nullptr,
      Requirements{.role = "slave", .because = "only a slave can be promoted"}},
@@ -321,6 +321,11 @@ constexpr KindEntry kCatalogue[] = {
      "the files are closed",
      R"({"do": "volume.busy", "on": "a", "when": {"at": "1 s"}, "for": "60 s"})",
      "kubernetes/kubernetes#106710"},
+    {FaultKind::operator_upgrade, "operator.upgrade", Subject::process, Harm::breaks, "to home set",
+     "restarts a server with another release or build of RocketMQ, on the same store",
+     "the cluster has recovered, and the server keeps its new release",
+     R"({"do": "operator.upgrade", "on": "role:master", "to": "5.5.1", "when": {"at": "1 s"}})", "",
+     [](const Fault& fault) { return "to " + fault.parameters.release; }},
 };
 
 constexpr bool follows_the_enumeration() {

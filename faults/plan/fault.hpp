@@ -84,6 +84,7 @@ enum class FaultKind : std::uint8_t {
   operator_drain,
   volume_api_error,
   volume_busy,
+  operator_upgrade,
   count_,
 };
 
@@ -203,6 +204,8 @@ struct Parameters {
   std::string disk = {};        // The shared disk that is meant. If empty, all of the target's.
   std::map<std::string, std::string> settings = {};  // New values for keys of broker.conf.
   std::vector<EarlyStep> first = {};  // What the kernel does just before a power loss or a panic.
+  std::string release = {};           // The version after an upgrade, or kInitialRelease.
+  std::string home = {};              // The directory of a build of that version, or empty.
   friend bool operator==(const Parameters&, const Parameters&) = default;
 };
 

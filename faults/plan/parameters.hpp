@@ -39,4 +39,9 @@ inline constexpr std::int64_t kDriftPpmMax = 400'000;
 inline constexpr int kDefaultTopicQueues = 8;
 inline constexpr int kTopicQueuesMax = 1'024;
 
+// An upgrade to this "release" restores the jars with which the run began.
+inline constexpr const char* kInitialRelease = "initial";
+// An upgrade ends after this time even if the cluster has not recovered.
+inline constexpr Duration kUpgradePatience = Duration::s(180);
+
 }  // namespace drydock::faults

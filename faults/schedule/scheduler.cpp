@@ -169,11 +169,13 @@ Undo Scheduler::begin_between(std::size_t index) {
 
 Undo Scheduler::begin_on_target(std::size_t index, const std::string& target) {
   const Fault& fault = plan_.faults[index];
-  if (entry_of(fault.kind).subject == Subject::process) return signal(fault.kind, target);
+  if (entry_of(fault.kind).subject == Subject::process && fault.kind != FaultKind::operator_upgrade)
+    return signal(fault.kind, target);
   Hit hit{fault, index, target, {}, [this, index, target] {
             std::erase(armed_[index]->hit, target);
             if (armed_[index]->hit.empty()) miss(index);
           }};
+  hit.completed = [this, index] { end(index); };
   if (fault.separation.from) hit.from = hosts_meant(*fault.separation.from);
   std::optional<Undo> undo = targets_.apply(hit);
   return undo ? std::move(*undo) : begin_on(hit);

@@ -39,6 +39,7 @@ struct Hit {
   std::vector<std::string> from;  // The hosts that the fault's member `from` selects.
   // An effect that takes time calls this if it turns out to have changed nothing.
   std::function<void()> in_vain;
+  std::function<void()> completed = {};  // An effect that ends by itself calls this.
 };
 
 // The links between two disjoint groups of hosts.

@@ -37,6 +37,7 @@ class Accountant {
     for (const ProducerRecord& producer : facts_.history.producers)
       by_producer.push_back(&readers_.at(producer.topic));
     for (const SendRecord& send : facts_.history.sends) {
+      if (facts_.selects && !facts_.selects(send)) continue;
       const bool acked = send.outcome == SendOutcome::acked;
       const StoredAs stored = acked ? stored_as(send) : StoredAs::unknown;
       for (const Reader& reader : *by_producer.at(send.producer)) {

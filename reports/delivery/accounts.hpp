@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -25,7 +26,8 @@ struct AccountFacts {
   std::vector<DeclaredGroup> groups = {};
   // For each producer, the longest time for which a broker may hold its messages back.
   std::vector<std::int64_t> held_ns = {};
-  std::int64_t ended_ns = 0;  // When the consumers were stopped.
+  std::int64_t ended_ns = 0;                            // When the consumers were stopped.
+  std::function<bool(const SendRecord&)> selects = {};  // If set, only these sends count.
 };
 
 // Returns one account for each topic and group, and one for each topic without a group.

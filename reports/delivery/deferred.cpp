@@ -119,7 +119,7 @@ bool DeferredChecker::is_on_its_way(const HeldCopy& held, std::uint32_t consumer
   return last == retry_offsets_.end() || held.copy.queue_offset > last->second;
 }
 
-RetryReport DeferredChecker::check_retries(const History& history, const FinalStore& store,
+RetryReport DeferredChecker::check_retries(const History& history, FinalStore& store,
                                            const HeldCopies& held, std::int64_t judged_ns) const {
   RetryReport report = retry_counts_.value_or(RetryReport());
   for (const auto& [name, failure] : failures_) {
@@ -143,6 +143,7 @@ RetryReport DeferredChecker::check_retries(const History& history, const FinalSt
       ++report.waiting;
     } else if (send && !has_expired(*send, store)) {
       ++report.lost;
+      store.dropped.push_back(key);
     }
   }
   return report;

@@ -47,7 +47,7 @@ class DeferredChecker {
     bool succeeded = false;
   };
 
-  RetryReport check_retries(const History& history, const FinalStore& store, const HeldCopies& held,
+  RetryReport check_retries(const History& history, FinalStore& store, const HeldCopies& held,
                             std::int64_t judged_ns) const;
   bool is_on_its_way(const HeldCopy& held, std::uint32_t consumer) const;
   std::optional<std::int64_t> delivered_ns(std::uint64_t key) const;

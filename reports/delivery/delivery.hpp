@@ -58,6 +58,8 @@ class DeliveryChecker {
   // one is not counted as skipped or out of order. `skips` gets the excused skips too.
   DeliveryReport report(const History& history, const FinalStore& store, Moments moments,
                         const MayBeLost& may_be_lost = {}, Skips* skips = nullptr) const;
+  // Returns DeliveryReport::again as it is now.
+  std::int64_t repeated() const { return counts_.again; }
   bool received(std::uint32_t consumer, std::uint64_t key) const;
   // Returns true if the send belongs to the backlog that the group chose to leave out of a queue.
   bool started_after(std::uint32_t consumer, QueueKey queue, const SendRecord& send) const;

@@ -5,4 +5,5 @@ checker_sources += files(
   'held_copies.cpp',
   'ledger.cpp',
   'pop.cpp',
+  'step_accounts.cpp',
 )

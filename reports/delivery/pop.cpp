@@ -61,7 +61,7 @@ std::string PopChecker::error() const {
   return "";
 }
 
-std::optional<PopReport> PopChecker::check(const History& history, const FinalStore& store) const {
+std::optional<PopReport> PopChecker::check(const History& history, FinalStore& store) const {
   if (groups_.empty()) return std::nullopt;
   PopReport report = counts_;
   std::set<std::int32_t> still_reviving;  // These broker groups will repeat a failed revival.
@@ -86,7 +86,9 @@ std::optional<PopReport> PopChecker::check(const History& history, const FinalSt
       const std::int64_t before_send_ns =
           std::max<std::int64_t>(send->invoked_ns - source.empty_since_ns.value_or(0), 0);
       const bool overdue = source.empty_for_ns - before_send_ns > patience_ns;
-      ++(overdue && !still_reviving.contains(copy.group) ? report.lost : report.waiting);
+      const bool lost = overdue && !still_reviving.contains(copy.group);
+      ++(lost ? report.lost : report.waiting);
+      if (lost) store.dropped.push_back(copy.key);
     }
   }
   return report;

@@ -36,8 +36,9 @@ class PopChecker {
 
   // Returns why the requests to some broker group fail at present, or an empty string.
   std::string error() const;
-  // Returns nothing if no consumer pops. `store` must not have the brokers' own records.
-  std::optional<PopReport> check(const History& history, const FinalStore& store) const;
+  // Returns nothing if no consumer pops. `store` must not have the brokers' own records. Lost
+  // messages are added to `store.dropped`.
+  std::optional<PopReport> check(const History& history, FinalStore& store) const;
 
  private:
   struct Progress {

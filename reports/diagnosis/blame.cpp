@@ -50,7 +50,7 @@ std::string fault_text(const char* prefix, const FaultFact* fault) {
 
 bool stops_a_process(const FaultFact* fault) {
   return fault->kind.starts_with("process.") || fault->kind.starts_with("host.") ||
-         fault->kind == "operator.restart";
+         fault->kind == "operator.restart" || fault->kind == "operator.upgrade";
 }
 
 bool is_slave_at(const ReplicaFacts& replica, const RunResult& run, std::int64_t time_ns) {

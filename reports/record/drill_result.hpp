@@ -282,6 +282,7 @@ struct DrillFacts {
   std::vector<std::string> message_kinds =
       {};  // Those of the load, such as "ordinary" or "delayed".
   std::optional<JarFacts> jars = std::nullopt;  // Set with --world sim-rocketmq.
+  std::vector<ReleaseChange> release_changes = {};
 };
 
 struct Advice;

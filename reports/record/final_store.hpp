@@ -156,6 +156,8 @@ struct FinalStore {
   // The keys of delayed and transactional messages that are rightly in no client's queue: they are
   // still waiting, or were rolled back. DeferredChecker fills this in.
   std::vector<std::uint64_t> withheld;
+  // It also lists the messages that a broker has dropped from a group's retries or pops.
+  std::vector<std::uint64_t> dropped;
 
   // "the log", or "the log of BROKER".
   std::string log_named(std::int32_t group) const {

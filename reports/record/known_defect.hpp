@@ -42,4 +42,17 @@ struct Upgrade {
   std::vector<KnownDefect> adds;
 };
 
+// What the tables of keys and defects say about an upgrade in a drill.
+struct ReleaseChange {
+  struct Key {
+    std::string name;
+    std::string text;    // It completes a sentence that begins with the name.
+    bool given = false;  // If false, the user relies on its default.
+    friend bool operator==(const Key&, const Key&) = default;
+  };
+  std::string from;
+  Upgrade to;
+  std::vector<Key> keys = {};
+};
+
 }  // namespace drydock::reports

@@ -15,6 +15,7 @@
 #include "reports/render/groups.hpp"
 #include "reports/render/judgement_notes.hpp"
 #include "reports/render/study_brief.hpp"
+#include "reports/render/upgrade_table.hpp"
 #include "reports/render/warning_notes.hpp"
 #include "reports/waits/waits.hpp"
 
@@ -222,6 +223,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   add_groups(cells, brief);
   add_failovers(cells, brief);
   add_consumers(cells, brief);
+  add_upgrade(result, brief);
   add_explanations(result, brief);
   add_cause_of_outage(cells, brief);
   add_expected_outages(cells, brief);

@@ -17,6 +17,7 @@
 #include "reports/render/judgement_json.hpp"
 #include "reports/render/monitoring.hpp"
 #include "reports/render/operations_json.hpp"
+#include "reports/render/upgrade_table.hpp"
 #include "reports/verdict/risks.hpp"
 #include "reports/verdict/summary.hpp"
 
@@ -599,6 +600,7 @@ Json json_of(const RunResult& run) {
   json["statuses"] = run.statuses;
   json["health"] = health_json(run.health);
   json["copies"] = copies_json(run.copies);
+  if (!run.steps.empty()) json["steps"] = steps_json(run.steps);
   json["causes"] = Json::object();
   for (const auto& [cause, seen] : harm_causes_of(run))
     json["causes"][std::string(definition_of(cause).name)] = name_of(seen.onset);
@@ -821,6 +823,8 @@ void write_json(const DrillResult& result, const std::string& scenario, bool per
   if (!scenario.empty()) whole.update({{"scenario", Json::parse(scenario)}, {"perturb", perturb}});
   if (!facts.risks.empty()) whole["known_losses"] = facts.risks;
   add_defects(facts, whole);
+  if (!facts.release_changes.empty())
+    whole["release_changes"] = release_changes_json(facts.release_changes);
   if (result.study) add_study(result, whole);
   whole["monitors"] = monitors_json();
   whole["diagnoses"] = whole["findings"] = Json::array();
@@ -925,6 +929,7 @@ RunResult run_from_json(const std::string& text) {
   run.ownership = {json.at("ownership").at("stale_reads"),
                    json.at("ownership").at("foreign_writes")};
   run.needless_scan_bytes = json.at("needless_scan_bytes");
+  if (json.contains("steps")) run.steps = steps_from(json.at("steps"));
   if (json.contains("copies")) run.copies = copies_from(json.at("copies"));
   if (json.contains("health")) run.health = health_from(json.at("health"));
   run.findings = json.value("findings", decltype(run.findings)());

@@ -26,6 +26,7 @@ render_sources += files(
   'repro.cpp',
   'study_brief.cpp',
   'text.cpp',
+  'upgrade_table.cpp',
   'warning_notes.cpp',
 )
 # The readers of the installed library need these.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "reports/expect/expect.hpp"
+#include "reports/record/numbers.hpp"
 #include "reports/verdict/damage.hpp"
 #include "reports/verdict/expectation_doubts.hpp"
 #include "reports/verdict/fault_doubts.hpp"
@@ -29,6 +30,7 @@ class RunJudge {
     for (const Damage& damage : damage_of(run_, expectations_))
       fail(Verdict::safety, damage.checker, damage.text);
     find_failed_first_starts();
+    for (const UpgradeStep& step : run_.steps) judge_step(step);
     find_unfinished_work();
     if (find_fault_doubts()) {
       find_stalls(stall);
@@ -99,10 +101,30 @@ class RunJudge {
     }
   }
 
+  void judge_step(const UpgradeStep& step) {
+    const FaultFact& fault = run_.faults.at(step.fault);
+    const std::string name = fault.what() + " on " + fault.target + ": ";
+    if (expects_failed_start()) return;
+    if (!step.error.empty()) return fail(Verdict::liveness, "upgrade-start", name + step.error);
+    // Other faults can keep the cluster from recovering.
+    const bool alone = run_.steps.size() == run_.faults.size();
+    if (step.timed_out && alone) {
+      fail(Verdict::liveness, "upgrade-recovery", name + step.obstacle);
+    } else if (!step.obstacle.empty()) {
+      doubt("upgrade-unfinished",
+            {DoubtKind::incomplete, name + step.obstacle,
+             step.timed_out ? "Another fault may be the cause." : "Lengthen phases/inject.",
+             alone || step.started_ns < 0});
+    }
+    if (step.unread > 0 && alone && !expects(Metric::undelivered, run_.deliveries.undelivered))
+      fail(Verdict::liveness, "upgrade-unread",
+           name + "no consumer got " + counted(step.unread, "stored message"));
+  }
+
   void find_unfinished_work() {
     if (run_.deferred.undecided > 0) {
       doubt("still-waiting", {DoubtKind::incomplete, "timed or popped messages have not arrived",
-                              "Use --world rocketmq, and lengthen phases/settle."});
+                              "With RocketMQ's jars, lengthen phases/settle."});
     }
     for (const TakeoverFacts& takeover : run_.takeovers) {
       if (takeover.completed) continue;

@@ -39,7 +39,8 @@ Process::Process(SimProcess& its_owner, Options its_options, Supervisor& its_sup
   limits[RLIMIT_NOFILE] = {open_files, open_files};
   limits[RLIMIT_STACK] = {kStackBytes, kStackBytes};
   limits[RLIMIT_CORE] = {0, 0};
-  descriptors.add(open_text(options.input), 0);
+  input = options.interactive ? open_input(options.input) : open_text(options.input);
+  descriptors.add(input, 0);
   descriptors.add(open_output(STDOUT_FILENO), 0);
   descriptors.add(open_output(STDERR_FILENO), 0);
 }
@@ -55,6 +56,8 @@ Task<Ending> Process::run() {
   flush_records();
   co_return ending_.value_or(Ending());
 }
+
+void Process::add_input(std::string_view text) { append_input(*input, text); }
 
 Task<void> Process::forward_sigterm() {
   const Result<void> asked = co_await owner.context().terminate.wait();

@@ -21,6 +21,7 @@ struct Process final : Program {
   void check_progress() override;
   void delay_waker() override;
   void delay_caller(Duration delay) override { thread_of(running_thread)->yields_for += delay; }
+  void add_input(std::string_view text) override;
   std::int64_t stops() const override { return tracee.stops(); }
   void discard() override { tracee.kill(); }
 
@@ -54,6 +55,7 @@ struct Process final : Program {
   Tracee tracee;
   ProgramClock clock;
   Duration cpu_time;  // The virtual time that its calls and clock readings have taken.
+  std::shared_ptr<OpenFile> input;
   std::array<rlimit, RLIM_NLIMITS> limits;
   std::list<Thread> threads;
   int& running_thread = tracee.running_thread();  // The id of the one that has run last.

@@ -53,6 +53,8 @@ struct Options {
   std::map<std::string, std::string> renamed = {};
   std::map<std::string, std::string> texts = {};  // The contents of further read-only files.
   bool pins_processor = false;                    // See processor.hpp.
+
+  bool interactive = false;  // Standard input is a pipe that never ends; see Program::add_input.
 };
 
 // The world that runs the program.
@@ -104,6 +106,8 @@ class Program {
   virtual void delay_waker() = 0;
   // Delays the thread whose call the supervisor is handling.
   virtual void delay_caller(Duration delay) = 0;
+  // Appends to the standard input of an interactive program.
+  virtual void add_input(std::string_view text) = 0;
   // Returns how often the real process has stopped for the tracer. A seed repeats this number.
   virtual std::int64_t stops() const = 0;
   // Kills the real process, for an owner that cannot run destructors.

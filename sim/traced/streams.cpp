@@ -33,6 +33,29 @@ class TextFile final : public OpenFile {
   std::string text_;
 };
 
+class InputStream final : public PolledFile {
+ public:
+  explicit InputStream(std::string_view text) : PolledFile(O_RDONLY), unread_(text) {}
+
+  void append(std::string_view text) {
+    unread_ += text;
+    changes_.wake_all();
+  }
+
+  FileStatus status() const override { return plain_status(S_IFIFO | 0600); }
+  Word unread_bytes() const override { return std::ssize(unread_); }
+  int readiness() const override { return unread_.empty() ? 0 : POLLIN; }
+  Task<SharedBytes> read(Call& call, Word /*offset*/, Word length) override {
+    while (unread_.empty() && length > 0) co_await call.await_change(*this);
+    const SharedBytes bytes = SharedBytes::copy_of(unread_.substr(0, length));
+    unread_.erase(0, length);
+    co_return bytes;
+  }
+
+ private:
+  std::string unread_;
+};
+
 class OutputStream final : public OpenFile {
  public:
   explicit OutputStream(int stream) : OpenFile(O_WRONLY), stream_(stream) {}
@@ -137,6 +160,14 @@ class ChannelEnd final : public PolledFile {
 
 std::shared_ptr<OpenFile> open_text(std::string_view text) {
   return std::make_shared<TextFile>(text);
+}
+
+std::shared_ptr<OpenFile> open_input(std::string_view text) {
+  return std::make_shared<InputStream>(text);
+}
+
+void append_input(OpenFile& input, std::string_view text) {
+  dynamic_cast<InputStream&>(input).append(text);
 }
 
 std::shared_ptr<OpenFile> open_output(int stream) { return std::make_shared<OutputStream>(stream); }

@@ -8,6 +8,9 @@
 namespace drydock::sim::traced {
 
 std::shared_ptr<OpenFile> open_text(std::string_view text);
+// Returns a pipe with this text, to which only `append_input` can add.
+std::shared_ptr<OpenFile> open_input(std::string_view text);
+void append_input(OpenFile& input, std::string_view text);
 // What is written goes to Supervisor::printed.
 std::shared_ptr<OpenFile> open_output(int stream);
 

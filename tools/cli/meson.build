@@ -39,6 +39,7 @@ cli_sources = files(
   'run_linux.cpp',
   'run_remote.cpp',
   'run_suite.cpp',
+  'run_upgrade.cpp',
   'search_arguments.cpp',
   'sensitivity.cpp',
   'shrink.cpp',

@@ -25,6 +25,7 @@
 #include "tools/cli/run_jars.hpp"
 #include "tools/cli/run_linux.hpp"
 #include "tools/cli/run_options.hpp"
+#include "tools/cli/run_upgrade.hpp"
 #include "tools/experiment/cluster_advice.hpp"
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/experiment/fix_files.hpp"
@@ -164,7 +165,10 @@ LoadedDrill load_drill(const RunOptions& options, const scenarios::ClusterSpec& 
     if (job->ungated && options.perturb) job->ungated->experiment.facts.replay += " --perturb";
     if (options.search) search_limit_of(*options.search);
   }
-  LoadedDrill drill{job ? job->gated : assembled_of(options.experiment, cluster), options};
+  LoadedDrill drill{job          ? job->gated
+                    : options.to ? load_upgrade(options, cluster)
+                                 : assembled_of(options.experiment, cluster),
+                    options};
   drill.main_job = std::move(job);
   if (!drill.not_applicable.empty()) return drill;
   scenarios::Experiment& experiment = drill.experiment;
@@ -254,6 +258,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
 
 int run(const RunOptions& given) {
   RunOptions options = given;
+  complete_load_options(options);
   if (options.fix && !options.fix_out && !options.confirm)
     throw scenarios::InputError("--fix requires --fix-out or --confirm");
   if (options.confirm && options.real.home) {
@@ -264,7 +269,8 @@ int run(const RunOptions& given) {
   const scenarios::ClusterSpec cluster = read_cluster(options.experiment);
   std::vector<std::string> drills;
   for (const std::string& argument : given.drills) {
-    std::vector<std::string> set = set_named(argument, cluster);
+    std::vector<std::string> set =
+        given.to ? std::vector<std::string>() : set_named(argument, cluster);
     if (set.empty() && given.drills.size() == 1) options.experiment.scenario = argument;
     if (set.empty() && given.drills.size() > 1) set.push_back(argument);
     std::ranges::move(set, std::back_inserter(drills));

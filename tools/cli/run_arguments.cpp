@@ -13,7 +13,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("scenario", options->drills,
                    "Scenario files, directories of them, shipped drills (see drydock list drills), "
-                   "quarterly or compare-ha")
+                   "quarterly, compare-ha or upgrade")
       ->type_name("SCENARIO");
 
   command
@@ -62,15 +62,44 @@ void add_run(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--seed", options->seeds, "One seed N, or a range N..M (default: the drill's)")
       ->type_name("SEEDS");
-  command
-      ->add_option("--world", options->world,
-                   "Where the drill runs: sim is the simulator; sim-rocketmq runs RocketMQ's own "
-                   "jars in it; linux uses real processes, files "
-                   "and sockets, in real time; rocketmq does that with RocketMQ's own programs "
-                   "(default: sim)")
-      ->type_name("WORLD")
-      ->check(CLI::IsMember({"sim", "sim-rocketmq", "linux", "rocketmq"}).description(""));
+  CLI::Option* const world =
+      command
+          ->add_option(
+              "--world", options->world,
+              "Where the drill runs: sim is the simulator; sim-rocketmq runs RocketMQ's own "
+              "jars in it; linux uses real processes, files "
+              "and sockets, in real time; rocketmq does that with RocketMQ's own programs "
+              "(default: sim, or for upgrade sim-rocketmq)")
+          ->type_name("WORLD")
+          ->check(CLI::IsMember({"sim", "sim-rocketmq", "linux", "rocketmq"}).description(""));
   add_real_options(*command, options->real);
+  CLI::Option* const to =
+      command
+          ->add_option("--to", options->to,
+                       "The new release for the drill upgrade, or the directory of a build")
+          ->type_name("RELEASE|DIR")
+          ->each([options, world](const std::string&) {
+            if (world->empty()) options->world = "sim-rocketmq";
+          });
+  command
+      ->add_option("--to-set", options->to_set,
+                   "A key of broker.conf that changes together with the release. Can be repeated")
+      ->type_name("KEY=VALUE")
+      ->expected(1)
+      ->take_all()
+      ->needs(to);
+  command
+      ->add_option("--kinds", options->experiment.kinds,
+                   "The kinds of message in upgrade, and in the main job with --world "
+                   "sim-rocketmq: all, or some of ordinary, delayed, ordered, popped, retried, "
+                   "timed and transactional, with commas (default: all, or with --faults ordinary)")
+      ->type_name("KINDS");
+  command
+      ->add_option("--clients", options->clients,
+                   "The clients in a world with RocketMQ's jars: drydock, rocketmq for the Java "
+                   "clients of the servers' release, or another release (default: rocketmq in "
+                   "upgrade and with --world rocketmq, and otherwise drydock)")
+      ->type_name("WHICH");
   CLI::Option* const hosts =
       command
           ->add_option("--hosts", options->hosts,
@@ -128,12 +157,14 @@ void add_run(CLI::App& app, Chosen& chosen) {
       "get one\n"
       "combined report, and with --out each also gets a directory of its own.\n"
       "compare-ha runs the same faults in all HA modes; see docs/reference/compare-ha.md.\n"
+      "upgrade rehearses a rolling upgrade and its rollback; see docs/guide/upgrade.md.\n"
       "Exit status: 0 pass; 1 fail; 2 bad input; 3 internal error; 4 inconclusive; 130 "
       "interrupted.\n"
       "Examples: drydock run --conf broker.conf\n"
       "          drydock run --conf master.conf --conf slave.conf --expect 'acked_loss = 0'\n"
       "          drydock run --conf conf/2m-2s-sync\n"
       "          drydock run quarterly --conf conf/2m-2s-sync --out results\n"
+      "          drydock run upgrade --conf conf/2m-2s-sync --rocketmq 4.9.4 --to 5.3.3\n"
       "          drydock run ack-matrix --seed 1..20");
 }
 

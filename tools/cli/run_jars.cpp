@@ -54,10 +54,19 @@ void check_jar_releases(const RealOptions& options, const scenarios::Experiment&
 }
 
 // The costs are in CPU seconds; see docs/evidence/sim-rocketmq.md.
-double cost_on_jars(const scenarios::Cell& cell, const reports::RunResult& modelled) {
+double cost_on_jars(const scenarios::Drill& drill, const scenarios::Cell& cell,
+                    const reports::RunResult& modelled) {
   constexpr double kStart = 5;
   constexpr double kSend = 0.002;
-  double seconds = kStart;
+  constexpr double kClientSecond = 0.01;
+  const auto clients =
+      static_cast<double>(std::ranges::count_if(drill.producers, scenarios::asks_for_java,
+                                                &scenarios::ProducerSpec::client) +
+                          std::ranges::count_if(drill.consumers, scenarios::asks_for_java,
+                                                &scenarios::ConsumerSpec::client));
+  double seconds =
+      kStart * static_cast<double>(1 + modelled.steps.size()) +
+      clients * (kStart / 2 + kClientSecond * static_cast<double>(modelled.virtual_ns) / 1e9);
   for (const BrokerConfiguration& broker : cell.brokers) {
     const double idle_second = (has_key(broker.release(), "timerWheelEnable") ? 0.08 : 0.04) +
                                (broker.ha.is_elected() ? 0.1 : 0);
@@ -107,7 +116,8 @@ void announce_jar_time(const scenarios::Experiment& experiment, std::vector<Want
   double seconds = 0;
   try {
     run_each(experiment, wanted, jobs, {}, [&](std::size_t i, const reports::RunResult& run) {
-      seconds += cost_on_jars(*wanted[i].cell, run);
+      seconds +=
+          cost_on_jars(drill_of(*wanted[i].experiment, *wanted[i].cell), *wanted[i].cell, run);
     });
   } catch (const Interrupted&) {
     return;  // The runs that follow notice and report both of these.

@@ -108,9 +108,10 @@ reports::DrillResult run_batch_on_linux(const scenarios::Experiment& experiment,
   std::map<reports::CellId, scenarios::RocketMqInstall> installs;
   for (const scenarios::Cell& cell : experiment.cells) {
     if (given.world != "rocketmq") break;
-    installs[cell.id] =
-        install_of(real_version(drill_of(experiment, cell), given.real), given.real);
+    installs[cell.id] = install_of(experiment, cell, given.real);
     prepare_rocketmq(installs[cell.id], scratch);
+    for (const std::string& client : clients_of(drill_of(experiment, cell)))
+      prepare_rocketmq(installs[cell.id].named(client), scratch);
   }
   options.run = [&](const scenarios::Cell& cell, std::uint64_t seed) {
     if (!installs.empty())

@@ -37,6 +37,10 @@ struct RunOptions {
   std::optional<std::string> junit;
   std::optional<int> timelines;  // Each costs one more run, and some 40 kB of report.html.
   RemoteOptions remote;
+  std::optional<std::string> clients = {};
+  // These two are for the drill `upgrade`.
+  std::optional<std::string> to = {};
+  std::vector<std::string> to_set = {};
 };
 
 // Returns the exit status. Throws scenarios::InputError.

@@ -44,7 +44,6 @@ constexpr const char* kPom = R"(<project xmlns="http://maven.apache.org/POM/4.0.
 )";
 constexpr const char* kClassPathGoal =
     "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath";
-constexpr const char* kUseHome = "give --rocketmq-home DIR with a binary distribution";
 
 std::string environment_variable(const char* name) {
   const char* const value = std::getenv(name);
@@ -113,12 +112,12 @@ std::optional<std::string> complete_class_path(const fs::path& file) {
   return class_path;
 }
 
-std::string download_jars(const std::string& version, const fs::path& cache) {
+std::string download_jars(const std::string& version, const fs::path& cache, const char* remedy) {
   const std::optional<fs::path> maven = program_on_path("mvn");
   if (!maven) {
     throw InputError(fmt::format(
         "Maven is needed to download RocketMQ {}; install it (apt install maven), or {}", version,
-        kUseHome));
+        remedy));
   }
   const fs::path log = cache / "maven.log";
   const fs::path draft = cache / "class-path.new";
@@ -140,25 +139,26 @@ std::string download_jars(const std::string& version, const fs::path& cache) {
   if (status == 0 && class_path) return std::move(*class_path);
   throw InputError(printable(fmt::format(
       "Maven could not download RocketMQ {} (see {}); check that it reaches its repository, or {}",
-      version, log.string(), kUseHome)));
+      version, log.string(), remedy)));
 }
 
 // The class path is stored only after Maven has succeeded. The lock makes concurrent commands wait
 // for one download.
-std::string class_path_from_maven(const std::string& version, const fs::path& cache) {
+std::string class_path_from_maven(const std::string& version, const fs::path& cache,
+                                  const char* remedy) {
   const on_linux::OwnedDescriptor lock(
       faults::checked_call(::open(cache.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC), "open"));
   ::flock(lock.get(), LOCK_EX);
   const fs::path file = cache / "class-path";
   if (std::optional<std::string> cached = complete_class_path(file)) return std::move(*cached);
-  std::string class_path = download_jars(version, cache);
+  std::string class_path = download_jars(version, cache, remedy);
   write_file(file, class_path);
   return class_path;
 }
 
 }  // namespace
 
-std::string version_in_home(const std::string& home) {
+std::string version_in_home(const std::string& home, const char* option) {
   constexpr std::string_view kPrefix = "rocketmq-broker-";
   const fs::path lib = fs::path(home) / "lib";
   std::error_code unknown;
@@ -168,19 +168,20 @@ std::string version_in_home(const std::string& home) {
     std::string version = name.substr(kPrefix.size());
     if (fs::exists(lib / fmt::format("rocketmq-namesrv-{}.jar", version), unknown)) return version;
   }
-  throw InputError(printable(
-      fmt::format("--rocketmq-home: {} has no rocketmq-broker and rocketmq-namesrv jars; name the "
-                  "directory of an unpacked binary distribution",
-                  lib.string())));
+  throw InputError(
+      printable(fmt::format("{}: {} has no rocketmq-broker and rocketmq-namesrv jars; name the "
+                            "directory of an unpacked binary distribution",
+                            option, lib.string())));
 }
 
 scenarios::RocketMqInstall find_rocketmq(const std::string& version,
-                                         const std::optional<std::string>& home) {
+                                         const std::optional<std::string>& home,
+                                         const char* remedy) {
   const fs::path java = find_java();
   const fs::path cache = cache_of_release(version);
   return {.java = java,
           .class_path = home ? (fs::absolute(*home) / "lib/*").string()
-                             : class_path_from_maven(version, cache),
+                             : class_path_from_maven(version, cache, remedy),
           .version = version,
           .cache = cache};
 }

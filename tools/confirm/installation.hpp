@@ -9,12 +9,13 @@
 
 namespace drydock::cli {
 
-// Returns the version of the binary distribution in the directory `home`.
-std::string version_in_home(const std::string& home);
+// Returns the version of the binary distribution in the directory `home`, which `option` has named.
+std::string version_in_home(const std::string& home, const char* option = "--rocketmq-home");
 
 // The jars are those of the distribution in `home`. Without one, Maven downloads `version`, unless
-// it has done so before.
-scenarios::RocketMqInstall find_rocketmq(const std::string& version,
-                                         const std::optional<std::string>& home);
+// it has done so before. `remedy` ends the error message of a failed download.
+scenarios::RocketMqInstall find_rocketmq(
+    const std::string& version, const std::optional<std::string>& home,
+    const char* remedy = "give --rocketmq-home DIR with a binary distribution");
 
 }  // namespace drydock::cli

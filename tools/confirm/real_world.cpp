@@ -8,6 +8,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/defect_findings.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
@@ -120,11 +121,36 @@ std::string real_version(const scenarios::Drill& drill, const RealOptions& optio
   return options.version.value_or(std::string(version_of(behaviour_in(drill).release())));
 }
 
+scenarios::RocketMqInstall install_of(const scenarios::Experiment& experiment,
+                                      const scenarios::Cell& cell, const RealOptions& options) {
+  const scenarios::Drill& drill = drill_of(experiment, cell);
+  scenarios::RocketMqInstall install = install_of(real_version(drill, options), options);
+  const auto add = [&install](const faults::Parameters& jars, const char* remedy) {
+    if (!scenarios::is_version(jars.release)) return;
+    std::optional<std::string> home;
+    if (!jars.home.empty()) {
+      home = jars.home;
+      if (const std::string found = version_in_home(jars.home, "operator.upgrade");
+          found != jars.release)
+        throw InputError(
+            printable(fmt::format("operator.upgrade: {} has RocketMQ {}, not {}; correct \"to\"",
+                                  jars.home, found, jars.release)));
+    }
+    install.others[scenarios::jars_of(jars)] =
+        std::make_shared<scenarios::RocketMqInstall>(find_rocketmq(jars.release, home, remedy));
+  };
+  for (const scenarios::FaultSpec& fault : cell.faults)
+    add(fault.parameters, "upgrade to the directory of a binary distribution");
+  for (const std::string& client : clients_of(drill))
+    add({.release = client}, "choose another release for the clients");
+  return install;
+}
+
 void install_jars(const RealOptions& options, const std::string& logs,
                   scenarios::Experiment& experiment) {
   std::map<reports::CellId, scenarios::RocketMqInstall> installs;
   for (const scenarios::Cell& cell : experiment.cells)
-    installs[cell.id] = install_of(real_version(drill_of(experiment, cell), options), options);
+    installs[cell.id] = install_of(experiment, cell, options);
   use_jars(experiment, std::move(installs), logs);
   experiment.facts.jars = {options.version.value_or(""), options.home.has_value(), options.new_keys,
                            experiment.written};

@@ -34,6 +34,9 @@ void choose_world(const std::string& world, RealOptions& options,
                   scenarios::ClusterOptions& cluster);
 std::string real_version(const scenarios::Drill& drill, const RealOptions& options);
 scenarios::RocketMqInstall install_of(const std::string& version, const RealOptions& options);
+// Also fetches the jars of the cell's upgrades and clients.
+scenarios::RocketMqInstall install_of(const scenarios::Experiment& experiment,
+                                      const scenarios::Cell& cell, const RealOptions& options);
 
 // Makes the simulated runs of the experiment use RocketMQ's jars; see scenarios::use_jars.
 void install_jars(const RealOptions& options, const std::string& logs,

@@ -88,7 +88,7 @@ void select_cells(const ConfirmOptions& options, const std::vector<reports::Repr
       continue;
     if (const auto lines = real_only_workloads(drill_of(subject.experiment, cell)); !lines.empty())
       throw scenarios::InputError("confirm needs a drill that can be simulated. " + lines.front() +
-                                  std::string(scenarios::kUseRocketMq));
+                                  " Test it with drydock run DRILL --world sim-rocketmq.");
     CellToConfirm chosen{
         cell,
         options.own_programs ? std::nullopt : why_not_in(options.world, subject.experiment, cell),

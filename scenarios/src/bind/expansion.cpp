@@ -316,7 +316,8 @@ std::string cell_suffix(const ClusterSpec& cluster, const GroupSpec& group) {
 void expand_for_groups(const Topology& topology, const Json& variables, BoundDrill& bound) {
   ClusterSpec& cluster = bound.cluster;
   if (topology.own_groups > 0 && bound.scenario.value("faults", Json()).is_object()) {
-    if (cluster.replication->elects_masters()) drop_promotions(bound.scenario["faults"]);
+    if (cluster.replication->elects_masters() && !topology.own_elections)
+      drop_promotions(bound.scenario["faults"]);
     if (topology.own_groups == 1 && cluster.has_several_groups())
       address_any_group(topology, bound.scenario);
   }

@@ -179,6 +179,7 @@ Topology grow_topology(const Drill& own, BoundDrill& bound) {
   bound.scenario["topology"] = topology.json;
   bound.scenario.merge_patch(bound.section.value("if_extended", Json::object()));
   if (!own.brokers.empty()) route_clients(own, bound.scenario);
+  topology.own_elections = own.ha != nullptr && own.ha->elects_masters();
   topology.own_groups = own.groups.size();
   bound.conf = files_for(bound.cluster, topology.groups);
   bound.grown = true;

@@ -165,6 +165,7 @@ void Cluster::process_ended(const ProcessHandle& process) {
       if (sender->process == &process) recorder.sender_ended(sender->name);
     }
   }
+  upgrades.process_ended(process);
   deployment->process_ended(process);
   supervisor.process_ended(process);
 }

@@ -7,6 +7,7 @@
 //   vitals           disk use, deaths, second masters and routes
 //   selectors        which nodes and hosts a fault means
 //   actions          faults that work in every world: operators, load and file damage
+//   upgrades         servers that change their release
 //   preparation      topics and consumer groups before the load
 //
 // This file ties them together and answers questions about the cluster's state.
@@ -18,6 +19,7 @@
 #include "scenarios/src/cluster/event_log.hpp"
 #include "scenarios/src/cluster/selectors.hpp"
 #include "scenarios/src/cluster/supervisor.hpp"
+#include "scenarios/src/cluster/upgrades.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/workload/recorder.hpp"
 
@@ -70,6 +72,7 @@ class Cluster final : private WorldListener {
   Vitals vitals{*this};
   EventLog events;
   Actions actions{*this};
+  Upgrades upgrades{*this};
   std::unique_ptr<Deployment> deployment;
   std::vector<Endpoint> name_servers;
   std::vector<reports::TakeoverFacts> takeovers;  // One for each standby.

@@ -8,5 +8,6 @@ run_sources += files(
   'programs.cpp',
   'selectors.cpp',
   'supervisor.cpp',
+  'upgrades.cpp',
   'vitals.cpp',
 )

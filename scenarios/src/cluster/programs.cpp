@@ -4,6 +4,7 @@
 
 #include "engine/types/random_stream.hpp"
 #include "scenarios/src/drill/device_path.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/workload/client_program.hpp"
 #include "scenarios/src/workload/consumer_program.hpp"
 #include "scenarios/src/workload/node_key.hpp"
@@ -48,7 +49,8 @@ void draw_times(const Cluster& cluster, const BrokerSpec& spec, Node& broker) {
 
 bool loses_first_registration(const Cluster& cluster, const Node& broker) {
   if (broker.incarnations == 0 ||
-      broker.configuration->store.behaviour.has(ReleaseRule::first_registration_arrives)) {
+      has_rule(release_after(cluster.drill, cluster.upgrades.of(broker)),
+               ReleaseRule::first_registration_arrives)) {
     return false;
   }
   RandomStream random(cluster.seed, "timing/registration/" + broker.name);

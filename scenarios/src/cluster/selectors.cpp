@@ -102,7 +102,8 @@ void Selectors::restart(const std::string& name) {
 }
 
 std::optional<faults::Undo> Selectors::apply(const faults::Hit& hit) {
-  std::optional<faults::Undo> undo = cluster_.deployment->apply(hit);
+  std::optional<faults::Undo> undo = cluster_.upgrades.apply(hit);
+  if (!undo) undo = cluster_.deployment->apply(hit);
   return undo ? undo : cluster_.actions.apply(hit);
 }
 

@@ -93,6 +93,7 @@ void Supervisor::launch(Node& node) {
                  .start = first ? Duration() : node.start_time,
                  .exit = node.exit_time};
   if (!first) expect_start(node, Duration());
+  if (before_launch) before_launch(node, spec);
   node.process = &world_.spawn(node.host, std::move(spec));
   faults_.process_starting(node.name, *node.process);
 }

@@ -45,6 +45,8 @@ class Supervisor {
   void process_ended(const ProcessHandle& process);
   void power_restored(HostHandle& host);
 
+  std::function<void(const Node&, ProgramSpec&)> before_launch;  // It may change the program.
+
  private:
   // Returns false for a client outside the time of the load.
   bool wanted(NodeKind kind) const;

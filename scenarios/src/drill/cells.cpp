@@ -20,6 +20,7 @@
 #include "scenarios/src/drill/effective.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/drill/promises.hpp"
+#include "scenarios/src/drill/release_changes.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 
 namespace drydock::scenarios {
@@ -580,6 +581,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   experiment.drill = std::move(drill);
   facts.message_kinds = message_kinds_of(experiment, false);
   report_defects(expansion.files(), settings, scope, experiment);
+  report_release_changes(expansion.files(), settings, experiment);
   return experiment;
 }
 

@@ -41,10 +41,9 @@ void report_warnings(const std::vector<ConfigurationNote>& notes, const std::str
   }
 }
 
-void add_only_on_rocketmq(const std::string& sentence, reports::DrillFacts& facts,
-                          std::string_view remedy = kUseJars) {
-  add_once(facts.unsimulated, sentence + std::string(remedy));
-  add_once(facts.only_on_rocketmq, sentence + std::string(remedy));
+void add_only_on_rocketmq(const std::string& sentence, reports::DrillFacts& facts) {
+  add_once(facts.unsimulated, sentence + std::string(kUseJars));
+  add_once(facts.only_on_rocketmq, sentence + std::string(kUseJars));
 }
 
 // Returns the settings of `file` to which `overrides` gives another value, as "key=value".
@@ -174,8 +173,7 @@ void report_unsimulated(const Drill& drill, const std::vector<BrokerFile>& files
   std::set<std::string> unread;
   for (const Cell& cell : cells) {
     const Drill& own = cell.variant == nullptr ? drill : *cell.variant;
-    for (const std::string& line : real_only_workloads(own))
-      add_only_on_rocketmq(line, facts, kUseRocketMq);
+    for (const std::string& line : real_only_workloads(own)) add_only_on_rocketmq(line, facts);
     for (const HaRules* const mode : modes_of(own)) {
       const std::vector<std::string> lacking = mode->real_only_settings(own);
       if (lacking.empty()) continue;

@@ -10,4 +10,7 @@ namespace drydock::scenarios {
 // that may have been meant. Empty if RocketMQ reads it.
 std::string why_unknown(std::string_view key);
 
+// Returns the value as a Java properties file needs it.
+std::string escaped_property(const std::string& value);
+
 }  // namespace drydock::scenarios

@@ -103,25 +103,26 @@ std::vector<reports::KnownDefect> defects_only_in(const DefectRows& rows,
   return defects;
 }
 
+DefectRows defects_in(const std::vector<ExposedBroker>& brokers, RocketMqRelease release) {
+  DefectRows rows;
+  for (const DefectRow& row : defect_table()) {
+    const auto has_it = [&](const ExposedBroker& broker) {
+      return broker.has(row, Behaviour(release));
+    };
+    if (std::ranges::any_of(brokers, has_it)) rows.push_back(&row);
+  }
+  return rows;
+}
+
 // The first release that fixes one defect can have a worse one, so all later releases are compared.
 std::optional<reports::Upgrade> best_upgrade(const std::vector<ExposedBroker>& brokers) {
-  const auto defects_in = [&brokers](RocketMqRelease release) {
-    DefectRows rows;
-    for (const DefectRow& row : defect_table()) {
-      const auto has_it = [&](const ExposedBroker& broker) {
-        return broker.has(row, Behaviour(release));
-      };
-      if (std::ranges::any_of(brokers, has_it)) rows.push_back(&row);
-    }
-    return rows;
-  };
   const RocketMqRelease own = brokers.front().behaviour.release();
-  const DefectRows now = defects_in(own);
+  const DefectRows now = defects_in(brokers, own);
   std::array<int, 4> least = weight_of_defects(now);
   std::optional<reports::Upgrade> best;
   for (int i = static_cast<int>(kNewestRelease); i > static_cast<int>(own); --i) {
     const auto release = static_cast<RocketMqRelease>(i);
-    const DefectRows then = defects_in(release);
+    const DefectRows then = defects_in(brokers, release);
     const std::array<int, 4> weight = weight_of_defects(then);
     if (release == RocketMqRelease::v5_3_4_snapshot || weight[0] > 0 || weight >= least) continue;
     least = weight;
@@ -148,6 +149,25 @@ std::vector<std::string> message_kinds_of(const Experiment& experiment, bool on_
   for (const Cell& cell : experiment.cells)
     add_message_kinds(drill_of(experiment, cell), on_rocketmq, kinds);
   return {kinds.begin(), kinds.end()};
+}
+
+reports::Upgrade changed_defects(const Drill& drill, const Cell& cell,
+                                 const std::vector<BrokerFile>& before,
+                                 const std::vector<BrokerFile>& after, RocketMqRelease release) {
+  const auto defects_with = [&](const std::vector<BrokerFile>& files, RocketMqRelease its) {
+    std::vector<ExposedBroker> brokers =
+        exposed_brokers(drill, cell, files, {}, {.whole_cluster = true});
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      // The first value of a key counts.
+      std::ranges::copy_if(files[i].settings,
+                           std::inserter(brokers[i].settings, brokers[i].settings.begin()),
+                           [](const Setting& setting) { return setting.key != "brokerRole"; });
+    }
+    return defects_in(brokers, its);
+  };
+  const DefectRows now = defects_with(before, cell.brokers.front().release());
+  const DefectRows then = defects_with(after, release);
+  return {std::string(version_of(release)), defects_only_in(now, then), defects_only_in(then, now)};
 }
 
 void report_defects(const std::vector<BrokerFile>& files, const Settings& settings,

@@ -15,4 +15,9 @@ std::vector<std::string> message_kinds_of(const Experiment& experiment, bool on_
 void report_defects(const std::vector<BrokerFile>& files, const Settings& settings,
                     const DefectScope& scope, Experiment& experiment);
 
+// Compares the defects for any kind of message. The files have all settings of the cell's brokers.
+reports::Upgrade changed_defects(const Drill& drill, const Cell& cell,
+                                 const std::vector<BrokerFile>& before,
+                                 const std::vector<BrokerFile>& after, RocketMqRelease release);
+
 }  // namespace drydock::scenarios

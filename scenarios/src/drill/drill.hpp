@@ -284,6 +284,7 @@ struct ProducerSpec {
   std::optional<ThinLoad> thin = std::nullopt;
   bool retry_not_stored = false;                 // retryAnotherBrokerWhenNotStoreOK
   std::optional<Duration> delay = std::nullopt;  // It sends timed messages (TIMER_DELAY_MS).
+  std::string client = {};                       // See kOwnClient.
 };
 
 // How a consumer of orders deals with those that come again: scenarios/src/workload/inventory.hpp.
@@ -321,6 +322,7 @@ struct ConsumerSpec {
   std::optional<FailureSpec> fails = std::nullopt;
   bool reads_retries = false;  // True if any member of its group has `fails`.
   std::optional<PopSpec> pop = std::nullopt;
+  std::string client = {};  // See kOwnClient.
 };
 
 // The key and some body: see scenarios/src/workload/records.hpp.
@@ -527,6 +529,7 @@ struct Drill {
   const HaRules* platform = nullptr;
   std::any platform_settings = {};
   std::vector<OwnProgramSpec> own_programs = {};
+  std::string clients = {};  // The default of each `client`.
 };
 
 // Returns the number of the broker's group.

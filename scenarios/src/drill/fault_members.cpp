@@ -6,6 +6,7 @@
 
 #include "faults/plan/catalogue.hpp"
 #include "scenarios/src/drill/new_settings.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
 
@@ -307,11 +308,19 @@ constexpr FaultMember kFaultMembers[] = {
        for (const faults::EarlyStep step : fault.parameters.first)
          json["first"].push_back(name_of(step));
      }},
+    {"to", read_upgrade,  // With "home" and "set".
+     [](const Fault& fault, nlohmann::json& json) {
+       json["to"] = fault.parameters.release;
+       if (!fault.parameters.home.empty()) json["home"] = fault.parameters.home;
+     }},
     {"set",
      [](const JsonAt& json, const Drill& drill, FaultSpec& fault) {
-       json.require("set", fault.parameters.settings, read_new_settings, drill);
+       if (!takes(fault.kind, "to"))
+         json.require("set", fault.parameters.settings, read_new_settings, drill);
      },
-     [](const Fault& fault, nlohmann::json& json) { json["set"] = fault.parameters.settings; }},
+     [](const Fault& fault, nlohmann::json& json) {
+       if (!fault.parameters.settings.empty()) json["set"] = fault.parameters.settings;
+     }},
 };
 
 }  // namespace

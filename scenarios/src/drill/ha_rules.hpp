@@ -72,6 +72,8 @@ class HaRules {
   // Returns the settings of the mode's servers that only RocketMQ obeys, as KEY=VALUE. The others
   // depend on the first.
   virtual std::vector<std::string> real_only_settings(const Drill& /*drill*/) const { return {}; }
+  // Returns the names of RocketMQ's servers that the mode has besides brokers and name servers.
+  virtual std::vector<std::string> further_servers(const Drill& /*drill*/) const { return {}; }
   // Returns true if the broker may ever run on this host.
   virtual bool runs_on(const BrokerSpec& broker, const std::string& host) const {
     return broker.host == host;
@@ -88,6 +90,12 @@ class HaRules {
     return {};
   }
 };
+
+// With elections, a promotion does not answer a failure. It causes an outage of its own.
+inline bool is_switchover(const Drill& drill, faults::FaultKind kind) {
+  return kind == faults::FaultKind::operator_promote && drill.ha != nullptr &&
+         drill.ha->elects_masters();
+}
 
 // Returns the drill's HA mode, and then its platform if that is another mode.
 template <class Mode = HaRules>

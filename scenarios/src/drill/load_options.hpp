@@ -4,10 +4,19 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "engine/types/time.hpp"
 
 namespace drydock::scenarios {
+
+// Besides these two words, the key `client` takes a version. If it is empty, the world chooses.
+inline constexpr const char* kOwnClient = "drydock";
+inline constexpr const char* kServersClient = "rocketmq";  // From the servers' initial jars.
+
+inline bool asks_for_java(const std::string& client) {
+  return !client.empty() && client != kOwnClient;
+}
 
 // A lower rate for the times in which a drill only waits. The producer has its full rate from
 // `full_from` to `full_to`, counted from its start.

@@ -31,6 +31,16 @@ std::vector<std::string> real_only_workloads(const Drill& drill) {
                      ": there are no pop consumers or timed messages before RocketMQ 5.0; choose a "
                      "later release");
   }
+  if (lines.empty() &&
+      (std::ranges::any_of(drill.producers, asks_for_java, &ProducerSpec::client) ||
+       std::ranges::any_of(drill.consumers, asks_for_java, &ConsumerSpec::client)))
+    lines.emplace_back("The drill asks for RocketMQ's clients, but the model has only Drydock's.");
+  const auto has_upgrade = [](const auto& set) {
+    return std::ranges::count(set.second, faults::FaultKind::operator_upgrade, &FaultSpec::kind) >
+           0;
+  };
+  if (std::ranges::any_of(drill.fault_sets, has_upgrade))
+    lines.emplace_back("The model keeps its release, so operator.upgrade only restarts a server.");
   return lines;
 }
 

@@ -1,13 +1,12 @@
-// The workloads that only real RocketMQ serves: timed messages and pop consumers.
+// The workloads that only real RocketMQ serves: timed messages, pop consumers, Java clients and
+// upgrades.
 #pragma once
 
 #include "scenarios/src/drill/drill.hpp"
 
 namespace drydock::scenarios {
 
-// These end the lines of DrillFacts::only_on_rocketmq about workloads, and about settings.
-inline constexpr std::string_view kUseRocketMq =
-    " Test it with drydock run DRILL --world rocketmq.";
+// This ends the lines of DrillFacts::only_on_rocketmq.
 inline constexpr std::string_view kUseJars = " Test it with --world sim-rocketmq.";
 
 // Returns a sentence for each such workload of the drill. Throws InputError

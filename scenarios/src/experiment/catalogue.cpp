@@ -13,6 +13,11 @@
 namespace drydock::scenarios {
 namespace {
 
+// Some messages of each kind have arrived before the fault, and others are still waiting.
+constexpr const char* kWarmWithKinds = "15 s";
+// After a failover, a client needs its next route poll, and a transaction its next check.
+constexpr const char* kHealWithKinds = "70 s";
+
 // Returns the entries by name. Each has its section as the member "tier".
 const Json& catalogue() {
   static const Json entries = [] {
@@ -70,7 +75,8 @@ Json cell_settings(const Json& entry) {
 }
 
 // A loss is allowed where one of the entry's gaps explains it. The basic faults allow nothing else.
-void add_expectations(const Json& entry, const std::string& cell, Json& job) {
+void add_expectations(const Json& entry, const std::string& cell,
+                      const std::vector<std::string>& further_losses, Json& job) {
   const auto gaps = entry.value("gaps", std::vector<std::string>());
   const Json cells = {{"fault", cell}};
   const Json allowed = entry.at("tier") == "basic"
@@ -81,6 +87,12 @@ void add_expectations(const Json& entry, const std::string& cell, Json& job) {
         entry.value("informs", false) ? "master" : fmt::format("{}", fmt::join(gaps, " or "))},
        {"then", {{"cells", cells}, {"allow", allowed}}},
        {"else", {{"cells", cells}, {"every_run", "acked_loss = 0"}}}});
+  for (const std::string& metric : further_losses) {
+    Json expectation = job["expectations"].back();
+    expectation["then"]["allow"] = Json::array({metric});
+    expectation["else"]["every_run"] = metric + " = 0";
+    job["expectations"].push_back(std::move(expectation));
+  }
   // A master delivers messages before they are flushed or copied, so no setting excludes a skip.
   const Json torn = {{"if", "unchecked-properties"}, {"then", "torn_records"}};
   job["expectations"].push_back(
@@ -157,11 +169,16 @@ FaultNames further_part(FaultNames names) {
 
 // Entries beyond the basic faults have their own phases, so each cell then sets its own plan.
 void add_faults(const FaultNames& names, bool thin, const std::vector<std::string>& users_keys,
-                Json& job) {
+                const KindsLoad& kinds, Json& job) {
   const bool cells_differ = !further_part(names).empty();
   if (cells_differ) job["title"] = "Faults and loss windows of your cluster";
   if (cells_differ) job["topics"] = Json::object();  // A cell can declare its topic there.
   if (thin && !cells_differ) job["load"]["producers"]["producer"]["thin"] = thin_load(0, 4);
+  if (!kinds.clients.empty()) {
+    job["load"]["consumers"]["consumer"]["topic"] = "drill";
+    job["phases"].update({{"warm", kWarmWithKinds}, {"heal", kHealWithKinds}});
+  }
+  if (!cells_differ) kinds.add_clients(job);
   for (const std::string& name : names) {
     const Json& entry = catalogue().at(name);
     // The user's own consumers replace the one that this entry restarts.
@@ -171,12 +188,14 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
     const std::string cell = name + "${cell-suffix}";
     job["faults"][cell] = only_if(entry, cells_differ ? Json::array() : entry.at("plan"));
     job["cluster"]["rows"][cell] = only_if(entry, row_of(name, entry));
-    add_expectations(entry, cell, job);
+    const bool has_kinds = is_basic(name) || entry.at("tier") == "single";
+    add_expectations(entry, cell, has_kinds ? kinds.losses : std::vector<std::string>(), job);
     if (names.size() == 1 && !cells_differ) job["matrix"]["fault"].push_back(cell);
     if (!cells_differ) continue;
     // The default length of the phase depends on the plan.
     Json settings =
         is_basic(name) ? Json{{"phases/hold", job["phases"]["hold"]}} : cell_settings(entry);
+    if (has_kinds) settings.update(kinds.clients);
     for (const std::string& key : users_keys) settings.erase(key);
     settings["faults/" + cell] = entry.at("plan");
     job["matrix"]["fault"][cell] = only_if(entry, settings);

@@ -6,6 +6,7 @@
 
 #include "reports/record/conf_study.hpp"
 #include "scenarios/src/drill/json_at.hpp"
+#include "scenarios/src/experiment/message_kinds.hpp"
 #include "scenarios/src/spec/cluster_spec.hpp"
 
 namespace drydock::scenarios {
@@ -22,9 +23,10 @@ FaultNames basic_part(FaultNames names);
 FaultNames further_part(FaultNames names);
 
 // Adds the faults to the scenario of the main job. With `thin`, the basic faults get a thin load
-// too. A key or path that the user has set keeps the user's value.
+// too. A key or path that the user has set keeps the user's value. Only the basic and single faults
+// get the further kinds of message, because a window is timed for its own load.
 void add_faults(const FaultNames& names, bool thin, const std::vector<std::string>& users_keys,
-                Json& job);
+                const KindsLoad& kinds, Json& job);
 // Returns the terms of an entry's cell. A window has a doubt for each value that it needs and that
 // `given`, the keys and paths of --set, replaces with another one.
 reports::CellTerms terms_of_entry(const std::string& name, const Settings& given);

@@ -148,18 +148,6 @@ bool has_no_brokers(const ClusterSpec& cluster) {
   return cluster.conf.empty() && cluster.controller.file.empty() && cluster.failover == nullptr;
 }
 
-// Assembles a job that has no name on the command line, and no default cluster.
-Assembled assemble_own(const ClusterOptions& options, const ClusterSpec& cluster,
-                       const Source& source, const Variables& variables) {
-  refuse_fixed_paths(options);
-  if (has_no_brokers(cluster))
-    throw InputError(
-        "give --conf FILE or a scenario; `drydock list drills` lists the shipped ones");
-  Assembled result = assemble(options, with_groups(cluster), source, {}, variables);
-  result.experiment.facts.replay = "drydock run" + text_of(options);
-  return result;
-}
-
 // The wait for writes depends on all plans of a drill. A basic fault gets the same wait in every
 // selection, so that a command that names only this fault repeats its run.
 void hold_as_for_all_basic_faults(ClusterOptions options, const ClusterSpec& cluster, Json& job) {
@@ -173,6 +161,17 @@ void hold_as_for_all_basic_faults(ClusterOptions options, const ClusterSpec& clu
 }
 
 }  // namespace
+
+Assembled assemble_own(const ClusterOptions& options, const ClusterSpec& cluster,
+                       const Source& source, const Variables& variables) {
+  refuse_fixed_paths(options);
+  if (has_no_brokers(cluster))
+    throw InputError(
+        "give --conf FILE or a scenario; `drydock list drills` lists the shipped ones");
+  Assembled result = assemble(options, with_groups(cluster), source, {}, variables);
+  result.experiment.facts.replay = "drydock run" + text_of(options);
+  return result;
+}
 
 std::string job_text(const std::string& name) {
   const auto file = std::ranges::find(job_files(), name + ".json", &sim::EmbeddedFile::name);
@@ -244,8 +243,11 @@ Assembled assemble_main_job(const ClusterOptions& options, const ClusterSpec& cl
     job["phases"]["heal"] = "35 s";
   if (load == Load::full && !basic_part(faults).empty() && faults != faults_selected("basic"))
     hold_as_for_all_basic_faults(options, cluster, job);
-  add_faults(faults, load == Load::thin && !has_own_times, users_keys, job);
+  const KindsLoad kinds =
+      load_of_kinds(options.kinds.value_or("ordinary"), cluster, cluster.release);
+  add_faults(faults, load == Load::thin && !has_own_times, users_keys, kinds, job);
   ClusterSpec own = cluster;
+  std::ranges::copy(kinds.notices, std::back_inserter(own.notices));
   // The further faults need real files and small disks.
   if (!further_part(faults).empty() && std::erase_if(own.values, [](const auto& value) {
         return value.first.starts_with("store/");

@@ -32,6 +32,10 @@ std::string compared_mode(std::string_view name);
 Assembled assemble_job(const ClusterOptions& options, ClusterSpec cluster, const std::string& name,
                        Variables variables = {});
 
+// Assembles a job that has no default cluster. Its replay command names no drill.
+Assembled assemble_own(const ClusterOptions& options, const ClusterSpec& cluster,
+                       const Source& source, const Variables& variables);
+
 // The basic faults have their full load unless it is asked to be thin. The others always have a
 // thin one.
 enum class Load : std::uint8_t { full, thin };

@@ -295,6 +295,7 @@ std::string text_of(const ClusterOptions& options) {
   add("--cluster", options.cluster);
   for (const std::string& file : options.conf) add("--conf", file);
   for (const ValueFlag& each : kValueFlags) add(each.flag, options.*each.member);
+  add("--kinds", options.kinds);
   if (options.separate_hosts) text += " --separate-hosts";
   if (options.as_read) text += " --as-read";
   const Given given = given_of(options);

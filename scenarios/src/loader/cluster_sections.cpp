@@ -6,6 +6,7 @@
 #include "engine/types/seeded_bugs.hpp"
 #include "scenarios/src/drill/conf_key.hpp"
 #include "scenarios/src/drill/did_you_mean.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/loader/load_options.hpp"
@@ -94,9 +95,17 @@ ConsumerStart read_consumer_start(const JsonAt& json) {
   return {word == "first" ? ConsumerStart::At::first : ConsumerStart::At::last, Duration()};
 }
 
+std::string client_of(const JsonAt& json, const Drill& drill, bool needs_java) {
+  std::string client = drill.clients;
+  if (json.read("client", client, read_client) && needs_java && client == kOwnClient)
+    json.at("client").report(
+        "only RocketMQ's client can pop, or send timed messages; remove this key");
+  return needs_java && !asks_for_java(client) ? kServersClient : client;
+}
+
 void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consumer) {
   json.allow_only({"host", "broker", "topic", "batch", "after", "pause", "ordered", "inventory",
-                   "group", "from", "fails", "pop"});
+                   "group", "from", "fails", "pop", "client"});
   consumer.group = consumer.name;
   consumer.rebalances = json.read("group", consumer.group, read_consumer_group);
   json.read("from", consumer.from, read_consumer_start);
@@ -109,6 +118,10 @@ void read_consumer(const JsonAt& json, const Drill& drill, ConsumerSpec& consume
   json.read("inventory", consumer.inventory, read_inventory);
   read_consumer_failures(json, consumer);
   read_consumer_pop(json, consumer);
+  consumer.client = client_of(json, drill, consumer.pop.has_value());
+  if (consumer.pop && consumer.client.starts_with("4."))
+    json.at("pop").report(
+        "a client of RocketMQ 4 cannot pop; give this consumer a later \"client\"");
   consumer.broker =
       read_broker_of(json, drill, "reading directly from a slave is not supported yet");
   if (json.has("topic")) return;
@@ -137,7 +150,8 @@ void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& produce
                    "transaction",
                    "route_poll",
                    "thin",
-                   "retry_not_stored"});
+                   "retry_not_stored",
+                   "client"});
   json.require("host", producer.host, read_host_name, drill);
   json.require("topic", producer.topic, read_topic);
   json.require("queues", producer.queues, &JsonAt::count, 1, 1'024);
@@ -152,6 +166,7 @@ void read_producer(const JsonAt& json, const Drill& drill, ProducerSpec& produce
   json.read("route_poll", producer.route_poll, &JsonAt::duration_from, Duration::s(1));
   producer.broker = read_broker_of(json, drill, "a slave accepts no sends");
   read_producer_options(json, producer);
+  producer.client = client_of(json, drill, producer.delay.has_value());
   if (producer.latency_fault_tolerance && !producer.broker.empty()) {
     json.at("latency_fault_tolerance")
         .report("needs a route from name servers; add them, and do not set broker",

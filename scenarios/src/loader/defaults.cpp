@@ -204,6 +204,10 @@ void fill_fault(Json* fault, std::size_t index, const ClusterShape& shape) {
   }
 }
 
+bool is_upgrade(Json* fault) {
+  return member_text(fault, "do") == name_of(faults::FaultKind::operator_upgrade);
+}
+
 // Returns 0 for anything but a valid duration.
 Duration duration_or_zero(const Json* value) {
   if (value == nullptr || !value->is_string()) return {};
@@ -262,8 +266,9 @@ Duration schedule_length(Json* set, Json* timing) {
     }
     // The cap keeps the phases that are derived from this length within kDurationMax.
     const Duration cap = kDurationMax / 2;
-    spans.emplace_back(std::min(start, cap),
-                       std::min(start + duration_or_zero(find_member(fault, "for")), cap));
+    const Duration lasts =
+        is_upgrade(fault) ? faults::kUpgradePatience : duration_or_zero(find_member(fault, "for"));
+    spans.emplace_back(std::min(start, cap), std::min(start + lasts, cap));
     length = std::max(length, spans.back().second);
   }
   return length;
@@ -319,18 +324,27 @@ void fill_defaults(const std::string& file, Json& scenario) {
 
   Json set_names = Json::array();
   bool has_faults = false;
+  bool has_upgrades = false;
   Duration schedule;
   Json* const sets = find_member(&scenario, "faults");
   for (const auto& [name, set] : children_of(sets)) {
     if (!sets->is_object() || !set->is_array()) continue;
     set_names.push_back(name);
     for (const auto& [index, fault] : children_of(set)) fill_fault(fault, std::stoul(index), shape);
+    has_upgrades =
+        has_upgrades || std::ranges::any_of(children_of(set), is_upgrade, &NamedValue::value);
     has_faults = has_faults || !set->empty();
     schedule = std::max(schedule, schedule_length(set, find_member(&scenario, "timing")));
   }
   if (set_names.size() > 1) {
     set_default(&scenario, "matrix", Json::object());
     set_default(find_member(&scenario, "matrix"), kFaultAxis, std::move(set_names));
+  }
+  // An upgrade usually ends long before its limit.
+  if (has_upgrades) {
+    set_default(find_member(&scenario, "phases"), "inject",
+                {{"until", "writes-resume"}, {"at_most", text_of(schedule + Duration::s(1))}});
+    set_default(find_member(&scenario, "phases"), "hold", "10 s");
   }
   fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule,
               recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")) +

@@ -128,7 +128,8 @@ faults::AfterFault read_after(const JsonAt& when, const std::vector<FaultSpec>& 
   if (when.at(key).is_text()) when.at(key).refuse(what + std::string("; for a time, use at"));
   after.index = static_cast<std::size_t>(when.at(key).count(0, 1'000'000));
   if (after.index >= earlier.size()) when.at(key).refuse(what);
-  if (after.edge == Edge::end && !earlier[after.index].lasts) {
+  if (after.edge == Edge::end && !earlier[after.index].lasts &&
+      earlier[after.index].kind != faults::FaultKind::operator_upgrade) {
     when.at(key).refuse("that fault does not end before heal; give it a \"for\"",
                         {set_path + "/" + std::to_string(after.index) + "/for"});
   }
@@ -236,7 +237,8 @@ void refuse_unmet_requirements(const JsonAt& json, const FaultSpec& fault, const
     json.at("set").refuse("cannot change the brokerRole of a slave; use operator.promote");
   }
   const bool gets_role = needs.role == "master" ? operators.promote : operators.demote;
-  if (!needs.role.empty() && role != needs.role && !gets_role) {
+  if (!needs.role.empty() && role != needs.role && !gets_role &&
+      !is_switchover(drill, fault.kind)) {
     json.at("on").refuse(fmt::format("must be a {}, because {}", needs.role, needs.because),
                          {kBrokerRoles, "/faults/*/*/do"});
   }
@@ -388,8 +390,9 @@ void read_fault_set(const JsonAt& list, const Drill& drill, std::vector<FaultSpe
   }
   if (std::ranges::count(set, faults::FaultKind::count_, &FaultSpec::kind) > 0) return;
   refuse_hidden_lies(items, set);
-  const bool breaks =
-      std::ranges::any_of(set, [](const FaultSpec& fault) { return faults::breaks(fault.kind); });
+  const bool breaks = std::ranges::any_of(set, [&drill](const FaultSpec& fault) {
+    return faults::breaks(fault.kind) || is_switchover(drill, fault.kind);
+  });
   // An empty set is the cell in which nothing breaks, for comparison.
   if (!breaks && !set.empty())
     list.report(

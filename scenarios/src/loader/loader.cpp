@@ -9,6 +9,7 @@
 #include "engine/types/behaviour.hpp"
 #include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -92,7 +93,7 @@ Drill read_drill(const Source& source, const Json& json) {
   root.attempt([&] {
     root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
                      "load", "topics", "phases", "faults", "expectations", "matrix", "timing",
-                     "rocketmq", "allow", "store"});
+                     "rocketmq", "allow", "store", "clients"});
     read_heading(root, drill);
     root.with("timing", read_timing, drill.timing);
     root.with("topology", read_topology, drill);
@@ -102,6 +103,7 @@ Drill read_drill(const Source& source, const Json& json) {
     root.with("conf", read_conf, drill);
     root.with("behaviour", read_behaviour, drill);
     root.with("rocketmq", read_release, drill);
+    root.read("clients", drill.clients, read_client);
     root.with("load", read_load, drill);
     root.with("topics", read_topics, drill);
     root.with("phases", read_phases, drill);

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "scenarios/src/workload/client_program.hpp"
+
 namespace drydock::scenarios {
 namespace {
 
@@ -27,6 +29,26 @@ std::string logback_configuration(std::string_view level) {
 
 }  // namespace
 
+const RocketMqInstall& RocketMqInstall::named(const std::string& name) const {
+  if (others.contains(name)) return *others.at(name);
+  if (!asks_for_java(name) || name == kServersClient || name == faults::kInitialRelease)
+    return *this;
+  throw InputError("only drydock run can use the second release " + name +
+                   "; remove it from the drill");
+}
+
+const RocketMqInstall& RocketMqInstall::of(const ProgramSpec& spec) const {
+  if (spec.client != nullptr) return named(spec.client->wanted());
+  return spec.upgrade == nullptr ? *this : named(jars_of(*spec.upgrade));
+}
+
+std::set<std::string> clients_of(const Drill& drill) {
+  std::set<std::string> clients;
+  for (const ProducerSpec& producer : drill.producers) clients.insert(producer.client);
+  for (const ConsumerSpec& consumer : drill.consumers) clients.insert(consumer.client);
+  return clients;
+}
+
 std::vector<std::string> java_options() {
   return {"--add-opens=java.base/java.nio=ALL-UNNAMED",
           "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
@@ -42,6 +64,13 @@ std::map<std::string, std::string> home_files() {
   return {{"conf/logback_broker.xml", logback_configuration("INFO")},
           {"conf/logback_namesrv.xml", logback_configuration("ERROR")},
           {"conf/logback_client.xml", logback_configuration("OFF")}};
+}
+
+std::vector<std::string> client_arguments(const std::string& logging) {
+  return {"-Xmx512m", "-XX:TieredStopAtLevel=1", "-Drmq.logback.configurationFile=" + logging,
+          // RocketMQ 4.9 reads these two instead.
+          "-Dlogback.configurationFile=" + logging, "-Drocketmq.client.logUseSlf4j=true",
+          "drydock.Client"};
 }
 
 std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::string& home,

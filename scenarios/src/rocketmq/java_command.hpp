@@ -3,6 +3,7 @@
 //   java_command     the JDK and the jars, and how a server is started (this file)
 //   server_events    what a server does, from its output (controller_lines, log_text) and from its
 //                    CommitLog (log_follower, or entry_follower in DLedger mode)
+//   client_dialogue  what RocketMQ's producers and consumers report and ask
 //   first_leader     gives a DLedger group the leader that the drill names
 //   consumed_queues  the final read through the broker
 //   limits           what a drill cannot ask of these servers, or learn about them
@@ -22,13 +23,29 @@ struct RocketMqInstall {
   std::string version;     // For example "5.3.3".
   std::string cache;       // A writable directory, which keeps the compiled client between runs.
   Settings new_keys = {};  // Drydock does not know these keys, so each broker must log them.
+  // The other jars of a run, by their version, or by the directory of a build.
+  std::map<std::string, std::shared_ptr<const RocketMqInstall>> others = {};
+
+  // `name` is a key of `others`, or a word for these jars. Throws InputError.
+  const RocketMqInstall& named(const std::string& name) const;
+  // Returns the jars of a server or a client.
+  const RocketMqInstall& of(const ProgramSpec& spec) const;
 };
+
+// Returns the name of the jars after an upgrade.
+inline const std::string& jars_of(const faults::Parameters& upgrade) {
+  return upgrade.home.empty() ? upgrade.release : upgrade.home;
+}
+// Returns the values that the key `client` has in the drill.
+std::set<std::string> clients_of(const Drill& drill);
 
 // Returns the options that every JVM needs.
 std::vector<std::string> java_options();
 // Returns the files of ROCKETMQ_HOME by their relative paths. They send all logs to standard
 // output.
 std::map<std::string, std::string> home_files();
+// Returns the end of a client's command line. `logging` is the path of one of those files.
+std::vector<std::string> client_arguments(const std::string& logging);
 // Returns the end of a server's command line, from its last options to the file `conf`.
 std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::string& home,
                                           const std::string& conf);

@@ -45,6 +45,33 @@ Reason why_not_trigger(const Drill& drill, const FaultSpec& fault, Watched watch
   return event == nullptr ? std::nullopt : why_not_observed(drill, event->name, watched);
 }
 
+Reason why_not_producer(const ProducerSpec& producer) {
+  if (!producer.bodies.empty()) return "a producer with several body sizes";
+  if (producer.messages) return "a producer with a fixed number of messages";
+  if (producer.burst > 1) return "a producer that sends in bursts";
+  if (producer.attempt_timeout) return "a producer with attempt_timeout";
+  if (producer.resend.times > 0) return "a producer that resends";
+  return std::nullopt;
+}
+
+Reason why_not_consumer(const ConsumerSpec& consumer) {
+  if (consumer.inventory) return "a consumer with an inventory";
+  if (consumer.from.at == ConsumerStart::At::time) return "a consumer that starts from a time";
+  if (consumer.reads_retries && !consumer.broker.empty()) return "retries without name servers";
+  return std::nullopt;
+}
+
+Reason why_not_clients(const Drill& drill, Watched watched) {
+  Reason why;
+  for (const ProducerSpec& producer : drill.producers) {
+    if (!why && runs_in_java(producer.client, watched)) why = why_not_producer(producer);
+  }
+  for (const ConsumerSpec& consumer : drill.consumers) {
+    if (!why && runs_in_java(consumer.client, watched)) why = why_not_consumer(consumer);
+  }
+  return why ? Reason(*why + " in RocketMQ's client") : why;
+}
+
 }  // namespace
 
 Reason why_not_behaviour(const BehaviourSpec& behaviour) {
@@ -58,6 +85,7 @@ Reason why_not_behaviour(const BehaviourSpec& behaviour) {
 }
 
 Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched watched) {
+  if (Reason why = why_not_clients(drill, watched)) return why;
   for (const BrokerConfiguration& broker : cell.brokers) {
     if (broker.tiered.enabled) return "tiered storage";
   }

@@ -1,4 +1,5 @@
 real_world_sources += files(
+  'client_dialogue.cpp',
   'consumed_queues.cpp',
   'controller_lines.cpp',
   'entry_follower.cpp',

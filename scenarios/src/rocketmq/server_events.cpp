@@ -40,7 +40,7 @@ ServerEvents::ServerEvents(ServerGroup& all, const ProgramSpec& spec, std::uint3
 void ServerEvents::start() {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
-    unlogged_keys_ = all_.install.new_keys;
+    unlogged_keys_ = all_.install.of(spec_).new_keys;
     awaits_master_ = turn_ && broker_->ha.role == BrokerRole::slave && !broker_->ha.is_elected() &&
                      !broker_->store.behaviour.has(ReleaseRule::slave_uses_master_address);
     port_ = broker_->listen_port;

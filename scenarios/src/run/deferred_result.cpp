@@ -72,7 +72,7 @@ void explain_real_only(const Cluster& cluster, reports::RunResult& run) {
   const auto is_timed = [](const reports::ProducerRecord& each) { return each.delay_ms > 0; };
   if (!report.pops && std::ranges::none_of(cluster.recorder.history().producers, is_timed)) {
     ++report.undecided;
-    add_to_note(run, "they need --world rocketmq");
+    add_to_note(run, "they need --world sim-rocketmq");
   } else if (report.undecided > 0 && !error.empty()) {
     add_to_note(run, "the last pop failed: " + error);
   } else if (const std::string idle = idle_real_only_client(cluster); !idle.empty()) {

@@ -84,6 +84,7 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
   if (phase_ == Phase::over) return false;
   disks_.tick(timeline_.now_ns());
   cluster_.vitals.tick(timeline_.now_ns());
+  cluster_.upgrades.tick(timeline_.now_ns());
   if (phase_ == Phase::heal) healing_->follow(phase_end_ns_);
   if (!ends_early() && world_.step(std::min(phase_end_ns_, limit_ns))) return true;
   if (!ends_early() && limit_ns < phase_end_ns_) return false;
@@ -122,6 +123,7 @@ bool DrillRun::wait_for_restarts() {
 }
 
 bool DrillRun::writes_resumed(const PhaseSpec& phase) const {
+  if (cluster_.upgrades.in_progress()) return false;
   const Recorder& recorder = cluster_.recorder;
   const std::int64_t acked_ns = phase.every_group ? recorder.latest_acked_in_every_group_ns()
                                                   : recorder.latest_acked_invocation_ns();

@@ -7,6 +7,7 @@
 
 #include "engine/wire/register_broker.hpp"
 #include "reports/delivery/accounts.hpp"
+#include "reports/delivery/step_accounts.hpp"
 #include "reports/diagnosis/blame.hpp"
 #include "reports/groups/groups.hpp"
 #include "reports/latency/latency.hpp"
@@ -25,6 +26,7 @@
 #include "reports/rto/steady.hpp"
 #include "reports/rto/unstorable.hpp"
 #include "scenarios/src/drill/drill_parts.hpp"
+#include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/fault_reach.hpp"
 
@@ -81,7 +83,8 @@ std::vector<reports::FaultFact> fault_facts(const Cluster& cluster, const faults
   for (std::size_t i = 0; i < plan.faults.size(); ++i) {
     reports::FaultFact fact;
     fact.kind = faults::name_of(plan.faults[i].kind);
-    fact.breaks = faults::breaks(plan.faults[i].kind);
+    fact.breaks =
+        faults::breaks(plan.faults[i].kind) || is_switchover(cluster.drill, plan.faults[i].kind);
     fact.detail = faults::detail_of(plan.faults[i]);
     fact.target = faults::text_of(plan.faults[i].on);
     if (i < statuses.size() && !statuses[i].target.empty()) fact.target = statuses[i].target;
@@ -541,6 +544,8 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   facts.held_ns = holding_times_ns(cluster, times, run);
   facts.ended_ns = times.judge_ns;
   run.accounts = reports::account_for_messages(facts);
+  run.steps = cluster.upgrades.steps(plan);
+  reports::account_for_steps(facts, run);
   return run;
 }
 

@@ -29,6 +29,7 @@ struct ClusterOptions {
   bool as_read = false;
   std::optional<std::string> jdk = {};
   std::optional<std::string> file_system = {};
+  std::optional<std::string> kinds = {};
 
   bool names_cluster() const { return !conf.empty() || cluster || ha; }
   bool sets_times() const { return timing || boot_time || operator_delay; }

@@ -24,6 +24,7 @@ struct Topology {
   std::size_t own_groups = 0;  // The number of groups that the drill was written for.
   bool has_control_plane = false;
   std::vector<std::string> control_hosts = {};  // Those of `add_control_host`.
+  bool own_elections = false;  // True if the drill was written for a mode with elections.
 
   // Each of these returns the host's name. `position` selects the zone.
   std::string add_host(const std::string& name, int position, const std::string& machine = "");

@@ -13,6 +13,11 @@ struct ClientProgram {
   std::variant<ProducerSpec, ConsumerSpec> spec;
   Destination destination;
   Recorder* recorder = nullptr;  // It outlives the process.
+
+  // Returns the value of the key `client`.
+  std::string wanted() const {
+    return std::visit([](const auto& each) { return each.client; }, spec);
+  }
 };
 
 }  // namespace drydock::scenarios

@@ -37,15 +37,6 @@ void record_delivery(const MessageListener& listener, const ReceivedMessage& mes
                       .buffered_ns = (listener.context.clock.now() - message.pulled).count_ns()});
 }
 
-// `times` is how often the message has failed before.
-bool listener_fails(const MessageListener& listener, std::uint64_t key, std::int32_t times) {
-  if (!listener.spec.fails) return false;
-  const FailureSpec& fails = *listener.spec.fails;
-  const Duration since = listener.recorder.load_age() - fails.after;
-  if (since < Duration() || (fails.lasts && since >= *fails.lasts)) return false;
-  return (!fails.times || times < *fails.times) && is_in_share(key, "fails", fails.percent);
-}
-
 // Returns false if it was cancelled.
 Task<bool> process_message(const MessageListener& listener, reports::Consumption what) {
   if (listener.spec.inventory) {
@@ -64,7 +55,8 @@ Task<void> handle_failure(const MessageListener& listener, const ReceivedMessage
   reports::DeferredChecker& checker = listener.recorder.deferred();
   Reconsumption count{what.reconsume_times,
                       listener.spec.fails.value_or(FailureSpec()).max_reconsume_times};
-  for (bool failed = true; failed; failed = listener_fails(listener, what.key, ++count.times)) {
+  for (bool failed = true; failed;
+       failed = listener_fails(listener.spec, listener.recorder, what.key, ++count.times)) {
     checker.failed(what);
     const bool taken = co_await listener.consumer.send_back(message, count);
     if (taken) {
@@ -82,13 +74,22 @@ Task<void> handle_failure(const MessageListener& listener, const ReceivedMessage
 
 }  // namespace
 
+bool listener_fails(const ConsumerSpec& spec, Recorder& recorder, std::uint64_t key,
+                    std::int32_t times) {
+  if (!spec.fails) return false;
+  const FailureSpec& fails = *spec.fails;
+  const Duration since = recorder.load_age() - fails.after;
+  if (since < Duration() || (fails.lasts && since >= *fails.lasts)) return false;
+  return (!fails.times || times < *fails.times) && is_in_share(key, "fails", fails.percent);
+}
+
 Task<bool> MessageListener::consume(const std::vector<ReceivedMessage>& messages) const {
   int unfinished = 0;
   TaskScope failures(context.scope);
   for (const ReceivedMessage& message : messages) {
     const reports::Consumption what = consumption_of(*this, message);
     record_delivery(*this, message, what);
-    if (listener_fails(*this, what.key, what.reconsume_times)) {
+    if (listener_fails(spec, recorder, what.key, what.reconsume_times)) {
       ++unfinished;
       failures.spawn(handle_failure(*this, message, what, unfinished));
       continue;

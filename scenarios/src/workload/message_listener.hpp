@@ -10,6 +10,10 @@
 
 namespace drydock::scenarios {
 
+// `times` is how often the message has failed before.
+bool listener_fails(const ConsumerSpec& spec, Recorder& recorder, std::uint64_t key,
+                    std::int32_t times);
+
 struct MessageListener {
   Context& context;
   const ConsumerSpec& spec;

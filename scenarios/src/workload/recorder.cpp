@@ -81,7 +81,7 @@ void Recorder::delivered(reports::DeliveryRecord delivery) {
     std::uint64_t& newest = consumer.newest_by_queue[{delivery.broker_group, delivery.queue_id}];
     newest = std::max(newest, delivery.key);
   }
-  latest_delivery_ns_ = delivery.at_ns = now_();
+  active_ns_ = latest_delivery_ns_ = delivery.at_ns = now_();
   delivery.consumer = history_.first_member(delivery.consumer);
   deliveries_.take(delivery);
 }

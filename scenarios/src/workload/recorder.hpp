@@ -36,7 +36,8 @@ class Recorder {
   // Records that the brokers hold this producer's messages back.
   void defers(std::uint32_t producer, std::int32_t delay_level, bool transactional,
               Duration delay = {});
-  // Keeps the phase `settle` going until `time` has passed, after its start and after this call.
+  // Keeps the phase `settle` going until `time` has passed, after its start, after this call and
+  // after each delivery.
   void await_quiet(Duration time) {
     quiet_ = time;
     active_ns_ = now_();

@@ -59,6 +59,7 @@ struct ProgramSpec {
   ProcessTiming timing = {};
   // Describes a producer or a consumer, for a world that runs RocketMQ's client in its place.
   std::shared_ptr<const ClientProgram> client = {};
+  const faults::Parameters* upgrade = nullptr;  // Those of the node's latest operator.upgrade.
 };
 
 class HostHandle {

@@ -4,7 +4,7 @@ host_sockets = shared_module('host-sockets', 'rocketmq/host_sockets.cpp',
 embedded_for_rocketmq = custom_target('embedded_for_rocketmq',
   command: [python3_of_build, files('rocketmq/embed.py'), '@OUTPUT@', '@INPUT@'],
   input: [host_sockets, 'rocketmq/java/Client.java', 'rocketmq/java/Consumer.java',
-    'rocketmq/java/FixedRoute.java', 'rocketmq/java/PopConsumer.java',
+    'rocketmq/java/FixedRoute.java', 'rocketmq/java/Listener.java', 'rocketmq/java/PopConsumer.java',
     'rocketmq/java/Producer.java', 'rocketmq/java/Reader.java'],
   output: 'embedded_for_rocketmq.cpp')
 embedded_sources += embedded_for_rocketmq

@@ -15,7 +15,10 @@
 #include "engine/config/redaction.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
+#include "scenarios/src/drill/conf_key.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
+#include "scenarios/src/drill/other_releases.hpp"
+#include "scenarios/src/drill/release_changes.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -149,6 +152,30 @@ std::string jraft_lines(const Drill& drill, const ControllerConfiguration& contr
                      fmt::join(for_peers, ","), fmt::join(for_brokers, ","));
 }
 
+// The new release reads the same file anew, with other keys and defaults. This updates the part of
+// values_from_cluster that comes from the file.
+void read_again(const Experiment& experiment, const Cell& cell, const ProgramSpec& spec,
+                BrokerConfiguration& broker) {
+  const Drill& drill = drill_of(experiment, cell);
+  auto source = std::ranges::find(drill.brokers, spec.node, &BrokerSpec::name);
+  // A promoted slave has the replication settings of the first master.
+  if (broker.ha.role != BrokerRole::slave && !broker.ha.is_elected())
+    source = std::ranges::find(drill.brokers, source->group, &BrokerSpec::group);
+  ConfValues values = values_from_scenario(experiment, cell, source->name);
+  if (experiment.written.contains(source->name))
+    values.merge(ConfValues(experiment.written.at(source->name)));
+  const RocketMqRelease release = release_after(drill, spec.upgrade);
+  const HaConfiguration ha = read_as(release, values).configuration.ha;
+  broker.ha.listen_port = broker.ha_port();
+  broker.store.behaviour = Behaviour(release);
+  broker.ha.in_sync_replicas = ha.in_sync_replicas;
+  broker.ha.total_replicas = ha.total_replicas;
+  broker.ha.slave_timeout = ha.slave_timeout;
+  broker.ha.heartbeat_interval = ha.heartbeat_interval;
+  broker.ha.housekeeping_interval = ha.housekeeping_interval;
+  broker.ha.transfer_batch_size = ha.transfer_batch_size;
+}
+
 Behaviour behaviour_from(const BehaviourSpec& spec) {
   Drill drill;
   drill.behaviour = spec;
@@ -156,15 +183,6 @@ Behaviour behaviour_from(const BehaviourSpec& spec) {
 }
 
 }  // namespace
-
-std::string escaped_property(const std::string& value) {
-  std::string text;
-  for (const char c : value) {
-    const auto byte = static_cast<unsigned char>(c);
-    text += byte < ' ' || c == '\\' ? fmt::format("\\u{:04x}", byte) : std::string(1, c);
-  }
-  return text;
-}
 
 bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
   if (has_effect_in_drydock(key)) return true;
@@ -264,8 +282,16 @@ std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, cons
   Cell cell = all.cell;
   if (broker.reconfigured != nullptr)
     std::ranges::copy(*broker.reconfigured, std::back_inserter(cell.settings));
-  std::string conf = rocketmq_conf_of(all.experiment, cell, spec.node, *broker.configuration, host);
-  for (const auto& [key, value] : all.install.new_keys) conf += fmt::format("{}={}\n", key, value);
+  BrokerConfiguration configuration = *broker.configuration;
+  if (spec.upgrade != nullptr) {
+    std::ranges::copy(spec.upgrade->settings, std::back_inserter(cell.settings));
+    read_again(all.experiment, cell, spec, configuration);
+  }
+  std::string conf = rocketmq_conf_of(all.experiment, cell, spec.node, configuration, host);
+  for (const auto& [key, value] : spec.upgrade == nullptr ? ConfValues() : spec.upgrade->settings)
+    conf += fmt::format("{}={}\n", key, escaped_property(value));
+  for (const auto& [key, value] : all.install.of(spec).new_keys)
+    conf += fmt::format("{}={}\n", key, value);
   return conf;
 }
 

@@ -49,8 +49,6 @@ std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
 // Returns the file for any of RocketMQ's servers.
 std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, const HostPlace& host);
 
-// Returns the value as a Java properties file needs it.
-std::string escaped_property(const std::string& value);
 // Returns the address in dotted form.
 std::string address_text(std::uint32_t address);
 

@@ -17,7 +17,7 @@ class OtherServers {
  public:
   virtual ~OtherServers() = default;
 
-  // Runs one incarnation of a broker, a name server or a controller.
+  // Runs one incarnation of a broker, a name server, a controller or a Java client.
   virtual Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) = 0;
   // Throws NotSimulated. It is called after each event.
   virtual void check() const = 0;

@@ -19,6 +19,7 @@
 #include "faults/on_sim/sim_handles.hpp"
 #include "faults/on_sim/sim_injector.hpp"
 #include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/workload/client_program.hpp"
 #include "scenarios/src/world_sim/aged_stores.hpp"
 #include "scenarios/src/world_sim/other_servers.hpp"
 #include "scenarios/src/world_sim/sim_hardware.hpp"
@@ -68,7 +69,9 @@ class SimWorld final : public World, private sim::HostListener {
   };
 
   bool is_replaced(const ProgramSpec& spec) const {
-    return servers_ != nullptr && !std::holds_alternative<Program>(spec.program);
+    return servers_ != nullptr &&
+           (spec.client != nullptr ? asks_for_java(spec.client->wanted())
+                                   : !std::holds_alternative<Program>(spec.program));
   }
   Task<void> run(Spawned& spawned, Context& context);
   void power_lost(sim::Host& /*host*/) override {}

@@ -7,7 +7,7 @@
 #include "engine/types/present.hpp"
 #include "scenarios/src/world_sim/sim_run.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
-#include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_run.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 
 namespace drydock::scenarios {

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include "scenarios/src/drill/conf_findings.hpp"
-#include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/world_sim/jvm_of_program.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
@@ -24,7 +23,6 @@ Reason why_not_on_jars(const Experiment& experiment, const Cell& cell) {
   const Drill& drill = drill_of(experiment, cell);
   if (drill.brokers.empty()) return "a drill without brokers";
   if (drill.store != nullptr) return "an aged store";
-  if (!real_only_workloads(drill).empty()) return "timed messages and pop consumers";
   return why_not_with_real_servers(drill, cell, Watched::by_tracer);
 }
 
@@ -54,11 +52,18 @@ void describe_for_jars(Experiment& experiment) {
 }
 
 void describe_jdk(const std::string& version, Experiment& experiment) {
+  std::set<std::string> clients;
+  for (const Cell& cell : experiment.cells) {
+    for (const std::string& client : clients_of(drill_of(experiment, cell)))
+      clients.insert(!asks_for_java(client)     ? "Drydock's"
+                     : client == kServersClient ? "RocketMQ's"
+                                                : "RocketMQ " + client + "'s");
+  }
   experiment.facts.notices.insert(
       experiment.facts.notices.begin(),
-      fmt::format("RocketMQ's own servers run on JDK {}, with Drydock's clients. Computation takes "
+      fmt::format("RocketMQ's own servers run on JDK {}, with {} clients. Computation takes "
                   "no virtual time here, so latencies and throughput mean little.",
-                  version));
+                  version, fmt::join(clients, " and ")));
   const std::string major = version.starts_with("1.8") ? "8" : version.substr(0, version.find('.'));
   for (const Cell& cell : experiment.cells) {
     const Drill& drill = drill_of(experiment, cell);

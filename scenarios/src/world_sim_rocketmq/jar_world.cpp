@@ -2,13 +2,17 @@
 
 #include <fmt/format.h>
 
+#include <deque>
+#include <filesystem>
+
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/digest.hpp"
 #include "scenarios/src/rocketmq/consumed_queues.hpp"
+#include "scenarios/src/world_linux/rocketmq/client_classes.hpp"
 #include "scenarios/src/world_sim/other_servers.hpp"
 #include "scenarios/src/world_sim_rocketmq/archive_cache.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
-#include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_run.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -26,8 +30,10 @@ std::string log_name_of(const reports::CellId& cell, std::uint64_t seed) {
 
 class JarServers final : public OtherServers {
  public:
-  explicit JarServers(ServerGroup group)
-      : archive_(group.install), run_{std::move(group), archive_.path()} {}
+  explicit JarServers(ServerGroup group) : run_{std::move(group)} {
+    add_archive(run_.group.install);
+    for (const auto& [name, other] : run_.group.install.others) add_archive(*other);
+  }
 
   void log_to(const std::string& directory, std::uint64_t seed) {
     log_path_ = directory + "/" + log_name_of(run_.group.cell.id, seed);
@@ -37,6 +43,7 @@ class JarServers final : public OtherServers {
   }
 
   Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
+    if (spec.client != nullptr) return run_traced_client(run_, process, spec, observer);
     return run_traced_server(run_, process, spec, observer);
   }
   void check() const override {
@@ -52,11 +59,24 @@ class JarServers final : public OtherServers {
   void amend(reports::RunResult& run) override {
     check();
     remove_unobserved(run_.group.cell, Watched::by_tracer, run);
-    run.platform = platform_of(run_.group.install, run_.real_files);
+    run.platform = platform_with(run_.group.install);
+    for (const auto& [name, other] : run_.group.install.others) {
+      for (const auto& [part, value] : platform_with(*other)) {
+        if (run.platform.try_emplace(part, value).first->second != value)
+          run.platform[fmt::format("{} of {}", part, name)] = value;
+      }
+    }
   }
 
  private:
-  CachedArchive archive_;
+  void add_archive(const RocketMqInstall& install) {
+    run_.jars[install.class_path].archive = archives_.emplace_back(install).path();
+  }
+  std::map<std::string, std::string> platform_with(const RocketMqInstall& install) const {
+    return platform_of(install, run_.jars.at(install.class_path).real_files);
+  }
+
+  std::deque<CachedArchive> archives_;
   TracedRun run_;
   std::string log_path_;
 };
@@ -65,7 +85,16 @@ class JarServers final : public OtherServers {
 
 void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall> installs,
               std::string logs) {
-  for (const auto& [cell, install] : installs) check_jars(install);
+  for (const Cell& cell : experiment.cells) {
+    const RocketMqInstall& install = installs.at(cell.id);
+    check_jars(install);
+    for (const auto& [name, other] : install.others) check_jars(*other);
+    for (const std::string& client : clients_of(drill_of(experiment, cell))) {
+      if (asks_for_java(client) &&
+          !std::filesystem::exists(client_classes_of(install.named(client))))
+        prepare_rocketmq(install.named(client), ScratchDirectory());
+    }
+  }
   describe_jdk(jdk_version(installs.begin()->second), experiment);
   experiment.servers = [installs = std::move(installs), logs = std::move(logs)](
                            const Experiment& whole, const Cell& cell, std::uint64_t seed,

@@ -2,7 +2,7 @@
 //
 //   jar_world      the servers of one run (this file)
 //   jar_support    which drills can run, and what their reports must say
-//   traced_server  one incarnation of a server
+//   traced_run     one incarnation of a server (traced_server) or of a client (traced_client)
 //   traced_jvm     its command line, and the real files that it sees
 //   class_archive  the parsed classes, with which a JVM starts faster
 //   archive_cache  keeps them between runs

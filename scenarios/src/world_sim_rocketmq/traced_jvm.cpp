@@ -8,6 +8,8 @@
 #include <sstream>
 
 #include "scenarios/src/drill/digest.hpp"
+#include "scenarios/src/world_linux/rocketmq/client_classes.hpp"
+#include "scenarios/src/world_linux/server_launch.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -18,6 +20,7 @@ constexpr const char* kShownJava = "/drydock/jdk/bin/java";
 constexpr const char* kShownHome = "/drydock/rocketmq";
 constexpr const char* kShownConf = "/drydock/rocketmq/conf/server.conf";
 constexpr const char* kShownArchive = "/drydock/classes.jsa";
+constexpr const char* kShownClient = "/drydock/client";
 constexpr const char* kLoader = "/lib64/ld-linux-x86-64.so.2";
 
 std::filesystem::path jdk_directory(const RocketMqInstall& install) {
@@ -139,6 +142,16 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::strin
 void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm) {
   jvm.texts[kShownConf] = conf;
   std::ranges::move(server_arguments(spec, kShownHome, kShownConf),
+                    std::back_inserter(jvm.arguments));
+}
+
+void add_client(const RocketMqInstall& install, std::uint32_t address, sim::traced::Options& jvm) {
+  jvm.interactive = true;
+  jvm.renamed[kShownClient] = client_classes_of(install);
+  // A class archive stays valid if the class path grows only at its end.
+  *std::next(std::ranges::find(jvm.arguments, "-cp")) += fmt::format(":{}", kShownClient);
+  jvm.arguments.push_back("-Ddrydock.host=" + address_text(address));
+  std::ranges::move(client_arguments(fmt::format("{}/conf/logback_broker.xml", kShownHome)),
                     std::back_inserter(jvm.arguments));
 }
 

@@ -1,5 +1,5 @@
-// The JVM of a server in the simulator. It sees the JDK and the jars under fixed names, and nothing
-// else of the real machine except the system's libraries.
+// The JVM of a server or client in the simulator. It sees the JDK and the jars under fixed names,
+// and nothing else of the real machine except the system's libraries.
 #pragma once
 
 #include "scenarios/src/rocketmq/java_command.hpp"
@@ -20,6 +20,8 @@ void check_jars(const RocketMqInstall& install);
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::string& archive);
 // Makes the JVM run a server. `conf` is the text of its configuration file.
 void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm);
+// Makes it run a client on the host with this address. The client must have been compiled.
+void add_client(const RocketMqInstall& install, std::uint32_t address, sim::traced::Options& jvm);
 
 // Returns a digest of Drydock, the JDK, the jars and the rest of the platform.
 std::string digest_of_programs(const RocketMqInstall& install);

@@ -1,5 +1,4 @@
-#include "scenarios/src/world_sim_rocketmq/traced_server.hpp"
-
+// One incarnation of a RocketMQ server, as a traced program.
 #include <fmt/format.h>
 
 #include <csignal>
@@ -8,6 +7,7 @@
 #include "scenarios/src/world_linux/server_launch.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_run.hpp"
 #include "sim/fs/process_files.hpp"
 #include "sim/host/host.hpp"
 
@@ -32,21 +32,17 @@ Duration broker_age_for(const Cell& cell) {
   return needs_age ? Duration::s(60) : Duration();
 }
 
-class TracedServer final : sim::traced::Supervisor, ServerWatcher {
+class TracedServer final : JvmSupervisor, ServerWatcher {
  public:
   TracedServer(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
                Observer& observer)
-      : run_(run),
-        process_(process),
-        kernel_(process.host().kernel()),
-        spec_(spec),
+      : JvmSupervisor(run, process, spec),
         observer_(observer),
         events_(run.group, spec, process.host().address(), process.clock(), *this),
         helpers_(process.context().scope) {}
   ~TracedServer() {
     events_.end_turn();
-    write_log(fmt::format("drydock: the process has ended, after {} stops for the tracer",
-                          jvm_ ? jvm_->stops() : 0));
+    end_jvm();
   }
 
   Task<void> run() {
@@ -55,10 +51,10 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
       if (!slept) co_return;
     }
     events_.start();
-    write_log("drydock: the JVM starts");
+    write_log("drydock: the JVM starts with RocketMQ " + install_.version);
     if (events_.is_broker()) begin_broker();
     const HostPlace place{.address = process_.host().address(), .simulated = true};
-    sim::traced::Options command = traced_jvm(run_.group.install, run_.archive);
+    sim::traced::Options command = traced_jvm(install_, jars_.archive);
     if (run_.class_lines != nullptr)
       command.arguments.emplace_back("-XX:DumpLoadedClassList=/dev/stderr");
     add_server(spec_, server_conf_of(run_.group, spec_, place), command);
@@ -82,28 +78,14 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     if (events_.crashed() || (ending.signal != 0 && ending.signal != SIGTERM))
       process_.note_crash();
     if (process_.context().terminate.is_set() && !process_.crashed()) return;
-    const std::string how = fmt::format(
-        "RocketMQ {} with {} {}: {}", events_.serving() ? "ended" : "did not start; it ended",
-        ending.signal == 0 ? "exit status" : "signal",
-        ending.signal == 0 ? ending.status : ending.signal, failure_.text());
-    if (!events_.is_broker()) return give_up(how);
+    const std::string how =
+        fmt::format("RocketMQ {} with {}", events_.serving() ? "ended" : "did not start; it ended",
+                    text_of(ending));
+    if (!events_.is_broker() && spec_.upgrade == nullptr) return give_up(how);
     observer_.log(LogLevel::error, how);
   }
 
-  void write_log(std::string_view line) {
-    if (!run_.log.is_open()) return;
-    const std::int64_t us = kernel_.now() / 1000;
-    run_.log << fmt::format("{:4}.{:06} {} {}\n", us / 1'000'000, us % 1'000'000, spec_.name, line)
-             << std::flush;
-  }
-
-  void take_line(const std::string& line) {
-    // A loop that waits for another thread and allocates, such as doReput in 5.3.3, stops only for
-    // collections. So the thread that asks for one pays for its computation.
-    if (is_about_collection(line)) {
-      if (line.contains("(Allocation Failure)")) jvm_->delay_waker();
-      return;
-    }
+  void take_line(const std::string& line) override {
     write_log(line);
     failure_.remember(line);
     events_.take_line(line);
@@ -137,23 +119,6 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     });
   }
 
-  Task<void> printed(int stream, std::string_view text) override {
-    record(std::as_bytes(std::span(text)));
-    std::string& line = open_lines_[stream];
-    for (const char character : text) {
-      if (character != '\n') {
-        line += character;
-        continue;
-      }
-      if (stream == 2 && run_.class_lines != nullptr) run_.class_lines->push_back(line);
-      take_line(std::exchange(line, {}));
-    }
-    co_return;
-  }
-  void record(std::span<const std::byte> bytes) override {
-    kernel_.fingerprint().record_content(kernel_.now(), process_.id().value(), 0, bytes);
-  }
-  Task<void> enter_file_call(const char* /*point*/) override { co_return; }
   Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
                            SharedBytes bytes) override {
     const Result<void> written = co_await file.write_at(worker, offset, std::move(bytes));
@@ -174,9 +139,6 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
     }
     co_return synced;
   }
-  void give_up(const std::string& reason) override {
-    if (run_.problem.empty()) run_.problem = spec_.node + ": " + reason;
-  }
   void mapping_changed() override { events_.follow_log(); }
   void listens(std::uint16_t port) override {
     if (!std::exchange(has_listened_, true) && events_.is_broker() &&
@@ -184,9 +146,6 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
       jvm_->delay_caller(kComputeBeforeRegistration);
     if (!events_.listens(port)) return;
     if (const std::optional<std::string> error = events_.unlogged_key()) give_up(*error);
-  }
-  void uses_real_file(const std::string& name, const std::string& real) override {
-    run_.real_files[name] = real;
   }
 
   const sim::Inode* inode_at(const std::string& path) const {
@@ -239,17 +198,10 @@ class TracedServer final : sim::traced::Supervisor, ServerWatcher {
       helpers_.spawn(reach(CrashPoint::store_after_append));
   }
 
-  TracedRun& run_;
-  sim::SimProcess& process_;
-  sim::Kernel& kernel_;
-  const ProgramSpec& spec_;
   Observer& observer_;
   ServerEvents events_;
-  FailureLine failure_;
-  std::map<int, std::string> open_lines_;  // By stream.
   bool has_listened_ = false;
   TaskScope helpers_;
-  std::unique_ptr<sim::traced::Program> jvm_;
 };
 
 }  // namespace

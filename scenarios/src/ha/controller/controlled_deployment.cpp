@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scenarios/src/ha/controller/controller_section.hpp"
+#include "scenarios/src/ha/controller/election_request.hpp"
 #include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
@@ -149,6 +150,19 @@ const Node* ControlledDeployment::selected(const faults::Selector& selector) con
   if (selector.by != faults::Selector::By::role) return nullptr;
   if (selector.value == "controller") return leader_ != nullptr ? leader_ : controllers_.front();
   return ElectedDeployment::selected(selector);
+}
+
+std::optional<faults::Undo> ControlledDeployment::apply(const faults::Hit& hit) {
+  if (hit.fault.kind != faults::FaultKind::operator_promote) return std::nullopt;
+  const Node& broker = *cluster_.nodes.named(hit.target);
+  const std::optional<std::int64_t> id = log_of(broker).id_of(broker.name);
+  if (!id || !broker.host.powered()) return faults::Undo();
+  cluster_.supervisor.run_tool(
+      broker.host, "admin",
+      {[conf = broker.conf(), id = *id, refused = hit.in_vain](Context& context) {
+        return request_election(context, conf, id, refused);
+      }});
+  return faults::permanent(true);
 }
 
 void ControlledDeployment::record(const PhaseTimes& times, reports::RunResult& run) const {

@@ -25,6 +25,7 @@ class ControlledDeployment final : public ElectedDeployment {
   const Node* selected(const faults::Selector& selector) const override;
   const Node* survivor(std::int32_t group) const override;
 
+  std::optional<faults::Undo> apply(const faults::Hit& hit) override;
   void record(const PhaseTimes& times, reports::RunResult& run) const override;
 
  private:

@@ -112,10 +112,22 @@ class ControllerMode final : public HaMode {
 
   void check_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) const override {
     if (migrates(fault)) check_migration(json, fault, drill.ha == this);
-    const bool changes_role = fault.kind == faults::FaultKind::operator_promote ||
-                              fault.kind == faults::FaultKind::operator_demote;
-    if (drill.ha != this || !changes_role) return;
-    json.report("in Controller mode, only the controller changes roles; remove this fault");
+    if (drill.ha != this || fault.kind != faults::FaultKind::operator_demote) return;
+    json.report(
+        "in Controller mode, only the controller changes roles; use operator.promote on another "
+        "broker");
+  }
+
+  bool offers(faults::FaultKind kind) const override {
+    return kind == faults::FaultKind::operator_promote;
+  }
+
+  std::vector<std::string> further_servers(const Drill& drill) const override {
+    std::vector<std::string> names;
+    for (const FenceProgramSpec& member : controllers_of(drill).members) {
+      if (!controllers_of(drill).in_name_servers) names.push_back(member.name);
+    }
+    return names;
   }
 
   std::string host_with_role(const Drill& drill, const std::string& role) const override {

@@ -44,6 +44,13 @@ void ElectionLog::broker_event(const std::string& broker, EventName name, std::i
   }
 }
 
+std::optional<std::int64_t> ElectionLog::id_of(const std::string& broker) const {
+  for (const auto& [id, name] : names_) {
+    if (name == broker) return id;
+  }
+  return std::nullopt;
+}
+
 void ElectionLog::became_master(const std::string& broker, std::int64_t epoch,
                                 std::int64_t now_ns) {
   reports::Election& election = election_of(broker, epoch, now_ns);

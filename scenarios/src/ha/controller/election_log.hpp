@@ -24,6 +24,8 @@ class ElectionLog {
 
   // Returns the master of the highest epoch, which may be dead, or "" before the first election.
   const std::string& master() const { return master_; }
+  // Returns the id that the controller has given to the broker.
+  std::optional<std::int64_t> id_of(const std::string& broker) const;
   bool is_member(const std::string& broker) const { return members_.contains(broker); }
   // Adds an exclusion from the first election on, if the broker has never been a member.
   void report_if_never_joined(const std::string& broker, reports::FailoverReport& report) const;

@@ -3,5 +3,6 @@ run_sources += files(
   'controller_mode.cpp',
   'controller_section.cpp',
   'election_log.cpp',
+  'election_request.cpp',
 )
 spec_sources += files('controller_cluster.cpp')

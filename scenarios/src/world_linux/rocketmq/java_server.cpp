@@ -53,7 +53,7 @@ pid_t JavaServer::start() {
       fmt::format("{}/server-{}-{}.conf", environment.directory, host_.number(), events_.port());
   write_whole_file(file, server_conf_of(all_.group, spec_, {host_.address(), host_.root()}));
   std::vector<std::string> words = own_options();
-  words.insert(words.begin(), {"-cp", environment.install.class_path});
+  words.insert(words.begin(), {"-cp", environment.install.of(spec_).class_path});
   std::ranges::move(server_arguments(spec_, environment.directory, file),
                     std::back_inserter(words));
   starting_since_ = all_.clock.now();
@@ -120,7 +120,9 @@ std::string JavaServer::ended(int status) {
   jvm_.reset();
   if (events_.is_broker()) note_time(ProcessTime::Step::broker_stop, stopping_since_);
   if (told_to_end_) return "";
-  if (events_.is_broker() && (events_.serving() || !events_.is_first())) return "RocketMQ " + how;
+  if (spec_.upgrade != nullptr ||
+      (events_.is_broker() && (events_.serving() || !events_.is_first())))
+    return "RocketMQ " + how;
   throw std::runtime_error(
       fmt::format("{} (RocketMQ {}) {}", spec_.node, all_.environment.install.version, how));
 }

@@ -29,8 +29,8 @@ class JavaServer final : public ChildProgram, ServerWatcher {
   pid_t start() override;
   std::vector<ChannelRecord> read() override;
   void signalled(int number) override;
-  // A broker that ends without a signal is a result of the drill, except at its first start. In all
-  // other cases the call throws.
+  // A broker that ends without a signal is a result of the drill, except at its first start. So is
+  // an upgraded server. In all other cases the call throws.
   std::string ended(int status) override;
   bool crashed() const override { return events_.crashed(); }
 

@@ -61,10 +61,13 @@ class RocketMqPrograms {
         drill_(drill_of(experiment, cell)),
         environment_(install, scratch, world.directory() + "/rocketmq"),
         servers_{experiment, cell, environment_, world.runtime().clock()} {
-    for (const ProducerSpec& producer : drill_.producers) add_spares(producer.host, 1);
-    for (const ConsumerSpec& consumer : drill_.consumers) add_spares(consumer.host, 1);
+    for (const ProducerSpec& producer : drill_.producers)
+      add_spares(producer.host, producer.client, 1);
+    for (const ConsumerSpec& consumer : drill_.consumers)
+      add_spares(consumer.host, consumer.client, 1);
     for (const FaultSpec& fault : cell.faults) {
-      add_spares(host_at_start(drill_, fault.on), clients_started_by(drill_, fault));
+      for (const std::string& client : clients_of(drill_))
+        add_spares(host_at_start(drill_, fault.on), client, clients_started_by(drill_, fault));
     }
     for (const auto& [host, jvm] : spares_) await_client_jvm(*jvm);
   }
@@ -73,10 +76,11 @@ class RocketMqPrograms {
     if (!std::holds_alternative<Program>(spec.program)) {
       return std::make_unique<JavaServer>(servers_, host, spec);
     }
-    if (spec.client == nullptr) return nullptr;
-    auto spare = spares_.extract(host.name());
+    if (spec.client == nullptr || spec.client->wanted() == kOwnClient) return nullptr;
+    auto spare = spares_.extract({host.name(), spec.client->wanted()});
     return std::make_unique<JavaClient>(
-        spare ? std::move(spare.mapped()) : start_client_jvm(environment_, host),
+        spare ? std::move(spare.mapped())
+              : start_client_jvm(environment_, host, spec.client->wanted()),
         world_.runtime().executor(), spec.name, *spec.client, drill_, servers_.cell);
   }
 
@@ -90,9 +94,10 @@ class RocketMqPrograms {
   const std::vector<ProcessTime>& times() const { return servers_.times; }
 
  private:
-  void add_spares(const std::string& host, int count) {
-    for (int i = 0; i < count && !host.empty(); ++i) {
-      spares_.emplace(host, start_client_jvm(environment_, world_.host(host)));
+  void add_spares(const std::string& host, const std::string& client, int count) {
+    for (int i = 0; i < count && !host.empty() && client != kOwnClient; ++i) {
+      spares_.emplace(std::pair(host, client),
+                      start_client_jvm(environment_, world_.host(host), client));
     }
   }
 
@@ -100,7 +105,8 @@ class RocketMqPrograms {
   const Drill& drill_;
   JvmEnvironment environment_;
   JavaServers servers_;
-  std::multimap<std::string, std::unique_ptr<Jvm>> spares_;  // By host.
+  std::multimap<std::pair<std::string, std::string>, std::unique_ptr<Jvm>>
+      spares_;  // By host and client.
 };
 
 }  // namespace

@@ -14,32 +14,15 @@
 #include "scenarios/src/world_linux/linux_disks.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
+#include "scenarios/src/world_linux/server_launch.hpp"
 
 namespace drydock::scenarios {
 namespace {
-
-Reason why_not_producer(const ProducerSpec& producer) {
-  if (producer.transaction) return "transactional messages";
-  if (!producer.bodies.empty()) return "a producer with several body sizes";
-  if (producer.messages) return "a producer with a fixed number of messages";
-  if (producer.burst > 1) return "a producer that sends in bursts";
-  if (producer.attempt_timeout) return "a producer with attempt_timeout";
-  if (producer.resend.times > 0) return "a producer that resends";
-  return std::nullopt;
-}
 
 Reason why_not_programs(const Drill& drill) {
   if (!drill.shared_disks.empty()) return "shared disks";
   if (std::string what = outer_mode_of(drill).only_simulated(drill); !what.empty()) return what;
   if (!drill.writers.empty() || !drill.readers.empty()) return "bare writers and readers";
-  for (const ConsumerSpec& consumer : drill.consumers) {
-    if (consumer.inventory) return "a consumer with an inventory";
-    if (consumer.from != ConsumerStart()) return "a consumer that skips the backlog";
-    if (consumer.fails) return "a consumer that fails";
-  }
-  for (const ProducerSpec& producer : drill.producers) {
-    if (Reason why = why_not_producer(producer)) return why;
-  }
   return std::nullopt;
 }
 
@@ -124,7 +107,11 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
   }
   if (Reason why = why_not_programs(drill)) return why;
   for (const FaultSpec& fault : cell.faults) {
-    if (!faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
+    for (const auto& [key, value] : fault.parameters.settings) {
+      if (!is_safe_for_rocketmq(key, value)) return "a new value of " + key;
+    }
+    if (fault.kind != faults::FaultKind::operator_upgrade &&
+        !faults::LinuxInjector::offers(fault.kind) && !Actions::offers(fault.kind) &&
         !ha_mode_of(drill).offers(fault.kind))
       return fmt::format("the fault {}", name_of(fault.kind));
   }

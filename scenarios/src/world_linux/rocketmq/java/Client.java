@@ -6,6 +6,7 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +19,11 @@ import org.apache.rocketmq.common.message.Message;
  * releases 4.5 to 5.5 have in the same package.
  *
  * <p>The program prints "ready" and reads one line with its settings, as properties between tabs.
- * Each further input line is the key of a send. java_client.hpp describes the output.
+ * Each further input line answers a question. client_dialogue.hpp describes the output.
  */
 public final class Client {
     private final Properties settings = new Properties();
-    private final BlockingQueue<Long> keys = new LinkedBlockingQueue<>();
+    private final BlockingQueue<CompletableFuture<String>> questions = new LinkedBlockingQueue<>();
     private final CountDownLatch stop = new CountDownLatch(1);
 
     public static void main(String[] arguments) throws Exception {
@@ -34,7 +35,7 @@ public final class Client {
         });
         Thread main = Thread.currentThread();
         main.setName("drydock-main");
-        loadClasses();
+        if (Boolean.getBoolean("drydock.preload")) loadClasses();
         print("ready");
         Client client = new Client();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -45,7 +46,7 @@ public final class Client {
             main.join();
         }));
         thread(() -> {
-            for (String line; (line = input.readLine()) != null;) client.keys.add(Long.parseLong(line));
+            for (String line; (line = input.readLine()) != null;) client.questions.take().complete(line);
         }).start();
         if (client.text("kind").equals("producer")) {
             new Producer(client).run();
@@ -126,9 +127,18 @@ public final class Client {
     }
 
     /** Records the invocation of a send in the drill's history, and returns its key. */
-    long invoke() throws InterruptedException {
-        print("invoke");
-        return keys.take();
+    long invoke() {
+        return Long.parseLong(ask("invoke"));
+    }
+
+    /** Prints a question, and waits for its answer. The answers come in the order of the questions. */
+    String ask(String question) {
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        synchronized (questions) {
+            questions.add(answer);
+            print(question);
+        }
+        return answer.join();
     }
 
     /** Waits for the given time. Returns false as soon as the program has been asked to stop. */

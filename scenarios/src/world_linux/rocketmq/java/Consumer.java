@@ -1,12 +1,12 @@
 package drydock;
 
 import java.net.InetSocketAddress;
-import java.util.List;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
@@ -49,23 +49,25 @@ final class Consumer {
     }
 
     private static DefaultMQPushConsumer create(Client client, String nameServers) throws MQClientException {
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(client.text("group"));
+        Listener listener = new Listener(client);
+        DefaultMQPushConsumer consumer =
+            new DefaultMQPushConsumer(client.text("group"), listener, new AllocateMessageQueueAveragely());
         consumer.setNamesrvAddr(nameServers);
-        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        if (!client.flag("from_last")) consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.setMaxReconsumeTimes(client.integer("max_reconsume_times"));
         consumer.setPullBatchSize(client.integer("batch"));
         consumer.setConsumeThreadMin(1);
         consumer.setConsumeThreadMax(1);
         if (!pops(client)) consumer.subscribe(client.text("topic"), "*");
         if (client.flag("ordered")) {
             consumer.registerMessageListener((MessageListenerOrderly) (messages, context) -> {
-                report(messages);
+                listener.consume(messages.get(0));
                 return ConsumeOrderlyStatus.SUCCESS;
             });
         } else {
-            consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
-                report(messages);
-                return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
-            });
+            consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) ->
+                listener.consume(messages.get(0))
+                    ? ConsumeConcurrentlyStatus.CONSUME_SUCCESS : ConsumeConcurrentlyStatus.RECONSUME_LATER);
         }
         return consumer;
     }
@@ -90,10 +92,6 @@ final class Consumer {
         } finally {
             helper.shutdown();
         }
-    }
-
-    private static void report(List<MessageExt> messages) {
-        for (MessageExt message : messages) Client.print("received " + describe(message));
     }
 
     static long keyOf(MessageExt message) {

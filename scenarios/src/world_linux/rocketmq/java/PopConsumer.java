@@ -70,7 +70,7 @@ final class PopConsumer implements Client.Job {
             if (routed != null) master = routed;
             pause = PAUSE_NS;
             if (master == null) continue;
-            String prefix = "pop " + master + " " + System.nanoTime();
+            String prefix = "pop " + master + " " + client.ask("time");
             if (before != null && !before.equals(master)) Client.print(prefix + " interrupted");
             try {
                 PopResult result = pop(queues);

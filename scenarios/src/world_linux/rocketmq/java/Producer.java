@@ -14,8 +14,12 @@ import org.apache.rocketmq.client.hook.SendMessageContext;
 import org.apache.rocketmq.client.hook.SendMessageHook;
 import org.apache.rocketmq.client.impl.producer.TopicPublishInfo;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
@@ -23,7 +27,7 @@ import org.apache.rocketmq.remoting.exception.RemotingTimeoutException;
 import org.apache.rocketmq.remoting.exception.RemotingTooMuchRequestException;
 
 /** Makes synchronous sends from up to `in_flight` threads, on the schedule of producer_program.cpp. */
-final class Producer implements SendMessageHook {
+final class Producer implements SendMessageHook, TransactionListener {
     private static final long SECOND_NS = 1_000_000_000;
     private static final long ROUTE_WATCH_NS = 10_000_000;
 
@@ -39,7 +43,7 @@ final class Producer implements SendMessageHook {
     Producer(Client client) throws Exception {
         this.client = client;
         topic = client.text("topic");
-        producer = new DefaultMQProducer(client.text("group"));
+        producer = client.flag("transactional") ? transactional() : new DefaultMQProducer(client.text("group"));
         producer.setNamesrvAddr(client.nameServers());
         producer.setSendMsgTimeout(client.integer("timeout_ms"));
         producer.setRetryTimesWhenSendFailed(client.integer("retries"));
@@ -51,6 +55,12 @@ final class Producer implements SendMessageHook {
         producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
         producer.setMaxMessageSize(Integer.MAX_VALUE);
         producer.getDefaultMQProducerImpl().registerSendMessageHook(this);
+    }
+
+    private DefaultMQProducer transactional() {
+        TransactionMQProducer created = new TransactionMQProducer(client.text("group"));
+        created.setTransactionListener(this);
+        return created;
     }
 
     /** Returns when the program has been asked to stop and every open send has ended. */
@@ -103,16 +113,38 @@ final class Producer implements SendMessageHook {
         lines.set(new StringBuilder());
         String result;
         try {
-            result = codeOf(producer.send(message));
+            result = codeOf(producer instanceof TransactionMQProducer
+                ? producer.sendMessageInTransaction(message, key) : producer.send(message));
         } catch (MQClientException | MQBrokerException | RemotingException error) {
-            result = codeOf(error);
+            // A transactional send wraps each failure.
+            boolean wrapped = producer instanceof TransactionMQProducer && error.getCause() != null;
+            result = codeOf(wrapped ? error.getCause() : error);
         } catch (IllegalStateException error) {
             // RocketMQ throws this if it needs a route and no name server answers.
             if (!(error.getCause() instanceof RemotingException)) throw error;
-            result = "no-route";
+            result = codeOf(error);
         }
-        Client.print(lines.get() + "done " + key + " " + result);
+        finish(key, result);
         return result.equals("0");
+    }
+
+    /** Only the first call for a send has an effect. */
+    private void finish(Object key, String result) {
+        if (lines.get() != null) Client.print(lines.get() + "done " + key + " " + result);
+        lines.remove();
+    }
+
+    /** RocketMQ calls this in the sending thread, and only after SEND_OK. */
+    @Override
+    public LocalTransactionState executeLocalTransaction(Message message, Object key) {
+        finish(key, "0");
+        return LocalTransactionState.valueOf(client.ask("execute " + key));
+    }
+
+    @Override
+    public LocalTransactionState checkLocalTransaction(MessageExt message) {
+        String number = message.getProperties().getOrDefault("TRANSACTION_CHECK_TIMES", "1");
+        return LocalTransactionState.valueOf(client.ask("check " + Consumer.keyOf(message) + " " + number));
     }
 
     /** Returns the same bytes as body_of in bodies.cpp. */
@@ -171,7 +203,7 @@ final class Producer implements SendMessageHook {
     }
 
     /** Returns the broker's response code, or the name of a SendDetail if there was no response. */
-    private static String codeOf(Exception error) {
+    private static String codeOf(Throwable error) {
         if (error instanceof MQBrokerException) {
             return Integer.toString(((MQBrokerException) error).getResponseCode());
         }
@@ -180,6 +212,7 @@ final class Producer implements SendMessageHook {
             if (code == ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION) return "no-route";
             return code == ClientErrorCode.BROKER_NOT_EXIST_EXCEPTION ? "no-broker" : "other-refusal";
         }
+        if (error instanceof IllegalStateException) return "no-route";
         if (error instanceof RemotingConnectException) return "not-connected";
         if (error instanceof RemotingTooMuchRequestException) return "not-sent-in-time";
         if (error instanceof RemotingTimeoutException) return "timed-out";

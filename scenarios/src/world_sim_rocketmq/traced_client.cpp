@@ -1,0 +1,58 @@
+// One incarnation of a producer or consumer with RocketMQ's Java client, as a traced program.
+#include "scenarios/src/rocketmq/client_dialogue.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "scenarios/src/world_sim_rocketmq/traced_run.hpp"
+#include "sim/host/host.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+class TracedClient final : JvmSupervisor {
+ public:
+  TracedClient(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
+               Observer& observer)
+      : JvmSupervisor(run, process, spec),
+        dialogue_(*spec.client, drill_of(run.group.experiment, run.group.cell), run.group.cell,
+                  [&observer](EventName name, std::int64_t a, std::int64_t b) {
+                    observer.event(name, a, b);
+                  }) {}
+  ~TracedClient() { end_jvm(); }
+
+  Task<void> run() {
+    write_log("drydock: the JVM starts with RocketMQ " + install_.version);
+    sim::traced::Options command = traced_jvm(install_, jars_.archive);
+    add_client(install_, process_.host().address(), command);
+    command.input = dialogue_.begin();
+    jvm_ = sim::traced::start_program(process_, std::move(command), *this);
+    if (jvm_ == nullptr) co_return;
+    const sim::traced::Ending ending = co_await jvm_->run();
+    if (!process_.context().terminate.is_set() && !process_.ending())
+      give_up("RocketMQ's client ended with " + text_of(ending));
+  }
+
+ private:
+  void take_line(const std::string& line) override {
+    std::string answers;
+    if (!dialogue_.take_line(line, answers)) {
+      write_log(line);
+      failure_.remember(line);
+    }
+    if (!answers.empty()) jvm_->add_input(answers);
+  }
+  Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
+                           SharedBytes bytes) override {
+    co_return co_await file.write_at(worker, offset, std::move(bytes));
+  }
+
+  ClientDialogue dialogue_;
+};
+
+}  // namespace
+
+Task<void> run_traced_client(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
+                             Observer& observer) {
+  TracedClient client(run, process, spec, observer);
+  co_await client.run();
+}
+
+}  // namespace drydock::scenarios
