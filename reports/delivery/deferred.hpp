@@ -31,6 +31,8 @@ class DeferredChecker {
   // Records a delivery of a delayed or transactional message.
   void delivered(std::uint64_t key, std::int64_t at_ns) { delivered_ns_.try_emplace(key, at_ns); }
   void checked_back() { ++checks_; }
+  std::int64_t checks() const { return checks_; }
+  std::int64_t redeliveries() const { return retry_counts_ ? retry_counts_->redelivered : 0; }
   PopChecker& pops() { return pops_; }
   const PopChecker& pops() const { return pops_; }
 

@@ -34,6 +34,7 @@ class PopChecker {
   // Records that a request has failed, or has gone to another master than the one before.
   void interrupted(const PopRequest& request, std::string error);
 
+  std::int64_t returned() const { return counts_.returned; }
   // Returns why the requests to some broker group fail at present, or an empty string.
   std::string error() const;
   // Returns nothing if no consumer pops. `store` must not have the brokers' own records. Lost

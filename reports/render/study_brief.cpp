@@ -182,7 +182,9 @@ std::string heading_of(const DrillResult& result, const std::vector<Finding>& fi
         counted(windows, "loss window"));
   }
   if (!study.message_kinds.empty())
-    runs += fmt::format("; only {} messages were sent", in_a_list(study.message_kinds));
+    runs += fmt::format("; {}{} messages were sent",
+                        std::ranges::count(study.message_kinds, "timed") > 0 ? "" : "only ",
+                        in_a_list(study.message_kinds));
   return fmt::format("{}; RocketMQ {}; {}", study.cluster, result.facts.rocketmq, runs);
 }
 

@@ -27,7 +27,8 @@ Json example(FaultKind kind, const std::string& patch = "{}") {
 Json timed(FaultKind kind, std::int64_t at_ms, std::int64_t span_ms) {
   Json json = example(kind);
   json["when"]["at"] = std::to_string(at_ms) + " ms";
-  if (is_taken_back(kind)) json["for"] = std::to_string(span_ms) + " ms";
+  if (is_taken_back(kind) && kind != FaultKind::operator_upgrade)
+    json["for"] = std::to_string(span_ms) + " ms";
   return json;
 }
 
@@ -129,6 +130,7 @@ bool shows(FaultKind kind, Trial& trial) {
   const bool stalled = trial.longest_ms() >= 1'900;
   switch (kind) {
     case FaultKind::process_kill: return killed && started_again;
+    case FaultKind::operator_upgrade:
     case FaultKind::operator_restart:
       return !killed && trial.cluster().nodes.broker(0).alive() &&
              trial.cluster().nodes.broker(0).incarnations == 2;

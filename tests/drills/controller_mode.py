@@ -213,7 +213,7 @@ def bad_input(session):
         ('topology/controllers={"hosts": ["nowhere"]}', "there is no such host"),
         ('topology/controllers={"count": 1, "in_name_servers": true}', "remove this key"),
         ('topology/controllers={"conf": {"enableElectUncleanMaster": "maybe"}}', "true or false"),
-        ('faults/plan=[{"do": "operator.promote", "on": "broker-b"}]', "only the controller changes roles"),
+        ('faults/plan=[{"do": "operator.demote", "on": "broker-a"}]', "only the controller changes roles"),
         ("transientStorePoolEnable=true", "no transient pool"),
         ("enableControllerMode=false", "would never use the controllers"),
         (f"faults/plan={reconfigure(False)}", "a return from Controller mode is not simulated"),

@@ -170,16 +170,15 @@ def only_on_rocketmq(session):
                            ("writeWithoutMmap", drill(conf={"writeWithoutMmap": True}))):
         done = session.run("run", save(session, scenario), "--rocketmq", "5.5.1", "--json")
         line, = json.loads(done.stdout)["unsimulated"]
-        world = "sim-rocketmq" if name in ("RocksDB", "writeWithoutMmap") else "rocketmq"
         session.check(f"{name} is named, and makes the answer inconclusive",
-                      done.returncode == 4 and name in line and f"--world {world}" in line, line)
+                      done.returncode == 4 and name in line and "--world sim-rocketmq" in line, line)
     for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
         session.expect(f"the simulator does not answer {path.name}", ["run", path], 4)
     session.expect("timed messages need a consumer", ["check", save(session, drill({"delay": "1 s"}))], 2,
                    "only a consumer notices")
     session.expect("a wrong store type is reported",
                    ["run", save(session, drill()), "--set", "storeType=rocksdb"], 0, "defaultRocksDB")
-    session.expect("confirm has nothing to compare", ["confirm", "rocketmq/pop"], 2, "--world rocketmq")
+    session.expect("confirm has nothing to compare", ["confirm", "rocketmq/pop"], 2, "--world sim-rocketmq")
     session.expect("RocketMQ 4 would ignore the delay",
                    ["run", "rocketmq/timed", "--world", "rocketmq", "--rocketmq", "4.9.8"], 2,
                    "before RocketMQ 5.0")

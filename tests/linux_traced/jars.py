@@ -103,7 +103,9 @@ def refusals(session):
     for jar in ("broker-5.3.3", "namesrv-5.3.3", "store-5.3.3", "store-5.3.4-FIX"):
         (session.folder / f"lib/rocketmq-{jar}.jar").touch()
     refused("rocketmq-store-5.3.4-FIX.jar", drill(session), "--rocketmq-home", ".")
-    refused("pop consumers", "rocketmq/pop")
+    refused(
+        "in bursts", drill(session, clients="rocketmq", load={"producers": {"p": {"rate": 5, "burst": 2}}})
+    )
     refused("--fix-out", "--conf", ROOT / "docs/examples/broker.conf", "--fix-out", "fixed")
     for command in (["explain"], ["replay", "--trace"]):
         words = [*command, CASES / "formats/0.4.0/repro.json"]

@@ -54,17 +54,22 @@ endforeach
 
 jar_tests = {
   'jars.py': ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings'],
+  'jar_clients.py': ['rebalance', 'switchover', 'kinds', 'lost_kinds', 'rocksdb'],
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
   'jar_costs.py': ['cache', 'registration', 'memory', 'shrink', 'why'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
+  'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',
+    'master_address', 'stopped_wheel', 'own_build', 'on_linux', 'controlled'],
   'linux_records.py': ['drawn_records'],
 }
+jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
+  'failed_rollback']
 foreach file, parts : jar_tests
   foreach part : parts
-    costly = part == 'drawn_records' ? ['long'] : ['full']
+    costly = part in ['drawn_records', 'controlled'] ? ['long'] : ['full']
     test('jars-' + part, python3, args: [files(file), part],
       env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
-      suite: ['interop'] + (part in ['loss', 'refusals', 'answer'] ? [] : costly),
+      suite: ['interop'] + (part in jar_gate ? [] : costly),
       protocol: 'tap', timeout: 5000)
   endforeach
 endforeach

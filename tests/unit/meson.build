@@ -214,6 +214,7 @@ unit_tests = {
       'reports_provenance.cpp',
       'reports_render.cpp',
       'reports_rto.cpp',
+      'reports_upgrade.cpp',
       'scenarios_audit.cpp',
       'scenarios_bare_programs.cpp',
       'scenarios_cells.cpp',

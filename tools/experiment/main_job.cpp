@@ -121,6 +121,7 @@ reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
   reports::ConfStudy study = study_of(job.gated, result.facts.world == "sim");
   study.selected = job.selected;
   study.untried = job.untried;
+  study.message_kinds = result.facts.message_kinds;
   study.replay = job.ungated ? job.ungated->experiment.facts.replay : result.facts.replay;
   result.doubts.insert(result.doubts.end(), job.doubts.begin(), job.doubts.end());
   if (!job.ungated) return study;

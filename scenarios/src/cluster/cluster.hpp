@@ -7,7 +7,7 @@
 //   vitals           disk use, deaths, second masters and routes
 //   selectors        which nodes and hosts a fault means
 //   actions          faults that work in every world: operators, load and file damage
-//   upgrades         servers that change their release
+//   upgrades         servers that change their release; recovery_watch says when that has succeeded
 //   preparation      topics and consumer groups before the load
 //
 // This file ties them together and answers questions about the cluster's state.

@@ -6,6 +6,7 @@ run_sources += files(
   'nodes.cpp',
   'preparation.cpp',
   'programs.cpp',
+  'recovery_watch.cpp',
   'selectors.cpp',
   'supervisor.cpp',
   'upgrades.cpp',

@@ -1,12 +1,9 @@
 #include "scenarios/src/cluster/upgrades.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <deque>
-#include <map>
 
-#include "scenarios/src/cluster/cluster.hpp"
+#include "scenarios/src/cluster/recovery_watch.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
 
 namespace drydock::scenarios {
@@ -31,66 +28,6 @@ class StartWitness final : public Observer {
   Observer& next_;
 };
 
-// The next functions return what has not worked since `since_ns`, or an empty string.
-std::string why_producers_wait(const Cluster& cluster, std::int64_t since_ns) {
-  const reports::History& history = cluster.recorder.history();
-  std::map<std::uint32_t, bool> served;  // It has the producers that are still sending.
-  for (const reports::SendTimes& send : history.times_since(since_ns)) {
-    if (send.ended_ns(INT64_MAX) > since_ns)
-      served[send.producer] |=
-          send.invoked_ns > since_ns && send.outcome == reports::SendOutcome::acked;
-  }
-  for (const auto& [producer, acked] : served) {
-    if (!acked)
-      return fmt::format("the producer {} gets no SEND_OK", history.producers[producer].name);
-  }
-  const bool idle =
-      served.empty() && std::ranges::all_of(cluster.drill.producers, [](const ProducerSpec& each) {
-        return each.messages.has_value();
-      });
-  return idle || cluster.recorder.latest_acked_in_every_group_ns() > since_ns
-             ? ""
-             : "a broker group takes no writes";
-}
-
-// The final accounts cover the messages that brokers hold back.
-std::string why_consumers_wait(const Cluster& cluster, std::int64_t since_ns) {
-  const reports::History& history = cluster.recorder.history();
-  std::map<std::pair<std::uint32_t, std::int32_t>, bool> served;  // By consumer and broker group.
-  const std::size_t first = history.sends.partition_point(
-      [since_ns](const reports::SendRecord& send) { return send.invoked_ns <= since_ns; });
-  for (const reports::SendRecord& send : history.sends.from(first)) {
-    const reports::ProducerRecord& producer = history.producers[send.producer];
-    if (send.outcome != reports::SendOutcome::acked || producer.defers()) continue;
-    const std::int32_t group = history.group_of(send);
-    for (const std::uint32_t consumer : history.readers_of(producer.topic)) {
-      if (history.consumers[consumer].reaches({group, 0}))
-        served[{consumer, group}] |= cluster.recorder.deliveries().received(consumer, send.key);
-    }
-  }
-  for (const auto& [reader, received] : served) {
-    if (!received)
-      return fmt::format("the consumer {} gets no new messages",
-                         history.consumers[reader.first].name);
-  }
-  return "";
-}
-
-std::string why_brokers_wait(const Cluster& cluster, const Node& upgraded, std::int64_t since_ns) {
-  const Duration waited = Duration::ns(cluster.world.timeline().now_ns() - since_ns);
-  for (const Node* const broker : cluster.nodes.brokers()) {
-    if (broker->host.destroyed()) continue;
-    if (!cluster.serving(*broker)) return broker->name + " is not serving";
-    // BrokerController keeps the period within these limits.
-    const Duration period =
-        std::clamp(broker->conf().register_name_server_period, Duration::s(10), Duration::s(60));
-    if (upgraded.kind == NodeKind::name_server && waited < period)
-      return "the brokers have not had the time to register again";
-  }
-  if (!cluster.deployment->settled()) return cluster.deployment->why_unsettled();
-  return cluster.brokers_serving() ? "" : "a broker has not registered with a name server";
-}
-
 }  // namespace
 
 struct Upgrades::Step {
@@ -100,29 +37,13 @@ struct Upgrades::Step {
   reports::UpgradeStep report;
   bool open = false;
   std::string incarnation = {};  // The latest one with the new jars.
-  std::map<std::int32_t, std::int64_t> log_ends =
-      {};  // Those of the masters when writes had resumed.
+  RecoveryWatch recovery = {};
   std::deque<StartWitness> witnesses = {};
 
   std::string obstacle(const Cluster& cluster) {
-    if (report.started_ns < 0)
-      return hit.target + (incarnation.empty() ? " has not shut down" : " has not started");
-    std::string why =
-        why_brokers_wait(cluster, *cluster.nodes.named(hit.target), report.started_ns);
-    if (why.empty()) why = why_producers_wait(cluster, report.started_ns);
-    if (why.empty()) why = why_slaves_wait(cluster);
-    return why.empty() ? why_consumers_wait(cluster, report.started_ns) : why;
-  }
-
-  std::string why_slaves_wait(const Cluster& cluster) {
-    for (const Node* const slave : cluster.serving_slaves()) {
-      const std::vector<Node*> masters = cluster.writable(slave->group);
-      if (masters.empty()) return slave->name + " has no master";
-      log_ends.try_emplace(slave->group, cluster.events.end_of_log(masters.front()->index));
-      if (cluster.events.end_of_log(slave->index) < log_ends[slave->group])
-        return fmt::format("{} does not replicate from {}", slave->name, masters.front()->name);
-    }
-    return "";
+    if (report.started_ns >= 0)
+      return recovery.obstacle(cluster, *cluster.nodes.named(hit.target), report.started_ns);
+    return hit.target + (incarnation.empty() ? " has not shut down" : " has not started");
   }
 };
 

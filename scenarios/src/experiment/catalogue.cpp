@@ -14,7 +14,7 @@ namespace drydock::scenarios {
 namespace {
 
 // Some messages of each kind have arrived before the fault, and others are still waiting.
-constexpr const char* kWarmWithKinds = "15 s";
+constexpr int kWarmSecondsWithKinds = 15;
 // After a failover, a client needs its next route poll, and a transaction its next check.
 constexpr const char* kHealWithKinds = "70 s";
 
@@ -176,7 +176,10 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
   if (thin && !cells_differ) job["load"]["producers"]["producer"]["thin"] = thin_load(0, 4);
   if (!kinds.clients.empty()) {
     job["load"]["consumers"]["consumer"]["topic"] = "drill";
-    job["phases"].update({{"warm", kWarmWithKinds}, {"heal", kHealWithKinds}});
+    job["load"]["producers"]["producer"]["thin"] =
+        thin_load(kWarmSecondsWithKinds - 1, kWarmSecondsWithKinds + 3);
+    job["phases"].update(
+        {{"warm", fmt::format("{} s", kWarmSecondsWithKinds)}, {"heal", kHealWithKinds}});
   }
   if (!cells_differ) kinds.add_clients(job);
   for (const std::string& name : names) {

@@ -21,7 +21,7 @@ class TracedClient final : JvmSupervisor {
   Task<void> run() {
     write_log("drydock: the JVM starts with RocketMQ " + install_.version);
     sim::traced::Options command = traced_jvm(install_, jars_.archive);
-    add_client(install_, process_.host().address(), command);
+    add_client(install_, spec_, process_.host().address(), command);
     command.input = dialogue_.begin();
     jvm_ = sim::traced::start_program(process_, std::move(command), *this);
     if (jvm_ == nullptr) co_return;

@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "scenarios/src/drill/digest.hpp"
+#include "scenarios/src/workload/client_program.hpp"
 #include "scenarios/src/world_linux/rocketmq/client_classes.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
@@ -145,13 +146,17 @@ void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::O
                     std::back_inserter(jvm.arguments));
 }
 
-void add_client(const RocketMqInstall& install, std::uint32_t address, sim::traced::Options& jvm) {
+void add_client(const RocketMqInstall& install, const ProgramSpec& spec, std::uint32_t address,
+                sim::traced::Options& jvm) {
+  // A producer logs only errors, because it would warn of each failed attempt, with the whole body.
+  const char* const logs_as =
+      std::holds_alternative<ProducerSpec>(spec.client->spec) ? "namesrv" : "broker";
   jvm.interactive = true;
   jvm.renamed[kShownClient] = client_classes_of(install);
   // A class archive stays valid if the class path grows only at its end.
   *std::next(std::ranges::find(jvm.arguments, "-cp")) += fmt::format(":{}", kShownClient);
   jvm.arguments.push_back("-Ddrydock.host=" + address_text(address));
-  std::ranges::move(client_arguments(fmt::format("{}/conf/logback_broker.xml", kShownHome)),
+  std::ranges::move(client_arguments(fmt::format("{}/conf/logback_{}.xml", kShownHome, logs_as)),
                     std::back_inserter(jvm.arguments));
 }
 

@@ -21,7 +21,8 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::strin
 // Makes the JVM run a server. `conf` is the text of its configuration file.
 void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm);
 // Makes it run a client on the host with this address. The client must have been compiled.
-void add_client(const RocketMqInstall& install, std::uint32_t address, sim::traced::Options& jvm);
+void add_client(const RocketMqInstall& install, const ProgramSpec& spec, std::uint32_t address,
+                sim::traced::Options& jvm);
 
 // Returns a digest of Drydock, the JDK, the jars and the rest of the platform.
 std::string digest_of_programs(const RocketMqInstall& install);
