@@ -68,8 +68,9 @@ void DeliveryChecker::take(const DeliveryRecord& delivery) {
   std::int64_t& furthest = furthest_[{delivery.consumer, queue}];
   furthest = std::max(furthest, delivery.queue_offset);
   if (key == kNoKey) return;  // Phantoms are counted where the log is judged.
-  const bool out_of_order =
-      delivery.queue_offset < furthest && !got_from(delivery.consumer, queue, key);
+  // The offset of a revived message is that of a retry topic, which promises no order.
+  const bool out_of_order = queue.queue_id != kAnyQueue && delivery.queue_offset < furthest &&
+                            !got_from(delivery.consumer, queue, key);
   const auto its_own = [&](const Sighting& seen) { return seen.consumer == delivery.consumer; };
   ++(find(key, its_own) == kNone ? counts_.delivered : counts_.again);
 

@@ -120,7 +120,10 @@ void find_damage_of_deferred(const RunResult& run, const std::vector<Expectation
   find(Metric::transaction_leaked, "transaction-leaked", "released without a commit");
   find(Metric::pop_lost, "pop-lost",
        "that the broker stopped offering to a pop consumer without an ACK");
-  find(Metric::pop_early, "pop-early", "popped again before the invisible time had passed");
+  const bool elected = run.failover && !run.failover->elections.empty();
+  find(Metric::pop_early, "pop-early",
+       std::string("popped again before the invisible time had passed") +
+           (elected ? "; the known defect pop-buffer-cleared does that after an election" : ""));
 }
 
 void find_broken_properties(const RunResult& run, std::vector<Damage>& found) {

@@ -3,7 +3,7 @@
 import json
 import sys
 
-from jars import ROOT, drill, main, run
+from jars import ROOT, WORLD, drill, main, run
 
 ROUTED = {"brokers": {"a": {}}, "name_servers": {"n": {}}}
 
@@ -47,9 +47,25 @@ def switchover(session):
     session.expect("a refused election gives no PASS", ["run", file, "--set", "faults/plan/0/on=a"], 4)
 
 
+def run_with_elections(session, words):
+    """Returns the only run. It can meet the known defect pop-buffer-cleared, but no other."""
+    session.run("run", *words, *WORLD, "--seed", 1, "--out", "out")
+    (result,) = json.loads((session.folder / "out/result.json").read_text())["cells"][0]["runs"]
+    early = result["metrics"]["pop.early"] > 0
+    outcome = (result["signature"], len(result["findings"]))
+    session.check(
+        "only an early pop fails", outcome == (("safety/pop-early", 1) if early else ("", 0)), result["note"]
+    )
+    (log,) = (session.folder / "out/rocketmq-logs").iterdir()
+    session.check(
+        "with the known cause", not early or "SYNC_MASTER, false, clear all data" in log.read_text()
+    )
+    return result
+
+
 def kinds(session):
     job = ["--conf", ROOT / "docs/examples/controller", "--rocketmq", "5.5.1", "--faults", "destroyed"]
-    (result,) = run(session, "the main job passes", [*job, "--kinds", "all", "--clients", "rocketmq"], 0)
+    result = run_with_elections(session, [*job, "--kinds", "all", "--clients", "rocketmq"])
     metrics = result["metrics"]
     for name in (
         "elections",
@@ -59,6 +75,14 @@ def kinds(session):
         "transaction.rolled_back",
     ):
         session.check(f"it has {name}", metrics[name] > 0)
+    session.check("commits are recognised", metrics["transaction.stranded"] == 0)
+    served = [each["group"] for each in result["accounts"] if each["overdue"] == 0 < each["delivered"]]
+    session.check("all seven kinds arrive", len(served) == 7, str(result["accounts"]))
+
+
+def classic_kinds(session):
+    job = ["--conf", ROOT / "docs/examples/pair", "--faults", "destroyed", "--operator-delay", "5s"]
+    (result,) = run(session, "a promoted slave keeps the guarantees", [*job, "--kinds", "all"], 0)
     served = [each["group"] for each in result["accounts"] if each["overdue"] == 0 < each["delivered"]]
     session.check("all seven kinds arrive", len(served) == 7, str(result["accounts"]))
 
@@ -91,4 +115,4 @@ def rocksdb(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(rebalance, switchover, kinds, lost_kinds, rocksdb))
+    sys.exit(main(rebalance, switchover, kinds, classic_kinds, lost_kinds, rocksdb))

@@ -4,6 +4,7 @@ import json
 import os
 import sys
 
+from jar_clients import run_with_elections
 from jars import EQUAL, ROOT, WORLD, copy_jars, drill, main, run
 
 QUICK = ["--clients", "drydock", "--set", "timing/pre_touch=instant"]
@@ -183,8 +184,8 @@ def on_linux(session):
 
 
 def controlled(session):
-    (result,) = run(session, "5.3.3 to 5.5.1 passes", ["upgrade", *CONTROLLED, "--to", "5.5.1"], 0)
-    session.check("with one switchover in each direction", result["metrics"]["elections"] == 2)
+    result = run_with_elections(session, ["upgrade", *CONTROLLED, "--to", "5.5.1"])
+    session.check("there is one switchover in each direction", result["metrics"]["elections"] == 2)
 
 
 if __name__ == "__main__":

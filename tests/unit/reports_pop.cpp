@@ -67,6 +67,11 @@ TEST_F(TwoSends, AnEventOfTheBrokerIsNoMessageOfAClient) {
   EXPECT_EQ(judge(), "");
 }
 
+TEST(HeldRecords, ACommittedMessageNeedsNoRealTopic) {
+  EXPECT_EQ(present(scenarios::deferred_record_of({.topic = "t", .producer_group = "p"}, 0)).kind,
+            Kind::released);
+}
+
 // The invisible time is 5 s. The consumer has left message 1 unacknowledged at 10 s.
 class PoppedMessages : public TwoSends {
  protected:

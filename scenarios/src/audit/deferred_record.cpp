@@ -73,7 +73,9 @@ std::optional<reports::DeferredRecord> deferred_record_of(const DecodedRecord& r
                                                           std::int64_t now_ms) {
   const std::string_view real_topic = record.real_topic;
   std::optional<DeferredKind> kind = deferred_kind_of(record.topic, real_topic);
-  if (!kind && !record.timer_out.empty()) kind = DeferredKind::released;
+  // The timer wheel removes REAL_TOPIC. In 5.5.1, so does a commit.
+  if (!kind && (!record.timer_out.empty() || !record.producer_group.empty()))
+    kind = DeferredKind::released;
   if (!kind) return std::nullopt;
   const std::string_view destination = kind == DeferredKind::scheduled ? real_topic : record.topic;
   reports::DeferredRecord deferred{.kind = *kind,

@@ -100,6 +100,7 @@ std::string_view read_properties(DecodedRecord& record) {
     read("ATTEMPT", record.attempt);
     read("REAL_TOPIC", record.real_topic);
     read("TIMER_OUT_MS", record.timer_out);
+    read("PGROUP", record.producer_group);
     read("__CRC32#", checksum);
   }
   return checksum;

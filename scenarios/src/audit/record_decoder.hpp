@@ -48,6 +48,7 @@ struct DecodedRecord {
   std::string_view attempt;
   std::string_view real_topic;
   std::string_view timer_out;
+  std::string_view producer_group;  // Only a transactional message has it.
   bool body_checksum_right = false;
   // Of the whole record, as its last property (storage reference, 2.3).
   enum class PropertyChecksum { absent, right, wrong };

@@ -87,9 +87,13 @@ void add_expectations(const Json& entry, const std::string& cell,
         entry.value("informs", false) ? "master" : fmt::format("{}", fmt::join(gaps, " or "))},
        {"then", {{"cells", cells}, {"allow", allowed}}},
        {"else", {{"cells", cells}, {"every_run", "acked_loss = 0"}}}});
+  const Json of_acks = job["expectations"].back();
   for (const std::string& metric : further_losses) {
-    Json expectation = job["expectations"].back();
-    expectation["then"]["allow"] = Json::array({metric});
+    Json expectation = of_acks;
+    // Only a loss fails a run by itself, so only that needs an allowance.
+    expectation["then"] = metric.ends_with(".lost")
+                              ? Json{{"cells", cells}, {"allow", Json::array({metric})}}
+                              : Json();
     expectation["else"]["every_run"] = metric + " = 0";
     job["expectations"].push_back(std::move(expectation));
   }

@@ -33,11 +33,8 @@ class TracedClient final : JvmSupervisor {
  private:
   void take_line(const std::string& line) override {
     std::string answers;
-    if (!dialogue_.take_line(line, answers)) {
-      write_log(line);
-      failure_.remember(line);
-    }
-    if (!answers.empty()) jvm_->add_input(answers);
+    if (!dialogue_.take_line(line, answers)) failure_.remember(line);
+    answers.empty() ? write_log(line) : jvm_->add_input(answers);
   }
   Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
                            SharedBytes bytes) override {

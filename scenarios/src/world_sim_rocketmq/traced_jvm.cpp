@@ -67,6 +67,9 @@ std::vector<std::string> tracing_options() {
       "-Dtls.server.mode=disabled",
       // RocketMQ sizes its thread pools by this number.
       "-XX:ActiveProcessorCount=4",
+      // A parallel stream would spin, with a counter, while a preempted thread is stealing its
+      // task.
+      "-Djava.util.concurrent.ForkJoinPool.common.parallelism=0",
       // Without this option, JNA starts ldconfig to find the C library.
       "-Djna.platform.library.path=/lib/x86_64-linux-gnu:/lib64:/usr/lib",
       // This option matters only where CPUID cannot be pinned.
