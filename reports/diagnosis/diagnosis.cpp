@@ -110,7 +110,7 @@ bool stopped_a_master(const RunResult& run, std::int64_t at_least_ns) {
              !is_slave_at(replica, run, fault.began_ns);
     };
     return fault.began_ns >= 0 && std::ranges::any_of(run.replicas, is_hit) &&
-           stops_a_process(&fault);
+           stops_a_process(&fault) && run.steps.empty();
   };
   const auto was_down = [=](const GroupReport& group) { return group.outage_ns >= at_least_ns; };
   return amount_of(Symptom::outage, run) >= at_least_ns ||
@@ -206,6 +206,14 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
     Diagnosis diagnosis = explained(Symptom::duplicates, what, retries);
     // If many sends fail, their cause is the one to report.
     diagnosis.notable = many && fault != nullptr && run.health.sends_failed() * 4 < count;
+    return diagnosis;
+  }
+  if (defers && !run.steps.empty() && run.loss.stored_twice * 2 > count) {
+    Diagnosis diagnosis =
+        explained(Symptom::duplicates, what,
+                  {Cause::stale_offsets,
+                   "a master released delayed or transactional messages a second time"});
+    diagnosis.notable = many;
     return diagnosis;
   }
   // Sends that had ended before the first fault were not retried because of it.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 
 #include "reports/record/numbers.hpp"
@@ -22,46 +23,90 @@ std::string step_name(const UpgradeStep& step, const FaultFact& fault, const Dri
   return fault.target + (facts.rocketmq.contains(',') ? " back" : " back to " + facts.rocketmq);
 }
 
-std::vector<std::string> step_row(std::string name, const UpgradeStep& step, const RunResult& run) {
-  const FaultFact& fault = run.faults.at(step.fault);
-  if (fault.began_ns < 0) return {std::move(name), "not run", "", "", "", "", ""};
-  const auto after = [&](std::int64_t time_ns) -> std::string {
-    if (step.release.empty()) return "-";
-    return time_ns < 0 ? "NO" : duration_text(time_ns - fault.began_ns);
-  };
-  const auto stored = [&run](std::int64_t count) {
-    return run.loss.read ? count_text(count) : "unknown";
-  };
-  const std::optional<std::int64_t> down_ns = fault.outage_ns();
-  return {std::move(name),
-          after(step.started_ns),
-          after(step.recovered_ns),
-          !down_ns                   ? "for good"
-          : fault.rto_client_ns == 0 ? "none"
-                                     : duration_text(*down_ns),
-          stored(step.lost),
-          stored(step.skipped + step.unread),
-          count_text(step.repeated)};
-}
+// The worst figures of one step in several runs.
+class StepRow {
+ public:
+  void add(const UpgradeStep& step, const RunResult& run, const DrillFacts& facts) {
+    const FaultFact& fault = run.faults.at(step.fault);
+    name_ = step_name(step, fault, facts);
+    if (fault.began_ns < 0) return;
+    const auto raise = [](std::int64_t& worst, std::int64_t value) {
+      worst = std::max(worst, value);
+    };
+    if (!step.release.empty()) {
+      raise(start_ns_, step.started_ns < 0 ? kNever : step.started_ns - fault.began_ns);
+      raise(recovery_ns_, step.recovered_ns < 0 ? kNever : step.recovered_ns - fault.began_ns);
+    }
+    raise(down_ns_,
+          fault.rto_fault_ns && fault.rto_client_ns == 0 ? 0 : fault.outage_ns().value_or(kNever));
+    raise(lost_, step.lost);
+    raise(skipped_, step.skipped + step.unread);
+    raise(repeated_, step.repeated);
+    read_ = read_ && run.loss.read;
+    if (trouble_.empty()) trouble_ = step.error.empty() ? step.obstacle : step.error;
+    topics_.insert(step.topics.begin(), step.topics.end());
+  }
 
-void add_steps(const RunResult& run, const std::string& title, const DrillFacts& facts,
-               Brief& brief) {
+  std::vector<std::string> columns(std::size_t number) const {
+    const std::string name = fmt::format("{} {}", number, name_);
+    if (down_ns_ < 0) return {name, "not run", "", "", "", "", ""};
+    const auto time = [](std::int64_t ns, const char* never) {
+      return ns == kNever ? never : ns < 0 ? "-" : ns == 0 ? "none" : duration_text(ns);
+    };
+    const auto stored = [this](std::int64_t count) {
+      return read_ || count > 0 ? count_text(count) : "unknown";
+    };
+    return {name,
+            time(start_ns_, "NO"),
+            time(recovery_ns_, "NO"),
+            time(down_ns_, "to the end"),
+            stored(lost_),
+            stored(skipped_),
+            count_text(repeated_)};
+  }
+
+  std::vector<std::string> notes() const {
+    std::vector<std::string> all;
+    if (!trouble_.empty()) all.push_back(trouble_ + ".");
+    if (!topics_.empty())
+      all.push_back(
+          fmt::format("Topics with missing messages: {}. They count where they fell due, which can "
+                      "be before the step that removed them.",
+                      fmt::join(topics_, ", ")));
+    return all;
+  }
+
+ private:
+  static constexpr std::int64_t kNever = INT64_MAX;
+
+  std::string name_;
+  std::int64_t start_ns_ = -1;
+  std::int64_t recovery_ns_ = -1;
+  std::int64_t down_ns_ = -1;  // It stays negative if no run has reached the step.
+  std::int64_t lost_ = 0;
+  std::int64_t skipped_ = 0;
+  std::int64_t repeated_ = 0;
+  bool read_ = true;
+  std::string trouble_;
+  std::set<std::string> topics_;
+};
+
+void add_steps(const std::vector<const CellResult*>& cells, const DrillFacts& facts, Brief& brief) {
+  std::map<std::int32_t, StepRow> steps;
+  for (const CellResult* const cell : cells) {
+    for (const RunResult& run : cell->runs) {
+      for (const UpgradeStep& step : run.steps) steps[step.fault].add(step, run, facts);
+    }
+  }
+  if (steps.empty()) return;
+  const std::string title =
+      cells.size() == brief.cells.size() ? "Step (worst run)" : text_of(cells.front()->id);
   Rows rows = {{title, "Started", "Recovered", "Writes down", "Lost", "Skipped", "Repeated"}};
   std::set<std::string> said;
-  for (const UpgradeStep& step : run.steps) {
-    const std::string label = fmt::format("Step {}", rows.size());
-    rows.push_back(step_row(
-        fmt::format("{} {}", rows.size(), step_name(step, run.faults.at(step.fault), facts)), step,
-        run));
-    const std::string& trouble = step.error.empty() ? step.obstacle : step.error;
-    if (!trouble.empty())
-      brief.notes.push_back({label, trouble + ".", !said.insert(trouble).second});
-    if (step.topics.empty()) continue;
-    const std::string text = fmt::format(
-        "Topics with missing messages: {}. These fell due here, but a later step can have removed "
-        "them.",
-        fmt::join(step.topics, ", "));
-    brief.notes.push_back({label, text, !said.insert(text).second});
+  for (const auto& [fault, step] : steps) {
+    for (const std::string& text : step.notes())
+      brief.notes.push_back({fmt::format("Step {}", rows.size()), text, !said.insert(text).second});
+    rows.push_back(step.columns(rows.size()));
   }
   brief.more_tables.push_back({std::move(rows)});
 }
@@ -83,17 +128,21 @@ void add_changed_defects(const char* label, const std::vector<KnownDefect>& defe
 }
 
 void add_release_change(const ReleaseChange& change, Brief& brief) {
-  std::set<std::string> given;
+  const std::size_t first = brief.notes.size();
   std::set<std::string> others;
-  for (const ReleaseChange::Key& key : change.keys) (key.given ? given : others).insert(key.name);
-  brief.notes.push_back(
-      {"Keys", fmt::format("From {} to {}, the meaning of {} of your keys changes, and that of {} "
-                           "that you do not set (see --verbose).",
-                           change.from, change.to.release, given.size(), others.size())});
-  for (const bool own : {true, false}) {
-    for (const ReleaseChange::Key& key : change.keys) {
-      if (key.given == own) brief.notes.push_back({"", key.name + " " + key.text, !own});
-    }
+  for (const ReleaseChange::Key& key : change.keys) {
+    if (key.given) brief.notes.push_back({"", key.name + " " + key.text});
+    if (!key.given) others.insert(key.name);
+  }
+  if (brief.notes.size() == first)
+    brief.notes.push_back({"", "None of your keys is known to change its meaning."});
+  brief.notes[first].label = "Keys";
+  if (!others.empty())
+    brief.notes.push_back(
+        {"", fmt::format("New defaults (see --verbose): {}.", fmt::join(others, ", ")), false,
+         true});
+  for (const ReleaseChange::Key& key : change.keys) {
+    if (!key.given) brief.notes.push_back({"", key.name + " " + key.text, true});
   }
   add_changed_defects("Closes", change.to.removes, change.to.release, brief);
   add_changed_defects("Opens", change.to.adds, change.to.release, brief);
@@ -101,16 +150,13 @@ void add_release_change(const ReleaseChange& change, Brief& brief) {
 
 }  // namespace
 
-// Each cell shows the run that has its verdict.
 void add_upgrade(const DrillResult& result, Brief& brief) {
-  for (const CellResult* const cell : brief.cells) {
-    if (cell->runs.empty() || RunResult(*cell->runs.begin()).steps.empty()) continue;
-    const auto worst = std::ranges::find(cell->runs, cell->verdict, &RunResult::verdict);
-    const RunResult run = worst == cell->runs.end() ? *cell->runs.begin() : *worst;
-    add_steps(
-        run,
-        fmt::format("Step ({}seed {})", cell->id.empty() ? "" : text_of(cell->id) + ", ", run.seed),
-        result.facts, brief);
+  if (result.facts.release_changes.empty()) return;
+  // The cells of the built-in drill differ only in where they stop.
+  if (result.facts.scenario_file == "upgrade") {
+    add_steps(brief.cells, result.facts, brief);
+  } else {
+    for (const CellResult* const cell : brief.cells) add_steps({cell}, result.facts, brief);
   }
   for (const ReleaseChange& change : result.facts.release_changes)
     add_release_change(change, brief);

@@ -28,7 +28,8 @@ void add_launch(const BrokerLife& previous, const BrokerLife& life, const FaultF
                 StageTimeline& timeline) {
   const bool promoted = life.promoted_ns >= fault.began_ns;
   const bool signalled = previous.started_ns < fault.began_ns &&
-                         (fault.kind == "process.kill" || fault.kind == "operator.restart");
+                         (fault.kind == "process.kill" || fault.kind == "operator.restart" ||
+                          fault.kind == "operator.upgrade");
   if (promoted) timeline.push_back({Detail::operator_delay, life.promoted_ns});
   if (life.power_back_ns >= fault.began_ns) {
     timeline.push_back({Detail::fault_duration, life.power_back_ns});

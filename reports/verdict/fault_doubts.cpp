@@ -78,6 +78,10 @@ std::optional<Doubt> doubt_of_fault(std::size_t index, const RunResult& run) {
   const FaultFact& fault = run.faults.at(index);
   const FaultReach reach = fault.reach.value_or(FaultReach());
   if (has_missed(fault, run)) {
+    if (fault.kind == "operator.promote" && fault.breaks && reach.fired)
+      return doubt_about(
+          index, run, DoubtKind::fault_missed, "led to no election",
+          "The controllers need a leader, and elect only a running slave of the SyncStateSet.");
     return doubt_about(index, run, DoubtKind::fault_missed, "had no effect",
                        reach.fired ? "It found nothing to break; check its target and its time."
                                    : "It never fired; check its trigger, or lengthen phases/hold.");

@@ -123,7 +123,9 @@ std::string first_objection(const DrillResult& result, const Judgement& judgemen
     return prefix_of_cell(result, doubt.cells.empty() ? "" : doubt.cells.front()) + doubt.text;
   }
   if (risks.empty()) return "";
-  return result.study ? "there is a known loss" : "this release has a known loss in this mode";
+  return result.study || !result.facts.release_changes.empty()
+             ? "there is a known loss"
+             : "this release has a known loss in this mode";
 }
 
 std::string pass_of_main_job(const DrillResult& result, const Judgement& judgement) {

@@ -106,19 +106,28 @@ class RunJudge {
     const std::string name = fault.what() + " on " + fault.target + ": ";
     if (expects_failed_start()) return;
     if (!step.error.empty()) return fail(Verdict::liveness, "upgrade-start", name + step.error);
-    // Other faults can keep the cluster from recovering.
-    const bool alone = run_.steps.size() == run_.faults.size();
-    if (step.timed_out && alone) {
+    const auto has_other_fault_by = [this](std::int64_t end_ns) {
+      for (std::int32_t i = 0; i < std::ssize(run_.faults); ++i) {
+        const std::int64_t began_ns = run_.faults[i].began_ns;
+        if (began_ns >= 0 && began_ns < end_ns &&
+            std::ranges::count(run_.steps, i, &UpgradeStep::fault) == 0)
+          return true;
+      }
+      return false;
+    };
+    if (step.timed_out && !has_other_fault_by(fault.ended_ns)) {
       fail(Verdict::liveness, "upgrade-recovery", name + step.obstacle);
     } else if (!step.obstacle.empty()) {
       doubt("upgrade-unfinished",
             {DoubtKind::incomplete, name + step.obstacle,
-             step.timed_out ? "Another fault may be the cause." : "Lengthen phases/inject.",
-             alone || step.started_ns < 0});
+             step.timed_out ? "Another fault may be the cause; run the upgrade without it."
+                            : "Lengthen phases/inject."});
     }
-    if (step.unread > 0 && alone && !expects(Metric::undelivered, run_.deliveries.undelivered))
-      fail(Verdict::liveness, "upgrade-unread",
-           name + "no consumer got " + counted(step.unread, "stored message"));
+    if (step.unread == 0 || expects(Metric::undelivered, run_.deliveries.undelivered)) return;
+    const std::string unread =
+        name + "a consumer group never got " + counted(step.unread, "stored message");
+    if (!has_other_fault_by(INT64_MAX)) return fail(Verdict::liveness, "upgrade-unread", unread);
+    doubt("upgrade-unread", {DoubtKind::incomplete, unread, "Lengthen phases/heal."});
   }
 
   void find_unfinished_work() {

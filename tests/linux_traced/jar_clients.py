@@ -48,19 +48,16 @@ def switchover(session):
 
 
 def run_with_elections(session, words):
-    """Returns the only run. It can meet the known defect pop-buffer-cleared, but no other."""
+    """Returns the longest run. Each can meet the known defect pop-buffer-cleared, but no other failure."""
     session.run("run", *words, *WORLD, "--seed", 1, "--out", "out")
-    (result,) = json.loads((session.folder / "out/result.json").read_text())["cells"][0]["runs"]
-    early = result["metrics"]["pop.early"] > 0
-    outcome = (result["signature"], len(result["findings"]))
-    session.check(
-        "only an early pop fails", outcome == (("safety/pop-early", 1) if early else ("", 0)), result["note"]
-    )
-    (log,) = (session.folder / "out/rocketmq-logs").iterdir()
-    session.check(
-        "with the known cause", not early or "SYNC_MASTER, false, clear all data" in log.read_text()
-    )
-    return result
+    runs = [cell["runs"][0] for cell in json.loads((session.folder / "out/result.json").read_text())["cells"]]
+    logs = (session.folder / "out/rocketmq-logs").iterdir()
+    cleared = any("SYNC_MASTER, false, clear all data" in log.read_text() for log in logs)
+    for result in runs:
+        outcome = (result["signature"], len(result["findings"]))
+        known = cleared and outcome == ("safety/pop-early", 1)
+        session.check("at most an early pop fails", known or outcome == ("", 0), result["note"])
+    return max(runs, key=lambda each: len(each["faults"]))
 
 
 def kinds(session):

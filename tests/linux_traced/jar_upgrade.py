@@ -33,6 +33,11 @@ def steps_of(session, *faults, **keys):
     )
 
 
+def rehearse(session, name, words, status):
+    """Returns the run that has the rollback."""
+    return max(run(session, name, words, status), key=lambda each: len(each["steps"]))
+
+
 def bad_upgrades(session):
     for words, text in (
         (BROKER, "--to"),
@@ -66,8 +71,8 @@ def missing_release(session):
 def changed_keys(session):
     """The model restarts the broker without another release, but has the same tables."""
 
-    def change_with(master):
-        file = steps_of(session, UP, topology={"brokers": {"a": {}, "b": {"role": "slave"}}})
+    def change_with(master, **more):
+        file = steps_of(session, UP | more, topology={"brokers": {"a": {}, "b": {"role": "slave"}}})
         done = session.run("run", file, *pair(session, master), "--json")
         session.check("the model gives no answer", done.returncode == 4, done.stderr)
         (change,) = json.loads(done.stdout)["release_changes"]
@@ -89,16 +94,18 @@ def changed_keys(session):
         keys == {"inSyncReplicas"} and "one-in-sync-replica" not in change["opens"],
         str(keys),
     )
+    change, _ = change_with("flushDiskType=SYNC_FLUSH\n", set={"flushDiskType": "ASYNC_FLUSH"})
+    session.check("a weaker setting closes no defect", "unwritten-records" not in change["closes"])
 
 
 def failed_rollback(session):
     """The old release gets a setting with which it cannot start."""
-    file = steps_of(session, UP, BACK | {"set": {"adminBrokerThreadPoolNums": 0}})
+    file = steps_of(session, UP, BACK | {"set": {"mappedFileSizeConsumeQueue": 2000}})
     up, back = run(session, "it is a finding", [file], 1)[0]["steps"]
     session.check("the upgrade works", up["recovered_ns"] > up["started_ns"] > 0, str(up))
     session.check(
         "the rollback has RocketMQ's error",
-        back["started_ns"] < 0 and "IllegalArgumentException" in back["error"],
+        back["started_ns"] < 0 and "length not matched" in back["error"],
         str(back),
     )
     log = (session.folder / "out/rocketmq-logs/seed-1.log").read_text()
@@ -111,7 +118,7 @@ def failed_rollback(session):
 
 def classic(session):
     files = pair(session, "inSyncReplicas=2\ntotalReplicas=2\n")
-    (result,) = run(session, "4.9.4 to 5.3.3 passes", ["upgrade", *files, *FOUR_TO_FIVE], 0)
+    result = rehearse(session, "4.9.4 to 5.3.3 passes", ["upgrade", *files, *FOUR_TO_FIVE], 0)
     order = [fault["target"] for fault in result["faults"]]
     session.check(
         "the master comes last",
@@ -131,7 +138,7 @@ def classic(session):
 def master_address(session):
     """A slave of RocketMQ 5 with haMasterAddress never replicates."""
     files = pair(session, slave="haMasterAddress=127.0.0.1:10912\n")
-    (result,) = run(
+    result = rehearse(
         session, "the control fails", ["upgrade", *files, *FOUR_TO_FIVE, *QUICK, "--kinds", "ordinary"], 1
     )
     stuck = [step["timed_out"] for step in result["steps"]]
@@ -150,6 +157,16 @@ def stopped_wheel(session):
     )
 
 
+def hidden_loss(session):
+    """RocksDB queues that are built from an existing log lack its first message. The old files still have it."""
+    change = ["--to-set", "storeType=defaultRocksDB", "--kinds", "ordinary"]
+    runs = run(
+        session, "the rollback does not hide it", ["upgrade", *BROKER, *FOUR_TO_FIVE, *QUICK, *change], 1
+    )
+    lost = sorted([step["lost"] for step in each["steps"]] for each in runs)
+    session.check("it counts at the broker's upgrade", lost == [[0, 0, 0, 0], [0, 1]], str(lost))
+
+
 def own_build(session):
     run(session, "the jars are fetched", [steps_of(session)], 0)
     copy_jars("4.9.4", session.folder / "build")
@@ -161,7 +178,7 @@ def own_build(session):
     )
     (session.folder / "build/lib/rocketmq-store-4.9.4.jar").unlink()
     words = ["upgrade", *BROKER, "--rocketmq", "4.9.4", "--to", "build", *QUICK, "--kinds", "ordinary"]
-    (result,) = run(session, "a broken build fails", words, 1)
+    result = rehearse(session, "a broken build fails", words, 1)
     session.check(
         "with its error", "NoClassDefFoundError" in result["steps"][1]["error"], str(result["steps"])
     )
@@ -198,6 +215,7 @@ if __name__ == "__main__":
             classic,
             master_address,
             stopped_wheel,
+            hidden_loss,
             own_build,
             on_linux,
             controlled,

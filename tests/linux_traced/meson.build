@@ -59,7 +59,7 @@ jar_tests = {
   'jar_costs.py': ['cache', 'registration', 'memory', 'shrink', 'why'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
   'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',
-    'master_address', 'stopped_wheel', 'own_build', 'on_linux', 'controlled'],
+    'master_address', 'stopped_wheel', 'hidden_loss', 'own_build', 'on_linux', 'controlled'],
   'linux_records.py': ['drawn_records'],
 }
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',

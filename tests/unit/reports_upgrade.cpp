@@ -83,5 +83,15 @@ TEST_F(TwoSteps, AClusterThatDoesNotRecoverFailsOnlyAfterItsTime) {
   EXPECT_EQ(judge(), "liveness/upgrade-recovery");
 }
 
+TEST_F(TwoSteps, OnlyAnEarlierFaultCastsDoubtOnAFailedStep) {
+  run.steps[0].obstacle = "b does not replicate";
+  run.steps[0].timed_out = true;
+  run.faults[0].ended_ns = 150 * kSecond;
+  run.faults.push_back({.kind = "process.kill", .target = "b", .began_ns = 160 * kSecond});
+  EXPECT_EQ(judge(), "liveness/upgrade-recovery");
+  run.faults.back().began_ns = 140 * kSecond;
+  EXPECT_EQ(judge(), "inconclusive/upgrade-unfinished");
+}
+
 }  // namespace
 }  // namespace drydock::reports::upgrade_test

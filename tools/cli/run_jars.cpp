@@ -69,7 +69,7 @@ double cost_on_jars(const scenarios::Drill& drill, const scenarios::Cell& cell,
       clients * (kStart / 2 + kClientSecond * static_cast<double>(modelled.virtual_ns) / 1e9);
   for (const BrokerConfiguration& broker : cell.brokers) {
     const double idle_second = (has_key(broker.release(), "timerWheelEnable") ? 0.08 : 0.04) +
-                               (broker.ha.is_elected() ? 0.1 : 0);
+                               (broker.ha.is_elected() ? 0.1 + 0.03 * clients : 0);
     seconds += kStart + idle_second * static_cast<double>(modelled.virtual_ns) / 1e9 +
                kSend * static_cast<double>(modelled.loss.acked);
   }

@@ -137,9 +137,10 @@ std::string download_jars(const std::string& version, const fs::path& cache, con
   std::optional<std::string> class_path = complete_class_path(draft);
   fs::remove(draft);
   if (status == 0 && class_path) return std::move(*class_path);
-  throw InputError(printable(fmt::format(
-      "Maven could not download RocketMQ {} (see {}); check that it reaches its repository, or {}",
-      version, log.string(), remedy)));
+  throw InputError(
+      printable(fmt::format("Maven could not download RocketMQ {} (see {}); check the version and "
+                            "that it reaches its repository, or {}",
+                            version, log.string(), remedy)));
 }
 
 // The class path is stored only after Maven has succeeded. The lock makes concurrent commands wait

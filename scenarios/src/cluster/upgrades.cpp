@@ -123,7 +123,8 @@ void Upgrades::look(std::int64_t now_ns) {
     });
     if (report.obstacle.empty()) {
       report.recovered_ns = now_ns;
-    } else if (hopeless || now_ns >= step->began_ns + faults::kUpgradePatience.count_ns()) {
+    } else if (hopeless || now_ns >= std::max(step->began_ns, report.started_ns) +
+                                         faults::kUpgradePatience.count_ns()) {
       report.timed_out = true;
     } else {
       next_look_ns_ = now_ns + kRecoveryPoll.count_ns();

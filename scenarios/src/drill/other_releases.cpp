@@ -7,7 +7,6 @@
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/redaction.hpp"
-#include "scenarios/src/drill/conf_key.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
 
 namespace drydock::scenarios {
@@ -40,7 +39,8 @@ bool is_version(const std::string& text) {
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) != 0 || std::string_view(".-_+").contains(static_cast<char>(c));
   };
-  return release_for(text) && std::ranges::all_of(text, is_plain);
+  return release_for(text) && (release_named(text) || std::ranges::count(text, '.') > 1) &&
+         std::ranges::all_of(text, is_plain);
 }
 
 std::string read_client(const JsonAt& json) {
@@ -55,14 +55,15 @@ std::string why_not_set(const faults::Parameters& upgrade, RocketMqRelease relea
       key.ends_with("Port") || std::ranges::count(kFixed, std::string_view(key)) > 0)
     return "an upgrade cannot change names, addresses, paths, roles, the HA mode or access "
            "control; remove it";
-  if (std::string why = why_unknown(key); !why.empty()) return why;
   if (state_of(key, release) == KeyState::of_other_release && upgrade.home.empty())
     return rocketmq_name(release) + " ignores this key; remove it";
   BrokerConfiguration changed = defaults_of(release);
   std::vector<ConfigurationNote> notes;
   set_broker_property(changed, key, value, 0, notes);
   for (const ConfigurationNote& note : notes) {
-    if (note.severity > ConfigurationNote::Severity::unsimulated)
+    using enum ConfigurationNote::Severity;
+    if (note.severity > unsimulated || note.severity == suspect ||
+        state_of(key, release) == KeyState::unknown)
       return note.remedy.empty() ? note.text : note.text + "; " + note.remedy;
   }
   return "";

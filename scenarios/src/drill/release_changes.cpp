@@ -65,8 +65,8 @@ class KeyComparison {
     }
   }
 
-  void add(const std::string& name, std::string text) {
-    reports::ReleaseChange::Key key{name, std::move(text), values_.contains(name)};
+  void add(const std::string& name, std::string text, bool given = false) {
+    reports::ReleaseChange::Key key{name, std::move(text), given || values_.contains(name)};
     if (std::ranges::count(change_.keys, key) == 0) change_.keys.push_back(std::move(key));
   }
 
@@ -92,8 +92,25 @@ class KeyComparison {
   reports::ReleaseChange& change_;
 };
 
-std::int32_t copies_awaited_by(const BrokerConfiguration& master) {
-  return master.ha.copies_awaited(master.store.behaviour);
+// Returns the keys whose guarantee shrinks, each with a clause that says how.
+Settings weakened(const BrokerConfiguration& before, const BrokerConfiguration& after) {
+  Settings all;
+  const std::int32_t had = before.ha.copies_awaited(before.store.behaviour);
+  if (const std::int32_t has = after.ha.copies_awaited(after.store.behaviour); has < had)
+    all.emplace_back(
+        "brokerRole",
+        fmt::format("SEND_OK means {} instead of {} copies (see inSyncReplicas)", has, had));
+  if (before.ha.waits_for_set(before.store.behaviour) &&
+      !after.ha.waits_for_set(after.store.behaviour))
+    all.emplace_back("allAckInSyncStateSet", "SEND_OK does not wait for the SyncStateSet");
+  if (before.store.flush_disk_type == FlushDiskType::sync_flush &&
+      after.store.flush_disk_type != FlushDiskType::sync_flush)
+    all.emplace_back("flushDiskType", "SEND_OK does not wait for the disk");
+  if (const std::int32_t levels = after.store.delay_levels.count();
+      levels < before.store.delay_levels.count())
+    all.emplace_back("messageDelayLevel",
+                     fmt::format("nothing delivers what is waiting above delay level {}", levels));
+  return all;
 }
 
 // Returns the settings that the cell's upgrades to these jars give to a broker.
@@ -102,7 +119,7 @@ WrittenValues new_settings_of(const BrokerSpec& broker, const Cell& cell,
   WrittenValues values;
   for (const FaultSpec& fault : cell.faults) {
     const std::string& own = fault.on.by == faults::Selector::By::role ? broker.role : broker.name;
-    if (fault.parameters.release == release && fault.on.value == own)
+    if (fault.parameters.release == release && fault.on.value == own && values.empty())
       values = fault.parameters.settings;
   }
   return values;
@@ -117,6 +134,7 @@ void add_change(const std::vector<BrokerFile>& files, const Settings& settings, 
   reports::ReleaseChange change{std::string(version_of(from)), {}};
   std::vector<BrokerFile> before;
   std::vector<BrokerFile> after;
+  std::vector<BrokerFile> unchanged;  // As the new release reads them.
   for (std::size_t i = 0; i < files.size(); ++i) {
     const BrokerSpec& broker = drill.brokers[i];
     WrittenValues values = files[i].written;
@@ -126,29 +144,33 @@ void add_change(const std::vector<BrokerFile>& files, const Settings& settings, 
     KeyComparison keys(values, from, to, change);
     keys.compare();
     const ConfigurationResult old_file = read_as(from, values);
-    for (const auto& [key, value] : new_settings_of(broker, cell, upgrade.release))
+    unchanged.push_back({files[i].file, read_as(to, values).settings});
+    for (const auto& [key, value] : new_settings_of(broker, cell, upgrade.release)) {
       values[key] = value;
+      keys.add(key, fmt::format("is set to '{}' with the upgrade.", value), true);
+    }
     const ConfigurationResult new_file = read_as(to, values);
     before.push_back({files[i].file, old_file.settings});
     after.push_back({files[i].file, new_file.settings});
-    const std::int32_t copies = copies_awaited_by(new_file.configuration);
-    if (broker.role != "master" || copies >= copies_awaited_by(old_file.configuration)) continue;
-    const std::string text =
-        fmt::format("SEND_OK means {} instead of {}",
-                    copies == 1 ? "one copy" : fmt::format("{} copies", copies),
-                    copies_awaited_by(old_file.configuration));
-    keys.add("brokerRole", fmt::format("guarantees less: {}.", text));
-    add_once(facts.risks, fmt::format("With {}, {}, so a failover can lose messages. RocketMQ 5 "
-                                      "takes that number from inSyncReplicas.",
-                                      upgrade.release, text));
+    if (broker.role != "master") continue;
+    for (const auto& [key, text] : weakened(old_file.configuration, new_file.configuration)) {
+      keys.add(key, fmt::format("guarantees less: {}.", text), true);
+      add_once(facts.risks, fmt::format("After the upgrade, {}, so messages can be lost.", text));
+    }
   }
   change.to = changed_defects(drill, cell, before, after, to);
-  change.to.release = upgrade.release;
+  // A defect that only a new setting avoids is not closed by the release.
+  const std::vector<reports::KnownDefect> fixed =
+      changed_defects(drill, cell, before, unchanged, to).removes;
+  std::erase_if(change.to.removes, [&fixed](const reports::KnownDefect& defect) {
+    return std::ranges::count(fixed, defect.id, &reports::KnownDefect::id) == 0;
+  });
+  if (is_version(upgrade.release)) change.to.release = upgrade.release;
   for (const reports::KnownDefect& defect : change.to.adds) {
     if (defect.is_serious())
-      add_once(facts.risks, fmt::format("New in {}: {}", upgrade.release, defect.text));
+      add_once(facts.risks, fmt::format("New in {}: {}", change.to.release, defect.text));
   }
-  if (!upgrade.home.empty() || !release_named(upgrade.release))
+  if (!upgrade.home.empty() || !release_named(change.to.release))
     add_once(facts.notices,
              fmt::format("The keys and defects of the new build are taken to be those of {}.",
                          rocketmq_name(to)));
@@ -172,7 +194,11 @@ ConfigurationResult read_as(RocketMqRelease release, const WrittenValues& values
 void report_release_changes(const std::vector<BrokerFile>& files, const Settings& settings,
                             Experiment& experiment) {
   for (const Cell& cell : experiment.cells) {
-    std::set<std::string> seen = {"", faults::kInitialRelease};
+    std::set<std::string> seen = {""};
+    const auto changes_release = [](const FaultSpec& fault) {
+      return is_version(fault.parameters.release);
+    };
+    if (std::ranges::any_of(cell.faults, changes_release)) seen.insert(faults::kInitialRelease);
     for (const FaultSpec& fault : cell.faults) {
       if (!seen.insert(fault.parameters.release).second) continue;
       const Drill& drill = drill_of(experiment, cell);

@@ -97,9 +97,11 @@ Assembled assemble_upgrade(const ClusterOptions& options, ClusterSpec cluster,
   const faults::Parameters initial{.release = faults::kInitialRelease};
   plan.add_other_servers(target);
   plan.add_brokers(target);
+  // A rollback can hide damage, so the upgraded cluster gets a run and a final check of its own.
+  job["faults"]["upgrade"] = plan.steps;
   plan.add_brokers(initial);
   plan.add_other_servers(initial);
-  job["faults"]["steps"] = plan.steps;
+  job["faults"]["rollback"] = plan.steps;
   return assemble_own(options, cluster, {kUpgradeJob, job.dump(1)}, {});
 }
 

@@ -266,8 +266,8 @@ Duration schedule_length(Json* set, Json* timing) {
     }
     // The cap keeps the phases that are derived from this length within kDurationMax.
     const Duration cap = kDurationMax / 2;
-    const Duration lasts =
-        is_upgrade(fault) ? faults::kUpgradePatience : duration_or_zero(find_member(fault, "for"));
+    const Duration lasts = is_upgrade(fault) ? faults::kUpgradePatience * 2
+                                             : duration_or_zero(find_member(fault, "for"));
     spans.emplace_back(std::min(start, cap), std::min(start + lasts, cap));
     length = std::max(length, spans.back().second);
   }

@@ -105,9 +105,11 @@ void FailureLine::remember(const std::string& line) {
     first_message_ += " " + line.substr(1);
   constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
   const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
-  if (line.size() < 2 || std::ranges::any_of(kHarmless, begins_line)) return;
+  // MappedFileQueue only warns of a file of the wrong size, although the start then fails.
+  const bool fatal = line.starts_with("WARN ") && line.contains(" length not matched ");
+  if (line.size() < 2 || (!fatal && std::ranges::any_of(kHarmless, begins_line))) return;
   if (names_exception(first_message_)) return;
-  if (line.starts_with("ERROR ")) {
+  if (fatal || line.starts_with("ERROR ")) {
     last_error_ = line.substr(line.find(' ') + 1, kLoggedErrorBytesMax);
     last_error_.erase(last_error_.find_last_not_of(' ') + 1);
   } else if (first_message_.empty() || first_message_.ends_with("initialization of VM") ||

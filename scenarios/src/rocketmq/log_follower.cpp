@@ -32,9 +32,14 @@ std::vector<std::byte> CommitLogFiles::read(std::int64_t position, std::int64_t 
 }
 
 void LogFollower::truncate(std::int64_t end, std::uint32_t writer) {
+  LogFollower cut(log_, end, clock_error_ms_);
+  while (cut.end() < end_) {
+    const std::optional<Record> record = cut.next();
+    if (!record) break;
+    if (cut.last_writer_ == writer) stale_.emplace(record->offset, record->store_ms);
+  }
   end_ = end;
   truncated_store_ms_ = std::exchange(last_store_ms_, 0);
-  ignored_writer_ = writer;
 }
 
 bool LogFollower::drop_stale_records(std::int64_t end) {
@@ -71,7 +76,8 @@ std::optional<LogFollower::Record> LogFollower::next() {
     // The store host is at this offset if the producer has an IPv4 address, as in every drill.
     constexpr std::size_t kStoreHostAt = 64;
     BigEndianReader store_host{std::span(bytes).subspan(kStoreHostAt)};
-    if (ignored_writer_ == store_host.integer<std::uint32_t>()) return std::nullopt;
+    last_writer_ = store_host.integer<std::uint32_t>();
+    if (stale_.contains({end_, record.store_ms})) return std::nullopt;
     last_store_ms_ = record.store_ms;
     end_ += size;
     return Record{record.physical_offset, size, record.store_ms};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,9 +48,10 @@ class LogFollower {
   std::int64_t end() const { return end_; }
 
   // Continues at `end`, where a deposed master has truncated its log. Its own records stay in the
-  // file until copies overwrite them, so records that the host `writer` has stored are ignored.
+  // file until copies overwrite them, so those that the host `writer` has stored are ignored. A
+  // later record can name that host too, because a released message keeps its first store host.
   void truncate(std::int64_t end, std::uint32_t writer);
-  void accept_every_writer() { ignored_writer_.reset(); }
+  void accept_every_writer() { stale_.clear(); }
   // Returns to `end` if records that were truncated have been read again, and ignores them from now
   // on. Returns false if there is no need.
   bool drop_stale_records(std::int64_t end);
@@ -60,7 +62,9 @@ class LogFollower {
   std::int64_t end_;
   std::int64_t last_store_ms_ = 0;
   std::int64_t truncated_store_ms_ = 0;  // The time of the last record that was truncated.
-  std::optional<std::uint32_t> ignored_writer_;
+  std::uint32_t last_writer_ = 0;
+  std::set<std::pair<std::int64_t, std::int64_t>>
+      stale_;  // The offset and time of each such record.
 };
 
 }  // namespace drydock::scenarios

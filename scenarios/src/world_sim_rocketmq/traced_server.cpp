@@ -18,6 +18,9 @@ constexpr Duration kTurnPoll = Duration::ms(10);
 // RocketMQ 5 loses its first registration if its start overtakes a timer of 100 ms; see
 // docs/reference/timing.md. A real start computes for longer, so the timing profile decides.
 constexpr Duration kComputeBeforeRegistration = Duration::ms(200);
+// A loop that only logs one error would otherwise write gigabytes in a virtual minute.
+constexpr int kFreeRepeats = 100;
+constexpr Duration kRepeatedErrorTime = Duration::ms(2);
 constexpr std::array kStateFiles = {"topics.json", "subscriptionGroup.json", "consumerOffset.json",
                                     "delayOffset.json"};
 
@@ -86,6 +89,10 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
   }
 
   void take_line(const std::string& line) override {
+    if (line.starts_with("ERROR ")) {
+      repeats_ = std::exchange(last_error_, line) == line ? repeats_ + 1 : 0;
+      if (repeats_ > kFreeRepeats) jvm_->delay_caller(kRepeatedErrorTime);
+    }
     write_log(line);
     failure_.remember(line);
     events_.take_line(line);
@@ -200,6 +207,8 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
 
   Observer& observer_;
   ServerEvents events_;
+  std::string last_error_;
+  int repeats_ = 0;
   bool has_listened_ = false;
   TaskScope helpers_;
 };
