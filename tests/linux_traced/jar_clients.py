@@ -36,7 +36,7 @@ def switchover(session):
         session,
         {"do": "operator.promote", "on": "b", "when": "0 s"},
         conf={name: {"allAckInSyncStateSet": True} for name in brokers},
-        topology=ROUTED | {"brokers": brokers, "controllers": {"count": 1}},
+        topology=ROUTED | {"brokers": brokers, "controllers": {}},
         load={"producers": {"p": {"rate": "2/s", "route_poll": "1 s"}}},
         phases={"prepare": "60 s", "warm": "2 s", "inject": "8 s", "hold": "0 s", "heal": "0 s"},
     )

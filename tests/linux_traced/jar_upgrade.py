@@ -49,6 +49,7 @@ def bad_upgrades(session):
         ([*BROKER, "--to", "5.5.1", "--to-set", "listenPort=1"], "cannot change"),
         ([*BROKER, "--to", "5.5.1", "--kinds", "odd"], "no kind 'odd'"),
         ([*BROKER, *FOUR_TO_FIVE, "--kinds", "timed"], "4.9.4 lacks"),
+        (["--conf", ROOT / "docs/examples/dledger", "--to", "4.4.0"], "no DLedger mode"),
         ([*CONTROLLED, "--to", "4.9.4"], "no Controller mode"),
     ):
         session.expect(f"the refusal says {text}", ["run", "upgrade", *words], 2, text)
@@ -158,7 +159,7 @@ def stopped_wheel(session):
 
 
 def hidden_loss(session):
-    """RocksDB queues that are built from an existing log lack its first message. The old files still have it."""
+    """RocksDB queues that are built from a log lack its first message. The old files still have it."""
     change = ["--to-set", "storeType=defaultRocksDB", "--kinds", "ordinary"]
     runs = run(
         session, "the rollback does not hide it", ["upgrade", *BROKER, *FOUR_TO_FIVE, *QUICK, *change], 1

@@ -10,30 +10,12 @@
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/conf_key.hpp"
 #include "scenarios/src/drill/defect_findings.hpp"
-#include "scenarios/src/drill/ha_rules.hpp"
 #include "scenarios/src/drill/other_releases.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
 using WrittenValues = std::map<std::string, std::string>;
-
-void require_modes(const Drill& drill, const Cell& cell, RocketMqRelease release) {
-  std::string missing;
-  for (const BrokerConfiguration& broker : cell.brokers) {
-    for (const auto& [used, key] :
-         {std::pair(broker.ha.controller_mode, "enableControllerMode"),
-          std::pair(broker.ha.dledger.enabled, "enableDLegerCommitLog"),
-          std::pair(broker.ha.acting.enabled, "enableSlaveActingMaster")}) {
-      if (used && missing.empty()) missing = missing_mode_text(key, release);
-    }
-  }
-  const std::vector<std::string> newer = drill.ha->real_only_settings(drill);
-  if (missing.empty() && !newer.empty() && release < RocketMqRelease::v5_2_0)
-    missing = fmt::format("{} needs RocketMQ 5.2.0 or later", newer.front());
-  if (!missing.empty())
-    throw InputError(fmt::format("{}: {}; upgrade to such a release", drill.source.file, missing));
-}
 
 // Compares one broker's file under two releases.
 class KeyComparison {
@@ -184,6 +166,14 @@ void add_change(const std::vector<BrokerFile>& files, const Settings& settings, 
 
 }  // namespace
 
+void require_mode_after(const Drill& drill, const FaultSpec& fault, std::string_view key) {
+  if (!is_version(fault.parameters.release)) return;
+  const std::string missing = missing_mode_text(key, release_after(drill, &fault.parameters));
+  if (!missing.empty())
+    throw InputError(fmt::format("operator.upgrade on {}: {}; upgrade to such a release",
+                                 fault.on.value, missing));
+}
+
 ConfigurationResult read_as(RocketMqRelease release, const WrittenValues& values) {
   std::string text;
   for (const auto& [key, value] : values)
@@ -202,7 +192,9 @@ void report_release_changes(const std::vector<BrokerFile>& files, const Settings
     for (const FaultSpec& fault : cell.faults) {
       if (!seen.insert(fault.parameters.release).second) continue;
       const Drill& drill = drill_of(experiment, cell);
-      require_modes(drill, cell, release_after(drill, &fault.parameters));
+      for (const BrokerConfiguration& broker : cell.brokers) {
+        if (broker.ha.acting.enabled) require_mode_after(drill, fault, "enableSlaveActingMaster");
+      }
       add_change(files, settings, cell, fault.parameters, experiment);
     }
   }

@@ -9,6 +9,9 @@
 
 namespace drydock::scenarios {
 
+// Throws InputError if the fault is an upgrade to a release without the mode that this key enables.
+void require_mode_after(const Drill& drill, const FaultSpec& fault, std::string_view key);
+
 // Reads the values as this release reads them from a broker.conf.
 ConfigurationResult read_as(RocketMqRelease release,
                             const std::map<std::string, std::string>& values);

@@ -7,6 +7,7 @@
 #include "engine/types/present.hpp"
 #include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
+#include "scenarios/src/ha/registry.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -32,7 +33,8 @@ class RollingPlan {
   void add_brokers(const faults::Parameters& target) {
     const auto can_be_elected = [this](std::size_t broker) {
       const HaConfiguration& ha = cell_.brokers[broker].ha;
-      return ha.controller_mode && !ha.controlled.async_learner;
+      return ha.is_elected() && ha_mode_of(drill_).offers(faults::FaultKind::operator_promote) &&
+             !ha.controlled.async_learner;
     };
     for (std::vector<std::size_t>& group : groups_) {
       for (std::size_t i = 1; i < group.size(); ++i)

@@ -7,6 +7,7 @@
 #include "engine/config/property_value.hpp"
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/drill/defect_table.hpp"
+#include "scenarios/src/drill/release_changes.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/ha/controller/controlled_deployment.hpp"
 #include "scenarios/src/ha/controller/controller_section.hpp"
@@ -112,7 +113,14 @@ class ControllerMode final : public HaMode {
 
   void check_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) const override {
     if (migrates(fault)) check_migration(json, fault, drill.ha == this);
-    if (drill.ha != this || fault.kind != faults::FaultKind::operator_demote) return;
+    if (drill.ha != this) return;
+    require_mode_after(drill, fault, kControllerModeKey);
+    if (release_for(fault.parameters.release).value_or(kNewestRelease) < RocketMqRelease::v5_2_0 &&
+        controllers_of(drill).jraft)
+      throw InputError(
+          "operator.upgrade: controllerType=jRaft needs RocketMQ 5.2.0 or later; upgrade to such a "
+          "release");
+    if (fault.kind != faults::FaultKind::operator_demote) return;
     json.report(
         "in Controller mode, only the controller changes roles; use operator.promote on another "
         "broker");

@@ -8,6 +8,7 @@
 #include "reports/expect/metrics.hpp"
 #include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/json_at.hpp"
+#include "scenarios/src/drill/release_changes.hpp"
 #include "scenarios/src/drill/release_findings.hpp"
 #include "scenarios/src/ha/dledger/dledger_deployment.hpp"
 #include "scenarios/src/ha/ha_mode.hpp"
@@ -92,6 +93,7 @@ class DLedgerMode final : public HaMode {
   }
 
   void check_fault(const JsonAt& json, const FaultSpec& fault, const Drill& drill) const override {
+    if (drill.ha == this) require_mode_after(drill, fault, "enableDLegerCommitLog");
     const bool changes_role = fault.kind == faults::FaultKind::operator_promote ||
                               fault.kind == faults::FaultKind::operator_demote;
     if (drill.ha != this || !changes_role) return;
