@@ -33,6 +33,11 @@ bool has_endless_load(const Drill& drill) {
 std::string why_producers_wait(const Cluster& cluster, std::int64_t since_ns) {
   const reports::History& history = cluster.recorder.history();
   std::map<std::uint32_t, bool> served;  // It has the producers that are still sending.
+  for (std::uint32_t i = 0; i < history.producers.size(); ++i) {
+    if (!std::ranges::find(cluster.drill.producers, history.producers[i].name, &ProducerSpec::name)
+             ->messages)
+      served[i] = false;
+  }
   for (const reports::SendTimes& send : history.times_since(since_ns)) {
     if (send.ended_ns(INT64_MAX) > since_ns)
       served[send.producer] |=
@@ -42,11 +47,7 @@ std::string why_producers_wait(const Cluster& cluster, std::int64_t since_ns) {
     if (!acked)
       return fmt::format("the producer {} gets no SEND_OK", history.producers[producer].name);
   }
-  const bool idle =
-      served.empty() && std::ranges::all_of(cluster.drill.producers, [](const ProducerSpec& each) {
-        return each.messages.has_value();
-      });
-  return idle || cluster.recorder.latest_acked_in_every_group_ns() > since_ns
+  return served.empty() || cluster.recorder.latest_acked_in_every_group_ns() > since_ns
              ? ""
              : "a broker group takes no writes";
 }
