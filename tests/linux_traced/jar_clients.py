@@ -106,10 +106,28 @@ def lost_kinds(session):
     session.check("so have the retries", result["metrics"]["retry.lost"] > 0)
 
 
+def kinds_on_linux(session):
+    load = {
+        "producers": {"p": {"rate": "5/s", "transaction": {"rollback": "30%", "unknown": "30%"}}},
+        "consumers": {
+            "c": {"fails": {"times": 1}},
+            "late": {"from": "last"},
+            "popping": {"pop": {"invisible": "1 s"}},
+        },
+    }
+    conf = {"a": {"transactionCheckInterval": 3000}}
+    file = drill(session, topology=ROUTED, conf=conf, load=load, phases={"prepare": "30 s", "warm": "10 s"})
+    done = session.run("run", file, "--world", "rocketmq", "--json")
+    (result,) = json.loads(done.stdout)["cells"][0]["runs"]
+    session.check("the same clients pass on Linux", done.returncode == 0, result["note"])
+    for name in ("retry.succeeded", "transaction.checks", "pop.processed"):
+        session.check(f"with {name}", result["metrics"][name] > 0)
+
+
 def rocksdb(session):
     for result in run(session, "RocksDB queues survive crashes", ["rocketmq/rocksdb-queues"], 0):
         session.check("they are read", result["metrics"]["acked_loss"] == 0 < result["metrics"]["delivered"])
 
 
 if __name__ == "__main__":
-    sys.exit(main(rebalance, switchover, kinds, classic_kinds, lost_kinds, rocksdb))
+    sys.exit(main(rebalance, switchover, kinds, classic_kinds, lost_kinds, kinds_on_linux, rocksdb))

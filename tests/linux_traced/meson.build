@@ -54,7 +54,8 @@ endforeach
 
 jar_tests = {
   'jars.py': ['loss', 'refusals', 'pair', 'releases', 'changed_jar', 'outcomes', 'settings'],
-  'jar_clients.py': ['rebalance', 'switchover', 'kinds', 'classic_kinds', 'lost_kinds', 'rocksdb'],
+  'jar_clients.py': ['rebalance', 'switchover', 'kinds', 'classic_kinds', 'lost_kinds', 'kinds_on_linux',
+    'rocksdb'],
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
   'jar_costs.py': ['cache', 'registration', 'memory', 'shrink', 'why'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
