@@ -208,14 +208,6 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
     diagnosis.notable = many && fault != nullptr && run.health.sends_failed() * 4 < count;
     return diagnosis;
   }
-  if (defers && !run.steps.empty() && run.loss.stored_twice * 2 > count) {
-    Diagnosis diagnosis =
-        explained(Symptom::duplicates, what,
-                  {Cause::stale_offsets,
-                   "a master released delayed or transactional messages a second time"});
-    diagnosis.notable = many;
-    return diagnosis;
-  }
   // Sends that had ended before the first fault were not retried because of it.
   const RootCause stale{Cause::stale_offsets,
                         "the broker released delayed or transactional messages again from an older "
