@@ -84,7 +84,7 @@ core_units = profiled_units + ['drill', 'faults', 'traced']
 simulator_units = core_units + ['spec', 'readers', 'page']
 hot_units = core_units + ['linux', 'render', 'batch']
 # These mostly wait, or run once per command. Optimising them fully would only slow the build.
-cold_units = ['spec', 'readers', 'page', 'real_world', 'serve', 'command', 'fidelity', 'embedded']
+cold_units = ['spec', 'readers', 'page', 'real_world', 'serve', 'command', 'search', 'fidelity', 'embedded']
 cold_args = compiler.get_id() == 'gcc' and get_option('optimization') == '2' ? ['-Og'] : []
 
 foreach unit : hot_units + cold_units

@@ -9,6 +9,7 @@
 //   raft_episodes  episodes for DLedger mode
 //   pod_episodes   episodes for brokers in Kubernetes pods
 //   lease_episodes  episodes for a broker on a shared file system
+//   jar_episodes  plans for RocketMQ's jars
 //   nemesis     swarm, weights and atlas: from a seed to a plan
 //
 // What it does not do: run anything, or know how a scenario is written.

@@ -5,6 +5,7 @@ faults_sources += files(
   'fence_atlas.cpp',
   'fence_episodes.cpp',
   'generators.cpp',
+  'jar_episodes.cpp',
   'lease_episodes.cpp',
   'nemesis.cpp',
   'pod_episodes.cpp',

@@ -110,27 +110,50 @@ void choose_core(Plan& plan, const Arena& arena, Limits limits, std::uint64_t se
   extend(plan, drawing.take(), arena, limits, allowed);
 }
 
-}  // namespace
-
-DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
-                      std::span<const std::int64_t> weights) {
-  const std::vector<std::int64_t> sums = swarm(arena, seed, weights);
+DrawnPlan draw_episodes(const Arena& arena, Limits limits, const std::vector<std::int64_t>& sums,
+                        std::int64_t episodes, RandomStream& random,
+                        const std::function<void(std::vector<Fault>&)>& adapt) {
   const Suspensions allowed = allowed_in(arena);
-  RandomStream random(seed, "nemesis/episodes");
-  const std::int64_t episodes = sums.back() == 0 ? 0 : random.between(1, kEpisodesMax);
   DrawnPlan drawn;
   for (int i = 0; i < kAttemptsMax && std::ssize(drawn.generators) < episodes; ++i) {
     const auto chosen = static_cast<std::size_t>(
         std::ranges::lower_bound(sums, random.between(1, sums.back())) - sums.begin());
     Drawing drawing(arena, random);
     generators()[chosen].draw(drawing);
-    if (extend(drawn.plan, drawing.take(), arena, limits, allowed)) {
-      drawn.generators.push_back(chosen);
-    }
+    std::vector<Fault> episode = drawing.take();
+    adapt(episode);
+    if (extend(drawn.plan, episode, arena, limits, allowed)) drawn.generators.push_back(chosen);
   }
+  return drawn;
+}
+
+DrawnPlan completed(DrawnPlan drawn, const Arena& arena, Limits limits, std::uint64_t seed) {
   if (!arena.has_elections()) choose_core(drawn.plan, arena, limits, seed);
   add_early_steps(drawn.plan, seed);
   return drawn;
+}
+
+}  // namespace
+
+DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
+                      std::span<const std::int64_t> weights) {
+  const std::vector<std::int64_t> sums = swarm(arena, seed, weights);
+  RandomStream random(seed, "nemesis/episodes");
+  const std::int64_t episodes = sums.back() == 0 ? 0 : random.between(1, kEpisodesMax);
+  const auto keep = [](std::vector<Fault>&) {};
+  return completed(draw_episodes(arena, limits, sums, episodes, random, keep), arena, limits, seed);
+}
+
+DrawnPlan draw_dense_faults(const Arena& arena, Limits limits, std::uint64_t seed,
+                            std::int64_t episodes,
+                            const std::function<void(std::vector<Fault>&)>& adapt) {
+  std::vector<std::int64_t> sums;
+  for (const Generator& generator : generators())
+    sums.push_back(is_of_kind(arena, generator.of) ? 1 : 0);
+  std::partial_sum(sums.begin(), sums.end(), sums.begin());
+  RandomStream random(seed, "nemesis/dense-episodes");
+  return completed(draw_episodes(arena, limits, sums, episodes, random, adapt), arena, limits,
+                   seed);
 }
 
 }  // namespace drydock::faults

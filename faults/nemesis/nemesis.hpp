@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -32,5 +33,12 @@ struct DrawnPlan {
 // `weights`: one above 0 for each generator; none: their own. Equal arguments give equal plans.
 DrawnPlan draw_faults(const Arena& arena, Limits limits, std::uint64_t seed,
                       std::span<const std::int64_t> weights = {});
+
+// Draws a plan for a search that can afford only a few runs. Every class of faults is on, and all
+// generators have the same weight. `adapt` may change or clear each episode before the atlas sees
+// it.
+DrawnPlan draw_dense_faults(const Arena& arena, Limits limits, std::uint64_t seed,
+                            std::int64_t episodes,
+                            const std::function<void(std::vector<Fault>&)>& adapt);
 
 }  // namespace drydock::faults

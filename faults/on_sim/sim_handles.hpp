@@ -45,8 +45,9 @@ class SimProcessHandle final : public ProcessHandle {
   void resume() override { process_.proceed(); }
   void arm(const AtCrashPoint& at, Wakeup& wakeup) override {
     sim::Kernel& kernel = process_.host().kernel();
-    process_.chaos().arm(at.point, at.occurrence,
-                         [&kernel, &wakeup] { kernel.post_urgent(wakeup); });
+    const auto fire = [&kernel, &wakeup] { kernel.post_urgent(wakeup); };
+    if (at.own_name.empty()) return process_.chaos().arm(at.point, at.occurrence, fire);
+    process_.chaos().arm(at.own_name.text(), at.occurrence, fire);
   }
 
  private:

@@ -599,8 +599,9 @@ struct RunResult {
   std::vector<Doubt> doubts = {};
   // With --world sim-rocketmq, the processor, the kernel and the digest of each real file in use.
   std::map<std::string, std::string> platform = {};
-  std::vector<CopyAudit> copies = {};   // One for each surviving broker of a simulated run.
-  std::vector<UpgradeStep> steps = {};  // In the order of the plan, if that has an upgrade.
+  std::vector<CopyAudit> copies = {};           // One for each surviving broker of a simulated run.
+  std::vector<UpgradeStep> steps = {};          // In the order of the plan, if that has an upgrade.
+  std::vector<std::string> failed_checks = {};  // The checker of each of `findings`.
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

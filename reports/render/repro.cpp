@@ -33,6 +33,10 @@ Json json_of(const ReproRun& run) {
                {"note", run.note},
                {"signature", run.signature}};
   if (!run.platform.empty()) json["platform"] = run.platform;
+  if (run.finding.empty()) return json;
+  json["symptom"] = run.symptom;
+  json["finding"] = run.finding;
+  json["faults_began_ns"] = run.faults_began_ns;
   return json;
 }
 
@@ -105,7 +109,9 @@ Repro parse_repro(const std::string& text) {
     for (const Json& run : json.at("runs")) {
       repro.runs.push_back({run.at("cell"), run.at("seed"), run.at("fingerprint"),
                             verdict_named(run.at("verdict")), run.at("note"), run.at("signature"),
-                            run.value("platform", Json::object())});
+                            run.value("platform", Json::object()), run.value("symptom", ""),
+                            run.value("finding", std::vector<std::string>()),
+                            run.value("faults_began_ns", std::vector<std::int64_t>())});
     }
     if (repro.runs.empty()) throw std::runtime_error("is not a valid repro.json: /runs is empty");
     return repro;

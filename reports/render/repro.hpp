@@ -17,6 +17,10 @@ struct ReproRun {
   std::string note;
   std::string signature;
   std::map<std::string, std::string> platform = {};  // See RunResult.
+  // A search of RocketMQ's jars sets the rest. Its signature is known/DEFECT or new/SYMPTOM.
+  std::string symptom = {};
+  std::vector<std::string> finding = {};           // The lines of finding.txt.
+  std::vector<std::int64_t> faults_began_ns = {};  // -1 for a fault that did not fire.
 };
 
 struct Repro {

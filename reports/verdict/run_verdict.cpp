@@ -22,6 +22,7 @@ class RunJudge {
     run_.verdict = Verdict::pass;
     run_.signature.clear();
     run_.findings.clear();
+    run_.failed_checks.clear();
     run_.doubts.clear();
     if (!run_.divergence.empty()) {
       fail(Verdict::harness, "nondeterminism",
@@ -56,6 +57,7 @@ class RunJudge {
 
   void fail(Verdict verdict, std::string_view checker, const std::string& text) {
     run_.findings.push_back(text);
+    run_.failed_checks.emplace_back(checker);
     name_verdict(verdict, checker, text);
   }
 

@@ -10,21 +10,30 @@ void SimChaos::arm(CrashPoint point, std::uint64_t occurrence, std::function<voi
   armed_[static_cast<std::size_t>(point)] = true;
 }
 
-void SimChaos::reached(CrashPoint point, Waiter& waiter) {
-  waiter.complete();
-  bool still_armed = false;
+void SimChaos::arm(std::string name, std::uint64_t occurrence, std::function<void()> action) {
+  ENSURE(occurrence > 0);
+  points_.push_back({CrashPoint::count_, occurrence, std::move(action), std::move(name)});
+}
+
+bool SimChaos::count_down(const std::function<bool(const Armed&)>& is_reached) {
   std::vector<std::function<void()>> actions;
   for (Armed& armed : points_) {
-    if (armed.point != point) continue;
-    if (--armed.remaining == 0) {
-      actions.push_back(std::move(armed.action));
-    } else {
-      still_armed = true;
-    }
+    if (is_reached(armed) && --armed.remaining == 0) actions.push_back(std::move(armed.action));
   }
   std::erase_if(points_, [](const Armed& armed) { return armed.remaining == 0; });
-  armed_[static_cast<std::size_t>(point)] = still_armed;
   for (const auto& action : actions) action();  // An action may arm the point again.
+  return !actions.empty();
+}
+
+void SimChaos::reached(CrashPoint point, Waiter& waiter) {
+  waiter.complete();
+  const auto is_here = [point](const Armed& armed) { return armed.point == point; };
+  count_down(is_here);
+  armed_[static_cast<std::size_t>(point)] = std::ranges::any_of(points_, is_here);
+}
+
+bool SimChaos::reach_named(const std::function<bool(std::string_view)>& matches) {
+  return count_down([&](const Armed& armed) { return !armed.name.empty() && matches(armed.name); });
 }
 
 void SimChaos::enable(BuggifySite site, std::uint32_t numerator, std::uint32_t denominator) {

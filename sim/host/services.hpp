@@ -66,6 +66,11 @@ class SimChaos : public Chaos {
   // reaches `point`. The action posts what it wants (a kill, a power loss) as an urgent event; if
   // the process survives that, its coroutine goes on behind it.
   void arm(CrashPoint point, std::uint64_t occurrence, std::function<void()> action);
+  // Does the same for a point of a traced program, which has only a name.
+  void arm(std::string name, std::uint64_t occurrence, std::function<void()> action);
+  // Counts an occurrence of each such point that `matches`. Returns true if an action has run; the
+  // caller must then yield.
+  bool reach_named(const std::function<bool(std::string_view name)>& matches);
 
   // From now on `fire(site)` is true `numerator` times in `denominator`.
   void enable(BuggifySite site, std::uint32_t numerator, std::uint32_t denominator);
@@ -79,6 +84,7 @@ class SimChaos : public Chaos {
     CrashPoint point;
     std::uint64_t remaining;
     std::function<void()> action;
+    std::string name = {};
   };
   struct Enabled {
     BuggifySite site;
@@ -86,6 +92,8 @@ class SimChaos : public Chaos {
     std::uint32_t denominator;
     RandomStream stream;
   };
+  bool count_down(const std::function<bool(const Armed&)>& is_reached);
+
   Random& random_;
   std::vector<Armed> points_;
   std::vector<Enabled> sites_;

@@ -115,7 +115,7 @@ Task<Result<void>> Mappings::resolve_fault(Worker& worker, Word address) {
     copies_.allow_read(file, page);
     co_return Result<void>();
   }
-  co_await supervisor_.enter_file_call("file.write");
+  co_await supervisor_.enter_file_call("file.write", region.opened->name);
   const Result<void> dirty =
       co_await file.mount().write_fault(file.inode(), worker, file.faults, offset, offset + 1);
   if (dirty) copies_.allow_write(file, page);
@@ -144,7 +144,7 @@ Task<SharedBytes> Mappings::load(Worker& worker, Word address, Word length) {
 
 Task<void> Mappings::store(Worker& worker, Word address, SharedBytes bytes) {
   if (!in_window(address)) co_return tracee_.write(address, bytes.span());
-  co_await supervisor_.enter_file_call("file.write");
+  co_await supervisor_.enter_file_call("file.write", {});
   for (const Region& part : covering(address, address + std::ssize(bytes), EFAULT)) {
     MappedInode& file = *part.file;
     fail_if((part.protection & PROT_WRITE) == 0, EFAULT);

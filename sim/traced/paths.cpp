@@ -164,7 +164,7 @@ Task<void> Paths::create_implied(Call& call, std::string directory) {
 
 Task<Inode*> Paths::begin_change(Call& call, Path path, const char* crash_point) {
   fail_if(!path.simulated(), EROFS);
-  co_await call.enter_file_call(crash_point);
+  co_await call.enter_file_call(crash_point, path.name);
   co_await create_implied(call, path.parent());
   co_await create_implied(call, path.name);
   co_return co_await find(call, path);
@@ -207,7 +207,7 @@ Task<std::shared_ptr<OpenFile>> Paths::open_simulated(Call& call, Path path, int
   Worker& worker = call.thread.worker;
   const OpenOptions options = open_options(flags);
   const bool creates = options.create != Create::never;
-  co_await call.enter_file_call("file.open");
+  co_await call.enter_file_call("file.open", path.name);
   if (creates) co_await create_implied(call, path.parent());
   if (is_implied(path.name)) co_await create_implied(call, path.name);
   const Inode* const found = co_await find(call, path);
@@ -227,11 +227,11 @@ Task<std::shared_ptr<OpenFile>> Paths::open_simulated(Call& call, Path path, int
   if (is_new) {
     file->handle()->inode().permissions = mode & ALLPERMS & ~creation_mask;
   } else if ((flags & O_TRUNC) != 0) {
-    co_await call.enter_file_call("file.resize");
+    co_await call.enter_file_call("file.resize", path.name);
     const Result<void> emptied = co_await file->truncate(worker, 0);
     checked(emptied);
   }
-  co_return std::make_shared<SimulatedFile>(file, device_of(path.name), flags);
+  co_return std::make_shared<SimulatedFile>(file, path.name, device_of(path.name), flags);
 }
 
 }  // namespace drydock::sim::traced

@@ -65,7 +65,8 @@ class Supervisor {
   // These bytes must be equal in every run of the seed.
   virtual void record(std::span<const std::byte> bytes) = 0;
   // Precedes each operation on a simulated file. `point` names a crash point, or is null.
-  virtual Task<void> enter_file_call(const char* point) = 0;
+  // `path` is the name by which the file was opened. It is valid only during the call.
+  virtual Task<void> enter_file_call(const char* point, std::string_view path) = 0;
   // Does File::write_at, possibly with a fault in the middle.
   virtual Task<Result<void>> write(KernelFile& file, Worker& worker, std::int64_t offset,
                                    SharedBytes bytes) = 0;

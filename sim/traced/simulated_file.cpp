@@ -21,7 +21,7 @@ void check_file_range(Word offset, Word length) {
 }
 
 Task<Word> SimulatedInode::sync(Call& call, PageRange range, Mount::SyncKind kind) {
-  co_await call.enter_file_call("file.sync");
+  co_await call.enter_file_call("file.sync", name);
   Task<Result<void>> syncing = mount().sync(*handle_, call.thread.worker, range, kind);
   const Result<void> synced = co_await call.process.supervisor.sync(inode(), std::move(syncing));
   co_return status_of(synced);
@@ -37,7 +37,7 @@ Task<SharedBytes> SimulatedFile::read(Call& call, Word offset, Word length) {
 }
 
 Task<Word> SimulatedFile::write(Call& call, Word& offset, SharedBytes bytes) {
-  co_await call.enter_file_call("file.write");
+  co_await call.enter_file_call("file.write", name);
   Task<Word> writing =
       (flags & O_APPEND) != 0 ? append(call, offset, bytes) : write_at(call, offset, bytes);
   const Word count = co_await std::move(writing);
@@ -83,17 +83,16 @@ Task<Word> SimulatedFile::append(Call& call, Word& offset, SharedBytes bytes) {
   co_return co_await write_at(call, offset, bytes);
 }
 
-SimulatedDirectory::SimulatedDirectory(InodeHandle handle, Paths& paths, std::string path,
+SimulatedDirectory::SimulatedDirectory(InodeHandle handle, Paths& paths, const std::string& path,
                                        int its_flags)
-    : SimulatedInode(std::make_shared<InodeHandle>(std::move(handle)), paths.device_of(path),
+    : SimulatedInode(std::make_shared<InodeHandle>(std::move(handle)), path, paths.device_of(path),
                      its_flags),
-      paths_(paths),
-      path_(std::move(path)) {}
+      paths_(paths) {}
 
 std::string SimulatedDirectory::path() const {
   fail_if(inode().record.links == 0, ENOENT);
-  unsupported_if(paths_.inode_at(path_) != &inode(), "in a directory that has been renamed");
-  return path_;
+  unsupported_if(paths_.inode_at(name) != &inode(), "in a directory that has been renamed");
+  return name;
 }
 
 Task<std::vector<DirectoryEntry>> SimulatedDirectory::list(Call& call) {
@@ -101,7 +100,7 @@ Task<std::vector<DirectoryEntry>> SimulatedDirectory::list(Call& call) {
   Result<std::vector<FileInfo>> files = co_await paths_.files.list(call.thread.worker, path());
   std::vector<DirectoryEntry> entries;
   for (const FileInfo& file : checked(std::move(files))) {
-    if (const Inode* const found = paths_.inode_at(path_ + "/" + file.name))
+    if (const Inode* const found = paths_.inode_at(name + "/" + file.name))
       entries.push_back({file.name, inode_status(*found, 0)});
   }
   // Linux lists names in the order of a hash, so a program must not rely on any order.

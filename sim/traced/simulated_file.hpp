@@ -14,8 +14,12 @@ FileStatus inode_status(const Inode& inode, dev_t device);
 // What files and directories have in common. Its address owns the locks of flock and F_OFD_SETLK.
 class SimulatedInode : public OpenFile {
  public:
-  SimulatedInode(std::shared_ptr<InodeHandle> handle, dev_t device, int its_flags)
-      : OpenFile(its_flags), handle_(std::move(handle)), device_(device) {}
+  SimulatedInode(std::shared_ptr<InodeHandle> handle, std::string its_name, dev_t device,
+                 int its_flags)
+      : OpenFile(its_flags),
+        name(std::move(its_name)),
+        handle_(std::move(handle)),
+        device_(device) {}
   ~SimulatedInode() override { inode().locks.release(this); }
 
   Mount& mount() const { return handle_->mount(); }
@@ -25,6 +29,8 @@ class SimulatedInode : public OpenFile {
   // Returns 0 or a negated errno.
   Task<Word> sync(Call& call, PageRange range, Mount::SyncKind kind);
 
+  const std::string name;  // The path by which it was opened.
+
  private:
   std::shared_ptr<InodeHandle> handle_;
   dev_t device_;
@@ -32,8 +38,10 @@ class SimulatedInode : public OpenFile {
 
 class SimulatedFile final : public SimulatedInode {
  public:
-  SimulatedFile(const std::shared_ptr<KernelFile>& file, dev_t device, int its_flags)
-      : SimulatedInode({file, file->handle()}, device, its_flags), file_(*file) {}
+  SimulatedFile(const std::shared_ptr<KernelFile>& file, std::string its_name, dev_t device,
+                int its_flags)
+      : SimulatedInode({file, file->handle()}, std::move(its_name), device, its_flags),
+        file_(*file) {}
 
   Task<SharedBytes> read(Call& call, Word offset, Word length) override;
   Task<Word> write(Call& call, Word& offset, SharedBytes bytes) override;
@@ -47,7 +55,7 @@ class SimulatedFile final : public SimulatedInode {
 
 class SimulatedDirectory final : public SimulatedInode, public Directory {
  public:
-  SimulatedDirectory(InodeHandle handle, Paths& paths, std::string path, int its_flags);
+  SimulatedDirectory(InodeHandle handle, Paths& paths, const std::string& path, int its_flags);
 
   Task<SharedBytes> read(Call& /*call*/, Word /*offset*/, Word /*length*/) override {
     throw CallError{EISDIR};
@@ -57,7 +65,6 @@ class SimulatedDirectory final : public SimulatedInode, public Directory {
 
  private:
   Paths& paths_;
-  std::string path_;
 };
 
 // Ends the call with EFBIG if a file cannot have these bytes.

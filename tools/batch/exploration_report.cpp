@@ -95,22 +95,23 @@ std::string properties(const Coverage& coverage) {
 ExploredRun saved_example(const std::string& file, const nlohmann::json& group) {
   const ReproFile repro(file, group.at("repro"));
   const reports::ReproRun& run = repro.run(1);
-  return {
-      .drawn = {.trial = repro.trial_of(run), .drill = group.at("drill"), .cell = group.at("cell")},
-      .outcome = {.verdict = run.verdict,
-                  .signature = run.signature,
-                  .note = group.at("note"),
-                  .fingerprint = run.fingerprint,
-                  .virtual_ns = group.at("virtual_ns"),
-                  .acked = group.at("acked")}};
+  scenarios::Outcome outcome = recorded_outcome(repro, run);
+  outcome.virtual_ns = group.at("virtual_ns");
+  outcome.acked = group.at("acked");
+  return {.drawn = {.trial = trial_of(repro.experiment(), repro.cell_of(run), run.seed),
+                    .drill = group.at("drill"),
+                    .cell = group.at("cell")},
+          .outcome = std::move(outcome)};
 }
 
 using RunGroups = std::map<std::string, ExplorationReport::Group>;
 
 void add_to_group(const ExploredRun& run, ExplorationReport::Group& group) {
-  const bool smaller =
-      run.drawn.trial.plan.faults.size() < group.example.drawn.trial.plan.faults.size();
-  if (++group.runs == 1 || smaller) group.example = run;
+  const auto size = [](const scenarios::Trial& trial) {
+    return std::pair(trial.plan.faults.size(), trial.seed);
+  };
+  if (++group.runs == 1 || size(run.drawn.trial) < size(group.example.drawn.trial))
+    group.example = run;
 }
 
 nlohmann::json saved_groups(const RunGroups& groups) {
@@ -118,15 +119,10 @@ nlohmann::json saved_groups(const RunGroups& groups) {
   for (const auto& [signature, group] : groups) {
     const scenarios::DrawnTrial& drawn = group.example.drawn;
     const scenarios::Outcome& outcome = group.example.outcome;
-    json[signature] = {{"runs", group.runs},
-                       {"faults", drawn.trial.plan.faults.size()},
-                       {"seed", drawn.trial.seed},
-                       {"drill", drawn.drill},
-                       {"cell", drawn.cell},
-                       {"note", outcome.note},
-                       {"virtual_ns", outcome.virtual_ns},
-                       {"acked", outcome.acked},
-                       {"repro", repro_text(drawn.trial, outcome)}};
+    json[signature] = {{"runs", group.runs},       {"faults", drawn.trial.plan.faults.size()},
+                       {"seed", drawn.trial.seed}, {"drill", drawn.drill},
+                       {"cell", drawn.cell},       {"virtual_ns", outcome.virtual_ns},
+                       {"acked", outcome.acked},   {"repro", repro_text(drawn.trial, outcome)}};
   }
   return json;
 }
@@ -234,12 +230,12 @@ std::string ExplorationReport::summary() const {
 
 // A generated plan may rightly leave a store unreadable, so a few runs without an answer are
 // accepted.
-reports::Status ExplorationReport::status() const {
+reports::Status ExplorationReport::status(const Exclusions& excluded) const {
   const bool answered = passed_ > 0 && acked_ > 0 && unexcused_ * 100 <= runs_ &&
                         !groups_.contains(std::string(reports::kOutOfMemory));
   reports::Status status = answered ? reports::Status::pass : reports::Status::inconclusive;
   for (const auto& [signature, group] : groups_) {
-    if (group.example.outcome.failed())
+    if (group.example.outcome.failed() && !excluded.has(signature))
       status = worst(status, status_of(group.example.outcome.verdict));
   }
   return status;

@@ -1,6 +1,7 @@
 // What an exploration came to, for people.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <map>
 
@@ -8,6 +9,17 @@
 #include "tools/batch/explorer.hpp"
 
 namespace drydock::cli {
+
+// The values of --exclude: signatures, or "known" for all that begin with that word.
+struct Exclusions {
+  std::vector<std::string> names = {};
+
+  bool has(const std::string& signature) const {
+    return std::ranges::any_of(names, [&signature](const std::string& name) {
+      return signature == name || signature.starts_with(name + "/");
+    });
+  }
+};
 
 // Its memory grows with the number of signatures, not with that of runs.
 class ExplorationReport {
@@ -29,6 +41,10 @@ class ExplorationReport {
   const std::map<std::string, Group>& groups() const { return groups_; }
   // Returns the runs with harm by the name of its cause, including the runs that pass.
   const std::map<std::string, Group>& causes() const { return causes_; }
+  std::int64_t runs() const { return runs_; }
+  std::int64_t passed() const { return passed_; }
+  Duration virtual_time() const { return Duration::ms(virtual_ms_); }
+  Duration cpu_time() const { return Duration::us(cpu_us_); }
   std::int64_t failed() const { return failed_; }
   // Returns the number of failed runs that have none of those causes.
   std::int64_t unexplained() const { return unexplained_; }
@@ -38,7 +54,7 @@ class ExplorationReport {
   // Design, section 0. Drawn faults may leave nobody to read a store, so it is 4 only if no run
   // gave an answer, nothing was acknowledged, or more than 1 % gave none though their integrity was
   // in force.
-  reports::Status status() const;
+  reports::Status status(const Exclusions& excluded = {}) const;
 
  private:
   // Returns pointers to all counters of `report`.

@@ -7,9 +7,10 @@ namespace {
 
 constexpr std::int64_t kRoundMin = 16;
 constexpr std::int64_t kRoundMax = 256;
-constexpr std::int64_t kRepeatEvery = 10;
 
-void compare(scenarios::Outcome& first, const scenarios::Outcome& again) {
+}  // namespace
+
+void compare_repeat(scenarios::Outcome& first, const scenarios::Outcome& again) {
   if (first.fingerprint == again.fingerprint && first.signature == again.signature) return;
   if (first.signature == reports::kOutOfMemory || again.signature == reports::kOutOfMemory) return;
   first.verdict = reports::Verdict::harness;
@@ -19,25 +20,13 @@ void compare(scenarios::Outcome& first, const scenarios::Outcome& again) {
                "); drydock run drill.json --verify shows the first event that differs";
 }
 
-}  // namespace
-
 std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& progress) {
-  if (real_) {
-    try {
-      ExploredRun run = real_(seeds_.first + seeds_.step * static_cast<std::uint64_t>(runs_++));
-      progress.step();
-      return {std::move(run)};
-    } catch (const Interrupted&) {
-      interrupted_ = true;
-      return {};
-    }
-  }
   const std::vector<std::int64_t> weights = guidance_.next_round();
   const std::int64_t count = std::min(std::clamp(runs_ / 2, kRoundMin, kRoundMax), runs_max);
   std::vector<ExploredRun> round;
   std::vector<std::size_t> work;  // Places in `round`; of a repeated run twice.
   while (std::ssize(round) < count) {
-    const std::uint64_t seed = seeds_.first + seeds_.step * static_cast<std::uint64_t>(runs_);
+    const std::uint64_t seed = seeds_.at(runs_);
     const bool repeated = ++runs_ % kRepeatEvery == 0;
     work.insert(work.end(), repeated ? 2 : 1, round.size());
     round.push_back({campaign_.draw(seed, weights), {}, repeated});
@@ -45,7 +34,7 @@ std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& p
   std::int64_t shown = 0;
   TrialPool::Finished finished = pool_.run_until_interrupted(
       work.size(), [&](std::size_t i) { return scenarios::run_trial(round[work[i]].drawn.trial); },
-      [&] {
+      [&](std::size_t, const scenarios::Outcome&) {
         if (shown++ < count) progress.step();
       });
   interrupted_ = finished.interrupted;
@@ -57,7 +46,7 @@ std::vector<ExploredRun> Explorer::next_round(std::int64_t runs_max, Progress& p
     if (!outcome) continue;
     run.outcome = std::move(*outcome);
     run.repeated = again.has_value();
-    if (again) compare(run.outcome, *again);
+    if (again) compare_repeat(run.outcome, *again);
     guidance_.take(run.drawn.generators, run.outcome.features);
     finished_runs.push_back(std::move(run));
   }

@@ -18,17 +18,20 @@ struct ExploredRun {
 struct Seeds {
   std::uint64_t first = 1;
   std::uint64_t step = 1;
+
+  std::uint64_t at(std::int64_t index) const {
+    return first + step * static_cast<std::uint64_t>(index);
+  }
 };
+
+inline constexpr std::int64_t kRepeatEvery = 10;
+// Turns `first` into an internal error if the repeated run differs from it.
+void compare_repeat(scenarios::Outcome& first, const scenarios::Outcome& again);
 
 class Explorer {
  public:
-  // Makes the run of a seed in place of the simulator. It may throw Interrupted.
-  using RealRun = std::function<ExploredRun(std::uint64_t seed)>;
-
-  // With `real`, each round has one run.
-  Explorer(const scenarios::Campaign& campaign, const TrialPool& pool, Seeds seeds = {},
-           RealRun real = nullptr)
-      : campaign_(campaign), pool_(pool), seeds_(seeds), real_(std::move(real)) {}
+  Explorer(const scenarios::Campaign& campaign, const TrialPool& pool, Seeds seeds = {})
+      : campaign_(campaign), pool_(pool), seeds_(seeds) {}
 
   // In the order of their seeds. Rounds grow from 16 runs to 256. After an interrupt, the round
   // has only the runs that finished, and `interrupted` returns true.
@@ -42,7 +45,6 @@ class Explorer {
   const scenarios::Campaign& campaign_;
   const TrialPool& pool_;
   Seeds seeds_;
-  RealRun real_;
   std::int64_t runs_ = 0;
   bool interrupted_ = false;
   scenarios::Guidance guidance_;

@@ -77,34 +77,61 @@ scenarios::Trial ReproFile::trial_of(const reports::ReproRun& run) const {
   return scenarios::trial_of(experiment_, cell_of(run), run.seed);
 }
 
-std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome,
-                       const OnJars& on) {
-  const reports::ReproRun run{{},           trial.seed,        outcome.fingerprint, outcome.verdict,
-                              outcome.note, outcome.signature, on.platform};
-  const reports::Repro repro{kVersion, trial.drill().at(""), trial.perturb, {run}, kCommit,
-                             on.jars};
+std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome) {
+  const reports::ReproRun run{.seed = trial.seed,
+                              .fingerprint = outcome.fingerprint,
+                              .verdict = outcome.verdict,
+                              .note = outcome.note,
+                              .signature = outcome.signature,
+                              .platform = outcome.platform,
+                              .symptom = outcome.symptom,
+                              .finding = outcome.finding,
+                              .faults_began_ns = outcome.faults_began_ns};
+  const reports::Repro repro{kVersion, trial.drill().at(""), trial.perturb, {run},
+                             kCommit,  outcome.jars};
   return scenarios::ScenarioText(reports::render_repro(repro)).readable();
+}
+
+scenarios::Outcome recorded_outcome(const ReproFile& repro, const reports::ReproRun& run) {
+  return {.verdict = run.verdict,
+          .signature = run.signature,
+          .note = run.note,
+          .fingerprint = run.fingerprint,
+          .faults_began_ns = run.faults_began_ns,
+          .jars = repro.jars(),
+          .platform = run.platform,
+          .symptom = run.symptom,
+          .finding = run.finding};
 }
 
 std::string why_failure_cannot_be_saved(const std::string& directory) {
   const std::string drill = directory + "/drill.json";
   std::string why = why_not_replaceable(drill, OutputKind::failing_drill);
+  if (why.empty()) why = why_not_replaceable(directory + "/finding.txt", OutputKind::finding);
   // The repro.json of a saved failure may be the input, because that is how `shrink` resumes.
   if (!why.empty() || is_earlier_output(drill, OutputKind::failing_drill)) return why;
   return why_not_replaceable(directory + "/repro.json", OutputKind::repro);
 }
 
 void save_failure(const std::string& directory, const scenarios::Trial& trial,
-                  const scenarios::Outcome& outcome, const OnJars& on) {
+                  const scenarios::Outcome& outcome) {
   if (const std::string why = why_failure_cannot_be_saved(directory); !why.empty())
     throw InputError("--out: " + why);
   make_directory(directory);
-  write_file(directory + "/repro.json", repro_text(trial, outcome, on));
-  const std::string heading = "// " + printable(outcome.signature + ": " + outcome.note) + "\n" +
-                              (trial.perturb ? "// Run it with --perturb.\n" : "") +
-                              (on.jars ? "// Run it with --world sim-rocketmq and the same jars. "
-                                         "Only repro.json repeats the run exactly.\n"
-                                       : "");
+  write_file(directory + "/repro.json", repro_text(trial, outcome));
+  std::string finding;
+  for (const std::string& line : outcome.finding) finding += printable(line) + "\n";
+  if (finding.empty()) {
+    remove_earlier_output(directory + "/finding.txt", OutputKind::finding);
+  } else {
+    write_file(directory + "/finding.txt", finding);
+  }
+  const std::string heading =
+      "// " + printable(outcome.signature + ": " + outcome.note) + "\n" +
+      (trial.perturb ? "// Run it with --perturb.\n" : "") +
+      (outcome.jars ? "// Run it with --world sim-rocketmq and the same jars. "
+                      "Only repro.json repeats the run exactly.\n"
+                    : "");
   scenarios::ScenarioText drill = trial.drill();
   drill.set("/format", kDrillFormat);
   write_file(directory + "/drill.json", heading + drill.readable());

@@ -31,18 +31,14 @@ class ReproFile {
   scenarios::Experiment experiment_;
 };
 
-// What a failure on RocketMQ's jars needs besides its trial.
-struct OnJars {
-  std::optional<reports::JarFacts> jars;
-  std::map<std::string, std::string> platform;
-};
-
-std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome,
-                       const OnJars& on = {});
+std::string repro_text(const scenarios::Trial& trial, const scenarios::Outcome& outcome);
+// Returns what `repro_text` has kept of an outcome.
+scenarios::Outcome recorded_outcome(const ReproFile& repro, const reports::ReproRun& run);
 
 // Writes repro.json, and drill.json: the same run as a scenario, to be kept as a regression test.
+// A finding on RocketMQ's jars also gets finding.txt.
 void save_failure(const std::string& directory, const scenarios::Trial& trial,
-                  const scenarios::Outcome& outcome, const OnJars& on = {});
+                  const scenarios::Outcome& outcome);
 // Returns why save_failure would refuse to replace the files there, or an empty string.
 std::string why_failure_cannot_be_saved(const std::string& directory);
 

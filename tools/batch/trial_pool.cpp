@@ -2,19 +2,12 @@
 
 #include <sys/resource.h>
 
-#include <nlohmann/json.hpp>
-
 #include "reports/record/numbers.hpp"
 #include "tools/batch/memory_limit.hpp"
+#include "tools/batch/packing.hpp"
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/support/progress.hpp"
-
-namespace drydock::scenarios {
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outcome, verdict, signature, note, fingerprint, virtual_ns,
-                                   acked, lost, rto_ns, p99_ns, faults_began_ns, features, cpu_ns,
-                                   excused, loss_kinds, causes)
-}
 
 namespace drydock::cli {
 namespace {
@@ -37,7 +30,9 @@ std::string answer_of(const TrialPool::Work& work, std::size_t number) {
     outcome = no_answer({true, error.what(), "exception"});
   }
   outcome.cpu_ns = (cpu_used() - before).count_ns();
-  return nlohmann::json(outcome).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  std::string bytes;
+  pack(outcome, bytes);
+  return bytes;
 }
 
 }  // namespace
@@ -58,23 +53,28 @@ TrialPool::TrialPool(const PoolOptions& options)
     : jobs_(jobs_of(options.jobs)), limit_(limit_of(options.limit, {})) {}
 
 TrialPool::Finished TrialPool::run_until_interrupted(std::size_t count, const Work& work,
-                                                     const std::function<void()>& done) const {
+                                                     const Done& done) const {
   Finished finished;
   finished.outcomes.resize(count);
   WorkerPool pool(jobs_, limit_, [&work](std::uint64_t number, const WorkerPool::NextParts&) {
     return answer_of(work, number);
   });
   finished.interrupted = !pool.run(count, [&](std::uint64_t number, const Answer& answer) {
-    finished.outcomes[number] =
-        answer.crashed ? no_answer(answer) : nlohmann::json::parse(answer.text).get<Outcome>();
-    done();
+    Outcome& outcome = finished.outcomes[number].emplace();
+    if (std::string_view bytes = answer.text; answer.crashed) {
+      outcome = no_answer(answer);
+    } else {
+      unpack(bytes, outcome);
+    }
+    done(number, outcome);
   });
   return finished;
 }
 
 std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
                                     const std::function<void()>& done) const {
-  Finished finished = run_until_interrupted(count, work, done);
+  Finished finished =
+      run_until_interrupted(count, work, [&done](std::size_t, const Outcome&) { done(); });
   if (finished.interrupted) throw Interrupted();
   std::vector<Outcome> outcomes;
   for (std::optional<Outcome>& outcome : finished.outcomes) {
@@ -86,7 +86,7 @@ std::vector<Outcome> TrialPool::run(std::size_t count, const Work& work,
 
 Outcome TrialPool::run(const Trial& trial) const {
   const auto work = [&trial](std::size_t) { return scenarios::run_trial(trial); };
-  Finished finished = run_until_interrupted(1, work, [] {});
+  Finished finished = run_until_interrupted(1, work, [](std::size_t, const Outcome&) {});
   if (finished.interrupted) throw Interrupted();
   return std::move(*finished.outcomes.front());
 }

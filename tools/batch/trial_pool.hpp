@@ -25,9 +25,9 @@ class TrialPool {
     std::vector<std::optional<scenarios::Outcome>> outcomes;  // Empty where work did not finish.
     bool interrupted = false;
   };
+  using Done = std::function<void(std::size_t number, const scenarios::Outcome& outcome)>;
   // Like `run`, but after an interrupt it returns the outcomes that have arrived.
-  Finished run_until_interrupted(std::size_t count, const Work& work,
-                                 const std::function<void()>& done) const;
+  Finished run_until_interrupted(std::size_t count, const Work& work, const Done& done) const;
 
   // No further step is tried once `cpu` is used up. Each step is saved in `directory`, if there is
   // one, so that an interrupt loses nothing.

@@ -155,7 +155,8 @@ any process, counted from the start of the phase `inject`. A phase's `until` tak
 
 `"when": {"crash_point": "store.before-flush"}` triggers a fault when its target reaches that point.
 The target is a broker or its host. For the points `fence.*`, it is a prober or a node agent, and
-`drydock list fencing` describes the steps.
+`drydock list fencing` describes the steps. RocketMQ's jars also have
+[points at their system calls](sim-rocketmq.md#faults-at-system-calls).
 )");
   print_meanings<BuggifySite>(R"(
 ## Buggify sites

@@ -11,8 +11,9 @@
 #include "tools/batch/repro_file.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
-#include "tools/cli/recorded_jars.hpp"
 #include "tools/cli/search_commands.hpp"
+#include "tools/search/jar_replay.hpp"
+#include "tools/search/recorded_jars.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -151,9 +152,15 @@ int replay(const ReplayOptions& options) {
   const ReproFile repro(options.file);
   const reports::ReproRun& run = repro.run(options.run.value_or(1));
   check_home_option(repro, options.home);
+  const bool varied = options.seeds || options.rocketmq || options.out;
+  if (varied && !repro.jars())
+    throw InputError(
+        "--seed, --rocketmq and --out need a run of --world sim-rocketmq; use drydock run "
+        "with the drill.json of this failure");
   if (options.at) return branch(repro.trial_of(run), run, options);
   if (options.until) return watch(repro.trial_of(run), options) ? 0 : kInconclusive;
   if (options.trace) watch(repro.trial_of(run), options);
+  if (repro.jars() && (varied || !run.finding.empty())) return replay_on_jars(repro, options);
   const bool one = options.trace || options.run;
   return replay_whole(repro, one ? std::vector{run} : repro.runs(), options);
 }

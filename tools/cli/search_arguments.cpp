@@ -28,10 +28,33 @@ void add_recorded_home(CLI::App& command, std::optional<std::string>& home) {
       ->type_name("DIR");
 }
 
-void add_shrink_for(CLI::App& command, const char* name, std::string& budget) {
-  command.add_option(name, budget, "CPU time to spend on shrinking a failure, or 0s for none")
-      ->type_name("DURATION")
-      ->capture_default_str();
+void add_explore_world(CLI::App& command, ExploreOptions& options) {
+  command
+      .add_option(
+          "--world", options.world,
+          "Where the runs are made: sim, sim-rocketmq for RocketMQ's jars in the simulator, or "
+          "rocketmq for the jars on Linux, where nothing is shrunk. With the jars, --runs is 20 "
+          "by default, and the modes are single, classic, dledger and controller (default: sim)")
+      ->type_name("WORLD")
+      ->check(CLI::IsMember({"sim", "sim-rocketmq", "rocketmq"}).description(""));
+  add_real_options(command, options.real);
+  command
+      .add_option(
+          "--kinds", options.kinds,
+          "With --world sim-rocketmq, the kinds of message from which each run draws some, as "
+          "in drydock run (default: all, or ordinary for a scenario)")
+      ->type_name("KINDS");
+  add_repeated(
+      command, "--exclude", options.excluded,
+      "With --world sim-rocketmq, a finding that does not fail the search: known for all known "
+      "defects, or a name such as known/slave-ahead. Can be repeated")
+      ->type_name("FINDING");
+  command
+      .add_option(
+          "--shrink-for", options.shrink_for,
+          "CPU time to spend on shrinking a failure, or 0s for none (default: 60 s, or 5 min "
+          "with --world sim-rocketmq)")
+      ->type_name("DURATION");
 }
 
 void add_explore(CLI::App& app, Chosen& chosen) {
@@ -86,14 +109,7 @@ void add_explore(CLI::App& app, Chosen& chosen) {
   command->add_option("--out", options->out, "Directory for the failures that are found")
       ->type_name("DIR")
       ->capture_default_str();
-  command
-      ->add_option("--world", options->world,
-                   "Where the runs are made: sim, or rocketmq for RocketMQ's own programs in real "
-                   "time. There, --runs is 20 by default, and nothing is shrunk (default: sim)")
-      ->type_name("WORLD")
-      ->check(CLI::IsMember({"sim", "rocketmq"}).description(""));
-  add_real_options(*command, options->real);
-  add_shrink_for(*command, "--shrink-for", options->shrink_for);
+  add_explore_world(*command, *options);
   add_pool(*command, options->pool);
   add_remote(*command, options->remote, {"--store", "--out", "--shrink-for"})->excludes("--shard");
   command->footer(
@@ -165,6 +181,20 @@ void add_replay(CLI::App& app, Chosen& chosen) {
   at->needs(branch)->excludes(trace)->excludes(until);
   branch->needs(at)->check(from_one_to(100'000));
   add_recorded_home(*command, options->home);
+  command
+      ->add_option("--rocketmq", options->rocketmq,
+                   "For a run of --world sim-rocketmq, replay its plan on this release (default: "
+                   "the recorded one)")
+      ->type_name("VERSION");
+  command
+      ->add_option(
+          "--seed", options->seeds,
+          "For a run of --world sim-rocketmq, also run its plan with these seeds, such as 1..5")
+      ->type_name("SEEDS");
+  command
+      ->add_option("--out", options->out,
+                   "For a run of --world sim-rocketmq, keep RocketMQ's logs in this directory")
+      ->type_name("DIR");
   add_pool(*command, options->pool);
   command->footer(
       "Exit status: 0 if no run fails any more; 1 if a run fails; 3 after an internal error; 4 if "
@@ -219,7 +249,11 @@ void add_sensitivity(CLI::App& app, Chosen& chosen) {
       ->add_option("--out", options->out,
                    "Directory for the shrunk failure of each bug (default: save nothing)")
       ->type_name("DIR");
-  add_shrink_for(*command, "--shrink-for", options->shrink_for);
+  command
+      ->add_option("--shrink-for", options->shrink_for,
+                   "CPU time to spend on shrinking a failure, or 0s for none")
+      ->type_name("DURATION")
+      ->capture_default_str();
   add_pool(*command, options->pool);
   command->footer(
       "Exit status: 0 if every bug was found; 1 if some were not.\n"

@@ -32,11 +32,13 @@ struct ExploreOptions {
   std::string shard = "1/1";
   std::optional<std::string> store;
   std::string out = "drydock-found";
-  std::string shrink_for = "60 s";
+  std::optional<std::string> shrink_for;
   PoolOptions pool;
   RemoteOptions remote;
   std::string world = "sim";
   RealOptions real;
+  std::optional<std::string> kinds;
+  std::vector<std::string> excluded;
 };
 
 struct ShrinkOptions {
@@ -55,6 +57,9 @@ struct ReplayOptions {
   bool trace = false;
   std::optional<std::string> at;
   std::int64_t branches = 0;
+  std::optional<std::string> seeds;
+  std::optional<std::string> rocketmq;
+  std::optional<std::string> out;
   std::optional<std::string> home;  // --rocketmq-home
   PoolOptions pool;
 };

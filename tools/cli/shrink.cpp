@@ -4,7 +4,7 @@
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
 #include "tools/cli/search_commands.hpp"
-#include "tools/cli/shrink_jars.hpp"
+#include "tools/search/shrink_jars.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -30,9 +30,8 @@ int shrink(const ShrinkOptions& options) {
     return kInconclusive;
   }
 
-  const scenarios::Shrunk shrunk =
-      jars ? shrink_on_jars(*jars, recorded, options.pool, budget, options.out)
-           : pool.shrink(trial, budget, options.out);
+  const scenarios::Shrunk shrunk = jars ? shrink_on_jars(*jars, options.pool, budget, options.out)
+                                        : pool.shrink(trial, budget, options.out);
   print_plain(text_of(shrunk, trial) + "\n");
   if (shrunk.end == scenarios::ShrinkEnd::flaky) return kInternalError;
   if (shrunk.end == scenarios::ShrinkEnd::no_failure) return kInconclusive;

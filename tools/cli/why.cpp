@@ -14,9 +14,9 @@
 #include "tools/batch/run_batch.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/batch/trial_pool.hpp"
-#include "tools/cli/recorded_jars.hpp"
 #include "tools/cli/search_commands.hpp"
 #include "tools/experiment/drill_advice.hpp"
+#include "tools/search/recorded_jars.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {

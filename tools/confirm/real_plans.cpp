@@ -28,11 +28,16 @@ void remove_unobservable(const scenarios::Drill& drill, scenarios::ScenarioText&
 
 }  // namespace
 
-std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
-                                              RocketMqRelease release, const std::string& world) {
+std::vector<std::string> native_modes(RocketMqRelease release) {
   std::vector<std::string> known = {"single", "classic"};
   if (has_key(release, "enableDLegerCommitLog")) known.emplace_back("dledger");
   if (has_key(release, "enableControllerMode")) known.emplace_back("controller");
+  return known;
+}
+
+std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
+                                              RocketMqRelease release, const std::string& world) {
+  std::vector<std::string> known = native_modes(release);
   if (world != "rocketmq") known.insert(known.end(), {"fenced", "k8s-pv", "shared-fs"});
   if (names.empty()) names = known;
   std::vector<scenarios::Experiment> modes;
@@ -83,13 +88,19 @@ void RealPlans::check_machine(const RealOptions& options) const {
   }
 }
 
-// A plan with a fault that only the simulator has is dropped whole, because the faults of an
-// episode depend on each other.
 scenarios::DrawnTrial RealPlans::draw(std::uint64_t seed, int candidate) const {
   RandomStream random(seed, fmt::format("real-plans/{}", candidate));
+  return draw(
+      seed, (seed - 1) % clusters(), random,
+      [](const scenarios::Campaign& campaign, std::uint64_t own) { return campaign.draw(own); });
+}
+
+// A plan with a fault that only the simulator has is dropped whole, because the faults of an
+// episode depend on each other.
+scenarios::DrawnTrial RealPlans::draw(std::uint64_t seed, std::size_t cluster, RandomStream& random,
+                                      const Generate& generate) const {
   for (int i = 0; i < kDrawsMax; ++i) {
-    scenarios::DrawnTrial drawn =
-        campaigns_[(seed - 1) % campaigns_.size()].draw(random.next() >> 1);
+    scenarios::DrawnTrial drawn = generate(campaigns_[cluster], random.next() >> 1);
     scenarios::Trial& trial = drawn.trial;
     trial.seed = seed;
     trial.perturb = false;

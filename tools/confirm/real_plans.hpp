@@ -6,6 +6,8 @@
 
 namespace drydock::cli {
 
+// Returns the modes of a release that need nothing but RocketMQ.
+std::vector<std::string> native_modes(RocketMqRelease release);
 // Returns built-in clusters with the release's unchanged preset and measured start times. Without
 // names, it returns all that the release can run in this world.
 std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
@@ -19,8 +21,12 @@ class RealPlans {
   void check_machine(const RealOptions& options) const;
   // Returns one of the candidates for a seed. Consecutive seeds take the clusters in turn.
   scenarios::DrawnTrial draw(std::uint64_t seed, int candidate) const;
+  // Calls `generate` with the cluster's campaign and numbers from `random`, until a plan can run.
+  using Generate = std::function<scenarios::DrawnTrial(const scenarios::Campaign&, std::uint64_t)>;
+  scenarios::DrawnTrial draw(std::uint64_t seed, std::size_t cluster, RandomStream& random,
+                             const Generate& generate) const;
   std::size_t clusters() const { return campaigns_.size(); }
-  const scenarios::Campaign& campaign() const { return campaigns_.front(); }
+  const scenarios::Experiment& cluster(std::size_t index) const { return experiments_[index]; }
 
  private:
   std::string world_;

@@ -147,7 +147,7 @@ class CommandRun final : sim::traced::Supervisor {
   void record(std::span<const std::byte> bytes) override {
     slot_.programs.recorder.output(slot_.process->id(), bytes);
   }
-  Task<void> enter_file_call(const char* point) override {
+  Task<void> enter_file_call(const char* point, std::string_view /*path*/) override {
     return library::enter_file_call(slot_, point);
   }
   Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,

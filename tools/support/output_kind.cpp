@@ -20,8 +20,10 @@ std::vector<const char*> content_patterns(OutputKind kind) {
               "{*\n \"assumed\": *\n \"behaviour\": *"};
     case OutputKind::repro: return {R"({*"format":*"drydock-repro-*)"};
     case OutputKind::failing_drill:
-      return {"// safety/*: *\n{\n*", "// slo/*: *\n{\n*", "// liveness/*: *\n{\n*",
-              "// harness/*: *\n{\n*", "// inconclusive/*: *\n{\n*"};
+      return {"// safety/*: *\n{\n*",  "// slo/*: *\n{\n*",          "// liveness/*: *\n{\n*",
+              "// harness/*: *\n{\n*", "// inconclusive/*: *\n{\n*", "// known/*: *\n{\n*",
+              "// new/*: *\n{\n*"};
+    case OutputKind::finding: return {"Drydock finding: *"};
     case OutputKind::junit:
       return {
           "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"*\">\n <testsuite "

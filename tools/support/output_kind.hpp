@@ -21,6 +21,7 @@ enum class OutputKind : std::uint8_t {
   fidelity,
   database,
   rocketmq_log,
+  finding,
 };
 
 // Returns true if `file` is a regular file of this kind that some version of Drydock wrote.

@@ -20,7 +20,9 @@ void Progress::step() {
   ++done_;
   const auto now = Clock::now();
   if (lines_) {
-    fmt::print(stderr, "drydock: {} of {} runs after {} s{}{}\n", done_, total_.value_or(done_),
+    fmt::print(stderr, "drydock: {}{} {} after {} s{}{}\n", done_,
+               total_ ? fmt::format(" of {}", *total_) : "",
+               total_.value_or(done_) == 1 ? "run" : "runs",
                (now - started_) / std::chrono::seconds(1), remark_.empty() ? "" : "; ", remark_);
     return;
   }

@@ -45,6 +45,10 @@ DefectRow read_defect(const std::string& id, const DefectJson& json) {
       json.value("when", std::vector<std::string>()),
       std::nullopt,
       json.value("real_runs_lack_it", false)};
+  for (const DefectJson& sign : json.value("signs", DefectJson::array())) {
+    row.signs.push_back({sign.at("symptoms"), sign.value("faults", DefectJson::array()),
+                         sign.value("log", DefectJson::array())});
+  }
   if (json.contains("switch"))
     row.removed_by = present(behaviour_switch_named(json.value("switch", "")));
   row.text.insert(row.text.size() - 1, row.issue > 0

@@ -14,11 +14,19 @@
 
 namespace drydock::scenarios {
 
+// One way in which a defect shows in a run of RocketMQ's jars.
+struct DefectSign {
+  std::vector<std::string> symptoms;             // It explains each of these.
+  std::vector<std::vector<std::string>> faults;  // One kind from each list must have taken effect.
+  std::vector<std::string> log;                  // Each pattern must match a line.
+};
+
 struct DefectRow : reports::KnownDefect {
   std::vector<RocketMqRelease> releases;
   std::vector<std::string> when;
   std::optional<BehaviourSwitch> removed_by;
   bool real_runs_lack_it = false;
+  std::vector<DefectSign> signs = {};
 
   // Returns true if the release has the defect, and no hardened switch removes it.
   bool is_in(const Behaviour& behaviour) const;

@@ -3,6 +3,7 @@
 
 #include "engine/types/random_stream.hpp"
 #include "faults/plan/catalogue.hpp"
+#include "faults/plan/file_points.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/drill/fault_members.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -56,8 +57,7 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
     return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
-  const std::string name =
-      point.own_name.empty() ? std::string(drydock::name_of(point.point)) : point.own_name.text();
+  const std::string name = point_name(point);
   if (point.one_in > 0) return {{"crash_point", name}, {"one_in", point.one_in}};
   return {{"crash_point", name}, {"occurrence", point.occurrence}};
 }

@@ -41,6 +41,14 @@ std::vector<std::string> real_only_workloads(const Drill& drill) {
   };
   if (std::ranges::any_of(drill.fault_sets, has_upgrade))
     lines.emplace_back("The model keeps its release, so operator.upgrade only restarts a server.");
+  const auto aims_at_call = [](const auto& set) {
+    return std::ranges::any_of(set.second, [](const FaultSpec& fault) {
+      const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
+      return at != nullptr && !at->own_name.empty();
+    });
+  };
+  if (drill.own_programs.empty() && std::ranges::any_of(drill.fault_sets, aims_at_call))
+    lines.emplace_back("The model makes no system calls, so it reaches no crash point file.*.");
   return lines;
 }
 

@@ -61,6 +61,7 @@ KindsLoad load_of_kinds(const std::string& selection, const ClusterSpec& cluster
     }
     for (const auto& [path, client] : kind.at("load").items())
       load.clients["load/" + path] = client;
+    load.names.push_back(name);
     if (kind.contains("loss")) load.losses.push_back(kind["loss"]);
   }
   if (!words.empty())

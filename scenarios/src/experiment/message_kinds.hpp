@@ -14,6 +14,7 @@ struct KindsLoad {
   Json clients = Json::object();    // By their paths in a scenario, such as "load/producers/timed".
   std::vector<std::string> losses;  // The metrics that must be 0 if no message may be lost.
   std::vector<std::string> notices;
+  std::vector<std::string> names;  // The kinds that it has.
 
   void add_clients(Json& job) const;
 };

@@ -53,10 +53,11 @@ class Campaign {
   DrawnTrial draw(std::uint64_t seed, std::span<const std::int64_t> weights = {}) const;
   // The same with the caller's faults. It is checked for what they do not suspend.
   DrawnTrial with(faults::Plan plan, std::uint64_t seed) const;
-
- private:
+  // The same with faults that the caller draws for the chosen cell.
   using Planner = std::function<faults::DrawnPlan(const faults::Arena&)>;
   DrawnTrial make(std::uint64_t seed, const Planner& planner) const;
+
+ private:
   void set_behaviour(Trial& trial) const;
 
   std::vector<Experiment> experiments_;

@@ -104,7 +104,8 @@ class Shrinker {
 }  // namespace
 
 Shrunk shrink(const Trial& trial, const ShrinkMeans& means) {
-  means.expect({&trial, 1});
+  const Trial faultless = without_any(trial);
+  means.expect({&faultless, 1});
   Shrunk best{.trial = trial, .outcome = means.run(trial), .runs = 2};
   const Outcome again = means.run(trial);
   if (again.fingerprint != best.outcome.fingerprint || again.signature != best.outcome.signature) {

@@ -41,6 +41,11 @@ struct Outcome {
   std::int64_t excused = 0;  // Lost messages that the configuration permits; not part of `lost`.
   std::vector<std::string> loss_kinds = {};  // The names of the kinds of `lost`.
   std::vector<std::string> causes = {};      // The names of the causes of all its harm.
+  // The rest is set only for RocketMQ's jars; see reports::Repro.
+  std::optional<reports::JarFacts> jars = std::nullopt;
+  std::map<std::string, std::string> platform = {};
+  std::string symptom = {};
+  std::vector<std::string> finding = {};
 
   // An inconclusive run has neither failed nor passed.
   bool failed() const {

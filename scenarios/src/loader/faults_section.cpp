@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "faults/plan/catalogue.hpp"
+#include "faults/plan/file_points.hpp"
 #include "scenarios/src/drill/did_you_mean.hpp"
 #include "scenarios/src/drill/fault_members.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -147,13 +148,15 @@ BetweenTimes read_between(const JsonAt& json) {
 }
 
 faults::AtCrashPoint read_crash_point(const JsonAt& json, const Drill& drill) {
-  if (!drill.own_programs.empty()) {
+  if (!drill.own_programs.empty() || faults::is_file_point(json.text())) {
     if (json.text().size() > faults::PointName::kLengthMax)
       json.refuse(fmt::format("must have at most {} characters", faults::PointName::kLengthMax));
     return {.own_name = faults::PointName(json.text())};
   }
   const auto point = faults::crash_point_named(json.text());
   if (point) return {.point = *point};
+  if (json.text().starts_with("file."))
+    json.refuse(fmt::format("unknown call; use one of {}", fmt::join(faults::kFileCalls, ", ")));
   json.refuse("unknown crash point; see 'drydock list'" + did_you_mean<CrashPoint>(json.text()));
 }
 

@@ -12,6 +12,7 @@ namespace drydock::scenarios {
 namespace {
 
 constexpr Duration kPullPatience = Duration::s(30);
+constexpr Duration kDamagedQueuePatience = Duration::s(2);
 constexpr std::int32_t kPullBatch = 32;
 
 // Returns why the queue could not be read, or an empty string.
@@ -27,10 +28,20 @@ Task<std::string> pull_queue(Context& context, RequestConnection& connection, st
                          .subscription = "*",
                          .expression_type = "TAG"};
   std::set<std::int64_t> offsets;
+  const bool damaged =
+      std::ranges::count(store.damaged_entries, index, &reports::DamagedEntries::queue) > 0;
+  const Duration patience = damaged ? kDamagedQueuePatience : kPullPatience;
   for (std::int64_t end = INT64_MAX; pull.queue_offset < end;) {
     SharedBytes request = encode_command(request_head(RequestCode::pull_message, 0), pull, {}, {});
     const Result<RemotingCommand> answer =
-        co_await connection.ask(std::move(request), context.clock.now() + kPullPatience);
+        co_await connection.ask(std::move(request), context.clock.now() + patience);
+    // RocketMQ 5 never answers a pull that meets an entry of zeros, so no consumer gets any
+    // further.
+    if (damaged && !answer && answer.error() == ErrorCode::timed_out) {
+      store.note = fmt::format("the broker does not answer a pull of {} at {}", text_of(queue),
+                               pull.queue_offset);
+      break;
+    }
     if (!answer) co_return std::string(name_of(answer.error().code()));
     if (answer->head.code == std::to_underlying(ResponseCode::topic_not_exist)) {
       note_lost_topic(index, store, consumed);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "faults/plan/file_points.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
 
 namespace drydock::scenarios {
@@ -31,11 +32,11 @@ Reason why_not_observed(const Drill& drill, EventName name, Watched watched) {
 Reason why_not_trigger(const Drill& drill, const FaultSpec& fault, Watched watched) {
   const bool traced = watched == Watched::by_tracer;
   if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
-    if (traced && (at->point == CrashPoint::store_after_append ||
+    if (traced && (!at->own_name.empty() || at->point == CrashPoint::store_after_append ||
                    at->point == CrashPoint::config_after_write ||
                    drill.ha->is_of_own_program(name_of(at->point))))
       return std::nullopt;
-    return fmt::format("the crash point {}", name_of(at->point));
+    return fmt::format("the crash point {}", point_name(*at));
   }
   const auto* const level = std::get_if<faults::AtLevel>(&fault.when);
   if (level != nullptr && level->gauge == faults::Gauge::unflushed) {

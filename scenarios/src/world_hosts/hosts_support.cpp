@@ -8,6 +8,7 @@
 #include "engine/nameserver/name_server.hpp"
 #include "engine/types/present.hpp"
 #include "faults/plan/catalogue.hpp"
+#include "faults/plan/file_points.hpp"
 #include "reports/render/plain_text.hpp"
 #include "scenarios/src/ha/fenced/fenced_spec.hpp"
 #include "scenarios/src/readers/input_file.hpp"
@@ -86,7 +87,7 @@ void check_fault(const Drill& drill, const scenarios::FaultSpec& fault, const Ho
   const std::string name = fmt::format("the fault {}", name_of(fault.kind));
   const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
   if (at != nullptr && !is_of_fencing(at->point)) {
-    refuse_drill(drill, "/faults", fmt::format("the crash point {}", name_of(at->point)));
+    refuse_drill(drill, "/faults", fmt::format("the crash point {}", point_name(*at)));
   }
   if (entry_of(fault.kind).subject == faults::Subject::process || fault.kind == load_burst) return;
   constexpr std::array kOnNodes = {host_pause, host_power_loss, net_partition, disk_hang,

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "faults/on_linux/linux_injector.hpp"
+#include "faults/plan/file_points.hpp"
 #include "scenarios/src/cluster/actions.hpp"
 #include "scenarios/src/cluster/preparation.hpp"
 #include "scenarios/src/ha/registry.hpp"
@@ -53,7 +54,7 @@ void check_faults(const Drill& drill, const Cell& cell, Refusals& refusals) {
                        refusals);
     }
     if (const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when)) {
-      refuse_simulated(drill, "/faults", fmt::format("the crash point {}", name_of(at->point)),
+      refuse_simulated(drill, "/faults", fmt::format("the crash point {}", point_name(*at)),
                        refusals);
     }
   }

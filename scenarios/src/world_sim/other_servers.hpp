@@ -24,6 +24,8 @@ class OtherServers {
   virtual World::FinalConsumer final_consumer(Endpoint broker) = 0;
   // Completes a result before it is judged.
   virtual void amend(reports::RunResult& run) = 0;
+  // Also appends the programs' output to `lines`, which must outlive the run.
+  virtual void copy_log_to(std::vector<std::string>& lines) = 0;
 };
 
 }  // namespace drydock::scenarios

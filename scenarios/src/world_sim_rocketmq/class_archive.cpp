@@ -36,6 +36,7 @@ class ListingServers final : public OtherServers {
     if (!run_.problem.empty()) throw NotSimulated(run_.problem);
   }
   World::FinalConsumer final_consumer(Endpoint /*broker*/) override { return nullptr; }
+  void copy_log_to(std::vector<std::string>& lines) override { run_.log_copy = &lines; }
   void amend(reports::RunResult& /*run*/) override {}
 
  private:
@@ -77,7 +78,9 @@ class ArchiveWriter final : sim::traced::Supervisor {
  private:
   Task<void> printed(int /*stream*/, std::string_view /*text*/) override { co_return; }
   void record(std::span<const std::byte> /*bytes*/) override {}
-  Task<void> enter_file_call(const char* /*point*/) override { co_return; }
+  Task<void> enter_file_call(const char* /*point*/, std::string_view /*path*/) override {
+    co_return;
+  }
   Task<Result<void>> write(sim::KernelFile& /*file*/, Worker& /*worker*/, std::int64_t offset,
                            SharedBytes bytes) override {
     written_.resize(std::max(written_.size(), offset + bytes.size()));

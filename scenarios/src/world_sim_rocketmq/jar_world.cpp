@@ -38,8 +38,7 @@ class JarServers final : public OtherServers {
   void log_to(const std::string& directory, std::uint64_t seed) {
     log_path_ = directory + "/" + log_name_of(run_.group.cell.id, seed);
     run_.log.open(log_path_);
-    run_.log
-        << "# RocketMQ's output, recorded by Drydock. Columns: virtual seconds, process, line.\n";
+    run_.log << kLogHeading;
   }
 
   Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
@@ -67,6 +66,7 @@ class JarServers final : public OtherServers {
       }
     }
   }
+  void copy_log_to(std::vector<std::string>& lines) override { run_.log_copy = &lines; }
 
  private:
   void add_archive(const RocketMqInstall& install) {

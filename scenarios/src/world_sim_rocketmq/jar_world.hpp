@@ -14,6 +14,8 @@
 namespace drydock::scenarios {
 
 inline constexpr const char* kJarWorld = "sim-rocketmq";
+inline constexpr const char* kLogHeading =
+    "# RocketMQ's output, recorded by Drydock. Columns: virtual seconds, process, line.\n";
 
 Reason why_not_on_jars(const Experiment& experiment, const Cell& cell);
 // Replaces the facts about Drydock's own broker.

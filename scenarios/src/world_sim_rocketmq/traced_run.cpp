@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "faults/plan/file_points.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 #include "sim/host/host.hpp"
 
@@ -22,10 +23,11 @@ void JvmSupervisor::end_jvm() {
 }
 
 void JvmSupervisor::write_log(std::string_view line) {
-  if (!run_.log.is_open()) return;
   const std::int64_t us = kernel_.now() / 1000;
-  run_.log << fmt::format("{:4}.{:06} {} {}\n", us / 1'000'000, us % 1'000'000, spec_.name, line)
-           << std::flush;
+  std::string text =
+      fmt::format("{:4}.{:06} {} {}", us / 1'000'000, us % 1'000'000, spec_.name, line);
+  if (run_.log.is_open()) run_.log << text << '\n' << std::flush;
+  if (run_.log_copy != nullptr) run_.log_copy->push_back(std::move(text));
 }
 
 std::string JvmSupervisor::text_of(sim::traced::Ending ending) const {
@@ -56,6 +58,13 @@ Task<void> JvmSupervisor::printed(int stream, std::string_view text) {
     }
   }
   co_return;
+}
+
+Task<void> JvmSupervisor::enter_file_call(const char* point, std::string_view path) {
+  const auto matches = [&](std::string_view name) { return faults::is_at_call(name, point, path); };
+  if (point == nullptr || !process_.chaos().reach_named(matches)) co_return;
+  write_log(fmt::format("drydock: a fault begins before {} of {}", point, path));
+  [[maybe_unused]] const Result<void> slept = co_await sleep_for(process_.clock(), Duration());
 }
 
 void JvmSupervisor::record(std::span<const std::byte> bytes) {

@@ -19,7 +19,8 @@ struct TracedRun {
   std::map<std::string, TracedJars> jars = {};  // By their class path.
   // If it is set, it gets the standard error, with a line for each loaded class.
   std::vector<std::string>* class_lines = nullptr;
-  std::ofstream log = {};    // If it is open, it gets the output.
+  std::ofstream log = {};                        // If it is open, it gets the output.
+  std::vector<std::string>* log_copy = nullptr;  // So does this, if it is set.
   std::string problem = {};  // Why the run cannot be simulated any further, or empty.
 };
 
@@ -48,7 +49,7 @@ class JvmSupervisor : public sim::traced::Supervisor {
  private:
   Task<void> printed(int stream, std::string_view text) override;
   void record(std::span<const std::byte> bytes) override;
-  Task<void> enter_file_call(const char* /*point*/) override { co_return; }
+  Task<void> enter_file_call(const char* point, std::string_view path) override;
   void uses_real_file(const std::string& name, const std::string& real) override {
     jars_.real_files[name] = real;
   }

@@ -35,7 +35,7 @@ Task<Word> sys_sync_file_range(Call& call) {
   if ((steps & SYNC_FILE_RANGE_WAIT_AFTER) != 0)
     co_return co_await file->sync(call, range, Mount::SyncKind::pages);
   unsupported_if(steps != SYNC_FILE_RANGE_WRITE, "with a wait only before the write");
-  co_await call.enter_file_call("file.sync");
+  co_await call.enter_file_call("file.sync", file->name);
   file->mount().cache().start_writeback(file->inode(), range, WrittenFor::flusher);
   co_return 0;
 }
@@ -43,7 +43,7 @@ Task<Word> sys_sync_file_range(Call& call) {
 Task<Word> resize(Call& call, std::shared_ptr<SimulatedInode> file) {
   fail_if(file == nullptr || !file->writable(), EINVAL);
   check_file_range(0, call[1]);
-  co_await call.enter_file_call("file.resize");
+  co_await call.enter_file_call("file.resize", file->name);
   const Result<void> resized =
       co_await file->mount().truncate(file->inode(), call.thread.worker, call[1]);
   co_return status_of(resized);
@@ -67,7 +67,7 @@ Task<Word> sys_fallocate(Call& call) {
   check_file_range(call[2], call[3]);
   // The simulated file system cannot punch holes, or keep blocks after the end of a file.
   if (call.integer(1) != 0) co_return -EOPNOTSUPP;
-  co_await call.enter_file_call("file.resize");
+  co_await call.enter_file_call("file.resize", file->name);
   const Result<void> allocated =
       co_await file->mount().allocate(file->inode(), call.thread.worker, call[2], call[3]);
   co_return status_of(allocated);

@@ -1,8 +1,6 @@
-#include "tools/cli/shrink_jars.hpp"
+#include "tools/search/shrink_jars.hpp"
 
 #include <fmt/format.h>
-
-#include <deque>
 
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -32,16 +30,17 @@ class LookAheadRuns {
   }
   void expect(std::span<const Trial> next) { expected_.assign(next.begin(), next.end()); }
 
-  // The first trial really runs twice, because that checks its determinism. Others run only once.
+  // A trial runs only once. The first one runs again to check its determinism, unless it has
+  // repeated the recorded run.
   Outcome run(const Trial& trial) {
     const std::string key = key_of(trial);
     if (!made_.contains(key)) make(trial);
     const auto found = made_.find(key);
     Outcome outcome = found->second;
-    if (key == key_of(trials_.first())) made_.erase(found);
+    if (key == key_of(trials_.first()) && outcome.fingerprint != trials_.recorded().fingerprint)
+      made_.erase(found);
     return outcome;
   }
-  const OnJars& record_of(const Outcome& outcome) const { return records_.at(outcome.fingerprint); }
   std::int64_t count() const { return count_; }
 
  private:
@@ -51,52 +50,48 @@ class LookAheadRuns {
 
   void make(const Trial& trial) {
     const int jobs = std::min(jobs_of(pool_.jobs), kStepsAtOnceMax);
-    std::deque<scenarios::Experiment> experiments;
-    std::vector<std::string> keys;
-    std::vector<WantedRun> wanted;
-    const auto want = [&](const Trial& each, scenarios::Experiment experiment) {
-      const scenarios::Experiment& kept = experiments.emplace_back(std::move(experiment));
-      keys.push_back(key_of(each));
-      wanted.push_back({&kept.cells.front(), each.seed, &kept});
-    };
-    want(trial, trials_.load(trial));
+    std::vector<std::pair<Trial, scenarios::Experiment>> wanted;
+    wanted.emplace_back(trial, trials_.load(trial));
     for (const Trial& next : std::exchange(expected_, {})) {
-      if (std::ssize(wanted) == jobs || made_.contains(key_of(next))) continue;
-      if (auto experiment = loaded(next)) want(next, std::move(*experiment));
+      if (std::ssize(wanted) == jobs || made_.contains(key_of(next)) ||
+          key_of(next) == key_of(trial))
+        continue;
+      if (auto experiment = loaded(next)) wanted.emplace_back(next, std::move(*experiment));
     }
-    run_each(experiments.front(), wanted, jobs, pool_.limit,
-             [&](std::size_t i, const reports::RunResult& result) {
-               made_.emplace(keys[i], scenarios::outcome_of(result, {}));
-               records_[result.fingerprint] = {experiments[i].facts.jars, result.platform};
-               ++count_;
-             });
+    const std::vector<Outcome> outcomes =
+        pool_for_jars(pool_).run(wanted.size(), [&](std::size_t i) {
+          LogLines log;
+          return run_on_jars(wanted[i].second, wanted[i].first.seed, trials_.rank(), log);
+        });
+    for (std::size_t i = 0; i < wanted.size(); ++i)
+      made_.emplace(key_of(wanted[i].first), outcomes[i]);
+    count_ += std::ssize(wanted);
   }
 
   const JarTrials& trials_;
   const PoolOptions& pool_;
   std::vector<Trial> expected_;
-  std::multimap<std::string, Outcome> made_;
-  std::map<std::string, OnJars> records_;  // By fingerprint.
+  std::map<std::string, Outcome> made_;
   std::int64_t count_ = 0;
 };
 
 }  // namespace
 
-scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const std::string& signature,
-                                 const PoolOptions& pool, Duration cpu,
+scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& pool, Duration cpu,
                                  const std::string& directory) {
-  fmt::print(stderr,
-             "drydock: shrinking on RocketMQ's jars, with a budget of {} of CPU time (--for)\n",
+  fmt::print(stderr, "drydock: shrinking on RocketMQ's jars, with a budget of {} of CPU time\n",
              scenarios::text_of(cpu));
   const Duration end = cpu_used() + cpu;
+  const std::string& signature = trials.recorded().signature;
   LookAheadRuns runs(trials, pool);
   const auto save = [&](const Trial& trial, const Outcome& outcome) {
-    save_failure(directory, trial, outcome, runs.record_of(outcome));
+    save_failure(directory, trial, outcome);
   };
   scenarios::ShrinkMeans means = scenarios::shrink_means();
   means.schedules_max = 1;
   means.run = [&](const Trial& trial) {
     Outcome outcome = runs.run(trial);
+    if (!outcome.jars) outcome.jars = trials.recorded().jars;  // Its worker has crashed.
     if (outcome.failed() && outcome.signature != signature) {
       outcome.verdict = reports::Verdict::inconclusive;
       outcome.note = fmt::format("it ends with {} instead of {}: {}", outcome.signature, signature,

@@ -1,13 +1,16 @@
-#include "tools/cli/recorded_jars.hpp"
+#include "tools/search/recorded_jars.hpp"
 
 #include <fmt/format.h>
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/types/present.hpp"
+#include "scenarios/src/world_sim/other_servers.hpp"
+#include "scenarios/src/world_sim/runner.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/confirm/installation.hpp"
 #include "tools/confirm/real_world.hpp"
+#include "tools/support/output_file.hpp"
 
 namespace drydock::cli {
 
@@ -39,24 +42,81 @@ void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
   install_jars(options, "", experiment);
 }
 
+TrialPool pool_for_jars(PoolOptions options) {
+  if (!options.limit) options.limit = "1 h";
+  return TrialPool(options);
+}
+
+scenarios::Outcome run_on_jars(scenarios::Experiment experiment, std::uint64_t seed,
+                               const FindingRank& rank, LogLines& log) {
+  experiment.servers = [make = experiment.servers, &log](const auto&... arguments) {
+    std::shared_ptr<scenarios::OtherServers> servers = make(arguments...);
+    servers->copy_log_to(log);
+    return servers;
+  };
+  const reports::RunResult run =
+      run_one(experiment, experiment.cells.front(), seed, scenarios::Verification::none);
+  scenarios::Outcome outcome = scenarios::outcome_of(run, {});
+  outcome.jars = experiment.facts.jars;
+  outcome.platform = run.platform;
+  if (!rank || run.verdict == reports::Verdict::pass) return outcome;
+  std::vector<JarFinding> findings = findings_of(experiment, run, log);
+  std::ranges::stable_sort(findings, {}, rank);
+  outcome.finding = finding_text(experiment, run, log, findings);
+  if (findings.empty()) return outcome;
+  outcome.signature = findings.front().signature();
+  outcome.symptom = findings.front().symptom;
+  outcome.note = findings.front().text;
+  return outcome;
+}
+
+void write_jar_log(const std::string& file, const LogLines& log) {
+  write_file(file, fmt::format("{}{}\n", scenarios::kLogHeading, fmt::join(log, "\n")));
+}
+
 JarTrials::JarTrials(const ReproFile& repro, const reports::ReproRun& run,
                      std::optional<std::string> home)
+    : JarTrials(repro, run, std::move(home), std::nullopt) {
+  const RocketMqRelease wanted =
+      behaviour_in(drill_of(repro.experiment(), repro.cell_of(run))).release();
+  if (release_ == wanted) return;
+  throw InputError(
+      fmt::format("--rocketmq-home: has another release than {}, which needs RocketMQ {}; name "
+                  "that one, or make a new run with these jars",
+                  file_, version_of(wanted)));
+}
+
+JarTrials::JarTrials(const ReproFile& repro, const reports::ReproRun& run,
+                     std::optional<std::string> home, const std::optional<std::string>& rocketmq)
     : file_(repro.file()),
+      recorded_(recorded_outcome(repro, run)),
       jars_(present(repro.jars())),
       home_(std::move(home)),
       first_(trial_of(repro.experiment(), repro.cell_of(run), run.seed)),
       release_(behaviour_in(drill_of(repro.experiment(), repro.cell_of(run))).release()) {
-  if (home_ && release_for(version_in_home(*home_)) != release_) {
-    throw InputError(
-        fmt::format("--rocketmq-home: has another release than {}, which needs RocketMQ {}; name "
-                    "that one, or make a new run with these jars",
-                    file_, version_of(release_)));
+  RealOptions options{.home = home_};
+  scenarios::ClusterOptions cluster{.rocketmq = rocketmq};
+  choose_world(scenarios::kJarWorld, options, cluster);
+  if (options.version && !home_) jars_ = {.version = *options.version, .written = jars_.written};
+  if (cluster.rocketmq && *cluster.rocketmq != version_of(release_)) {
+    release_ = present(release_named(*cluster.rocketmq));
+    first_.scenario.set("/rocketmq", *cluster.rocketmq);
+    first_.scenario.erase("/behaviour/preset");
   }
   for (auto& [broker, lines] : jars_.written) {
     for (const auto& [key, value] : repro.cell_of(run).settings)
       lines.erase(std::string(spelling_in(release_, key)));
   }
   unsimulated_ = load(first_).facts.unsimulated.size();
+}
+
+FindingRank JarTrials::rank() const {
+  if (recorded_.finding.empty()) return nullptr;
+  return [this](const JarFinding& finding) {
+    if (finding.symptom == recorded_.symptom)
+      return finding.signature() == recorded_.signature ? 0 : 1;
+    return finding.defect == nullptr ? 2 : 3;
+  };
 }
 
 // A line of the user's file must not override a changed value, and another release needs its jars.

@@ -3,6 +3,8 @@
 #pragma once
 
 #include "tools/batch/repro_file.hpp"
+#include "tools/batch/trial_pool.hpp"
+#include "tools/search/findings.hpp"
 
 namespace drydock::cli {
 
@@ -16,11 +18,28 @@ void check_home_option(const ReproFile& repro, const std::optional<std::string>&
 void use_recorded_jars(const reports::JarFacts& jars, const std::string& file,
                        const std::optional<std::string>& home, scenarios::Experiment& experiment);
 
+// Gives each run an hour, unless --limit says otherwise.
+TrialPool pool_for_jars(PoolOptions options);
+
+// Decides which of a run's findings names it. The lowest rank wins, and among equals the first.
+using FindingRank = std::function<int(const JarFinding&)>;
+// Makes a run of the experiment's only cell, and appends its output to `log`. Without `rank`, the
+// outcome has the usual signature and no finding.
+scenarios::Outcome run_on_jars(scenarios::Experiment experiment, std::uint64_t seed,
+                               const FindingRank& rank, LogLines& log);
+void write_jar_log(const std::string& file, const LogLines& log);
+
 // One run of the file, and the trials that are derived from it.
 class JarTrials {
  public:
   JarTrials(const ReproFile& repro, const reports::ReproRun& run, std::optional<std::string> home);
+  // Uses the jars that --rocketmq or --rocketmq-home name, which may be of another release.
+  JarTrials(const ReproFile& repro, const reports::ReproRun& run, std::optional<std::string> home,
+            const std::optional<std::string>& rocketmq);
 
+  const scenarios::Outcome& recorded() const { return recorded_; }
+  // It prefers the recorded symptom, and is empty unless the run comes from a search.
+  FindingRank rank() const;
   const scenarios::Trial& first() const { return first_; }
   // Throws if the jars cannot run the trial, or would ignore one of its changes.
   scenarios::Experiment load(const scenarios::Trial& trial) const;
@@ -29,6 +48,7 @@ class JarTrials {
   reports::JarFacts jars_for(const scenarios::Trial& trial, RocketMqRelease release) const;
 
   std::string file_;
+  scenarios::Outcome recorded_;
   reports::JarFacts jars_;
   std::optional<std::string> home_;
   scenarios::Trial first_;

@@ -1,0 +1,127 @@
+#include "tools/search/findings.hpp"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include "reports/loss/harm_causes.hpp"
+#include "reports/record/numbers.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using JarFindings = std::vector<JarFinding>;
+
+// Returns an empty string for ordinary messages.
+std::string deferred_kind_in(const std::string& topic, const scenarios::Drill& drill) {
+  const auto producer = std::ranges::find(drill.producers, topic, &scenarios::ProducerSpec::topic);
+  if (producer == drill.producers.end()) return "";
+  if (producer->transaction) return "transactional";
+  if (producer->delay_level > 0) return "delayed";
+  return producer->delay ? "timed" : "";
+}
+
+// Returns nothing if the store itself has lost a message.
+JarFindings deferred_losses(const reports::RunResult& run, const scenarios::Drill& drill) {
+  JarFindings found;
+  for (const reports::Account& account : run.accounts) {
+    if (account.lost == 0) continue;
+    const std::string kind = deferred_kind_in(account.topic, drill);
+    if (kind.empty() || run.loss.lost_in_log() > 0) return {};
+    found.push_back(
+        {kind + "-lost",
+         reports::counted(account.lost, "acknowledged " + kind + " message") + " lost"});
+  }
+  return found;
+}
+
+JarFindings losses_by_cause(const reports::RunResult& run, bool latent, const std::string& text) {
+  JarFindings found;
+  for (const auto& [cause, seen] : harm_causes_of(run)) {
+    const reports::HarmCauseDef& definition = definition_of(cause);
+    if (definition.harm == reports::RiskKind::loss && latent == (seen.onset != reports::Onset::now))
+      found.push_back({std::string(definition.name), text});
+  }
+  return found;
+}
+
+// A damaged store fails many checks. Those then have no symptom of their own.
+JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& drill) {
+  JarFindings of_store;
+  JarFindings corruption;
+  JarFindings others;
+  std::string damaged_copy;
+  const std::string remark = run.loss.damage.empty() ? "" : "; " + run.loss.damage.front();
+  for (const reports::CopyAudit& copy : run.copies) {
+    const std::string text = copy.broker + ": " + copy.detail;
+    if (copy.state == reports::CopyState::damaged) damaged_copy = text;
+    if (copy.state == reports::CopyState::no_start) of_store.push_back({"failed-start", text});
+  }
+  for (std::size_t i = 0; i < run.failed_checks.size(); ++i) {
+    std::string check = run.failed_checks[i];
+    std::ranges::replace_if(check, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+    JarFindings found;
+    JarFindings* into = &of_store;
+    if (check == "acked-loss" || check == "not-in-queue") {
+      found = deferred_losses(run, drill);
+      if (!found.empty()) into = &others;
+      if (found.empty()) found = losses_by_cause(run, false, run.findings[i] + remark);
+    } else if (check == "latent-loss") {
+      found = losses_by_cause(run, true, damaged_copy);
+    } else {
+      into = check == "corruption" ? &corruption : &others;
+    }
+    if (found.empty()) found.push_back({check, run.findings[i]});
+    std::ranges::move(found, std::back_inserter(*into));
+  }
+  if (!of_store.empty()) return of_store;
+  return corruption.empty() ? others : corruption;
+}
+
+// Sets the finding's lines if it has the sign.
+bool has_sign(JarFinding& finding, const scenarios::DefectSign& sign, const reports::RunResult& run,
+              const LogLines& log) {
+  const auto took_effect = [&run](const std::vector<std::string>& kinds) {
+    return std::ranges::any_of(run.faults, [&kinds](const reports::FaultFact& fault) {
+      return fault.began_ns >= 0 && std::ranges::count(kinds, fault.kind) > 0;
+    });
+  };
+  const std::string symptom = finding.symptom + ": " + finding.text;
+  const auto is_named = [&](const std::string& pattern) {
+    return pattern == finding.symptom || ::fnmatch(pattern.c_str(), symptom.c_str(), 0) == 0;
+  };
+  if (std::ranges::none_of(sign.symptoms, is_named) ||
+      !std::ranges::all_of(sign.faults, took_effect))
+    return false;
+  std::vector<std::size_t> lines;
+  for (const std::string& part : sign.log) {
+    const auto line =
+        std::ranges::find_if(log, [pattern = "*" + part + "*"](const std::string& each) {
+          return ::fnmatch(pattern.c_str(), each.c_str(), 0) == 0;
+        });
+    if (line == log.end()) return false;
+    lines.push_back(line - log.begin());
+  }
+  finding.lines = std::move(lines);
+  return true;
+}
+
+}  // namespace
+
+std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
+                                    const reports::RunResult& run, const LogLines& log) {
+  if (run.failed_checks.empty() || !run.has_figures()) return {};
+  const std::vector<reports::KnownDefect> exposed =
+      make_experiment(experiment.drill, {}, {}, {.whole_cluster = true}).facts.defects;
+  JarFindings findings = symptoms_of(run, experiment.drill);
+  for (JarFinding& finding : findings) {
+    for (const scenarios::DefectRow& row : scenarios::defect_table()) {
+      if (std::ranges::count(exposed, row.id, &reports::KnownDefect::id) == 0) continue;
+      for (const scenarios::DefectSign& sign : row.signs) {
+        if (finding.defect == nullptr && has_sign(finding, sign, run, log)) finding.defect = &row;
+      }
+    }
+  }
+  return findings;
+}
+
+}  // namespace drydock::cli

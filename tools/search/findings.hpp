@@ -1,0 +1,34 @@
+// Names the symptoms of a run of RocketMQ's jars, and matches them with the known defects.
+// docs/reference/jar-search.md has the rules.
+#pragma once
+
+#include "reports/record/run_result.hpp"
+#include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/drill/defect_table.hpp"
+
+namespace drydock::cli {
+
+using LogLines = std::vector<std::string>;
+
+struct JarFinding {
+  std::string symptom;  // For example "not-in-queue".
+  std::string text;
+  const scenarios::DefectRow* defect = nullptr;
+  std::vector<std::size_t> lines = {};  // The lines of the log that the defect's sign matches.
+
+  std::string signature() const {
+    return defect == nullptr ? "new/" + symptom : "known/" + defect->id;
+  }
+};
+
+// The experiment has one cell. A run that has failed has at least one finding, unless the simulator
+// itself has failed.
+std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
+                                    const reports::RunResult& run, const LogLines& log);
+
+// Returns the lines of finding.txt. The first finding, if there is one, names the run.
+std::vector<std::string> finding_text(const scenarios::Experiment& experiment,
+                                      const reports::RunResult& run, const LogLines& log,
+                                      const std::vector<JarFinding>& findings);
+
+}  // namespace drydock::cli

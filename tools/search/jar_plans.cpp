@@ -1,0 +1,123 @@
+#include "tools/search/jar_plans.hpp"
+
+#include <fmt/format.h>
+
+#include "engine/config/release_keys.hpp"
+#include "faults/nemesis/jar_episodes.hpp"
+#include "scenarios/src/experiment/message_kinds.hpp"
+#include "scenarios/world_sim/testbed.hpp"
+
+namespace drydock::cli {
+namespace {
+
+// It leaves room for several restarts.
+constexpr Duration kJarInjectMin = Duration::s(50);
+
+std::vector<scenarios::Experiment> with_long_inject(std::vector<scenarios::Experiment> clusters) {
+  const auto lengthen = [](scenarios::Drill drill) {
+    drill.phases.inject.at_most = std::max(drill.phases.inject.at_most, kJarInjectMin);
+    return drill;
+  };
+  for (scenarios::Experiment& cluster : clusters) {
+    cluster.drill = lengthen(cluster.drill);
+    for (scenarios::Cell& cell : cluster.cells) {
+      if (cell.variant) cell.variant = std::make_shared<scenarios::Drill>(lengthen(*cell.variant));
+    }
+  }
+  return clusters;
+}
+
+// Small clusters get more turns, so that each takes a similar share of the CPU time.
+std::vector<std::size_t> turns_of(const std::vector<scenarios::Experiment>& clusters) {
+  constexpr std::size_t kRounds = 6;
+  std::vector<std::size_t> turns;
+  for (std::size_t round = 0; round < kRounds; ++round) {
+    for (std::size_t i = 0; i < clusters.size(); ++i) {
+      const std::size_t brokers = clusters[i].drill.brokers.size();
+      const std::size_t every = std::min(kRounds, brokers * (brokers + 1) / 2);
+      if (round % every == i % every) turns.push_back(i);
+    }
+  }
+  return turns;
+}
+
+void set_for_all_brokers(scenarios::Trial& trial, const char* key, const char* value) {
+  for (const std::string& broker : trial.scenario.inside("/conf"))
+    trial.scenario.set(broker + "/" + key, value);
+}
+
+// The built-in clusters have tiny files, with which the defects at a file's end hide all others.
+void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStream& random) {
+  trial.scenario.set("/load/producers/producer/rate", "10/s");
+  if (random.chance(1, 3)) {
+    set_for_all_brokers(trial, "mappedFileSizeCommitLog", "16777216");
+    set_for_all_brokers(trial, "mappedFileSizeConsumeQueue", "120000");
+    set_for_all_brokers(trial, "maxIndexNum", "20000");
+  }
+  // Ten real files hold more than a broker writes between two checkpoints.
+  if (has_key(release, "commitLogRecoverMaxNum"))
+    set_for_all_brokers(trial, "commitLogRecoverMaxNum", "1000");
+  // A message that waits in the broker would be deleted with its file.
+  if (trial.scenario.inside("/load/producers").size() > 1) {
+    set_for_all_brokers(trial, "fileReservedTime", "72");
+    set_for_all_brokers(trial, "cleanFileForciblyEnable", "false");
+  }
+  // An idle timer wheel costs a large part of a run.
+  const bool needs_wheel = !trial.scenario.at("/load/producers/timed").empty() ||
+                           !trial.scenario.at("/load/consumers/popped").empty();
+  if (has_key(release, "timerWheelEnable"))
+    set_for_all_brokers(trial, "timerWheelEnable", needs_wheel ? "true" : "false");
+}
+
+}  // namespace
+
+JarPlans::JarPlans(const ExploreOptions& options,
+                   const std::vector<scenarios::Experiment>& clusters)
+    : built_in_(options.experiment.scenario.empty() && !options.experiment.names_cluster()),
+      limits_(options.unlimited ? faults::Limits::unlimited : faults::Limits::atlas),
+      plans_(with_long_inject(clusters), options.unlimited, options.world),
+      turns_(turns_of(clusters)) {
+  if (options.experiment.names_cluster()) settings_ = read_cluster(options.experiment);
+  settings_.release = behaviour_in(clusters.front().drill).release();
+  const char* const usual = options.experiment.scenario.empty() ? "all" : "ordinary";
+  kinds_ = load_of_kinds(options.kinds.value_or(usual), settings_, settings_.release).names;
+}
+
+void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream& random) const {
+  std::string selection = "ordinary";
+  for (const std::string& kind : kinds_) {
+    const bool costly = kind == "timed" || kind == "popped";
+    if (kinds_.size() <= 2 || random.chance(costly ? 1 : 2, 3)) selection += "," + kind;
+  }
+  const scenarios::KindsLoad load = load_of_kinds(selection, settings_, settings_.release);
+  for (const auto& [path, client] : load.clients.items()) {
+    trial.scenario.set_json("/" + path, client.dump());
+    trial.scenario.set("/" + path + "/host", "kinds-host");
+    trial.scenario.set_json("/topology/hosts/kinds-host", "{}");
+  }
+}
+
+scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
+  RandomStream random(seed, "jar-plans");
+  const auto harshness = static_cast<faults::Harshness>(
+      random.below(static_cast<std::uint64_t>(faults::Harshness::count_)));
+  const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
+    bool may_lose = false;
+    scenarios::DrawnTrial drawn = campaign.make(own, [&](const faults::Arena& arena) {
+      faults::DrawnPlan faults = draw_jar_faults(arena, limits_, harshness, own);
+      may_lose = may_lose_messages(faults.plan, arena);
+      return faults;
+    });
+    // Only the loss of an ordinary message on the master can be excused.
+    if (!may_lose && !drawn.suspended.contains(faults::Guarantee::durability)) {
+      drawn.trial.scenario.set("/expectations/-/every_run", "latent_loss = 0");
+      if (std::ranges::none_of(drawn.trial.plan.faults, faults::disturbs_delays))
+        add_kinds(drawn.trial, random);
+    }
+    if (built_in_) vary_built_in(drawn.trial, settings_.release, random);
+    return drawn;
+  };
+  return plans_.draw(seed, turns_[(seed - 1) % turns_.size()], random, generate);
+}
+
+}  // namespace drydock::cli

@@ -1,0 +1,10 @@
+search_sources += files(
+  'finding_text.cpp',
+  'findings.cpp',
+  'jar_plans.cpp',
+  'jar_replay.cpp',
+  'jar_search.cpp',
+  'recorded_jars.cpp',
+  'search_worlds.cpp',
+  'shrink_jars.cpp',
+)
