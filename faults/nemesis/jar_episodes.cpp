@@ -94,8 +94,12 @@ DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness
   const std::int64_t episodes =
       harshness == Harshness::stalls ? random.between(8, 12) : random.between(5, 9);
   const bool keeps_delays = random.chance(3, 4);
+  // Before a full disk, every broker must run for a minute.
+  const bool fills = random.chance(1, std::ranges::count_if(arena.members, &Member::is_broker));
   return draw_dense_faults(arena, limits, seed, episodes, [&](std::vector<Fault>& episode) {
     if (keeps_delays && std::ranges::any_of(episode, disturbs_delays)) episode.clear();
+    if (!fills && std::ranges::count(episode, FaultKind::disk_fill, &Fault::kind) > 0)
+      episode.clear();
     adapt_to_jars(episode, arena, harshness, random);
   });
 }

@@ -7,7 +7,7 @@ namespace drydock::faults {
 
 // The worst that a plan does to a broker. RocketMQ's known defects damage many stores after a power
 // loss, and would hide everything else if each plan had one.
-enum class Harshness : std::uint8_t { stalls, kills, power_losses, count_ };
+enum class Harshness : std::uint8_t { stalls, kills, power_losses };
 
 // `seed` draws the plan. Triggers inside Drydock's own broker become system calls.
 DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness,

@@ -108,7 +108,10 @@ std::set<std::size_t> unusual_lines(const reports::RunResult& run, const LogLine
     const std::string shape = line.shape();
     const bool info = line.message.starts_with("INFO ");
     if (line.time_ns < from_ns && !line.message.starts_with("ERROR ")) usual.insert(shape);
-    if (usual.contains(shape) || line.message.starts_with("drydock: ")) continue;
+    // Drydock's own lines, and those of its Java client, begin with a word in lower case.
+    const bool own =
+        line.message.find_first_not_of("abcdefghijklmnopqrstuvwxyz-:") == line.message.find(' ');
+    if (own || usual.contains(shape)) continue;
     if (std::ranges::any_of(kRoutineLines,
                             [&line](const char* part) { return line.message.contains(part); }))
       continue;

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 #include <fnmatch.h>
 
-#include "reports/loss/harm_causes.hpp"
+#include "reports/loss/kinds.hpp"
 #include "reports/record/numbers.hpp"
 
 namespace drydock::cli {
@@ -34,47 +34,58 @@ JarFindings deferred_losses(const reports::RunResult& run, const scenarios::Dril
   return found;
 }
 
-JarFindings losses_by_cause(const reports::RunResult& run, bool latent, const std::string& text) {
+// The kind of a loss comes from the message's history. Its HarmCause would guess from the faults,
+// of which a run has too many.
+JarFindings store_losses(const reports::RunResult& run) {
+  std::map<reports::LossKind, std::int64_t> counts;
+  for (const reports::LostMessage& message : run.loss.lost) ++counts[kind_of_message(message, run)];
   JarFindings found;
-  for (const auto& [cause, seen] : harm_causes_of(run)) {
-    const reports::HarmCauseDef& definition = definition_of(cause);
-    if (definition.harm == reports::RiskKind::loss && latent == (seen.onset != reports::Onset::now))
-      found.push_back({std::string(definition.name), text});
+  for (const auto& [kind, count] : counts) {
+    found.push_back({std::string(name_of(kind)),
+                     reports::counted(count, "acknowledged message") + " lost" +
+                         (run.loss.damage.empty() ? "" : "; " + run.loss.damage.front())});
+  }
+  return found;
+}
+
+// A copy may lack messages unless a check forbids that.
+JarFindings symptoms_of_copies(const reports::RunResult& run, bool must_be_whole) {
+  JarFindings found;
+  for (const reports::CopyAudit& copy : run.copies) {
+    const std::string text = copy.broker + ": " + copy.detail;
+    if (copy.state == reports::CopyState::no_start) found.push_back({"failed-start", text});
+    if (copy.state != reports::CopyState::damaged || !must_be_whole) continue;
+    found.push_back({copy.unqueued == copy.missing   ? "not-in-queue"
+                     : copy.uncopied == copy.missing ? "stalled-replica"
+                     : copy.leads                    ? "log-damaged"
+                                                     : "diverged-replica",
+                     text});
   }
   return found;
 }
 
 // A damaged store fails many checks. Those then have no symptom of their own.
 JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& drill) {
-  JarFindings of_store;
-  JarFindings corruption;
-  JarFindings others;
-  std::string damaged_copy;
-  const std::string remark = run.loss.damage.empty() ? "" : "; " + run.loss.damage.front();
-  for (const reports::CopyAudit& copy : run.copies) {
-    const std::string text = copy.broker + ": " + copy.detail;
-    if (copy.state == reports::CopyState::damaged) damaged_copy = text;
-    if (copy.state == reports::CopyState::no_start) of_store.push_back({"failed-start", text});
+  const auto failed = [&run](const char* check) {
+    return std::ranges::count(run.failed_checks, check) > 0;
+  };
+  const bool lost = failed("acked-loss") || failed("not-in-queue");
+  JarFindings others = lost ? deferred_losses(run, drill) : JarFindings();
+  JarFindings of_store = lost && others.empty() ? store_losses(run) : JarFindings();
+  for (JarFinding& each :
+       symptoms_of_copies(run, failed("latent_loss") || failed("replicas.unequal"))) {
+    if (std::ranges::count(of_store, each.symptom, &JarFinding::symptom) == 0)
+      of_store.push_back(std::move(each));
   }
+  if (!of_store.empty()) return of_store;
+  const bool has_deferred = !others.empty();
   for (std::size_t i = 0; i < run.failed_checks.size(); ++i) {
     std::string check = run.failed_checks[i];
     std::ranges::replace_if(check, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
-    JarFindings found;
-    JarFindings* into = &of_store;
-    if (check == "acked-loss" || check == "not-in-queue") {
-      found = deferred_losses(run, drill);
-      if (!found.empty()) into = &others;
-      if (found.empty()) found = losses_by_cause(run, false, run.findings[i] + remark);
-    } else if (check == "latent-loss") {
-      found = losses_by_cause(run, true, damaged_copy);
-    } else {
-      into = check == "corruption" ? &corruption : &others;
-    }
-    if (found.empty()) found.push_back({check, run.findings[i]});
-    std::ranges::move(found, std::back_inserter(*into));
+    if (check == "corruption") return {{check, run.findings[i]}};
+    if (check != "acked-loss" || !has_deferred) others.push_back({check, run.findings[i]});
   }
-  if (!of_store.empty()) return of_store;
-  return corruption.empty() ? others : corruption;
+  return others;
 }
 
 // Sets the finding's lines if it has the sign.
@@ -85,7 +96,7 @@ bool has_sign(JarFinding& finding, const scenarios::DefectSign& sign, const repo
       return fault.began_ns >= 0 && std::ranges::count(kinds, fault.kind) > 0;
     });
   };
-  const std::string symptom = finding.symptom + ": " + finding.text;
+  const std::string symptom = fmt::format("{}: {}; {}", finding.symptom, finding.text, run.note);
   const auto is_named = [&](const std::string& pattern) {
     return pattern == finding.symptom || ::fnmatch(pattern.c_str(), symptom.c_str(), 0) == 0;
   };

@@ -12,6 +12,13 @@ namespace {
 
 // It leaves room for several restarts.
 constexpr Duration kJarInjectMin = Duration::s(50);
+// The runs of each cluster take these in turn.
+constexpr std::array kHarshnessByRun = {faults::Harshness::power_losses, faults::Harshness::stalls,
+                                        faults::Harshness::power_losses, faults::Harshness::kills};
+
+std::size_t brokers_in(const scenarios::Trial& trial) {
+  return trial.scenario.inside("/topology/brokers").size();
+}
 
 std::vector<scenarios::Experiment> with_long_inject(std::vector<scenarios::Experiment> clusters) {
   const auto lengthen = [](scenarios::Drill drill) {
@@ -49,6 +56,7 @@ void set_for_all_brokers(scenarios::Trial& trial, const char* key, const char* v
 // The built-in clusters have tiny files, with which the defects at a file's end hide all others.
 void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStream& random) {
   trial.scenario.set("/load/producers/producer/rate", "10/s");
+  if (brokers_in(trial) > 2 && random.chance(2, 3)) trial.scenario.set("/phases/warm", "2 s");
   if (random.chance(1, 3)) {
     set_for_all_brokers(trial, "mappedFileSizeCommitLog", "16777216");
     set_for_all_brokers(trial, "mappedFileSizeConsumeQueue", "120000");
@@ -87,7 +95,9 @@ void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream& random) const {
   std::string selection = "ordinary";
   for (const std::string& kind : kinds_) {
     const bool costly = kind == "timed" || kind == "popped";
-    if (kinds_.size() <= 2 || random.chance(costly ? 1 : 2, 3)) selection += "," + kind;
+    if (kinds_.size() <= 2 ||
+        (costly ? random.chance(1, 2 + brokers_in(trial)) : random.chance(2, 3)))
+      selection += "," + kind;
   }
   const scenarios::KindsLoad load = load_of_kinds(selection, settings_, settings_.release);
   for (const auto& [path, client] : load.clients.items()) {
@@ -99,8 +109,12 @@ void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream& random) const {
 
 scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
   RandomStream random(seed, "jar-plans");
-  const auto harshness = static_cast<faults::Harshness>(
-      random.below(static_cast<std::uint64_t>(faults::Harshness::count_)));
+  const std::size_t turn = (seed - 1) % turns_.size();
+  const std::size_t cluster = turns_[turn];
+  const std::uint64_t earlier_runs =
+      (seed - 1) / turns_.size() * std::ranges::count(turns_, cluster) +
+      std::ranges::count(std::span(turns_).first(turn), cluster);
+  const faults::Harshness harshness = kHarshnessByRun.at(earlier_runs % kHarshnessByRun.size());
   const auto generate = [&](const scenarios::Campaign& campaign, std::uint64_t own) {
     bool may_lose = false;
     scenarios::DrawnTrial drawn = campaign.make(own, [&](const faults::Arena& arena) {
@@ -117,7 +131,7 @@ scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
     if (built_in_) vary_built_in(drawn.trial, settings_.release, random);
     return drawn;
   };
-  return plans_.draw(seed, turns_[(seed - 1) % turns_.size()], random, generate);
+  return plans_.draw(seed, cluster, random, generate);
 }
 
 }  // namespace drydock::cli

@@ -22,6 +22,7 @@ constexpr const char* kShownHome = "/drydock/rocketmq";
 constexpr const char* kShownConf = "/drydock/rocketmq/conf/server.conf";
 constexpr const char* kShownArchive = "/drydock/classes.jsa";
 constexpr const char* kShownClient = "/drydock/client";
+constexpr const char* kSpinLock = "org/apache/rocketmq/store/PutMessageSpinLock.lock";
 constexpr const char* kLoader = "/lib64/ld-linux-x86-64.so.2";
 
 std::filesystem::path jdk_directory(const RocketMqInstall& install) {
@@ -58,6 +59,11 @@ std::vector<std::string> tracing_options() {
       "-XX:Tier3BackEdgeThreshold=10000", "-XX:Tier4InvocationThreshold=100000",
       "-XX:Tier4MinInvocationThreshold=100000", "-XX:Tier4BackEdgeThreshold=100000",
       "-XX:Tier4CompileThreshold=5000000",
+      // The tracer recognises only a loop without counters. These options make the optimiser give
+      // up on the spin lock at once, and the quick compiler then leaves its counters out.
+      "-XX:CompileCommand=quiet", fmt::format("-XX:CompileCommand=dontinline,{}", kSpinLock),
+      fmt::format("-XX:CompileCommand=option,{},intx,MaxNodeLimit,1", kSpinLock),
+      fmt::format("-XX:CompileCommand=option,{},double,CompileThresholdScaling,0.00003", kSpinLock),
       // The JVM cannot see whether it needs this. The timer wheel's scan gains a quarter.
       "-XX:+IntelJccErratumMitigation",
       // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.

@@ -56,7 +56,8 @@ final class Listener implements RPCHook {
 
     @Override
     public void doAfterResponse(String broker, RemotingCommand request, RemotingCommand response) {
-        String name = sendBacks.remove(request.getOpaque());
+        // In 5.1.0, the response to an asynchronous call comes without its request.
+        String name = request == null ? null : sendBacks.remove(request.getOpaque());
         if (name != null && response != null && ACCEPTING_RESPONSES.contains(response.getCode())) {
             Client.print("sent-back " + name);
         }
