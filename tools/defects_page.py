@@ -54,6 +54,8 @@ def exposure(defect: Defect) -> str:
 def evidence(defect: Defect) -> str:
     parts = ["run on " + " and ".join(defect["run_on"])] if defect["evidence"] == "run" else ["read"]
     parts.append("simulated" if defect.get("simulated") else "not simulated")
+    if "signs" in defect:
+        parts.append("[recognised by a search](jar-search.md)")
     return ", ".join(parts) + (f"; drill `{defect['drill']}`" if "drill" in defect else "")
 
 

@@ -4,9 +4,12 @@
 #include <array>
 
 #include "engine/types/random_stream.hpp"
+#include "faults/nemesis/drawing.hpp"
 
 namespace drydock::faults {
 namespace {
+
+constexpr int kAimedCrashes = 2;
 
 struct CallAim {
   std::string_view point;
@@ -86,6 +89,28 @@ void adapt_to_jars(std::vector<Fault>& episode, const Arena& arena, Harshness ha
   }
 }
 
+// A crash just before a system call, or while the disk has hung since that call. The second form
+// must be the first episode of its plan.
+std::vector<Fault> aimed_crash(const Arena& arena, Harshness harshness, bool hangs_first,
+                               RandomStream& random) {
+  Drawing drawing(arena, random);
+  const std::string& broker = drawing.broker().name;
+  if (hangs_first) {
+    Fault& hang = drawing.add(FaultKind::disk_hang, broker);
+    hang.trouble.part = DiskPart::all;
+    hang.lasts = Duration::s(2);
+    aim_at_call(hang, random);
+  }
+  Fault& crash = drawing.add(
+      harshness == Harshness::kills ? FaultKind::process_kill : FaultKind::host_power_loss, broker);
+  if (hangs_first) {
+    crash.when = AfterFault{.delay = Duration::ms(random.between(100, 1'900))};
+  } else {
+    aim_at_call(crash, random);
+  }
+  return drawing.take();
+}
+
 }  // namespace
 
 DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness,
@@ -94,9 +119,16 @@ DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness
   const std::int64_t episodes =
       harshness == Harshness::stalls ? random.between(8, 12) : random.between(5, 9);
   const bool keeps_delays = random.chance(3, 4);
-  // Before a full disk, every broker must run for a minute.
-  const bool fills = random.chance(1, std::ranges::count_if(arena.members, &Member::is_broker));
+  // Before a full disk, every broker must run for a minute, and again after a restart.
+  const bool fills = harshness == Harshness::stalls &&
+                     random.chance(1, std::ranges::count_if(arena.members, &Member::is_broker));
+  int aimed = 0;
   return draw_dense_faults(arena, limits, seed, episodes, [&](std::vector<Fault>& episode) {
+    if (harshness != Harshness::stalls && aimed < kAimedCrashes) {
+      const bool hangs_first = aimed++ == 0 && random.chance(1, 2);
+      episode = aimed_crash(arena, harshness, hangs_first, random);
+      return;
+    }
     if (keeps_delays && std::ranges::any_of(episode, disturbs_delays)) episode.clear();
     if (!fills && std::ranges::count(episode, FaultKind::disk_fill, &Fault::kind) > 0)
       episode.clear();

@@ -143,7 +143,8 @@ def table(session):
     keys = (ROOT / "tools/conf_table/properties.tsv").read_text().split()
     required = {"severity", "area", "since", "effect", "cause", "source", "evidence"}
     members = required | {"fixed", "except", "when", "messages", "remedy", "issue", "run_on", "simulated",
-                          "rule", "switch", "drill", "real_runs_lack_it"}
+                          "rule", "switch", "drill", "real_runs_lack_it", "signs"}
+    faults = (ROOT / "docs/reference/faults.md").read_text()
     kinds = {"delayed", "retried", "timed", "popped", "transactional", "ordered", "with attributes"}
     for name, row in TABLE.items():
         end = RELEASES.index(row["fixed"]) if "fixed" in row else None
@@ -154,6 +155,9 @@ def table(session):
             "terms": all(term.split("=")[0] in keys if "=" in term
                          else term in ("controller", "dledger", "replicas") for term in terms),
             "kinds": set(row.get("messages", [])) <= kinds,
+            "signs": all({"symptoms"} <= sign.keys() <= {"symptoms", "faults", "log"}
+                         and all(f"`{kind}`" in faults for some in sign.get("faults", []) for kind in some)
+                         for sign in row.get("signs", [])),
             "sentences": row["effect"].endswith(".") and row.get("remedy", ".").endswith("."),
             "releases": releases and set(row.get("run_on", [])) <= releases,
             "evidence": row["evidence"] == ("run" if "run_on" in row

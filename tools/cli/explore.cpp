@@ -279,7 +279,7 @@ int explore(const ExploreOptions& given) {
   choose_world(options.world, options.real, options.experiment);
   check_explore_options(options);
   if (options.world == scenarios::kJarWorld && options.modes.empty())
-    options.modes = native_modes(release_of(options.experiment.rocketmq));
+    options.modes = jar_search_modes(release_of(options.experiment.rocketmq));
   // The release of --preset also decides how the keys are read, unless --rocketmq names another.
   const std::optional<Behaviour> preset = Behaviour::preset(options.preset.value_or(""));
   if (preset && preset->release() != kDefaultRelease && !options.experiment.rocketmq)

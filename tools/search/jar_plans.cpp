@@ -56,7 +56,11 @@ void set_for_all_brokers(scenarios::Trial& trial, const char* key, const char* v
 // The built-in clusters have tiny files, with which the defects at a file's end hide all others.
 void vary_built_in(scenarios::Trial& trial, RocketMqRelease release, RandomStream& random) {
   trial.scenario.set("/load/producers/producer/rate", "10/s");
-  if (brokers_in(trial) > 2 && random.chance(2, 3)) trial.scenario.set("/phases/warm", "2 s");
+  // The cell `aged` has a minute of load before the faults. A classic slave needs that time.
+  if (brokers_in(trial) != 2 && random.chance(2, 3)) trial.scenario.set("/phases/warm", "2 s");
+  // An index file is named by the millisecond, and filling a smaller one can take less virtual
+  // time.
+  set_for_all_brokers(trial, "maxIndexNum", "2000");
   if (random.chance(1, 3)) {
     set_for_all_brokers(trial, "mappedFileSizeCommitLog", "16777216");
     set_for_all_brokers(trial, "mappedFileSizeConsumeQueue", "120000");
@@ -96,7 +100,7 @@ void JarPlans::add_kinds(scenarios::Trial& trial, RandomStream& random) const {
   for (const std::string& kind : kinds_) {
     const bool costly = kind == "timed" || kind == "popped";
     if (kinds_.size() <= 2 ||
-        (costly ? random.chance(1, 2 + brokers_in(trial)) : random.chance(2, 3)))
+        (costly ? random.chance(1, 3 + brokers_in(trial)) : random.chance(2, 3)))
       selection += "," + kind;
   }
   const scenarios::KindsLoad load = load_of_kinds(selection, settings_, settings_.release);

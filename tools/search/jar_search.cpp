@@ -19,6 +19,8 @@ namespace {
 // The cores wait for each other only at the end of a round.
 constexpr std::int64_t kJarRunsPerJobAndRound = 40;
 constexpr const char* kNotStarted = "not started";
+// Before this release, the logs of Controller mode do not have the lines that show the roles.
+constexpr RocketMqRelease kFirstFollowedController = RocketMqRelease::v5_1_1;
 
 Exclusions checked_exclusions(const std::vector<std::string>& names) {
   std::set<std::string> known = {"known"};
@@ -148,8 +150,21 @@ class JarSearch final : public SearchWorld {
 
 }  // namespace
 
+std::vector<std::string> jar_search_modes(RocketMqRelease release) {
+  std::vector<std::string> modes = native_modes(release);
+  if (release < kFirstFollowedController) std::erase(modes, "controller");
+  return modes;
+}
+
 std::unique_ptr<SearchWorld> search_jars(const ExploreOptions& options,
                                          const std::vector<scenarios::Experiment>& clusters) {
+  for (const scenarios::Experiment& cluster : clusters) {
+    for (const BrokerConfiguration& broker : cluster.cells.front().brokers) {
+      if (broker.ha.controller_mode && broker.release() < kFirstFollowedController)
+        throw scenarios::InputError(
+            "Controller mode can be searched from RocketMQ 5.1.1 on; choose a later release");
+    }
+  }
   return std::make_unique<JarSearch>(options, clusters);
 }
 

@@ -70,6 +70,9 @@ class SearchWorld {
 std::string search_subject(const std::vector<scenarios::Experiment>& clusters,
                            const ExploreOptions& options);
 
+// Returns the default of --mode for --world sim-rocketmq.
+std::vector<std::string> jar_search_modes(RocketMqRelease release);
+
 // These throw scenarios::InputError.
 std::unique_ptr<SearchWorld> search_model(ExploreOptions options,
                                           const std::vector<scenarios::Experiment>& clusters);

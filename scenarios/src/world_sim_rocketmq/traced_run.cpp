@@ -63,7 +63,7 @@ Task<void> JvmSupervisor::printed(int stream, std::string_view text) {
 Task<void> JvmSupervisor::enter_file_call(const char* point, std::string_view path) {
   const auto matches = [&](std::string_view name) { return faults::is_at_call(name, point, path); };
   if (point == nullptr || !process_.chaos().reach_named(matches)) co_return;
-  write_log(fmt::format("drydock: a fault begins before {} of {}", point, path));
+  write_log(fmt::format("drydock: it reaches a crash point, before {} of {}", point, path));
   [[maybe_unused]] const Result<void> slept = co_await sleep_for(process_.clock(), Duration());
 }
 
