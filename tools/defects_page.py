@@ -18,7 +18,7 @@ can have other defects. Losses that the settings permit, such as that of ASYNC_F
 | critical | It is not simulated, and makes the simulated figures wrong. | Inconclusive. The linters warn. |
 | high | A common fault loses messages or stops writes, or a loss is not simulated. | `PASS WITH RISKS` |
 | medium | The harm needs several faults, a rare fault or a narrow window. | It is listed. |
-| low | Messages are repeated or delayed. | It is listed. |
+| low | Messages are repeated or delayed, or a query misses them. | It is listed. |
 
 The evidence is *read* in RocketMQ's source, also *simulated* by Drydock's broker, or
 [*run* on real RocketMQ](../evidence/real-rocketmq.md). Every range of releases comes from the source, and

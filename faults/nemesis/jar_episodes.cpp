@@ -63,10 +63,14 @@ bool has_model_trigger(const Fault& fault) {
   return event != nullptr && std::ranges::count(kLoggedTriggers, event->name) == 0;
 }
 
-void aim_at_call(Fault& fault, RandomStream& random) {
+void aim_at_call(Fault& fault, const Arena& arena, RandomStream& random) {
   const CallAim& aim = kCallAims.at(random.below(kCallAims.size()));
+  std::string point(aim.point);
+  // DLedger keeps its log in another directory.
+  if (arena.raft && point.ends_with(":commitlog"))
+    point = point.substr(0, point.find(':')) + ":/data/0";
   fault.when = AtCrashPoint{.occurrence = 1 + random.below(aim.occurrence_max),
-                            .own_name = PointName(aim.point)};
+                            .own_name = PointName(point)};
 }
 
 void adapt_to_jars(std::vector<Fault>& episode, const Arena& arena, Harshness harshness,
@@ -81,7 +85,7 @@ void adapt_to_jars(std::vector<Fault>& episode, const Arena& arena, Harshness ha
     const bool alone = episode.size() == 1;
     const bool can_aim = alone && (is_abrupt_end(fault) || fault.kind == FaultKind::disk_hang);
     if (on_broker && (has_model_trigger(fault) || (can_aim && random.chance(1, 2))))
-      aim_at_call(fault, random);
+      aim_at_call(fault, arena, random);
     // Most of RocketMQ's time-outs and periodic checks need several seconds.
     if (alone && fault.lasts && fault.kind != FaultKind::load_burst && !is_abrupt_end(fault) &&
         random.chance(2, 3))
@@ -99,14 +103,14 @@ std::vector<Fault> aimed_crash(const Arena& arena, Harshness harshness, bool han
     Fault& hang = drawing.add(FaultKind::disk_hang, broker);
     hang.trouble.part = DiskPart::all;
     hang.lasts = Duration::s(2);
-    aim_at_call(hang, random);
+    aim_at_call(hang, arena, random);
   }
   Fault& crash = drawing.add(
       harshness == Harshness::kills ? FaultKind::process_kill : FaultKind::host_power_loss, broker);
   if (hangs_first) {
     crash.when = AfterFault{.delay = Duration::ms(random.between(100, 1'900))};
   } else {
-    aim_at_call(crash, random);
+    aim_at_call(crash, arena, random);
   }
   return drawing.take();
 }

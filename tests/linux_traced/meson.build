@@ -59,12 +59,13 @@ jar_tests = {
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
   'jar_costs.py': ['cache', 'registration', 'memory', 'shrink', 'why'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
+  'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects'],
   'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',
     'master_address', 'stopped_wheel', 'hidden_loss', 'own_build', 'on_linux', 'controlled'],
   'linux_records.py': ['drawn_records'],
 }
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
-  'failed_rollback']
+  'failed_rollback', 'bad_searches', 'finding']
 foreach file, parts : jar_tests
   foreach part : parts
     costly = part in ['drawn_records', 'controlled'] ? ['long'] : ['full']

@@ -186,6 +186,7 @@ unit_tests = {
       '../unit_linux/batch.cpp',
       '../unit_linux/nvme.cpp',
       '../validate/simulated_devices.cpp',
+      'jar_search.cpp',
       'reports_agreement.cpp',
     ],
   },

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <fnmatch.h>
 
-#include "reports/loss/kinds.hpp"
 #include "reports/record/numbers.hpp"
 
 namespace drydock::cli {
@@ -34,16 +33,15 @@ JarFindings deferred_losses(const reports::RunResult& run, const scenarios::Dril
   return found;
 }
 
-// The kind of a loss comes from the message's history. Its HarmCause would guess from the faults,
-// of which a run has too many.
-JarFindings store_losses(const reports::RunResult& run) {
-  std::map<reports::LossKind, std::int64_t> counts;
-  for (const reports::LostMessage& message : run.loss.lost) ++counts[kind_of_message(message, run)];
+// The usual causes of a loss are guessed from the faults, of which these runs have too many.
+JarFindings store_losses(const reports::LossReport& loss) {
   JarFindings found;
-  for (const auto& [kind, count] : counts) {
-    found.push_back({std::string(name_of(kind)),
-                     reports::counted(count, "acknowledged message") + " lost" +
-                         (run.loss.damage.empty() ? "" : "; " + run.loss.damage.front())});
+  for (const auto& [symptom, count] :
+       {std::pair("not-in-log", std::ssize(loss.lost) - loss.lost_in_log()),
+        std::pair("not-in-queue", loss.lost_in_log())}) {
+    if (count == 0) continue;
+    found.push_back({symptom, reports::counted(count, "acknowledged message") + " lost" +
+                                  (loss.damage.empty() ? "" : "; " + loss.damage.front())});
   }
   return found;
 }
@@ -57,35 +55,46 @@ JarFindings symptoms_of_copies(const reports::RunResult& run, bool must_be_whole
     if (copy.state != reports::CopyState::damaged || !must_be_whole) continue;
     found.push_back({copy.unqueued == copy.missing   ? "not-in-queue"
                      : copy.uncopied == copy.missing ? "stalled-replica"
-                     : copy.leads                    ? "log-damaged"
+                     : copy.leads                    ? "not-in-log"
                                                      : "diverged-replica",
                      text});
   }
   return found;
 }
 
-// A damaged store fails many checks. Those then have no symptom of their own.
+// A damaged store fails the checks whose names begin in these ways.
+bool follows_from_damage(const std::string& check) {
+  constexpr std::array kPrefixes = {"corruption",   "order",  "deliver",    "index",
+                                    "replicas",     "latent", "retry-lost", "pop-lost",
+                                    "failed-start", "no-",    "stuck",      "livelocked"};
+  return std::ranges::any_of(kPrefixes,
+                             [&check](const char* each) { return check.starts_with(each); });
+}
+
 JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& drill) {
   const auto failed = [&run](const char* check) {
     return std::ranges::count(run.failed_checks, check) > 0;
   };
   const bool lost = failed("acked-loss") || failed("not-in-queue");
-  JarFindings others = lost ? deferred_losses(run, drill) : JarFindings();
-  JarFindings of_store = lost && others.empty() ? store_losses(run) : JarFindings();
+  const JarFindings deferred = lost ? deferred_losses(run, drill) : JarFindings();
+  JarFindings found = lost && deferred.empty() ? store_losses(run.loss) : JarFindings();
+  const bool names_loss = !found.empty() || !deferred.empty();
   for (JarFinding& each :
        symptoms_of_copies(run, failed("latent_loss") || failed("replicas.unequal"))) {
-    if (std::ranges::count(of_store, each.symptom, &JarFinding::symptom) == 0)
-      of_store.push_back(std::move(each));
+    if (std::ranges::count(found, each.symptom, &JarFinding::symptom) == 0)
+      found.push_back(std::move(each));
   }
-  if (!of_store.empty()) return of_store;
-  const bool has_deferred = !others.empty();
+  const bool damaged = !found.empty() || failed("corruption");
+  if (!damaged) found = deferred;
   for (std::size_t i = 0; i < run.failed_checks.size(); ++i) {
     std::string check = run.failed_checks[i];
     std::ranges::replace_if(check, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
-    if (check == "corruption") return {{check, run.findings[i]}};
-    if (check != "acked-loss" || !has_deferred) others.push_back({check, run.findings[i]});
+    const bool explained = check == "acked-loss" || check == "not-in-queue"
+                               ? names_loss
+                               : damaged && follows_from_damage(check);
+    if (found.empty() || !explained) found.push_back({check, run.findings[i]});
   }
-  return others;
+  return found;
 }
 
 // Sets the finding's lines if it has the sign.

@@ -138,6 +138,7 @@ void ServerEvents::take_store_line(std::string_view line) {
   if (!follower_ || !line.starts_with("INFO delete file[")) return;
   if (const auto name = text_after(line, watcher_.path_of(store.commit_log_path()) + "/")) {
     const std::int64_t offset = leading_number(*name);
+    if (offset >= end_of_log()) return;  // A replica has truncated its log.
     add(EventName::store_file_deleted, offset, offset + store.mapped_file_size_commit_log);
   }
 }
