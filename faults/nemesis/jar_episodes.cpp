@@ -56,6 +56,16 @@ bool is_abrupt_end(const Fault& fault) {
          fault.kind == FaultKind::host_panic;
 }
 
+bool is_on_broker(const Fault& fault, const Arena& arena) {
+  return std::ranges::any_of(arena.members, [&fault](const Member& member) {
+    return member.is_broker() && member.name == fault.on.value;
+  });
+}
+
+FaultKind worst_crash(Harshness harshness) {
+  return harshness == Harshness::kills ? FaultKind::process_kill : FaultKind::host_power_loss;
+}
+
 bool has_model_trigger(const Fault& fault) {
   if (const auto* const at = std::get_if<AtCrashPoint>(&fault.when))
     return !is_of_fencing(at->point);
@@ -76,9 +86,7 @@ void aim_at_call(Fault& fault, const Arena& arena, RandomStream& random) {
 void adapt_to_jars(std::vector<Fault>& episode, const Arena& arena, Harshness harshness,
                    RandomStream& random) {
   for (Fault& fault : episode) {
-    const bool on_broker = std::ranges::any_of(arena.members, [&fault](const Member& member) {
-      return member.is_broker() && member.name == fault.on.value;
-    });
+    const bool on_broker = is_on_broker(fault, arena);
     if (harshness == Harshness::kills && on_broker && is_abrupt_end(fault))
       fault.kind = FaultKind::process_kill;
     if (harshness_of(fault) > harshness) return episode.clear();
@@ -105,14 +113,28 @@ std::vector<Fault> aimed_crash(const Arena& arena, Harshness harshness, bool han
     hang.lasts = Duration::s(2);
     aim_at_call(hang, arena, random);
   }
-  Fault& crash = drawing.add(
-      harshness == Harshness::kills ? FaultKind::process_kill : FaultKind::host_power_loss, broker);
+  Fault& crash = drawing.add(worst_crash(harshness), broker);
   if (hangs_first) {
     crash.when = AfterFault{.delay = Duration::ms(random.between(100, 1'900))};
   } else {
     aim_at_call(crash, arena, random);
   }
   return drawing.take();
+}
+
+// A release may never make the calls at which the crashes aim. The run would then be wasted.
+void ensure_timed_crash(Plan& plan, const Arena& arena, FaultKind kind, RandomStream& random) {
+  const auto is_certain = [&](const Fault& fault) {
+    return is_abrupt_end(fault) && is_on_broker(fault, arena) &&
+           std::holds_alternative<AtTime>(fault.when);
+  };
+  if (std::ranges::any_of(plan.faults, is_certain)) return;
+  Drawing drawing(arena, random);
+  Plan longer = plan;
+  Fault& crash = longer.faults.emplace_back(drawing.add(kind, drawing.broker().name));
+  if (kind != FaultKind::process_kill) crash.parameters.first = draw_early_steps(random);
+  if (!suspends_more(suspended_by(longer, arena), suspended_by(plan, arena)))
+    plan = std::move(longer);
 }
 
 }  // namespace
@@ -127,7 +149,7 @@ DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness
   const bool fills = harshness == Harshness::stalls &&
                      random.chance(1, std::ranges::count_if(arena.members, &Member::is_broker));
   int aimed = 0;
-  return draw_dense_faults(arena, limits, seed, episodes, [&](std::vector<Fault>& episode) {
+  const auto adapt = [&](std::vector<Fault>& episode) {
     if (harshness != Harshness::stalls && aimed < kAimedCrashes) {
       const bool hangs_first = aimed++ == 0 && random.chance(1, 2);
       episode = aimed_crash(arena, harshness, hangs_first, random);
@@ -137,7 +159,11 @@ DrawnPlan draw_jar_faults(const Arena& arena, Limits limits, Harshness harshness
     if (!fills && std::ranges::count(episode, FaultKind::disk_fill, &Fault::kind) > 0)
       episode.clear();
     adapt_to_jars(episode, arena, harshness, random);
-  });
+  };
+  DrawnPlan drawn = draw_dense_faults(arena, limits, seed, episodes, adapt);
+  if (harshness != Harshness::stalls)
+    ensure_timed_crash(drawn.plan, arena, worst_crash(harshness), random);
+  return drawn;
 }
 
 bool disturbs_delays(const Fault& fault) {
