@@ -69,7 +69,9 @@ TEST_F(JarFindingsTest, AKnownDefectDoesNotHideUnrelatedSymptoms) {
 TEST(JarExclusions, APassNeedsARunThatPassesAndNoOtherFailure) {
   ExplorationReport report;
   const auto add = [&report](reports::Verdict verdict, const char* signature) {
-    report.take({.outcome = {.verdict = verdict, .signature = signature, .acked = 1}});
+    ExploredRun run;
+    run.outcome = {.verdict = verdict, .signature = signature, .acked = 1};
+    report.take(run);
   };
   const Exclusions known{{"known"}};
   add(reports::Verdict::safety, "known/slave-ahead");
