@@ -31,7 +31,8 @@ drydock run DRILL --world rocketmq --seed 1
 
 These drills expect the damage, so **a drill fails once its defect is fixed**. The exceptions are noted.
 """
-AREAS = ("Store", "Delayed, timed and popped messages", "Master and slave", "Controller mode", "DLedger mode")
+AREAS = ("Store", "Delayed, timed and popped messages", "Master and slave", "Controller mode", "DLedger mode",
+         "Name server")
 TERMS = {"controller": "Controller mode", "dledger": "DLedger mode", "replicas": "replicas"}
 
 

@@ -83,7 +83,23 @@ def found_defects(session):
     for name in ("zero-entry", "recovered-queues"):
         runs = run(session, f"{name} meets its expectations", [f"rocketmq/{name}"], 0)
         session.check("it loses messages", runs[0]["metrics"]["acked_loss"] > 0)
+    run(session, "retry-lost loses retries", ["rocketmq/retry-lost"], 0)
+
+
+def late_request(session):
+    """The stalled broker can serve a repeated ban after the request that ends it."""
+    path = drill(
+        session,
+        {"do": "fs.lock", "on": "a", "directory": "/store/config", "when": "0 s", "for": "9 s"},
+        {"do": "operator.wipe-write-permission", "on": "a", "when": "1 s", "for": "7 s"},
+        rocketmq="5.5.1",
+        topology={"name_servers": {"n": {}}, "brokers": {"a": {}}},
+        load={"producers": {"p": {"rate": "2/s"}}},
+        phases={"prepare": "30 s", "hold": "70 s"},
+        expectations=["rto.client < 40 s"],
+    )
+    run(session, "the topic becomes writable again", [path], 0)
 
 
 if __name__ == "__main__":
-    sys.exit(main(bad_searches, finding, patched, shrunk_finding, shards, found_defects))
+    sys.exit(main(bad_searches, finding, patched, shrunk_finding, shards, found_defects, late_request))

@@ -19,7 +19,8 @@ class JarFindingsTest : public testing::Test {
  protected:
   JarFindingsTest() {
     run.verdict = reports::Verdict::safety;
-    run.faults.push_back({.kind = "host.power-loss", .began_ns = 1});
+    run.replicas.push_back({.broker = "a", .host = "host-a"});
+    run.faults.push_back({.kind = "host.power-loss", .target = "host-a", .began_ns = 5});
     run.loss.lost.push_back({.in_log_at = 0});
     run.loss.damage = {"drill/0 at 3 leads to the record of offset 5"};
     for (const char* check : {"corruption", "not-in-queue", "delivered_gone"}) fail(check);
@@ -56,6 +57,27 @@ TEST_F(JarFindingsTest, ASignNeedsItsLogLine) {
 
 TEST_F(JarFindingsTest, ASignNeedsAFaultThatHasFired) {
   run.faults.front().began_ns = -1;
+  EXPECT_EQ(names(), FindingNames{"new/not-in-queue"});
+}
+
+TEST_F(JarFindingsTest, ASignNeedsAFaultOfABroker) {
+  run.faults.front().target = "client-host";
+  EXPECT_EQ(names(), FindingNames{"new/not-in-queue"});
+}
+
+TEST_F(JarFindingsTest, ASignNeedsItsFaultsInOrder) {
+  run.faults.push_back({.kind = "process.kill", .target = "a", .began_ns = 6});
+  EXPECT_EQ(names("5.5.1"), FindingNames{"new/not-in-queue"});
+  run.faults.back().began_ns = 4;
+  EXPECT_EQ(names("5.5.1"), FindingNames{"known/recovered-queues-unflushed"});
+  run.replicas.push_back({.broker = "b", .host = "host-b"});
+  run.faults.back().target = "b";
+  EXPECT_EQ(names("5.5.1"), FindingNames{"new/not-in-queue"});
+}
+
+TEST_F(JarFindingsTest, DamageBeforeTheFaultsIsNew) {
+  log.emplace_back("  20.000000 a#3 WARN [BUG]logic queue order maybe wrong");
+  run.faults.front().began_ns = Duration::s(10).count_ns();
   EXPECT_EQ(names(), FindingNames{"new/not-in-queue"});
 }
 

@@ -97,7 +97,11 @@ std::string finish_examples(const ExplorationReport& report, FailureFolders& fol
                             const InterruptScope& interrupts) {
   std::string text;
   for (const auto& [signature, group] : report.groups()) {
-    if (Exclusions{options.excluded}.has(signature)) continue;
+    if (Exclusions{options.excluded}.has(signature)) {
+      text += fmt::format("\n{} is excluded. An example is in {}\n", signature,
+                          path_word(folders.current(signature)));
+      continue;
+    }
     const ExploredRun& run = group.example;
     std::string description = fmt::format(
         "  {}\n  The exploration was interrupted. drydock shrink can reduce this example.\n",
@@ -291,6 +295,11 @@ int explore(const ExploreOptions& given) {
                                     : search_jars(options, clusters);
   if (!options.remote.collects()) return explore_remotely(options, *world);
   print_cluster_warnings(world->facts);
+  for (const std::string& line : world->facts.unknown_keys) {
+    if (options.experiment.names_cluster() &&
+        std::ranges::count(world->facts.ignored_values, line) == 0)
+      print_plain(reports::paragraph("WARNING", printable(line), 14, terminal_width()));
+  }
   for (const std::string& note : world->facts.notices) {
     if (options.world != "rocketmq" && options.experiment.names_cluster() &&
         std::ranges::count(release_caveats(world->facts), note) == 0)

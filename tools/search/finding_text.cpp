@@ -10,20 +10,14 @@
 namespace drydock::cli {
 namespace {
 
-constexpr std::size_t kExcerptLinesMax = 150;
+constexpr std::size_t kExcerptLinesMax = 80;
 constexpr std::size_t kExcerptColumnsMax = 300;
 constexpr std::size_t kShapeLettersMax = 28;
 // These lines are statistics, or tell of clients that come and go.
-constexpr std::array kRoutineLines = {"] Stats ",
-                                      "NETTY ",
-                                      "PERF_COUNTER",
-                                      "[STORETPS]",
-                                      "[PAGECACHERT]",
-                                      "load exist ",
-                                      "Failed to write response",
-                                      "No new message.",
-                                      "The miss op ",
-                                      "checkCold",
+constexpr std::array kRoutineLines = {"] Stats ",        "NETTY ",       "[WATERMARK]",
+                                      "auto-read is ",   "PERF_COUNTER", "[STORETPS]",
+                                      "[PAGECACHERT]",   "load exist ",  "Failed to write response",
+                                      "No new message.", "The miss op ", "checkCold",
                                       "findPutMessage"};
 constexpr std::size_t kProcessesPerShapeMax = 4;
 
@@ -78,9 +72,10 @@ std::multimap<std::int64_t, std::string> timeline_in(const reports::RunResult& r
                                reports::kTroubleNames.at(static_cast<std::size_t>(trouble.kind)),
                                trouble.detail));
   for (const reports::FailedSends& sends : run.health.failed_sends)
-    events.emplace(sends.first_ns,
-                   fmt::format("until {:.3f}, {} {} {}", static_cast<double>(sends.last_ns) / 1e9,
-                               reports::counted(sends.count, "send"), sends.what, sends.remark));
+    events.emplace(
+        sends.first_ns,
+        fmt::format("{} {} (the last at {:.3f}) {}", reports::counted(sends.count, "send"),
+                    sends.what, static_cast<double>(sends.last_ns) / 1e9, sends.remark));
   if (!run.loss.lost.empty()) {
     const auto [first, last] =
         std::ranges::minmax_element(run.loss.lost, {}, &reports::LostMessage::acked_ns);
@@ -117,7 +112,7 @@ std::set<std::size_t> unusual_lines(const reports::RunResult& run, const LogLine
       continue;
     std::set<std::string_view>& processes = shown[shape];
     if (processes.size() < kProcessesPerShapeMax && processes.insert(line.process).second)
-      ranked.emplace(processes.size() + (info ? 1 : 0), i);
+      ranked.emplace(processes.size() + (info ? 2 : 0), i);
   }
   std::set<std::size_t> lines;
   for (const auto& [rank, index] : ranked) {
@@ -133,8 +128,11 @@ std::vector<std::string> finding_text(const scenarios::Experiment& experiment,
                                       const std::vector<JarFinding>& findings) {
   std::vector<std::string> text = {
       "Drydock finding: " + (findings.empty() ? run.signature : findings.front().signature()),
-      fmt::format("RocketMQ {}, drill {}, seed {}", experiment.facts.rocketmq, experiment.drill.id,
-                  run.seed),
+      fmt::format(
+          "RocketMQ {}{}, drill {}, seed {}; drill.json has the settings",
+          experiment.facts.rocketmq,
+          experiment.facts.jars && experiment.facts.jars->own_build ? " (your own build)" : "",
+          experiment.drill.id, run.seed),
       ""};
   std::set<std::size_t> marked;
   for (const JarFinding& finding : findings) {

@@ -33,15 +33,24 @@ JarFindings deferred_losses(const reports::RunResult& run, const scenarios::Dril
   return found;
 }
 
+bool loss_begins_file(const reports::LossReport& loss, const scenarios::Cell& cell) {
+  const auto first =
+      std::ranges::min_element(loss.lost, {}, &reports::LostMessage::physical_offset);
+  return first != loss.lost.end() && first->physical_offset > 0 &&
+         first->physical_offset % cell.brokers.front().store.mapped_file_size_commit_log == 0;
+}
+
 // The usual causes of a loss are guessed from the faults, of which these runs have too many.
-JarFindings store_losses(const reports::LossReport& loss) {
+JarFindings store_losses(const reports::LossReport& loss, const scenarios::Cell& cell) {
   JarFindings found;
   for (const auto& [symptom, count] :
        {std::pair("not-in-log", std::ssize(loss.lost) - loss.lost_in_log()),
         std::pair("not-in-queue", loss.lost_in_log())}) {
     if (count == 0) continue;
-    found.push_back({symptom, reports::counted(count, "acknowledged message") + " lost" +
-                                  (loss.damage.empty() ? "" : "; " + loss.damage.front())});
+    found.push_back(
+        {symptom, reports::counted(count, "acknowledged message") + " lost" +
+                      (loss_begins_file(loss, cell) ? ", from the start of a CommitLog file" : "") +
+                      (loss.damage.empty() ? "" : "; " + loss.damage.front())});
   }
   return found;
 }
@@ -71,13 +80,14 @@ bool follows_from_damage(const std::string& check) {
                              [&check](const char* each) { return check.starts_with(each); });
 }
 
-JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& drill) {
+JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Experiment& experiment) {
   const auto failed = [&run](const char* check) {
     return std::ranges::count(run.failed_checks, check) > 0;
   };
   const bool lost = failed("acked-loss") || failed("not-in-queue");
-  const JarFindings deferred = lost ? deferred_losses(run, drill) : JarFindings();
-  JarFindings found = lost && deferred.empty() ? store_losses(run.loss) : JarFindings();
+  const JarFindings deferred = lost ? deferred_losses(run, experiment.drill) : JarFindings();
+  JarFindings found =
+      lost && deferred.empty() ? store_losses(run.loss, experiment.cells.front()) : JarFindings();
   const bool names_loss = !found.empty() || !deferred.empty();
   for (JarFinding& each :
        symptoms_of_copies(run, failed("latent_loss") || failed("replicas.unequal"))) {
@@ -97,28 +107,40 @@ JarFindings symptoms_of(const reports::RunResult& run, const scenarios::Drill& d
   return found;
 }
 
+// Returns when the sign's faults have hit the broker in their order, or else INT64_MAX.
+std::int64_t time_of_faults(const scenarios::DefectSign& sign, const reports::RunResult& run,
+                            const reports::ReplicaFacts& broker) {
+  std::int64_t time_ns = -1;
+  for (const std::vector<std::string>& kinds : sign.faults) {
+    const std::int64_t previous_ns = std::exchange(time_ns, INT64_MAX);
+    for (const reports::FaultFact& fault : run.faults) {
+      if (fault.began_ns > previous_ns && std::ranges::count(kinds, fault.kind) > 0 &&
+          (fault.hits(broker.broker) || fault.hits(broker.host)))
+        time_ns = std::min(time_ns, fault.began_ns);
+    }
+  }
+  return time_ns;
+}
+
 // Sets the finding's lines if it has the sign.
 bool has_sign(JarFinding& finding, const scenarios::DefectSign& sign, const reports::RunResult& run,
               const LogLines& log) {
-  const auto took_effect = [&run](const std::vector<std::string>& kinds) {
-    return std::ranges::any_of(run.faults, [&kinds](const reports::FaultFact& fault) {
-      return fault.began_ns >= 0 && std::ranges::count(kinds, fault.kind) > 0;
-    });
-  };
   const std::string symptom = fmt::format("{}: {}; {}", finding.symptom, finding.text, run.note);
   const auto is_named = [&](const std::string& pattern) {
     return pattern == finding.symptom || ::fnmatch(pattern.c_str(), symptom.c_str(), 0) == 0;
   };
-  if (std::ranges::none_of(sign.symptoms, is_named) ||
-      !std::ranges::all_of(sign.faults, took_effect))
-    return false;
+  std::int64_t faults_ns = INT64_MAX;
+  for (const reports::ReplicaFacts& broker : run.replicas)
+    faults_ns = std::min(faults_ns, time_of_faults(sign, run, broker));
+  if (faults_ns == INT64_MAX || std::ranges::none_of(sign.symptoms, is_named)) return false;
   std::vector<std::size_t> lines;
   for (const std::string& part : sign.log) {
     const auto line =
         std::ranges::find_if(log, [pattern = "*" + part + "*"](const std::string& each) {
           return ::fnmatch(pattern.c_str(), each.c_str(), 0) == 0;
         });
-    if (line == log.end()) return false;
+    // A line that appears before the faults has another cause.
+    if (line == log.end() || std::stod(*line) * 1e9 < static_cast<double>(faults_ns)) return false;
     lines.push_back(line - log.begin());
   }
   finding.lines = std::move(lines);
@@ -132,7 +154,7 @@ std::vector<JarFinding> findings_of(const scenarios::Experiment& experiment,
   if (run.failed_checks.empty() || !run.has_figures()) return {};
   const std::vector<reports::KnownDefect> exposed =
       make_experiment(experiment.drill, {}, {}, {.whole_cluster = true}).facts.defects;
-  JarFindings findings = symptoms_of(run, experiment.drill);
+  JarFindings findings = symptoms_of(run, experiment);
   for (JarFinding& finding : findings) {
     for (const scenarios::DefectRow& row : scenarios::defect_table()) {
       if (std::ranges::count(exposed, row.id, &reports::KnownDefect::id) == 0) continue;

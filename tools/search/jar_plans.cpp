@@ -126,10 +126,10 @@ scenarios::DrawnTrial JarPlans::draw(std::uint64_t seed) const {
       may_lose = may_lose_messages(faults.plan, arena);
       return faults;
     });
-    // Only the loss of an ordinary message on the master can be excused.
-    if (!may_lose && !drawn.suspended.contains(faults::Guarantee::durability)) {
+    if (!drawn.suspended.contains(faults::Guarantee::durability)) {
       drawn.trial.scenario.set("/expectations/-/every_run", "latent_loss = 0");
-      if (std::ranges::none_of(drawn.trial.plan.faults, faults::disturbs_delays))
+      // Only the loss of an ordinary message can be excused.
+      if (!may_lose && std::ranges::none_of(drawn.trial.plan.faults, faults::disturbs_delays))
         add_kinds(drawn.trial, random);
     }
     if (built_in_) vary_built_in(drawn.trial, settings_.release, random);

@@ -13,7 +13,6 @@ class JarPlans {
 
   // The run depends only on the options and the seed.
   scenarios::DrawnTrial draw(std::uint64_t seed) const;
-  bool built_in() const { return built_in_; }
   // Its cells have no faults.
   const scenarios::Experiment& first_cluster() const { return plans_.cluster(0); }
 

@@ -46,7 +46,7 @@ bool has_recorded_failure(const scenarios::Outcome& outcome, const reports::Repr
 }
 
 std::string replay_words(const scenarios::Outcome& outcome, const reports::ReproRun& recorded) {
-  if (outcome.verdict == reports::Verdict::pass) return "no longer fails";
+  if (outcome.verdict == reports::Verdict::pass) return "passes";
   if (!outcome.failed()) return "no answer: " + outcome.note;
   const char* const how = !has_recorded_failure(outcome, recorded) ? "another failure"
                           : outcome.fingerprint == recorded.fingerprint
@@ -58,6 +58,9 @@ std::string replay_words(const scenarios::Outcome& outcome, const reports::Repro
 
 void print_differences(const reports::ReproRun& recorded, const scenarios::Outcome& outcome) {
   std::vector<std::string> lines = platform_changes(recorded, {.platform = outcome.platform});
+  // The JVM's class archive is derived from the other files.
+  if (lines.size() > 1)
+    std::erase_if(lines, [](const std::string& line) { return line.contains("classes.jsa"); });
   if (const std::size_t count = lines.size(); count > kDifferencesShownMax + 1) {
     lines.resize(kDifferencesShownMax);
     lines.push_back(fmt::format("{} more files", count - kDifferencesShownMax));
@@ -108,8 +111,8 @@ int replay_on_jars(const ReproFile& repro, const ReplayOptions& options) {
                           reports::counted(std::ssize(seeds), "run"), same, passed));
   if (passed > 0 && same == 0)
     print_plain(
-        "Any change moves the threads, which can hide a failure. So compare several seeds,\n"
-        "such as --seed 1..5, with and without your change.\n");
+        "Any change alters thread scheduling, which can hide a failure. So compare several\n"
+        "seeds, such as --seed 1..5, with and without your change.\n");
   const reports::Brief brief{.judgement = reports::judge({experiment.facts})};
   if (worst(status, brief.judgement.status) == status) return exit_code(status);
   print(render_verdict(brief, reports::Colour::off));

@@ -47,8 +47,6 @@ class JarSearch final : public SearchWorld {
     prepare_for_rocketmq(options.world, first, options.real);
     if (!options.remote.dry_run) install_jars(options.real, "", first);
     facts = first.facts;
-    // The built-in clusters have keys that older releases ignore.
-    if (plans_.built_in()) facts.warnings.clear();
     subject = fmt::format("{}; on the jars of RocketMQ {}", search_subject(clusters, options),
                           real_version(first.drill, options.real));
   }

@@ -72,13 +72,15 @@ Undo throttle_producer(ActionState& state, const Hit& hit) {
 void apply_write_bans(ActionState& state, const Node& broker) {
   if (!broker.host.powered()) return;
   ActionState::WriteBan& ban = state.bans[broker.name];
+  const auto set =
+      ban.admin != nullptr && ban.admin->alive() ? override_write_permission : set_write_permission;
   if (ban.admin != nullptr) ban.admin->kill();
   std::set<std::string> topics;
   for (const ProducerSpec& producer : state.cluster.drill.producers) topics.insert(producer.topic);
   const Writes writes = ban.faults > 0 ? Writes::forbidden : Writes::allowed;
   ban.admin = &state.cluster.supervisor.run_tool(
-      broker.host, "admin", {[port = broker.endpoint(), topics, writes](Context& context) {
-        return set_write_permission(context, port, topics, writes);
+      broker.host, "admin", {[port = broker.endpoint(), topics, writes, set](Context& context) {
+        return set(context, port, topics, writes);
       }});
 }
 

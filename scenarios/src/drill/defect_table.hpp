@@ -17,7 +17,7 @@ namespace drydock::scenarios {
 // One way in which a defect shows in a run of RocketMQ's jars.
 struct DefectSign {
   std::vector<std::string> symptoms;             // It explains each of these.
-  std::vector<std::vector<std::string>> faults;  // One kind from each list must have taken effect.
+  std::vector<std::vector<std::string>> faults;  // One kind from each list, in this order.
   std::vector<std::string> log;                  // Each pattern must match a line.
 };
 

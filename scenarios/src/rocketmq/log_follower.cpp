@@ -33,6 +33,7 @@ std::vector<std::byte> CommitLogFiles::read(std::int64_t position, std::int64_t 
 
 void LogFollower::truncate(std::int64_t end, std::uint32_t writer) {
   LogFollower cut(log_, end, clock_error_ms_);
+  first_truncated_ = LogFollower(cut).next();
   while (cut.end() < end_) {
     const std::optional<Record> record = cut.next();
     if (!record) break;
@@ -47,6 +48,16 @@ bool LogFollower::drop_stale_records(std::int64_t end) {
   last_store_ms_ = truncated_store_ms_ + 1;
   if (end >= end_) return false;
   end_ = end;
+  return true;
+}
+
+bool LogFollower::drop_overwritten_records() {
+  if (!first_truncated_ || end_ <= first_truncated_->offset) return false;
+  const Record old = *first_truncated_;
+  const std::optional<Record> now = LogFollower(log_, old.offset, clock_error_ms_).next();
+  if (!now || now->offset != old.offset || now->store_ms == old.store_ms) return false;
+  end_ = old.offset;
+  last_store_ms_ = 0;
   return true;
 }
 
@@ -78,6 +89,9 @@ std::optional<LogFollower::Record> LogFollower::next() {
     BigEndianReader store_host{std::span(bytes).subspan(kStoreHostAt)};
     last_writer_ = store_host.integer<std::uint32_t>();
     if (stale_.contains({end_, record.store_ms})) return std::nullopt;
+    if (first_truncated_ && first_truncated_->offset == end_ &&
+        first_truncated_->store_ms != record.store_ms)
+      first_truncated_.reset();
     last_store_ms_ = record.store_ms;
     end_ += size;
     return Record{record.physical_offset, size, record.store_ms};

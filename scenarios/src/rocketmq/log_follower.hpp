@@ -55,6 +55,9 @@ class LogFollower {
   // Returns to `end` if records that were truncated have been read again, and ignores them from now
   // on. Returns false if there is no need.
   bool drop_stale_records(std::int64_t end);
+  // A slave's truncated copies are read again, because the same bytes may arrive again. Returns to
+  // the truncation once another record is there, and returns false otherwise.
+  bool drop_overwritten_records();
 
  private:
   CommitLogFiles log_;
@@ -62,6 +65,7 @@ class LogFollower {
   std::int64_t end_;
   std::int64_t last_store_ms_ = 0;
   std::int64_t truncated_store_ms_ = 0;  // The time of the last record that was truncated.
+  std::optional<Record> first_truncated_;
   std::uint32_t last_writer_ = 0;
   std::set<std::pair<std::int64_t, std::int64_t>>
       stale_;  // The offset and time of each such record.

@@ -232,6 +232,8 @@ std::int64_t ServerEvents::end_of_log() const {
 // A master's append gets the time in its record, so it is always before the slave's copy of it.
 void ServerEvents::follow_log() {
   if (!follower_ || watcher_.files_may_block()) return;
+  if (const std::int64_t before = end_of_log(); follower_->drop_overwritten_records())
+    add(EventName::ha_log_truncated, end_of_log(), before);
   auto& slave_ends = all_.slave_ends[present(broker_).broker_name];
   while (const std::optional<LogFollower::Record> record =
              entries_ ? entries_->next() : present(follower_).next()) {

@@ -115,6 +115,14 @@ Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std:
   }
 }
 
+Task<void> override_write_permission(Context& context, Endpoint broker,
+                                     std::set<std::string> topics, Writes writes) {
+  co_await set_write_permission(context, broker, topics, writes);
+  Result<void> slept = co_await sleep_for(context.clock, kPatience);
+  if (!slept) co_return;
+  co_await set_write_permission(context, broker, topics, writes);
+}
+
 Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues,
                        std::map<std::string, std::string> attributes) {
   for (const auto& entry : queues) {

@@ -16,6 +16,10 @@ enum class Writes : std::uint8_t { forbidden, allowed };
 // updateTopicPerm, for those of the topics that the broker has.
 Task<void> set_write_permission(Context& context, Endpoint broker, std::set<std::string> topics,
                                 Writes writes);
+// Sets the permission twice, with a pause. A stalled broker may still have the requests of an
+// earlier command, and can serve them after the first attempt.
+Task<void> override_write_permission(Context& context, Endpoint broker,
+                                     std::set<std::string> topics, Writes writes);
 // updateTopic: so many queues for each. It returns a moment later, when name servers have heard.
 Task<void> make_topics(Context& context, Endpoint broker, std::map<std::string, int> queues,
                        std::map<std::string, std::string> attributes);
