@@ -144,7 +144,7 @@ Task<SharedBytes> Mappings::load(Worker& worker, Word address, Word length) {
 
 Task<void> Mappings::store(Worker& worker, Word address, SharedBytes bytes) {
   if (!in_window(address)) co_return tracee_.write(address, bytes.span());
-  co_await supervisor_.enter_file_call("file.write", {});
+  co_await supervisor_.enter_file_call("file.write", "");
   for (const Region& part : covering(address, address + std::ssize(bytes), EFAULT)) {
     MappedInode& file = *part.file;
     fail_if((part.protection & PROT_WRITE) == 0, EFAULT);

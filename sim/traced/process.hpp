@@ -108,7 +108,7 @@ struct Call {
     throw CallError{EPIPE};
   }
   // See Supervisor::enter_file_call.
-  Task<void> enter_file_call(const char* point, std::string_view path = {}) const {
+  Task<void> enter_file_call(const char* point, std::string_view path = "") const {
     thread.busy = Duration();
     return process.supervisor.enter_file_call(point, path);
   }

@@ -61,11 +61,13 @@ void print_differences(const reports::ReproRun& recorded, const scenarios::Outco
   // The JVM's class archive is derived from the other files.
   if (lines.size() > 1)
     std::erase_if(lines, [](const std::string& line) { return line.contains("classes.jsa"); });
+  std::ranges::stable_partition(lines,
+                                [](const std::string& line) { return line.contains(".jar "); });
   if (const std::size_t count = lines.size(); count > kDifferencesShownMax + 1) {
     lines.resize(kDifferencesShownMax);
     lines.push_back(fmt::format("{} more files", count - kDifferencesShownMax));
   }
-  for (const std::string& line : lines) print_plain("  differs: " + printable(line) + "\n");
+  for (const std::string& line : lines) print_plain("differs: " + printable(line) + "\n");
 }
 
 }  // namespace
