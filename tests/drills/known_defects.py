@@ -144,7 +144,7 @@ def table(session):
     required = {"severity", "area", "since", "effect", "cause", "source", "evidence"}
     members = required | {"fixed", "except", "when", "messages", "remedy", "issue", "run_on", "simulated",
                           "rule", "switch", "drill", "real_runs_lack_it", "signs"}
-    faults = (ROOT / "docs/reference/faults.md").read_text()
+    faults = re.findall(r"[\w.-]+", session.run("list", "faults").stdout)
     kinds = {"delayed", "retried", "timed", "popped", "transactional", "ordered", "with attributes"}
     for name, row in TABLE.items():
         end = RELEASES.index(row["fixed"]) if "fixed" in row else None
@@ -156,7 +156,7 @@ def table(session):
                          else term in ("controller", "dledger", "replicas") for term in terms),
             "kinds": set(row.get("messages", [])) <= kinds,
             "signs": all({"symptoms"} <= sign.keys() <= {"symptoms", "faults", "log"}
-                         and all(f"`{kind}`" in faults for some in sign.get("faults", []) for kind in some)
+                         and all(kind in faults for some in sign.get("faults", []) for kind in some)
                          for sign in row.get("signs", [])),
             "sentences": row["effect"].endswith(".") and row.get("remedy", ".").endswith("."),
             "releases": releases and set(row.get("run_on", [])) <= releases,

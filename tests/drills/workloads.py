@@ -173,7 +173,9 @@ def only_on_rocketmq(session):
         session.check(f"{name} is named, and makes the answer inconclusive",
                       done.returncode == 4 and name in line and "--world sim-rocketmq" in line, line)
     for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
-        session.expect(f"the simulator does not answer {path.name}", ["run", path], 4)
+        # These two expect a harm that the model lacks, and a failed check outranks the missing answer.
+        status = 1 if path.stem in ("stale-route", "zero-entry") else 4
+        session.expect(f"the model refers {path.name} to the jars", ["run", path], status, "sim-rocketmq")
     session.expect("timed messages need a consumer", ["check", save(session, drill({"delay": "1 s"}))], 2,
                    "only a consumer notices")
     session.expect("a wrong store type is reported",
