@@ -2,13 +2,14 @@
 
 import json
 import os
+import shlex
 import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "remote"))
 from jars import CASES, EQUAL, WORLD, copy_jars, drill, main, run
 from mocked import KUBERNETES, mock
-from shard_checks import local_shards, recorded
+from shard_checks import DRYDOCK, local_shards, recorded
 
 OLD = ["--rocketmq", "4.9.4"]
 SEARCH = ["explore", *WORLD, *OLD, "--mode", "single", "--kinds", "ordinary"]
@@ -69,7 +70,13 @@ def shrunk_finding(session):
 
 def shards(session):
     search = [*SEARCH, "--exclude", "known"]
-    environment = os.environ | mock(session)
+    # The mock's pods have no environment, so this script stands for an image with a JDK and the jars.
+    image = session.folder / "image"
+    names = ("PATH", "HOME", "JAVA_HOME", "XDG_CACHE_HOME")
+    variables = [f"{name}={os.environ[name]}" for name in names if name in os.environ]
+    image.write_text(f'#!/bin/sh\nexec /usr/bin/env {shlex.join([*variables, DRYDOCK])} "$@"\n')
+    image.chmod(0o755)
+    environment = os.environ | mock(session, programs={"1": str(image), "2": str(image)})
     environment["PATH"] += ":" + os.environ["PATH"]
     words = [*search, "--runs", 2, "--shards", 2, *KUBERNETES, "--store", "runs.db"]
     session.expect("an excluded defect does not fail", words, 0, "1 had an excluded", env=environment)

@@ -10,10 +10,10 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <sstream>
 
 #include "faults/on_linux/child_process.hpp"
-#include "scenarios/src/readers/input_file.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -105,7 +105,9 @@ fs::path cache_of_release(const std::string& version) {
 std::optional<std::string> complete_class_path(const fs::path& file) {
   std::error_code unknown;
   if (!fs::is_regular_file(file, unknown)) return std::nullopt;
-  std::string class_path = readers::read_file(file);
+  // Each machine has its own cache, so this file must not count as an input of a sharded job.
+  std::string class_path;
+  if (std::ifstream stream(file); !std::getline(stream, class_path, '\0')) return std::nullopt;
   const std::vector<fs::path> jars = paths_in(class_path);
   const auto exists = [&](const fs::path& jar) { return fs::is_regular_file(jar, unknown); };
   if (jars.empty() || !std::ranges::all_of(jars, exists)) return std::nullopt;

@@ -47,6 +47,9 @@ class JarSearch final : public SearchWorld {
     prepare_for_rocketmq(options.world, first, options.real);
     if (!options.remote.dry_run) install_jars(options.real, "", first);
     facts = first.facts;
+    // The built-in clusters have keys that older releases ignore.
+    if (options.experiment.scenario.empty() && !options.experiment.names_cluster())
+      facts.ignored_values.clear();
     subject = fmt::format("{}; on the jars of RocketMQ {}", search_subject(clusters, options),
                           real_version(first.drill, options.real));
   }
