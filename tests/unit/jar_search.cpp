@@ -81,6 +81,13 @@ TEST_F(JarFindingsTest, DamageBeforeTheFaultsIsNew) {
   EXPECT_EQ(names(), FindingNames{"new/not-in-queue"});
 }
 
+TEST_F(JarFindingsTest, AFailedFlushDoesNotExplainAnEarlierGap) {
+  run.faults.push_back(
+      {.kind = "disk.error", .target = "host-a", .began_ns = Duration::s(10).count_ns()});
+  log.emplace_back("  11.000000 a#2 ERROR Error occurred when force data to disk.");
+  EXPECT_EQ(names("5.5.1"), FindingNames{"new/not-in-queue"});
+}
+
 TEST_F(JarFindingsTest, AKnownDefectDoesNotHideUnrelatedSymptoms) {
   run.loss.lost.emplace_back();
   fail("transaction-leaked");
