@@ -21,6 +21,7 @@ constexpr int kCannotExecute = 127;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(kCannotExecute);
   ::setpgid(0, spec.group);
+  if (spec.cgroup >= 0 && ::write(spec.cgroup, "0", 1) != 1) ::_exit(kCannotExecute);
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);

@@ -34,6 +34,7 @@ struct ChildSpec {
   int input = -1;                   // If set, it is the standard input.
   // The child's variables, as "NAME=VALUE". The default is the caller's environment.
   std::optional<std::vector<std::string>> environment = std::nullopt;
+  int cgroup = -1;  // If set, it is the file cgroup.procs of the cgroup to enter.
 };
 
 // Starts the program. The kernel kills it when the calling thread ends. It is not in the caller's

@@ -116,6 +116,7 @@ void FaultyDisk::attach(const PrivateMounts& mounts, std::string point,
   point_ = std::move(point);
   node_ = fmt::format("{}/disk-{}", mounts.nodes(), image_.get());
   loop_ = std::make_unique<LoopDevice>(server_->open().get(), node_, registry);
+  loop_->set_read_ahead(options_.read_ahead_bytes);
   if (options_.dirty_bytes > 0) loop_->limit_dirty_bytes(options_.dirty_bytes);
   checked_call(mount() ? 0 : -1, "mounting a disk image");
 }

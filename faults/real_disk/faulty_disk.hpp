@@ -28,6 +28,7 @@ struct FaultyDiskOptions {
   std::int64_t journal_bytes = 0;  // If it is 0, mkfs chooses the size.
   std::string mount_options = {};
   std::int64_t dirty_bytes = 0;  // If it is 0, only the machine's own limit applies.
+  std::int64_t read_ahead_bytes = 128 << 10;
 };
 
 // Returns what this machine lacks for such a disk, with a remedy, or nothing.
@@ -73,6 +74,7 @@ class FaultyDisk {
   // Returns true while the disk hangs or is slow.
   bool stalls() const { return !stalls_.empty(); }
   bool remote() const { return options_.remote; }
+  sim::IoCounters io() const { return loop_->io(); }
   // Throws if the image has failed. Its errors must not be taken for those of a fault.
   void check() const;
 

@@ -23,6 +23,7 @@ namespace {
 
 // Other programs take the free device with the lowest number.
 constexpr int kFirstLoopNumber = 1000;
+constexpr std::int64_t kLoopSectorBytes = 512;
 
 int control_loop(unsigned long request, int number) {
   const on_linux::OwnedDescriptor control(::open("/dev/loop-control", O_RDWR | O_CLOEXEC));
@@ -72,6 +73,25 @@ LoopDevice::~LoopDevice() {
 }
 
 void LoopDevice::drop_cache() { ::ioctl(device_.get(), BLKFLSBUF, 0); }
+
+void LoopDevice::set_read_ahead(std::int64_t bytes) {
+  checked_call(::ioctl(device_.get(), BLKRASET, bytes / kLoopSectorBytes), "setting read-ahead");
+}
+
+// The fields are described in the kernel's Documentation/block/stat.rst.
+sim::IoCounters LoopDevice::io() const {
+  std::ifstream file(fmt::format("/sys/block/loop{}/stat", number_));
+  sim::IoCounters io;
+  std::int64_t unused = 0;
+  file >> io.reads >> unused >> io.read_bytes >> io.read_ns >> io.writes >> unused >>
+      io.written_bytes >> io.write_ns >> unused >> io.busy_ns >> io.queue_ns;
+  if (!file) throw std::runtime_error("cannot read the counters of a loop device");
+  for (std::int64_t* const sectors : {&io.read_bytes, &io.written_bytes})
+    *sectors *= kLoopSectorBytes;
+  for (std::int64_t* const ms : {&io.read_ns, &io.write_ns, &io.busy_ns, &io.queue_ns})
+    *ms *= 1'000'000;
+  return io;
+}
 
 void LoopDevice::limit_dirty_bytes(std::int64_t bytes) {
   const auto set = [this](const char* name, std::int64_t value) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "engine/linux/descriptor.hpp"
+#include "sim/disk/io_counters.hpp"
 
 namespace drydock::faults {
 
@@ -22,6 +23,9 @@ class LoopDevice {
 
   // Drops the pages that the kernel has cached of the device itself.
   void drop_cache();
+  void set_read_ahead(std::int64_t bytes);
+  // Returns the counters that iostat(1) reads.
+  sim::IoCounters io() const;
   // Makes writers wait when this many bytes of the device are dirty. Throws std::runtime_error.
   void limit_dirty_bytes(std::int64_t bytes);
 

@@ -84,7 +84,8 @@ faults::FaultyDiskOptions faulty_disk_of(const Drill& drill, const HostSpec& hos
           .xfs = disk.mount.type == FileSystemType::xfs,
           .journal_bytes = disk.mount.journal_bytes,
           .mount_options = mount_options_of(disk.mount),
-          .dirty_bytes = dirty_limit_of(drill, host)};
+          .dirty_bytes = dirty_limit_of(drill, host),
+          .read_ahead_bytes = read_ahead_of(disk)};
 }
 
 std::optional<std::string> unsupported_by_disks(const Drill& drill, const Cell& cell) {

@@ -9,9 +9,11 @@
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
+#include "scenarios/src/world_linux/linux_memory.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/serve_program.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
+#include "scenarios/src/world_sim/sim_probes.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -49,10 +51,16 @@ std::deque<LinuxHost> LinuxDrillWorld::make_hosts() {
           scratch_.images().empty() ? scratch_.path() : scratch_.images(),
           RandomStream(seed_, spec.name).next(), scratch_.lifeline());
     }
+    std::unique_ptr<faults::MemoryGroup> memory;
+    if (limits_memory(drill, spec)) {
+      memory = std::make_unique<faults::MemoryGroup>(memory_limit_of(*spec.memory),
+                                                     spec.memory->swap_bytes, scratch_.path());
+    }
     // Directories are named by number, because the name of a host is the user's text.
     const auto number = static_cast<std::uint32_t>(hosts.size()) + 1;
     hosts.emplace_back(spec, number, addresses_.address(number),
-                       fmt::format("{}/host-{}", directory_, number), std::move(disk));
+                       fmt::format("{}/host-{}", directory_, number), std::move(disk),
+                       std::move(memory));
   }
   if (faulty) mounts_ = std::make_unique<faults::PrivateMounts>(directory_ + "/devices");
   for (LinuxHost& each : hosts) {
@@ -145,7 +153,8 @@ ProcessHandle& LinuxDrillWorld::spawn_on(const LinuxHost& host, ProgramSpec spec
       return launch(host, spec, id, channel);
     });
   }
-  if (child != nullptr) return servers_->spawn(id, std::move(spec), std::move(child));
+  if (child != nullptr)
+    return servers_->spawn(id, std::move(spec), std::move(child), host.memory());
   on_linux::LinuxProcess& process = runtime_->spawn(spec.name, {host.address(), host.root()});
   return clients_.emplace_back(process, id, std::move(spec));
 }
@@ -183,7 +192,17 @@ faults::ChildSpec LinuxDrillWorld::launch(const LinuxHost& host, const ProgramSp
           .arguments = std::move(words),
           .directory = host.root(),
           .group = scratch_.group(),
-          .inherited = {channel, scratch_.lifeline()}};
+          .inherited = {channel, scratch_.lifeline()},
+          .cgroup = host.cgroup()};
+}
+
+std::vector<reports::DiskUse> LinuxDrillWorld::disk_use() {
+  std::vector<reports::DiskUse> uses;
+  for (LinuxHost& each : hosts_) {
+    if (each.disk() != nullptr)
+      uses.push_back(disk_use_of(each.name(), timeline_.now_ns(), each.disk()->io()));
+  }
+  return uses;
 }
 
 void LinuxDrillWorld::report(reports::RunResult& run) {
@@ -194,8 +213,10 @@ void LinuxDrillWorld::report(reports::RunResult& run) {
       run.stopped_file_systems.push_back(
           {host.name(), reports::FileSystemEnd::journal_aborted, *time_ns});
   }
-  run.missing_probes = {reports::Probe::kernel_waits, reports::Probe::disk_counters,
-                        reports::Probe::disk_ownership, reports::Probe::broker_counters};
+  run.oom_kills = servers_->oom_kills();
+  run.missing_probes = {reports::Probe::kernel_waits, reports::Probe::disk_ownership,
+                        reports::Probe::broker_counters};
+  if (!mounts_) run.missing_probes.insert(reports::Probe::disk_counters);
 }
 
 }  // namespace drydock::scenarios

@@ -4,6 +4,7 @@
 //   linux_runner       one (drill, cell, seed), from its directory to its verdict
 //   linux_drill_world  the World: hosts, processes and the event loop
 //   linux_host         a host, its crashes and its disk; linux_disks describes that disk
+//   linux_memory       the limit of a host's memory
 //   server_processes   child processes; child_program is what differs between them
 //   serve_program      a broker, a name server or a controller as a `drydock serve` process
 //   server_launch      what such a process is told; drill_server is what it runs
@@ -67,7 +68,7 @@ class LinuxDrillWorld final : public World {
   }
   SharedStorage* shared_storage() override { return nullptr; }
 
-  std::vector<reports::DiskUse> disk_use() override { return {}; }
+  std::vector<reports::DiskUse> disk_use() override;
   std::int64_t disk_commands(HostHandle& /*host*/, const std::string& /*volume*/) override {
     return 0;
   }

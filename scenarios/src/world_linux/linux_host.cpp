@@ -32,11 +32,13 @@ auto unless_blocked(Call call) {
 }  // namespace
 
 LinuxHost::LinuxHost(const HostSpec& spec, std::uint32_t number, std::uint32_t address,
-                     std::string root, std::unique_ptr<faults::FaultyDisk> disk)
+                     std::string root, std::unique_ptr<faults::FaultyDisk> disk,
+                     std::unique_ptr<faults::MemoryGroup> memory)
     : spec_(spec),
       number_(number),
       address_(address),
       root_(std::move(root)),
+      memory_(std::move(memory)),
       disk_(std::move(disk)) {
   std::filesystem::create_directories(root_);
 }

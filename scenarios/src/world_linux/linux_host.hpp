@@ -5,6 +5,7 @@
 #include <future>
 #include <memory>
 
+#include "faults/on_linux/memory_group.hpp"
 #include "faults/on_linux/private_network.hpp"
 #include "faults/real_disk/faulty_disk.hpp"
 #include "scenarios/src/world/world.hpp"
@@ -25,7 +26,7 @@ class LinuxHost final : public HostHandle {
   };
 
   LinuxHost(const HostSpec& spec, std::uint32_t number, std::uint32_t address, std::string root,
-            std::unique_ptr<faults::FaultyDisk> disk);
+            std::unique_ptr<faults::FaultyDisk> disk, std::unique_ptr<faults::MemoryGroup> memory);
 
   const HostSpec& spec() const override { return spec_; }
   std::uint32_t number() const override { return number_; }
@@ -40,6 +41,9 @@ class LinuxHost final : public HostHandle {
 
   const std::string& root() const { return root_; }
   faults::FaultyDisk* disk() { return disk_.get(); }
+  // Returns the cgroup of the host's servers, or null if their memory is not limited.
+  faults::MemoryGroup* memory() const { return memory_.get(); }
+  int cgroup() const { return memory_ ? memory_->members() : -1; }
   // Returns true if a call to the host's file system may block. The event loop must not make one
   // then, because it is the event loop that ends a hang.
   bool files_may_block() const { return disk_ && (!powered() || disk_->stalls()); }
@@ -75,6 +79,7 @@ class LinuxHost final : public HostHandle {
   std::uint32_t number_;
   std::uint32_t address_;
   std::string root_;
+  std::unique_ptr<faults::MemoryGroup> memory_;
   std::unique_ptr<faults::FaultyDisk> disk_;
   std::vector<ProcessHandle*> processes_;
   Power power_ = Power::on;

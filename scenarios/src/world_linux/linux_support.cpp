@@ -11,6 +11,7 @@
 #include "scenarios/src/cluster/preparation.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
+#include "scenarios/src/world_linux/linux_memory.hpp"
 #include "scenarios/src/world_linux/loopback_block.hpp"
 
 namespace drydock::scenarios {
@@ -73,7 +74,8 @@ void check_ports(const Experiment& experiment, Refusals& refusals) {
 void add_unapplied(const Drill& drill, bool faulty_disks, std::set<std::string>& names) {
   for (const HostSpec& host : drill.hosts) {
     if (host.disk && !faulty_disks) names.insert("disk profiles, sizes and mounts");
-    if (host.memory) names.insert("memory");
+    if (host.memory && !limits_memory(drill, host)) names.insert("memory");
+    if (host.memory && host.memory->min_free_bytes > 0) names.insert("min_free");
     if (host.cpu) names.insert("cpu");
     if (host.dirty)
       names.insert(faulty_disks ? "background limits and timers of writeback" : "dirty limits");
@@ -100,6 +102,16 @@ void add_disk_differences(const Drill& drill, const Cell& cell, std::set<std::st
   }
 }
 
+void add_memory_differences(const Drill& drill, std::set<std::string>& notices) {
+  for (const HostSpec& host : drill.hosts) {
+    if (!host.memory) continue;
+    const std::optional<std::string> why = why_no_memory_limit(drill, host);
+    notices.insert(why ? fmt::format("A memory limit was NOT applied: {}.", *why)
+                       : "A host's memory is the limit of a cgroup, so its servers reclaim pages "
+                         "themselves, without kswapd.");
+  }
+}
+
 }  // namespace
 
 bool needs_private_network(const Cell& cell) {
@@ -110,6 +122,9 @@ bool uses_faulty_disks(const Experiment& experiment, const Cell& cell, const std
   const Drill& drill = drill_of(experiment, cell);
   if (drill.store != nullptr) return false;
   if (!images.empty() || has_disk_faults(drill, cell)) return true;
+  if (std::ranges::any_of(drill.hosts,
+                          [&](const HostSpec& host) { return limits_memory(drill, host); }))
+    return true;
   const Duration load_time = run_time_of(experiment, cell).at_least;
   // Released versions ran such a drill without privileges, so that is not refused.
   return has_disk_limits(drill, load_time) && !faults::why_no_faulty_disk({});
@@ -190,6 +205,7 @@ void describe_for_linux(Experiment& experiment, const std::string& images, bool 
     const bool faulty = uses_faulty_disks(experiment, cell, images);
     add_unapplied(drill_of(experiment, cell), faulty, names);
     any_faulty = any_faulty || faulty;
+    add_memory_differences(drill_of(experiment, cell), differences);
     if (faulty) add_disk_differences(drill_of(experiment, cell), cell, differences);
     if (!faulty && has_disk_limits(drill_of(experiment, cell), Duration()))
       no_limits = faults::why_no_faulty_disk({});

@@ -14,6 +14,7 @@ real_world_sources += files(
   'linux_disks.cpp',
   'linux_drill_world.cpp',
   'linux_host.cpp',
+  'linux_memory.cpp',
   'linux_runner.cpp',
   'linux_support.cpp',
   'loopback_block.cpp',

@@ -14,6 +14,7 @@
 #include <filesystem>
 
 #include "faults/on_linux/child_process.hpp"
+#include "faults/on_linux/memory_group.hpp"
 #include "faults/real_disk/loop_device.hpp"
 #include "scenarios/src/drill/drill.hpp"
 
@@ -33,6 +34,7 @@ std::string make_scratch_directory(const std::string& parent) {
   lifeline.write_end.close();
   faults::read_to_end(lifeline.read_end);
   faults::remove_loop_devices(path);
+  faults::remove_memory_groups(path);
   std::error_code error;
   std::filesystem::remove_all(path, error);
   ::_exit(0);

@@ -14,9 +14,9 @@ std::string temporary_directory();
 // Returns true if the directory is on tmpfs or ramfs.
 bool is_in_memory(const std::string& directory);
 
-// A cleaner process removes the directory, and the loop devices that it names, when every process
-// has closed the lifeline, which is the write end of a pipe. Servers inherit the lifeline, so the
-// cleaner waits for them even if drydock was killed with SIGKILL.
+// A cleaner process removes the directory, and the loop devices and cgroups that it names, when
+// every process has closed the lifeline, which is the write end of a pipe. Servers inherit the
+// lifeline, so the cleaner waits for them even if drydock was killed with SIGKILL.
 class ScratchDirectory {
  public:
   // Creates the directory in `parent`. The caller must have no other threads. Throws

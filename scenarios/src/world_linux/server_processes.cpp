@@ -34,8 +34,8 @@ class ServerProcesses::Server final : public ProcessHandle,
                                       private on_linux::ReadinessListener {
  public:
   Server(ServerProcesses& all, ProcessId id, ProgramSpec spec,
-         std::unique_ptr<ChildProgram> program)
-      : all_(all), id_(id), spec_(std::move(spec)), program_(std::move(program)) {
+         std::unique_ptr<ChildProgram> program, faults::MemoryGroup* memory)
+      : all_(all), id_(id), spec_(std::move(spec)), program_(std::move(program)), memory_(memory) {
     all_.executor_.post(start_);
   }
   ~Server() override {
@@ -120,6 +120,11 @@ class ServerProcesses::Server final : public ProcessHandle,
     const int status = pid_ > 0 ? faults::wait_for_child(std::exchange(pid_, 0)) : 0;
     all_.deliver();
     exit_watch_.reset();
+    if (WIFSIGNALED(status) && memory_ != nullptr && memory_->take_oom_kill()) {
+      all_.oom_kills_.push_back({spec_.node, all_.timeline_.now_ns()});
+      program_->signalled(SIGKILL);
+      kill();
+    }
     const std::string error = pidfd_ ? program_->ended(status) : "";
     pidfd_.close();
     if (!error.empty()) log(LogLevel::error, error);
@@ -159,6 +164,7 @@ class ServerProcesses::Server final : public ProcessHandle,
   ProcessId id_;
   ProgramSpec spec_;
   std::unique_ptr<ChildProgram> program_;
+  faults::MemoryGroup* memory_;
   Observer* observer_ = this;
   pid_t pid_ = 0;  // It is 0 before the start and after the end.
   bool alive_ = true;
@@ -179,9 +185,10 @@ ServerProcesses::ServerProcesses(on_linux::LinuxExecutor& executor, faults::Linu
 ServerProcesses::~ServerProcesses() = default;
 
 ProcessHandle& ServerProcesses::spawn(ProcessId id, ProgramSpec spec,
-                                      std::unique_ptr<ChildProgram> program) {
+                                      std::unique_ptr<ChildProgram> program,
+                                      faults::MemoryGroup* memory) {
   return *servers_.emplace_back(
-      std::make_unique<Server>(*this, id, std::move(spec), std::move(program)));
+      std::make_unique<Server>(*this, id, std::move(spec), std::move(program), memory));
 }
 
 void ServerProcesses::abandon_connections(const ProcessHandle& process) {

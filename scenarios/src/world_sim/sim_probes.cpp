@@ -58,11 +58,10 @@ void SimProbes::report(reports::RunResult& run) const {
   run.stopped_file_systems = stopped_file_systems_;
 }
 
-reports::DiskUse disk_use_of(const SimMachine& machine) {
-  const sim::IoCounters io = machine.disk->queue_of(machine.host->id()).io();
-  const sim::FaultCounters& pages = machine.files->cache().faults();
-  return {.host = machine.name(),
-          .ended_ns = machine.host->kernel().now(),
+reports::DiskUse disk_use_of(const std::string& host, std::int64_t now_ns,
+                             const sim::IoCounters& io) {
+  return {.host = host,
+          .ended_ns = now_ns,
           .reads = io.reads,
           .writes = io.writes,
           .read_bytes = io.read_bytes,
@@ -70,9 +69,16 @@ reports::DiskUse disk_use_of(const SimMachine& machine) {
           .read_ns = io.read_ns,
           .write_ns = io.write_ns,
           .busy_ns = io.busy_ns,
-          .queue_ns = io.queue_ns,
-          .pages_touched = pages.touched,
-          .pages_read = pages.pages_read};
+          .queue_ns = io.queue_ns};
+}
+
+reports::DiskUse disk_use_of(const SimMachine& machine) {
+  reports::DiskUse use = disk_use_of(machine.name(), machine.host->kernel().now(),
+                                     machine.disk->queue_of(machine.host->id()).io());
+  const sim::FaultCounters& pages = machine.files->cache().faults();
+  use.pages_touched = pages.touched;
+  use.pages_read = pages.pages_read;
+  return use;
 }
 
 }  // namespace drydock::scenarios

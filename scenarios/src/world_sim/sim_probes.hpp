@@ -27,5 +27,8 @@ class SimProbes {
 
 // Returns what a host has done to its own disk since the start.
 reports::DiskUse disk_use_of(const SimMachine& machine);
+// Returns only the counters of the block device, and none of the page cache.
+reports::DiskUse disk_use_of(const std::string& host, std::int64_t now_ns,
+                             const sim::IoCounters& io);
 
 }  // namespace drydock::scenarios

@@ -13,6 +13,7 @@
 
 #include "engine/linux/file_system.hpp"
 #include "scenarios/src/rocketmq/log_text.hpp"
+#include "scenarios/src/world_linux/linux_memory.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
 
 namespace drydock::scenarios {
@@ -57,7 +58,7 @@ pid_t JavaServer::start() {
   std::ranges::move(server_arguments(spec_, environment.directory, file),
                     std::back_inserter(words));
   starting_since_ = all_.clock.now();
-  jvm_ = std::make_unique<Jvm>(environment, host_, words);
+  jvm_ = std::make_unique<Jvm>(environment, host_, words, host_.cgroup());
   return jvm_->release();
 }
 
@@ -65,7 +66,9 @@ std::vector<std::byte> JavaServer::read_file(const std::string& path, std::int64
                                              std::int64_t length) const {
   const on_linux::OwnedDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   std::vector<std::byte> bytes(length);
-  bytes.resize(std::max<ssize_t>(::pread(file.get(), bytes.data(), bytes.size(), offset), 0));
+  bytes.resize(host_.memory() != nullptr
+                   ? peek_at_file(file.get(), offset, bytes)
+                   : std::max<ssize_t>(::pread(file.get(), bytes.data(), bytes.size(), offset), 0));
   return bytes;
 }
 

@@ -66,7 +66,7 @@ JvmEnvironment::JvmEnvironment(const RocketMqInstall& its_install,
 }
 
 Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
-         const std::vector<std::string>& arguments) {
+         const std::vector<std::string>& arguments, int cgroup) {
   // A socket is used, because a write to a pipe without a reader raises SIGPIPE.
   std::array<int, 2> ends = {};
   faults::checked_call(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()),
@@ -92,7 +92,8 @@ Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
                               .output = pipe.write_end.get(),
                               .inherited = {library, environment.scratch.lifeline()},
                               .input = child_input.get(),
-                              .environment = variables});
+                              .environment = variables,
+                              .cgroup = cgroup});
   const char* const logs = std::getenv("DRYDOCK_JVM_LOGS");
   log_.open(fmt::format("{}/jvm-{}.log", logs == nullptr ? environment.directory : logs, pid_));
   log_ << "host " << host.name() << '\n';

@@ -35,7 +35,7 @@ class Jvm {
  public:
   // Starts the JVM. `arguments` are its own options, its main class and that class's arguments.
   Jvm(const JvmEnvironment& environment, const LinuxHost& host,
-      const std::vector<std::string>& arguments);
+      const std::vector<std::string>& arguments, int cgroup = -1);
   // Kills and collects the process, unless `release` was called.
   ~Jvm();
   Jvm(const Jvm&) = delete;

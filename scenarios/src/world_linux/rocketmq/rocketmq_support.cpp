@@ -12,6 +12,7 @@
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/rocketmq/limits.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
+#include "scenarios/src/world_linux/linux_memory.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 #include "scenarios/src/world_linux/server_launch.hpp"
@@ -26,14 +27,8 @@ Reason why_not_programs(const Drill& drill) {
   return std::nullopt;
 }
 
-// The real hosts have this machine's resources, so a drill about their limits would show nothing.
-// Beside a dirty limit, the memory is only the base of its ratio.
-Reason why_not_hardware(const Drill& drill) {
-  if (!drill.links.empty()) return "the latency, bandwidth or loss of a link";
-  for (const HostSpec& host : drill.hosts) {
-    if (host.memory && !host.dirty && drill.store == nullptr) return "a memory limit";
-  }
-  return std::nullopt;
+Reason why_not_links(const Drill& drill) {
+  return drill.links.empty() ? Reason() : "the latency, bandwidth or loss of a link";
 }
 
 // On an aged store, a real run is one restart of a master.
@@ -103,7 +98,7 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
     if (Reason why = why_not_recovery(drill, cell)) return why;
     return has_disk_limits(drill, Duration())
                ? "an aged store with a disk throttle or a dirty limit"
-               : why_not_hardware(drill);
+               : why_not_links(drill);
   }
   if (Reason why = why_not_programs(drill)) return why;
   for (const FaultSpec& fault : cell.faults) {
@@ -117,13 +112,18 @@ std::optional<std::string> why_not_on_rocketmq(const Experiment& experiment, con
   }
   if (Reason why = why_not_with_real_servers(drill, cell, Watched::from_outside)) return why;
   if (Reason why = unsupported_by_disks(drill, cell)) return why;
-  return why_not_hardware(drill);
+  return why_not_links(drill);
 }
 
 std::optional<std::string> why_not_on_this_machine(const Experiment& experiment, const Cell& cell,
                                                    const std::string& images) {
   const Drill& drill = drill_of(experiment, cell);
   const Duration load_time = run_time_of(experiment, cell).at_least;
+  for (const HostSpec& host : drill.hosts) {
+    // With a dirty limit or an aged store, the drill shows something without the limit too.
+    if (!host.memory || host.dirty || drill.store != nullptr) continue;
+    if (const Reason why = why_no_memory_limit(drill, host)) return "a memory limit: " + *why;
+  }
   if (drill.store != nullptr) {
     if (!images.empty()) return "--disk-dir does not apply to an aged store; set TMPDIR instead";
     if (Reason why = why_no_room(*drill.store)) return why;
