@@ -58,6 +58,7 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"stopped-schedule",
      "Bring the master back sooner, or use a mode that elects a new one. Other groups cannot "
      "release its messages."},
+    {"cold-reads", "Keep the disk's read_ahead_kb small."},
 });
 static_assert(kCauseTexts.size() == static_cast<std::size_t>(Cause::count_));
 

@@ -40,6 +40,7 @@ enum class Cause : std::uint8_t {
   volume_wait,
   silent_broker,
   stopped_schedule,
+  cold_reads,
   count_,
 };
 std::string_view name_of(Cause cause);

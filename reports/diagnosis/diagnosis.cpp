@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/cold_reads.hpp"
 #include "reports/diagnosis/failed_sends.hpp"
 #include "reports/record/numbers.hpp"
 
@@ -86,6 +87,9 @@ RootCause cause_of_slow_sends(const RunResult& run, std::int64_t slow_ns = 0) {
   const std::string wait =
       longest_broker_wait(run, amount_of(Symptom::latency, run) / 4, slow_ns / 4);
   const bool was_stopped = run.fault_took_effect() && stops_a_process(run.fault());
+  if (!wait.empty() || !run.fault_took_effect()) {
+    if (auto root = cold_reads_between(0, kEndless, run)) return *root;
+  }
   if (!wait.empty()) return {Cause::slow_disk, wait + (was_stopped ? "" : after_the_fault(run))};
   const FaultFact* const fault = fault_in_effect(run, kEndless);
   return fault != nullptr && hits_slave(*fault, run)

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "reports/diagnosis/blame.hpp"
+#include "reports/diagnosis/cold_reads.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/waits/waits.hpp"
 
@@ -56,6 +57,7 @@ RootCause cause_of_missing_copy(const FailedSends& sends, const RunResult& run) 
 RootCause cause_of_waiting(Cause cause, const FailedSends& sends, const RunResult& run) {
   const std::string wait = longest_broker_wait(run, kFailingWaitNs);
   if (auto root = first_trouble(sends, run, {TroubleKind::failed_write})) return *root;
+  if (auto root = cold_reads_between(sends.first_ns, sends.last_ns, run)) return *root;
   // A flush can also time out on a fast disk, as when the broker was frozen.
   const FaultFact* const fault = fault_of(sends, run);
   if (wait.empty() && (fault == nullptr ? cause == Cause::slow_disk : stops_a_process(fault)))
@@ -92,7 +94,8 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
   if (run.properties.at(copy_waits).checked * 2 >= sends.count) {
     return cause_of_missing_copy(sends, run);
   }
-  const bool waited = !longest_broker_wait(run, kFailingWaitNs).empty();
+  const bool waited = !longest_broker_wait(run, kFailingWaitNs).empty() ||
+                      cold_reads_between(sends.first_ns, sends.last_ns, run);
   if (waited &&
       (fault == nullptr || fault->kind.starts_with("disk.") || fault->kind.starts_with("fs."))) {
     return cause_of_waiting(Cause::slow_disk, sends, run);

@@ -170,6 +170,14 @@ MetricValue count_deaths(const RunResult& run, const Expectation&) {
   return run.health.count(TroubleKind::process_death) + std::ssize(run.oom_kills);
 }
 
+MetricValue sends_with_busy_page_cache(const RunResult& run, const Expectation&) {
+  std::int64_t count = 0;
+  for (const FailedSends& sends : run.health.failed_sends) {
+    if (sends.remark.contains("[PCBUSY_CLEAN_QUEUE]")) count += sends.count;
+  }
+  return count;
+}
+
 MetricValue count_failed_starts(const RunResult& run, const Expectation&) {
   return run.health.count(TroubleKind::failed_start);
 }
@@ -182,7 +190,7 @@ constexpr MetricDef kCluster[] = {
      .value = peak_disk_use,
      .unit = Unit::percent,
      .owner = Owner::broker,
-     .probe = Probe::disk_counters,
+     .probe = Probe::file_counters,
      .if_false = Verdict::slo},
     {.metric = Metric::process_deaths,
      .source = sources::kAllSends,
@@ -608,6 +616,13 @@ constexpr MetricDef kSends[] = {
      .value = sends_or_attempts<&SendsReport::busy, &BrokerCounts::sends_busy>,
      .owner = Owner::sender_or_broker,
      .if_false = Verdict::slo},
+    {.metric = Metric::send_page_cache_busy,
+     .source = sources::kAllSends,
+     .name = "send.page_cache_busy",
+     .description = "Sends whose last attempt got PCBUSY_CLEAN_QUEUE, because a put had held the "
+                    "CommitLog's lock for `osPageCacheBusyTimeOutMills`.",
+     .value = sends_with_busy_page_cache,
+     .if_false = Verdict::slo},
     {.metric = Metric::send_p50,
      .source = sources::kSendsSinceInject,
      .name = "send.p50",
@@ -828,7 +843,7 @@ constexpr MetricDef kDisks[] = {
      .value = disk_figure<hit_percent>,
      .unit = Unit::percent,
      .owner = Owner::disk_host,
-     .probe = Probe::disk_counters},
+     .probe = Probe::file_counters},
     {.metric = Metric::stale_reads,
      .source = sources::kSharedDiskSends,
      .name = "stale_reads",

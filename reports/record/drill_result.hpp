@@ -51,6 +51,7 @@ enum class Metric : std::uint8_t {
   rto_steady,
   send_acked,  // These five of the sends after the faults had been armed.
   send_busy,
+  send_page_cache_busy,
   send_p50,
   send_p99,
   send_longest,

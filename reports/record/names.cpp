@@ -101,6 +101,7 @@ std::string_view name_of(Probe probe) {
   switch (probe) {
     case Probe::kernel_waits: return "kernel-waits";
     case Probe::disk_counters: return "disk-counters";
+    case Probe::file_counters: return "file-counters";
     case Probe::disk_ownership: return "disk-ownership";
     case Probe::broker_counters: return "broker-counters";
     case Probe::engine_events: return "engine-events";

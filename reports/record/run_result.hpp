@@ -532,6 +532,7 @@ enum class Probe : std::uint8_t {
   disk_ownership,   // Fills RunResult::ownership.
   broker_counters,  // Fills RunResult::brokers.
   engine_events,    // What the engine reports about itself: properties, flushes, recoveries.
+  file_counters,    // The use of file systems, and the hits of the page cache.
   count_,
 };
 std::string_view name_of(Probe probe);

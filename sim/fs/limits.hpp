@@ -31,7 +31,7 @@ static_assert(FileSystemOptions().read_ahead_bytes == 128 << 10);
 inline constexpr auto kFsAssumed = std::to_array<std::string_view>({
     "file system: unless the scenario sets mount options, ext4 with data=ordered, dioread_nolock, "
     "commit=5 s, errors=continue, read-ahead of "
-    "128 KiB unless the disk's profile says otherwise",
+    "128 KiB unless the disk or its profile says otherwise",
     "file system: a mount after a power loss takes 20 ms plus its I/O; this adds directly to an "
     "outage",
     "file system: the crash and blocking behaviour of xfs follows its documentation; it was not "

@@ -43,6 +43,7 @@ Task<void> Jvm::run() {
   const StopCauses none = co_await PassStops(StopCause::safepoint);
   ENSURE(none.empty());
   thread_ = &workers_.add("VM Thread");
+  if (options_.native_bytes > 0) process_.charge_memory(options_.native_bytes);
   if (options_.pre_touch) touch(options_.heap_bytes);
   const bool pool_fits = take_transient_pool();
   if (!pool_fits) co_return process_.kill();

@@ -48,6 +48,7 @@ struct JvmOptions {
   // transientStorePoolEnable: direct memory that is taken, touched and locked at the start. One
   // that does not fit into it ends the process, as it ends RocketMQ's broker.
   std::int64_t transient_pool_bytes = 0;
+  std::int64_t native_bytes = 0;  // Other memory outside the heap. It is taken at the start.
   // -XX:+AlwaysPreTouch: the heap is touched at the start, not when it is first allocated from.
   bool pre_touch = true;
   // What all threads allocate, bytes per second in which they run. 0: no collections.

@@ -100,6 +100,7 @@ struct DiskSpec {
   int links = 1;  // Between host and disk; one is used at a time.
   // After this time a link that stays down is removed. None: never.
   std::optional<Duration> link_loss_timeout = std::nullopt;
+  std::optional<std::int64_t> read_ahead_bytes = std::nullopt;  // The default is the profile's.
   MountSpec mount = {};
   std::int64_t aged_bytes = 0;  // The space that an aged store takes on it.
 };
@@ -138,6 +139,11 @@ struct MemorySpec {
   std::int64_t swap_bytes = 0;
   std::int64_t min_free_bytes = 0;  // vm.min_free_kbytes; 0: the kernel's default.
   bool group_limits_dirty = false;  // cgroup v2: the group has dirty limits of its own.
+
+  // Returns what the programs can use, which a JVM also takes for the size of the machine.
+  std::int64_t limit() const {
+    return group_limit_bytes > 0 ? std::min(bytes, group_limit_bytes) : bytes;
+  }
 };
 
 // The cores of a host, and what a broker's work costs on them.
@@ -198,7 +204,8 @@ struct JvmSpec {
   bool states_safepoint_interval = false;                      // The scenario sets that interval.
   std::string gc_log;                                          // Files; empty: not on the disk.
   std::string perf_data;
-  bool jdk_17 = false;  // It does not notice a failed write to a mapped file in time.
+  bool jdk_17 = false;            // It does not notice a failed write to a mapped file in time.
+  std::int64_t native_bytes = 0;  // Its code, classes, stacks and network buffers.
 };
 
 // Where the leases of a fenced broker are.

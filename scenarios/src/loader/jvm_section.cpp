@@ -47,10 +47,12 @@ void read_direct_memory(const JsonAt& json, const HostSpec& host, JvmSpec& jvm) 
 
 JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   json.allow_only({"heap", "young", "direct", "transient_pool", "pre_touch", "allocation",
-                   "young_pause", "safepoint_interval", "gc_log", "perf_data", "jdk"});
+                   "young_pause", "safepoint_interval", "gc_log", "perf_data", "jdk", "native"});
   JvmSpec jvm;
   read_generations(json, jvm);
   read_direct_memory(json, host, jvm);
+  if (json.read("native", jvm.native_bytes, &JsonAt::size))
+    report_without_memory(json.at("native"), host);
   json.read("pre_touch", jvm.pre_touch, &JsonAt::boolean);
   // A hundred collections a second are no program any more.
   if (json.read("allocation", jvm.allocated_per_second, &JsonAt::bytes_per_second) &&

@@ -58,6 +58,12 @@ DiskSpec read_disk(const JsonAt& disk, const std::string& kernel) {
   disk.require("profile", spec.profile, read_profile_of_disk);
   disk.require("size", spec.bytes, &JsonAt::positive_size);
   disk.read("throttle", spec.throttle, read_throttle);
+  disk.read("read_ahead", spec.read_ahead_bytes, [](const JsonAt& json) {
+    const std::int64_t bytes = json.size();
+    if (bytes % 4096 != 0 || bytes > 64 << 20)
+      json.refuse("must be a multiple of 4 KiB up to 64 MiB, such as \"128 KiB\"");
+    return bytes;
+  });
   disk.read("io_timeout", spec.io_timeout, read_time_or_never);
   disk.read("links", spec.links, &JsonAt::count, 1, kLinksMax);
   disk.read("link_loss_timeout", spec.link_loss_timeout, read_time_or_never);
@@ -70,8 +76,8 @@ DiskSpec read_own_disk(const JsonAt& disk, const std::string& kernel) {
   if (disk.has("shared_by")) {
     disk.at("shared_by").report("a disk that several hosts attach belongs in /topology/disks");
   }
-  disk.allow_only(
-      {"profile", "size", "throttle", "io_timeout", "links", "link_loss_timeout", "mount"});
+  disk.allow_only({"profile", "size", "throttle", "read_ahead", "io_timeout", "links",
+                   "link_loss_timeout", "mount"});
   return read_disk(disk, kernel);
 }
 
@@ -227,8 +233,9 @@ void read_attachments(const JsonAt& hosts, bool has_brokers, const Drill& drill,
 void read_shared_disk(const JsonAt& json, bool has_brokers, const Drill& drill,
                       SharedDiskSpec& shared) {
   refuse_reserved(shared.name, json);
-  json.allow_only({"profile", "size", "throttle", "io_timeout", "links", "link_loss_timeout",
-                   "mount", "attached_to", "mounted_by", "target", "variations"});
+  json.allow_only({"profile", "size", "throttle", "read_ahead", "io_timeout", "links",
+                   "link_loss_timeout", "mount", "attached_to", "mounted_by", "target",
+                   "variations"});
   json.read("target", shared.target, read_nvme_target);
   json.read("variations", shared.variations, read_nvme_variations);
   std::string kernel;

@@ -196,7 +196,8 @@ void HostsWorld::report(reports::RunResult& run) {
   run.events = timeline_.events();
   run.ownership.foreign_writes = volume_.foreign_writes();
   run.missing_probes = {reports::Probe::kernel_waits, reports::Probe::disk_counters,
-                        reports::Probe::disk_ownership, reports::Probe::broker_counters};
+                        reports::Probe::disk_ownership, reports::Probe::broker_counters,
+                        reports::Probe::file_counters};
 }
 
 }  // namespace drydock::hosts

@@ -26,13 +26,13 @@ std::int64_t load_bytes(const Drill& drill, Duration load_time) {
   return static_cast<std::int64_t>(std::min(bytes, 1e18));
 }
 
-// A ratio applies to the memory that the heaps leave.
+// A ratio applies to the memory that the JVMs leave.
 std::int64_t dirty_limit_of(const Drill& drill, const HostSpec& host) {
   if (!host.dirty) return 0;
   if (host.dirty->bytes > 0 || !host.memory) return host.dirty->bytes;
   std::int64_t available = host.memory->bytes;
   for (const BrokerSpec& broker : drill.brokers) {
-    if (broker.host == host.name) available -= broker.jvm.heap_bytes;
+    if (broker.host == host.name) available -= broker.jvm.heap_bytes + broker.jvm.native_bytes;
   }
   return std::max<std::int64_t>(available / 100 * host.dirty->percent, 1 << 20);
 }

@@ -53,8 +53,8 @@ std::deque<LinuxHost> LinuxDrillWorld::make_hosts() {
     }
     std::unique_ptr<faults::MemoryGroup> memory;
     if (limits_memory(drill, spec)) {
-      memory = std::make_unique<faults::MemoryGroup>(memory_limit_of(*spec.memory),
-                                                     spec.memory->swap_bytes, scratch_.path());
+      memory = std::make_unique<faults::MemoryGroup>(spec.memory->limit(), spec.memory->swap_bytes,
+                                                     scratch_.path());
     }
     // Directories are named by number, because the name of a host is the user's text.
     const auto number = static_cast<std::uint32_t>(hosts.size()) + 1;
@@ -215,7 +215,7 @@ void LinuxDrillWorld::report(reports::RunResult& run) {
   }
   run.oom_kills = servers_->oom_kills();
   run.missing_probes = {reports::Probe::kernel_waits, reports::Probe::disk_ownership,
-                        reports::Probe::broker_counters};
+                        reports::Probe::broker_counters, reports::Probe::file_counters};
   if (!mounts_) run.missing_probes.insert(reports::Probe::disk_counters);
 }
 

@@ -12,15 +12,10 @@
 
 namespace drydock::scenarios {
 
-std::int64_t memory_limit_of(const MemorySpec& memory) {
-  return memory.group_limit_bytes > 0 ? std::min(memory.bytes, memory.group_limit_bytes)
-                                      : memory.bytes;
-}
-
 std::optional<std::string> why_no_memory_limit(const Drill& drill, const HostSpec& host) {
   if (drill.store != nullptr) return "an aged store uses this machine's page cache";
   const std::int64_t installed = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
-  if (memory_limit_of(*host.memory) > installed)
+  if (host.memory->limit() > installed)
     return fmt::format("this machine has only {} MiB; use a smaller size", installed >> 20);
   if (auto why = faults::why_no_memory_group()) return why;
   // A plain directory may be on tmpfs, whose pages cannot be reclaimed.

@@ -9,9 +9,6 @@
 
 namespace drydock::scenarios {
 
-// Returns the lower of the host's size and its group's limit.
-std::int64_t memory_limit_of(const MemorySpec& memory);
-
 // Returns why this machine cannot apply the memory of a host that has the key, or nothing.
 std::optional<std::string> why_no_memory_limit(const Drill& drill, const HostSpec& host);
 

@@ -257,6 +257,7 @@ std::string file_system_of(const Drill& drill, const std::string& host) {
 }
 
 std::int64_t read_ahead_of(const DiskSpec& spec) {
+  if (spec.read_ahead_bytes) return *spec.read_ahead_bytes;
   constexpr std::int64_t kLinuxDefault = 128 << 10;
   const sim::Profile profile = checked_profile_of(spec);
   const auto& read_ahead = profile[sim::ProfileKey::read_ahead];

@@ -28,7 +28,7 @@ sim::FileSystemOptions files_of(const HostSpec& host, const DiskSpec& disk);
 // has a disk of that host.
 std::string file_system_of(const Drill& drill, const std::string& host);
 
-// read_ahead_kb in bytes, as the profile says it, or Linux's default. Of a checked one.
+// read_ahead_kb in bytes, as the disk or its profile says it, or Linux's default. Of a checked one.
 std::int64_t read_ahead_of(const DiskSpec& spec);
 
 // Its profile, and which of the values in use are assumed. Of a checked one.

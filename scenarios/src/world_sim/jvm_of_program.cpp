@@ -36,6 +36,7 @@ sim::JvmOptions jvm_options(const JvmSpec& spec, const Behaviour& behaviour) {
   options.young_bytes = spec.young_bytes;
   options.direct_bytes = spec.direct_bytes;
   options.transient_pool_bytes = spec.transient_pool_bytes;
+  options.native_bytes = spec.native_bytes;
   options.pre_touch = spec.pre_touch;
   options.allocated_per_second = spec.allocated_per_second;
   options.young_pause = spec.young_pause;

@@ -21,8 +21,10 @@ void check_memory(const Drill& drill, const HostSpec& host) {
   std::string whose;
   const auto take = [&](const JvmSpec& jvm, const std::string& name) {
     const std::int64_t touched = jvm.pre_touch ? jvm.heap_bytes : 0;
-    heap += touched + jvm.transient_pool_bytes;
+    heap += touched + jvm.native_bytes + jvm.transient_pool_bytes;
     if (touched > 0) whose += text_of_size(touched) + " of " + name + " (its heap), ";
+    if (jvm.native_bytes > 0)
+      whose += text_of_size(jvm.native_bytes) + " of " + name + " (its native memory), ";
     if (jvm.transient_pool_bytes == 0) return;
     whose += text_of_size(jvm.transient_pool_bytes) + " of " + name + " (its transient pool), ";
   };
@@ -62,7 +64,8 @@ std::vector<std::string> memory_assumptions(const Drill& drill, const HostSpec& 
   for (const BrokerSpec& broker : drill.brokers) {
     if (broker.host != host.name) continue;
     const JvmSpec& jvm = broker.jvm;
-    const std::int64_t taken = (jvm.pre_touch ? jvm.heap_bytes : 0) + jvm.transient_pool_bytes;
+    const std::int64_t taken =
+        (jvm.pre_touch ? jvm.heap_bytes : 0) + jvm.native_bytes + jvm.transient_pool_bytes;
     lines.push_back(
         broker.name + ": takes " + text_of_size(taken) + " of memory at its start, " +
         (jvm.pre_touch ? "and no more later" : "and more as its young generation is first used"));

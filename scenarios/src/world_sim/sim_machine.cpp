@@ -87,7 +87,7 @@ bool SimMachine::expose_disk(const std::string& volume) {
 
 void SimMachine::describe_to(StoreConfiguration& store) const {
   store.cpu = prices;
-  const std::int64_t memory = host_spec.memory ? host_spec.memory->bytes : 0;
+  const std::int64_t memory = host_spec.memory ? host_spec.memory->limit() : 0;
   if (memory > 0) store.total_memory_bytes = memory;
 }
 

@@ -71,7 +71,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
   // The page cache competes with the heap of the user's broker, which is larger than the real one.
   void begin_broker() {
     const JvmSpec& jvm = *spec_.jvm;
-    process_.charge_memory((jvm.pre_touch ? jvm.heap_bytes : jvm.young_bytes) +
+    process_.charge_memory((jvm.pre_touch ? jvm.heap_bytes : jvm.young_bytes) + jvm.native_bytes +
                            jvm.transient_pool_bytes +
                            pool_bytes_of(*std::get<BrokerProgram>(spec_.program).configuration));
     observer_.event(EventName::broker_loading, 0, 0);

@@ -26,7 +26,9 @@ Word sys_uname(Call& call) {
 }
 
 Word sys_sysinfo(Call& call) {
-  const Word bytes = call.process.owner.host().options().memory.bytes;
+  // A JVM would read its group's limit from /sys/fs/cgroup, which a traced program does not have.
+  const MemoryOptions& memory = call.process.owner.host().options().memory;
+  const Word bytes = memory.group_limit_bytes > 0 ? memory.group_limit_bytes : memory.bytes;
   struct sysinfo machine = {};
   machine.uptime = call.process.clock.now() / kSecondNs;
   machine.totalram = bytes > 0 ? bytes : kDefaultMemoryBytes;
