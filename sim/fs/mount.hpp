@@ -417,6 +417,8 @@ class Mount final : public PageBacking,
   void use_mark(Inode& inode, ReadAhead& ahead, std::int64_t page, std::int64_t end);
   std::int64_t absent_behind(Inode& inode, std::int64_t page, std::int64_t most) const;
   std::int64_t room_lacking(const Inode& inode, PageRange range) const;
+  std::int64_t next_piece(const Inode& inode, std::int64_t offset, std::int64_t length,
+                          std::int64_t pages) const;
   void insert_read(Inode& inode, std::int64_t page, SharedBytes content);
   void reserve(PageRange range);
   void unreserve(PageRange range);

@@ -67,6 +67,7 @@ struct FileSystemOptions {
   bool barrier = true;                        // Without it nothing ever flushes the device's cache.
   Duration replay_time = Duration::ms(20);    // Of a mount, besides its I/O.
   std::int64_t read_ahead_bytes = 128 << 10;  // Of buffered reads and major faults.
+  std::int64_t largest_read_bytes = 1 << 20;  // The page cache splits a larger read into commands.
 
   std::int64_t strict_limit_bytes = 0;  // The device's max_bytes with strict_limit; 0: none.
 

@@ -88,13 +88,22 @@ void Mount::use_mark(Inode& inode, ReadAhead& ahead, std::int64_t page, std::int
   read_ahead(inode, window, ahead.mark());
 }
 
+// Returns how many bytes a read copies next. With limited memory, it copies at most `pages` pages
+// at a time: the end of a large range would evict its beginning, and the read would never finish.
+std::int64_t Mount::next_piece(const Inode& inode, std::int64_t offset, std::int64_t length,
+                               std::int64_t pages) const {
+  const std::int64_t rest = std::min(length, inode.size - offset);
+  return cache_->memory() == nullptr ? rest
+                                     : std::min(rest, pages * kPageBytes - offset % kPageBytes);
+}
+
 Task<Result<ByteChain>> Mount::read(Inode& inode, Worker& worker, ReadAhead& ahead,
                                     std::int64_t offset, std::int64_t length) {
   Result<void> entered = co_await enter(worker);
   if (!entered) co_return entered.error();
-  for (;;) {
-    const std::int64_t part = std::min(length, inode.size - offset);
-    if (part <= 0) co_return ByteChain();
+  for (ByteChain all;;) {
+    const std::int64_t part = next_piece(inode, offset, length, kReadPagesMax);
+    if (part <= 0) co_return all;
     const PageRange range = pages_of(offset, part);
     for (std::int64_t page = range.first; page < range.end; ++page) {
       if (inode.ahead_marked(page) && present(inode, page)) {
@@ -105,7 +114,11 @@ Task<Result<ByteChain>> Mount::read(Inode& inode, Worker& worker, ReadAhead& ahe
     if (!chain.empty()) {
       note_access(inode, ahead, range);
       cache_->faults().touched += range.end - range.first;
-      co_return chain;
+      if (part == length && all.empty()) co_return chain;
+      all.append(chain);
+      offset += part;
+      length -= part;
+      continue;
     }
     for (std::int64_t page = range.first; page < range.end; ++page) {
       if (!absent(inode, page)) continue;
@@ -136,11 +149,16 @@ Task<Result<ByteChain>> Mount::load(Inode& inode, Worker& worker, PageFaults& fa
                                     std::int64_t offset, std::int64_t length) {
   Result<void> entered = co_await enter(worker);
   if (!entered) co_return entered.error();
-  for (;;) {
-    const std::int64_t part = std::min(length, inode.size - offset);
-    if (part <= 0) co_return ByteChain();
+  for (ByteChain all;;) {
+    const std::int64_t part = next_piece(inode, offset, length, 1);
+    if (part <= 0) co_return all;
     ByteChain chain = try_load(inode, faults, offset, part);
-    if (!chain.empty()) co_return chain;
+    if (!chain.empty()) {
+      all.append(chain);
+      offset += part;
+      length -= part;
+      continue;
+    }
     Result<void> in = co_await populate(inode, worker, faults, pages_of(offset, part));
     if (!in) co_return in.error();
   }
@@ -269,7 +287,7 @@ void Mount::start_reads(Inode& inode, PageRange range, std::int64_t mark) {
       ++page;
       continue;
     }
-    const std::int64_t limit = std::min(end, page + kReadPagesMax);
+    const std::int64_t limit = std::min(end, page + options_.largest_read_bytes / kPageBytes);
     std::int64_t stop = page + 1;
     while (stop < limit && to_read(stop) && inode.block_of(stop).block() == block + (stop - page) &&
            journal_.checkpoint().find_data(block + (stop - page)) == nullptr) {

@@ -84,6 +84,7 @@ enum class ProfileKey : std::uint8_t {
   read_ahead,
   io_timeout,
   initial_write_bandwidth,
+  largest_read,
   count_
 };
 inline constexpr std::size_t kProfileKeys = static_cast<std::size_t>(ProfileKey::count_);

@@ -62,6 +62,8 @@ constexpr std::array<KeyRule, kProfileKeys> kRules{{
     {read_ahead, "read_ahead", size, false, 0, kGibibyte},
     {io_timeout, "io_timeout", time, false, 1, kYear, false, false, {"never"}},
     {initial_write_bandwidth, "initial_write_bandwidth", byte_rate, false, 1, kRateMax},
+    // The largest read command of the page cache, which max_sectors_kb and max_segments limit.
+    {largest_read, "largest_read", size, false, 4'096, 1 << 20},
 }};
 
 constexpr bool in_order() {

@@ -224,6 +224,8 @@ sim::FileSystemOptions files_of(const HostSpec& host, const DiskSpec& disk) {
   if (const auto& known = profile[sim::ProfileKey::initial_write_bandwidth]) {
     files.page_cache.initial_bandwidth_bytes = known->low;
   }
+  if (const auto& known = profile[sim::ProfileKey::largest_read])
+    files.largest_read_bytes = known->low;
   if (!host.dirty) return files;
   files.page_cache.dirty_bytes = host.dirty->bytes;
   files.page_cache.dirty_background_bytes = host.dirty->background_bytes;
