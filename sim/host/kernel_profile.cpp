@@ -16,6 +16,7 @@ KernelProfile kernel_el7() {
           .estimate_sees_syncs = false,
           .file_lists = KernelProfile::FileLists::one_to_one,
           .reclaim_waits = kCongestionWait,
+          .throttles_v1_reclaim = false,
           .min_free_max_kib = 65'536,
           .watermarks_by_size = false,
           .victims_give_up_at_once = false,
@@ -30,6 +31,7 @@ KernelProfile kernel_el8() {
           .hz = 1000,
           .estimate_sees_syncs = false,
           .reclaim_waits = kCongestionWait,
+          .throttles_v1_reclaim = false,
           .min_free_max_kib = 65'536,
           .dioread_nolock = false};
 }
@@ -39,6 +41,7 @@ KernelProfile kernel_el9() {
           .hz = 1000,
           .estimate_sees_syncs = false,
           .reclaim_waits = kCongestionWait,
+          .throttles_v1_reclaim = false,
           .min_free_max_kib = 65'536};
 }
 

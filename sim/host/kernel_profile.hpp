@@ -42,6 +42,8 @@ struct KernelProfile {
     friend bool operator==(const ReclaimWaits&, const ReclaimWaits&) = default;
   };
   ReclaimWaits reclaim_waits;
+  // Reclaim in a group of cgroup v1 waits for the flusher when it meets dirty pages (6.1).
+  bool throttles_v1_reclaim = true;
 
   // At most so much is kept free without vm.min_free_kbytes.
   std::int64_t min_free_max_kib = 262'144;

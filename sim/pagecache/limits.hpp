@@ -40,7 +40,8 @@ inline constexpr auto kPageCacheAssumed = std::to_array<std::string_view>({
     "page cache: on a host with limited memory, kernel 6.x reclaims like Linux 5.16 or later; "
     "scanning a page takes 0.3 us, or 1 us if it is mapped; a thread that finds nothing to reclaim "
     "waits 100 ms "
-    "(writeback), 20 ms (dirty pages) or 500 ms, and after 16 such rounds a process is killed",
+    "(writeback), 20 ms (dirty pages) or 500 ms, and after 16 such rounds without any completed "
+    "I/O a process is killed",
 });
 
 }  // namespace drydock::sim

@@ -128,8 +128,12 @@ Task<void> MemoryDomain::make_room(Worker& worker, std::int64_t pages) {
       fruitless = 0;
     }
     WaitList* const list = progress ? nullptr : &waiting_;
-    const Duration length = progress ? cost_of(round) : pause_after(round);
+    Duration length = progress ? cost_of(round) : pause_after(round);
+    if (waits_for_flusher(round)) length = kernel_profile_.reclaim_waits.writeback;
+    const std::int64_t ended_before = ended_io_;
     co_await ReclaimWait(list, worker, host_.clock(), length);
+    // While the disk frees pages, memory has not run out, even if other threads get them first.
+    if (ended_io_ != ended_before) fruitless = 0;
   }
   counters_.direct_wait = counters_.direct_wait + (host_.clock().now() - began);
 }
@@ -143,6 +147,7 @@ void MemoryDomain::reserve(std::int64_t pages) {
 void MemoryDomain::unreserve(std::int64_t pages) {
   reserved_ -= pages;
   memory_.add_cached(-pages);
+  io_ended();
 }
 
 // --- The lists.
@@ -374,6 +379,13 @@ Duration MemoryDomain::cost_of(const Round& round) {
   return kScanCost * std::max<std::int64_t>(round.scanned, 1) + kUnmapCost * round.mapped;
 }
 
+// A group of cgroup v1 has no dirty limit. Instead, a thread sleeps if a whole batch of its reclaim
+// was dirty (shrink_inactive_list in Linux's mm/vmscan.c).
+bool MemoryDomain::waits_for_flusher(const Round& round) const {
+  return round.dirty >= kBatch && kernel_profile_.throttles_v1_reclaim && memory_.has_group() &&
+         !memory_.options().group_limits_dirty;
+}
+
 Duration MemoryDomain::pause_after(const Round& round) const {
   const KernelProfile::ReclaimWaits& waits = kernel_profile_.reclaim_waits;
   if (round.writeback > 0) return waits.writeback;
@@ -393,6 +405,9 @@ void MemoryDomain::run_kswapd() {
   if (++kswapd_failures_ < kFruitlessMax) kernel_.after(kswapd_, Duration::ms(100));
 }
 
-void MemoryDomain::wake_all_waiting() { wake_all(waiting_); }
+void MemoryDomain::io_ended() {
+  ++ended_io_;
+  wake_all(waiting_);
+}
 
 }  // namespace drydock::sim

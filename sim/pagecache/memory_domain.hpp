@@ -99,8 +99,8 @@ class MemoryDomain final : public MemoryUser, public DirtyableMemory {
   // Read or written by a call, not through a mapping.
   void accessed(CachedFile& file, PageRange range);
 
-  // From PageCache: a writeback has ended.
-  void writeback_ended() { wake_all_waiting(); }
+  // A writeback or a read has ended, so its pages can be reclaimed.
+  void io_ended();
 
   std::int64_t give_back(std::int64_t pages) override;
   void check_invariants() const;
@@ -135,10 +135,10 @@ class MemoryDomain final : public MemoryUser, public DirtyableMemory {
   void shrink_active(std::int64_t scan, Round& round);
   bool active_should_shrink();
   static Duration cost_of(const Round& round);
+  bool waits_for_flusher(const Round& round) const;
   Duration pause_after(const Round& round) const;
   void run_kswapd();
   void wake_kswapd();
-  void wake_all_waiting();
 
   void make_inactive(CachedFile& file, std::int64_t page);
   void make_active(CachedFile& file, std::int64_t page);
@@ -164,6 +164,7 @@ class MemoryDomain final : public MemoryUser, public DirtyableMemory {
   std::int64_t refaults_seen_ = 0;
   std::vector<CachedFile*> files_{nullptr};  // By number, from 1; null: gone.
   WaitList waiting_;
+  std::int64_t ended_io_ = 0;
   int kswapd_failures_ = 0;
   ReclaimCounters counters_;
   Kswapd kswapd_;

@@ -215,7 +215,7 @@ void PageCache::end_writeback(CachedFile& file, std::int64_t first, Result<void>
   wake_all(entry->second.waiters);
   file.writebacks_.erase(entry);
   if (std::exchange(device.full_, false)) kernel_.post(device.flusher_);
-  if (memory_ != nullptr) memory_->writeback_ended();
+  if (memory_ != nullptr) memory_->io_ended();
   const bool estimates = options_.kernel.estimate_sees_syncs;
   if (estimates && file.writeback_pages_ == 0 && !device.estimate_timer_.linked()) {
     kernel_.after(device.estimate_timer_, Duration::ms(200));

@@ -185,7 +185,8 @@ class CopyAuditor {
 }  // namespace
 
 std::vector<reports::CopyAudit> audit_copies(Cluster& cluster, const ReadBack& read_back) {
-  if (read_back.served().empty()) return {};
+  // A reader that has run out of time must not resume, because its findings have been taken.
+  if (read_back.served().empty() || read_back.running()) return {};
   return CopyAuditor(cluster, read_back).run();
 }
 
