@@ -58,7 +58,8 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"stopped-schedule",
      "Bring the master back sooner, or use a mode that elects a new one. Other groups cannot "
      "release its messages."},
-    {"cold-reads", "Keep the disk's read_ahead_kb small."},
+    {"cold-reads",
+     "Lower the disk's read_ahead_kb to 16 and restart the broker, or use a faster disk."},
 });
 static_assert(kCauseTexts.size() == static_cast<std::size_t>(Cause::count_));
 

@@ -108,3 +108,9 @@ test('interop-real-world', python3,
   env: ['DRYDOCK=' + drydock_exe.full_path()],
   depends: drydock_exe,
   protocol: 'tap', suite: ['interop', 'full'], timeout: 900)
+
+test('interop-memory-limit', python3,
+  args: files('memory_limit.py'),
+  env: ['DRYDOCK=' + drydock_exe.full_path()],
+  depends: drydock_exe,
+  protocol: 'tap', suite: ['interop', 'full'], timeout: 900)

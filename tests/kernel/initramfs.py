@@ -10,7 +10,7 @@ from pathlib import Path, PurePosixPath
 from kernel import InfrastructureError, Kernel, output_of
 
 MODULES = ["configfs", "nvmet", "nvme-loop", "nvme-tcp", "nvmet-tcp", "loop", "dm-delay", "ext4",
-           "virtio_pci", "virtio_blk"]
+           "virtio_pci", "virtio_blk", "fuse"]
 TOOLS = ["busybox", "dmsetup", "e2fsck", "losetup", "mkfs.ext4", "sfdisk"]
 _GUEST = Path(__file__).resolve().parent / "guest"
 

@@ -21,6 +21,7 @@ kernel_jobs = {
   'differential': [differential_exe],
   'hosts': [drydock_exe],
   'local-trouble': [drydock_exe],
+  'memory': [drydock_exe],
   'two-nodes': [drydock_exe],
   'validate': [drydock_exe],
 }

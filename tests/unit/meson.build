@@ -53,6 +53,7 @@ unit_tests = {
       'fs_process.cpp',
       'fs_raw_device.cpp',
       'fs_reads.cpp',
+      'fs_small_cache.cpp',
       'fs_space.cpp',
       'fs_sync.cpp',
       'fs_writeback.cpp',

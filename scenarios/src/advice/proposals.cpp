@@ -31,6 +31,11 @@ std::vector<Remedies> against_full_disk(const Retention& rules) {
   return all;
 }
 
+Remedy transient_pool() {
+  return setting("transientStorePoolEnable", "true",
+                 "A crash of the broker can then lose acknowledged messages.");
+}
+
 std::vector<Remedies> against_slow_disk(const StoreConfiguration& store) {
   const Remedy patient{Remedy::Of::producers, "timeout", R"("30 s")", "Sends then wait instead."};
   std::vector<Remedies> all = {{setting("syncFlushTimeout", "30000"),
@@ -40,9 +45,22 @@ std::vector<Remedies> against_slow_disk(const StoreConfiguration& store) {
     all.push_back({setting("flushDiskType", "ASYNC_FLUSH",
                            "A power loss can then lose acknowledged messages.")});
   } else if (!store.transient_store_pool_enable) {
-    all.push_back({setting("transientStorePoolEnable", "true",
-                           "A crash of the broker can then lose acknowledged messages.")});
+    all.push_back({transient_pool()});
   }
+  return all;
+}
+
+// The order is that of their effect on RocketMQ; see docs/evidence/cold-reads.md.
+std::vector<Remedies> against_cold_reads(const Drill& drill, const BrokerConfiguration& master) {
+  std::vector<Remedies> all = {
+      {{Remedy::Of::hosts, "disk/read_ahead", R"("16 KiB")",
+        "The disk stays busy, and sequential reads, as in a recovery, get slower.",
+        "read_ahead_kb=16 on the brokers' disks"}}};
+  if (slaves_of(drill, 0) > 0 && !master.slave_read_enable)
+    all.push_back({setting("slaveReadEnable", "true", "The master still reads the retries.")});
+  if (master.store.flush_disk_type != FlushDiskType::sync_flush &&
+      !master.store.transient_store_pool_enable)
+    all.push_back({transient_pool()});
   return all;
 }
 
@@ -77,6 +95,7 @@ std::vector<Remedies> against_cause(Cause cause, const Drill& drill, const Cell&
     case Cause::slave_not_readable: return {{setting("slaveReadEnable", "true")}};
     case Cause::slow_disk:
     case Cause::broker_busy: return against_slow_disk(store);
+    case Cause::cold_reads: return against_cold_reads(drill, master_of(drill, cell));
     case Cause::missing_topic: return {{setting("autoCreateTopicEnable", "true")}};
     case Cause::failed_start:
       return {{{Remedy::Of::hosts, "disk/mount/dioread", R"("lock")",

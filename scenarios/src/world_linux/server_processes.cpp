@@ -121,6 +121,13 @@ class ServerProcesses::Server final : public ProcessHandle,
     all_.deliver();
     exit_watch_.reset();
     if (WIFSIGNALED(status) && memory_ != nullptr && memory_->take_oom_kill()) {
+      // The run would wait in vain for this server before its load begins.
+      if (!has_served_ && spec_.name == spec_.node + "#1") {
+        throw std::runtime_error(
+            fmt::format("the OOM killer ended {} during its start; give its host more memory, or "
+                        "use a smaller heap",
+                        spec_.node));
+      }
       all_.oom_kills_.push_back({spec_.node, all_.timeline_.now_ns()});
       program_->signalled(SIGKILL);
       kill();
@@ -138,6 +145,7 @@ class ServerProcesses::Server final : public ProcessHandle,
     switch (fixed.kind) {
       case ChannelRecord::Kind::event: {
         const auto name = static_cast<EventName>(fixed.code);
+        has_served_ = has_served_ || name == EventName::serving_started;
         const bool has_id =
             name == EventName::serving_started || name == EventName::broker_registered;
         return observer_->event(name, has_id ? id_.value() : fixed.a, fixed.b);
@@ -169,6 +177,7 @@ class ServerProcesses::Server final : public ProcessHandle,
   pid_t pid_ = 0;  // It is 0 before the start and after the end.
   bool alive_ = true;
   bool terminating_ = false;
+  bool has_served_ = false;
   bool paused_ = false;
   bool start_delayed_ = false;
   MonotonicTime killed_at_ = kNever;
