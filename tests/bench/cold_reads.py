@@ -26,6 +26,7 @@ def run(options, setting, remedy, world, seed):
     file = options.directory / f"{memory}-{bandwidth}-{remedy}-{world}-{seed}.json"
     if not file.exists():
         changes = {"matrix/remedy": json.dumps({remedy: REMEDIES[remedy]}), "phases/judge": "2 s"}
+        changes["/expectations"] = "[]"
         for host in ("broker-host", "slave-host"):
             changes[f"topology/hosts/{host}/memory/group_limit"] = f"{memory} MiB"
             changes[f"topology/hosts/{host}/disk/size"] = f"{bandwidth} GiB"

@@ -5,7 +5,7 @@ import sys
 
 from command_test import ROOT, main
 
-STORM = ["run", "incidents/cold-read-busy", "--set", 'matrix/remedy={"none": {}}', "--set", "expectations=[]"]
+STORM = ["run", "incidents/cold-read-busy", "--set", 'matrix/remedy={"none": {}}', "--set", "/expectations=[]"]
 
 
 def result_of(session, *words):
@@ -32,11 +32,11 @@ def symptom(session):
 
 def other_causes(session):
     warm = [*STORM, "--set", "topology/hosts/broker-host/memory/group_limit=8 GiB"]
-    causes, run = result_of(session, *warm, "--set", "topology/hosts/broker-host/disk/size=9 GiB")
+    causes, _ = result_of(session, *warm, "--set", "topology/hosts/broker-host/disk/size=9 GiB")
     session.check("a disk that writes saturate is no case of cold reads",
-                  run["metrics"]["send.failed"] > 0 and "cold-reads" not in causes, str(causes))
+                  causes == {"slow-disk"}, str(causes))
     hang = {"hang": [{"do": "disk.hang", "on": "broker-a", "when": "1 s", "for": "10 s"}]}
-    causes, run = result_of(session, *STORM, "--set", f"faults={json.dumps(hang)}",
+    causes, run = result_of(session, *STORM, "--set", f"/faults={json.dumps(hang)}",
                             "--set", "topology/hosts/broker-host/disk/read_ahead=16 KiB")
     session.check("neither is a disk that hangs while it is read",
                   run["metrics"]["send.failed"] > 0 and "cold-reads" not in causes, str(causes))

@@ -39,7 +39,7 @@ def eviction(session):
                           status == 0 and least <= mib <= most and not run_of(result)["oom_kills"],
                           f"status {status}, {mib} MiB")
     session.expect("the hit ratio is not checked on Linux",
-                   ["run", DRILL, *LINUX, "--set", 'expectations=[{"of": "a-host", "every_run": "disk.hit_percent < 50"}]'],
+                   ["run", DRILL, *LINUX, "--set", '/expectations=[{"of": "a-host", "every_run": "disk.hit_percent < 50"}]'],
                    4, "file-counters")
 
 

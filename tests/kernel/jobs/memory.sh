@@ -18,12 +18,12 @@ check "the run leaves the controller off" test -z "$(cat /sys/fs/cgroup/cgroup.s
 
 echo +memory >/sys/fs/cgroup/cgroup.subtree_control
 check "with the controller, a recovery reads evicted pages" \
-  run --set 'expectations=[{"of": "a-host", "every_run": "disk.read_bytes_per_s > 100000"}]'
+  run --set '/expectations=[{"of": "a-host", "every_run": "disk.read_bytes_per_s > 100000"}]'
 check "the cgroup is removed" has_no_groups
 
 # This shrinks the run's own cgroup below the size of its broker.
 run --set load/producers/p/rate=1/s --set phases/warm=20s --set phases/hold=1s --set faults/plan=[] >killed &
-has_pages() { grep -Eq '^file [0-9]{7}' /sys/fs/cgroup/*/memory.stat; }
+has_pages() { grep -Eqs '^file [0-9]{7}' /sys/fs/cgroup/*/memory.stat; }
 wait_for 120 has_pages
 echo 0 | tee /sys/fs/cgroup/*/memory.max
 wait
