@@ -75,7 +75,9 @@ def main():
         }
     runs = {cell: [each.result() for each in seeds] for cell, seeds in started.items()}
     for setting in SETTINGS:
-        print("\n| {} MiB, {} MB/s | failed sends | runs with PCBUSY | reads/s | MB/s read |".format(*setting))
+        print(
+            "\n| {} MiB, {} MB/s | failed sends | runs with PCBUSY | reads/s | MB/s read |".format(*setting)
+        )
         print("|---|--:|--:|--:|--:|")
         for remedy in REMEDIES:
             rows = [columns(runs[setting, remedy, one], runs[setting, "none", one]) for one in options.worlds]

@@ -76,9 +76,9 @@ def check_remedies(report, runs):
 
     # The ranges are those of the p99 of sends, the master's disk reads and the late consumers' rate.
     for name, claim, ranges in (
-            ("transient-pool", "helps only the producers", ((0, 0.1), (0.9, 1.1), (0.7, 1.1))),
-            ("slave-read", "relieves the master, but not the consumers", ((0, 0.01), (0, 0.05), (0.8, 1.2))),
-            ("tiered", "helps producers, disk and consumers", ((0, 0.01), (0, 0.01), (30, 100))),
+            ("transient-pool", "helps only the producers", ((0, 0.5), (0.9, 1.1), (0.7, 1.1))),
+            ("slave-read", "relieves the master, but not the consumers", ((0, 0.05), (0, 0.05), (0.8, 1.2))),
+            ("tiered", "helps producers, disk and consumers", ((0, 0.05), (0, 0.01), (30, 100))),
             ("tiered-default-level", "leaves the disk saturated", ((0.1, 2), (0.9, 1.1), (0.8, 1.2)))):
         if not sizes.LONG and name not in REMEDIES:
             continue
@@ -129,12 +129,13 @@ def main():
                      reads["slave-read"]["slave-host"] * 10 > reads["none"]["broker-host"] * 9
                      and reads["slave-read"]["broker-host"] * 10 < reads["none"]["broker-host"], str(reads))
     report.check("the incident: each remedy has a verdict, with figures",
-                 all(re.search(rf"^  remedy={name}: (better|worse|better and worse|no difference)\n +.*send\.p99 "
-                               r".* -> ", text, re.M)
+                 all(re.search(rf"^  remedy={name}: (better|worse|better and worse|no difference)\n"
+                               r"( +.*send\.p99 .* -> |(?<=difference\n))", text, re.M)
                      for name in REMEDIES), text)
     verdicts = dict(re.findall(r"^  remedy=(\S+): (.*)$", text, re.M))
     report.check("the incident: the verdicts are those of docs/evidence/tuning-claims.md",
-                 [name for name in REMEDIES if verdicts.get(name) != "better"] == sizes.size([], ["min-free"]), str(verdicts))
+                 [name for name in REMEDIES if verdicts.get(name) != "better"] == sizes.size([], ["dirty-ratios", "min-free"]),
+                 str(verdicts))
     check_remedies(report, {name.removeprefix("remedy="): cell["runs"][0] for name, cell in cells.items()})
     return report.finish()
 

@@ -35,12 +35,23 @@ def eviction(session):
         words = [DRILL, "--set", MEMORY + size]
         for status, result in results_of(session, words, [*words, *LINUX]):
             mib = run_of(result)["disks"][0]["read_bytes"] >> 20
-            session.check(f"{result['world']}: with {size}, a recovery reads what does not fit of 64 MiB",
-                          status == 0 and least <= mib <= most and not run_of(result)["oom_kills"],
-                          f"status {status}, {mib} MiB")
-    session.expect("the hit ratio is not checked on Linux",
-                   ["run", DRILL, *LINUX, "--set", '/expectations=[{"of": "a-host", "every_run": "disk.hit_percent < 50"}]'],
-                   4, "file-counters")
+            session.check(
+                f"{result['world']}: with {size}, a recovery reads what does not fit of 64 MiB",
+                status == 0 and least <= mib <= most and not run_of(result)["oom_kills"],
+                f"status {status}, {mib} MiB",
+            )
+    session.expect(
+        "the hit ratio is not checked on Linux",
+        [
+            "run",
+            DRILL,
+            *LINUX,
+            "--set",
+            '/expectations=[{"of": "a-host", "every_run": "disk.hit_percent < 50"}]',
+        ],
+        4,
+        "file-counters",
+    )
 
 
 def cleanup(session):
@@ -49,26 +60,44 @@ def cleanup(session):
     for number in (signal.SIGINT, signal.SIGKILL):
         command, broker = start_until(session, DRILL, "S", "--set", "load/producers/p/rate=1/s")
         group = cgroup_of(broker)
-        session.check("only the broker is in a cgroup, which is below the command's",
-                      group.parent == cgroup_of(command.pid) == cgroup_of("self")
-                      and (group / "cgroup.procs").read_text().split() == [str(broker)], str(group))
+        session.check(
+            "only the broker is in a cgroup, which is below the command's",
+            group.parent == cgroup_of(command.pid) == cgroup_of("self")
+            and (group / "cgroup.procs").read_text().split() == [str(broker)],
+            str(group),
+        )
         command.send_signal(number)
         command.communicate(timeout=HANG_LIMIT_S)
         session.check(f"{number.name} leaves no cgroup", wait_until(lambda group=group: not group.exists()))
 
 
 def not_applied(session):
-    session.expect("a size beyond the machine's is not applied",
-                   ["run", DRILL, *LINUX, "--set", MEMORY + "8 TiB"], 0, "NOT applied")
+    session.expect(
+        "a size beyond the machine's is not applied",
+        ["run", DRILL, *LINUX, "--set", MEMORY + "8 TiB"],
+        0,
+        "NOT applied",
+    )
     if not needs_root(session, "another user"):
         return
     session.folder.chmod(0o777)
     program, drill = (shutil.copy(file, session.folder) for file in (DRYDOCK, DRILL))
-    done = session.command(program, "run", drill, *LINUX, "--json", user="nobody",
-                           env={**os.environ, "TMPDIR": str(session.folder)})
-    session.check("without the right to create a cgroup, the run says that it had no limit",
-                  done.returncode == 0 and "memory limit was NOT applied" in done.stdout
-                  and not run_of(json.loads(done.stdout))["disks"], done.stderr)
+    done = session.command(
+        program,
+        "run",
+        drill,
+        *LINUX,
+        "--json",
+        user="nobody",
+        env={**os.environ, "TMPDIR": str(session.folder)},
+    )
+    session.check(
+        "without the right to create a cgroup, the run says that it had no limit",
+        done.returncode == 0
+        and "memory limit was NOT applied" in done.stdout
+        and not run_of(json.loads(done.stdout))["disks"],
+        done.stderr,
+    )
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 // Reads and reclaim in a page cache that is smaller than the work.
 #include <gtest/gtest.h>
 
+#include "engine/wire/big_endian.hpp"
 #include "tests/support/disk_world.hpp"
 #include "tests/support/file_world.hpp"
 
