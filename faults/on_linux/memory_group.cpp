@@ -84,7 +84,9 @@ std::optional<std::string> why_no_memory_group() {
 }
 
 MemoryGroup::MemoryGroup(std::int64_t bytes, std::int64_t swap_bytes, const std::string& registry) {
-  const OwnCgroup own = own_memory_cgroup().value();
+  const std::optional<OwnCgroup> found = own_memory_cgroup();
+  if (!found) throw std::runtime_error("cannot find the cgroup of this process");
+  const OwnCgroup& own = *found;
   static int groups = 0;
   const std::string name = fmt::format(
       "{}-{}-{}", std::filesystem::path(registry).filename().string(), ::getpid(), ++groups);

@@ -16,7 +16,7 @@ std::optional<std::string> why_no_memory_group();
 // changed, so the limits above it still apply. Its processes must end before it is destroyed.
 class MemoryGroup {
  public:
-  // While the group exists, a file in the directory `registry` names it. Throws std::system_error.
+  // While the group exists, a file in the directory `registry` names it. Throws std::runtime_error.
   MemoryGroup(std::int64_t bytes, std::int64_t swap_bytes, const std::string& registry);
   ~MemoryGroup();
   MemoryGroup(const MemoryGroup&) = delete;

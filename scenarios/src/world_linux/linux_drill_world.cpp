@@ -52,7 +52,7 @@ std::deque<LinuxHost> LinuxDrillWorld::make_hosts() {
           RandomStream(seed_, spec.name).next(), scratch_.lifeline());
     }
     std::unique_ptr<faults::MemoryGroup> memory;
-    if (limits_memory(drill, spec)) {
+    if (spec.memory && limits_memory(drill, spec)) {
       memory = std::make_unique<faults::MemoryGroup>(spec.memory->limit(), spec.memory->swap_bytes,
                                                      scratch_.path());
     }

@@ -15,7 +15,7 @@ namespace drydock::scenarios {
 std::optional<std::string> why_no_memory_limit(const Drill& drill, const HostSpec& host) {
   if (drill.store != nullptr) return "an aged store uses this machine's page cache";
   const std::int64_t installed = ::sysconf(_SC_PHYS_PAGES) * ::sysconf(_SC_PAGESIZE);
-  if (host.memory->limit() > installed)
+  if (host.memory && host.memory->limit() > installed)
     return fmt::format("this machine has only {} MiB; use a smaller size", installed >> 20);
   if (auto why = faults::why_no_memory_group()) return why;
   // A plain directory may be on tmpfs, whose pages cannot be reclaimed.
