@@ -7,6 +7,7 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
+#include "reports/expect/metrics.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
@@ -172,14 +173,17 @@ void add_failovers(const std::vector<const CellResult*>& cells, Brief& brief) {
   }
 }
 
+bool any_checks(const std::vector<const CellResult*>& cells, Metric metric) {
+  return std::ranges::any_of(cells, [metric](const CellResult* cell) {
+    return std::ranges::any_of(cell->expectations, [metric](const ExpectationResult& each) {
+      return each.expectation.metric == metric;
+    });
+  });
+}
+
 // Adds the consumers' figures to the table if the drill checks how soon they get a message.
 void add_consumers(const std::vector<const CellResult*>& cells, Brief& brief) {
-  const auto checks_first_delivery = [](const CellResult* cell) {
-    return std::ranges::any_of(cell->expectations, [](const ExpectationResult& each) {
-      return each.expectation.metric == Metric::delivery_first;
-    });
-  };
-  if (std::ranges::none_of(cells, checks_first_delivery)) return;
+  if (!any_checks(cells, Metric::delivery_first)) return;
   brief.table.front().insert(brief.table.front().end() - 1, {"First delivery", "Redelivered"});
   for (std::size_t i = 0; i < cells.size(); ++i) {
     const CellSummary summary = summarise(*cells[i]);
@@ -187,6 +191,25 @@ void add_consumers(const std::vector<const CellResult*>& cells, Brief& brief) {
         summary.lost_is_known() ? count_text(summary.deliveries.again) : "unknown";
     brief.table[i + 1].insert(brief.table[i + 1].end() - 1,
                               {first_delivery_in_words(*cells[i]), again});
+  }
+}
+
+// Adds the failed sends of all seeds to the table if the drill checks for a busy broker.
+void add_refusals(const std::vector<const CellResult*>& cells, Brief& brief) {
+  if (!any_checks(cells, Metric::send_page_cache_busy)) return;
+  brief.table.front().insert(brief.table.front().end() - 1, {"Sends failed", "PCBUSY"});
+  for (std::size_t i = 0; i < cells.size(); ++i) {
+    std::int64_t failed = 0;
+    std::int64_t busy = 0;
+    bool known = !cells[i]->runs.empty();
+    for (const RunResult& run : cells[i]->runs) {
+      known = known && run.has_figures();
+      failed += run.health.sends_failed();
+      busy += value_of({.metric = Metric::send_page_cache_busy}, run).value_or(0);
+    }
+    for (const std::int64_t count : {failed, busy})
+      brief.table[i + 1].insert(brief.table[i + 1].end() - 1,
+                                known ? count_text(count) : "unknown");
   }
 }
 
@@ -223,6 +246,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   add_groups(cells, brief);
   add_failovers(cells, brief);
   add_consumers(cells, brief);
+  add_refusals(cells, brief);
   add_upgrade(result, brief);
   add_explanations(result, brief);
   add_cause_of_outage(cells, brief);

@@ -86,5 +86,12 @@ def damaged_log(session):
     )
 
 
+def native_memory(session):
+    drill = ["run", ROOT / "tests/cases/drills/small-memory.json"]
+    session.expect("a host without room for a real JVM gets a note", drill, 0, "jvm/native")
+    native = ["--set", "topology/brokers/a/jvm/native=225 MiB"]
+    session.expect("with the key, that host is refused", [*drill, *native], 2, "native memory")
+
+
 if __name__ == "__main__":
-    sys.exit(main(symptom, other_causes, damaged_log))
+    sys.exit(main(symptom, other_causes, damaged_log, native_memory))

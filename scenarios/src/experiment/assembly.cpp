@@ -13,6 +13,7 @@
 #include "scenarios/src/loader/loader.hpp"
 #include "scenarios/src/loader/versions.hpp"
 #include "scenarios/src/readers/input_file.hpp"
+#include "scenarios/src/world_sim/memory_of_host.hpp"
 #include "scenarios/src/world_sim/modelled.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
 #include "sim/profiles/profile_reader.hpp"
@@ -138,6 +139,8 @@ Assembled load_bound(const ClusterOptions& options, const ClusterSpec& cluster, 
 
   reports::DrillFacts& facts = result.experiment.facts;
   facts.notices.insert(facts.notices.begin(), notices.begin(), notices.end());
+  if (auto tight = tight_memory_notice(result.experiment.drill))
+    facts.notices.push_back(std::move(*tight));
   for (const std::string& line : bound.cluster.warnings) add_once(facts.ignored_values, line);
   for (const MissingFact& fact : bound.cluster.missing) add_once(facts.unsimulated, fact.text);
   for (const GroupSpec& group : bound.cluster.groups) {

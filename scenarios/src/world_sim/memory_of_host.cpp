@@ -73,4 +73,18 @@ std::vector<std::string> memory_assumptions(const Drill& drill, const HostSpec& 
   return lines;
 }
 
+std::optional<std::string> tight_memory_notice(const Drill& drill) {
+  constexpr std::int64_t kMeasuredNativeBytes = 225 << 20;  // See docs/evidence/cold-reads.md.
+  for (const BrokerSpec& broker : drill.brokers) {
+    const auto host = std::ranges::find(drill.hosts, broker.host, &HostSpec::name);
+    if (host == drill.hosts.end() || !host->memory || broker.jvm.native_bytes > 0 ||
+        host->memory->limit() - broker.jvm.heap_bytes >= kMeasuredNativeBytes)
+      continue;
+    return "A real JVM needs about " + text_of_size(kMeasuredNativeBytes) +
+           " besides its heap, which the host of broker '" + broker.name +
+           "' lacks. The simulator counts that only if jvm/native is set.";
+  }
+  return std::nullopt;
+}
+
 }  // namespace drydock::scenarios

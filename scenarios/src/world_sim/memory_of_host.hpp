@@ -18,4 +18,7 @@ sim::MemoryOptions memory_of(const HostSpec& host);
 // What reports say of it.
 std::vector<std::string> memory_assumptions(const Drill& drill, const HostSpec& host);
 
+// Returns a notice if a broker fits into its host only because `jvm/native` is 0.
+std::optional<std::string> tight_memory_notice(const Drill& drill);
+
 }  // namespace drydock::scenarios
