@@ -9,7 +9,8 @@ source_root_dep = declare_dependency(
   compile_args: '-DDRYDOCK_SOURCE_ROOT="@0@"'.format(meson.project_source_root()))
 
 # The whole catalogue costs ten times as much as the basic faults. The tests of the catalogue remove this variable.
-add_test_setup('gate', env: ['DRYDOCK_FAULTS=basic'], is_default: true)
+# Lines of progress depend on the machine's speed, so they are off.
+add_test_setup('gate', env: ['DRYDOCK_FAULTS=basic', 'DRYDOCK_PROGRESS=off'], is_default: true)
 
 subdir('guards')
 subdir('compiler')

@@ -1,4 +1,4 @@
-// The parts that several pages share. The installed library contains them too.
+// Builds HTML pages and their JSON data, for the reports and for the installed library.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

@@ -32,8 +32,7 @@ bool make_runs(const scenarios::Experiment& experiment, const BatchOptions& opti
                         : scenarios::run_one(experiment, cell, seed, options.verification, next);
         return packed_run(run) + (options.prepares_json ? reports::run_in_result_json(run) : "");
       });
-  Progress progress(count);
-  progress.remark(options.remark);
+  Progress progress(count, options.title);
   if (experiment.servers) progress.print_lines();
   return pool.run(count, [&](std::uint64_t number, const Answer& answer) {
     const auto [cell, seed] = run_at(number);

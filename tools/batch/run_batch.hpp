@@ -19,7 +19,7 @@ struct BatchOptions {
   int jobs = 1;
   Duration limit;  // Real time for each run.
   scenarios::Verification verification = scenarios::Verification::none;
-  std::string remark = {};  // Shown on the progress line.
+  std::string title = {};  // The name of the batch on the progress line.
   // If set, this makes each run in place of the simulator.
   std::function<reports::RunResult(const scenarios::Cell&, std::uint64_t seed)> run = {};
   // If set, shards have made the runs. It passes those of the batch with `number` to the sink.

@@ -56,6 +56,7 @@ void add_calibrate(CLI::App& app, Chosen& chosen) {
                     "Assume that the jobs with fsync=1 ran on a journaling file system");
   command->add_flag("--script", options->script,
                     "Print a shell script that makes the measurements, and exit");
+  offer(*command, "--base", disk_values);
   command->footer(
       "The output compares each fitted value with its measurement, and warns about measurements "
       "that look unreliable.\n"
@@ -93,15 +94,15 @@ void add_lint_conf(CLI::App& app, Chosen& chosen) {
   CLI::App* const command = app.add_subcommand(
       "lint-conf", "Check broker.conf files for mistakes and print their guarantees");
   const auto options = options_for<LintConfOptions>(command, chosen, lint_conf);
-  command
-      ->add_option(
-          "file", options->files,
-          "A broker.conf, or anything that run --conf takes. Several brokers are checked together")
-      ->type_name("FILE")
-      ->required();
+  add_linted_files(
+      *command, options->files, options->json,
+      "A broker.conf, or anything that run --conf takes. Several brokers are checked together");
   add_rocketmq(*command, options->rocketmq);
   command->add_flag("--strict", options->strict,
                     "Exit with status 2 for warnings too, such as an unknown or repeated key");
+  command->footer(
+      "Exit status: 0 if the files are valid; 2 if they have an error or cannot be read.\n"
+      "Example: drydock lint-conf master.conf slave.conf");
 }
 
 void add_drill_setup(CLI::App& command, std::optional<std::string>& setup) {
@@ -143,6 +144,7 @@ void add_serve_broker(CLI::App& serve, Chosen& chosen) {
                    "agent sets it")
       ->type_name("N");
   add_drill_setup(*command, options->drill);
+  offer(*command, "--behaviour", preset_values);
   command->footer(
       "When the broker is ready, it prints a line that also says what recovery truncated. SIGINT "
       "or SIGTERM starts a clean shutdown. A second signal ends the process immediately.\n"
@@ -267,9 +269,9 @@ void add_serve_host(CLI::App& serve, Chosen& chosen) {
           ->type_name("DIR");
   command->add_option("--role", options->role, "Run as the drill's agent, prober or broker")
       ->type_name("ROLE")
-      ->check(CLI::IsMember({"agent", "prober", "broker"}).description(""))
       ->needs(directory);
   command->add_option("--epoch", options->epoch, "Epoch of the broker")->type_name("N");
+  accept_only(*command, "--role", {"agent", "prober", "broker"});
   command->footer(
       "It executes a drill's requests from its standard input. At the end of the input, it stops "
       "the drill's processes and removes its mounts, faults and files.\n"
@@ -361,6 +363,7 @@ void add_consume(CLI::App& app, Chosen& chosen) {
                    "with --follow)")
       ->type_name("DURATION");
   command->add_flag("--body", options->body, "Also print each body, quoted and escaped");
+  offer(*command, "--from", {"min", "max", "stored"});
   command->footer(
       "Give either --broker or --namesrv. Each message gets a line with its key, broker and queue, "
       "queue offset, CommitLog offset and record size. The messages of one queue are in order. The "
@@ -443,9 +446,8 @@ void add_store_dump(CLI::App& store, Chosen& chosen) {
                    "Part to print: log, queues (ConsumeQueue entries), index, checkpoint, config "
                    "(the files in config/) or state (the abort and lock files)")
       ->type_name("PART")
-      ->check(CLI::IsMember(std::vector<std::string>(std::begin(kDumpParts), std::end(kDumpParts)))
-                  .description(""))
       ->capture_default_str();
+  accept_only(*command, "--part", OptionValues(std::begin(kDumpParts), std::end(kDumpParts)));
   command->footer(
       "Each record of the CommitLog gets a line with its offset, size, topic, queue, queue offset, "
       "store time and key. If it has a property CRC, the line says whether that is correct. Blank "
@@ -515,6 +517,7 @@ void add_rocketmq(CLI::App& command, std::optional<std::string>& version) {
                       std::string(kSupportedVersions) +
                       " (default: 5.3.3, unless a scenario names another)")
       ->type_name("VERSION");
+  offer(command, "--rocketmq", release_values);
 }
 
 void add_jobs(CLI::App& command, std::optional<int>& jobs) {
@@ -580,7 +583,9 @@ void add_commands(CLI::App& app, Chosen& chosen) {
       "Drydock runs a model of RocketMQ's brokers, disks and network in simulated time. A drill is "
       "a scenario file with faults and expectations. A cell is one combination of the settings "
       "that a drill compares. Each cell runs once for each seed, and the same seed always gives "
-      "the same run. Use drydock COMMAND --help to see the options of a command.\n"
+      "the same run. Use drydock help COMMAND to see the options of a command. In a log, a command "
+      "with many runs prints its progress every 10 seconds; set the environment variable "
+      "DRYDOCK_PROGRESS to another number, or to off.\n"
       "Exit status: 0 if everything holds; 1 if an expectation is false or damage was found; 2 if "
       "the input or the environment is wrong; 3 after an internal error or nondeterminism; 4 if "
       "the result is inconclusive; 130 if interrupted.\n"

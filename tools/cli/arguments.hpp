@@ -1,7 +1,7 @@
 // Which options each command has, and the help that explains them.
 //
-// An option's type_name is its placeholder in the help. FILE, DIR and SCENARIO also select what a
-// shell completes. The lines of a footer are joined into paragraphs; an empty line or "Exit
+// An option's type_name is its placeholder in the help. FILE, DIR and SCENARIO also make a shell
+// complete paths. The lines of a footer are joined into paragraphs; an empty line or "Exit
 // status:" starts a new one. Indented lines and the rest of an "Example:" line are shown unchanged.
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 
+#include "tools/cli/option_values.hpp"
 #include "tools/confirm/real_world.hpp"
 #include "tools/experiment/experiment.hpp"
 #include "tools/help/command_help.hpp"
@@ -30,7 +31,14 @@ std::shared_ptr<Options> options_for(CLI::App* command, Chosen& chosen,
 }
 
 void add_rocketmq(CLI::App& command, std::optional<std::string>& version);
-void add_experiment(CLI::App& command, ExperimentOptions& options);
+// `what` begins the help of the argument, and says what it can be besides a cluster's files.
+void add_experiment(
+    CLI::App& command, ExperimentOptions& options,
+    const std::string& what =
+        "A scenario file, or the name of a shipped drill (see drydock list drills)");
+// Adds the files that a linter checks, as arguments and as --conf.
+void add_linted_files(CLI::App& command, std::vector<std::string>& files, bool& json,
+                      const char* help);
 void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options);
 void add_real_options(CLI::App& command, RealOptions& options);
 void add_jobs(CLI::App& command, std::optional<int>& jobs);
@@ -50,8 +58,6 @@ void add_search_commands(CLI::App& app, Chosen& chosen);
 void add_explain(CLI::App& app, Chosen& chosen);
 void add_validate(CLI::App& app, Chosen& chosen);
 void add_list_command(CLI::App& app, Chosen& chosen);
-// Returns the subjects that `drydock list` accepts.
-std::vector<std::string> list_subject_names();
 
 // Returns the help of `command` and of all commands below it.
 CommandHelp describe_command(const CLI::App& command);

@@ -3,6 +3,7 @@
 
 #include "scenarios/src/bind/cluster.hpp"
 #include "tools/cli/arguments.hpp"
+#include "tools/cli/configuration_argument.hpp"
 
 namespace drydock::cli {
 
@@ -72,14 +73,44 @@ void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options) 
                   "How long an operator takes to promote a slave, as 30s or 5m..15m. A scenario's "
                   "own times are kept (default: 1m..3m)")
       ->type_name("TIME");
+  OptionValues modes = scenarios::failover_mode_names();
+  modes.emplace_back("none");
+  offer(command, "--ha", modes);
+  offer(command, "--pod-volume", {"movable", "local", "pod", "container"});
+  offer(command, "--disk", disk_values);
+  offer(command, "--file-system", file_system_values);
+  offer(command, "--jdk", jdk_values);
+  offer(command, "--timing", {"measured", "instant", "legacy"});
+  group_options(command, "Your cluster",
+                {"--conf", "--cluster", "--ha", "--pod-volume", "--separate-hosts", "--as-read",
+                 "--set", "--rocketmq"});
+  group_options(command, "Its machines and operators",
+                {"--disk", "--file-system", "--jdk", "--memory", "--timing", "--boot-time",
+                 "--operator-delay"});
+  group_options(command, "Its load", {"--rate", "--body", "--send-timeout", "--send-retries"});
 }
 
-void add_experiment(CLI::App& command, ExperimentOptions& options) {
-  command
-      .add_option("scenario", options.scenario,
-                  "A scenario file, or the name of a shipped drill (see drydock list drills)")
-      ->type_name("SCENARIO");
+void add_experiment(CLI::App& command, ExperimentOptions& options, const std::string& what) {
   add_cluster_options(command, options);
+  accept_configuration(command, *command.add_option("scenario", options.scenario, what), options);
+  offer(command, "scenario", drill_values);
+}
+
+void add_linted_files(CLI::App& command, std::vector<std::string>& files, bool& json,
+                      const char* help) {
+  const auto append = [&files](const std::vector<std::string>& more) {
+    files.insert(files.end(), more.begin(), more.end());
+  };
+  command.add_option_function<std::vector<std::string>>("file", append, help)->type_name("FILE");
+  command
+      .add_option_function<std::vector<std::string>>(
+          "--conf", append, "Another way to give a FILE, as for drydock run. Can be repeated")
+      ->type_name("FILE")
+      ->allow_extra_args(false);
+  command.add_flag("--json", json, "Print the findings as JSON; see docs/reference/formats.md");
+  command.parse_complete_callback([&files] {
+    if (files.empty()) throw CLI::RequiredError("file");
+  });
 }
 
 }  // namespace drydock::cli

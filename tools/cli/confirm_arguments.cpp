@@ -1,5 +1,7 @@
 // The options of `drydock confirm`, with their help.
 #include "tools/cli/arguments.hpp"
+#include "tools/cli/configuration_argument.hpp"
+#include "tools/confirm/real_plans.hpp"
 #include "tools/experiment/confirm_options.hpp"
 
 namespace drydock::cli {
@@ -21,9 +23,8 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
       app.add_subcommand("confirm", "Compare a drill on real RocketMQ with the simulator");
   const auto options = options_for<ConfirmOptions>(command, chosen, confirm);
-  add_experiment(*command, options->experiment);
-  command->get_option("scenario")
-      ->description("A scenario file, the name of a shipped drill, or a repro.json");
+  add_experiment(*command, options->experiment,
+                 "A scenario file, the name of a shipped drill, or a repro.json");
   command
       ->add_option("--cell", options->cells,
                    "Run only the cells with this value. Repeat the option for more values or axes "
@@ -48,15 +49,13 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--only", options->only,
                    "Run on rocketmq or in the simulator only, and compare nothing (default: both)")
-      ->type_name("SIDE")
-      ->check(CLI::IsMember({"rocketmq", "simulator"}).description(""));
+      ->type_name("SIDE");
   command
       ->add_option("--world", options->world,
                    "Where RocketMQ runs: rocketmq is Linux, in real time; sim-rocketmq is the "
                    "simulator, which needs no root")
       ->type_name("WORLD")
-      ->capture_default_str()
-      ->check(CLI::IsMember({"rocketmq", "sim-rocketmq"}).description(""));
+      ->capture_default_str();
   add_jobs(*command, options->jobs);
   add_max_memory(*command);
   add_real_options(*command, options->real);
@@ -88,8 +87,12 @@ void add_confirm(CLI::App& app, Chosen& chosen) {
       ->type_name("MODE")
       ->allow_extra_args(false)
       ->needs(explore)
-      ->excludes("scenario", "--conf", "--cluster", "--ha");
+      ->excludes("scenario", kConfigurationArgument, "--conf", "--cluster", "--ha");
   add_remote(*command, options->remote, {"--out"})->needs(explore);
+  accept_only(*command, "--only", {"rocketmq", "simulator"});
+  accept_only(*command, "--world", {"rocketmq", "sim-rocketmq"});
+  offer(*command, "--faults", fault_values);
+  offer(*command, "--mode", [] { return real_mode_names(kNewestRelease, "sim-rocketmq"); });
   command->footer(
       "Real runs need a JDK. On Linux, they need root for faults of disks, hosts and the network, "
       "and are made "

@@ -3,13 +3,7 @@
 #include <cctype>
 #include <sstream>
 
-#include "engine/types/behaviour.hpp"
-#include "engine/types/seeded_bugs.hpp"
-#include "scenarios/src/experiment/jobs.hpp"
-#include "scenarios/world_sim/testbed.hpp"
 #include "tools/cli/arguments.hpp"
-#include "tools/store/dump_parts.hpp"
-#include "tools/support/shipped_drills.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -28,29 +22,6 @@ std::string placeholder_of(const CLI::Option& option) {
   return name;
 }
 
-// Returns the names that a placeholder stands for, if there is a fixed list of them.
-std::vector<std::string> choices_for(const std::string& placeholder) {
-  std::vector<std::string> names;
-  if (placeholder == "SCENARIO") {
-    for (const ShippedDrill& drill : shipped_drills()) names.push_back(drill.name);
-    for (std::string& name : scenarios::quarterly_names()) names.push_back(std::move(name));
-    names.emplace_back(scenarios::kCompareHa);
-  } else if (placeholder == "BUG") {
-    for (std::size_t i = 0; i < static_cast<std::size_t>(SeededBug::count_); ++i) {
-      names.emplace_back(name_of(static_cast<SeededBug>(i)));
-    }
-  } else if (placeholder == "PRESET") {
-    for (const std::string_view name : Behaviour::preset_names()) names.emplace_back(name);
-  } else if (placeholder == "MODE") {
-    names = scenarios::mode_names();
-  } else if (placeholder == "PART") {
-    names.assign(std::begin(kDumpParts), std::end(kDumpParts));
-  } else if (placeholder == "SUBJECT") {
-    names = list_subject_names();
-  }
-  return names;
-}
-
 OptionHelp describe_option(const CLI::Option& option) {
   OptionHelp help;
   for (const std::string& name : option.get_snames()) help.names.push_back("-" + name);
@@ -64,11 +35,12 @@ OptionHelp describe_option(const CLI::Option& option) {
   help.repeatable = option.get_expected_max() > 1 ||
                     option.get_multi_option_policy() == CLI::MultiOptionPolicy::TakeAll;
   if (help.value.contains("FILE") || help.value == "SCENARIO" || help.value == "BASE" ||
-      help.value == "NEW") {
+      help.value == "NEW" || help.value == "RESULT") {
     help.paths = OptionHelp::Paths::files;
   }
   if (help.value.ends_with("DIR")) help.paths = OptionHelp::Paths::directories;
-  help.choices = choices_for(help.value);
+  help.choices = offered_values(option);
+  help.group = option.get_group();
   return help;
 }
 
@@ -105,7 +77,7 @@ CommandHelp describe_command(const CLI::App& command) {
   help.path = command_path(command);
   help.summary = command.get_description();
   for (const CLI::Option* option : command.get_options()) {
-    if (option == command.get_help_ptr()) continue;
+    if (option == command.get_help_ptr() || option->get_group() == kHiddenOptions) continue;
     (option->nonpositional() ? help.options : help.arguments).push_back(describe_option(*option));
   }
   help.details = footer_blocks(command.get_footer());

@@ -9,12 +9,9 @@ void add_lint_k8s(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
       app.add_subcommand("lint-k8s", "Check the Kubernetes manifests of brokers for mistakes");
   const auto options = options_for(command, chosen, lint_k8s);
-  command
-      ->add_option("file", options->files,
+  add_linted_files(*command, options->files, options->json,
                    "The manifests with the brokers and their ConfigMaps, their directory, or - for "
-                   "standard input")
-      ->type_name("FILE")
-      ->required();
+                   "standard input");
   command->add_flag("--strict", options->strict, "Exit with status 2 if there is a warning");
   command->footer(
       "It checks probes, the grace period, the store's volume, anti-affinity, and all that "
@@ -83,6 +80,9 @@ void add_import(CLI::App& app, Chosen& chosen) {
       ->type_name("DIR");
   add_rocketmq(*command, options->rocketmq);
   command->add_option("--out", options->out, "File to write")->type_name("FILE")->required();
+  offer(*command, "--file-system", file_system_values);
+  offer(*command, "--jdk", jdk_values);
+  offer(*command, "--base", disk_values);
   command->footer(
       "The file records the source of each value, and what was ignored. It has no passwords. See "
       "docs/reference/cluster-file.md.\n"

@@ -47,6 +47,12 @@ constexpr ListSubject kListSubjects[] = {
     {"zsh-completion", "The completion script for zsh", print_reference<zsh_completion>},
 };
 
+std::vector<std::string> list_subject_names() {
+  std::vector<std::string> names;
+  for (const ListSubject& subject : kListSubjects) names.emplace_back(subject.name);
+  return names;
+}
+
 int list_subject(const CLI::App& program, const std::string& name) {
   if (name.empty()) return list();
   for (const ListSubject& subject : kListSubjects) {
@@ -57,12 +63,6 @@ int list_subject(const CLI::App& program, const std::string& name) {
 
 }  // namespace
 
-std::vector<std::string> list_subject_names() {
-  std::vector<std::string> names;
-  for (const ListSubject& subject : kListSubjects) names.emplace_back(subject.name);
-  return names;
-}
-
 void add_list_command(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
       app.add_subcommand("list", "List the shipped drills, the faults and other reference data");
@@ -71,6 +71,7 @@ void add_list_command(CLI::App& app, Chosen& chosen) {
       ->add_option("subject", *name,
                    "What to print (default: all names that a scenario can refer to)")
       ->type_name("SUBJECT");
+  offer(*command, "subject", list_subject_names);
   std::string footer = "Subjects:\n";
   for (const ListSubject& subject : kListSubjects) {
     footer += fmt::format("  {:<17}{}\n", subject.name, subject.description);

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -125,6 +126,12 @@ int report_error(int status, const char* message) {
 int main(int argc, char** argv) {
   // A write beyond the file size limit then fails with an error instead of ending the process.
   std::signal(SIGXFSZ, SIG_IGN);
+  // `drydock help WORDS` means `drydock WORDS --help`.
+  std::string help_flag = "--help";
+  if (argc > 1 && std::string_view(argv[1]) == "help") {
+    std::shift_left(argv + 1, argv + argc, 1);
+    argv[argc - 1] = help_flag.data();
+  }
   CLI::App app;
   std::function<int()> chosen;
   drydock::cli::add_commands(app, chosen);

@@ -52,8 +52,7 @@ CLI::Option* add_remote(CLI::App& command, RemoteOptions& options, std::vector<s
           .add_option("--on", options.engine,
                       "Run in shards on slurm or kubernetes, and merge the results. Repeat the "
                       "command to resume; see docs/reference/many-machines.md")
-          ->type_name("ENGINE")
-          ->check(CLI::IsMember({"slurm", "kubernetes"}).description(""));
+          ->type_name("ENGINE");
   const std::vector<CLI::Option*> others = {
       command
           .add_option("--shards", options.shards,
@@ -91,7 +90,11 @@ CLI::Option* add_remote(CLI::App& command, RemoteOptions& options, std::vector<s
           .add_option("--as-shard", options.as_shard,
                       "For internal use: --on starts its shards with this option")
           ->type_name("SHARD")};
-  for (CLI::Option* option : others) local.push_back(option->needs(on)->get_name());
+  accept_only(command, "--on", {"slurm", "kubernetes"});
+  on->group("Many machines");
+  for (CLI::Option* option : others)
+    local.push_back(option->needs(on)->group(on->get_group())->get_name());
+  command.get_option("--as-shard")->group(kHiddenOptions);
   local.insert(local.end(), {"--on", "--jobs"});
   // The parser calls this after it has read all arguments.
   return on->each([&command, &options, local](const std::string&) {

@@ -18,6 +18,7 @@
 #include "tools/batch/run_batch.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/cli/configuration_argument.hpp"
 #include "tools/cli/run_comparison.hpp"
 #include "tools/cli/run_confirm.hpp"
 #include "tools/cli/run_drill.hpp"
@@ -25,6 +26,7 @@
 #include "tools/cli/run_jars.hpp"
 #include "tools/cli/run_linux.hpp"
 #include "tools/cli/run_options.hpp"
+#include "tools/cli/run_steps.hpp"
 #include "tools/cli/run_upgrade.hpp"
 #include "tools/experiment/cluster_advice.hpp"
 #include "tools/experiment/drill_advice.hpp"
@@ -34,12 +36,11 @@
 #include "tools/support/exit_status.hpp"
 #include "tools/support/interrupts.hpp"
 #include "tools/support/output_file.hpp"
+#include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
 namespace {
-
-constexpr int kTimelines = 24;
 
 std::optional<std::string> faults_of(const RunOptions& options) {
   const char* const variable = std::getenv("DRYDOCK_FAULTS");
@@ -47,13 +48,6 @@ std::optional<std::string> faults_of(const RunOptions& options) {
   if (options.world != "sim") return "basic";
   return variable == nullptr || *variable == '\0' ? std::nullopt
                                                   : std::optional<std::string>(variable);
-}
-
-// Returns false if nobody would see the advice.
-bool wants_advice(const RunOptions& options) {
-  if (options.world != "sim") return false;
-  if (!options.experiment.scenario.empty()) return !options.json && !options.quiet;
-  return !options.quiet || options.out || options.junit || options.fix_out || options.confirm;
 }
 
 // Runs all that follows the main job's gated faults. `written` gets the text of --fix-out. Throws
@@ -70,11 +64,16 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
     print(*printed);
   }
   if (options.search) {
+    const Progress progress(search_limit_of(*options.search).runs,
+                            step_title(drill, RunStep::search));
     search_for_losses(job, search_limit_of(*options.search), pool,
                       options.out.value_or("drydock-found"), result, study);
   }
   if (!wants_advice(options)) return;
-  const auto fixed = advise_on_cluster(job, pool, result);
+  const auto fixed = [&] {
+    const Progress progress(std::nullopt, step_title(drill, RunStep::advice));
+    return advise_on_cluster(job, pool, result);
+  }();
   const std::vector<reports::Fix>& fixes = result.advice->fixes;
   const auto fix = std::ranges::find_if(fixes, [&options](const reports::Fix& each) {
     return options.fix ? each.letter == options.fix : each.best || options.confirm;
@@ -201,7 +200,8 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
                          std::string* printed) {
   const RunOptions& options = drill.options;
   const scenarios::Experiment& experiment = drill.experiment;
-  const BatchOptions& batch_options = drill.batch_options;
+  BatchOptions batch_options = drill.batch_options;
+  batch_options.title = step_title(drill, RunStep::faults);
   const bool on_linux = !options.world.starts_with("sim");
   if (experiment.servers) announce_jar_time(experiment, batch_options);
   result = on_linux ? run_batch_on_linux(experiment, batch_options, options, drill.hosts_file)
@@ -209,11 +209,13 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   std::string written;
   try {
     if (drill.main_job) {
+      batch_options.title = step_title(drill, RunStep::further_faults);
       const auto study = std::make_shared<reports::ConfStudy>(
           study_faults(*drill.main_job, batch_options, result));
       result.study = study;
       if (!result.interrupted) finish_main_job(drill, *study, result, printed, written);
     } else if (!result.interrupted && wants_advice(options)) {
+      const Progress progress(std::nullopt, step_title(drill, RunStep::advice));
       advise_briefly(experiment, {options.jobs, options.limit}, result);
     }
   } catch (const Interrupted&) {
@@ -242,12 +244,13 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   };
   reports::Brief brief = report();
   reports::Timelines timelines;
+  const int timelines_max = timelines_wanted(drill);
+  const Progress progress(std::min<std::uint64_t>(brief.cells.size(), timelines_max),
+                          step_title(drill, RunStep::timelines));
   for (const PlannedBatch& planned :
-       options.out && !on_linux ? batches_of(drill) : std::vector<PlannedBatch>()) {
+       timelines_max > 0 ? batches_of(drill) : std::vector<PlannedBatch>()) {
     if (result.interrupted ||
-        record_timelines(planned.experiment, batch_options, brief,
-                         options.timelines.value_or(experiment.servers ? 0 : kTimelines),
-                         timelines))
+        record_timelines(planned.experiment, batch_options, brief, timelines_max, timelines))
       continue;
     result.interrupted = true;
     brief = report();
@@ -258,6 +261,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
 
 int run(const RunOptions& given) {
   RunOptions options = given;
+  if (options.quiet) silence_logged_progress();
   complete_load_options(options);
   if (options.fix && !options.fix_out && !options.confirm)
     throw scenarios::InputError("--fix requires --fix-out or --confirm");
@@ -269,6 +273,7 @@ int run(const RunOptions& given) {
   const scenarios::ClusterSpec cluster = read_cluster(options.experiment);
   std::vector<std::string> drills;
   for (const std::string& argument : given.drills) {
+    if (!options.experiment.names_cluster()) warn_of_unread_directory(argument);
     std::vector<std::string> set =
         given.to ? std::vector<std::string>() : set_named(argument, cluster);
     if (set.empty() && given.drills.size() == 1) options.experiment.scenario = argument;

@@ -1,20 +1,61 @@
 // The options of `drydock run`, with their help.
+#include "scenarios/src/drill/load_options.hpp"
+#include "scenarios/src/experiment/upgrade_job.hpp"
 #include "tools/cli/arguments.hpp"
+#include "tools/cli/configuration_argument.hpp"
 #include "tools/cli/run_options.hpp"
 
 namespace drydock::cli {
+
+namespace {
+
+OptionValues fix_letters() { return {"A", "B", "C", "D", "E", "F", "G", "H"}; }
+
+void offer_run_values(CLI::App& command) {
+  offer(command, "scenario", [] {
+    OptionValues names = drill_values();
+    names.insert(names.end(), {std::string(scenarios::kCompareHa), scenarios::kUpgradeJob});
+    return names;
+  });
+  accept_only(command, "--world", {"sim", "sim-rocketmq", "linux", "rocketmq"});
+  offer(command, "--faults", fault_values);
+  offer(command, "--fix", fix_letters);
+  offer(command, "--to", release_values);
+  offer(command, "--kinds", kind_values);
+  offer(command, "--clients", [] {
+    OptionValues names = release_values();
+    names.insert(names.begin(), {scenarios::kOwnClient, scenarios::kServersClient});
+    return names;
+  });
+}
+
+void group_run_options(CLI::App& command) {
+  group_options(
+      command, "What is tried and judged",
+      {"--expect", "--faults", "--search", "--strict", "--seed", "--verify", "--perturb"});
+  group_options(command, "Fixes", {"--fix-out", "--fix", "--confirm"});
+  group_options(command, "RocketMQ's own programs, and real machines",
+                {"--world", "--rocketmq-home", "--disk-dir", "--kinds", "--clients", "--hosts",
+                 "--destroy-data"});
+  group_options(command, "Upgrades", {"--to", "--to-set"});
+  group_options(command, "Resources", {"--jobs", "--limit", "--max-memory"});
+  group_options(
+      command, "Output",
+      {"--verbose", "--evidence", "--quiet", "--json", "--out", "--timelines", "--junit"});
+}
+
+}  // namespace
 
 void add_run(CLI::App& app, Chosen& chosen) {
   CLI::App* const command =
       app.add_subcommand("run", "Find how your cluster can lose messages, or run drills");
   const auto options = options_for<RunOptions>(command, chosen, run);
-  add_experiment(*command, options->experiment);
-  command->remove_option(command->get_option("scenario"));
-  command
-      ->add_option("scenario", options->drills,
-                   "Scenario files, directories of them, shipped drills (see drydock list drills), "
-                   "quarterly, compare-ha or upgrade")
-      ->type_name("SCENARIO");
+  add_cluster_options(*command, options->experiment);
+  CLI::Option* const drills = command->add_option(
+      "scenario", options->drills,
+      "Scenario files, directories of them, shipped drills (see drydock list drills), quarterly, "
+      "compare-ha or upgrade");
+  accept_configuration(*command, *drills, options->experiment);
 
   command
       ->add_option("--expect", options->experiment.expect,
@@ -23,7 +64,6 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->type_name("EXPR")
       ->expected(1)
       ->take_all();
-  CLI::Option* const drills = command->get_option("scenario");
   command
       ->add_option("--faults", options->faults,
                    "The faults that the main job runs and judges: basic, single, all, or names "
@@ -48,8 +88,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
                    "The letter of the fix for --fix-out and --confirm (default: the one that ranks "
                    "best, or with --confirm the first)")
       ->type_name("LETTER")
-      ->transform(CLI::IsMember({"A", "B", "C", "D", "E", "F", "G", "H"}, CLI::ignore_case)
-                      .description(""));
+      ->transform(CLI::IsMember(fix_letters(), CLI::ignore_case).description(""));
   command
       ->add_flag("--confirm", options->confirm,
                  "After the main job, repeat each loss on RocketMQ's own jars in the simulator, "
@@ -70,8 +109,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
               "jars in it; linux uses real processes, files "
               "and sockets, in real time; rocketmq does that with RocketMQ's own programs "
               "(default: sim, or for upgrade sim-rocketmq)")
-          ->type_name("WORLD")
-          ->check(CLI::IsMember({"sim", "sim-rocketmq", "linux", "rocketmq"}).description(""));
+          ->type_name("WORLD");
   add_real_options(*command, options->real);
   CLI::Option* const to =
       command
@@ -148,6 +186,8 @@ void add_run(CLI::App& app, Chosen& chosen) {
   add_remote(*command, options->remote,
              {"--out", "--timelines", "--junit", "--json", "--quiet", "--verbose", "--strict",
               "--fix-out", "--fix", "--search", "--confirm"});
+  offer_run_values(*command);
+  group_run_options(*command);
   command->footer(
       "Without a scenario, run builds the cluster that the --conf files describe. It tries the\n"
       "faults and loss windows of docs/reference/catalogue.md, and searches for the best change.\n"
@@ -160,7 +200,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
       "upgrade rehearses a rolling upgrade and its rollback; see docs/guide/upgrade.md.\n"
       "Exit status: 0 pass; 1 fail; 2 bad input; 3 internal error; 4 inconclusive; 130 "
       "interrupted.\n"
-      "Examples: drydock run --conf broker.conf\n"
+      "Examples: drydock run broker.conf\n"
       "          drydock run --conf master.conf --conf slave.conf --expect 'acked_loss = 0'\n"
       "          drydock run --conf conf/2m-2s-sync\n"
       "          drydock run quarterly --conf conf/2m-2s-sync --out results\n"

@@ -11,6 +11,7 @@
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 #include "tools/cli/run_jars.hpp"
+#include "tools/cli/run_steps.hpp"
 #include "tools/confirm/kept_runs.hpp"
 #include "tools/experiment/fix_files.hpp"
 #include "tools/support/terminal.hpp"
@@ -74,8 +75,8 @@ struct JarSubject {
 
 class JarChecker {
  public:
-  JarChecker(const RunOptions& options, reports::JarCheck& check)
-      : options_(options), check_(check) {}
+  JarChecker(const LoadedDrill& drill, reports::JarCheck& check)
+      : options_(drill.options), step_(step_title(drill, RunStep::confirm)), check_(check) {}
 
   // The functions return the options of a cluster, or throw. Without a fix, `fixed` is empty.
   using ClusterSource = std::function<RunOptions()>;
@@ -178,8 +179,8 @@ class JarChecker {
     if (run.problem.empty() && !unsimulated.empty()) run.problem = unsimulated.front();
     const char* words = run.problem.empty() ? "nothing lost" : "no answer";
     if (std::ranges::any_of(run.causes | std::views::keys, is_confirmed)) words = "harm seen";
-    fmt::print(stderr, "drydock: {}: {}, seed {}: {}\n", progress, printable(subject.label),
-               run.seed, words);
+    fmt::print(stderr, "drydock: {}: {}: {}, seed {}: {}\n", step_, progress,
+               printable(subject.label), run.seed, words);
     subject.trial.runs.push_back(std::move(run));
     std::ranges::sort(subject.trial.runs, {}, &reports::JarRun::seed);
     publish();
@@ -193,6 +194,7 @@ class JarChecker {
   }
 
   const RunOptions& options_;
+  const std::string step_;
   reports::JarCheck& check_;
   bool has_run_ = false;
   std::map<std::string, JarSubject> subjects_;              // Rows can share a subject.
@@ -265,7 +267,7 @@ void confirm_on_jars(const LoadedDrill& drill, const std::vector<scenarios::Chan
   const auto check =
       std::make_shared<reports::JarCheck>(reports::JarCheck{install.version, jdk_version(install)});
   study.jar_check = check;
-  JarChecker checker(options, *check);
+  JarChecker checker(drill, *check);
   {
     const scenarios::ScratchDirectory scratch;
     JarChecker::ClusterSource with_fix;

@@ -119,7 +119,6 @@ bool record_timelines(const scenarios::Experiment& experiment, const BatchOption
   };
   WorkerPool pool(options.jobs, options.limit, record);
   Progress progress(cells.size());
-  progress.remark("recording timelines");
   return pool.run(cells.size(), [&](std::uint64_t number, const Answer& answer) {
     if (answer.crashed) {
       std::fprintf(stderr, "drydock: WARNING: report.html lacks a timeline: %s\n",

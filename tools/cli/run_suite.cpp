@@ -90,7 +90,7 @@ LoadedSuite load_suite(const RunOptions& options, const scenarios::ClusterSpec& 
     drill.applies = drill.reason.empty();
     suite.drills.emplace_back();
     if (drill.applies) {
-      loaded.batch_options.remark = fmt::format("drill {} of {}", i + 1, names.size());
+      loaded.batch_options.title = fmt::format("drill {} of {}", i + 1, names.size());
       drill.result = unfinished_result(loaded.experiment);
       drill.judgement = judge(drill.result);
       if (on_own_cluster) describe_cluster(options, loaded, suite.report);

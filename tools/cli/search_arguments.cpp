@@ -1,7 +1,10 @@
 // The options of the commands of search_commands.hpp.
 #include <fmt/format.h>
 
+#include "scenarios/src/drill/defect_table.hpp"
+#include "scenarios/world_sim/testbed.hpp"
 #include "tools/cli/arguments.hpp"
+#include "tools/cli/configuration_argument.hpp"
 #include "tools/cli/search_commands.hpp"
 
 namespace drydock::cli {
@@ -35,8 +38,7 @@ void add_explore_world(CLI::App& command, ExploreOptions& options) {
           "Where the runs are made: sim, sim-rocketmq for RocketMQ's jars in the simulator, or "
           "rocketmq for the jars on Linux, where nothing is shrunk. With the jars, --runs is 20 "
           "by default, and the modes are single, classic, dledger and controller (default: sim)")
-      ->type_name("WORLD")
-      ->check(CLI::IsMember({"sim", "sim-rocketmq", "rocketmq"}).description(""));
+      ->type_name("WORLD");
   add_real_options(command, options.real);
   command
       .add_option(
@@ -55,6 +57,14 @@ void add_explore_world(CLI::App& command, ExploreOptions& options) {
           "CPU time to spend on shrinking a failure, or 0s for none (default: 60 s, or 5 min "
           "with --world sim-rocketmq)")
       ->type_name("DURATION");
+  accept_only(command, "--world", {"sim", "sim-rocketmq", "rocketmq"});
+  offer(command, "--kinds", kind_values);
+  offer(command, "--exclude", [] {
+    OptionValues names = {"known"};
+    for (const scenarios::DefectRow& row : scenarios::defect_table())
+      names.push_back("known/" + row.id);
+    return names;
+  });
 }
 
 void add_explore(CLI::App& app, Chosen& chosen) {
@@ -72,7 +82,7 @@ void add_explore(CLI::App& app, Chosen& chosen) {
       "--bug applies to)")
       ->type_name("MODE")
       ->excludes(scenario)
-      ->excludes("--conf", "--cluster", "--ha");
+      ->excludes(kConfigurationArgument, "--conf", "--cluster", "--ha");
   command
       ->add_option("--preset", options->preset,
                    "Behaviour preset, such as rocketmq-5.3.3 (default: the scenario's preset, or "
@@ -112,6 +122,9 @@ void add_explore(CLI::App& app, Chosen& chosen) {
   add_explore_world(*command, *options);
   add_pool(*command, options->pool);
   add_remote(*command, options->remote, {"--store", "--out", "--shrink-for"})->excludes("--shard");
+  offer(*command, "--mode", scenarios::mode_names);
+  offer(*command, "--preset", preset_values);
+  offer(*command, "--bug", bug_values);
   command->footer(
       "With --conf or --cluster, it searches your own cluster, as your release of RocketMQ "
       "behaves. "
@@ -196,6 +209,7 @@ void add_replay(CLI::App& app, Chosen& chosen) {
                    "For a run of --world sim-rocketmq, keep RocketMQ's logs in this directory")
       ->type_name("DIR");
   add_pool(*command, options->pool);
+  offer(*command, "--rocketmq", release_values);
   command->footer(
       "Exit status: 0 if no run fails any more; 1 if a run fails; 3 after an internal error; 4 if "
       "a run is inconclusive. With --until it is 0 if the moment is reached, and 4 if it is not.\n"
@@ -207,9 +221,8 @@ void add_why(CLI::App& app, Chosen& chosen) {
       app.add_subcommand("why", "Find the cause of a loss or another symptom, and a remedy");
   const auto options = options_for<WhyOptions>(command, chosen, why);
   command->add_option("--run", options->run, "Number of the run in a repro.json (default: 1)");
-  add_experiment(*command, options->experiment);
-  command->get_option("scenario")
-      ->description("A scenario file, the name of a shipped drill, or a repro.json");
+  add_experiment(*command, options->experiment,
+                 "A scenario file, the name of a shipped drill, or a repro.json");
   command
       ->add_option("--seed", options->seeds,
                    "One seed or a range, such as 1..50 (default: ten seeds, starting with the "
@@ -255,6 +268,7 @@ void add_sensitivity(CLI::App& app, Chosen& chosen) {
       ->type_name("DURATION")
       ->capture_default_str();
   add_pool(*command, options->pool);
+  offer(*command, "--bug", bug_values);
   command->footer(
       "Exit status: 0 if every bug was found; 1 if some were not.\n"
       "Example: drydock sensitivity --bug ack-before-flush");
@@ -296,6 +310,7 @@ void add_runs(CLI::App& app, Chosen& chosen) {
       ->add_option("--repro", options->repro,
                    "Print the repro.json of the run with this number. Excludes other options")
       ->excludes(where, failed, count, group, trend, coverage, html);
+  offer(*command, "--group-by", OptionValues(kRunColumns.begin(), kRunColumns.end()));
   command->footer(fmt::format(
       "The columns are: {}.\nExample: drydock runs runs.db --failed --where 'faults=*disk.hang*'",
       fmt::join(kRunColumns, ", ")));

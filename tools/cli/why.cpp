@@ -17,6 +17,7 @@
 #include "tools/cli/search_commands.hpp"
 #include "tools/experiment/drill_advice.hpp"
 #include "tools/search/recorded_jars.hpp"
+#include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
@@ -161,7 +162,10 @@ int why(const WhyOptions& options) {
   announce_unmeasurable(experiment);
   reports::DrillResult result = judged(experiment, runs, options.pool);
   std::vector<std::string> idle;
-  const reports::Rows changes = advise_thoroughly(experiment, means, result, idle);
+  const reports::Rows changes = [&] {
+    const Progress progress(std::nullopt, "search for a fix");
+    return advise_thoroughly(experiment, means, result, idle);
+  }();
   if (untried > 0 && result.advice) {
     reports::Advice advice = *result.advice;
     advice.why_no_fix = "The search ended early.";

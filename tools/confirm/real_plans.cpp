@@ -35,10 +35,15 @@ std::vector<std::string> native_modes(RocketMqRelease release) {
   return known;
 }
 
-std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
-                                              RocketMqRelease release, const std::string& world) {
+std::vector<std::string> real_mode_names(RocketMqRelease release, const std::string& world) {
   std::vector<std::string> known = native_modes(release);
   if (world != "rocketmq") known.insert(known.end(), {"fenced", "k8s-pv", "shared-fs"});
+  return known;
+}
+
+std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,
+                                              RocketMqRelease release, const std::string& world) {
+  const std::vector<std::string> known = real_mode_names(release, world);
   if (names.empty()) names = known;
   std::vector<scenarios::Experiment> modes;
   for (const std::string& name : names) {

@@ -8,6 +8,8 @@ namespace drydock::cli {
 
 // Returns the modes of a release that need nothing but RocketMQ.
 std::vector<std::string> native_modes(RocketMqRelease release);
+// Returns the names that real_modes accepts.
+std::vector<std::string> real_mode_names(RocketMqRelease release, const std::string& world);
 // Returns built-in clusters with the release's unchanged preset and measured start times. Without
 // names, it returns all that the release can run in this world.
 std::vector<scenarios::Experiment> real_modes(std::vector<std::string> names,

@@ -59,7 +59,7 @@ std::vector<reports::CauseRow> known_causes(const scenarios::ClusterOptions& opt
   const BatchOptions batch{.seeds = {1, kUngatedSeeds},
                            .jobs = jobs_of(pool.jobs),
                            .limit = run_limit_of(pool.limit, experiment),
-                           .remark = "main job"};
+                           .title = "main job"};
   reports::DrillResult result = run_batch(experiment, batch);
   result.study = std::make_shared<reports::ConfStudy>(study_faults(job, batch, result));
   if (result.interrupted) throw Interrupted();

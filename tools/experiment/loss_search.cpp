@@ -58,7 +58,6 @@ void search_for_losses(const MainJob& job, const SearchLimit& limit, const PoolO
   const auto end =
       Clock::now() + std::chrono::nanoseconds(limit.time.value_or(Duration()).count_ns());
   Progress progress(limit.runs);
-  progress.remark("searching");
   ExplorationReport report;
   while (limit.runs ? study.searched_runs < *limit.runs : Clock::now() < end) {
     const std::int64_t first = study.searched_runs;

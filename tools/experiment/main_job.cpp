@@ -9,6 +9,7 @@
 #include "reports/verdict/cell_verdict.hpp"
 #include "reports/verdict/risks.hpp"
 #include "scenarios/src/experiment/study.hpp"
+#include "tools/support/progress.hpp"
 #include "tools/support/version.hpp"
 
 namespace drydock::cli {
@@ -110,7 +111,6 @@ MainJob load_main_job(const ClusterOptions& options, const scenarios::ClusterSpe
 
 BatchOptions ungated_options(BatchOptions options) {
   options.seeds.last = options.seeds.first + std::min(options.seeds.count(), kUngatedSeeds) - 1;
-  options.remark = "further faults";
   options.prepares_json = false;
   ++options.number;
   return options;
@@ -126,9 +126,10 @@ reports::ConfStudy study_faults(const MainJob& job, const BatchOptions& options,
   result.doubts.insert(result.doubts.end(), job.doubts.begin(), job.doubts.end());
   if (!job.ungated) return study;
   reports::DrillResult further{.interrupted = true};
-  if (!result.interrupted) further = run_batch(job.ungated->experiment, ungated_options(options));
-  if (further.interrupted ||
-      !try_more_seeds(*job.ungated, ungated_options(options), further.cells)) {
+  const BatchOptions fewer = ungated_options(options);
+  const Progress progress(fewer.seeds.count() * job.ungated->experiment.cells.size(), fewer.title);
+  if (!result.interrupted) further = run_batch(job.ungated->experiment, fewer);
+  if (further.interrupted || !try_more_seeds(*job.ungated, fewer, further.cells)) {
     if (!result.interrupted)
       result.facts.notices.emplace_back("Interrupted after the basic faults.");
     result.interrupted = true;

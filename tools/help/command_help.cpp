@@ -33,10 +33,22 @@ std::string usage_line(const CommandHelp& command) {
   return line + (std::ranges::all_of(command.options, &OptionHelp::required) ? "" : " [OPTIONS]");
 }
 
-std::vector<OptionHelp> arguments_and_options(const CommandHelp& command) {
-  std::vector<OptionHelp> all = command.arguments;
-  all.insert(all.end(), command.options.begin(), command.options.end());
-  return all;
+struct OptionGroup {
+  std::string heading;
+  std::vector<OptionHelp> options;
+};
+
+// The arguments come first, and then the options without a heading of their own. The other headings
+// are in the order of their first options.
+std::vector<OptionGroup> option_groups(const CommandHelp& command) {
+  std::vector<OptionGroup> groups = {{"Arguments", command.arguments}, {"Options", {}}};
+  for (const OptionHelp& option : command.options) {
+    auto group = std::ranges::find(groups, option.group, &OptionGroup::heading);
+    if (group == groups.end()) group = groups.insert(group, {option.group, {}});
+    group->options.push_back(option);
+  }
+  std::erase_if(groups, [](const OptionGroup& group) { return group.options.empty(); });
+  return groups;
 }
 
 // Returns the name and its description side by side. A long name gets a line of its own.
@@ -49,11 +61,10 @@ std::string help_entry(const std::string& name, const std::string& description,
   return label + "\n" + reports::paragraph("", description, column, terminal_width());
 }
 
-std::string option_entries(const char* heading, const std::vector<OptionHelp>& options) {
+std::string option_entries(const OptionGroup& group) {
   constexpr std::size_t kColumn = 24;
-  if (options.empty()) return "";
-  std::string text = fmt::format("\n{}:\n", heading);
-  for (const OptionHelp& option : options) {
+  std::string text = fmt::format("\n{}:\n", group.heading);
+  for (const OptionHelp& option : group.options) {
     text += help_entry(option_label(option), option.description, kColumn);
   }
   return text;
@@ -81,10 +92,12 @@ std::string markdown_section(const CommandHelp& command) {
     std::ranges::replace(anchor, ' ', '-');
     text += fmt::format("| [`{}`](#{}) | {} |\n", child.name, anchor, markdown_text(child.summary));
   }
-  const std::vector<OptionHelp> options = arguments_and_options(command);
-  if (!options.empty()) text += "\n| Argument or option | Meaning |\n|---|---|\n";
-  for (const OptionHelp& option : options) {
-    text += fmt::format("| `{}` | {} |\n", option_label(option), markdown_text(option.description));
+  for (const OptionGroup& group : option_groups(command)) {
+    text += fmt::format("\n| {} | Meaning |\n|---|---|\n", group.heading);
+    for (const OptionHelp& option : group.options) {
+      text +=
+          fmt::format("| `{}` | {} |\n", option_label(option), markdown_text(option.description));
+    }
   }
   for (const HelpBlock& block : command.details) {
     text += block.preformatted ? fmt::format("\n```\n{}```\n", block.text)
@@ -112,9 +125,12 @@ std::string roff_text(std::string_view text) {
 
 std::string roff_options_and_details(const CommandHelp& command) {
   std::string text;
-  for (const OptionHelp& option : arguments_and_options(command)) {
-    text += fmt::format(".TP\n.B {}\n{}\n", roff_text(option_label(option)),
-                        roff_text(option.description));
+  for (const OptionGroup& group : option_groups(command)) {
+    text += fmt::format(".PP\n.I {}\n", roff_text(group.heading));
+    for (const OptionHelp& option : group.options) {
+      text += fmt::format(".TP\n.B {}\n{}\n", roff_text(option_label(option)),
+                          roff_text(option.description));
+    }
   }
   for (const HelpBlock& block : command.details) {
     text += block.preformatted ? fmt::format(".PP\n.RS 2\n.EX\n{}.EE\n.RE\n", roff_text(block.text))
@@ -138,8 +154,7 @@ std::string help_text(const CommandHelp& command) {
   std::string text = reports::paragraph("", command.summary + ".", 0, terminal_width());
   text += fmt::format("\nUsage: {}\n", usage_line(command));
   text += command_entries(command.commands);
-  text += option_entries("Arguments", command.arguments);
-  text += option_entries("Options", command.options);
+  for (const OptionGroup& group : option_groups(command)) text += option_entries(group);
   for (const HelpBlock& block : command.details) {
     if (!block.preformatted) {
       text += "\n" + reports::paragraph("", block.text, 0, terminal_width());
@@ -154,7 +169,7 @@ std::string help_text(const CommandHelp& command) {
 std::string markdown_reference(const CommandHelp& program) {
   std::string text =
       "# Command reference\n\n"
-      "`drydock COMMAND --help` and `man drydock` show the same text.\n";
+      "`drydock help COMMAND`, `drydock COMMAND --help` and `man drydock` show the same text.\n";
   for (const CommandHelp* command : all_commands(program)) text += markdown_section(*command);
   return text;
 }

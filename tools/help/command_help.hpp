@@ -13,6 +13,7 @@ struct OptionHelp {
   std::vector<std::string> names;  // For example "-j" and "--jobs". Empty for an argument.
   std::string value;  // The placeholder of its value, such as "FILE". Empty for a flag.
   std::string description;
+  std::string group;  // The heading under which the help lists it.
   bool required = false;
   bool repeatable = false;
 

@@ -189,7 +189,8 @@ FaultPlan PlanGenerator::of_seed(std::uint64_t seed) const {
   faults::Plan plan;
   for (std::int64_t count = random.between(1, max_faults_); count > 0; --count) {
     faults::Fault fault{.kind = one_of(random, swarm)};
-    // Slowdowns multiply, and a command keeps its delay. Several would outlast the healing.
+    // Generate at most one disk.slow. Slowdowns multiply and a command keeps its delay, so several
+    // could outlast the healing phase.
     if (fault.kind == FaultKind::disk_slow &&
         std::ranges::count(plan.faults, fault.kind, &faults::Fault::kind) > 0)
       continue;

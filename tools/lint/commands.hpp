@@ -16,11 +16,13 @@ struct LintConfOptions {
   std::vector<std::string> files;       // Several files are also checked against each other.
   bool strict = false;                  // Warnings fail the check too.
   std::optional<std::string> rocketmq;  // None: the default release.
+  bool json = false;
 };
 
 struct LintK8sOptions {
   std::vector<std::string> files;
   bool strict = false;
+  bool json = false;
 };
 
 // Each returns the exit status, or throws scenarios::InputError.

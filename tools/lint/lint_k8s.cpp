@@ -12,6 +12,7 @@
 #include "scenarios/src/spec/conf_file.hpp"
 #include "tools/lint/commands.hpp"
 #include "tools/lint/lint_file.hpp"
+#include "tools/lint/lint_json.hpp"
 #include "tools/lint/lint_losses.hpp"
 #include "tools/support/terminal.hpp"
 
@@ -92,17 +93,26 @@ void add_release_doubts(const readers::Manifest& manifest, readers::ManifestLint
 }
 
 // Standard input cannot be read twice, and a manifest that `run` refuses can still be checked.
-std::string possible_losses(const std::vector<std::string>& paths, readers::ManifestLint& lint) {
-  if (std::ranges::count(paths, "-") > 0) return "";
+std::optional<LintedLosses> losses_at(const std::vector<std::string>& paths) {
+  if (std::ranges::count(paths, "-") > 0) return std::nullopt;
   scenarios::ClusterInput input;
   try {
     readers::read_conf_arguments(paths, input);
   } catch (const scenarios::InputError&) {
-    return "";
+    return std::nullopt;
   }
-  const LintedLosses losses = lint_losses(input);
-  for (const std::string& text : losses.warnings) lint.warnings.push_back({text});
-  return losses.sections.empty() ? "" : losses.sections.substr(1) + "\n";
+  return lint_losses(input);
+}
+
+nlohmann::ordered_json brokers_as_json(const readers::Manifest& manifest) {
+  auto brokers = nlohmann::ordered_json::array();
+  for (const readers::BrokerWorkload& workload : manifest.brokers) {
+    brokers.push_back({{"kind", workload.object["kind"].text()},
+                       {"name", workload.name},
+                       {"pods", workload.pods.size()},
+                       {"source", workload.object.place()}});
+  }
+  return {{"brokers", brokers}};
 }
 
 }  // namespace
@@ -112,8 +122,17 @@ int lint_k8s(const LintK8sOptions& options) {
   readers::ManifestLint lint = readers::lint_manifest(manifest);
   add_conf_warnings(manifest, lint);
   add_release_doubts(manifest, lint);
-  print_plain(possible_losses(options.files, lint));
-  print_plain(readers::lint_report(manifest, lint, terminal_width()));
+  const std::optional<LintedLosses> read = losses_at(options.files);
+  const LintedLosses losses = read.value_or(LintedLosses());
+  for (const std::string& text : losses.warnings) lint.warnings.push_back({text});
+  if (options.json) {
+    print_lint_json({{}, lint.warnings, lint.unchecked, losses}, options.strict,
+                    brokers_as_json(manifest));
+  } else {
+    const std::string sections = read ? loss_sections(losses) : "";
+    if (!sections.empty()) print_plain(sections.substr(1) + "\n");
+    print_plain(readers::lint_report(manifest, lint, terminal_width()));
+  }
   if (options.strict && !lint.warnings.empty())
     throw scenarios::InputError("--strict: the manifest has warnings");
   return 0;

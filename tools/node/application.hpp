@@ -21,8 +21,9 @@ void check_commands(const NodeConf& conf, const NodeVolume& volume);
 // none there or in the script's other place. Returns nothing if the application is not mqbroker.
 std::optional<std::string> missing_java(const NodeApplication& application);
 
-// These two return parts of a log line. `status` is that of waitpid(2).
+// Formats a command line for the log.
 std::string command_text(const std::vector<std::string>& command);
+// Describes how a process ended, given its status from waitpid(2).
 std::string end_text(int status);
 
 class ReadinessCommand {

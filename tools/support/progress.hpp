@@ -1,4 +1,4 @@
-// One line on a terminal while runs go on.
+// The progress of a command's runs, on standard error.
 #pragma once
 
 #include <chrono>
@@ -8,31 +8,38 @@
 
 namespace drydock::cli {
 
-// Writes to the standard error stream, and only if that is a terminal. Takes itself away at the
-// end.
+// Counts the runs of one step of a command. A terminal gets one line, which is erased at the end.
+// A log gets a new line every 10 s, or as often as DRYDOCK_PROGRESS says.
+//
+// If several exist, the oldest one is shown and counts the runs of all. So a step with many batches
+// needs only one more Progress around them.
 class Progress {
  public:
-  explicit Progress(std::optional<std::uint64_t> total);  // None: not known.
+  // `total` is none if it is not known. `title` names the step.
+  explicit Progress(std::optional<std::uint64_t> total, std::string title = "");
   ~Progress();
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
 
   void step();
   // For runs that take long: each step prints a line that stays, also without a terminal.
-  void print_lines() { lines_ = true; }
-  // Shown behind the figures from now on, as far as the line has room.
+  void print_lines();
+  // Shown after the figures from now on, as far as the line has room.
   void remark(std::string text) { remark_ = std::move(text); }
 
  private:
-  using Clock = std::chrono::steady_clock;
+  Progress& shown();
+  std::string line(std::chrono::steady_clock::time_point now) const;
+
   std::optional<std::uint64_t> total_;
+  std::string title_;
   std::string remark_;
   std::uint64_t done_ = 0;
-  bool shown_ = false;
   bool lines_ = false;
-  bool terminal_;
-  Clock::time_point started_;
-  Clock::time_point printed_;
+  std::chrono::steady_clock::time_point started_;
 };
+
+// Ends the regular lines in a log, for --quiet.
+void silence_logged_progress();
 
 }  // namespace drydock::cli

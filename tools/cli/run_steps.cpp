@@ -1,0 +1,48 @@
+#include "tools/cli/run_steps.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace drydock::cli {
+
+bool wants_advice(const RunOptions& options) {
+  if (options.world != "sim") return false;
+  if (!options.experiment.scenario.empty()) return !options.json && !options.quiet;
+  return !options.quiet || options.out || options.junit || options.fix_out || options.confirm;
+}
+
+std::string step_title(const LoadedDrill& drill, RunStep step) {
+  const RunOptions& options = drill.options;
+  const std::array names = {options.faults ? "faults" : "basic faults",
+                            "further faults",
+                            "random faults",
+                            "search for a fix",
+                            "RocketMQ's jars",
+                            "timelines"};
+  const auto index = static_cast<std::size_t>(step);
+  if (!drill.main_job) {
+    const std::string& place = drill.batch_options.title;
+    if (step == RunStep::faults) return place;
+    return fmt::format("{}{}{}", place, place.empty() ? "" : ", ", names.at(index));
+  }
+  const std::array planned = {true,
+                              drill.main_job->ungated.has_value(),
+                              options.search.has_value(),
+                              wants_advice(options),
+                              options.confirm,
+                              timelines_wanted(drill) > 0};
+  return fmt::format("step {} of {}, {}",
+                     std::count(planned.begin(), planned.begin() + index + 1, true),
+                     std::ranges::count(planned, true), names.at(index));
+}
+
+int timelines_wanted(const LoadedDrill& drill) {
+  constexpr int kTimelines = 24;
+  const RunOptions& options = drill.options;
+  if (!options.out || !options.world.starts_with("sim")) return 0;
+  return options.timelines.value_or(drill.experiment.servers ? 0 : kTimelines);
+}
+
+}  // namespace drydock::cli
