@@ -2,8 +2,8 @@
 
     python3 reports/html/bundle.py ESBUILD OUTPUT.cpp NOTICES.txt
 
-D3 comes from Debian's packages. The licence of each bundled package goes into the page and into
-NOTICES.txt.
+D3 comes from Debian's packages, or else from the directory NODE_PATH. The licence of each bundled
+package goes into the page and into NOTICES.txt.
 """
 
 import base64
@@ -18,7 +18,9 @@ import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-MODULES = "/usr/share/nodejs"
+DEBIAN_MODULES = Path("/usr/share/nodejs")
+MODULES = (DEBIAN_MODULES if (DEBIAN_MODULES / "d3-axis").is_dir()
+           else Path(os.environ.get("NODE_PATH", DEBIAN_MODULES)))
 # Debian ships this module as a part of another one.
 PACKAGE_OF_MODULE = {"internmap": "d3-array"}
 
@@ -61,17 +63,25 @@ def bundle(esbuild: str, entry: str) -> tuple[str, list[str]]:
         output, meta = Path(folder) / "bundle", Path(folder) / "meta.json"
         done = subprocess.run([esbuild, entry, "--bundle", "--minify", "--target=es2020",
                                "--log-level=warning", f"--outfile={output}", f"--metafile={meta}"],
-                              cwd=HERE, env={**os.environ, "NODE_PATH": MODULES}, check=False)
+                              cwd=HERE, env={**os.environ, "NODE_PATH": str(MODULES)}, check=False)
         if done.returncode != 0:
-            sys.exit(f"bundle.py: cannot bundle {entry}; if D3 is missing, run tools/install-packages build")
+            sys.exit(f"bundle.py: cannot bundle {entry}; if D3 is missing, run tools/quickstart")
         return output.read_text().strip(), list(json.loads(meta.read_text())["inputs"])
 
 
+def licence_of(file: str) -> "tuple[str, Path] | None":
+    """Returns the package that a bundled file belongs to, and its licence; None for our own files."""
+    if match := re.fullmatch(r"(.*node_modules/([^/]+))/.*", file):
+        return match[2], HERE / match[1] / "LICENSE"
+    if match := re.search(r"share/nodejs/([^/]+)/", file):
+        name = PACKAGE_OF_MODULE.get(match[1], match[1])
+        return name, Path(f"/usr/share/doc/node-{name}/copyright")
+    return None
+
+
 def notices_of(files: list[str]) -> str:
-    modules = {match[1] for file in files if (match := re.search(r"share/nodejs/([^/]+)/", file))}
-    packages = sorted({PACKAGE_OF_MODULE.get(module, module) for module in modules})
-    return "\n".join(f"== {name} ==\n" + Path(f"/usr/share/doc/node-{name}/copyright").read_text("utf-8")
-                     for name in packages)
+    licences = dict(filter(None, map(licence_of, files)))
+    return "\n".join(f"== {name} ==\n" + licences[name].read_text("utf-8") for name in sorted(licences))
 
 
 def policy_hash(text: str) -> str:

@@ -1,5 +1,6 @@
 #include "tools/batch/worker_pool.hpp"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -7,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -70,11 +72,22 @@ bool write_heading(int descriptor, const Heading& heading) {
   throw std::runtime_error(std::string(what) + ": " + std::strerror(errno));
 }
 
+// Returns the descriptors with which the parent reads, and a worker writes, the worker's standard
+// error. Before Linux 3.17, a pipe takes the file's place, and drops what exceeds its capacity.
+std::array<int, 2> open_error_stream() {
+  if (const int file = ::memfd_create("errors", 0); file >= 0) return {file, ::dup(file)};
+  std::array<int, 2> ends = {};
+  if (::pipe2(ends.data(), O_NONBLOCK) != 0) fail_system_call("pipe");
+  return ends;
+}
+
 std::string content_of(int descriptor) {
-  std::string text(static_cast<std::size_t>(std::max<off_t>(::lseek(descriptor, 0, SEEK_END), 0)),
-                   ' ');
   ::lseek(descriptor, 0, SEEK_SET);
-  return read_all(descriptor, text.data(), text.size()) ? text : "";
+  std::string text;
+  std::array<char, 4096> piece = {};
+  for (ssize_t count = 0; (count = ::read(descriptor, piece.data(), piece.size())) > 0;)
+    text.append(piece.data(), static_cast<std::size_t>(count));
+  return text;
 }
 
 // `status`: as of waitpid. `said`: on its standard error stream.
@@ -141,8 +154,8 @@ WorkerPool::Worker WorkerPool::start() {
   int from[2];
   if (::pipe(to) != 0) fail_system_call("pipe");
   if (::pipe(from) != 0) fail_system_call("pipe");
-  const int errors = ::memfd_create("errors", 0);
-  if (errors < 0) fail_system_call("memfd_create");
+  const std::array<int, 2> errors = open_error_stream();
+  if (errors[1] < 0) fail_system_call("dup");
   std::fflush(nullptr);
   const pid_t parent = ::getpid();
   const pid_t pid = ::fork();
@@ -151,16 +164,17 @@ WorkerPool::Worker WorkerPool::start() {
     end_with_parent(parent);
     ::close(to[1]);
     ::close(from[0]);
-    ::dup2(errors, STDERR_FILENO);
+    ::dup2(errors[1], STDERR_FILENO);
     serve(to[0], from[1]);
   }
   ::close(to[0]);
   ::close(from[1]);
+  ::close(errors[1]);
   Worker worker;
   worker.pid = pid;
   worker.to = to[1];
   worker.from = from[0];
-  worker.errors = errors;
+  worker.errors = errors[0];
   worker.inherited = anonymous_memory(parent);
   return worker;
 }

@@ -4,12 +4,15 @@
 //
 // DRYDOCK_HOST is the host's address. DRYDOCK_HOST_MASK has the bits that all addresses of the run
 // share. Both are decimal numbers.
+//
+// It must load with glibc 2.17. That rules out strtoul, whose symbol changed in glibc 2.38.
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <charconv>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
@@ -20,7 +23,9 @@ namespace {
 std::uint32_t number_in(const char* variable) {
   const char* const text = std::getenv(variable);
   if (text == nullptr) std::abort();
-  return static_cast<std::uint32_t>(std::strtoul(text, nullptr, 10));
+  std::uint32_t number = 0;
+  std::from_chars(text, text + std::strlen(text), number);
+  return number;
 }
 
 sockaddr_in ipv4_of(const sockaddr* address) {
