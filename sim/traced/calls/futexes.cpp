@@ -1,6 +1,9 @@
 // Source: futex(2).
 #include <linux/futex.h>
 
+#include <array>
+#include <compare>
+
 #include "sim/traced/calls/table.hpp"
 
 namespace drydock::sim::traced {
@@ -68,6 +71,31 @@ Word requeue_futex(Call& call) {
   return woken + moved;
 }
 
+// Before version 2.25, glibc signals a condition in this way. It changes a second word, and wakes
+// that word's waiters too if its old value passes a comparison.
+Word change_and_wake(Call& call) {
+  const auto code = static_cast<std::uint32_t>(call.integer(5));
+  const auto signed_12_bits = [code](int at) { return static_cast<int>(code << (20 - at)) >> 20; };
+  const std::uint32_t change = code >> 28 & 7;
+  const std::uint32_t comparison = code >> 24 & 15;
+  if (in_window(call[4])) throw Unsupported{"with FUTEX_WAKE_OP on a mapped file"};
+  fail_if(call[4] % 4 != 0, EINVAL);
+  fail_if(change > FUTEX_OP_XOR, ENOSYS);
+  auto operand = static_cast<std::uint32_t>(signed_12_bits(12));
+  if ((code >> 28 & FUTEX_OP_OPARG_SHIFT) != 0) operand = 1U << operand % 32;
+  const auto bits = call.tracee.get<std::uint32_t>(call[4]);
+  const std::array changed = {operand, bits + operand, bits | operand, bits & ~operand,
+                              bits ^ operand};
+  call.tracee.put(call[4], changed.at(change));
+  fail_if(comparison > FUTEX_OP_CMP_GE, ENOSYS);
+  const std::strong_ordering order = static_cast<int>(bits) <=> signed_12_bits(0);
+  const std::array passes = {is_eq(order),   is_neq(order), is_lt(order),
+                             is_lteq(order), is_gt(order),  is_gteq(order)};
+  const Word woken = wake_futex(call.process, call[0], std::max(call.integer(2), 1));
+  if (!passes.at(comparison)) return woken;
+  return woken + wake_futex(call.process, call[4], std::max(call.integer(3), 1));
+}
+
 Task<Word> wake_waiters(Call& call, int operation, std::uint32_t bits) {
   Word woken = 0;
   if (operation == FUTEX_WAKE || operation == FUTEX_WAKE_BITSET) {
@@ -76,6 +104,8 @@ Task<Word> wake_waiters(Call& call, int operation, std::uint32_t bits) {
     fail_if(operation == FUTEX_CMP_REQUEUE && call.tracee.get<int>(call[0]) != call.integer(5),
             EAGAIN);
     woken = requeue_futex(call);
+  } else if (operation == FUTEX_WAKE_OP) {
+    woken = change_and_wake(call);
   } else {
     throw Unsupported{"with the operation " + std::to_string(operation)};
   }

@@ -1,6 +1,7 @@
 // Opening, creating, renaming, removing and listing.
 #include <dirent.h>
 
+#include <algorithm>
 #include <climits>
 
 #include "sim/traced/calls/table.hpp"
@@ -85,16 +86,19 @@ Directory& as_directory(OpenFile& file) {
   throw CallError{ENOTDIR};
 }
 
-std::string packed_entry(const DirectoryEntry& entry, Word next_position) {
+// Before version 2.28, glibc uses getdents, whose entries have their type at the end.
+std::string packed_entry(const DirectoryEntry& entry, Word next_position, bool type_last) {
   const std::size_t length = (offsetof(dirent64, d_name) + entry.name.size() + 8) / 8 * 8;
   const dirent64 header{entry.status.st_ino, next_position, static_cast<unsigned short>(length),
                         static_cast<unsigned char>(IFTODT(entry.status.st_mode))};
   std::string packed(reinterpret_cast<const char*>(&header), offsetof(dirent64, d_name));
   packed.append(entry.name).resize(length);
+  const auto type = packed.begin() + offsetof(dirent64, d_type);
+  if (type_last) std::rotate(type, type + 1, packed.end());
   return packed;
 }
 
-Task<Word> sys_getdents64(Call& call) {
+Task<Word> sys_getdents(Call& call) {
   const std::shared_ptr<OpenFile> file = call.file(0);
   Directory& directory = as_directory(*file);
   if (file->position == 0) {
@@ -105,7 +109,8 @@ Task<Word> sys_getdents64(Call& call) {
   }
   std::string packed;
   for (; file->position < std::ssize(directory.listed); ++file->position) {
-    const std::string next = packed_entry(directory.listed[file->position], file->position + 1);
+    const std::string next = packed_entry(directory.listed[file->position], file->position + 1,
+                                          call.number == SYS_getdents);
     const bool fits = std::ssize(packed) + std::ssize(next) <= call.integer(2);
     fail_if(!fits && packed.empty(), EINVAL);
     if (!fits) break;
@@ -155,7 +160,8 @@ CallFamily name_calls() {
       {SYS_renameat, sys_renameat},
       {SYS_renameat2, sys_renameat},
       {SYS_rename, sys_rename},
-      {SYS_getdents64, sys_getdents64},
+      {SYS_getdents, sys_getdents},
+      {SYS_getdents64, sys_getdents},
       {SYS_chdir, sys_chdir},
       {SYS_fchdir, sys_fchdir},
       {SYS_getcwd, sys_getcwd},

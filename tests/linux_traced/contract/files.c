@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/statvfs.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 
 static char buffer[200000];
@@ -103,6 +104,20 @@ static void descriptors(void) {
   SHOW(read(open("/bin/sh", O_RDONLY), buffer, 4) == 4 && memcmp(buffer, "\177ELF", 4) == 0);
 }
 
+// The order of the entries depends on the file system, so each is looked up by its name.
+static void old_listing(const char* wanted) {
+  const int directory = open("d", O_RDONLY | O_DIRECTORY);
+  const long bytes = syscall(SYS_getdents, directory, buffer, sizeof buffer);
+  SHOW(bytes);
+  for (long at = 0; at < bytes;) {
+    unsigned short length = 0;
+    memcpy(&length, buffer + at + 16, sizeof length);
+    if (strcmp(buffer + at + 18, wanted) == 0) SHOW(buffer[at + length - 1]);
+    at += length;
+  }
+  close(directory);
+}
+
 static void names(void) {
   SHOW(mkdir("d", 0777));
   SHOW(mkdir("d", 0777));
@@ -133,6 +148,7 @@ static void names(void) {
   struct dirent** entries = NULL;
   for (int i = scandir("d", &entries, NULL, alphasort); i-- > 0;)
     printf("entry %s of type %d\n", entries[i]->d_name, entries[i]->d_type);
+  old_listing("new");
   SHOW(fchdir(directory));
   puts(strrchr(realpath("sub/..", buffer), '/'));
   show_file("new");

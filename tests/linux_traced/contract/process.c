@@ -62,7 +62,30 @@ static void* wait_for_bit(void* word) {
   return (void*)futex(word, FUTEX_WAIT_BITSET, 0, NULL, NULL, 2);
 }
 
+// The second word has a waiter, which only a true comparison wakes.
+static void futex_operations(void) {
+  int words[3] = {0, 5, 0};
+  for (int change = FUTEX_OP_SET; change <= FUTEX_OP_XOR + 1; ++change) {
+    SHOW(futex(words, FUTEX_WAKE_OP, 1, (void*)1, words + 1, FUTEX_OP(change, -6 + change, 0, 0)));
+    SHOW(words[1]);
+  }
+  SHOW(
+      futex(words, FUTEX_WAKE_OP, 1, (void*)1, words + 1, FUTEX_OP(FUTEX_OP_OPARG_SHIFT, 3, 0, 0)));
+  SHOW(words[1]);
+  for (int comparison = FUTEX_OP_CMP_EQ; comparison <= FUTEX_OP_CMP_GE; ++comparison) {
+    for (int limit = -2; limit <= 0; ++limit) {
+      words[1] = -1;
+      const pthread_t waiter = start_thread(wait_for_bit, words + 2);
+      while (futex(words + 2, FUTEX_CMP_REQUEUE, 0, (void*)1, words + 1, 0) == 0) sched_yield();
+      SHOW(futex(words, FUTEX_WAKE_OP, 1, (void*)1, words + 1, FUTEX_OP(0, 0, comparison, limit)));
+      SHOW(futex(words + 1, FUTEX_WAKE, 1, NULL, NULL, 0));
+      join_thread(waiter);
+    }
+  }
+}
+
 static void futexes(void) {
+  futex_operations();
   int words[2] = {0, 0};
   SHOW(futex(words, FUTEX_WAIT, 1, NULL, NULL, 0));
   SHOW(futex(words, FUTEX_WAIT, 0, &kShort, NULL, 0));
