@@ -164,6 +164,7 @@ foreach script : [
   'window_causes',
   'window_claims',
   'typed_input',
+  'usual_forms',
   'workloads',
 ]
   # A timeline costs another run of its cell, so only the tests that read report.html record them.

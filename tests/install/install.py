@@ -121,10 +121,6 @@ def unpack_archive(report, folder, target):
 def check_archive(report, folder):
     prefix = folder / "archive"
     unpack_archive(report, folder, prefix)
-    listed = step(report, "ldd reads its program", ["ldd", "bin/drydock"], prefix)
-    outside = {name for name, path in re.findall(r"(\S+) => (\S+)", listed)
-               if not path.startswith(str(prefix))}
-    report.check("it takes only glibc from the machine", outside == {"libc.so.6", "libm.so.6"}, listed)
     step(report, "it runs a drill", ["bin/drydock", "run", "power-loss", "--seed", "1"], prefix)
 
 

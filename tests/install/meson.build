@@ -16,3 +16,16 @@ test('install-debian-13', python3,
   depends: installable,
   is_parallel: false,
   protocol: 'tap', suite: ['install', 'long'], timeout: 3600)
+
+# The tests that run tools/package must not use the build directory at the same time.
+foreach name, parts : {
+  'other-machines': ['quickstart', 'empty_root', 'name_services'],
+  'other-machines-jars': ['installed_jars', 'old_glibc'],
+}
+  test('install-' + name, python3,
+    args: [files('other_machines.py'), parts],
+    env: ['DRYDOCK=' + drydock_exe.full_path()],
+    depends: installable,
+    is_parallel: false,
+    protocol: 'tap', suite: ['install'] + (name.endswith('jars') ? ['full'] : []), timeout: 1800)
+endforeach

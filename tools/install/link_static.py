@@ -41,17 +41,44 @@ def static_form(word: str) -> list[str]:
 def main(build: Path, output: Path) -> None:
     words = shlex.split(output_of(["ninja", "-t", "commands", "-s", PROGRAM], build))
     at = words.index("-o")
-    compiler, inputs = words[:at], words[at + 2:]
+    compiler, inputs = words[:at], words[at + 2 :]
     # Both programs have the same code. With the same id, one can be a shard of the other.
     build_id = re.findall(r"Build ID: (\w+)", output_of(["readelf", "--notes", PROGRAM], build))
     with tempfile.TemporaryDirectory() as folder:
         parts = f"{folder}/parts.o"
-        output_of([*compiler, "-std=c++2b", "-O2", "-w", "-DFMT_HEADER_ONLY", "-DSPDLOG_FMT_EXTERNAL",
-                   "-fkeep-inline-functions", "-ffunction-sections", "-c", str(PARTS), "-o", parts], build)
-        read = output_of([*compiler, "-o", str(output), "-static-pie", "-Wl,--gc-sections,--trace",
-                          *(f"-Wl,--build-id=0x{each}" for each in build_id), parts,
-                          *(new for word in inputs for new in static_form(word))], build)
-    libraries = {Path(line).resolve() for line in read.splitlines() if re.fullmatch(r"/(usr|lib)/.*\.a", line)}
+        output_of(
+            [
+                *compiler,
+                "-std=c++2b",
+                "-O2",
+                "-w",
+                "-DFMT_HEADER_ONLY",
+                "-DSPDLOG_FMT_EXTERNAL",
+                "-fkeep-inline-functions",
+                "-ffunction-sections",
+                "-c",
+                str(PARTS),
+                "-o",
+                parts,
+            ],
+            build,
+        )
+        read = output_of(
+            [
+                *compiler,
+                "-o",
+                str(output),
+                "-static-pie",
+                "-Wl,--gc-sections,--trace",
+                *(f"-Wl,--build-id=0x{each}" for each in build_id),
+                parts,
+                *(new for word in inputs for new in static_form(word)),
+            ],
+            build,
+        )
+    libraries = {
+        Path(line).resolve() for line in read.splitlines() if re.fullmatch(r"/(usr|lib)/.*\.a", line)
+    }
     print(*sorted(libraries), *(f"/usr/include/{name}" for name in HEADERS), sep="\n")
 
 
