@@ -38,6 +38,7 @@ def configurations(session):
         (pair, [word for file in pair for word in ("--conf", file)]),
         ([pair[0], "--conf", pair[1]], ["--conf", pair[1], "--conf", pair[0]]),
         (["k8s/broker.yaml"], ["--conf", "k8s/broker.yaml"]),
+        (["k8s"], ["--conf", "k8s"]),
         (["compose.json"], ["--conf", "compose.json"]),
         (["cluster.json"], ["--cluster", "cluster.json"]),
         (["broker.conf", "power-loss"], ["power-loss", "--conf", "broker.conf"]),
@@ -59,6 +60,8 @@ def configurations(session):
         2,
         "write --conf k8s",
     )
+    session.expect("with ./ it is a configuration", ["run", "./k8s", "--pod-volume", "movable", *BRIEF], 0)
+    session.expect("a mistyped file is named", ["run", "brokr.conf", *BRIEF], 2, "brokr.conf")
 
 
 def drills_stay_drills(session):

@@ -35,9 +35,9 @@ def inside(report, system, name, script):
                 XDG_CACHE_HOME="/cache", LC_ALL="C.UTF-8", DRYDOCK_LONG="")
 
 
-def bootstrap(report, system):
-    step(report, "debootstrap installs Debian 13",
-         ["debootstrap", "--variant=minbase", "trixie", system, debian_mirror()], ROOT)
+def bootstrap(report, system, release="trixie"):
+    step(report, f"debootstrap installs {release}",
+         ["debootstrap", "--variant=minbase", release, system, debian_mirror()], ROOT)
     CACHE.mkdir(parents=True, exist_ok=True)
     (system / "cache").mkdir()
     for path in filter(Path.exists, map(Path, NETWORK_FILES)):

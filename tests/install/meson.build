@@ -11,13 +11,15 @@ test('optimise', find_program(meson.project_source_root() / 'tools' / 'optimise'
   is_parallel: false,
   suite: ['install', 'long'], timeout: 7200)
 
-test('install-debian-13', python3,
-  args: [files('debian_13.py'), meson.project_build_root()],
-  depends: installable,
-  is_parallel: false,
-  protocol: 'tap', suite: ['install', 'long'], timeout: 3600)
+foreach script : ['debian_13', 'container']
+  test('install-' + script.replace('_', '-'), python3,
+    args: [files(script + '.py'), meson.project_build_root()],
+    depends: installable,
+    is_parallel: false,
+    protocol: 'tap', suite: ['install', 'long'], timeout: 3600)
+endforeach
 
-# The tests that run tools/package must not use the build directory at the same time.
+# These run alone, because tools/package uses the build directory, as the test install does.
 foreach name, parts : {
   'other-machines': ['quickstart', 'empty_root', 'name_services'],
   'other-machines-jars': ['installed_jars', 'old_glibc'],

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
@@ -36,32 +37,35 @@ ArgumentKind kind_of_file(const std::string& path) {
   const scenarios::Source file{path, readers::read_file(path)};
   const std::string text = utf8_text(file.text);
   const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (path.ends_with(".json") || first == std::string::npos || text[first] == '{' ||
-      text[first] == '/')
+  if (first == std::string::npos)
+    return path.ends_with(".conf") ? ArgumentKind::conf : ArgumentKind::scenario;
+  if (path.ends_with(".json") || text[first] == '{' || text[first] == '/')
     return kind_of_json(text);
   return readers::file_kind(file) == readers::FileKind::unknown ? ArgumentKind::scenario
                                                                 : ArgumentKind::conf;
 }
 
-// A directory is a configuration only if it cannot mean drills.
-ArgumentKind kind_of_directory(const std::string& path) {
-  if (path == scenarios::kQuarterly || path == scenarios::kCompareHa ||
-      path == scenarios::kUpgradeJob)
-    return ArgumentKind::scenario;
+bool names_drills(const std::string& directory, bool takes_sets) {
+  if (directory == scenarios::kQuarterly || directory == scenarios::kCompareHa ||
+      directory == scenarios::kUpgradeJob || std::ranges::count(drill_values(), directory) > 0)
+    return true;
   try {
-    drills_in(path);
-    return ArgumentKind::scenario;
+    // With ./, a directory does not stand for the shipped drills of its name.
+    return takes_sets &&
+           (std::filesystem::exists(drills_in(directory).at(0)) || !directory.starts_with("./"));
   } catch (const scenarios::InputError&) {
-    readers::read_deployment_directory(path);
-    return ArgumentKind::conf;
+    return false;
   }
 }
 
 // A pipe could not be read again. What cannot be read is refused later, as a scenario.
-ArgumentKind kind_of_argument(const std::string& path) {
+ArgumentKind kind_of_argument(const std::string& path, bool takes_sets) {
   std::error_code unknown;
   try {
-    if (std::filesystem::is_directory(path, unknown)) return kind_of_directory(path);
+    if (readers::is_directory(path) && !names_drills(path, takes_sets)) {
+      readers::read_deployment_directory(path);
+      return ArgumentKind::conf;
+    }
     if (std::filesystem::is_regular_file(path, unknown)) return kind_of_file(path);
   } catch (const scenarios::InputError&) {
     return ArgumentKind::scenario;
@@ -73,14 +77,16 @@ ArgumentKind kind_of_argument(const std::string& path) {
 
 void accept_configuration(CLI::App& command, CLI::Option& scenario,
                           scenarios::ClusterOptions& options) {
-  const auto is_scenario = [](bool wanted) {
-    return [wanted](const std::string& path) -> std::string {
-      return (kind_of_argument(path) == ArgumentKind::scenario) == wanted ? "" : "is another kind";
+  const bool sets = scenario.get_expected_max() > 1;
+  const auto is_scenario = [sets](bool wanted) {
+    return [sets, wanted](const std::string& path) -> std::string {
+      return (kind_of_argument(path, sets) == ArgumentKind::scenario) == wanted ? ""
+                                                                                : "is another kind";
     };
   };
-  const auto take = [&options](const std::vector<std::string>& paths) {
+  const auto take = [sets, &options](const std::vector<std::string>& paths) {
     for (const std::string& path : paths) {
-      if (kind_of_argument(path) == ArgumentKind::conf) {
+      if (kind_of_argument(path, sets) == ArgumentKind::conf) {
         // Without a directory, --conf would read a=b.conf as the file of the broker a.
         options.conf.push_back(path.contains('=') && !path.starts_with('/') ? "./" + path : path);
       } else if (std::exchange(options.cluster, path)) {
@@ -99,17 +105,17 @@ void accept_configuration(CLI::App& command, CLI::Option& scenario,
       ->group(kHiddenOptions);
 }
 
-void warn_of_unread_directory(const std::string& argument) {
+std::string unread_directory_warning(const std::string& argument) {
   try {
-    if (!readers::is_directory(argument)) return;
+    if (!readers::is_directory(argument)) return "";
     readers::read_deployment_directory(argument);
   } catch (const scenarios::InputError&) {
-    return;
+    return "";
   }
-  fmt::print(stderr,
-             "drydock: WARNING: {0} names drills, so the cluster's files in that directory are not "
-             "read; to test those, write --conf {0}\n",
-             path_word(argument));
+  return fmt::format(
+      "drydock: WARNING: {0} names drills, so the cluster in that directory is NOT tested; to test "
+      "it, write --conf {0}\n",
+      path_word(argument));
 }
 
 }  // namespace drydock::cli

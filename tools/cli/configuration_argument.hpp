@@ -16,7 +16,8 @@ inline constexpr const char* kConfigurationArgument = "configuration";
 void accept_configuration(CLI::App& command, CLI::Option& scenario,
                           scenarios::ClusterOptions& options);
 
-// Warns if `argument` selects drills, although a directory of that name has a cluster's files.
-void warn_of_unread_directory(const std::string& argument);
+// Returns a line for standard error if `argument` selects drills, although a directory of that name
+// has a cluster's files. Otherwise it returns an empty string.
+std::string unread_directory_warning(const std::string& argument);
 
 }  // namespace drydock::cli

@@ -62,6 +62,18 @@ std::string unknown_option(const CLI::App& command, std::span<char* const> words
   return "";
 }
 
+// A mistyped configuration is taken for a drill, which the options of the main job then exclude.
+// Returns an empty string for other errors.
+std::string unwanted_scenario(const CLI::App& command, const CLI::ParseError& error) {
+  if (error.get_name() != "ExcludesError" || !std::string_view(error.what()).contains("scenario"))
+    return "";
+  const std::string& path = command.get_option("scenario")->results().front();
+  return fmt::format("{0}, and {1} was taken for one. If it is your cluster, {2}", error.what(),
+                     drydock::cli::path_word(path),
+                     ::access(path.c_str(), F_OK) == 0 ? "give it with --conf"
+                                                       : "check its name: there is no such file");
+}
+
 // The parser prints the help and the version.
 int run_command(CLI::App& app, const std::function<int()>& chosen, int argc, char** argv) {
   const CLI::App& command = selected_command(app, {argv + 1, argv + argc});
@@ -70,7 +82,8 @@ int run_command(CLI::App& app, const std::function<int()>& chosen, int argc, cha
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    const std::string unknown = unknown_option(command, {argv + 1, argv + argc});
+    std::string unknown = unknown_option(command, {argv + 1, argv + argc});
+    if (unknown.empty()) unknown = unwanted_scenario(command, error);
     throw InputError(fmt::format("{}; see `{} --help`",
                                  drydock::cli::printable(unknown.empty() ? error.what() : unknown),
                                  drydock::cli::command_path(command)));

@@ -272,15 +272,21 @@ int run(const RunOptions& given) {
   }
   const scenarios::ClusterSpec cluster = read_cluster(options.experiment);
   std::vector<std::string> drills;
+  std::string unread;
   for (const std::string& argument : given.drills) {
-    if (!options.experiment.names_cluster()) warn_of_unread_directory(argument);
+    if (!options.experiment.names_cluster()) unread += unread_directory_warning(argument);
     std::vector<std::string> set =
         given.to ? std::vector<std::string>() : set_named(argument, cluster);
     if (set.empty() && given.drills.size() == 1) options.experiment.scenario = argument;
     if (set.empty() && given.drills.size() > 1) set.push_back(argument);
     std::ranges::move(set, std::back_inserter(drills));
   }
-  if (!drills.empty()) return run_suite(options, cluster, drills);
+  std::fputs(unread.c_str(), stderr);
+  if (!drills.empty()) {
+    const int status = run_suite(options, cluster, drills);
+    std::fputs(unread.c_str(), stderr);  // Many people read only the verdict.
+    return status;
+  }
 
   LoadedDrill drill = load_drill(options, cluster);
   drill.refuse_if_not_applicable(options.experiment.scenario);
