@@ -66,7 +66,7 @@ static void* wait_for_bit(void* word) {
 static void futex_operations(void) {
   int words[3] = {0, 5, 0};
   for (int change = FUTEX_OP_SET; change <= FUTEX_OP_XOR + 1; ++change) {
-    SHOW(futex(words, FUTEX_WAKE_OP, 1, (void*)1, words + 1, FUTEX_OP(change, -6 + change, 0, 0)));
+    SHOW(futex(words, FUTEX_WAKE_OP, 1, (void*)1, words + 1, FUTEX_OP(change, (change - 6), 0, 0)));
     SHOW(words[1]);
   }
   SHOW(
