@@ -34,7 +34,7 @@ def use(report, build, folder):
             "--tag",
             "drydock",
             "--volume",
-            f"{compiled}:/root/.cache/ccache",
+            compiled + ":" + os.path.expanduser("~root/.cache/ccache"),
             "--file",
             ROOT / "tools/install/Containerfile",
             ".",
