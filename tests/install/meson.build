@@ -29,5 +29,5 @@ foreach name, parts : {
     env: ['DRYDOCK=' + drydock_exe.full_path()],
     depends: installable,
     is_parallel: false,
-    protocol: 'tap', suite: ['install'] + (name.endswith('jars') ? ['full'] : []), timeout: 1800)
+    protocol: 'tap', suite: name.endswith('jars') ? ['interop', 'full'] : 'install', timeout: 1800)
 endforeach
