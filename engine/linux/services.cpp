@@ -1,8 +1,7 @@
 #include "engine/linux/services.hpp"
 
-#include <sys/random.h>
-
 #include <cstdio>
+#include <random>
 
 namespace drydock::on_linux {
 namespace {
@@ -46,9 +45,8 @@ LogSink standard_error_log() {
 }
 
 std::uint64_t draw_seed() {
-  std::uint64_t seed = 0;
-  ENSURE(::getrandom(&seed, sizeof seed, 0) == sizeof seed);
-  return seed;
+  std::random_device device;
+  return std::uniform_int_distribution<std::uint64_t>()(device);
 }
 
 }  // namespace drydock::on_linux

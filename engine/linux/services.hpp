@@ -95,7 +95,7 @@ class LinuxObserver : public Observer {
 
 // The log sink that is used if there is no other: lines of text on the standard error stream.
 LogSink standard_error_log();
-// 64 bits of the operating system's randomness. Source: getrandom(2).
+// 64 bits of the machine's randomness. It does not need getrandom(2), which Linux 3.10 lacks.
 std::uint64_t draw_seed();
 
 }  // namespace drydock::on_linux

@@ -61,6 +61,13 @@ def configurations(session):
         "write --conf k8s",
     )
     session.expect("with ./ it is a configuration", ["run", "./k8s", "--pod-volume", "movable", *BRIEF], 0)
+    (session.folder / "wide.conf").write_text("flushDiskType\uff1dSYNC_FLUSH\n")
+    plain, named = session.run("run", "wide.conf"), session.run("run", "--conf", "wide.conf")
+    session.check(
+        "a broken .conf file is refused as with --conf",
+        (plain.returncode, plain.stderr) == (2, named.stderr),
+        plain.stderr,
+    )
     session.expect("a mistyped file is named", ["run", "brokr.conf", *BRIEF], 2, "brokr.conf")
 
 

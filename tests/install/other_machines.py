@@ -106,7 +106,9 @@ def name_services(session):
     with socket.socket() as reserved:  # It refuses connections, because it does not listen.
         reserved.bind(("127.0.0.1", 0))
         port = reserved.getsockname()[1]
-        done = confined(session, root, "4.8", [], "import", "--from", f"names.test:{port}", "--out", "c.json")
+        done = confined(
+            session, root, "3.10", ["/dev"], "import", "--from", f"names.test:{port}", "--out", "c.json"
+        )
     session.check(
         "a name comes from /etc/hosts, whatever nsswitch.conf says",
         done.returncode == 2 and "refused" in done.stderr,

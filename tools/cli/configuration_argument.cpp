@@ -37,12 +37,12 @@ ArgumentKind kind_of_file(const std::string& path) {
   const scenarios::Source file{path, readers::read_file(path)};
   const std::string text = utf8_text(file.text);
   const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string::npos)
-    return path.ends_with(".conf") ? ArgumentKind::conf : ArgumentKind::scenario;
-  if (path.ends_with(".json") || text[first] == '{' || text[first] == '/')
+  const bool blank = first == std::string::npos;
+  if (path.ends_with(".json") || (!blank && (text[first] == '{' || text[first] == '/')))
     return kind_of_json(text);
-  return readers::file_kind(file) == readers::FileKind::unknown ? ArgumentKind::scenario
-                                                                : ArgumentKind::conf;
+  if (path.ends_with(".conf")) return ArgumentKind::conf;
+  return blank || readers::file_kind(file) == readers::FileKind::unknown ? ArgumentKind::scenario
+                                                                         : ArgumentKind::conf;
 }
 
 bool names_drills(const std::string& directory, bool takes_sets) {
