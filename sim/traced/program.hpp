@@ -25,6 +25,7 @@
 #include <string>
 #include <vector>
 
+#include "engine/runtime/network.hpp"
 #include "sim/fs/kernel_file.hpp"
 #include "sim/host/process.hpp"
 
@@ -81,6 +82,8 @@ class Supervisor {
   virtual void mapping_changed() {}
   // The program has begun to accept connections.
   virtual void listens(std::uint16_t /*port*/) {}
+  // The program is about to connect to this peer.
+  virtual void connects(Endpoint /*to*/) {}
   // The program has opened a real file, which it knows as `name`.
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
 

@@ -57,11 +57,13 @@ def registration(session):
     phases = SHORT | {"heal": "1 s"}
     for share, expected in (("0%", [True, True]), ("100%", [True, False])):
         timing = {"pre_touch": "instant", "first_registration_lost": share}
-        run(session, share, [drill(session, kill, topology=topology, phases=phases, timing=timing)], 0)
-        log = (session.folder / "out/rocketmq-logs/seed-1.log").read_text()
-        first = [re.search(rf"a#{life} INFO (Registering current|The broker)", log)[1] for life in (1, 2)]
-        at_start = [line == "Registering current" for line in first]
-        session.check(f"the profile's {share} decides the registration", at_start == expected, str(first))
+        file = drill(session, kill, topology=topology, phases=phases, timing=timing)
+        session.expect(share, ["run", file, *WORLD, "--seed", "1..5", "--out", "out"], 0)
+        for seed in range(1, 6):
+            log = (session.folder / f"out/rocketmq-logs/seed-{seed}.log").read_text()
+            first = [re.search(rf"a#{n} INFO (Registering current|The broker)", log)[1] for n in (1, 2)]
+            at_start = [line == "Registering current" for line in first]
+            session.check(f"the profile's {share} decides in seed {seed}", at_start == expected, str(first))
 
 
 def memory(session):

@@ -16,8 +16,9 @@ namespace {
 
 constexpr Duration kTurnPoll = Duration::ms(10);
 // RocketMQ 5 loses its first registration if its start overtakes a timer of 100 ms; see
-// docs/reference/timing.md. A real start computes for longer, so the timing profile decides.
+// docs/reference/timing.md. The timing profile decides that race, by delaying one of the two.
 constexpr Duration kComputeBeforeRegistration = Duration::ms(200);
+constexpr Duration kLateConnection = Duration::s(1);
 // A loop that only logs one error would otherwise write gigabytes in a virtual minute.
 constexpr int kFreeRepeats = 100;
 constexpr Duration kRepeatedErrorTime = Duration::ms(2);
@@ -154,6 +155,14 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     if (!events_.listens(port)) return;
     if (const std::optional<std::string> error = events_.unlogged_key()) give_up(*error);
   }
+  // An elected broker registers only when it has its role, so it is not in the race.
+  void connects(Endpoint to) override {
+    if (events_.is_broker() && events_.broker().loses_first_registration &&
+        !events_.broker().ha.is_elected() &&
+        std::ranges::count(events_.broker().name_servers, to) > 0 &&
+        !std::exchange(has_called_name_server_, true))
+      jvm_->delay_caller(kLateConnection);
+  }
 
   const sim::Inode* inode_at(const std::string& path) const {
     const auto place = dynamic_cast<sim::ProcessFiles&>(process_.context().files).file_at(path);
@@ -210,6 +219,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
   std::string last_error_;
   int repeats_ = 0;
   bool has_listened_ = false;
+  bool has_called_name_server_ = false;
   TaskScope helpers_;
 };
 

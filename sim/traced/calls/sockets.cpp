@@ -93,6 +93,7 @@ Task<Word> sys_connect(Call& call) {
   fail_if(is_unix_socket(call), ENOENT);
   const std::shared_ptr<SocketFile> socket = socket_of(call);
   const Endpoint to = given_endpoint(call);
+  call.process.supervisor.connects(to);
   co_return co_await socket->connect(call, to);
 }
 
