@@ -124,19 +124,27 @@ void note_plug_in(const TieredConfiguration& tiered, Notes& notes) {
   }
 }
 
+// Returns the start of the key, up to a character that is not ASCII, such as a full-width "=".
+std::string_view before_wide_character(std::string_view key) {
+  const auto wide = std::ranges::find_if(key, [](unsigned char c) { return c >= 0x80; });
+  return wide == key.end() ? std::string_view() : std::string_view(key.begin(), wide);
+}
+
 // Handles a line whose key RocketMQ does not read. A misspelt key is suspect if it leaves the
 // intended key with another value than its author wrote.
 void note_unknown_key(const PropertyLine& entry, const std::map<std::string_view, int>& last_lines,
                       RocketMqRelease release, Notes& notes) {
-  const std::string_view meant = misspelt_key(entry.key, entry.value);
+  const std::string_view misspelt = misspelt_key(entry.key, entry.value);
+  const std::string_view meant = misspelt.empty() ? before_wide_character(entry.key) : misspelt;
   const KeyState state = state_of(meant, release);
   const bool used = state == KeyState::honoured || state == KeyState::refused;
   if (used && !last_lines.contains(meant) &&
-      !equal_ignoring_case(trimmed(entry.value), default_of(meant, release))) {
+      (misspelt.empty() ||
+       !equal_ignoring_case(trimmed(entry.value), default_of(meant, release)))) {
     notes.add(Severity::suspect,
               "RocketMQ ignores this key and uses " + std::string(meant) + "=" +
                   std::string(default_of(meant, release)),
-              "write " + std::string(meant));
+              "write " + std::string(meant) + (misspelt.empty() ? "= in ASCII characters" : ""));
   } else {
     note_unknown(entry.key, release, Severity::warning, notes);
   }

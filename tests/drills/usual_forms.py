@@ -83,6 +83,34 @@ def drills_stay_drills(session):
         session.expect(f"the broken drill {name} is not taken for RocketMQ's defaults", ["run", name], 2)
 
 
+def unusable_settings(session):
+    """java.util.Properties separates a key from its value only at ASCII characters."""
+    for separator in ("\uff1d", "\uff1a", "\u3000", "\u00a0", "\uff1d "):
+        (session.folder / "a.conf").write_text(f"brokerName=a\nflushDiskType{separator}SYNC_FLUSH\n")
+        session.expect(
+            f"--strict refuses {separator!a} after a key",
+            ["run", "a.conf", "--strict", *BRIEF],
+            2,
+            "flushDiskType=ASYNC_FLUSH",
+        )
+    (session.folder / "a.conf").write_text("brokerName=a\n刷盘方式\uff1a异步\n")
+    session.expect("other text is no lost setting", ["run", "a.conf", "--strict", *BRIEF], 0)
+    manifest = (EXAMPLES / "k8s/broker.yaml").read_text()
+    for read_only, status in ((False, 0), (True, 4)):
+        mount = f"mountPath: /data/store, readOnly: {json.dumps(read_only)}}}"
+        (session.folder / "pod.yaml").write_text(manifest.replace("mountPath: /data/store}", mount))
+        service = {
+            "image": "apache/rocketmq:5.3.3",
+            "command": "sh mqbroker -n ns:9876",
+            "volumes": [f"store:/home/rocketmq/store:{'ro' if read_only else 'rw'}"],
+        }
+        (session.folder / "compose.json").write_text(json.dumps({"services": {"b": service}}))
+        for words in (["pod.yaml", "--pod-volume", "movable"], ["compose.json"]):
+            session.expect(f"{words[0]}, read-only store: {read_only}", ["run", *words, *BRIEF], status)
+        warnings = linted(session, "lint-k8s", "pod.yaml")["warnings"]
+        session.check("lint-k8s agrees", any("readOnly" in each["fix"] for each in warnings) == read_only)
+
+
 def linted(session, *arguments, **options):
     done = session.run(*arguments, "--json", **options)
     found = json.loads(done.stdout)
@@ -220,4 +248,5 @@ def progress(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(configurations, drills_stay_drills, linters, help_command, offered_values, progress))
+    parts = (configurations, drills_stay_drills, unusable_settings, linters, help_command, offered_values)
+    sys.exit(main(*parts, progress))

@@ -15,7 +15,7 @@ void add_lint_k8s(CLI::App& app, Chosen& chosen) {
   command->add_flag("--strict", options->strict, "Exit with status 2 if there is a warning");
   command->footer(
       "It checks probes, the grace period, the store's volume, anti-affinity, and all that "
-      "lint-conf checks. "
+      "lint-conf checks. Its errors are warnings here, so use --strict in CI. "
       "A warning about a pod names a drill that shows the effect. See "
       "docs/reference/manifests.md.\n"
       "Exit status: 0 if the manifest was checked; 2 if it cannot be read or has no broker.\n"

@@ -159,6 +159,8 @@ void check_compose_broker(const ComposeProcess& broker, SharedResources& shared,
       const std::optional<ComposeMount> mount = mount_at(service, path);
       if (mount ? mount->in_memory : is_memory_path(path))
         return input.missing.push_back({service.container.place + ": " + kStoreInMemory});
+      if (mount && mount->read_only)
+        return input.missing.push_back({service.container.place + ": " + kStoreReadOnly});
       if (!mount && unmounted.empty() && !has_placeholder(path))
         unmounted = path.substr(0, path.find('#'));
       resources.push_back(store_resource(host_place(service, path)));

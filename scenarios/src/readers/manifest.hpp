@@ -67,6 +67,7 @@ struct StoreVolume {
   std::string node = {};     // The only node that has the volume, if that is known.
   std::string name = {};     // Pods with the same name and path in it share their store.
   bool is_unpinned = false;  // It is a directory of any node that the pod happens to run on.
+  bool read_only = false;
 };
 
 struct PodProcess : StartedProcess {

@@ -82,6 +82,10 @@ using BrokerPods = std::vector<const BrokerPod*>;
 
 void add_least_durable_volume(const BrokerPods& pods, ClusterInput& input) {
   using enum StoreVolume::Kind;
+  const auto unwritable =
+      std::ranges::find_if(pods, [](const BrokerPod* each) { return each->volume.read_only; });
+  if (unwritable != pods.end())
+    input.missing.push_back({(*unwritable)->container.place() + ": " + kStoreReadOnly});
   if (input.values.contains(kPodVolumeName)) return;
   const auto [best, worst] =
       std::ranges::minmax(pods, {}, [](const BrokerPod* each) { return each->volume.kind; });

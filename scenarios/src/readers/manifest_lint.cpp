@@ -92,6 +92,11 @@ void lint_grace_period(const BrokerWorkload& workload, ManifestLint& lint) {
 
 void lint_volume(const Manifest& manifest, const BrokerPod& pod, ManifestLint& lint) {
   const StoreVolume& volume = pod.volume;
+  if (volume.read_only) {
+    add_warning(lint, pod.container,
+                {"the store is mounted read-only, so the broker cannot write",
+                 "Remove readOnly from the mount.", ""});
+  }
   if (volume.kind >= StoreVolume::Kind::pod) {
     return add_warning(
         lint, volume.where,

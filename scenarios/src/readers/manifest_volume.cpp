@@ -214,6 +214,7 @@ StoreVolume store_volume(ManifestObjects& objects, const PodOwner& owner, const 
       return volume_of_operator(objects, owner.spec);
     if (const Yaml mount = mount_of(pod.container, path)) {
       StoreVolume found = volume_of_mount(objects, owner, mount, pod, shared_name);
+      found.read_only = mount["readOnly"].text() == "true";
       if (assumed) found.assumed_root = home + "/store";
       return found;
     }
@@ -231,6 +232,7 @@ StoreVolume store_volume(ManifestObjects& objects, const PodOwner& owner, const 
     StoreVolume own = volume_at(path, stated.log);
     own.name = volume.name;
     own.in_memory = volume.in_memory |= own.in_memory;
+    own.read_only = volume.read_only |= own.read_only;
     own.is_unpinned = volume.is_unpinned |= own.is_unpinned;
     if (own.kind >= volume.kind) volume = own;
     if (own.kind >= VolumeKind::pod) volume.keeps_log = false;

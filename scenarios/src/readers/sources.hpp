@@ -20,6 +20,8 @@ using scenarios::SourcedValue;
 
 inline constexpr const char* kStoreInMemory =
     "a store is in memory, so a power loss erases it. That is not simulated; put it on a disk.";
+inline constexpr const char* kStoreReadOnly =
+    "a store is mounted read-only, so its broker cannot write. Make the mount writable.";
 
 inline constexpr const char* kUseDump =
     "give --conf the output of `mqadmin getBrokerConfig` instead";
