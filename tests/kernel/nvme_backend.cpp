@@ -188,7 +188,7 @@ TEST(NvmeHostControl, ATakeoverFindsWhatTheFencedHostHadSynced) {
   for (const Step step : {Step::purge, Step::check, Step::mount})
     EXPECT_EQ(outcome(target, 1, step, "/new data"), "ok");
   EXPECT_EQ(target.shell("echo lost >/old/f; sync /old/f || cat '/new data/f'"), "kept");
-  // syncfs(2) reports EIO or EBADE, depending on the order in which the refused writes end.
+  // syncfs(2) reports either EIO or EBADE here; it varies between runs on one kernel.
   const std::string unmounted = outcome(target, 0, Step::unmount, "/old");
   EXPECT_TRUE(unmounted == "io_error" || unmounted == "reservation_conflict") << unmounted;
   EXPECT_EQ(outcome(target, 1, Step::unmount, "/new data/"), "ok");
