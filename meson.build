@@ -1,7 +1,7 @@
 # Drydock: one engine, two worlds (virtual time, Linux). tests/guards checks who includes whom and
 # what the engine's archives call.
 project('drydock', 'cpp',
-  version: '0.4.0',
+  version: '0.5.0',
   license: 'Apache-2.0',
   meson_version: '>= 1.0.0',
   default_options: [

@@ -461,8 +461,8 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
   }
 }
 
-ConfigurationResult parse_broker_configuration(std::string_view text,
-                                               BrokerConfiguration defaults) {
+ConfigurationResult parse_broker_configuration(std::string_view text, BrokerConfiguration defaults,
+                                               UnknownKeys unknown_keys) {
   ConfigurationResult result;
   result.configuration = std::move(defaults);
   const RocketMqRelease release = result.configuration.release();
@@ -494,7 +494,7 @@ ConfigurationResult parse_broker_configuration(std::string_view text,
     } else if (const int last = last_lines[entry.key]; last != entry.line) {
       notes.add(Severity::warning, "line " + std::to_string(last) + " overrides this line");
     } else if (state_of(entry.key, release) == KeyState::unknown) {
-      note_unknown_key(entry, last_lines, release, notes);
+      if (unknown_keys == UnknownKeys::note) note_unknown_key(entry, last_lines, release, notes);
     } else if (state_of(entry.key, release) == KeyState::of_other_release) {
       note_other_release(entry.key, entry.value, release, notes);
     } else {

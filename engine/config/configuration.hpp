@@ -173,11 +173,15 @@ struct ConfigurationResult {
 inline constexpr std::size_t kConfigurationBytesMax = std::size_t{1} << 20;
 inline constexpr std::size_t kConfigurationEntriesMax = 2'000;
 
+// The note on an unknown key needs a search for its nearest spelling, which is slow.
+enum class UnknownKeys : std::uint8_t { note, skip };
+
 // Reads a broker.conf as RocketMQ does, on top of `defaults`. If a key occurs twice, the last line
 // wins. A value that RocketMQ ignores gets a note and the value that RocketMQ really uses. A file
 // beyond the limits gives a single error with line 0.
 ConfigurationResult parse_broker_configuration(std::string_view text,
-                                               BrokerConfiguration defaults = {});
+                                               BrokerConfiguration defaults = {},
+                                               UnknownKeys unknown_keys = UnknownKeys::note);
 
 // Sets one key to a value from a scenario or the command line, and appends notes. Unlike in a file,
 // an invalid value is an error. An error leaves the configuration unchanged.

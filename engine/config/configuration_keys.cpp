@@ -52,7 +52,7 @@ bool set_pause(Duration& into, std::string_view value) {
   return true;
 }
 
-bool set_bool(bool& into, std::string_view value) {
+bool set_bool(auto& into, std::string_view value) {
   into = equal_ignoring_case(value, "true");
   return into || equal_ignoring_case(value, "false");
 }

@@ -65,7 +65,7 @@ Task<Result<void>> RetentionService::clean() {
   if (is_hour_to_delete() || needed || manual_rounds_ > 0) {
     manual_rounds_ = std::max(0, manual_rounds_ - 1);
     const bool whatever_age =
-        retention_.clean_file_forcibly_enable && verdict.demand == SpaceDemand::any_files;
+        verdict.demand == SpaceDemand::any_files && retention_.clean_file_forcibly_enable;
     Result<int> deleted = co_await delete_log_files(whatever_age);
     if (!deleted) co_return deleted.error();
     if (*deleted == 0 && needed) {

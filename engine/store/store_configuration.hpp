@@ -53,6 +53,7 @@
 #include "engine/types/ids.hpp"
 #include "engine/types/seeded_bugs.hpp"
 #include "engine/types/time.hpp"
+#include "engine/types/watched_flag.hpp"
 #include "engine/wire/message_record.hpp"
 
 namespace drydock {
@@ -64,7 +65,7 @@ struct Retention {
   Duration clean_interval = Duration::s(10);             // cleanResourceInterval
   std::vector<std::int32_t> delete_when = {4};           // deleteWhen: hours in UTC; empty: never
   Duration file_reserved_time = Duration::s(72 * 3600);  // fileReservedTime
-  bool clean_file_forcibly_enable = true;                // cleanFileForciblyEnable
+  WatchedFlag clean_file_forcibly_enable = true;         // cleanFileForciblyEnable
   DiskLevels levels;
   std::int32_t delete_file_batch_max = 10;  // deleteFileBatchMax, of one round
   Duration delete_commit_log_files_interval = Duration::ms(100);     // between two of them

@@ -81,6 +81,18 @@ export interface Cell {
   timeline?: Timeline;
 }
 
+/** The main job's answer, as the terminal shows it. */
+export interface Screen {
+  heading: string;
+  table: Rows;
+  findings: Note[];
+  steps: { label: string; instruction: string; settings: string[]; effects: Note[]; command: string }[];
+  jar_table: Rows;
+  notes: Note[];
+  replay: string;
+  footnotes: string[];
+}
+
 export interface Report {
   page: "report";
   drydock: string;
@@ -90,6 +102,7 @@ export interface Report {
   /** The first words of the verdict, such as "PASS WITH RISKS". The default follows from `status`. */
   word?: string;
   verdict: string;
+  screen?: Screen | null;
   heading: string;
   /**
    * The table of the text summary: its header, and then a row for each of the first `cells`.

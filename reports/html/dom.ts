@@ -1,4 +1,5 @@
 // Builds elements. A string always becomes a text node, so a user's text cannot become markup.
+import type { Note } from "./data";
 
 export type Content = Node | string;
 
@@ -47,6 +48,14 @@ export function table(label: string, [header = [], ...rows]: Content[][]): HTMLE
     { class: "scroll", role: "group", tabindex: "0", "aria-label": label },
     el("table", {}, el("thead", {}, head), body),
   );
+}
+
+export function notes(id: string, list: Note[]): HTMLElement[] {
+  const items = list.flatMap(([label, text]) => [
+    ...(label === "" ? [] : [el("dt", {}, label)]),
+    el("dd", text.includes("  ") ? { class: "aligned" } : {}, text),
+  ]);
+  return list.length === 0 ? [] : [el("dl", { id }, ...items)];
 }
 
 /** Returns a list that is folded under its title, or nothing if it is empty. */

@@ -156,6 +156,25 @@ Json tables_json(const Brief& brief) {
   return tables;
 }
 
+Json screen_json(const FirstScreen& screen) {
+  Json steps = Json::array();
+  for (const ScreenStep& step : screen.steps) {
+    steps.push_back({{"label", step.label},
+                     {"instruction", step.instruction},
+                     {"settings", step.settings},
+                     {"effects", notes_json(step.effects)},
+                     {"command", step.command}});
+  }
+  return {{"heading", screen.heading.text},
+          {"table", screen.table},
+          {"findings", notes_json(screen.findings)},
+          {"steps", steps},
+          {"jar_table", screen.jar_table},
+          {"notes", notes_json(screen.notes)},
+          {"replay", screen.replay},
+          {"footnotes", screen.footnotes}};
+}
+
 }  // namespace
 
 const RunResult* worst_run(const CellResult& cell) {
@@ -188,6 +207,7 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
                     {"status", exit_code(brief.judgement.status)},
                     {"word", brief.judgement.word()},
                     {"verdict", brief.judgement.reason},
+                    {"screen", brief.screen ? screen_json(*brief.screen) : Json()},
                     {"heading", brief.heading.text},
                     {"table", brief.table},
                     {"warnings", notes_json(brief.warnings)},

@@ -1,9 +1,10 @@
 // report.html: the summary, then one run in detail, then all seeds and the configuration.
 import { repaint } from "./charts";
-import type { Cell, Note, Report } from "./data";
+import type { Cell, Note, Report, Run } from "./data";
 import { distribution, lostMessages, MEASURES, monitoring, waterfall } from "./details";
-import { chooser, type Content, el, folded, hint, section, table } from "./dom";
+import { chooser, type Content, el, folded, hint, notes, section, table } from "./dom";
 import { capitalised, counted } from "./format";
+import { firstScreen } from "./screen";
 import { chartMarks, eventRows, sendsChart, timelineView } from "./timeline";
 
 // This many rows of the summary fit the height that page.css gives it.
@@ -16,14 +17,6 @@ const VERDICTS = new Map([
   [4, "INCONCLUSIVE"],
   [130, "INTERRUPTED"],
 ]);
-
-function notes(id: string, list: Note[]): HTMLElement[] {
-  const items = list.flatMap(([label, text]) => [
-    ...(label === "" ? [] : [el("dt", {}, label)]),
-    el("dd", text.includes("  ") ? { class: "aligned" } : {}, text),
-  ]);
-  return list.length === 0 ? [] : [el("dl", { id }, ...items)];
-}
 
 /** Returns the tables of losses and fixes. A loss has its cause, and a link that shows its timeline. */
 function moreTables(report: Report, choose: (index: number) => void): HTMLElement[] {
@@ -84,6 +77,11 @@ function runLabel(cell: Cell, seed: string): string {
   return `${cell.name}: seed ${seed}${choice}`;
 }
 
+function runVerdict({ verdict, note, lost }: Run): string {
+  const allowed = verdict === "pass" && (lost ?? 0) > 0 ? " The run lost messages, which its settings or its drill allow." : "";
+  return `Verdict: ${verdict}${note === "" ? "" : ` (${note})`}.${allowed}`;
+}
+
 function overview(report: Report, cell: Cell): Content[] {
   if (cell.run === undefined) return [hint("No run of this row has figures.")];
   const caption = el("h2", {}, runLabel(cell, cell.run.seed));
@@ -101,7 +99,7 @@ function cellSections(report: Report, cell: Cell): HTMLElement[] {
     section(
       "timeline",
       "Timeline",
-      el("p", {}, `${runLabel(cell, run.seed)}. Verdict: ${run.verdict}${run.note === "" ? "" : ` (${run.note})`}.`),
+      el("p", {}, `${runLabel(cell, run.seed)}. ${runVerdict(run)}`),
       ...(changes.length === 0 ? [] : [hint(`This row changes your configuration: ${changes.join(", ")}.`)]),
       ...(timeline === undefined
         ? [hint(whyNoTimeline(report)), events]
@@ -177,8 +175,9 @@ export function showReport(main: HTMLElement, report: Report): void {
   main.replaceChildren(
     hint(`Drydock ${report.drydock} · ${report.drill} · ${report.world.startsWith("sim") ? "simulated" : "real processes"}`),
     el("h1", {}, el("span", { class: `verdict ${word.toLowerCase().replace(/ /g, "-")}` }, word), ` ${capitalised(report.verdict)}`),
+    ...(report.screen ? [firstScreen(report.screen, report.warnings), el("h2", {}, "All faults and fixes")] : []),
     el("p", { id: "heading" }, report.heading),
-    ...notes("warnings", report.warnings),
+    ...(report.screen ? [] : notes("warnings", report.warnings)),
     el(
       "div",
       { class: "first" },

@@ -10,6 +10,7 @@
 
 #include "reports/record/drill_result.hpp"
 #include "reports/record/harm_cause.hpp"
+#include "reports/record/hazard.hpp"
 
 namespace drydock::reports {
 
@@ -25,6 +26,7 @@ struct FaultCase {
   std::string defect = {};  // A sentence, if only a defect of RocketMQ explains a loss here.
   HarmCause cause = HarmCause::count_;  // It is set in lists of harms.
   Onset onset = Onset::now;
+  Hazard hazard = {};  // It is set for the entries that need one fault.
 };
 using FaultCases = std::vector<FaultCase>;
 
@@ -90,8 +92,13 @@ struct Fix {
   FaultCases worse_under;  // The single faults that do more harm than today, apart from latency.
   FaultCases closes;
   FaultCases opens;
-  std::vector<OutageChange> outages;  // The largest gain comes first, and the largest cost last.
-  std::vector<std::string> caveats;   // Sentences on what the figures do not show.
+  std::vector<OutageChange> outages;     // The largest gain comes first, and the largest cost last.
+  std::vector<std::string> caveats;      // Sentences on what the figures do not show.
+  std::vector<std::string> new_defects;  // Those of `caveats` that describe a known loss.
+  // These two are `parts` as instructions: lines for broker.conf, and clauses such as "upgrade to
+  // RocketMQ 5.5.1".
+  std::vector<std::string> lines;
+  std::vector<std::string> actions;
 
   bool trades_availability() const {
     return has_untried_cost || (!closes.empty() && !outages.empty() && outages.back().is_cost());
@@ -135,11 +142,22 @@ struct Advice {
   std::string needed_faults = {};  // A sentence, if the run with the loss has several faults.
   std::vector<TriedChange> tried = {};
   std::vector<std::string> avoided = {};  // Sentences on changes that a known defect rules out.
+  // The main job's fix to start with, and then the one with the fewest hosts that survives a
+  // destroyed host, if another is needed for that. Each has the letter of the same change in
+  // `fixes`. The steps do not depend on how far the search went.
+  std::vector<Fix> steps = {};
 
   // Returns null if no change prevents a loss or an endless outage.
   const Fix* best() const {
     const auto found = std::ranges::find(fixes, true, &Fix::best);
     return found == fixes.end() ? nullptr : &*found;
+  }
+  // Returns the letter that a value of --fix means. That is a letter, or the number of a step.
+  std::string letter_of(const std::string& name) const {
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+      if (name == std::to_string(i + 1)) return steps[i].letter;
+    }
+    return name;
   }
   bool ends_all_loss() const {
     const Fix* const fix = best();

@@ -6,6 +6,7 @@
 
 #include "reports/record/drill_result.hpp"
 #include "reports/record/harm_cause.hpp"
+#include "reports/record/hazard.hpp"
 
 namespace drydock::reports {
 
@@ -38,6 +39,7 @@ struct StudiedFault {
   std::string when = {};  // It is `condition` without the name of the group.
   HarmCause gap_cause = HarmCause::unflushed;  // What `gap` allows.
   int tries = 0;  // Until it shows its harm, the entry gets up to this many more seeds.
+  Hazard hazard = {};
 };
 
 // A cause of harm in runs with generated faults.
@@ -71,6 +73,9 @@ struct ConfStudy {
   std::vector<FoundCause> found = {};
   std::vector<std::string> message_kinds = {};     // Those of the gated and the ungated faults.
   std::shared_ptr<const JarCheck> jar_check = {};  // Set with --confirm.
+  bool assumes_release = false;                    // If true, the user has named no release.
+  std::string assumed_disk = {};  // The name of the disk's profile, unless the user has chosen it.
+  std::string command = {};       // It repeats the whole job, with its faults and seeds.
 
   const StudiedFault& fault_of(const CellResult& cell) const {
     return *std::ranges::find(faults, cell.id.at("fault"), &StudiedFault::cell);

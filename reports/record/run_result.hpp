@@ -603,6 +603,8 @@ struct RunResult {
   std::vector<CopyAudit> copies = {};           // One for each surviving broker of a simulated run.
   std::vector<UpgradeStep> steps = {};          // In the order of the plan, if that has an upgrade.
   std::vector<std::string> failed_checks = {};  // The checker of each of `findings`.
+  // Keys of broker.conf that this run is known not to have read. Their values cannot matter to it.
+  std::set<std::string> unconsulted_keys = {};
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

@@ -68,44 +68,21 @@ std::string outage_clause(const OutageChange& change) {
       change.before_ns == 0 ? "" : " (now: " + outage_text(change.before_ns) + ")");
 }
 
-// The summary has each endless outage, or else the one that grows most and a count of the others.
-void add_outage_costs(const Fix& fix, std::vector<BriefNote>& notes) {
-  std::vector<std::string> ending;
-  for (const OutageChange& each : fix.outages | std::views::reverse) {
-    if (each.after_ns == kEndlessOutage) {
-      notes.push_back({"", "Cost: " + outage_clause(each) + "."});
-    } else if (each.is_cost()) {
-      ending.push_back("Cost: " + outage_clause(each));
-    }
-  }
-  const bool has_endless =
-      std::ranges::count(fix.outages, kEndlessOutage, &OutageChange::after_ns) > 0;
-  for (const std::string& text : ending)
-    notes.push_back({"", text + ".", has_endless || ending.size() > 1});
-  if (has_endless || ending.size() < 2) return;
-  notes.push_back({.text = fmt::format(
-                       "{}, and {} longer.", ending.front(),
-                       ending.size() == 2 ? "1 other outage gets"
-                                          : fmt::format("{} other outages get", ending.size() - 1)),
-                   .stands_for_details = true});
-}
-
 std::vector<BriefNote> costs_of(const Fix& fix) {
   std::vector<BriefNote> notes;
   if (const FaultCases opened = with_one_fault(fix.opens); !opened.empty())
     notes.push_back({"", "Cost: messages can be lost " + when_in_words(opened) + "."});
-  add_outage_costs(fix, notes);
+  for (const OutageChange& each : fix.outages | std::views::reverse) {
+    if (each.is_cost()) notes.push_back({"", "Cost: " + outage_clause(each) + "."});
+  }
   for (const FaultCase& harm : one_per_cause(fix.worse_under)) {
     if (harm.cause == HarmCause::count_ || harm.onset != Onset::now) continue;
     notes.push_back({"", fmt::format("Cost: there is new harm if {}. {}", harm.condition,
                                      definition_of(harm.cause).why)});
   }
-  // The table has the number of ways with several faults.
   if (const std::int64_t several = with_several_faults(fix.opens); several > 0) {
-    notes.push_back({"",
-                     fmt::format("Cost: messages can be lost under {} of faults.",
-                                 counted(several, "more combination")),
-                     true});
+    notes.push_back({"", fmt::format("Cost: messages can be lost under {} of faults.",
+                                     counted(several, "more combination"))});
   }
   return notes;
 }
@@ -206,6 +183,13 @@ std::string capitalised(std::string text) {
   return text;
 }
 
+std::string letters_of_steps(const Advice& advice) {
+  std::vector<std::string> parts;
+  for (const Fix& step : advice.steps)
+    parts.push_back(fmt::format("step {} is fix {}", parts.size() + 1, step.letter));
+  return capitalised(in_a_list(parts)) + ".";
+}
+
 std::string best_fix_in_words(const Advice& advice) {
   const Fix* const fix = advice.best();
   if (fix == nullptr) return advice.why_no_fix;
@@ -214,8 +198,7 @@ std::string best_fix_in_words(const Advice& advice) {
     text += fmt::format(" Cost: median send {} -> {}.", duration_text(advice.now.send_ns),
                         duration_text(fix->outlook.send_ns));
   }
-  for (const BriefNote& note : costs_of(*fix))
-    text += note.stands_for_details ? "" : " " + note.text;
+  for (const BriefNote& note : costs_of(*fix)) text += " " + note.text;
   for (const std::string& sentence : fix->caveats) text += " " + sentence;
   if (!fix->needs_code) return text;
   return "No setting prevents this loss, which needs a change in RocketMQ's code. In Drydock's "

@@ -8,6 +8,9 @@ namespace drydock::reports {
 
 std::string capitalised(std::string text);
 
+// Returns a text such as "Step 1 is fix A and step 2 is fix C.". The advice must have steps.
+std::string letters_of_steps(const Advice& advice);
+
 // Returns one paragraph on the best fix, with its effect and its cost, or on why there is none.
 std::string best_fix_in_words(const Advice& advice);
 

@@ -13,6 +13,7 @@
 #include "reports/render/advice_words.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/failover.hpp"
+#include "reports/render/first_screen.hpp"
 #include "reports/render/groups.hpp"
 #include "reports/render/judgement_notes.hpp"
 #include "reports/render/study_brief.hpp"
@@ -302,6 +303,7 @@ Brief brief_of(const DrillResult& result) {
   if (!brief.judgement.failures.empty())
     brief.failure = failure_notes(result, brief.judgement).front().text;
   add_replay_of_problem(result, brief);
+  if (result.study) brief.screen = first_screen_of(result, brief);
   return brief;
 }
 

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,7 +33,30 @@ struct BriefTable {
   };
   Rows rows;                     // The first row is the header.
   std::vector<Link> links = {};  // It is empty, or has one for each row after the header.
-  Rows brief_rows = {};          // If it has any, the terminal shows these without --verbose.
+};
+
+struct ScreenStep {
+  std::string label;  // "Step 1"
+  std::string instruction;
+  std::vector<std::string> settings;  // Lines for broker.conf.
+  std::vector<BriefNote> effects = {};
+  std::string command = {};  // It writes the changed files.
+};
+
+// What every output of the main job begins with, and all that the terminal shows by default.
+struct FirstScreen {
+  // These four are known before any fix is searched.
+  BriefNote heading;
+  std::vector<BriefNote> warnings;
+  Rows table = {};  // The first row is the header. It is empty if no fault has a row.
+  std::vector<BriefNote> findings = {};
+
+  std::vector<ScreenStep> steps = {};
+  Rows jar_table = {};
+  std::vector<BriefNote> notes = {};
+  std::string replay = {};
+  std::vector<std::string> footnotes = {};
+  std::string hint = {};
 };
 
 // The model of a report: the terminal, summary.md, junit.xml and report.html all show it. Its parts
@@ -50,6 +74,7 @@ struct Brief {
   std::string hint;
   Judgement judgement;                    // The verdict line shows its words and its reason.
   std::vector<Explanation> explanations;  // The notes have only the most important ones.
+  std::optional<FirstScreen> screen;      // The main job has one, and the rest is its details.
 };
 
 // Returns the summary of the main job if `result` has a study, and that of a drill otherwise.
@@ -64,12 +89,13 @@ enum class Colour : std::uint8_t { off, on };
 enum class Length : std::uint8_t { brief, verbose };
 
 // Notes are wrapped at kBriefColumnsMax columns, or at `width` if that is less. No sentence is cut.
-// The verdict is the last line.
+// The verdict is the last line. `details` are lines that come before the summary, but after a first
+// screen's losses and steps.
 std::string render_brief(const Brief& brief, std::size_t width, Colour colour,
-                         Length length = Length::brief);
+                         Length length = Length::brief, const std::string& details = "");
 
-// Returns the beginning of the brief text, up to the end of its first table.
-std::string render_head(const Brief& brief, std::size_t width, Colour colour);
+// Returns the text with which `render_brief` begins for this screen.
+std::string render_losses(const FirstScreen& screen, std::size_t width, Colour colour);
 
 // Returns the verdict line alone.
 std::string render_verdict(const Brief& brief, Colour colour);

@@ -1,5 +1,5 @@
 // Lays out a Brief for the terminal.
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <string_view>
@@ -139,7 +139,28 @@ class BriefPage {
     }
   }
 
+  // Adds a note under another one, with its text `indent` columns further right.
+  void add_inner(const BriefNote& note, std::size_t indent) {
+    add_inner(note.label, wrapped(plain_text(note.text), width_ - kBriefIndent - indent), indent);
+  }
+  void add_inner(const std::string& label, BriefLines text, std::size_t indent) {
+    for (std::string& line : text)
+      line.insert(0, padded(&line == &text.front() ? label : "", indent));
+    add("", text, kBold);
+  }
+
+  // Returns the text as lines without an indent.
+  std::string paragraph(const std::string& text) const {
+    return text.empty() ? ""
+                        : fmt::format("{}\n", fmt::join(wrapped(plain_text(text), width_), "\n"));
+  }
+
   void add_table(Rows rows, std::size_t rows_max) {
+    add_rows(std::move(rows), rows_max);
+    end_part();
+  }
+
+  void add_rows(Rows rows, std::size_t rows_max) {
     const std::size_t left_out = rows.size() - 1 - std::min(rows.size() - 1, rows_max);
     rows.resize(rows.size() - left_out);
     const Rows lines = fitted(rows);
@@ -151,7 +172,6 @@ class BriefPage {
       begin = end + 1;
     }
     if (left_out > 0) lines_.push_back(fmt::format("... and {} more (see --verbose)", left_out));
-    end_part();
   }
 
   void end_part() {
@@ -165,14 +185,70 @@ class BriefPage {
   BriefLines lines_;
 };
 
-BriefPage head_of(const Brief& brief, BriefPage page, Length length) {
-  for (const BriefNote& warning : brief.warnings) page.add(warning, kYellow);
+void add_replay_command(const std::string& replay, BriefPage& page) {
+  if (replay.empty()) return;
+  const BriefLines command = wrapped_command(replay, kBriefColumnsMax - kBriefIndent);
+  page.add("Replay", command.empty() ? BriefLines{"--verbose prints the command."} : command,
+           kBold);
+}
+
+void add_screen_losses(const FirstScreen& screen, BriefPage& page) {
+  page.add(screen.heading, kBold);
+  page.end_part();
+  for (const BriefNote& warning : screen.warnings) page.add(warning, kYellow);
+  page.end_part();
+  if (!screen.table.empty()) page.add_rows(screen.table, screen.table.size());
+  for (const BriefNote& note : screen.findings) page.add(note, kBold);
+  page.end_part();
+}
+
+// Without `applies`, the files of a fix have just been written.
+void add_screen_steps(const FirstScreen& screen, bool applies, BriefPage& page) {
+  for (const ScreenStep& step : screen.steps) {
+    page.add({step.label, step.instruction}, kBold);
+    const bool is_first = &step == &screen.steps.front();
+    if (is_first) {
+      for (const std::string& line : step.settings) page.add_inner({"", line}, 4);
+    } else if (!step.settings.empty()) {
+      page.add_inner({"", fmt::format("{}", fmt::join(step.settings, ", "))}, 4);
+    }
+    for (const BriefNote& effect : step.effects) page.add_inner(effect, kBriefIndent);
+    if (!applies) continue;
+    const BriefLines command = wrapped_command(step.command, kBriefColumnsMax - 2 * kBriefIndent);
+    if (is_first && !command.empty()) {
+      page.add_inner("Apply", command, kBriefIndent);
+    } else {
+      page.add_inner({"Apply", is_first ? "Add --fix-out fixed --fix 1 to this command."
+                                        : "The same command, with --fix 2."},
+                     kBriefIndent);
+    }
+  }
+}
+
+void add_screen_notes(const FirstScreen& screen, BriefPage& page) {
+  if (!screen.jar_table.empty()) {
+    page.end_part();
+    page.add_table(screen.jar_table, screen.jar_table.size());
+  }
+  for (const BriefNote& note : screen.notes) page.add(note, kBold);
+  add_replay_command(screen.replay, page);
+}
+
+void add_summary(const Brief& brief, Length length, BriefPage& page) {
+  if (!brief.screen) {
+    for (const BriefNote& warning : brief.warnings) page.add(warning, kYellow);
+  }
   page.end_part();
   if (!brief.heading.text.empty()) page.add(brief.heading, kBold);
   page.end_part();
   if (!brief.table.empty())
     page.add_table(brief.table, length == Length::brief ? kTableRowsMax : brief.table.size());
-  return page;
+  for (const BriefTable& table : brief.more_tables) page.add_table(table.rows, table.rows.size());
+  for (const BriefNote& note : brief.notes) {
+    if (length == Length::verbose ? !note.stands_for_details : !note.detail) page.add(note, kBold);
+  }
+  add_replay_command(brief.replay, page);
+  page.end_part();
 }
 
 std::string joined_lines(const BriefLines& lines) {
@@ -192,27 +268,32 @@ std::string render_verdict(const Brief& brief, Colour colour) {
                      plain_text(judgement.reason));
 }
 
-std::string render_head(const Brief& brief, std::size_t width, Colour colour) {
-  return joined_lines(head_of(brief, {width, colour}, Length::brief).lines());
+std::string render_losses(const FirstScreen& screen, std::size_t width, Colour colour) {
+  BriefPage page(width, colour);
+  add_screen_losses(screen, page);
+  return joined_lines(page.lines());
 }
 
-std::string render_brief(const Brief& brief, std::size_t width, Colour colour, Length length) {
-  BriefPage page = head_of(brief, {width, colour}, length);
-  for (const BriefTable& table : brief.more_tables) {
-    const bool whole = length == Length::verbose || table.brief_rows.empty();
-    page.add_table(whole ? table.rows : table.brief_rows, table.rows.size());
+std::string render_brief(const Brief& brief, std::size_t width, Colour colour, Length length,
+                         const std::string& details) {
+  const bool only_screen = brief.screen && length == Length::brief;
+  BriefPage screen(width, colour);
+  std::string footnotes;
+  if (brief.screen) {
+    add_screen_losses(*brief.screen, screen);
+    add_screen_steps(*brief.screen, brief.written.empty(), screen);
+    if (only_screen) add_screen_notes(*brief.screen, screen);
+    screen.end_part();
+    footnotes = screen.paragraph(fmt::format("{}", fmt::join(brief.screen->footnotes, " ")));
+    if (!footnotes.empty() && !(only_screen && details.empty() && brief.written.empty()))
+      footnotes += "\n";
   }
-  for (const BriefNote& note : brief.notes) {
-    if (length == Length::verbose ? !note.stands_for_details : !note.detail) page.add(note, kBold);
-  }
-  if (!brief.replay.empty()) {
-    const BriefLines command = wrapped_command(brief.replay, kBriefColumnsMax - kBriefIndent);
-    page.add("Replay", command.empty() ? BriefLines{"--verbose prints the command."} : command,
-             kBold);
-  }
-  page.end_part();
-  return joined_lines(page.lines()) + plain_lines(brief.written) +
-         (brief.hint.empty() ? "" : joined_lines(wrapped(brief.hint, kBriefColumnsMax))) +
+  BriefPage summary(width, colour);
+  if (!only_screen) add_summary(brief, length, summary);
+  const std::string& hint = only_screen ? brief.screen->hint : brief.hint;
+  return joined_lines(screen.lines()) + footnotes + details + joined_lines(summary.lines()) +
+         plain_lines(brief.written) +
+         (hint.empty() ? "" : joined_lines(wrapped(hint, kBriefColumnsMax))) +
          render_verdict(brief, colour);
 }
 

@@ -96,6 +96,12 @@ std::vector<BriefNote> cause_notes(const std::vector<CauseRow>& rows,
          true});
   }
   for (const CauseRow& row : rows) add_other_cause(row, is_minor(row, rows), notes);
+  std::ranges::move(search_notes(study), std::back_inserter(notes));
+  return notes;
+}
+
+std::vector<BriefNote> search_notes(const ConfStudy& study) {
+  std::vector<BriefNote> notes;
   if (study.searched_runs == 0) return notes;
   notes.push_back(
       {"Search", fmt::format("{} with generated faults showed {}.",

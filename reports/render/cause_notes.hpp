@@ -13,6 +13,9 @@ namespace drydock::reports {
 std::vector<BriefNote> cause_notes(const std::vector<CauseRow>& rows,
                                    const std::vector<Risk>& risks, const ConfStudy& study);
 
+// Returns what --search has found, or nothing without that option.
+std::vector<BriefNote> search_notes(const ConfStudy& study);
+
 // Returns a text such as "unflushed (3 runs, new): The messages were only in the page cache."
 std::string text_of(const FoundCause& found);
 // Returns a text such as "2 known causes of harm, and no new one".

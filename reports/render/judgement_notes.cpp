@@ -96,20 +96,26 @@ std::vector<BriefNote> account_notes(const DrillResult& result) {
 }
 
 std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgement& judgement) {
+  std::vector<std::string> known;
+  for (const RiskNote& risk : judgement.risks) {
+    if (risk.kind == RiskKind::known_loss) known.push_back(risk.text + ".");
+  }
+  std::vector<BriefNote> notes = defect_notes(result.facts, known);
+  std::ranges::move(harm_and_doubt_notes(result, judgement), std::back_inserter(notes));
+  return notes;
+}
+
+std::vector<BriefNote> harm_and_doubt_notes(const DrillResult& result, const Judgement& judgement) {
   std::vector<const RiskNote*> risks;
   std::map<std::string, std::vector<std::string>> cells;  // By the text of a risk.
-  std::vector<std::string> known;
   const std::size_t rows = risks_of(result).size();  // These come first, and are in the tables.
   const auto has_row = [&](const RiskNote& risk) { return &risk < judgement.risks.data() + rows; };
   for (const RiskNote& risk : judgement.risks) {
-    if (risk.kind == RiskKind::known_loss) {
-      known.push_back(risk.text + ".");
-    } else if (!has_row(risk)) {
-      if (!cells.contains(risk.text)) risks.push_back(&risk);
-      cells[risk.text].push_back(risk.cell);
-    }
+    if (risk.kind == RiskKind::known_loss || has_row(risk)) continue;
+    if (!cells.contains(risk.text)) risks.push_back(&risk);
+    cells[risk.text].push_back(risk.cell);
   }
-  std::vector<BriefNote> notes = defect_notes(result.facts, known);
+  std::vector<BriefNote> notes;
   // A failure has its own explanation, so its side effects are details, unless a copy is damaged.
   const bool failed = !judgement.failures.empty();
   const auto harm_text = [&](const RiskNote& risk) {

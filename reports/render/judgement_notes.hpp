@@ -16,6 +16,8 @@ std::vector<BriefNote> account_notes(const DrillResult& result);
 // Returns the risks that the main job's tables do not have, the doubts and the failures, in this
 // order. The terminal shows only the first few of each without --verbose.
 std::vector<BriefNote> judgement_notes(const DrillResult& result, const Judgement& judgement);
+// Returns the same notes without those on known losses and defects.
+std::vector<BriefNote> harm_and_doubt_notes(const DrillResult& result, const Judgement& judgement);
 // Returns the failures alone.
 std::vector<BriefNote> failure_notes(const DrillResult& result, const Judgement& judgement);
 

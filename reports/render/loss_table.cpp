@@ -27,16 +27,6 @@ BriefTable table_of_losses(const std::vector<CauseRow>& losses, const DrillResul
                           closers_of(loss, result), evidence_in_words(loss, result)});
     table.links.push_back({loss.cell, loss.why});
   }
-  // In a long table, the losses that need several faults share a row.
-  constexpr std::ptrdiff_t kLossRowsMax = 8;
-  const std::ptrdiff_t singles =
-      std::ranges::count_if(losses, [](const CauseRow& row) { return row.example.needs == 1; });
-  const std::ptrdiff_t rest = std::ssize(losses) - singles;
-  if (singles > 0 && rest > 1 && singles + rest > kLossRowsMax) {
-    table.brief_rows.assign(table.rows.begin(), table.rows.begin() + 1 + singles);
-    table.brief_rows.push_back(
-        {fmt::format("{} more ways, which --verbose lists", rest), "several", "", ""});
-  }
   return table;
 }
 
@@ -63,12 +53,9 @@ void add_remaining(const DrillResult& result, const std::vector<CauseRow>& losse
           {"", fmt::format("{}: {}", capitalised(loss.condition), stays->defect), loss.needs > 1});
     }
   }
-  const std::optional<StrongestCluster>& strongest = result.advice->strongest;
-  const bool is_in_tables = best != nullptr && open == 0 && !result.study->ungated.empty() &&
-                            strongest && !strongest->is_flawless;
   if (best != nullptr) {
     const Fix& first = result.advice->fixes.front();
-    brief.notes.push_back({"Remains", remainder_in_words(first), is_in_tables});
+    brief.notes.push_back({"Remains", remainder_in_words(first)});
     if (result.study->ungated.empty()) brief.notes.back().text += " Other faults can need more.";
     if (best != &first) brief.notes.push_back({"", remainder_in_words(*best), true});
   }

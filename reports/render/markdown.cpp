@@ -69,19 +69,43 @@ std::string markdown_table(const Rows& rows) {
   return text + "\n";
 }
 
-std::string markdown_brief(const Brief& brief) {
-  std::string text =
-      fmt::format("**{}**: {}\n\n{}\n\n", brief.judgement.word(),
-                  markdown_text(brief.judgement.reason), markdown_text(brief.heading.text));
-  text += markdown_table(brief.table);
-  for (const BriefTable& table : brief.more_tables) text += markdown_table(table.rows);
-  for (const BriefNote& note : brief.notes) {
+std::string markdown_note_list(const std::vector<BriefNote>& notes,
+                               const std::string& replay = "") {
+  std::string text;
+  for (const BriefNote& note : notes) {
     if (note.stands_for_details) continue;
     text += note.label.empty() ? "  - " : fmt::format("- **{}**: ", note.label);
     text += markdown_text(note.text) + "\n";
   }
-  if (!brief.replay.empty()) text += fmt::format("- **Replay**: {}\n", code_span(brief.replay));
+  if (!replay.empty()) text += fmt::format("- **Replay**: {}\n", code_span(replay));
   return text;
+}
+
+std::string markdown_screen(const FirstScreen& screen) {
+  std::string text = markdown_text(screen.heading.text) + "\n\n";
+  const auto add = [&text](const std::string& list) { text += list.empty() ? "" : list + "\n"; };
+  add(markdown_note_list(screen.warnings));
+  if (!screen.table.empty()) text += markdown_table(screen.table);
+  add(markdown_note_list(screen.findings));
+  for (const ScreenStep& step : screen.steps) {
+    text += fmt::format("**{}**: {}\n\n", step.label, markdown_text(step.instruction));
+    for (const std::string& line : step.settings) text += fmt::format("- {}\n", code_span(line));
+    text += markdown_note_list(step.effects) +
+            fmt::format("- **Apply**: {}\n\n", code_span(step.command));
+  }
+  if (!screen.jar_table.empty()) text += markdown_table(screen.jar_table);
+  add(markdown_note_list(screen.notes, screen.replay));
+  for (const std::string& footnote : screen.footnotes) text += markdown_text(footnote) + "\n\n";
+  return text + "## All faults and fixes\n\n";
+}
+
+std::string markdown_brief(const Brief& brief) {
+  std::string text = fmt::format(
+      "**{}**: {}\n\n{}{}\n\n", brief.judgement.word(), markdown_text(brief.judgement.reason),
+      brief.screen ? markdown_screen(*brief.screen) : "", markdown_text(brief.heading.text));
+  text += markdown_table(brief.table);
+  for (const BriefTable& table : brief.more_tables) text += markdown_table(table.rows);
+  return text + markdown_note_list(brief.notes, brief.replay);
 }
 
 std::string markdown_details(const DrillResult& result, const Brief& brief) {

@@ -288,7 +288,8 @@ void describe_study(const DrillResult& result, Brief& brief) {
   if (result.advice && !result.advice->fixes.empty())
     brief.notes.push_back({"Apply",
                            "--fix-out DIR --fix LETTER writes the files of a fix, and says how to "
-                           "apply and test them."});
+                           "apply and test them. " +
+                               letters_of_steps(*result.advice)});
   if (brief.judgement.status != Status::pass || risks.empty()) return;
   const std::map<RiskKind, const char*> gates = {{RiskKind::loss, "acked_loss"},
                                                  {RiskKind::damaged_copy, "latent_loss"},

@@ -1,4 +1,4 @@
-// The answer of the main job in words: what each fault does, why, and which change is best.
+// The long answer of the main job in words: what each fault does, why, and which change is best.
 #pragma once
 
 #include "reports/record/conf_study.hpp"
@@ -7,7 +7,7 @@
 namespace drydock::reports {
 
 // Sets the heading, the table, the notes and the hint, and the verdict for a pass. `result` must
-// have a study. The warnings, the heading and the table do not depend on its advice.
+// have a study.
 void describe_study(const DrillResult& result, Brief& brief);
 
 }  // namespace drydock::reports

@@ -67,6 +67,11 @@ CauseRow cause_row_of(const FaultCase& example, const std::vector<Finding>& find
 
 }  // namespace
 
+std::string why_in_words(HarmCause cause, const StudiedFault& fault, const Harm& harm) {
+  const std::string own = sentence_for(cause, fault, harm);
+  return own.empty() ? std::string(definition_of(cause).why) : own;
+}
+
 std::vector<CauseRow> cause_rows_of(const DrillResult& result) {
   const std::vector<Finding> findings = findings_of(result);
   FaultCases harms;

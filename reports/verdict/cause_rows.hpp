@@ -25,6 +25,9 @@ struct CauseRow {
   RiskKind harm() const { return risk_kind_of(example.cause, example.onset); }
 };
 
+// Returns sentences on why this entry shows the cause.
+std::string why_in_words(HarmCause cause, const StudiedFault& fault, const Harm& harm);
+
 // `result` must have a study.
 std::vector<CauseRow> cause_rows_of(const DrillResult& result);
 

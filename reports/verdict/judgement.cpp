@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "reports/expect/expect.hpp"
@@ -128,12 +129,55 @@ std::string first_objection(const DrillResult& result, const Judgement& judgemen
              : "this release has a known loss in this mode";
 }
 
+// The basic faults of the main job, which the answer calls the common ones.
+struct CommonFaults {
+  std::size_t tried = 0;            // It is 0 if one of them has no answer.
+  std::vector<std::string> losing;  // Their nouns. The one that loses most comes first.
+  bool all_seen = true;             // If false, some loss is only allowed by the settings.
+
+  std::string losses_in_words() const {
+    const char* const verb = losing.size() == 1 ? "loses" : "lose";
+    return fmt::format("{} of {} common faults {} acked messages: {}", losing.size(), tried,
+                       all_seen ? verb : "can lose", in_a_list(losing));
+  }
+};
+
+CommonFaults common_faults_of(const DrillResult& result) {
+  CommonFaults common;
+  std::set<std::string> names;
+  for (const Finding& finding : findings_of(result)) {
+    if (finding.fault->tier != FaultTier::basic) continue;
+    if (!finding.harm.has_answer()) return {};
+    names.insert(finding.fault->name);
+  }
+  // One fault says too little about the others.
+  if (names.size() < 2) return {};
+  common.tried = names.size();
+  std::vector<Risk> risks = risks_of(result);
+  std::ranges::stable_sort(risks, std::greater<>(), &Risk::lost);
+  for (const Risk& risk : risks) {
+    if (risk.kind != RiskKind::loss || names.erase(risk.name) == 0) continue;
+    common.losing.push_back(
+        std::ranges::find(result.study->faults, risk.name, &StudiedFault::name)->hazard.words());
+    common.all_seen = common.all_seen && risk.lost > 0;
+  }
+  return common;
+}
+
 std::string pass_of_main_job(const DrillResult& result, const Judgement& judgement) {
   const std::vector<RiskNote>& risks = judgement.risks;
   const bool has_known = !risks.empty() && risks.back().kind == RiskKind::known_loss;
-  if (!risks_of(result).empty()) {
-    const bool is_further = has_known && risks.front().kind != RiskKind::loss;
-    return risks.front().text + (is_further ? ". There is a known loss too." : ".");
+  if (const std::vector<Risk> found = risks_of(result); !found.empty()) {
+    const CommonFaults common = common_faults_of(result);
+    if (!common.losing.empty()) return common.losses_in_words() + ".";
+    const bool loses = found.front().kind == RiskKind::loss;
+    std::string text = risks.front().text;
+    if (common.tried > 0) {
+      if (loses && found.front().needs == 1) text = "a rarer one does: " + found.front().condition;
+      text =
+          fmt::format("none of {} common faults loses acked messages, but {}", common.tried, text);
+    }
+    return text + (has_known && !loses ? ". There is a known loss too." : ".");
   }
   if (judgement.qualified()) {
     return fmt::format("no acked message was lost in these runs, but {}.",
@@ -203,8 +247,10 @@ std::string reason_for(const DrillResult& result, const Judgement& judgement) {
   if (std::ranges::all_of(result.cells,
                           [](const CellResult& cell) { return summarise(cell).acked == 0; }))
     return "no send succeeded.";
-  return fmt::format(
-      "{}{}.", result.study ? "a guarantee or an --expect is broken" : "a check failed", where);
+  if (!result.study) return fmt::format("a check failed{}.", where);
+  const CommonFaults common = common_faults_of(result);
+  return fmt::format("a guarantee or an --expect is broken{}{}.", where,
+                     common.losing.empty() ? "" : ". " + common.losses_in_words());
 }
 
 }  // namespace

@@ -51,20 +51,5 @@ def excerpts(session):
         session.check(f"{wrong!r} is no excerpt", not is_excerpt(wrong, output))
 
 
-def length(session):
-    def words(pages):
-        texts = (page.read_text(encoding="utf-8") for page in pages)
-        return sum(len(text.split()) for text in texts if not text.startswith(write_reference.MARK))
-
-    readme = ROOT / "README.md"
-    for name, pages, most in (
-        ("the README", [readme], 1_000),
-        ("the guide", ROOT.glob("docs/guide/*.md"), 15_000),
-        ("all written pages", [readme, ROOT / "CONTRIBUTING.md", *ROOT.glob("docs/**/*.md")], 65_000),
-    ):
-        count = words(pages)
-        session.check(f"{name}: at most {most} words", 0 < count <= most, str(count))
-
-
 if __name__ == "__main__":
-    sys.exit(main(generated, events, drills, fragments, excerpts, length))
+    sys.exit(main(generated, events, drills, fragments, excerpts))

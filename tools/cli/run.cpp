@@ -8,12 +8,15 @@
 #include <memory>
 
 #include "engine/types/present.hpp"
+#include "reports/record/shell_word.hpp"
+#include "reports/render/advice_words.hpp"
 #include "reports/render/brief.hpp"
 #include "reports/render/evidence.hpp"
 #include "reports/render/json.hpp"
 #include "reports/render/plain_text.hpp"
 #include "reports/render/text.hpp"
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/experiment/options.hpp"
 #include "tools/batch/memory_limit.hpp"
 #include "tools/batch/run_batch.hpp"
 #include "tools/batch/runs.hpp"
@@ -50,6 +53,16 @@ std::optional<std::string> faults_of(const RunOptions& options) {
                                                   : std::optional<std::string>(variable);
 }
 
+// A search for fixes depends on the faults and the seeds too.
+std::string command_of_job(const LoadedDrill& drill) {
+  const RunOptions& options = drill.options;
+  std::string command = "drydock run" + text_of(options.experiment);
+  if (const auto faults = faults_of(options))
+    command += " --faults " + reports::shell_word(*faults);
+  if (options.seeds) command += " --seed " + reports::shell_word(*options.seeds);
+  return command + (options.perturb ? " --perturb" : "");
+}
+
 // Runs all that follows the main job's gated faults. `written` gets the text of --fix-out. Throws
 // Interrupted and OutOfMemory.
 void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
@@ -57,10 +70,10 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
   const RunOptions& options = drill.options;
   const MainJob& job = present(drill.main_job);
   const PoolOptions pool{options.jobs, options.limit};
-  if (printed != nullptr && !options.json && !options.quiet && !options.verbose &&
-      !options.evidence) {
-    *printed =
-        reports::render_head(reports::brief_of(result), terminal_width(), colour_of_output());
+  study.command = command_of_job(drill);
+  if (printed != nullptr && !options.json && !options.quiet) {
+    *printed = reports::render_losses(present(reports::brief_of(result).screen), terminal_width(),
+                                      colour_of_output());
     print(*printed);
   }
   if (options.search) {
@@ -72,11 +85,12 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
   if (!wants_advice(options)) return;
   const auto fixed = [&] {
     const Progress progress(std::nullopt, step_title(drill, RunStep::advice));
-    return advise_on_cluster(job, pool, result);
+    return advise_on_cluster(job, pool, wants_all_fixes(options), result);
   }();
   const std::vector<reports::Fix>& fixes = result.advice->fixes;
-  const auto fix = std::ranges::find_if(fixes, [&options](const reports::Fix& each) {
-    return options.fix ? each.letter == options.fix : each.best || options.confirm;
+  const auto fix = std::ranges::find_if(fixes, [&](const reports::Fix& each) {
+    return options.fix ? each.letter == result.advice->letter_of(*options.fix)
+                       : each.best || options.confirm;
   });
   // An interruption leaves the directory of --fix-out empty, so the command can be repeated.
   if (options.confirm && (fix != fixes.end() || !options.fix))
@@ -84,8 +98,8 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
   defer_write_error([&] {
     if (fix == fixes.end() && options.fix) {
       throw scenarios::InputError(
-          fmt::format("--fix {}: this answer has no such fix, so nothing was {}; use a letter "
-                      "from its table",
+          fmt::format("--fix {}: this answer has no such fix, so nothing was {}; use the number "
+                      "of a step, or a letter that --verbose shows",
                       present(options.fix), options.fix_out ? "written" : "confirmed"));
     }
     if (!options.fix_out) return;
@@ -93,9 +107,12 @@ void finish_main_job(const LoadedDrill& drill, reports::ConfStudy& study,
       result.facts.notices.emplace_back("There is no fix, so --fix-out wrote nothing.");
       return;
     }
-    written = write_fix_files(present(options.fix_out), fix->letter,
+    written = write_fix_files(present(options.fix_out), options.fix.value_or(fix->letter),
                               options.fix.value_or(fixes.front().letter),
                               fixed.at(static_cast<std::size_t>(fix - fixes.begin())));
+    // The first screen has no letters.
+    if (wants_all_fixes(options) && !result.advice->steps.empty())
+      written.insert(0, reports::letters_of_steps(*result.advice) + "\n");
   });
 }
 
@@ -138,9 +155,9 @@ std::string report_of(const RunOptions& options, const reports::DrillResult& res
   if (options.verbose) details += reports::render_text(result, terminal_width());
   if (options.evidence) details += reports::render_evidence(result);
   if (!details.empty()) details = reports::plain_lines(details) + "\n";
-  return details +
-         reports::render_brief(brief, terminal_width(), colour_of_output(),
-                               options.verbose ? reports::Length::verbose : reports::Length::brief);
+  return reports::render_brief(brief, terminal_width(), colour_of_output(),
+                               options.verbose ? reports::Length::verbose : reports::Length::brief,
+                               details);
 }
 
 void print_hidden_warnings(const RunOptions& options, const reports::Brief& brief) {
@@ -235,8 +252,6 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
     defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
     reports::Brief brief = reports::brief_of(result);
     brief.written = written;
-    if (!written.empty())
-      std::erase_if(brief.notes, [](const auto& note) { return note.label == "Apply"; });
     if (auto causes = drill.causes; !drill.label.empty())
       reports::add_quarterly_notes(result, {causes["loss"], causes["outage"], causes["no_refusal"]},
                                    brief);

@@ -9,7 +9,7 @@ namespace drydock::cli {
 
 namespace {
 
-OptionValues fix_letters() { return {"A", "B", "C", "D", "E", "F", "G", "H"}; }
+OptionValues fix_letters() { return {"1", "2", "A", "B", "C", "D", "E", "F", "G", "H"}; }
 
 void offer_run_values(CLI::App& command) {
   offer(command, "scenario", [] {
@@ -84,10 +84,11 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->type_name("DIR")
       ->excludes(drills);
   command
-      ->add_option("--fix", options->fix,
-                   "The letter of the fix for --fix-out and --confirm (default: the one that ranks "
-                   "best, or with --confirm the first)")
-      ->type_name("LETTER")
+      ->add_option(
+          "--fix", options->fix,
+          "The fix for --fix-out and --confirm: the number of a step, or a letter that "
+          "--verbose shows (default: the one that ranks best, or with --confirm the first)")
+      ->type_name("FIX")
       ->transform(CLI::IsMember(fix_letters(), CLI::ignore_case).description(""));
   command
       ->add_flag("--confirm", options->confirm,
@@ -154,8 +155,9 @@ void add_run(CLI::App& app, Chosen& chosen) {
                     "Repeat each run twice, side by side, and report the first event that differs");
   command->add_flag("--perturb", options->perturb,
                     "Let each seed choose the order of events that happen at the same instant");
-  CLI::Option* const verbose = command->add_flag("--verbose", options->verbose,
-                                                 "Print the detailed tables before the summary");
+  CLI::Option* const verbose = command->add_flag(
+      "--verbose", options->verbose,
+      "Print the detailed tables before the summary. The main job also searches for all fixes");
   CLI::Option* const evidence =
       command->add_flag("--evidence", options->evidence,
                         "Print iostat and store.log lines for each cell's first run");

@@ -273,7 +273,7 @@ void confirm_on_jars(const LoadedDrill& drill, const std::vector<scenarios::Chan
     JarChecker::ClusterSource with_fix;
     for (std::size_t i = 0; i < fixed.size() && !with_fix; ++i) {
       const std::string& letter = result.advice->fixes.at(i).letter;
-      if (letter != options.fix.value_or(letter)) continue;
+      if (options.fix && letter != result.advice->letter_of(*options.fix)) continue;
       check->fix = letter;
       with_fix = written_fix(options, fixed[i], scratch.path());
     }

@@ -13,6 +13,12 @@ bool wants_advice(const RunOptions& options) {
   return !options.quiet || options.out || options.junit || options.fix_out || options.confirm;
 }
 
+bool wants_all_fixes(const RunOptions& options) {
+  const bool names_step = options.fix == "1" || options.fix == "2";
+  return options.verbose || options.json || options.out || options.junit || options.confirm ||
+         (options.fix_out && !names_step);
+}
+
 std::string step_title(const LoadedDrill& drill, RunStep step) {
   const RunOptions& options = drill.options;
   const std::array names = {options.faults ? "faults" : "basic faults",

@@ -13,6 +13,8 @@ enum class RunStep : std::uint8_t { faults, further_faults, search, advice, conf
 
 // Returns false if nobody would see the advice.
 bool wants_advice(const RunOptions& options);
+// Returns true if an output or an option needs more of the main job's fixes than its steps.
+bool wants_all_fixes(const RunOptions& options);
 
 // Returns how many cells are repeated at most, to record their timelines.
 int timelines_wanted(const LoadedDrill& drill);

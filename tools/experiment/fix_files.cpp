@@ -123,7 +123,8 @@ std::string write_fix_files(const std::string& directory, const std::string& let
         "--fix {}.\n",
         letter, first);
   }
-  shown += fmt::format("To apply fix {}:\n{}", letter, changes_in_words(out, fixed, copies));
+  shown += fmt::format("To apply {} {}:\n{}", letter < "A" ? "step" : "fix", letter,
+                       changes_in_words(out, fixed, copies));
   FixPatch patch;
   try {
     patch = patch_for(fixed, copies);

@@ -13,7 +13,7 @@ namespace drydock::cli {
 void check_fix_directory(const std::string& directory);
 // Writes the copies and the patch. Returns the text for the terminal: the changed lines, the
 // operator's other steps, and the commands that test the copies and apply the patch.
-// If `first` is another letter, they point to that fix.
+// `letter` can also be the number of a step. If `first` differs from it, they point to that fix.
 std::string write_fix_files(const std::string& directory, const std::string& letter,
                             const std::string& first, scenarios::ChangedCluster fixed);
 // Writes only the copies, and returns the options that test them.

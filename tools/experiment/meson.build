@@ -1,5 +1,6 @@
 command_sources += files(
   'capacity.cpp',
+  'changed_runs.cpp',
   'cluster_advice.cpp',
   'confirm_subject.cpp',
   'drill_advice.cpp',

@@ -4,6 +4,7 @@
 //   proposals       the changes that suit a typed cause, from the HA mode and from the store
 //   adviser         the search, which simulates each proposal and keeps those that help
 //   offers          the choice of the fixes that the main job offers
+//   steps           how far the main job searches, and the fixes of its first screen
 //   strongest       the search for a cluster that survives every single fault
 //   effect          what a change did
 //   trial_change    applies a change to one run of a drill
@@ -43,6 +44,7 @@ struct Observation {
   // If true, the fault only slows a disk. Where sends time out today, longer waits are latency.
   bool slows_disk = false;
   std::string counterpart = {};  // The cell with the same fault in a cluster that lacks this one.
+  reports::Hazard hazard = {};
   std::shared_ptr<const Experiment> experiment;
   const Cell* cell = nullptr;  // It is in `experiment`.
   reports::CellResult result;
@@ -64,6 +66,8 @@ using Entries = std::set<std::string>;
 using Simulate =
     std::function<Observations(const Remedies& change, SeedChoice seeds, const Entries& entries)>;
 using Propose = std::function<std::vector<Remedies>(const Problem&)>;
+// How far the search for fixes goes. Each value includes those before it.
+enum class Reach : std::uint8_t { settings, hosts, modes, strongest };
 
 class Adviser {
  public:
@@ -73,11 +77,16 @@ class Adviser {
   // fresh seeds. `fix` then returns that change.
   reports::Advice against_loss(const Propose& propose);
   const Remedies& fix() const { return fix_; }
-  // Searches for the best change without new hosts, for those with new hosts, and for the strongest
-  // cluster. `offered` then returns the change of each fix. The `guards` are entries that were not
-  // selected, and that run only to show the cost of a fix.
-  reports::Advice offer(const Propose& propose, const Propose& alternatives, Entries guards = {});
+  // Searches for the best change without new hosts, for those with new hosts or another mode, and
+  // for the strongest cluster. `offered` then returns the change of each fix. The `guards` are
+  // entries that were not selected, and that run only to show the cost of a fix.
+  reports::Advice offer(const Propose& propose, const Propose& alternatives, Entries guards = {},
+                        Reach reach = Reach::strongest);
   const std::vector<Remedies>& offered() const { return offered_; }
+  // Returns true if the first fix of `offer` prevents harm, and adds no loss or endless outage.
+  bool has_mild_first_fix(const reports::Advice& advice);
+  // Returns the fewest new hosts that a move to another mode needs.
+  std::int64_t hosts_of_a_move(const Propose& alternatives);
 
   // Returns a change with its effect, or "". There must be one observation with one run.
   std::string against(const reports::Diagnosis& diagnosis, const Propose& propose);
@@ -104,7 +113,8 @@ class Adviser {
   bool helps(const Remedies& change);
   void add_tried(const Propose& propose, reports::Advice& advice);
 
-  std::vector<Remedies> candidates(const Propose& propose, const Propose& alternatives);
+  std::vector<Remedies> candidates(const Propose& propose, const Propose& alternatives,
+                                   Reach reach);
   void recheck_present(const Remedies& change);
   Observations with_guards(Observations all, const Remedies& change);
   // Returns the checked observations without and with a change, including the guards.

@@ -33,6 +33,29 @@ std::string remedy_text(const Remedy& remedy) {
   return pair;
 }
 
+std::string action_text(const Remedy& remedy) {
+  using enum Remedy::Of;
+  if (!remedy.action.empty()) return remedy.action;
+  switch (remedy.of) {
+    case controllers: return "set " + remedy_text(remedy);
+    case slaves:
+    case name_server: return "run " + remedy_text(remedy);
+    case own_hosts: return "give each broker its own host";
+    case release: return "upgrade to " + remedy_text(remedy);
+    case default_mode: return "rebuild the cluster as masters with slaves";
+    default: return "use " + remedy_text(remedy);
+  }
+}
+
+void add_instruction(const Remedy& remedy, reports::Fix& fix) {
+  if (remedy.of != Remedy::Of::broker_conf || !remedy.action.empty()) {
+    fix.actions.push_back(action_text(remedy));
+    return;
+  }
+  fix.lines.push_back(fmt::format("{}={}{}", remedy.key, remedy.value,
+                                  remedy.key == "brokerRole" ? " (masters only)" : ""));
+}
+
 std::vector<std::string> parts_of(const Remedies& change) {
   std::vector<std::string> parts;
   for (const Remedy& remedy : change) parts.push_back(remedy_text(remedy));
@@ -57,12 +80,13 @@ std::string title_of(const Remedies& change, const Drill& before, const Drill& a
 }
 
 reports::FaultCase case_of(const Observation& seen) {
-  return {seen.entry.empty() ? seen.name : seen.entry,
-          seen.condition,
-          seen.needs,
-          seen.harm.lost,
-          seen.harm.worst_seed,
-          seen.defect};
+  return {.name = seen.entry.empty() ? seen.name : seen.entry,
+          .condition = seen.condition,
+          .needs = seen.needs,
+          .lost = seen.harm.lost,
+          .seed = seen.harm.worst_seed,
+          .defect = seen.defect,
+          .hazard = seen.hazard};
 }
 
 // A topic counts as down while it runs below half of its rate, or while a quarter of its sends
@@ -140,7 +164,7 @@ reports::Outlook outlook_of(const Observations& all) {
     if (!seen.is_safe()) add_to(seen.loses() ? outlook.losses : outlook.unanswered);
     for (const auto& [cause, sighting] : seen.harm.causes) {
       outlook.harms.push_back({fault.name, fault.condition, fault.needs, sighting.amount,
-                               sighting.seed, "", cause, sighting.onset});
+                               sighting.seed, "", cause, sighting.onset, fault.hazard});
     }
     if (seen.window) continue;
     if (seen.harm.stays_down) {
@@ -221,6 +245,7 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
   fix.only_settings = fix.new_hosts == 0;
   for (const Remedy& remedy : change) {
     if (remedy.of == Remedy::Of::broker_conf) fix.settings[remedy.key] = remedy.value;
+    add_instruction(remedy, fix);
     if (remedy.of > Remedy::Of::controllers) fix.only_settings = false;
     if (remedy.of == Remedy::Of::behaviour) fix.needs_code = true;
     if (remedy.stops_writes) fix.has_untried_cost = true;
@@ -250,7 +275,7 @@ reports::Fix fix_of(const Remedies& change, const Observations& before, const Ob
   // The selected faults may not reach a known loss of the new mode or release.
   for (const std::string& known : is.facts.risks) {
     if (std::ranges::count(was.facts.risks, known) == 0)
-      fix.caveats.push_back("New risk: " + known);
+      fix.new_defects.push_back(fix.caveats.emplace_back("New risk: " + known));
   }
   return fix;
 }

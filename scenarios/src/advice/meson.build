@@ -12,6 +12,7 @@ command_sources += files(
   'manifest_steps.cpp',
   'offers.cpp',
   'proposals.cpp',
+  'steps.cpp',
   'strongest.cpp',
   'trial_change.cpp',
   'yaml_edit.cpp',

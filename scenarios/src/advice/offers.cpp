@@ -1,5 +1,6 @@
 // Chooses the fixes that the adviser offers, and their order.
 #include <algorithm>
+#include <limits>
 
 #include "scenarios/src/advice/adviser.hpp"
 
@@ -72,21 +73,23 @@ Entries all_costs(const reports::Fix& fix) {
 
 }  // namespace
 
-std::vector<Remedies> Adviser::candidates(const Propose& propose, const Propose& alternatives) {
+std::vector<Remedies> Adviser::candidates(const Propose& propose, const Propose& alternatives,
+                                          Reach reach) {
   std::vector<Remedies> all = {search({}, without_hosts(propose), Goal::closing)};
   std::vector<Remedies> modes;
   for (const Remedies& step : proposed({before_.front()}, alternatives)) {
     // A cluster that must be set up again is offered only as the strongest one.
     if (step.front().of == Remedy::Of::default_mode) continue;
     if (step.front().of != Remedy::Of::release) {
-      modes.push_back(step);
+      if (reach >= Reach::modes) modes.push_back(step);
     } else if (Remedies change = merged(all.back(), step);
                score_of(under(change), Goal::rank) < score_of(under(all.back()), Goal::rank)) {
       all.push_back(std::move(change));
     }
   }
+  const Propose wider = reach == Reach::settings ? without_hosts(propose) : propose;
   for (const Goal goal : {Goal::rank, Goal::closing})
-    all.push_back(search(all.back(), propose, goal));
+    all.push_back(search(all.back(), wider, goal));
   const Remedies base = for_another_mode(all.back());
   for (const Remedies& step : modes)
     all.push_back(search(merged(base, step), without_hosts(propose), Goal::closing));
@@ -94,6 +97,22 @@ std::vector<Remedies> Adviser::candidates(const Propose& propose, const Propose&
   std::erase_if(all,
                 [this](const Remedies& each) { return each.empty() || checked(each).empty(); });
   return all;
+}
+
+std::int64_t Adviser::hosts_of_a_move(const Propose& alternatives) {
+  std::int64_t fewest = std::numeric_limits<std::int64_t>::max();
+  for (const Remedies& step : proposed({before_.front()}, alternatives)) {
+    if (step.front().of == Remedy::Of::default_mode || step.front().of == Remedy::Of::release)
+      continue;
+    const Observations& moved =
+        under(merged({}, step), SeedChoice::of_search, {before_.front().entry});
+    if (!moved.empty()) fewest = std::min(fewest, hosts_of(moved) - hosts_of(before_));
+  }
+  return fewest;
+}
+
+bool Adviser::has_mild_first_fix(const reports::Advice& advice) {
+  return helps(offered_.front()) && grave_costs(advice.fixes.front()).empty();
 }
 
 // A loss that only the fresh seeds show may need no change at all.
@@ -207,13 +226,13 @@ bool Adviser::is_worth_offering(const Remedies& change, const reports::Advice& a
          has_gain(confirmed(change).outages);
 }
 
-reports::Advice Adviser::offer(const Propose& propose, const Propose& alternatives,
-                               Entries guards) {
+reports::Advice Adviser::offer(const Propose& propose, const Propose& alternatives, Entries guards,
+                               Reach reach) {
   guards_ = std::move(guards);
   std::vector<Remedies> all;
   // The faults prove little on a cluster that takes sends only after them.
   const bool can_judge = before_.front().harm.acked == 0 || before_.front().harm.send_ns > 0;
-  if (can_judge) all = candidates(propose, alternatives);
+  if (can_judge) all = candidates(propose, alternatives, reach);
   for (const Remedies& change : all) recheck_present(change);
   const auto rank = [this](const Remedies& change) {
     return score_of(checked(change), Goal::rank);
@@ -244,7 +263,7 @@ reports::Advice Adviser::offer(const Propose& propose, const Propose& alternativ
   if (fix_.empty() && !offered_.empty() && advice.now.losses.empty() && advice.now.endless.empty())
     advice.why_no_fix = "These faults lost nothing, so a change can only shorten an outage.";
   Remedies strongest;
-  if (can_judge && advice.now.single_faults > 0)
+  if (reach == Reach::strongest && can_judge && advice.now.single_faults > 0)
     strongest = add_strongest(std::move(bases), propose, alternatives, advice);
   put_in_order(strongest, advice);
   return advice;

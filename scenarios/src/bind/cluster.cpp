@@ -70,8 +70,7 @@ std::vector<std::map<std::string, std::string>> behaviour_of_group(const GroupSp
   const RocketMqRelease release = group.master.release();
   const auto add = [&](const UserConfiguration& file) {
     auto& values = brokers.emplace_back();
-    for (const Setting& setting :
-         parse_broker_configuration(file.text, defaults_of(release)).settings) {
+    for (const Setting& setting : known_lines_of(file, release).settings) {
       const bool counts = state_of(setting.key, release) == KeyState::honoured &&
                           !is_location_key(setting.key) &&
                           setting.value != default_of(setting.key, release);
@@ -298,9 +297,12 @@ std::string cluster_in_words(const ClusterSpec& cluster) {
     words = fmt::format("{} groups, each with {}", cluster.groups.size(), words);
   }
   for (const HaMode* const mode : modes_of(cluster)) {
-    if (mode->name() == cluster.value(kModeName)) words += fmt::format(", {}", mode->name());
-    if (const std::string own = mode->cluster_rules().words(cluster); !own.empty())
-      words += ", " + own;
+    const std::string own = mode->cluster_rules().words(cluster);
+    // A user who has not typed the mode's name may not know it.
+    if (mode->name() == cluster.value(kModeName) &&
+        (own.empty() || cluster.flags.contains(kModeName)))
+      words += fmt::format(", {}", mode->name());
+    if (!own.empty()) words += ", " + own;
   }
   return words;
 }

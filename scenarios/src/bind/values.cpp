@@ -324,7 +324,10 @@ void add_values(BoundDrill& bound) {
   add_controller_settings(bound);
   // --rocketmq is one of the settings of the source.
   if (bound.cluster.values.size() == bound.cluster.flags.count(kReleaseName)) return;
-  Fitter(bound).put_pod();  // This decides which hosts have disks.
+  // Each Fitter loads the whole drill. The pod decides which hosts have disks, so it comes first.
+  const auto is_of_pod = [](const auto& value) { return value.first.starts_with("pod/"); };
+  if (std::ranges::any_of(bound.cluster.values, is_of_pod) || !bound.scenario.contains("topology"))
+    Fitter(bound).put_pod();
   Fitter fitter(bound);
   fitter.put_machine();
   fitter.put_disk();

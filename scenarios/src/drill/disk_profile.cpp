@@ -87,6 +87,7 @@ void read_disk_profiles(Drill& drill, const ReadProfile& read) {
   read_of_disks(drill, read, std::nullopt);
   read_of_matrix(drill, read);
   for (auto& [values, variant] : drill.variants) {
+    if (!variant->canonical.contains(".json")) continue;  // It names no profile file.
     Drill cell = *variant;
     read_of_disks(cell, read, drill.source.at("/matrix"));
     variant = std::make_shared<const Drill>(std::move(cell));

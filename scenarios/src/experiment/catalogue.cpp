@@ -249,7 +249,8 @@ std::vector<reports::StudiedFault> studied_faults(const Json& rows, RocketMqRele
         .mode = row.value("mode", ""),
         .variant = row.value("variant", false),
         .when = row.value("when", ""),
-        .tries = row.value("tries", 0)};
+        .tries = row.value("tries", 0),
+        .hazard = {row.value("noun", ""), row.value("detail", "")}};
     if (!row.contains("label") && !fault.when.empty()) {
       fault.label = fault.when;
       fault.label.front() = static_cast<char>(std::toupper(fault.label.front()));

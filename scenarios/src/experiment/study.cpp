@@ -6,6 +6,7 @@
 
 #include "scenarios/src/bind/cluster.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
+#include "scenarios/src/drill/disk_profile.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/world_sim/host_disk.hpp"
 
@@ -56,6 +57,14 @@ std::string assumptions_in_words(const Experiment& experiment) {
   return text + ". See --boot-time, --operator-delay and --timing.";
 }
 
+std::string assumed_disk_of(const Assembled& job) {
+  const Drill& drill = job.experiment.drill;
+  const DiskSpec* const disk = disk_of(drill, drill.brokers.at(0).host);
+  if (disk == nullptr || job.cluster.values.contains(kDiskName) || is_profile_text(disk->profile))
+    return "";
+  return disk->profile;
+}
+
 }  // namespace
 
 reports::ConfStudy study_of(const Assembled& job, bool on_model) {
@@ -68,11 +77,16 @@ reports::ConfStudy study_of(const Assembled& job, bool on_model) {
     platform = "JDK 8, ";
   if (on_model && !job.cluster.values.contains(kFileSystemName))
     platform += file_system_of(experiment.drill, broker.host) + ", ";
-  return {.cluster = cluster_in_words(job.cluster),
+  const bool one_host = std::ranges::all_of(job.cluster.groups, [&job](const GroupSpec& group) {
+    return traits_of(job.cluster, group).facts.contains("one-host");
+  });
+  return {.cluster = cluster_in_words(job.cluster) + (one_host ? ", on ONE host" : ""),
           .assumed = (job.cluster.values.contains(kReleaseName) ? "" : release) + platform +
                      assumptions_in_words(experiment),
           .faults = job.faults,
-          .message_kinds = experiment.facts.message_kinds};
+          .message_kinds = experiment.facts.message_kinds,
+          .assumes_release = on_model && !job.cluster.values.contains(kReleaseName),
+          .assumed_disk = assumed_disk_of(job)};
 }
 
 }  // namespace drydock::scenarios

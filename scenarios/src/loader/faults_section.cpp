@@ -288,7 +288,7 @@ void read_other_side(const JsonAt& from, const faults::Selector& on, const Drill
                      bool roles_move, faults::Separation& separation) {
   const std::string name = from.text();
   if (name == kAllOthers) return;
-  if (!did_you_mean(name, {kAllOthers}).empty() && host_named(drill, name).empty()) {
+  if (host_named(drill, name).empty() && !did_you_mean(name, {kAllOthers}).empty()) {
     from.refuse(no_such("host or process", name, {kAllOthers}));
   }
   separation.from = read_selector(from, faults::FaultKind::net_partition, drill);

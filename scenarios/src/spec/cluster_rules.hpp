@@ -57,7 +57,7 @@ class ClusterRules {
   virtual void add_to(Topology& /*topology*/, const ClusterSpec& /*cluster*/) const {}
   virtual void describe(const ClusterSpec& /*cluster*/, const GroupSpec& /*group*/,
                         GroupTraits& /*traits*/) const {}
-  // Returns words about the mode's own processes, such as "3 controllers".
+  // Returns words about the mode's own processes or platform, such as "3 controllers".
   virtual std::string words(const ClusterSpec& /*cluster*/) const { return ""; }
 
   // Returns this mode's changes against a problem, the most promising first. Some may be empty.

@@ -11,11 +11,14 @@
 
 namespace drydock::scenarios {
 
+ConfigurationResult known_lines_of(const UserConfiguration& file, RocketMqRelease release) {
+  return parse_broker_configuration(file.text, defaults_of(release), UnknownKeys::skip);
+}
+
 BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings,
                                 std::optional<RocketMqRelease> release) {
   BrokerConfiguration configuration =
-      parse_broker_configuration(file.text, defaults_of(release.value_or(file.release)))
-          .configuration;
+      known_lines_of(file, release.value_or(file.release)).configuration;
   std::vector<ConfigurationNote> notes;
   for (const auto& [key, value] : settings)
     set_broker_property(configuration, key, value, 0, notes);
@@ -31,14 +34,11 @@ std::string value_of(const UserConfiguration& file, std::string_view key) {
 }
 
 bool sets_key(const UserConfiguration& file, const char* key) {
-  return std::ranges::count(
-             parse_broker_configuration(file.text, defaults_of(file.release)).settings, key,
-             &Setting::key) > 0;
+  return std::ranges::count(known_lines_of(file, file.release).settings, key, &Setting::key) > 0;
 }
 
 std::string misread_line(const UserConfiguration& file, std::string_view key) {
-  for (const ConfigurationNote& note :
-       parse_broker_configuration(file.text, defaults_of(file.release)).notes) {
+  for (const ConfigurationNote& note : known_lines_of(file, file.release).notes) {
     using enum ConfigurationNote::Severity;
     const bool mistake = note.severity == ignored || note.severity == no_start;
     if (mistake && (note.key == key || note.key.empty()))

@@ -10,6 +10,9 @@
 
 namespace drydock::scenarios {
 
+// Reads the file as this release does, without notes on its unknown keys.
+ConfigurationResult known_lines_of(const UserConfiguration& file, RocketMqRelease release);
+
 // Returns the file's configuration with `settings` applied on top. All these functions read the
 // file as its release does, unless `release` names another.
 BrokerConfiguration parsed_with(const UserConfiguration& file, const Settings& settings,

@@ -18,7 +18,8 @@ namespace {
 
 // A mode that is not built yet has other roles, so it is named before any complaint about them.
 void refuse_missing_mode(const UserConfiguration& file, const Settings& settings) {
-  for (const ConfigurationNote& note : parse_broker_configuration(file.text).notes) {
+  for (const ConfigurationNote& note :
+       parse_broker_configuration(file.text, {}, UnknownKeys::skip).notes) {
     const bool overridden =
         std::ranges::count(settings, note.key, &Settings::value_type::first) > 0;
     if (note.severity != ConfigurationNote::Severity::refused || overridden) continue;

@@ -34,6 +34,7 @@ struct Remedy {
   std::string cost = {};      // A drawback that a drill may not show, as a sentence.
   std::string words = {};     // Its name for the user, if that does not follow from the key.
   bool stops_writes = false;  // Its `cost` is an outage, which no entry of the catalogue reaches.
+  std::string action = {};    // A clause that tells the user what to do, instead of a key's value.
 
   friend bool operator==(const Remedy&, const Remedy&) = default;
 };

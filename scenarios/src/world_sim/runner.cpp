@@ -45,7 +45,11 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
   reports::RunResult result;
   result.seed = seed;
   try {
-    SimRun run(experiment, cell, seed, Provenance::full);
+    bool consulted = false;
+    Cell watched = cell;
+    for (BrokerConfiguration& broker : watched.brokers)
+      broker.store.retention.clean_file_forcibly_enable.note_reads_in(consulted);
+    SimRun run(experiment, experiment.servers ? cell : watched, seed, Provenance::full);
     MonitorSampler sampler(run);
     while (run.advance() && !run.judging()) sampler.tick();
     while (run.advance()) {
@@ -58,6 +62,7 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
       result.divergence = compare(experiment, cell, seed, result.fingerprint);
     }
     run.judge(result);
+    if (!experiment.servers && !consulted) result.unconsulted_keys = {kWatchedKey};
   } catch (const NotSimulated& limit) {
     reports::give_up_unsimulated(result, limit.what());
   } catch (const std::exception& error) {

@@ -14,6 +14,9 @@ namespace drydock::scenarios {
 
 enum class Verification : std::uint8_t { none, side_by_side };
 
+// A run of Drydock's broker lists this key in `unconsulted_keys` if nothing has read its value.
+inline constexpr const char* kWatchedKey = "cleanFileForciblyEnable";
+
 using FurtherRuns = std::function<void(int count)>;
 
 // Runs it, and judges it against the cell's expectations. What goes wrong inside the simulator

@@ -79,7 +79,7 @@ def list_benchmarks():
     for name, (_, what) in BENCHMARKS.items():
         print(f"{name:12} {what}")
     print(f"{'all':12} all of these")
-    print(f"{'main-job':12} CPU time of the main job, as a ratio to a build of commit 32a9eb1 (--against)")
+    print(f"{'main-job':12} CPU time of the main job, as a ratio to a build of commit a46719f3 (--against)")
     print(f"{'cluster':12} speed and memory of a drill with three brokers and three controllers")
     print(f"{'counts':12} instructions per message, compared with recorded values")
     print(f"{'topics':12} CPU time of 1,000 topics, as a ratio to 100")

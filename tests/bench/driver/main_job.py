@@ -1,4 +1,4 @@
-"""tools/bench main-job: the CPU time of the main job, as a ratio to a build of commit 32a9eb1."""
+"""tools/bench main-job: the CPU time of the main job, as a ratio to a build of commit a46719f3."""
 
 import collections
 import json
@@ -9,12 +9,10 @@ import statistics
 import subprocess
 from pathlib import Path
 
-SINGLE, TWO_GROUPS = "broker.conf", "two-groups"
-# Each figure has an example, this program's options, the other program's example, and a target ratio.
-FIGURES = [(example, ["--faults", "basic"], example, 0.5) for example in (SINGLE, TWO_GROUPS)]
-FIGURES += [(example, [], TWO_GROUPS, 1.0) for example in (SINGLE, TWO_GROUPS, "controller", "dledger")]
-FIGURES += [(SINGLE, ["--ha", mode], TWO_GROUPS, 1.0) for mode in ("fenced", "shared-fs", "k8s-pv")]
-TABLE_TARGET = 1 / 3
+# The target of the default answer for each example. The other two targets hold for all of them.
+ANSWER_TARGETS = {"broker.conf": 0.3, "pair": 0.5}
+LOSSES_TARGET = 0.12
+ALL_FIXES_TARGET = 0.75
 
 
 def cpu_seconds(command: list[str], root: Path | str) -> tuple[float, str]:
@@ -25,35 +23,43 @@ def cpu_seconds(command: list[str], root: Path | str) -> tuple[float, str]:
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, done.stdout
 
 
+def cpu_seconds_so_far(pid: int) -> float:
+    """Returns the CPU time of a running process and of its children that have ended."""
+    fields = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()
+    return sum(map(int, fields[11:15])) / os.sysconf("SC_CLK_TCK")
+
+
 def time_job(program: Path, example: str, options: list[str], root: Path) -> tuple[float, float]:
-    """Runs a main job with one worker. Returns its CPU time, and the real time until its first output."""
+    """Runs a main job with one worker. Returns its whole CPU time, and that until its first output."""
     command = [str(program), "run", "--conf", f"docs/examples/{example}", "-j", "1", *options]
     before = os.times()
     with subprocess.Popen(command, cwd=root, stdout=subprocess.PIPE) as process:
         select.select([process.stdout], [], [])
-        table = os.times().elapsed - before.elapsed
+        first = cpu_seconds_so_far(process.pid)
         process.communicate()
-    if process.returncode not in (0, 1):
+    if process.returncode != 0:
         raise subprocess.CalledProcessError(process.returncode, command)
     after = os.times()
-    return after.children_user + after.children_system - before.children_user - before.children_system, table
+    return after.children_user + after.children_system - before.children_user - before.children_system, first
 
 
 def measure(drydock: Path, other: Path, root: Path, repeats: int) -> int:
     """Prints one JSON line for each figure, and returns the exit status."""
-    ratios: dict[tuple[str, str, float], list[float]] = collections.defaultdict(list)
+    times: dict[tuple[str, float], list[tuple[float, float]]] = collections.defaultdict(list)
     for _ in range(repeats):
-        earlier = {example: time_job(other, example, [], root)[0] for example in (SINGLE, TWO_GROUPS)}
-        for example, options, base, target in FIGURES:
-            name = " ".join(["main-job", example, *options])
-            whole, table = time_job(drydock, example, options, root)
-            ratios[name, base, target].append(whole / earlier[base])
-            if "--faults" not in options:
-                ratios[f"{name}: table", base, TABLE_TARGET].append(table / earlier[base])
-    for (name, base, target), measured in ratios.items():
-        median = statistics.median(measured)
-        print(json.dumps({"name": name, "value": round(median, 2),
-                          "unit": f"times the other's CPU time for {base}", "target": round(target, 2),
-                          "better": "lower", "met": round(target / median, 4), "repeats": repeats,
-                          "spread_pct": round((max(measured) - min(measured)) / median * 100, 1)}))
+        for example, target in ANSWER_TARGETS.items():
+            earlier = time_job(other, example, [], root)[0]
+            answer, losses = time_job(drydock, example, [], root)
+            times[f"{example}: losses", LOSSES_TARGET].append((losses, earlier))
+            times[f"{example}: answer", target].append((answer, earlier))
+            all_fixes = time_job(drydock, example, ["--verbose"], root)[0]
+            times[f"{example}: all fixes", ALL_FIXES_TARGET].append((all_fixes, earlier))
+    for (name, target), pairs in times.items():
+        ratios = [own / earlier for own, earlier in pairs]
+        median = statistics.median(ratios)
+        print(json.dumps({"name": f"main-job {name}", "value": round(median, 3),
+                          "unit": "times the other's CPU time", "target": target, "better": "lower",
+                          "met": round(target / median, 4), "repeats": repeats,
+                          "cpu_s": round(statistics.median(own for own, _ in pairs), 1),
+                          "spread_pct": round((max(ratios) - min(ratios)) / median * 100, 1)}))
     return 0

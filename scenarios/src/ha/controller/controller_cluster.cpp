@@ -171,7 +171,8 @@ class ControllerCluster final : public ClusterRules {
         setting("enableControllerMode", "true"),
         {.key = "controllerAddr",
          .value = "controller1.example:9878;controller2.example:9878;controller3.example:9878",
-         .words = "3 controllers"},
+         .words = "3 controllers",
+         .action = "run 3 controllers and list them in controllerAddr"},
         setting("allAckInSyncStateSet", "true")};
     const auto reset = [&](const char* key, const char* value, const auto& is_set) {
       if (problem.any_master(is_set)) move.push_back(setting(key, value));

@@ -62,6 +62,10 @@ class K8sCluster final : public ClusterRules {
     traits.failover_steps = {{"operator.out-of-service", "${master-host}"}};
   }
 
+  std::string words(const ClusterSpec& cluster) const override {
+    return cluster.flags.contains(kModeName) ? "" : "in Kubernetes";
+  }
+
   std::vector<Remedies> remedies(const Problem& problem) const override {
     const std::string volume =
         ScenarioText(problem.drill.canonical)
