@@ -30,6 +30,9 @@ struct FaultCase {
 };
 using FaultCases = std::vector<FaultCase>;
 
+// The entry of the catalogue that the main job's second step is for.
+inline constexpr const char* kDestroyedHost = "destroyed";
+
 inline bool lists(const FaultCases& cases, const std::string& name) {
   return std::ranges::count(cases, name, &FaultCase::name) > 0;
 }

@@ -213,15 +213,12 @@ void add_screen_steps(const FirstScreen& screen, bool applies, BriefPage& page) 
       page.add_inner({"", fmt::format("{}", fmt::join(step.settings, ", "))}, 4);
     }
     for (const BriefNote& effect : step.effects) page.add_inner(effect, kBriefIndent);
-    if (!applies) continue;
+    if (!applies || !is_first) continue;
     const BriefLines command = wrapped_command(step.command, kBriefColumnsMax - 2 * kBriefIndent);
-    if (is_first && !command.empty()) {
-      page.add_inner("Apply", command, kBriefIndent);
-    } else {
-      page.add_inner({"Apply", is_first ? "Add --fix-out fixed --fix 1 to this command."
-                                        : "The same command, with --fix 2."},
-                     kBriefIndent);
-    }
+    page.add_inner(
+        "Apply",
+        command.empty() ? BriefLines{"Add --fix-out fixed --fix 1 to this command."} : command,
+        kBriefIndent);
   }
 }
 

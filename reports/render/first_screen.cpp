@@ -58,12 +58,27 @@ void add_judgement(const DrillResult& result, const std::vector<Risk>& risks, Ju
   }
 }
 
+// The disk's speed matters here only if a step makes sends slower.
+void add_assumptions(const DrillResult& result, FirstScreen& screen) {
+  const ConfStudy& study = *result.study;
+  const auto is_slower = [&result](const Fix& fix) {
+    return result.advice->now.send_ns > 0 && fix.outlook.send_ns > result.advice->now.send_ns;
+  };
+  std::vector<std::string> assumed;
+  if (study.assumes_release) assumed.emplace_back("the release (--rocketmq)");
+  if (!study.assumed_disk.empty() && result.advice &&
+      std::ranges::any_of(result.advice->steps, is_slower))
+    assumed.push_back(fmt::format("a {} disk (--disk)", study.assumed_disk));
+  if (assumed.empty()) return;
+  screen.footnotes.push_back(fmt::format(
+      "{}: {}.", screen.footnotes.empty() ? "Assumed" : "Also assumed", in_a_list(assumed)));
+}
+
 std::string hint_of(const DrillResult& result) {
   std::vector<std::string> parts = {result.advice ? "More fixes" : "More results"};
   if (const std::vector<KnownDefect>& defects = result.facts.defects; !defects.empty()) {
     const auto serious = std::ranges::count_if(defects, &KnownDefect::is_serious);
-    parts.push_back(fmt::format("{} of this release{}",
-                                counted(std::ssize(defects), "known defect"),
+    parts.push_back(fmt::format("{}{}", counted(std::ssize(defects), "known RocketMQ defect"),
                                 serious == 0 ? "" : fmt::format(" ({} serious)", serious)));
   }
   parts.emplace_back("all assumptions");
@@ -80,11 +95,11 @@ FirstScreen first_screen_of(const DrillResult& result, const Brief& brief) {
   if (!result.facts.world.starts_with("sim")) world = "real processes";
   FirstScreen screen{
       .heading = {"Cluster",
-                  fmt::format("{}; RocketMQ {}{}; {}", study.cluster, result.facts.rocketmq,
-                              study.assumes_release ? " (assumed; see --rocketmq)" : "", world)},
+                  fmt::format("RocketMQ {}, {} ({})", result.facts.rocketmq, study.cluster, world)},
       .warnings = brief.warnings};
   add_losses(result, screen);
   add_steps(result, screen);
+  add_assumptions(result, screen);
   add_late_findings(result, screen);
   if (study.jar_check) {
     Brief jars;

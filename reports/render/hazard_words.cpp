@@ -66,8 +66,10 @@ std::vector<std::string> hazard_phrases(const FaultCases& cases) {
       phrases.push_back(noun);
     } else if (details.size() == 1) {
       phrases.push_back(noun + " " + details.front());
-    } else {
+    } else if (details.size() == 2) {
       phrases.push_back(fmt::format("{} ({})", noun, fmt::join(details, ", or ")));
+    } else {
+      phrases.push_back(fmt::format("{} (in {} situations)", noun, details.size()));
     }
   }
   return phrases;

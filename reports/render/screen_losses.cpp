@@ -85,11 +85,7 @@ std::string lost_in_words(const Finding& finding) {
   }
   std::ranges::sort(sizes);
   const LossSize& median = sizes.at(sizes.size() / 2);
-  if (median.messages == 0) {
-    const auto losing = std::ranges::count_if(sizes, &LossSize::messages);
-    return fmt::format("up to {}, in {} of {} runs", size_in_words(sizes.back()), losing,
-                       sizes.size());
-  }
+  if (median.messages == 0) return "0 to " + size_in_words(sizes.back());
   if (!median.from_the_start) return "about " + size_in_words(median);
   if (cause != HarmCause::store_destroyed && cause != HarmCause::store_erased)
     return "all that the run had sent";
@@ -121,10 +117,10 @@ bool note_assumed_times(const Finding& finding, AssumedTimes& assumed) {
 
 std::string stop_in_words(const Finding& finding, AssumedTimes& assumed) {
   const CellSummary summary = summarise(*finding.cell);
-  if (finding.harm.fails_to_start() && runs_never_resumed(summary) > 0) return "until repaired";
+  if (finding.harm.fails_to_start() && runs_never_resumed(summary) > 0) return "until fixed";
   // A window's plan, and the pauses in it, decide the length of its outage.
   if (finding.fault->tier == FaultTier::window || summary.runs_with_fault() == 0) return "-";
-  if (finding.harm.stays_down) return "until repaired";
+  if (finding.harm.stays_down) return "until fixed";
   if (finding.fault->tier == FaultTier::crossed || finding.harm.acked == 0) return "-";
   const std::string time = rough_time(finding.harm.outage_ns);
   return finding.harm.outage_ns > 0 && note_assumed_times(finding, assumed) ? time + " *" : time;
@@ -157,8 +153,8 @@ std::vector<Finding> worst_of_each_fault(const std::vector<Finding>& findings) {
 }
 
 std::string assumed_in_words(DetailedStage stage, std::int64_t time_ns) {
-  const std::string time = time_ns == 0 ? "a time" : rough_time(time_ns);
-  if (stage == DetailedStage::host_boot) return time + " for a host to boot (--boot-time)";
+  const std::string time = time_ns == 0 ? "the time" : rough_time(time_ns);
+  if (stage == DetailedStage::host_boot) return time + " to boot (--boot-time)";
   if (stage == DetailedStage::operator_delay)
     return time + " for an operator to act (--operator-delay)";
   const std::string_view words = words_for(stage);
@@ -215,8 +211,7 @@ void add_rarer_losses(const std::vector<Finding>& rest, const Outlook& shown, Fi
                                 reason_of(finding)));
     direct = without(std::move(direct), {first});
   }
-  if (!direct.empty())
-    texts.push_back("Messages are also lost in " + hazards_in_words(direct) + ".");
+  if (!direct.empty()) texts.push_back("Losses also come from " + hazards_in_words(direct) + ".");
   if (direct.empty() && !later.empty())
     texts.push_back(
         fmt::format("{} can damage a copy, so that a later restart or failover loses "
@@ -250,7 +245,7 @@ void add_other_harm(const std::vector<Finding>& rest, const Outlook& shown, Firs
   FaultCases endless = without(without(outlook.endless, shown.endless), outlook.losses);
   std::erase_if(endless, [](const FaultCase& each) { return each.needs > 1; });
   if (!endless.empty())
-    sentences.push_back("Writes stop until repaired after " + hazards_in_words(endless) + ".");
+    sentences.push_back("Writes stop until fixed after " + hazards_in_words(endless) + ".");
   if (!sentences.empty())
     screen.findings.push_back({"Other", fmt::format("{}", fmt::join(sentences, " "))});
   if (!outlook.unanswered.empty()) {

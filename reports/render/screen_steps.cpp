@@ -21,14 +21,16 @@ std::string in_one_text(const Sentences& sentences) {
 std::string instruction_of(const Fix& fix, bool is_second) {
   std::vector<std::string> clauses = fix.actions;
   if (fix.new_hosts > 0) clauses.insert(clauses.begin(), "add " + counted(fix.new_hosts, "host"));
-  if (!fix.lines.empty()) {
+  if (is_second && !fix.lines.empty()) {
+    clauses.emplace_back("set");
+  } else if (!fix.lines.empty()) {
     clauses.push_back(fmt::format("set {} on every broker{}",
                                   fix.lines.size() == 1 ? "this" : "these",
                                   fix.only_settings ? ", and restart it" : ""));
   }
   const std::string text =
       in_a_list(clauses, clauses.size() > 2 ? ", and " : " and ") + (fix.lines.empty() ? "." : ":");
-  return is_second ? "To survive a destroyed host, " + text : capitalised(text);
+  return is_second ? "To survive a destroyed host (--fix 2), " + text : capitalised(text);
 }
 
 // Names the losses that the fix ends, or else its first other gain.
@@ -38,8 +40,10 @@ std::string gains_of(const Fix& fix, const Outlook& before) {
       without(without(single_losses(before, /*later=*/false), left), fix.outlook.unanswered);
   if (!ended.empty()) {
     const bool in_part = without(left, ended).size() < left.size();
-    return fmt::format("Losses in {}{}.", hazards_in_words(ended),
-                       in_part ? ", except as below" : "");
+    const FaultCases later = single_losses(fix.outlook, /*later=*/true);
+    const bool only_now = without(later, ended).size() < later.size();
+    return fmt::format("{} from {}{}.", only_now ? "Immediate losses" : "Losses",
+                       hazards_in_words(ended), in_part ? ", except as below" : "");
   }
   FaultCases later = without(single_losses(before, /*later=*/true), left);
   later = without(std::move(later), single_losses(fix.outlook, /*later=*/true));
@@ -81,7 +85,7 @@ void add_longer_outages(const Fix& fix, Sentences& costs) {
   }
   std::string text;
   if (!endless.empty()) {
-    text = "writes stop until repaired after " + hazards_in_words(endless);
+    text = "writes stop until fixed after " + hazards_in_words(endless);
   } else if (!longer.empty()) {
     const OutageChange& most = longer.front();
     text = fmt::format(
@@ -117,7 +121,7 @@ std::string costs_in_words(const Fix& fix, const Fix* first, const Advice& advic
     costs.push_back(fmt::format("A send takes {} instead of {}.", then, now));
   FaultCases opened = fix.opens;
   std::erase_if(opened, [](const FaultCase& each) { return each.needs > 1; });
-  if (!opened.empty()) costs.push_back("New losses in " + hazards_in_words(opened) + ".");
+  if (!opened.empty()) costs.push_back("New losses from " + hazards_in_words(opened) + ".");
   add_longer_outages(fix, costs);
   for (const FaultCase& harm : one_per_cause(fix.worse_under)) {
     if (harm.cause != HarmCause::count_ && harm.onset == Onset::now)
@@ -126,24 +130,64 @@ std::string costs_in_words(const Fix& fix, const Fix* first, const Advice& advic
   }
   std::ranges::move(caveats, std::back_inserter(costs));
   if (!fix.new_defects.empty())
-    costs.push_back(counted(std::ssize(fix.new_defects), "more serious known defect") + ".");
+    costs.push_back(fmt::format("RocketMQ then has {} (see --verbose).",
+                                counted(std::ssize(fix.new_defects), "more serious defect")));
   return costs.empty() ? "None showed in these runs." : in_one_text(costs);
 }
 
-std::string remains_of(const Fix& fix, bool ran_all_faults) {
+// The first loss on the screen can outlive the setting that was given as its reason.
+std::string new_reason_of(const std::vector<Finding>& findings, const Outlook& after) {
+  const auto first = std::ranges::find_if(findings, &Finding::loses);
+  if (first == findings.end() || first->fault->gap.empty()) return "";
+  const auto left = std::ranges::find(after.losses, first->fault->name, &FaultCase::name);
+  if (left == after.losses.end() || left->defect.empty()) return "";
+  return fmt::format("The reason for {} is then a defect: {}", hazards_in_words({*left}),
+                     first_sentence(left->defect));
+}
+
+std::vector<std::string> loss_phrases(const Outlook& outlook, const FaultCases& except = {}) {
+  std::vector<std::string> ways =
+      hazard_phrases(without(single_losses(outlook, /*later=*/false), except));
+  if (std::ranges::any_of(outlook.losses, [](const FaultCase& each) { return each.needs > 1; }))
+    ways.emplace_back("several faults together");
+  return ways;
+}
+
+// A second step refers to the list of the first, if it ends only the losses from a destroyed host.
+Sentences losses_left(const Outlook& after, const Fix* first) {
+  const std::vector<std::string> ways = loss_phrases(after);
+  FaultCases later = single_losses(after, /*later=*/true);
+  Sentences sentences;
+  if (!ways.empty()) sentences.push_back("Losses from " + in_a_list(ways, " or ") + ".");
+  if (first != nullptr && !ways.empty()) {
+    FaultCases host = first->outlook.losses;
+    std::erase_if(host, [](const FaultCase& each) { return each.name != kDestroyedHost; });
+    const FaultCases earlier = single_losses(first->outlook, /*later=*/true);
+    if (!host.empty() && ways == loss_phrases(first->outlook, host) &&
+        without(earlier, later).empty()) {
+      sentences = {"The same, except the destroyed host."};
+      later = without(std::move(later), earlier);
+    }
+  }
+  if (!later.empty())
+    sentences.push_back(capitalised(hazards_in_words(later)) +
+                        " can lose messages at a later restart or failover.");
+  if (sentences.empty()) sentences.emplace_back("No loss in these runs.");
+  return sentences;
+}
+
+// `first` is the earlier step, or null.
+std::string remains_of(const Fix& fix, const Fix* first, const std::vector<Finding>& findings,
+                       bool ran_all_faults) {
   const Outlook& after = fix.outlook;
   const FaultCases direct = single_losses(after, /*later=*/false);
-  const FaultCases later = single_losses(after, /*later=*/true);
-  std::vector<std::string> ways = hazard_phrases(direct);
-  if (std::ranges::any_of(after.losses, [](const FaultCase& each) { return each.needs > 1; }))
-    ways.emplace_back("several faults together");
-  Sentences sentences;
-  if (!ways.empty()) sentences.push_back("Losses in " + in_a_list(ways, " or ") + ".");
-  if (!later.empty()) sentences.push_back("Delayed losses after " + hazards_in_words(later) + ".");
-  if (sentences.empty()) sentences.emplace_back("No loss in these runs.");
+  Sentences sentences = losses_left(after, first);
+  if (const std::string reason = new_reason_of(findings, after);
+      first == nullptr && !reason.empty())
+    sentences.push_back(reason);
   if (const FaultCases endless = without(after.endless, direct);
       std::ranges::any_of(endless, [](const FaultCase& each) { return each.needs == 1; }))
-    sentences.push_back("Writes stop until repaired after " + hazards_in_words(endless) + ".");
+    sentences.push_back("Writes stop until fixed after " + hazards_in_words(endless) + ".");
   if (!after.unanswered.empty())
     sentences.push_back("The loss is not known for " + hazards_in_words(after.unanswered, " and ") +
                         ".");
@@ -159,7 +203,8 @@ void add_steps(const DrillResult& result, FirstScreen& screen) {
   const ConfStudy& study = *result.study;
   if (advice.steps.empty()) screen.notes.push_back({"Fix", advice.why_no_fix});
   // The gains refer to the table, which does not have the adviser's further runs.
-  const Outlook before = harms_of(findings_of(result));
+  const std::vector<Finding> findings = findings_of(result);
+  const Outlook before = harms_of(findings);
   for (const Fix& fix : advice.steps) {
     const std::size_t number = screen.steps.size() + 1;
     const Fix* const first = number == 1 ? nullptr : &advice.steps.front();
@@ -171,15 +216,9 @@ void add_steps(const DrillResult& result, FirstScreen& screen) {
       step.instruction.insert(0, "Every fix has a drawback, so weigh the costs. ");
     if (first == nullptr) step.effects.push_back({"Ends", gains_of(fix, before)});
     step.effects.push_back({"Costs", costs_in_words(fix, first, advice)});
-    step.effects.push_back({"Remains", remains_of(fix, !study.ungated.empty())});
+    step.effects.push_back({"Remains", remains_of(fix, first, findings, !study.ungated.empty())});
     screen.steps.push_back(std::move(step));
   }
-  const auto is_slower = [&advice](const Fix& fix) {
-    return advice.now.send_ns > 0 && fix.outlook.send_ns > advice.now.send_ns;
-  };
-  if (!study.assumed_disk.empty() && std::ranges::any_of(advice.steps, is_slower))
-    screen.footnotes.push_back(
-        fmt::format("Send times assume a {} disk (--disk).", study.assumed_disk));
 }
 
 }  // namespace drydock::reports

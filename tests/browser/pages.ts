@@ -103,8 +103,10 @@ async function appearances(name: string, page: Page): Promise<void> {
 
 async function mainJob(): Promise<void> {
   const { page, noise } = await report("main-job", "--conf", join(ROOT, "docs/examples/broker.conf"), "--faults", "basic", "--seed", "1..3");
-  const bottoms = await page.locator("h1, #summary, #overview svg").evaluateAll((all) => all.map((each) => each.getBoundingClientRect().bottom + scrollY));
-  check("the verdict, the table and a chart fit the first screen", bottoms.length === 3 && Math.max(...bottoms) < 800, bottoms);
+  const bottoms = await page.locator("h1, #answer").evaluateAll((all) => all.map((each) => each.getBoundingClientRect().bottom + scrollY));
+  check("the verdict, the losses and the steps fit the first screen", bottoms.length === 2 && Math.max(...bottoms) < 800, bottoms);
+  checkEqual("the first screen has the three faults", (await rowsOf(page, "Faults and their losses")).map((row) => row[1]), ["none", "none", "ALL"]);
+  check("and the settings of its step", (await page.locator("#answer .step pre").innerText()).includes("inSyncReplicas=2"));
   await page.getByRole("button", { name: "Show 100 messages" }).click();
   checkEqual("a button lists more lost messages", (await rowsOf(page, "Lost messages")).length, 100);
   check("the page has D3's licence", /d3-scale ==[^=]*Mike Bostock[^=]*Redistribution/.test((await page.locator("footer").textContent()) ?? ""));

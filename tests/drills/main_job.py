@@ -111,7 +111,7 @@ def shapes(report, folder):
                                              for each in cell["runs"]), run.shown)
     run = Run(folder, "--conf", CONF / "recommended.conf", *FEW)
     report.check("one slave is too few to resume with inSyncReplicas=2, and the fix is another one",
-                 "never resumed" in run.text and "too few brokers" in run.words and run.fix() == [({}, 1)],
+                 "until fixed" in run.text and "too few brokers" in run.words and run.fix() == [({}, 1)],
                  run.shown)
 
 
@@ -171,7 +171,7 @@ def refusals(report, folder):
 
 def ignored_values(report, folder):
     run = Run(folder, "--conf", CONF / "inline-comment.conf", *FEW)
-    warning = run.text.split("\n\n")[0]
+    warning = run.text.split("\n\n")[1]
     report.check("ignored values come first, with the values that RocketMQ uses",
                  run.fits() and warning.startswith("WARNING") and "ASYNC_FLUSH" in warning
                  and "ASYNC_MASTER" in warning, run.shown)
@@ -242,9 +242,9 @@ def forms(report, folder):
     report.check("--quiet prints the verdict line only",
                  Run(folder, *arguments, "--quiet").text == plain.text.splitlines(keepends=True)[-1])
     verbose = Run(folder, *arguments, "--verbose")
-    report.check("--verbose prints the tables, then the summary",
-                 set(plain.text.splitlines()) <= set(verbose.text.splitlines())
-                 and verbose.text.endswith(plain.text[-100:])
+    report.check("--verbose prints the losses and the steps, then the tables, and the same verdict",
+                 verbose.text.startswith(plain.text.split("\nNote")[0])
+                 and verbose.text.endswith(plain.text.splitlines(keepends=True)[-1])
                  and "rto.fault by stage" in verbose.text, verbose.shown)
     report.check("--json prints result.json",
                  json.loads(Run(folder, *arguments, "--json").text) == plain.result)

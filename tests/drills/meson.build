@@ -30,6 +30,7 @@ full_drills = [
   'quarterly',
   'real_outcomes',
   'risks',
+  'screen_sizes',
   'shortcuts',
   'storage_drill',
   'tuning',
@@ -53,6 +54,7 @@ drill_stories = [
   'storage_drill',
   'topology_drill',
   'transient_pool_drill',
+  'unconsulted_drill',
 ]
 drill_sources = []
 foreach name : drill_stories
@@ -104,6 +106,7 @@ foreach script : [
   'fenced_health',
   'fidelity',
   'fio_output',
+  'first_screen',
   'fix_files',
   'format_versions',
   'getting_started',
@@ -147,6 +150,7 @@ foreach script : [
   'root_causes',
   'safe_advice',
   'safe_outputs',
+  'screen_sizes',
   'serve',
   'serve_pressure',
   'shared_fs',

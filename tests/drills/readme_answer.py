@@ -1,14 +1,13 @@
 """The main job's answer for the README's example. Prints TAP."""
 
 import json
-import re
 import sys
 from xml.etree import ElementTree
 
 import jsonschema
 from command_test import ROOT, Session, main
-from manual_examples import shows
-from whole_job import Answer, catalogue, pasted
+from manual_examples import blocks
+from whole_job import Answer, catalogue, fits_a_screen, pasted
 
 EXAMPLE = ROOT / "docs/examples/broker.conf"
 
@@ -17,16 +16,13 @@ def quickstart(session: Session) -> None:
     answer = Answer(session, "out", "--conf", EXAMPLE)
     lines = answer.text.splitlines()
     session.check(
-        "the example passes with risks, in at most 60 lines",
-        answer.status == 0
-        and len(lines) <= 60
-        and max(map(len, lines)) <= 100
-        and lines[-1].startswith("PASS WITH RISKS: one fault"),
+        "the example passes with risks, on one screen",
+        answer.status == 0 and fits_a_screen(answer.text) and lines[-1].startswith("PASS WITH RISKS: 1 of 3"),
         answer.shown,
     )
     session.check(
-        "the README shows this output",
-        shows("README.md", answer.text),
+        "the README shows this output whole",
+        answer.text in blocks("README.md"),
         "copy the output of: drydock run --conf docs/examples/broker.conf\n" + answer.text,
     )
     schema = json.loads((ROOT / "reports/result.schema.json").read_text())
@@ -82,10 +78,10 @@ def quickstart(session: Session) -> None:
         == ("D", False, "failed-flush"),
         str(strongest),
     )
-    prose = re.sub(r"\(defect failed-flush\)", "", answer.text.split("\nReplay")[0])
+    prose = answer.text
     session.check(
         "a loss that a fix closes is not blamed on a defect",
-        "efect" not in prose.split("\nDefects ")[0],
+        "efect" not in prose.split("\nStep 2")[0],
         answer.text,
     )
     session.check(

@@ -37,6 +37,11 @@ class Answer:
         self.losses = {risk["name"]: risk for risk in self.risks if risk["harm"] == "loss"}
 
 
+def fits_a_screen(text: str) -> bool:
+    lines = text.splitlines()
+    return len(lines) <= 32 and len(text.split()) <= 320 and max(map(len, lines[:-1])) <= 100
+
+
 def write(session: Session, name: str, *lines: str) -> str:
     path = session.folder / name
     path.parent.mkdir(exist_ok=True)

@@ -86,7 +86,7 @@ scenarios::ChangedCluster add_caveats(const MainJob& job, const scenarios::Remed
     fix.caveats.push_back(obstacle);
   if (needs_promotion(cluster) && !needs_promotion(job.gated.cluster)) {
     fix.caveats.push_back(
-        fmt::format("An operator must replace a lost master, which is assumed to take {}.",
+        fmt::format("An operator must replace a lost master (assumed: {}).",
                     scenarios::range_text(job.gated.experiment.drill.timing.operator_delay)));
   }
   // The model lacks this defect, so its outage assumes the remedy.

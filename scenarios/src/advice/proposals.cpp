@@ -129,8 +129,7 @@ std::vector<Remedies> against_loss(const Problem& problem) {
   // A broker that has lost its page cache may lack a message, or have a damaged log.
   if (flushes_later && (problem.has(LossKind::unflushed) || problem.has(LossKind::log_damaged))) {
     all.push_back(
-        {setting("flushDiskType", "SYNC_FLUSH",
-                 "Sends then wait for the disk, so more of them time out while it is slow.")});
+        {setting("flushDiskType", "SYNC_FLUSH", "More sends time out while the disk is slow.")});
     // With the pool, every synchronous send would wait for the next commit.
     if (has_pool) all.back().push_back(no_pool);
   }
@@ -163,7 +162,7 @@ Remedies against_unflushed_queues(const Problem& problem) {
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_consume_queue_least_pages > 0; }))
     change.push_back(setting("flushConsumeQueueLeastPages", "0",
-                             "The disk must then sync all active ConsumeQueues within 2 s."));
+                             "The disk must sync all active ConsumeQueues within 2 s."));
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_interval_consume_queue > Duration::s(1); }))
     change.push_back(setting("flushIntervalConsumeQueue", "1000"));

@@ -6,7 +6,7 @@
 namespace drydock::scenarios {
 namespace {
 
-constexpr const char* kDestroyedHost = "destroyed";
+using reports::kDestroyedHost;
 
 // A cluster survives a fault if it loses nothing and takes writes again.
 bool fails_with_its_host(const reports::Outlook& outlook) {

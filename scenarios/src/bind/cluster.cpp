@@ -140,7 +140,7 @@ GroupTraits traits_with(const ClusterSpec& cluster, const GroupSpec& group,
   if (traits.power_gap.empty()) traits.power_gap = traits.blackout_gap;
   if (traits.facts.contains("moving-store")) return traits;
   traits.destruction_gap = traits.lag_gap = fmt::format(
-      "{} brokers of a group share one host, which can have every copy of a message.", together);
+      "{} brokers of a group share one host. It can have every copy of a message.", together);
   if (together <= group.slaves) return traits;
   traits.obstacle = "No broker is left to take over; move the slaves to other hosts.";
   traits.facts["one-host"] = true;

@@ -13,7 +13,7 @@ namespace {
 
 std::string gap_of_replication(const GroupSpec& group) {
   const HaConfiguration& ha = group.master.ha;
-  if (group.slaves == 0) return "A single broker has the only copy of its messages.";
+  if (group.slaves == 0) return "The broker has the only copy.";
   if (ha.copies_awaited(group.master.store.behaviour) > 1) return "";
   if (!group.master_names.empty()) {
     return fmt::format("A slave with another {} gets no messages.",
@@ -23,9 +23,9 @@ std::string gap_of_replication(const GroupSpec& group) {
     return "With enableAutoInSyncReplicas, a master does not wait for slaves that are out of sync.";
   }
   if (ha.role == BrokerRole::sync_master) {
-    return "SYNC_MASTER with inSyncReplicas=1 counts only itself, so it does not wait for a slave.";
+    return "inSyncReplicas=1 waits for no slave. A SYNC_MASTER counts itself as a replica.";
   }
-  return "ASYNC_MASTER acknowledges before a slave has the message.";
+  return "ASYNC_MASTER waits for no slave.";
 }
 
 std::string why_no_promotion(const GroupSpec& group) {
@@ -99,8 +99,7 @@ void add_implied_slaves(ClusterSpec& cluster, GroupSpec& group) {
   } else if (cluster.lists_all_brokers) {
     return;
   } else if (group.slaves == 0 && !several) {
-    cluster.notices.emplace_back(
-        "These settings need no slave. If you run one, add its file with another --conf.");
+    cluster.notices.emplace_back("If you run a slave, add its file with another --conf.");
   } else if (added && !group.files.slaves.empty()) {
     cluster.notices.push_back(
         fmt::format("The master's settings need {} slaves; the missing ones are copies of {}.",
@@ -154,8 +153,7 @@ class ClassicCluster final : public ClusterRules {
       traits.kill_gap =
           "The transient store pool acknowledges messages that are only in the broker's memory.";
     if (!flushes)
-      traits.power_gap = traits.blackout_gap =
-          "ASYNC_FLUSH acknowledges before the message is on disk.";
+      traits.power_gap = traits.blackout_gap = "ASYNC_FLUSH does not wait for the disk.";
     traits.destruction_gap = traits.lag_gap = gap_of_replication(group);
     traits.facts["unchecked-properties"] = !group.master.store.force_verify_prop_crc;
     traits.obstacle = why_no_promotion(group);

@@ -96,7 +96,7 @@ class DLedgerCluster final : public ClusterRules {
     traits.facts["damaged-queues"] = after_kill;
     traits.facts["queue-gaps"] = after_kill + defect_text(behaviour, {"dledger-queue-gaps"});
     traits.kill_gap.clear();
-    traits.power_gap = traits.blackout_gap = "DLedger acknowledges before the message is on disk.";
+    traits.power_gap = traits.blackout_gap = "DLedger does not wait for the disk.";
     if (group.slaves == 0) return;
     traits.power_gap = traits.destruction_gap = traits.lag_gap = "";
     traits.copies = (group.slaves + 1) / 2 + 1;
@@ -109,9 +109,8 @@ class DLedgerCluster final : public ClusterRules {
     std::vector<Remedies> all;
     if (problem.lacks_copy() || problem.stays_down) all.push_back(problem.with_slaves({}, 2));
     if (problem.has(reports::LossKind::not_in_queue))
-      all.push_back(
-          {setting("recheckReputOffsetFromCq", "true",
-                   "A queue that is nearly empty at the crash can still lose messages.")});
+      all.push_back({setting("recheckReputOffsetFromCq", "true",
+                             "A nearly empty queue can still lose messages.")});
     return all;
   }
 
