@@ -65,7 +65,8 @@ void add_assumptions(const DrillResult& result, FirstScreen& screen) {
     return result.advice->now.send_ns > 0 && fix.outlook.send_ns > result.advice->now.send_ns;
   };
   std::vector<std::string> assumed;
-  if (study.assumes_release) assumed.emplace_back("the release (--rocketmq)");
+  if (study.assumes_release)
+    assumed.push_back(fmt::format("RocketMQ {} (--rocketmq)", result.facts.rocketmq));
   if (!study.assumed_disk.empty() && result.advice &&
       std::ranges::any_of(result.advice->steps, is_slower))
     assumed.push_back(fmt::format("a {} disk (--disk)", study.assumed_disk));

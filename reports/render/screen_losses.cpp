@@ -161,11 +161,40 @@ std::string assumed_in_words(DetailedStage stage, std::int64_t time_ns) {
   return fmt::format("{} for the {}", time, words.substr(0, words.find(" (")));
 }
 
-void add_fault_rows(const std::vector<Finding>& rows, bool groups_differ, FirstScreen& screen) {
+// Returns the later losses of the variants of a fault that loses nothing itself.
+FaultCases later_losses_like(const Finding& finding, const Outlook& rest) {
+  FaultCases later = single_losses(rest, /*later=*/true);
+  std::erase_if(later, [&finding](const FaultCase& each) {
+    return each.hazard.noun != finding.fault->hazard.noun || lost_in_words(finding) != "none";
+  });
+  return later;
+}
+
+// Long names of faults leave no room for the column of reasons.
+void move_reasons_if_narrow(FirstScreen& screen) {
+  constexpr std::size_t kOtherColumnsMax = 66;
+  std::size_t width = 0;
+  for (std::size_t i = 0; i + 1 < screen.table.front().size(); ++i) {
+    const auto size = [i](const std::vector<std::string>& row) { return row[i].size(); };
+    width += size(std::ranges::max(screen.table, {}, size));
+  }
+  const auto has_reason = [](const auto& row) { return !row.back().empty(); };
+  if (width <= kOtherColumnsMax && std::ranges::count_if(screen.table, has_reason) > 1) return;
+  for (std::vector<std::string>& row : screen.table) {
+    if (&row != &screen.table.front() && has_reason(row))
+      screen.findings.push_back(
+          {screen.findings.empty() ? "Why" : "", row.front() + ": " + row.back()});
+    row.pop_back();
+  }
+}
+
+// `rest` has the harm of the faults without a row.
+void add_fault_rows(const std::vector<Finding>& rows, const Outlook& rest, bool groups_differ,
+                    FirstScreen& screen) {
   if (rows.empty()) return;
   const bool groups = !rows.front().fault->group.empty();
   screen.table = {
-      {"Fault", "Acked messages lost", groups ? "Its group stops" : "Writes stop", "Why"}};
+      {"Fault", "Acked messages lost", groups ? "Its writes stop" : "Writes stop", "Why"}};
   AssumedTimes assumed;
   const Finding* failing = nullptr;
   for (const Finding& finding : rows) {
@@ -173,16 +202,21 @@ void add_fault_rows(const std::vector<Finding>& rows, bool groups_differ, FirstS
     screen.table.push_back(
         {groups_differ ? fmt::format("{} ({})", fault.label, fault.group) : fault.label,
          lost_in_words(finding), stop_in_words(finding, assumed), reason_of(finding)});
+    if (const FaultCases later = later_losses_like(finding, rest); !later.empty()) {
+      std::vector<std::string>& row = screen.table.back();
+      row[1] = "none at once";
+      if (row.back().empty())
+        row.back() =
+            fmt::format("A later {} can lose some.",
+                        later.front().onset == Onset::next_restart ? "restart" : "failover");
+    }
     const auto failed = [](const Finding* each) {
       return each == nullptr ? 0 : each->harm.degradation.failed;
     };
     if (groups && fault.tier < FaultTier::window && failed(&finding) > failed(failing))
       failing = &finding;
   }
-  const auto has_reason = [](const auto& row) { return !row.back().empty(); };
-  if (std::ranges::count_if(screen.table, has_reason) == 1) {
-    for (std::vector<std::string>& row : screen.table) row.pop_back();
-  }
+  move_reasons_if_narrow(screen);
   std::vector<std::string> times;
   for (const auto& [stage, time_ns] : assumed) times.push_back(assumed_in_words(stage, time_ns));
   if (!times.empty()) screen.footnotes.push_back("* Assumes " + in_a_list(times) + ".");
@@ -195,34 +229,45 @@ void add_fault_rows(const std::vector<Finding>& rows, bool groups_differ, FirstS
                             rough_time(found.failing_ns))});
 }
 
-// If the table has no loss, these are the main findings, and so the first ones get their reasons.
-void add_rarer_losses(const std::vector<Finding>& rest, const Outlook& shown, FirstScreen& screen) {
+// If the table has no loss, these are the main findings, and so the largest get their reasons.
+void add_rarer_losses(const std::vector<Finding>& rest, const std::vector<Finding>& rows,
+                      const Outlook& shown, FirstScreen& screen) {
   constexpr std::size_t kReasonsMax = 2;
   const Outlook outlook = harms_of(rest);
   const FaultCases known = single_losses(shown, /*later=*/false);
   FaultCases direct = without(single_losses(outlook, /*later=*/false), known);
-  const FaultCases later = without(single_losses(outlook, /*later=*/true), known);
+  FaultCases later = without(single_losses(outlook, /*later=*/true), known);
+  for (const Finding& row : rows)
+    later = without(std::move(later), later_losses_like(row, outlook));
+  const std::vector<Finding> worst = worst_of_each_fault(rest);
+  const auto finding_of = [&worst](const FaultCase& each) -> const Finding& {
+    return *std::ranges::find(worst, each.name, [](const Finding& one) { return one.fault->name; });
+  };
   std::vector<std::string> texts;
   while (known.empty() && !direct.empty() && texts.size() < kReasonsMax) {
-    const FaultCase first = direct.front();
-    const Finding& finding =
-        *std::ranges::find(rest, first.name, [](const Finding& each) { return each.fault->name; });
-    texts.push_back(fmt::format("{} loses messages. {}", capitalised(hazards_in_words({first})),
-                                reason_of(finding)));
-    direct = without(std::move(direct), {first});
+    const FaultCase largest = std::ranges::max(
+        direct, {}, [&](const FaultCase& each) { return finding_of(each).harm.lost; });
+    const Finding& finding = finding_of(largest);
+    texts.push_back(main_loss_of(finding) == HarmCause::deleted_unread
+                        ? reason_of(finding)
+                        : fmt::format("{} loses messages ({}). {}",
+                                      capitalised(hazards_in_words({largest})),
+                                      lost_in_words(finding), reason_of(finding)));
+    direct = without(std::move(direct), {largest});
   }
-  if (!direct.empty()) texts.push_back("Losses also come from " + hazards_in_words(direct) + ".");
-  if (direct.empty() && !later.empty())
-    texts.push_back(
-        fmt::format("{} can damage a copy, so that a later restart or failover loses "
-                    "messages.",
-                    capitalised(hazards_in_words(later))));
+  if (!direct.empty()) {
+    std::ranges::copy(later, std::back_inserter(direct));
+    texts.push_back("Losses from " + hazards_in_words(direct) + ".");
+  } else if (!later.empty()) {
+    texts.push_back(capitalised(hazards_in_words(later)) +
+                    " can lose messages at a later restart or failover.");
+  }
   const auto needs_several = [](const FaultCase& each) { return each.needs > 1; };
   if (const auto several = std::ranges::find_if(outlook.losses, needs_several);
       texts.empty() && known.empty() && several != outlook.losses.end())
     texts.push_back("Several faults together lose messages, as when " + several->condition + ".");
   for (const std::string& text : texts)
-    screen.findings.push_back({&text == &texts.front() ? "Rarer" : "", text});
+    screen.findings.push_back({&text == &texts.front() ? "Also" : "", text});
 }
 
 // Names the harm of single faults that is no loss, and the faults without an answer.
@@ -267,8 +312,8 @@ void add_losses(const DrillResult& result, FirstScreen& screen) {
   std::vector<Finding> rest;
   std::ranges::copy_if(faults, std::back_inserter(rows), has_row);
   for (const Finding& finding : findings) (has_row(finding) ? in_rows : rest).push_back(finding);
-  add_fault_rows(rows, faults.size() < findings.size(), screen);
-  add_rarer_losses(rest, harms_of(in_rows), screen);
+  add_fault_rows(rows, harms_of(rest), faults.size() < findings.size(), screen);
+  add_rarer_losses(rest, rows, harms_of(in_rows), screen);
   add_other_harm(rest, harms_of(in_rows), screen);
 }
 

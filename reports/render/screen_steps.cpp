@@ -18,19 +18,20 @@ std::string in_one_text(const Sentences& sentences) {
   return fmt::format("{}", fmt::join(sentences, " "));
 }
 
+// A second step always has costs, so only the first one is marked as a trade-off.
 std::string instruction_of(const Fix& fix, bool is_second) {
   std::vector<std::string> clauses = fix.actions;
   if (fix.new_hosts > 0) clauses.insert(clauses.begin(), "add " + counted(fix.new_hosts, "host"));
   if (is_second && !fix.lines.empty()) {
     clauses.emplace_back("set");
   } else if (!fix.lines.empty()) {
-    clauses.push_back(fmt::format("set {} on every broker{}",
-                                  fix.lines.size() == 1 ? "this" : "these",
-                                  fix.only_settings ? ", and restart it" : ""));
+    clauses.push_back(
+        fmt::format("set on every broker{}", fix.only_settings ? ", then restart" : ""));
   }
   const std::string text =
       in_a_list(clauses, clauses.size() > 2 ? ", and " : " and ") + (fix.lines.empty() ? "." : ":");
-  return is_second ? "To survive a destroyed host (--fix 2), " + text : capitalised(text);
+  if (is_second) return "To survive a destroyed host (--fix 2), " + text;
+  return fix.start_here ? capitalised(text) : "A trade-off: " + text;
 }
 
 // Names the losses that the fix ends, or else its first other gain.
@@ -46,9 +47,16 @@ std::string gains_of(const Fix& fix, const Outlook& before) {
                        hazards_in_words(ended), in_part ? ", except as below" : "");
   }
   FaultCases later = without(single_losses(before, /*later=*/true), left);
-  later = without(std::move(later), single_losses(fix.outlook, /*later=*/true));
-  if (!later.empty())
-    return "Losses at a later restart or failover, after " + hazards_in_words(later) + ".";
+  const FaultCases still_later = single_losses(fix.outlook, /*later=*/true);
+  later = without(std::move(later), still_later);
+  for (FaultCase& each : later) {
+    const auto is_alike = [&each](const FaultCase& other) {
+      return other.hazard.noun == each.hazard.noun;
+    };
+    if (std::ranges::none_of(left, is_alike) && std::ranges::none_of(still_later, is_alike))
+      each.hazard.detail.clear();
+  }
+  if (!later.empty()) return "Later losses after " + hazards_in_words(later) + ".";
   if (!fix.closes.empty()) {
     const FaultCase& loss = fix.closes.front();
     return loss.cause == HarmCause::count_
@@ -141,7 +149,7 @@ std::string new_reason_of(const std::vector<Finding>& findings, const Outlook& a
   if (first == findings.end() || first->fault->gap.empty()) return "";
   const auto left = std::ranges::find(after.losses, first->fault->name, &FaultCase::name);
   if (left == after.losses.end() || left->defect.empty()) return "";
-  return fmt::format("The reason for {} is then a defect: {}", hazards_in_words({*left}),
+  return fmt::format("For {}, the cause is then a defect: {}", hazards_in_words({*left}),
                      first_sentence(left->defect));
 }
 
@@ -165,7 +173,7 @@ Sentences losses_left(const Outlook& after, const Fix* first) {
     const FaultCases earlier = single_losses(first->outlook, /*later=*/true);
     if (!host.empty() && ways == loss_phrases(first->outlook, host) &&
         without(earlier, later).empty()) {
-      sentences = {"The same, except the destroyed host."};
+      sentences = {"As before, without the destroyed host."};
       later = without(std::move(later), earlier);
     }
   }
@@ -212,9 +220,7 @@ void add_steps(const DrillResult& result, FirstScreen& screen) {
                     .instruction = instruction_of(fix, first != nullptr),
                     .settings = fix.lines,
                     .command = fmt::format("{} --fix-out fixed --fix {}", study.command, number)};
-    if (first == nullptr && !fix.start_here)
-      step.instruction.insert(0, "Every fix has a drawback, so weigh the costs. ");
-    if (first == nullptr) step.effects.push_back({"Ends", gains_of(fix, before)});
+    if (first == nullptr) step.effects.push_back({"Prevents", gains_of(fix, before)});
     step.effects.push_back({"Costs", costs_in_words(fix, first, advice)});
     step.effects.push_back({"Remains", remains_of(fix, first, findings, !study.ungated.empty())});
     screen.steps.push_back(std::move(step));

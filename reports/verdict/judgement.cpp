@@ -173,7 +173,10 @@ std::string pass_of_main_job(const DrillResult& result, const Judgement& judgeme
     const bool loses = found.front().kind == RiskKind::loss;
     std::string text = risks.front().text;
     if (common.tried > 0) {
-      if (loses && found.front().needs == 1) text = "a rarer one does: " + found.front().condition;
+      const Risk& worst = *std::ranges::max_element(found, {}, [](const Risk& each) {
+        return each.kind == RiskKind::loss && each.needs == 1 ? each.lost : -1;
+      });
+      if (loses && worst.needs == 1) text = "a rarer one does: " + worst.condition;
       text =
           fmt::format("none of {} common faults loses acked messages, but {}", common.tried, text);
     }

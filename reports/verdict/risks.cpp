@@ -8,6 +8,7 @@
 #include "reports/loss/explain.hpp"
 #include "reports/record/advice.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/verdict/cause_rows.hpp"
 #include "reports/verdict/explanation.hpp"
 
 namespace drydock::reports {
@@ -30,6 +31,17 @@ std::optional<RiskKind> worst_kind_of(const Finding& finding) {
   return std::nullopt;
 }
 
+// A gap in the settings does not explain a loss of another kind that the same fault causes.
+std::string gap_and_other_causes(const Finding& finding) {
+  std::vector<std::string> sentences;
+  for (const auto& [cause, seen] : finding.harm.causes) {
+    if (risk_kind_of(cause, seen.onset) != RiskKind::loss) continue;
+    const std::string why = why_in_words(cause, *finding.fault, finding.harm);
+    if (std::ranges::count(sentences, why) == 0) sentences.push_back(why);
+  }
+  return sentences.empty() ? finding.fault->gap : fmt::format("{}", fmt::join(sentences, " "));
+}
+
 std::string cause_of_risk(RiskKind kind, const Finding& finding) {
   const StudiedFault& fault = *finding.fault;
   if (kind == RiskKind::torn) {
@@ -40,7 +52,8 @@ std::string cause_of_risk(RiskKind kind, const Finding& finding) {
            "second only when all older CommitLog files are gone, or recovery truncates them.";
   }
   std::string why;
-  if (kind == RiskKind::loss) why = fault.gap.empty() ? fault.defect : fault.gap;
+  if (kind == RiskKind::loss)
+    why = fault.gap.empty() ? fault.defect : gap_and_other_causes(finding);
   if (kind == RiskKind::loss && why.empty())
     why = fmt::format("If {}: {}.", fault.condition, explain(mechanism_of(finding.cell->runs)));
   if (!finding.harm.stays_down || fault.tier == FaultTier::window || finding.harm.acked == 0)

@@ -22,9 +22,8 @@ def depths(session: Session) -> None:
     answer = Answer(session, "out", *PAIR)
     session.check("the whole search leaves the screen as it is", short == answer.text, short + answer.text)
     fixes = answer.result["advice"]["fixes"]
-    survivors = [fix for fix in fixes if "destroyed" in [loss["name"] for loss in fix["closes"]]
-                 and not fix["trades_availability"] or fix["new_hosts"] > 0]
-    cheapest = min(survivors, key=lambda fix: fix["new_hosts"])
+    # With its only slave, the pair either loses messages with its host or cannot resume.
+    cheapest = min((fix for fix in fixes if fix["new_hosts"] > 0), key=lambda fix: fix["new_hosts"])
     for step, letter in (("1", "A"), ("2", cheapest["letter"])):
         session.run("run", *PAIR, "--fix-out", f"short-{step}", "--fix", step)
         session.run("run", *PAIR, "--fix-out", f"whole-{step}", "--fix", step, "--verbose")
@@ -82,14 +81,14 @@ def reports(session: Session) -> None:
     screen, _, rest = markdown.partition("## All faults and fixes")
     texts = [cell for row in data["screen"]["table"] for cell in row]
     for step in data["screen"]["steps"]:
-        texts += [step["instruction"], *step["settings"], *(text for _, text in step["effects"])]
+        texts += [step["instruction"], *step["settings"], *(note[1] for note in step["effects"])]
     session.check("the page has two steps", len(data["screen"]["steps"]) == 2)
     session.check("the page and summary.md open with the terminal's screen",
                   all(text in screen and text.split(" ")[0] in answer.words for text in texts)
-                  and all(text in answer.words for step in data["screen"]["steps"] for _, text in step["effects"]),
+                  and all(note[1] in answer.words for step in data["screen"]["steps"] for note in step["effects"]),
                   screen + answer.text)
     caveats = [text for fix in answer.result["advice"]["fixes"] for text in fix["caveats"]]
-    notes = " ".join(text for _, text in data["notes"])
+    notes = " ".join(note[1] for note in data["notes"])
     session.check("both have every caveat of every fix",
                   caveats and all(text in rest and text in notes for text in caveats), f"{caveats}\n{rest}")
 

@@ -53,7 +53,7 @@ def files_of(session, cluster):
 
 def answer_for(session, cluster, release, fault="process-kill"):
     return Answer(session, "out", *(f"--conf={file}" for file in files_of(session, cluster)), "--seed=1",
-                  "--rocketmq", release, "--faults", fault, "--set=load/producers/producer/rate=10")
+                  "--rocketmq", release, "--faults", fault, "--set=load/producers/producer/rate=10", "--verbose")
 
 
 def named(answer):
@@ -72,6 +72,13 @@ def fixes(session):
             text = session.run("lint-conf", *files_of(session, cluster), "--rocketmq", release).stdout
             session.check(f"{word} in lint-conf for {release}",
                           "Known defects" in text and (word in text) == (release == affected), text)
+
+
+def on_the_screen(session):
+    for cluster, release, word in ((SINGLE, "5.3.2", "#9249"), (CONTROLLED, "5.3.3", "#9403")):
+        session.expect(f"the serious defect {word} is on the first screen if no run has lost messages",
+                       ["run", *files_of(session, cluster), "--seed=1", "--rocketmq", release,
+                        "--faults=process-kill"], 0, word)
 
 
 def exposure(session):
@@ -169,4 +176,4 @@ def table(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(table, fixes, exposure, default_release, own_load, advice))
+    sys.exit(main(table, fixes, on_the_screen, exposure, default_release, own_load, advice))

@@ -252,6 +252,9 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
     defer_write_error([&] { write_run_files(drill.options, drill.experiment, result); });
     reports::Brief brief = reports::brief_of(result);
     brief.written = written;
+    if (!written.empty() && !brief.warnings.empty())
+      brief.written +=
+          "Check the warnings above yourself. A test of the copies may not repeat them.\n\n";
     if (auto causes = drill.causes; !drill.label.empty())
       reports::add_quarterly_notes(result, {causes["loss"], causes["outage"], causes["no_refusal"]},
                                    brief);

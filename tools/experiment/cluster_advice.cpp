@@ -84,15 +84,20 @@ scenarios::ChangedCluster add_caveats(const MainJob& job, const scenarios::Remed
   if (!obstacle.empty() && std::ranges::count(fix.outages, reports::kEndlessOutage,
                                               &reports::OutageChange::after_ns) > 0)
     fix.caveats.push_back(obstacle);
+  // With several slaves, the wrong choice loses messages.
+  const bool has_choice = needs_promotion(cluster) && cluster.groups.front().slaves > 1;
   if (needs_promotion(cluster) && !needs_promotion(job.gated.cluster)) {
     fix.caveats.push_back(
-        fmt::format("An operator must replace a lost master (assumed: {}).",
-                    scenarios::range_text(job.gated.experiment.drill.timing.operator_delay)));
+        fmt::format("A failover needs an operator (assumed: {}){}.",
+                    scenarios::range_text(job.gated.experiment.drill.timing.operator_delay),
+                    has_choice ? ", who must promote the most complete slave" : ""));
+  } else if (has_choice && job.gated.cluster.groups.front().slaves < 2) {
+    fix.caveats.emplace_back("A failover must promote the most complete slave.");
   }
   // The model lacks this defect, so its outage assumes the remedy.
   const std::string defect =
       scenarios::defect_text(Behaviour(cluster.release), {"slave-keeps-dead-master"});
-  if (!defect.empty() && needs_promotion(cluster) && cluster.groups.front().slaves > 1)
+  if (!defect.empty() && has_choice)
     fix.caveats.emplace_back("After a promotion, restart the other slaves, or they do not follow.");
   return fixed;
 }

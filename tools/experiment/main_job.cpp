@@ -27,9 +27,9 @@ void name_unselected_gaps(const scenarios::ClusterSpec& cluster, MainJob& job) {
       conditions.push_back(fault.condition);
   }
   if (conditions.empty()) return;
-  job.gated.experiment.facts.risks.push_back(
-      fmt::format("Your settings allow a loss under {} that --faults left out, as when {}.",
-                  reports::counted(std::ssize(conditions), "fault"), conditions.front()));
+  job.gated.experiment.facts.risks.push_back(fmt::format(
+      "Your settings allow a loss under at least {} that --faults left out, as when {}.",
+      reports::counted(std::ssize(conditions), "fault"), conditions.front()));
 }
 
 // A word such as "single" stands for the entries that apply. A name asks for one in any case.

@@ -161,8 +161,9 @@ Remedies against_unflushed_queues(const Problem& problem) {
   if (!problem.has(reports::LossKind::not_in_queue)) return change;
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_consume_queue_least_pages > 0; }))
-    change.push_back(setting("flushConsumeQueueLeastPages", "0",
-                             "The disk must sync all active ConsumeQueues within 2 s."));
+    change.push_back(
+        setting("flushConsumeQueueLeastPages", "0",
+                "Active ConsumeQueues are synced every second, which must take under 2 s."));
   if (problem.any_master(
           [](const auto& it) { return it.store.flush_interval_consume_queue > Duration::s(1); }))
     change.push_back(setting("flushIntervalConsumeQueue", "1000"));

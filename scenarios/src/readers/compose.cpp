@@ -177,7 +177,7 @@ void check_compose_broker(const ComposeProcess& broker, SharedResources& shared,
   scenarios::add_once(
       input.warnings,
       fmt::format(
-          "{}: the store of {} is lost with its container, because {} is on no volume. Drills "
+          "{}: the store of {} is lost with its container, because {} is on no volume. These runs "
           "do not remove containers. Mount a volume there.",
           service.container.place, service.container.name, lost.front()));
 }
@@ -283,7 +283,7 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
   }
   if (!stopped.empty()) {
     input.warnings.push_back(
-        fmt::format("{}: nothing restarts {} after a crash or a reboot, but drills do, so real "
+        fmt::format("{}: nothing restarts {} after a crash or a reboot, but these runs do, so real "
                     "outages are longer. Add restart: unless-stopped.",
                     project, fmt::join(stopped, " or ")));
   }

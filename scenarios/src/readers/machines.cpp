@@ -268,7 +268,7 @@ void doubt_loopback(ClusterInput& input) {
          std::ranges::count(input.conf, file.machine, &scenarios::UserConfiguration::machine) > 1);
     if (key.empty() || together) continue;
     return input.missing.push_back({fmt::format(
-        "{}: {} has only loopback addresses, which means one host, but drills put its peers on "
+        "{}: {} has only loopback addresses, which means one host, but these runs put its peers on "
         "others. Give every broker's file with its real addresses, or add --separate-hosts.",
         file.file, key)});
   }
@@ -284,10 +284,11 @@ void SharedResources::claim(const std::string& scope, const std::string& place,
       continue;
     const auto [first, added] = owners.emplace(std::pair(scope, resource), broker);
     if (added || !reported.insert(resource[0]).second) continue;
-    scenarios::add_once(input.warnings,
-                        fmt::format("{}: {} and {} both {}, so only one of them can start. Drills "
-                                    "ignore this conflict. Change it for one broker.",
-                                    place, first->second, broker, resource));
+    scenarios::add_once(
+        input.warnings,
+        fmt::format("{}: {} and {} both {}, so only one of them can start. These runs "
+                    "ignore this conflict. Change it for one broker.",
+                    place, first->second, broker, resource));
   }
 }
 
@@ -324,7 +325,7 @@ void check_name_servers(ClusterInput& input) {
     (input.lists_all_brokers ? input.warnings : input.notices)
         .push_back(fmt::format(
             "{} and {} have no name server in common, so replication or failover may not work. "
-            "Drills give them the same name servers. Check namesrvAddr.",
+            "These runs give them the same name servers. Check namesrvAddr.",
             first.file, file.file));
   }
 }

@@ -28,10 +28,10 @@ void require_controllers(const std::string& place, ClusterInput& input);
 void doubt_loopback(ClusterInput& input);
 
 inline constexpr const char* kNoNameServer =
-    " reaches no name server, so no client finds it. Drills assume one. Put its address into "
+    " reaches no name server, so no client finds it. These runs assume one. Put its address into "
     "namesrvAddr or NAMESRV_ADDR.";
 inline constexpr const char* kOtherNameServers =
-    "The deployment starts no name server, so drills assume name servers on other hosts.";
+    "The deployment starts no name server, so these runs assume name servers on other hosts.";
 
 // Warns of ports and stores that two brokers need. A resource is a phrase such as "use the port 1".
 struct SharedResources {

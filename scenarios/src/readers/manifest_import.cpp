@@ -105,14 +105,15 @@ void add_least_durable_volume(const BrokerPods& pods, ClusterInput& input) {
   } else if (best->volume.kind != volume.kind) {
     input.warnings.push_back(
         place +
-        "the brokers' volumes differ. Drills give all brokers the least durable one, that of " +
+        "the brokers' volumes differ. These runs give all brokers the least durable one, that of " +
         worst->pod + ".");
   }
   if (std::ranges::any_of(pods, [](const BrokerPod* each) { return each->volume.in_memory; }))
     input.missing.push_back({place + kStoreInMemory, kPodVolumeName});
   if (volume.kind >= pod) {
-    return input.warnings.push_back(place + lost_store_text(volume) +
-                                    (volume.keeps_log ? ". Drills lose the CommitLog too." : "."));
+    return input.warnings.push_back(
+        place + lost_store_text(volume) +
+        (volume.keeps_log ? ". These runs lose the CommitLog too." : "."));
   }
   const auto is_unpinned = [](const BrokerPod* each) { return each->volume.is_unpinned; };
   if (const auto loose = std::ranges::find_if(pods, is_unpinned); loose != pods.end()) {
@@ -216,7 +217,7 @@ void add_placement_doubts(const Manifest& manifest, const ManifestLint& lint, Cl
   }
   if (!lint.unspread) return;
   input.warnings.push_back(lint.unspread.place() +
-                           ": no anti-affinity keeps the replicas apart, but drills assume "
+                           ": no anti-affinity keeps the replicas apart, but these runs assume "
                            "separate nodes. Add a podAntiAffinity, or --separate-hosts.");
 }
 
@@ -229,7 +230,7 @@ void note_name_server_in_pod(ClusterInput& input) {
       std::ranges::none_of(input.name_servers, in_broker_pod))
     return;
   input.notices.emplace_back(
-      "A name server runs in a broker's pod. Drills do not move it with that pod, so an outage "
+      "A name server runs in a broker's pod. These runs do not move it with that pod, so an outage "
       "after the loss of a node can be too long. --separate-hosts shows it without that effect.");
 }
 

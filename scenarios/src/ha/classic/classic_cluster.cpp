@@ -23,7 +23,7 @@ std::string gap_of_replication(const GroupSpec& group) {
     return "With enableAutoInSyncReplicas, a master does not wait for slaves that are out of sync.";
   }
   if (ha.role == BrokerRole::sync_master) {
-    return "inSyncReplicas=1 waits for no slave. A SYNC_MASTER counts itself as a replica.";
+    return "inSyncReplicas=1 counts only the master. So SYNC_MASTER waits for no slave.";
   }
   return "ASYNC_MASTER waits for no slave.";
 }
