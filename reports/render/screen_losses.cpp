@@ -128,9 +128,13 @@ std::string stop_in_words(const Finding& finding, AssumedTimes& assumed) {
 
 std::string reason_of(const Finding& finding) {
   const std::optional<HarmCause> cause = main_loss_of(finding);
-  if (cause) return first_sentence(why_in_words(*cause, *finding.fault, finding.harm));
-  if (finding.harm.fails_to_start()) return "A broker does not start again.";
-  return finding.harm.stays_down ? first_sentence(finding.fault->obstacle) : "";
+  std::string outage = finding.harm.stays_down ? first_sentence(finding.fault->obstacle) : "";
+  if (finding.harm.fails_to_start()) outage = "A broker does not start again.";
+  if (!cause) return outage;
+  const std::string loss = first_sentence(why_in_words(*cause, *finding.fault, finding.harm));
+  // If every copy is gone, the outage needs no reason of its own.
+  const bool is_total = cause == HarmCause::store_destroyed || cause == HarmCause::store_erased;
+  return is_total || outage.empty() || outage == loss ? loss : loss + " " + outage;
 }
 
 // Of the groups that a fault has hit, the one that suffers most stands for all.
@@ -224,7 +228,8 @@ void add_fault_rows(const std::vector<Finding>& rows, const Outlook& rest, bool 
   if (failing == nullptr) return;
   const Degradation& found = failing->harm.degradation;
   screen.findings.push_back(
-      {"Topic", fmt::format("If {}, {}% of the topic's sends fail for {}.", failing->fault->when,
+      {"Topic", fmt::format("If {}, {}% of the topic's sends fail for {} (see --verbose).",
+                            failing->fault->when,
                             std::max<std::int64_t>(found.failed * 100 / found.sends, 1),
                             rough_time(found.failing_ns))});
 }

@@ -117,7 +117,8 @@ std::string costs_in_words(const Fix& fix, const Fix* first, const Advice& advic
   const auto is_in = [](const Sentences& list) {
     return [&list](const std::string& text) { return std::ranges::count(list, text) > 0; };
   };
-  std::erase_if(caveats, is_in(fix.new_defects));
+  // Only the first step has room for the text of a defect.
+  if (first != nullptr) std::erase_if(caveats, is_in(fix.new_defects));
   if (first != nullptr && !first->caveats.empty() &&
       std::ranges::all_of(first->caveats, is_in(fix.caveats))) {
     std::erase_if(caveats, is_in(first->caveats));
@@ -137,7 +138,7 @@ std::string costs_in_words(const Fix& fix, const Fix* first, const Advice& advic
           fmt::format("New harm if {}: {}", harm.condition, definition_of(harm.cause).why));
   }
   std::ranges::move(caveats, std::back_inserter(costs));
-  if (!fix.new_defects.empty())
+  if (first != nullptr && !fix.new_defects.empty())
     costs.push_back(fmt::format("RocketMQ then has {} (see --verbose).",
                                 counted(std::ssize(fix.new_defects), "more serious defect")));
   return costs.empty() ? "None showed in these runs." : in_one_text(costs);

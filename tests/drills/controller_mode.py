@@ -111,7 +111,7 @@ def main_job(session):
     broker = session.folder / "broker.conf"
     broker.write_text("enableControllerMode=true\ncontrollerAddr=ctl.example:9878\nbrokerRole=SLAVE\n")
     session.expect("without allAckInSyncStateSet, the advice is to set it",
-                   ["run", "--conf", broker, "--seed", SEEDS], 0, "Use allAckInSyncStateSet=true.")
+                   ["run", "--conf", broker, "--seed", SEEDS], 0, "   allAckInSyncStateSet=true\n")
     slow = session.folder / "controller.conf"
     slow.write_text("controllerDLegerGroup=g\ncontrollerDLegerSelfId=n0\n"
                     "controllerDLegerPeers=n0-127.0.0.1:9878\nnotifyBrokerRoleChanged=false\n")
@@ -119,7 +119,7 @@ def main_job(session):
                    ["run", "--conf", broker, "--conf", f"controller={slow}", "--seed", SEEDS,
                     "--expect", "failover > 20 ms"], 0, "1 controller")
     session.expect("a classic cluster is told what Controller mode would gain",
-                   ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", SEEDS], 0,
+                   ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", SEEDS, "--verbose"], 0,
                    "Use enableControllerMode=true")
 
 
@@ -131,7 +131,8 @@ def early_shrink(session):
         ("5.4.0", ["lint-conf", EXAMPLE], True),
         ("5.3.4", ["run", "--conf", EXAMPLE, "--seed", "1"], False),
         ("5.4.0", ["run", "--conf", EXAMPLE, "--seed", "1"], True),
-        ("5.5.1", ["run", "--conf", classic, "--seed", "1"], True),
+        ("5.5.1", ["run", "--conf", classic, "--seed", "1", "--verbose"], True),
+        ("5.5.1", ["run", "--conf", EXAMPLE, "--set", "allAckInSyncStateSet=false", "--seed", "1"], True),
         ("5.5.1", ["run", DRILLS / "windows/no-all-ack.json", "--seed", "1", "--verbose"], True),
     ):
         done = session.run(*arguments, "--rocketmq", release)
@@ -165,7 +166,7 @@ def unequal_files(session):
     learner = session.folder / "learner.conf"
     learner.write_text(text + "asyncLearner=true\n")
     session.expect("a learner is no replacement for the master",
-                   ["run", "--conf", learner, "--conf", first, "--seed", SEEDS], 0,
+                   ["run", "--conf", learner, "--conf", first, "--seed", SEEDS, "--verbose"], 0,
                    "An asyncLearner is never elected")
 
 

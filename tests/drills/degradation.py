@@ -20,7 +20,7 @@ def degradation_in(answer):
 
 
 def slow_topic(session: Session) -> None:
-    options = (*two_groups(session), "--faults=power-loss", "--boot-time=60s")
+    options = (*two_groups(session), "--faults=power-loss", "--boot-time=60s", "--verbose")
     answer = Answer(session, "out", *options)
     found = degradation_in(answer)
     # The host is off for 5 s, and has its network 5 s before the end of its boot.
@@ -41,7 +41,7 @@ def slow_topic(session: Session) -> None:
 def failed_sends(session: Session) -> None:
     """This is apache/rocketmq#1390."""
     options = (*two_groups(session), "--rocketmq=4.9.0", "--faults=slave-down")
-    answer = Answer(session, "out", *options)
+    answer = Answer(session, "out", *options, "--verbose")
     found = degradation_in(answer)
     session.check("one of two groups fails half of the sends, and the answer names the status and the remedy",
                   0.4 < found["failed"] / found["sends"] < 0.6 and "SLAVE_NOT_AVAILABLE" in answer.words

@@ -144,7 +144,7 @@ def main_job(session):
     one.write_text(named.replace(";n2-mq2.example:40913", ""))
     done = session.expect("a group of two loses nothing, but cannot replace a destroyed master",
                           ["run", "--conf", one, "--seed", SEEDS, "--expect", "acked_loss = 0"], 0,
-                          "never resumed")
+                          "until fixed")
     session.check("a group of two is told that it has no majority",
                   "writes stop while either is down" in " ".join(done.stdout.split()), done.stdout)
     session.check("its outages are not blamed on the election", "the election" not in done.stdout,

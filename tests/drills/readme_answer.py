@@ -9,11 +9,10 @@ from command_test import ROOT, Session, main
 from manual_examples import blocks
 from whole_job import Answer, catalogue, fits_a_screen, pasted
 
-EXAMPLE = ROOT / "docs/examples/broker.conf"
-
 
 def quickstart(session: Session) -> None:
-    answer = Answer(session, "out", "--conf", EXAMPLE)
+    (session.folder / "docs").symlink_to(ROOT / "docs")
+    answer = Answer(session, "out", "--conf", "docs/examples/broker.conf")
     lines = answer.text.splitlines()
     session.check(
         "the example passes with risks, on one screen",

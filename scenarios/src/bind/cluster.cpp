@@ -48,12 +48,12 @@ void check_slaves_against_master(const GroupSpec& group, ClusterSpec& cluster) {
         value_of(file, "haMasterAddress").ends_with(fmt::format(":{}", stated))) {
       cluster.missing.push_back({fmt::format(
           "{}: haMasterAddress has the port {}, but the master ignores haListenPort, so this slave "
-          "cannot replicate. The drill assumes that it can; write the port {}.",
+          "cannot replicate. Drydock assumes that it can; write the port {}.",
           file.file, stated, group.master.ha_port())});
     }
     if (value_of(file, "brokerPermission") == "4") {
       cluster.notices.push_back(
-          fmt::format("{} is read-only; the drill assumes that the operator makes a "
+          fmt::format("{} is read-only; Drydock assumes that the operator makes a "
                       "promoted slave writable.",
                       file.file));
     }

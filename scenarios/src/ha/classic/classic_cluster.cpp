@@ -110,7 +110,7 @@ void add_implied_slaves(ClusterSpec& cluster, GroupSpec& group) {
         group.files.name));
   } else if (added) {
     cluster.notices.push_back(
-        fmt::format("The drill assumes {} with the master's settings. Add each slave's file with "
+        fmt::format("Drydock assumes {} with the master's settings. Add each slave's file with "
                     "another --conf.",
                     reports::counted(group.slaves, "slave")));
   } else if (group.slaves == 0 && waits) {

@@ -230,7 +230,7 @@ class ClassicMode final : public HaMode {
     if (master.ha.has_acting_master()) {
       promises.emplace_back(
           "enableSlaveActingMaster=true: while the master is down, sends fail, and a slave with "
-          "slaveReadEnable=true serves consumers in its place; the drill assumes "
+          "slaveReadEnable=true serves consumers in its place; Drydock assumes "
           "supportActingMaster=true on the name servers");
     }
     return promises;

@@ -65,7 +65,7 @@ class ControllerCluster final : public ClusterRules {
       const int needed = std::max({2, ha.copies_awaited(), ha.controlled.members_min}) - 1;
       if (!add_slaves(cluster, group, needed, "inSyncReplicas and minInSyncReplicas")) continue;
       cluster.notices.push_back(
-          fmt::format("The drill assumes {} brokers with the settings of {}. Add the others' files "
+          fmt::format("Drydock assumes {} brokers with the settings of {}. Add the others' files "
                       "if you have more.",
                       group.slaves + 1, group.files.master.file));
     }

@@ -66,7 +66,7 @@ void add_listed_peers(ClusterSpec& cluster, GroupSpec& group) {
   }
   if (!added) return;
   cluster.notices.push_back(
-      fmt::format("The drill assumes {} brokers; those without a file have the settings of {}.",
+      fmt::format("Drydock assumes {} brokers; those without a file have the settings of {}.",
                   group.slaves + 1, group.file(1).file));
 }
 
