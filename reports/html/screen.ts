@@ -6,8 +6,10 @@ function rows(label: string, all: Rows): HTMLElement[] {
   return all.length === 0 ? [] : [table(label, all)];
 }
 
+/** A line must not break at the hyphens of an option, so each word is an element. */
 function command(label: string, text: string): HTMLElement[] {
-  return [el("dt", {}, label), el("dd", {}, el("code", {}, text))];
+  const words = text.split(" ").flatMap((word) => [" ", el("span", {}, word)]);
+  return [el("dt", {}, label), el("dd", {}, el("code", {}, ...words.slice(1)))];
 }
 
 function step({ label, instruction, settings, effects, command: apply }: Screen["steps"][number]): HTMLElement {

@@ -108,7 +108,7 @@ def main_job(session):
     conf = write(session, "broker.conf", "brokerRole=SYNC_MASTER\ninSyncReplicas=3\n")
     summary, result = run(session, "--conf", conf, "--rocketmq", "4.9.4", "--seed", 1)
     session.check("the summary and result.json name the release",
-                  "SYNC_MASTER; RocketMQ 4.9.4;" in summary and result["rocketmq"] == "4.9.4", summary)
+                  "RocketMQ 4.9.4, 1 master" in summary and result["rocketmq"] == "4.9.4", summary)
     session.check("inSyncReplicas is reported as ignored, and adds no slave",
                   "RocketMQ 4.9.4 ignores this key" in summary and "1 master, 1 slave," in summary, summary)
     session.check("a SYNC_MASTER of 4.9 loses nothing with its host", lost(result)["destroyed"] == 0, summary)

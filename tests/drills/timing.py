@@ -146,7 +146,7 @@ def options(session):
 def main_job(session):
     done = session.expect("the main job names its assumptions",
                           ["run", "--conf", ROOT / "docs/examples/broker.conf", "--seed", 1, "--boot-time",
-                           "2m..3m"], 0)
+                           "2m..3m", "--verbose"], 0)
     session.check("with the boot", "boot in 120 s to 180 s" in " ".join(done.stdout.split()), done.stdout)
     session.check("and marks the boot as assumed", "host boot (assumed)" in done.stdout, done.stdout)
 
