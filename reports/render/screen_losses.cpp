@@ -87,8 +87,11 @@ std::string lost_in_words(const Finding& finding) {
   const LossSize& median = sizes.at(sizes.size() / 2);
   if (median.messages == 0) return "0 to " + size_in_words(sizes.back());
   if (!median.from_the_start) return "about " + size_in_words(median);
+  // These two would lose a longer run's last messages only.
+  if (cause == HarmCause::unflushed || cause == HarmCause::in_pool)
+    return size_in_words(median) + " or more";
   if (cause != HarmCause::store_destroyed && cause != HarmCause::store_erased)
-    return "all that the run had sent";
+    return "all, in this test";
   return finding.fault->group.empty() ? "ALL" : "ALL of that group";
 }
 

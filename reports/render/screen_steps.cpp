@@ -103,10 +103,8 @@ void add_longer_outages(const Fix& fix, Sentences& costs) {
         most.fault.condition);
     longer.erase(longer.begin());
   }
-  if (!longer.empty())
-    text += fmt::format("; {} longer", longer.size() == 1
-                                           ? "1 other outage gets"
-                                           : fmt::format("{} other outages get", longer.size()));
+  if (longer.size() == 1) text += "; they also stop longer if " + longer.front().fault.condition;
+  if (longer.size() > 1) text += fmt::format("; {} other outages get longer", longer.size());
   if (!text.empty()) costs.push_back("Less availability: " + text + ".");
 }
 
@@ -214,13 +212,17 @@ void add_steps(const DrillResult& result, FirstScreen& screen) {
   // The gains refer to the table, which does not have the adviser's further runs.
   const std::vector<Finding> findings = findings_of(result);
   const Outlook before = harms_of(findings);
+  // The cluster may itself be the copy of an earlier fix.
+  std::string folder = "fixed";
+  for (int i = 2; study.command.contains(folder); ++i) folder = fmt::format("fixed-{}", i);
   for (const Fix& fix : advice.steps) {
     const std::size_t number = screen.steps.size() + 1;
     const Fix* const first = number == 1 ? nullptr : &advice.steps.front();
-    ScreenStep step{.label = fmt::format("Step {}", number),
-                    .instruction = instruction_of(fix, first != nullptr),
-                    .settings = fix.lines,
-                    .command = fmt::format("{} --fix-out fixed --fix {}", study.command, number)};
+    ScreenStep step{
+        .label = fmt::format("Step {}", number),
+        .instruction = instruction_of(fix, first != nullptr),
+        .settings = fix.lines,
+        .command = fmt::format("{} --fix-out {} --fix {}", study.command, folder, number)};
     if (first == nullptr) step.effects.push_back({"Prevents", gains_of(fix, before)});
     step.effects.push_back({"Costs", costs_in_words(fix, first, advice)});
     step.effects.push_back({"Remains", remains_of(fix, first, findings, !study.ungated.empty())});

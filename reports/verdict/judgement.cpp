@@ -177,8 +177,11 @@ std::string pass_of_main_job(const DrillResult& result, const Judgement& judgeme
         return each.kind == RiskKind::loss && each.needs == 1 ? each.lost : -1;
       });
       if (loses && worst.needs == 1) text = "a rarer one does: " + worst.condition;
-      text =
-          fmt::format("none of {} common faults loses acked messages, but {}", common.tried, text);
+      const bool later = std::ranges::any_of(found, [](const Risk& each) {
+        return each.kind == RiskKind::damaged_copy && each.needs == 1;
+      });
+      text = fmt::format("none of {} common faults loses acked messages{}, but {}", common.tried,
+                         later ? " at once" : "", text);
     }
     return text + (has_known && !loses ? ". There is a known loss too." : ".");
   }

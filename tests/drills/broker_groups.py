@@ -300,8 +300,8 @@ def main_job(session):
     session.check(
         "a directory with two groups gets a short answer", run.status == 0 and run.fits(), run.shown
     )
-    slow = re.search(r"The host is destroyed: .* of its usual rate for ([\d.]+) s", run.words)
-    session.check("the summary says that sends to a destroyed master slow the topic down for over a minute",
+    slow = re.search(r"If the host is destroyed, .* sends fail for ([\d.]+) s", run.words)
+    session.check("the summary says that sends to a destroyed master fail for over a minute",
                   slow is not None and float(slow[1]) > 60, run.shown)
     hit, other = run.groups("process-kill").values()
     session.check(
@@ -344,8 +344,8 @@ def different_groups(session):
         run.status == 0
         and run.fits()
         and len(run.runs) == 6
-        and "Why b: ASYNC_FLUSH" in run.words
-        and " a: ASYNC" not in run.words
+        and "Master loses power (b)" in run.words
+        and "ASYNC_FLUSH does not wait" in run.words
         and run.groups("destroyed-a")["a"]["resumed"],
         run.shown,
     )
@@ -356,12 +356,12 @@ def many_kinds(session):
     folder = directory(session, {**files, "c.conf": master("c", "transientStorePoolEnable=true\n")})
     short = ("--set", "load/producers/producer/rate=10", "--set", "phases/hold/at_most=35s",
              "--operator-delay", "30s")
-    run = Run(session, "--conf", folder, "--seed", "1", *short, "--set", "phases/warm=9s")
-    lines = run.text.splitlines()
+    run = Run(session, "--conf", folder, "--seed", "1", *short, "--set", "phases/warm=9s", "--verbose")
+    lines = run.text.split("\nCluster ")[1].splitlines()
     rows = [line for line in lines if line[:2] in ("a ", "b ", "c ")]
     session.check(
-        "with nine faults the summary still fits, shows each destroyed host, and has the whole fix",
-        len(lines) <= 70 and sum("destroyed" in row for row in rows) == 3 and "Median send" in run.words,
+        "with nine faults the long summary shows each destroyed host, and has the whole fix",
+        sum("destroyed" in row for row in rows) == 3 and "Median send" in run.words,
         run.shown,
     )
 

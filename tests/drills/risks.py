@@ -100,7 +100,7 @@ def search(session: Session) -> None:
                   answer.shown)
     session.expect("a change under which a window no longer applies is its fix",
                    ["run", "--conf", ROOT / "docs/examples/two-groups", *ONE, "--faults=recreated-topic"], 1,
-                   "Use enableControllerMode=true")
+                   "   enableControllerMode=true\n")
     session.expect("a bad limit is refused", ["run", "--conf", conf, "--search", "soon"], 2, "--search")
 
 

@@ -90,9 +90,9 @@ scenarios::ChangedCluster add_caveats(const MainJob& job, const scenarios::Remed
     fix.caveats.push_back(
         fmt::format("A failover needs an operator (assumed: {}){}.",
                     scenarios::range_text(job.gated.experiment.drill.timing.operator_delay),
-                    has_choice ? ", who must promote the most complete slave" : ""));
+                    has_choice ? ", who must promote the most up-to-date slave" : ""));
   } else if (has_choice && job.gated.cluster.groups.front().slaves < 2) {
-    fix.caveats.emplace_back("A failover must promote the most complete slave.");
+    fix.caveats.emplace_back("A failover must promote the most up-to-date slave.");
   }
   // The model lacks this defect, so its outage assumes the remedy.
   const std::string defect =

@@ -51,7 +51,7 @@ bool add_fix_context(const std::string& directory, ClusterInput& input) {
   input.controllers = context.controllers;
   input.lists_all_brokers = context.lists_all_brokers;
   std::ranges::copy(context.missing, std::back_inserter(input.missing));
-  input.notices.push_back("The hosts, the clients and the open questions come from " + path + ".");
+  input.notices.push_back("The hosts, the clients and the assumptions come from " + path + ".");
   return placed;
 }
 

@@ -106,7 +106,7 @@ void add_implied_slaves(ClusterSpec& cluster, GroupSpec& group) {
                     group.slaves, group.file(1).file));
   } else if (added && several) {
     cluster.warnings.push_back(fmt::format(
-        "{} has no slave's file, but its settings need a slave, so the drill copies the master's.",
+        "{} has no slave's file, but its settings need a slave, so Drydock copies the master's.",
         group.files.name));
   } else if (added) {
     cluster.notices.push_back(

@@ -109,8 +109,8 @@ class DLedgerCluster final : public ClusterRules {
     std::vector<Remedies> all;
     if (problem.lacks_copy() || problem.stays_down) all.push_back(problem.with_slaves({}, 2));
     if (problem.has(reports::LossKind::not_in_queue))
-      all.push_back(
-          {setting("recheckReputOffsetFromCq", "true", "A nearly empty queue stays unprotected.")});
+      all.push_back({setting("recheckReputOffsetFromCq", "true",
+                             "Nearly empty queues can still lose messages.")});
     return all;
   }
 
