@@ -30,11 +30,12 @@ void add_late_findings(const DrillResult& result, FirstScreen& screen) {
     add_labelled("Also", {"Further runs lost messages in " + hazards_in_words(late) + "."}, screen);
 }
 
-// A defect is left to the details if the runs have shown a loss themselves.
+// A defect is left to the details if the whole catalogue has run, and has shown a loss itself.
 void add_known_losses(const DrillResult& result, const std::vector<Risk>& risks,
                       FirstScreen& screen) {
   std::vector<std::string> texts = result.facts.risks;
-  if (std::ranges::count(risks, RiskKind::loss, &Risk::kind) > 0) {
+  if (!result.study->ungated.empty() &&
+      std::ranges::count(risks, RiskKind::loss, &Risk::kind) > 0) {
     std::erase_if(texts, [&result](const std::string& text) {
       return std::ranges::count(result.facts.defects, text, &KnownDefect::text) > 0;
     });
