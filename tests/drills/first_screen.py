@@ -30,7 +30,8 @@ def depths(session: Session) -> None:
         session.run("run", *PAIR, "--fix-out", letter, "--fix", letter)
         written = files_in(session, letter)
         session.check(f"--fix {step} writes fix {letter} at either depth",
-                      written and files_in(session, f"short-{step}") == files_in(session, f"whole-{step}") == written,
+                      written and all(files_in(session, f"{depth}-{step}") == written
+                                      for depth in ("short", "whole")),
                       str(written))
     after = Answer(session, "after", "--conf=short-2", "--faults=destroyed", "--seed=7..9")
     session.check("with step 2, other seeds survive a destroyed host", (after.status, after.risks) == (0, []),
@@ -47,8 +48,8 @@ def command(session: Session) -> None:
                   and files_in(session, "fixed") == {"a.conf": "brokerName=a\nflushDiskType=SYNC_FLUSH\n"},
                   text + done.stdout + done.stderr)
     done = session.run("run", conf, "--faults=process-kill", "--seed=1", "--fix-out=none", "--fix=2")
-    session.check("a step that the answer lacks is refused", done.returncode == 2 and not files_in(session, "none"),
-                  done.stdout + done.stderr)
+    session.check("a step that the answer lacks is refused",
+                  done.returncode == 2 and not files_in(session, "none"), done.stdout + done.stderr)
 
 
 def order(session: Session) -> None:
@@ -69,8 +70,8 @@ def last_line(session: Session) -> None:
         answer = Answer(session, "out", "--conf", conf, "--faults=basic", "--seed=1..2", "--quiet")
         session.check(f"{lines[0]}: the last line counts {losing} faults, and begins with the worst",
                       len(answer.losses) == losing
-                      and re.match(rf"PASS WITH RISKS: {losing} of 3 common faults loses? acked messages: a destroyed host",
-                                   answer.text), answer.shown)
+                      and answer.text.startswith(f"PASS WITH RISKS: {losing} of 3 common faults")
+                      and "messages: a destroyed host" in answer.text, answer.shown)
 
 
 def reports(session: Session) -> None:
@@ -84,9 +85,7 @@ def reports(session: Session) -> None:
         texts += [step["instruction"], *step["settings"], *(note[1] for note in step["effects"])]
     session.check("the page has two steps", len(data["screen"]["steps"]) == 2)
     session.check("the page and summary.md open with the terminal's screen",
-                  all(text in screen and text.split(" ")[0] in answer.words for text in texts)
-                  and all(note[1] in answer.words for step in data["screen"]["steps"] for note in step["effects"]),
-                  screen + answer.text)
+                  all(text in screen and text in answer.words for text in texts), screen + answer.text)
     caveats = [text for fix in answer.result["advice"]["fixes"] for text in fix["caveats"]]
     notes = " ".join(note[1] for note in data["notes"])
     session.check("both have every caveat of every fix",

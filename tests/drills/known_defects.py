@@ -76,7 +76,7 @@ def fixes(session):
 
 def on_the_screen(session):
     for cluster, release, word in ((SINGLE, "5.3.2", "#9249"), (CONTROLLED, "5.3.3", "#9403")):
-        session.expect(f"the serious defect {word} is on the first screen if no run has lost messages",
+        session.expect(f"the serious defect {word} is on the first screen",
                        ["run", *files_of(session, cluster), "--seed=1", "--rocketmq", release,
                         "--faults=process-kill"], 0, word)
 
