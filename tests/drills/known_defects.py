@@ -53,7 +53,8 @@ def files_of(session, cluster):
 
 def answer_for(session, cluster, release, fault="process-kill"):
     return Answer(session, "out", *(f"--conf={file}" for file in files_of(session, cluster)), "--seed=1",
-                  "--rocketmq", release, "--faults", fault, "--set=load/producers/producer/rate=10", "--verbose")
+                  "--rocketmq", release, "--faults", fault, "--set=load/producers/producer/rate=10",
+                  "--verbose")
 
 
 def named(answer):
