@@ -35,8 +35,8 @@ async function shownSpan(page: Page): Promise<{ from: number; to: number; length
 
 async function zoomAndKeyboard(page: Page): Promise<void> {
   await page.reload();
-  await page.keyboard.press("Tab");
-  await page.keyboard.press("Tab");
+  // Each of the two tables takes the focus before the selected row does.
+  for (let stop = 0; stop < 3; stop++) await page.keyboard.press("Tab");
   await page.keyboard.press("ArrowUp");
   const caption = await page.locator("#overview h2").innerText();
   check("Tab and an arrow key select another row", caption.startsWith("Broker loses power"), caption);
@@ -102,7 +102,7 @@ async function appearances(name: string, page: Page): Promise<void> {
 }
 
 async function mainJob(): Promise<void> {
-  const { page, noise } = await report("main-job", "--conf", join(ROOT, "docs/examples/broker.conf"), "--faults", "basic", "--seed", "1..3");
+  const { page, noise } = await report("main-job", "--conf", join(ROOT, "docs/examples/broker.conf"), "--faults", "basic", "--seed", "1..3", "--verbose");
   const bottoms = await page.locator("h1, #answer").evaluateAll((all) => all.map((each) => each.getBoundingClientRect().bottom + scrollY));
   check("the verdict, the losses and the steps fit the first screen", bottoms.length === 2 && Math.max(...bottoms) < 800, bottoms);
   checkEqual("the first screen has the three faults", (await rowsOf(page, "Faults and their losses")).map((row) => row[1]), ["none", "none", "ALL"]);
