@@ -140,7 +140,7 @@ std::string reason_of(const Finding& finding) {
   return is_total || outage.empty() || outage == loss ? loss : loss + " " + outage;
 }
 
-// Of the groups that a fault has hit, the one that suffers most stands for all.
+// Returns one finding for each fault: that of the group with the worst result.
 std::vector<Finding> worst_of_each_fault(const std::vector<Finding>& findings) {
   const auto rank = [](const Finding& each) {
     return std::tuple(each.loses(), each.harm.lost, !each.harm.has_answer(), each.harm.stays_down,
