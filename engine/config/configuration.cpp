@@ -445,8 +445,10 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
     const HaConfiguration& ha = configuration.ha;
     const bool was_mixed = ha.acting.enabled && ha.is_elected();
     if (!honoured->set(configuration, text) &&
-        !replace_location(configuration, *honoured, text, notes))
+        !replace_location(configuration, *honoured, text, notes)) {
       reject();
+      into.back().beyond_range = !is_location_key(key);
+    }
     if (key == "messageStorePlugIn" && !text.empty()) note_plug_in(configuration.tiered, notes);
     if (!was_mixed && ha.acting.enabled && ha.is_elected()) {
       notes.add_stopping(Severity::unsimulated,

@@ -163,6 +163,13 @@ struct ConfigurationNote {
   // Set on a warning about a key that only RocketMQ uses, or that no program of RocketMQ knows.
   enum class Reader : std::uint8_t { unspecified, only_rocketmq, nobody };
   Reader reader = Reader::unspecified;
+  // True for an error whose value RocketMQ accepts, although it is outside Drydock's range.
+  bool beyond_range = false;
+
+  // Returns true if only Drydock's own broker cannot run with the line.
+  bool is_limit_of_model() const {
+    return beyond_range || severity == Severity::unsimulated || severity == Severity::refused;
+  }
 };
 
 struct ConfigurationResult {

@@ -84,6 +84,10 @@ class Supervisor {
   virtual void listens(std::uint16_t /*port*/) {}
   // The program is about to connect to this peer.
   virtual void connects(Endpoint /*to*/) {}
+  // The program has sent or received these bytes on the connection with this local port. There are
+  // none when it begins a new connection.
+  virtual void transferred(std::uint16_t /*port*/, Endpoint /*peer*/, bool /*sent*/,
+                           const SharedBytes& /*bytes*/) {}
   // The program has opened a real file, which it knows as `name`.
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
 

@@ -82,6 +82,10 @@ void SocketFile::adopt(std::unique_ptr<SimStream> stream) {
   apply_options();
 }
 
+void SocketFile::report(Call& call, bool sent, const SharedBytes& bytes) const {
+  call.process.supervisor.transferred(stream_->local().port, stream_->peer(), sent, bytes);
+}
+
 void SocketFile::bind(Endpoint local) {
   require_tcp();
   HostStack& host = network_.stack();
@@ -126,6 +130,7 @@ Task<Word> SocketFile::connect(Call& call, Endpoint to) {
     fail_if(started == nullptr, ENETUNREACH);
     adopt(std::move(started));
     connecting_ = true;
+    report(call, true, {});
   }
   const Timeout timeout = timeout_of(call, SO_SNDTIMEO);
   try {
@@ -206,7 +211,9 @@ Task<SharedBytes> SocketFile::read(Call& call, Word /*offset*/, Word length) {
   if ((call.message_flags & MSG_PEEK) != 0) co_return socket.receiver().peek(length);
   Result<ByteChain> taken;
   socket.try_read(length, taken);
-  co_return taken->flatten();
+  SharedBytes bytes = taken->flatten();
+  report(call, false, bytes);
+  co_return bytes;
 }
 
 Task<Word> SocketFile::write(Call& call, Word& /*offset*/, SharedBytes bytes) {
@@ -215,8 +222,12 @@ Task<Word> SocketFile::write(Call& call, Word& /*offset*/, SharedBytes bytes) {
   std::size_t written = 0;
   try {
     while (!closed() && !stream_->socket().sender().finished()) {
-      if (in_state(Socket::State::established))
-        written += stream_->socket().write_some(bytes.slice(written, bytes.size() - written));
+      if (in_state(Socket::State::established)) {
+        const std::size_t count =
+            stream_->socket().write_some(bytes.slice(written, bytes.size() - written));
+        if (count > 0) report(call, true, bytes.slice(written, count));
+        written += count;
+      }
       if (written == bytes.size()) co_return std::ssize(bytes);
       co_await call.await_change(*this, timeout);
     }

@@ -46,6 +46,7 @@ class SocketFile final : public PolledFile {
   void require_tcp() const;
   void adopt(std::unique_ptr<SimStream> stream);
   void apply_options();
+  void report(Call& call, bool sent, const SharedBytes& bytes) const;
   Timeout timeout_of(const Call& call, int name) const;
 
   ProcessNetwork& network_;

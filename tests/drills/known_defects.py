@@ -151,7 +151,7 @@ def table(session):
     keys = (ROOT / "tools/conf_table/properties.tsv").read_text().split()
     required = {"severity", "area", "since", "effect", "cause", "source", "evidence"}
     members = required | {"fixed", "except", "when", "messages", "remedy", "issue", "run_on", "simulated",
-                          "rule", "switch", "drill", "real_runs_lack_it", "signs"}
+                          "rule", "switch", "drill", "signs"}
     faults = re.findall(r"[\w.-]+", session.run("list", "faults").stdout)
     kinds = {"delayed", "retried", "timed", "popped", "transactional", "ordered", "with attributes"}
     for name, row in TABLE.items():

@@ -3,7 +3,7 @@
 
 #include "scenarios/src/advice/conf_text.hpp"
 #include "scenarios/src/loader/loader.hpp"
-#include "scenarios/src/rocketmq/server_launch.hpp"
+#include "scenarios/src/rocketmq/broker_settings.hpp"
 
 namespace drydock::scenarios::real_conf_test {
 namespace {
@@ -16,8 +16,9 @@ KeyValues given_to(const std::string& broker, const std::string& file,
       "matrix": {"syncFlushTimeout": [700]}})");
   const Experiment experiment = make_experiment(drill, {{"broker.conf", file, ""}}, settings);
   const Cell& cell = experiment.cells.front();
-  return values_in(rocketmq_conf_of(experiment, cell, broker,
-                                    cell.brokers.at(broker == "a" ? 0 : 1), {1, "/host"}));
+  const ProgramSpec spec{.program = BrokerProgram{&cell.brokers.at(broker == "a" ? 0 : 1), nullptr},
+                         .node = broker};
+  return values_in(settings_of(experiment, cell, spec, {1, "/host"}).text());
 }
 
 TEST(RealConf, KeepsTheSpellingOfValues) {

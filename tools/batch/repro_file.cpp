@@ -34,7 +34,7 @@ ReproFile::ReproFile(const std::string& file)
     : ReproFile(file, readers::read_file(file, readers::kWrittenInputBytesMax)) {}
 
 ReproFile::ReproFile(const std::string& file, const std::string& text)
-    : file_(file), repro_(read_repro(file, text)), experiment_(experiment_for({})) {
+    : file_(file), repro_(read_repro(file, text)), experiment_(experiment_for({&world()})) {
   for (const reports::ReproRun& each : repro_.runs) (void)cell_of(each);
 }
 

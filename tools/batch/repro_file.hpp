@@ -19,7 +19,7 @@ class ReproFile {
   const reports::WorldRow& world() const {
     return repro_.jars ? reports::kJarWorld : reports::kModelWorld;
   }
-  // This one is assembled for the model.
+  // This one is assembled for that world, but it has no jars.
   const scenarios::Experiment& experiment() const { return experiment_; }
   scenarios::Experiment experiment_for(const scenarios::LoadTarget& target) const;
   const std::vector<reports::ReproRun>& runs() const { return repro_.runs; }

@@ -157,7 +157,8 @@ reports::JarFacts JarTrials::jars_for(const scenarios::Trial& trial,
 }
 
 scenarios::Experiment JarTrials::load(const scenarios::Trial& trial) const {
-  const RocketMqRelease release = behaviour_in(load_trial(trial).drill).release();
+  const RocketMqRelease release =
+      behaviour_in(scenarios::load_for({&reports::kJarWorld}, trial).drill).release();
   scenarios::Experiment experiment = load_on_recorded_jars(
       jars_for(trial, release), file_, release == release_ ? home_ : std::nullopt, trial);
   if (const auto open = experiment.facts.notes.in(reports::NoteList::unsimulated);

@@ -9,7 +9,7 @@
 #include "reports/record/shell_word.hpp"
 #include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/real_only.hpp"
-#include "scenarios/src/rocketmq/server_launch.hpp"
+#include "scenarios/src/rocketmq/replaced_keys.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"

@@ -287,6 +287,9 @@ class Expansion {
     for (BrokerConfiguration& configuration : cell.brokers) {
       configuration.store.behaviour = behaviour_in(drill);
       configuration.store.bugs = bugs_in(drill);
+      // The model has no pool in these modes. RocketMQ's broker gets the key from its file.
+      if (facts_.world_row().rocketmq && elects_masters(cell))
+        configuration.store.transient_store_pool_enable = false;
     }
     refuse_missing_mode(cell);
     const auto given = [&](std::size_t broker, std::string_view key) {
@@ -294,6 +297,10 @@ class Expansion {
     };
     for (const HaRules* const mode : modes_of(drill)) mode->configure(drill, cell.brokers, given);
     cell.faults = faults_of(cell);
+    for (const FaultSpec& fault : cell.faults) {
+      if (!fault.refused_by_model.empty() && !facts_.world_row().rocketmq)
+        throw InputError(fault.refused_by_model);
+    }
     for (const reports::Expectation& expectation : drill_.expectations) {
       if (reports::applies_to(expectation, cell.id)) cell.expectations.push_back(expectation);
     }

@@ -111,6 +111,7 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
                   reports::DrillFacts& facts) {
   using enum ConfigurationNote::Severity;
   for (ConfigurationNote note : notes) {
+    if (note.is_limit_of_model() && facts.world_row().rocketmq) continue;
     if (note.severity == refused || note.severity == error) {
       throw InputError(fmt::format("{}: {}", source, describe(note)));
     }
@@ -122,11 +123,7 @@ void report_notes(const std::vector<ConfigurationNote>& notes, const std::string
     } else if (note.severity == no_start) {
       facts.notes.add({NoteKind::hidden_mistake, std::move(sentence), source});
     } else if (note.severity == unsimulated) {
-      if (note.key == "storeType") {
-        add_only_on_rocketmq(sentence, facts);
-      } else {
-        facts.notes.add(NoteKind::unsimulated, std::move(sentence));
-      }
+      add_only_on_rocketmq(sentence, facts);
     } else if (note.severity == assumed) {
       // Several keys and files can lead to the same assumption.
       const auto states_it = [&note](const std::string& line) { return line.contains(note.text); };

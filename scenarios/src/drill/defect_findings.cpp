@@ -136,13 +136,9 @@ void add_defect(const DefectRow& row, reports::DrillFacts& facts) {
   facts.defects.push_back(row);
   if (row.severity == DefectSeverity::high) facts.notes.add(NoteKind::known_defect, row.text);
   if (row.severity != DefectSeverity::critical) return;
-  const std::string line =
-      "A known defect of this release invalidates the simulated figures. " + row.text;
-  if (row.real_runs_lack_it) {
-    facts.notes.add(NoteKind::critical_defect, line);
-  } else {
-    facts.note_about_model(NoteKind::critical_defect, line);
-  }
+  facts.note_about_model(
+      NoteKind::critical_defect,
+      "A known defect of this release invalidates the simulated figures. " + row.text);
 }
 
 }  // namespace

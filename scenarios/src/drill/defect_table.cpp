@@ -43,8 +43,7 @@ DefectRow read_defect(const std::string& id, const DefectJson& json) {
        .simulated = json.value("simulated", false)},
       releases_of_defect(json),
       json.value("when", std::vector<std::string>()),
-      std::nullopt,
-      json.value("real_runs_lack_it", false)};
+      std::nullopt};
   for (const DefectJson& sign : json.value("signs", DefectJson::array())) {
     row.signs.push_back({sign.at("symptoms"), sign.value("faults", DefectJson::array()),
                          sign.value("log", DefectJson::array())});

@@ -25,7 +25,6 @@ struct DefectRow : reports::KnownDefect {
   std::vector<RocketMqRelease> releases;
   std::vector<std::string> when;
   std::optional<BehaviourSwitch> removed_by;
-  bool real_runs_lack_it = false;
   std::vector<DefectSign> signs = {};
 
   // Returns true if the release has the defect, and no hardened switch removes it.

@@ -463,6 +463,7 @@ struct FaultSpec {
   std::string file = {};               // Of faults of a file; of fs.lock: the directory.
   faults::Parameters parameters = {};
   TimeSamples delays = {};  // If not empty, each seed draws the delay of an AfterFault from these.
+  std::string refused_by_model = {};  // The error for a fault that only RocketMQ's broker can take.
 };
 
 // One dimension of the matrix: a key of broker.conf, or a place of the scenario (it has a slash),

@@ -315,8 +315,8 @@ constexpr FaultMember kFaultMembers[] = {
      }},
     {"set",
      [](const JsonAt& json, const Drill& drill, FaultSpec& fault) {
-       if (!takes(fault.kind, "to"))
-         json.require("set", fault.parameters.settings, read_new_settings, drill);
+       const auto read = [&](const JsonAt& set) { return read_new_settings(set, drill, fault); };
+       if (!takes(fault.kind, "to")) json.require("set", fault.parameters.settings, read);
      },
      [](const Fault& fault, nlohmann::json& json) {
        if (!fault.parameters.settings.empty()) json["set"] = fault.parameters.settings;

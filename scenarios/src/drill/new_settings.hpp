@@ -8,8 +8,9 @@
 
 namespace drydock::scenarios {
 
-// Reads an object of keys and values, and refuses those that a run could not apply. The drill's
-// behaviour must have been read.
-std::map<std::string, std::string> read_new_settings(const JsonAt& json, const Drill& drill);
+// Reads an object of keys and values, and refuses those that no broker could apply. If only the
+// model cannot, it sets FaultSpec::refused_by_model. The drill's behaviour must have been read.
+std::map<std::string, std::string> read_new_settings(const JsonAt& json, const Drill& drill,
+                                                     FaultSpec& fault);
 
 }  // namespace drydock::scenarios

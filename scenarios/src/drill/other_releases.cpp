@@ -62,6 +62,7 @@ std::string why_not_set(const faults::Parameters& upgrade, RocketMqRelease relea
   set_broker_property(changed, key, value, 0, notes);
   for (const ConfigurationNote& note : notes) {
     using enum ConfigurationNote::Severity;
+    if (note.is_limit_of_model()) continue;
     if (note.severity > unsimulated || note.severity == suspect ||
         state_of(key, release) == KeyState::unknown)
       return note.remedy.empty() ? note.text : note.text + "; " + note.remedy;

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <array>
 
+#include "engine/config/property_value.hpp"
 #include "faults/plan/file_points.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
+#include "scenarios/src/rocketmq/broker_settings.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -73,6 +75,23 @@ Reason why_not_clients(const Drill& drill, Watched watched) {
   return why ? Reason(*why + " in RocketMQ's client") : why;
 }
 
+// The cell has the model's settings, and the model has no pool in a mode with elections.
+bool has_transient_pool(const Experiment& experiment, const Cell& cell) {
+  const auto enables_it = [](const ConfValues& values) {
+    const auto found = values.find("transientStorePoolEnable");
+    return found != values.end() && equal_ignoring_case(found->second, "true");
+  };
+  const Drill& drill = drill_of(experiment, cell);
+  for (std::size_t i = 0; i < drill.brokers.size(); ++i) {
+    if (cell.brokers[i].store.has_pool_as_master() ||
+        (drill.ha->elects_masters() &&
+         enables_it(values_as_written(experiment, cell, drill.brokers[i].name))))
+      return true;
+  }
+  return std::ranges::any_of(
+      cell.faults, [&](const FaultSpec& fault) { return enables_it(fault.parameters.settings); });
+}
+
 }  // namespace
 
 Reason why_not_behaviour(const BehaviourSpec& behaviour) {
@@ -107,12 +126,12 @@ Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched w
 }
 
 // Only a tracer sees flushes, and nothing outside the broker sees the transient pool.
-void remove_unobserved(const Cell& cell, Watched watched, reports::RunResult& run) {
+void remove_unobserved(const Experiment& experiment, const Cell& cell, Watched watched,
+                       reports::RunResult& run) {
   run.missing_probes.insert(reports::Probe::engine_events);
   // The logs do not say why a master has removed a replica from the SyncStateSet.
   if (run.failover) run.failover->exclusions.clear();
-  const bool pool = std::ranges::any_of(
-      cell.brokers, [](const auto& broker) { return broker.store.has_pool_as_master(); });
+  const bool pool = has_transient_pool(experiment, cell);
   if (watched == Watched::by_tracer && !pool) return;
   run.loss.at_risk = 0;
   for (reports::ReplicaFacts& replica : run.replicas) replica.store.flushed_to = -1;

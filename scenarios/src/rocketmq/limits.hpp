@@ -21,6 +21,7 @@ inline bool runs_in_java(const std::string& client, Watched watched) {
 Reason why_not_with_real_servers(const Drill& drill, const Cell& cell, Watched watched);
 
 // Removes the figures that would need the events of Drydock's broker.
-void remove_unobserved(const Cell& cell, Watched watched, reports::RunResult& run);
+void remove_unobserved(const Experiment& experiment, const Cell& cell, Watched watched,
+                       reports::RunResult& run);
 
 }  // namespace drydock::scenarios

@@ -10,6 +10,7 @@ embedded_for_rocketmq = custom_target('embedded_for_rocketmq',
   output: 'embedded_for_rocketmq.cpp')
 embedded_sources += embedded_for_rocketmq
 real_world_sources += files(
+  'broker_settings.cpp',
   'client_classes.cpp',
   'client_dialogue.cpp',
   'consumed_queues.cpp',
@@ -19,6 +20,8 @@ real_world_sources += files(
   'java_command.cpp',
   'limits.cpp',
   'log_follower.cpp',
+  'registrations.cpp',
+  'replaced_keys.cpp',
   'scratch_directory.cpp',
   'server_events.cpp',
   'server_launch.cpp',

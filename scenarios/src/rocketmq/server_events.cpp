@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <stdexcept>
 
 #include "engine/raft/raft_types.hpp"
 #include "engine/types/present.hpp"
@@ -26,6 +27,10 @@ Duration clock_error_of(const Drill& drill, const Cell& cell) {
 
 }  // namespace
 
+SharedBytes configuration_request() {
+  return encode_command(request_head(RequestCode::get_broker_config, 0), NoFields(), {}, {});
+}
+
 ServerEvents::ServerEvents(ServerGroup& all, const ProgramSpec& spec, std::uint32_t address,
                            const Clock& clock, ServerWatcher& watcher)
     : all_(all),
@@ -37,7 +42,7 @@ ServerEvents::ServerEvents(ServerGroup& all, const ProgramSpec& spec, std::uint3
   if (spec_.name.ends_with("#1")) turn_ = all_.first_starts_queued++;
 }
 
-void ServerEvents::start() {
+std::string ServerEvents::start(const HostPlace& host) {
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec_.program)) {
     broker_ = *broker->configuration;
     unlogged_keys_ = all_.install.of(spec_).new_keys;
@@ -49,13 +54,67 @@ void ServerEvents::start() {
     if (turn_ && dledger.enabled && dledger.first_vote_delay == Duration() &&
         (dledger.preferred_leaders.empty() || dledger.prefers(id)))
       all_.first_leaders[broker_->broker_name] = id;
-  } else if (controller_ != nullptr) {
+    settings_ = settings_of(all_.experiment, all_.cell, spec_, host);
+    for (const auto& [key, value] : unlogged_keys_)
+      settings_.wanted[key] = settings_.given[key] = value;
+    return settings_.text();
+  }
+  if (controller_ != nullptr) {
     // An embedded name server listens before this port opens.
     port_ = std::ranges::find(controller_->peers, controller_->self_id, &ControllerPeer::id)
                 ->endpoint.port;
   } else {
     port_ = std::get<NameServerConfiguration>(spec_.program).listen_port;
   }
+  return server_conf_of(drill_of(all_.experiment, all_.cell), spec_, host);
+}
+
+std::string ServerEvents::take_configuration(const RemotingCommand& answer) const {
+  if (!answer.is(ResponseCode::success))
+    return fmt::format("drydock: the broker has refused to show its settings, with code {}",
+                       answer.head.code);
+  const SettingsCheck check = check_settings(settings_, as_text(answer.body.span()));
+  if (check.differences.empty())
+    return fmt::format("drydock: the broker has confirmed {} settings", check.compared);
+  throw std::runtime_error(fmt::format(
+      "{} runs with {}. Unless your build changes that, Drydock has passed the setting on wrongly",
+      spec_.node, fmt::join(check.differences, ", and ")));
+}
+
+void ServerEvents::take_traffic(const Traffic& traffic) {
+  if (!broker_ || std::ranges::count(broker_->name_servers, traffic.peer) == 0) return;
+  const Registrations::Progress progress = registrations_.take(traffic);
+  if (progress.announced && broker_->ha.is_elected()) take_announced_role(*progress.announced);
+  for (int i = 0; i < progress.completed; ++i) {
+    add(EventName::broker_registered, 0, traffic.peer.address);
+    if (!connect_attempts_) connect_attempts_ = 0;
+  }
+}
+
+// A broker logs a new role even if it reaches no name server, and a request that is still on its
+// way can have the old role. So a registration counts only until the log has shown such a change.
+void ServerEvents::take_announced_role(AnnouncedRole role) {
+  const bool is_master = role.broker_id == 0;
+  if (role.broker_id < 0 || (is_master ? logs_master_role_ : logs_slave_role_) ||
+      (role_ && (role_->broker_id == 0) == is_master))
+    return;
+  change_role(present(broker_).store.dledger ? term_ + 1 : role.epoch, role.broker_id);
+}
+
+void ServerEvents::change_role(std::int64_t epoch, std::int64_t broker_id) {
+  if (role_ && role_->epoch == epoch && role_->broker_id == 0 && broker_id == 0) return;
+  BrokerConfiguration& broker = present(broker_);
+  if (broker_id == 0 && leads_too_early()) return;
+  if (broker_id == 0) all_.first_leaders.erase(broker.broker_name);
+  role_ = {broker_id, epoch};
+  // DLedger's own role decides who writes its log. It is known if the log has shown a term.
+  if (term_ == 0) {
+    follow_log();  // The records so far were written in the old role.
+    broker.ha.role = broker_id == 0 ? BrokerRole::sync_master : BrokerRole::slave;
+    if (broker_id == 0 && follower_) follower_->accept_every_writer();
+    last_append_at_ = clock_.now();
+  }
+  add(EventName::broker_role_changed, epoch, broker_id);
 }
 
 void ServerEvents::add(EventName name, std::int64_t a, std::int64_t b) {
@@ -108,13 +167,6 @@ void ServerEvents::take_line(std::string_view line) {
   if (!broker_) return;
   if (broker_->ha.controller_mode && follower_) take_role_line(line);
   if (entries_) take_dledger_line(line);
-  // BrokerOuterAPI logs the first text in release 5, and the second in 4.9.
-  for (const std::string_view mark : {"name server completed. TargetHost=", "]to name server "}) {
-    if (const auto rest = text_after(line, mark)) {
-      add(EventName::broker_registered, 0, leading_address(*rest));
-      if (!connect_attempts_) connect_attempts_ = 0;
-    }
-  }
   if (awaits_master_) await_master(line);
   take_store_line(line);
   take_replication_line(line);
@@ -162,7 +214,6 @@ void ServerEvents::take_replication_line(std::string_view line) {
   }
 }
 
-// The records so far are reported first, because they were written in the old role.
 void ServerEvents::take_role_line(std::string_view line) {
   if (const auto rest = text_after(line, "INFO truncate dirty files to ")) {
     follow_log();
@@ -180,13 +231,9 @@ void ServerEvents::take_role_line(std::string_view line) {
   }
   const std::optional<LoggedEvent> event = all_.controller_lines.of_broker(line);
   if (!event) return;
-  if (event->name == EventName::broker_role_changed) {
-    follow_log();
-    present(broker_).ha.role = event->b == 0 ? BrokerRole::sync_master : BrokerRole::slave;
-    if (event->b == 0) present(follower_).accept_every_writer();
-    last_append_at_ = clock_.now();
-  }
-  add(event->name, event->a, event->b);
+  if (event->name != EventName::broker_role_changed) return add(event->name, event->a, event->b);
+  (event->b == 0 ? logs_master_role_ : logs_slave_role_) = true;
+  change_role(event->a, event->b);
 }
 
 bool ServerEvents::leads_too_early() const {
@@ -214,13 +261,13 @@ void ServerEvents::take_dledger_line(std::string_view line) {
         role == RaftRole::leader ? BrokerRole::sync_master : BrokerRole::slave;
     last_append_at_ = clock_.now();
   }
-  if (line.contains("Finish to change to master ") && !leads_too_early()) {
-    all_.first_leaders.erase(present(broker_).broker_name);
-    add(EventName::broker_role_changed, term_ + 1, 0);
+  if (line.contains("Finish to change to master ")) {
+    logs_master_role_ = true;
+    change_role(term_ + 1, 0);
   }
   if (line.contains("Begin to change to slave ")) {
-    add(EventName::broker_role_changed, term_ + 1,
-        dledger_broker_id(present(broker_).store.dledger_self_id).value_or(1));
+    logs_slave_role_ = true;
+    change_role(term_ + 1, dledger_broker_id(present(broker_).store.dledger_self_id).value_or(1));
   }
 }
 

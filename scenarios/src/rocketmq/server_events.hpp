@@ -1,13 +1,15 @@
-// Derives the events of RocketMQ's name server, controller and broker from the lines that they log
-// and from the broker's CommitLog, so the drill sends them no requests of its own.
+// Derives the events of RocketMQ's name server, controller and broker from a broker's traffic with
+// its name servers, from its CommitLog, and from the lines that the servers log.
 #pragma once
 
 #include "engine/types/present.hpp"
 #include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/rocketmq/broker_settings.hpp"
 #include "scenarios/src/rocketmq/controller_lines.hpp"
 #include "scenarios/src/rocketmq/entry_follower.hpp"
 #include "scenarios/src/rocketmq/first_leader.hpp"
 #include "scenarios/src/rocketmq/java_command.hpp"
+#include "scenarios/src/rocketmq/registrations.hpp"
 
 namespace drydock::scenarios {
 
@@ -41,6 +43,9 @@ class ServerWatcher : public ServerFiles {
   ~ServerWatcher() = default;
 };
 
+// Returns the request GET_BROKER_CONFIG.
+SharedBytes configuration_request();
+
 // An object stands for one incarnation. All arguments outlive it.
 class ServerEvents {
  public:
@@ -49,12 +54,16 @@ class ServerEvents {
 
   bool is_first() const { return turn_.has_value(); }
   bool may_start() const { return !turn_ || *turn_ == all_.first_starts_done; }
-  // Reads the server's configuration. Call it when the JVM starts.
-  void start();
+  // Returns the text of the server's configuration file. Call it when the JVM starts.
+  std::string start(const HostPlace& host);
   // Lets the next first incarnation start, also if this one never serves.
   void end_turn();
 
   void take_line(std::string_view line);
+  void take_traffic(const Traffic& traffic);
+  // Takes a broker's answer to configuration_request(), and returns a line for its log. Throws
+  // std::runtime_error if the broker has other settings than the user's.
+  std::string take_configuration(const RemotingCommand& answer) const;
   // The server accepts connections on this port. Returns true if that is its main one.
   bool listens(std::int64_t port);
   // Reports the records that were appended since the last call.
@@ -81,6 +90,9 @@ class ServerEvents {
   void take_replication_line(std::string_view line);
   void take_role_line(std::string_view line);
   void take_dledger_line(std::string_view line);
+  void take_announced_role(AnnouncedRole role);
+  // Does nothing if the broker is the master of this epoch already.
+  void change_role(std::int64_t epoch, std::int64_t broker_id);
   // Returns true if this broker leads before the group's first master has.
   bool leads_too_early() const;
   void add(EventName name, std::int64_t a = 0, std::int64_t b = 0);
@@ -93,6 +105,12 @@ class ServerEvents {
   std::optional<int> turn_;  // Set for a first incarnation.
   // A broker's configuration at its start, with its current role.
   std::optional<BrokerConfiguration> broker_;
+  BrokerSettings settings_;
+  Registrations registrations_;
+  std::optional<AnnouncedRole> role_;  // The latest elected role that was reported.
+  // These are true once the log has shown a change to that role.
+  bool logs_master_role_ = false;
+  bool logs_slave_role_ = false;
   const ControllerConfiguration* controller_;  // Null unless the server is a controller.
   std::uint16_t port_ = 0;
   std::optional<LogFollower> follower_;   // Set when the recovery has ended.

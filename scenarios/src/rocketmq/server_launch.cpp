@@ -4,7 +4,6 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <cctype>
 #include <map>
 #include <nlohmann/json.hpp>
 
@@ -12,26 +11,55 @@
 #include "engine/config/controller_conf.hpp"
 #include "engine/config/properties_file.hpp"
 #include "engine/config/property_value.hpp"
-#include "engine/config/redaction.hpp"
 #include "engine/linux/file_system.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "scenarios/src/drill/conf_key.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
-#include "scenarios/src/drill/other_releases.hpp"
-#include "scenarios/src/drill/release_changes.hpp"
 
 namespace drydock::scenarios {
 namespace {
-
-using ConfValues = std::map<std::string, std::string>;
 
 const char* role_in_conf(BrokerRole role) {
   if (role == BrokerRole::slave) return "SLAVE";
   return role == BrokerRole::sync_master ? "SYNC_MASTER" : "ASYNC_MASTER";
 }
 
-// Returns the keys that the cluster or an operator action may have changed. An empty value stands
-// for a key that is not set.
+bool has_effect_in_drydock(const std::string& key) {
+  return find_honoured(key) != nullptr && !is_location_key(key);
+}
+
+std::string properties_text(const ConfValues& values) {
+  std::string text;
+  for (const auto& [key, value] : values) {
+    if (!value.empty()) text += fmt::format("{}={}\n", key, escaped_property(value));
+  }
+  return text;
+}
+
+// Brokers use the port of a DLedger peer, and jRaft itself the next one.
+std::string jraft_lines(const Drill& drill, const ControllerConfiguration& controller) {
+  std::vector<std::string> lines = drill.ha->real_only_settings(drill);
+  if (lines.empty()) return "";
+  std::vector<std::string> for_brokers;
+  std::vector<std::string> for_peers;
+  for (ControllerPeer peer : controller.peers) {
+    for_brokers.push_back(to_text(peer.endpoint));
+    ++peer.endpoint.port;
+    for_peers.push_back(to_text(peer.endpoint));
+    if (peer.id == controller.self_id) lines.push_back("jRaftServerId=" + for_peers.back());
+  }
+  return fmt::format("{}\njRaftInitConf={}\njRaftControllerRPCAddr={}\n", fmt::join(lines, "\n"),
+                     fmt::join(for_peers, ","), fmt::join(for_brokers, ","));
+}
+
+Behaviour behaviour_from(const BehaviourSpec& spec) {
+  Drill drill;
+  drill.behaviour = spec;
+  return behaviour_in(drill);
+}
+
+}  // namespace
+
 ConfValues values_from_cluster(const BrokerConfiguration& broker) {
   const HaConfiguration& ha = broker.ha;
   std::string name_servers;
@@ -74,7 +102,6 @@ ConfValues values_from_cluster(const BrokerConfiguration& broker) {
   return values;
 }
 
-// Returns the user's and the drill's settings of a broker.
 ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
                                 const std::string& broker) {
   const nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
@@ -86,115 +113,6 @@ ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
       values[std::string(spelling_in(cell.brokers.front().release(), key.name))] = entry.mapped();
   }
   return values;
-}
-
-bool has_effect_in_drydock(const std::string& key) {
-  return find_honoured(key) != nullptr && !is_location_key(key);
-}
-
-// The drill decides where a broker is, and its clients have no credentials.
-bool is_never_passed(const std::string& key) {
-  return is_location_key(key) || is_access_control_key(key) || is_secret_key(key) ||
-         key.ends_with("Port");
-}
-
-bool is_passed(const std::string& key, const std::string& value, const HostPlace& host) {
-  return is_safe_for_rocketmq(key, value) ||
-         (host.simulated && !is_never_passed(key) && key != "bindAddress" && key != "rocketmqHome");
-}
-
-std::string properties_text(const ConfValues& values) {
-  std::string text;
-  for (const auto& [key, value] : values) {
-    if (!value.empty()) text += fmt::format("{}={}\n", key, escaped_property(value));
-  }
-  return text;
-}
-
-// Returns the lines of the user's file in the user's own spelling, so that RocketMQ decides what
-// they mean. A line is left out if the cell, the topology or an operator gives its key another
-// value.
-std::string lines_as_written(const Experiment& experiment, const Cell& cell,
-                             const std::string& broker, const BrokerConfiguration& configuration,
-                             const HostPlace& host) {
-  const auto found = experiment.written.find(broker);
-  if (found == experiment.written.end()) return "";
-  ConfValues written = found->second;
-  const RocketMqRelease release = configuration.release();
-  for (const auto& [key, value] : cell.settings)
-    written.erase(std::string(spelling_in(release, key)));
-  const ConfValues decided = values_from_cluster(configuration);
-  std::string text;
-  for (const auto& [key, value] : written) {
-    if (!is_passed(key, value, host) || has_placeholder(value)) continue;
-    const std::string line =
-        fmt::format("{}={}{}\n", key, value.starts_with(' ') ? "\\" : "", escaped_property(value));
-    ConfValues meant =
-        values_from_cluster(parse_broker_configuration(line, defaults_of(release)).configuration);
-    if (!decided.contains(key) || decided.at(key) == meant[key]) text += line;
-  }
-  return text;
-}
-
-// Brokers use the port of a DLedger peer, and jRaft itself the next one.
-std::string jraft_lines(const Drill& drill, const ControllerConfiguration& controller) {
-  std::vector<std::string> lines = drill.ha->real_only_settings(drill);
-  if (lines.empty()) return "";
-  std::vector<std::string> for_brokers;
-  std::vector<std::string> for_peers;
-  for (ControllerPeer peer : controller.peers) {
-    for_brokers.push_back(to_text(peer.endpoint));
-    ++peer.endpoint.port;
-    for_peers.push_back(to_text(peer.endpoint));
-    if (peer.id == controller.self_id) lines.push_back("jRaftServerId=" + for_peers.back());
-  }
-  return fmt::format("{}\njRaftInitConf={}\njRaftControllerRPCAddr={}\n", fmt::join(lines, "\n"),
-                     fmt::join(for_peers, ","), fmt::join(for_brokers, ","));
-}
-
-// The new release reads the same file anew, with other keys and defaults. This updates the part of
-// values_from_cluster that comes from the file.
-void read_again(const Experiment& experiment, const Cell& cell, const ProgramSpec& spec,
-                BrokerConfiguration& broker) {
-  const Drill& drill = drill_of(experiment, cell);
-  auto source = std::ranges::find(drill.brokers, spec.node, &BrokerSpec::name);
-  // A promoted slave has the replication settings of the first master.
-  if (broker.ha.role != BrokerRole::slave && !broker.ha.is_elected())
-    source = std::ranges::find(drill.brokers, source->group, &BrokerSpec::group);
-  ConfValues values = values_from_scenario(experiment, cell, source->name);
-  if (experiment.written.contains(source->name))
-    values.merge(ConfValues(experiment.written.at(source->name)));
-  const RocketMqRelease release = release_after(drill, spec.upgrade);
-  const HaConfiguration ha = read_as(release, values).configuration.ha;
-  broker.ha.listen_port = broker.ha_port();
-  broker.store.behaviour = Behaviour(release);
-  broker.ha.in_sync_replicas = ha.in_sync_replicas;
-  broker.ha.total_replicas = ha.total_replicas;
-  broker.ha.slave_timeout = ha.slave_timeout;
-  broker.ha.heartbeat_interval = ha.heartbeat_interval;
-  broker.ha.housekeeping_interval = ha.housekeeping_interval;
-  broker.ha.transfer_batch_size = ha.transfer_batch_size;
-}
-
-Behaviour behaviour_from(const BehaviourSpec& spec) {
-  Drill drill;
-  drill.behaviour = spec;
-  return behaviour_in(drill);
-}
-
-}  // namespace
-
-bool is_safe_for_rocketmq(const std::string& key, const std::string& value) {
-  if (has_effect_in_drydock(key)) return true;
-  if (is_never_passed(key)) return false;
-  const std::span<const ConfigurationProperty> known = find_properties(key);
-  if (!known.empty() && known.front().type != PropertyType::text) return true;
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == ';';
-  };
-  const bool fraction = std::ranges::count(value, '.') == 1 && value.size() > 1 &&
-                        value.find_first_not_of("0123456789.") == std::string::npos;
-  return std::ranges::all_of(key, is_plain) && (fraction || std::ranges::all_of(value, is_plain));
 }
 
 std::string address_text(std::uint32_t address) {
@@ -247,52 +165,11 @@ std::string broker_conf_of(const Experiment& experiment, const Cell& cell,
   return properties_text(values);
 }
 
-std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
-                             const std::string& broker, const BrokerConfiguration& configuration,
-                             const HostPlace& host) {
-  ConfValues values = values_from_scenario(experiment, cell, broker);
-  const bool names_master = !values["haMasterAddress"].empty();
-  std::erase_if(values,
-                [&host](const auto& entry) { return !is_passed(entry.first, entry.second, host); });
-  for (const auto& [key, value] : values_from_cluster(configuration)) values[key] = value;
-  const StoreConfiguration& store = configuration.store;
-  // In release 5, a slave with this key never replicates: BrokerController passes the address on
-  // before DefaultHAService has a client, and then ignores the name servers' answers. So the key is
-  // passed on only if the user has set it.
-  if (!names_master && !store.behaviour.has(ReleaseRule::slave_uses_master_address))
-    values.erase("haMasterAddress");
-  values["storePathRootDir"] = on_linux::path_in_root(host.root, store.store_path_root);
-  values["storePathCommitLog"] = on_linux::path_in_root(host.root, store.commit_log_path());
-  if (store.dledger) {
-    values["storePathDLedgerCommitLog"] = std::exchange(values["storePathCommitLog"], "");
-  }
-  values["haListenPort"] = fmt::to_string(configuration.ha_port());
-  values["brokerIP1"] = values["brokerIP2"] = address_text(host.address);
-  // The last line of a key counts.
-  return properties_text(values) + lines_as_written(experiment, cell, broker, configuration, host);
-}
-
-std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, const HostPlace& host) {
+std::string server_conf_of(const Drill& drill, const ProgramSpec& spec, const HostPlace& host) {
   if (const auto* const controller = std::get_if<ControllerConfiguration>(&spec.program))
-    return controller_conf_of(*controller, host.root) +
-           jraft_lines(drill_of(all.experiment, all.cell), *controller);
-  if (const auto* const name_server = std::get_if<NameServerConfiguration>(&spec.program))
-    return fmt::format("listenPort={}\nsupportActingMaster=true\n", name_server->listen_port);
-  const auto& broker = std::get<BrokerProgram>(spec.program);
-  Cell cell = all.cell;
-  if (broker.reconfigured != nullptr)
-    std::ranges::copy(*broker.reconfigured, std::back_inserter(cell.settings));
-  BrokerConfiguration configuration = *broker.configuration;
-  if (spec.upgrade != nullptr) {
-    std::ranges::copy(spec.upgrade->settings, std::back_inserter(cell.settings));
-    read_again(all.experiment, cell, spec, configuration);
-  }
-  std::string conf = rocketmq_conf_of(all.experiment, cell, spec.node, configuration, host);
-  for (const auto& [key, value] : spec.upgrade == nullptr ? ConfValues() : spec.upgrade->settings)
-    conf += fmt::format("{}={}\n", key, escaped_property(value));
-  for (const auto& [key, value] : all.install.of(spec).new_keys)
-    conf += fmt::format("{}={}\n", key, value);
-  return conf;
+    return controller_conf_of(*controller, host.root) + jraft_lines(drill, *controller);
+  return fmt::format("listenPort={}\nsupportActingMaster=true\n",
+                     std::get<NameServerConfiguration>(spec.program).listen_port);
 }
 
 // The values are applied as the cell applied them, without the fallbacks for a user's file.

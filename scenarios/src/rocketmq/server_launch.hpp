@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 #include "engine/controller/controller_configuration.hpp"
-#include "scenarios/src/rocketmq/server_events.hpp"
+#include "scenarios/src/drill/cells.hpp"
+#include "scenarios/src/world/world.hpp"
 
 namespace drydock::scenarios {
 
@@ -21,6 +23,15 @@ struct ServerSetup {
 std::string text_of(const ServerSetup& setup);
 // Throws InputError if the text is not from `text_of`, or if the channel is not an open pipe.
 ServerSetup parse_server_setup(const std::string& text);
+
+using ConfValues = std::map<std::string, std::string>;
+
+// Returns the keys that the cluster or an operator action may have changed. An empty value stands
+// for a key that is not set.
+ConfValues values_from_cluster(const BrokerConfiguration& broker);
+// Returns the user's and the drill's settings of a broker, as the model reads them.
+ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
+                                const std::string& broker);
 
 // Returns the broker.conf of a broker's next incarnation. The cluster's `configuration` supplies
 // its names, addresses, paths and replication settings, and the cell supplies the rest.
@@ -41,18 +52,10 @@ struct HostPlace {
   std::string root;        // The directory that is the root of the host's paths.
   bool simulated = false;  // No setting can reach anything outside the run.
 };
-// Returns the broker.conf for RocketMQ's own broker. It also has the keys that have no effect in
-// Drydock, except those that can hold an address, a port, a path or a secret.
-std::string rocketmq_conf_of(const Experiment& experiment, const Cell& cell,
-                             const std::string& broker, const BrokerConfiguration& configuration,
-                             const HostPlace& host);
-// Returns the file for any of RocketMQ's servers.
-std::string server_conf_of(const ServerGroup& all, const ProgramSpec& spec, const HostPlace& host);
+// Returns the file for RocketMQ's name server or controller. broker_settings.hpp has a broker's.
+std::string server_conf_of(const Drill& drill, const ProgramSpec& spec, const HostPlace& host);
 
 // Returns the address in dotted form.
 std::string address_text(std::uint32_t address);
-
-// Returns false if the setting can be a secret, or can name a path or an address outside the run.
-bool is_safe_for_rocketmq(const std::string& key, const std::string& value);
 
 }  // namespace drydock::scenarios

@@ -16,6 +16,7 @@ real_world_sources += files(
   'rocketmq/recovery_run.cpp',
   'rocketmq/rocketmq_runner.cpp',
   'rocketmq/rocketmq_support.cpp',
+  'rocketmq/server_sockets.cpp',
   'serve_program.cpp',
   'server_processes.cpp',
 )

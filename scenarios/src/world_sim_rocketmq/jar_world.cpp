@@ -46,6 +46,7 @@ class JarServers final : public OtherServers {
     return run_traced_server(run_, process, spec, observer);
   }
   void check() const override {
+    if (!run_.internal_error.empty()) throw std::runtime_error(run_.internal_error);
     if (!run_.problem.empty()) throw NotSimulated(run_.problem);
     if (!run_.log) throw std::runtime_error(log_path_ + ": cannot be written; use another --out");
   }
@@ -57,7 +58,7 @@ class JarServers final : public OtherServers {
   }
   void amend(reports::RunResult& run) override {
     check();
-    remove_unobserved(run_.group.cell, Watched::by_tracer, run);
+    remove_unobserved(run_.group.experiment, run_.group.cell, Watched::by_tracer, run);
     run.platform = platform_with(run_.group.install);
     for (const auto& [name, other] : run_.group.install.others) {
       for (const auto& [part, value] : platform_with(*other)) {

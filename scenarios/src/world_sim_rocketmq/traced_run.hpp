@@ -22,6 +22,7 @@ struct TracedRun {
   std::ofstream log = {};                        // If it is open, it gets the output.
   std::vector<std::string>* log_copy = nullptr;  // So does this, if it is set.
   std::string problem = {};  // Why the run cannot be simulated any further, or empty.
+  std::string internal_error = {};
 };
 
 class JvmSupervisor : public sim::traced::Supervisor {

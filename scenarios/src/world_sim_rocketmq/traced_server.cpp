@@ -3,6 +3,7 @@
 
 #include <csignal>
 
+#include "engine/wire/request_connection.hpp"
 #include "scenarios/src/audit/queue_files.hpp"
 #include "scenarios/src/rocketmq/server_launch.hpp"
 #include "scenarios/src/world_sim/pool_of_broker.hpp"
@@ -54,14 +55,14 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
       const Result<void> slept = co_await sleep_for(process_.clock(), kTurnPoll);
       if (!slept) co_return;
     }
-    events_.start();
+    const std::string conf =
+        events_.start({.address = process_.host().address(), .simulated = true});
     write_log("drydock: the JVM starts with RocketMQ " + install_.version);
     if (events_.is_broker()) begin_broker();
-    const HostPlace place{.address = process_.host().address(), .simulated = true};
     sim::traced::Options command = traced_jvm(install_, jars_.archive);
     if (run_.class_lines != nullptr)
       command.arguments.emplace_back("-XX:DumpLoadedClassList=/dev/stderr");
-    add_server(spec_, server_conf_of(run_.group, spec_, place), command);
+    add_server(spec_, conf, command);
     jvm_ = sim::traced::start_program(process_, std::move(command), *this);
     if (jvm_ == nullptr) co_return;
     const sim::traced::Ending ending = co_await jvm_->run();
@@ -106,6 +107,18 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     if (!stream) co_return;
     const SharedBytes frame = SharedBytes::copy_of(request.frame);
     [[maybe_unused]] const Result<void> sent = co_await (*stream)->write(frame);
+  }
+
+  Task<void> check_configuration() {
+    const Endpoint own{process_.host().address(), events_.port()};
+    RequestConnection connection(process_.context(), own, RequestConnectionOptions());
+    const Result<RemotingCommand> answer = co_await connection.ask(configuration_request(), kNever);
+    try {
+      if (answer) write_log(events_.take_configuration(*answer));
+    } catch (const std::runtime_error& difference) {
+      run_.internal_error = difference.what();
+    }
+    co_await connection.close();
   }
 
   // The load begins after this event. The delay lets each seed meet the flush timers in another
@@ -154,6 +167,11 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
       jvm_->delay_caller(kComputeBeforeRegistration);
     if (!events_.listens(port)) return;
     if (const std::optional<std::string> error = events_.unlogged_key()) give_up(*error);
+    if (events_.is_broker()) helpers_.spawn(check_configuration());
+  }
+  void transferred(std::uint16_t port, Endpoint peer, bool sent,
+                   const SharedBytes& bytes) override {
+    events_.take_traffic({port, peer, sent, bytes});
   }
   // An elected broker registers only when it has its role, so it is not in the race.
   void connects(Endpoint to) override {

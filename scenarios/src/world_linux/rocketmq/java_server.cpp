@@ -48,17 +48,19 @@ std::vector<std::string> JavaServer::own_options() const {
 }
 
 pid_t JavaServer::start() {
-  events_.start();
+  const std::string conf = events_.start({host_.address(), host_.root()});
   const JvmEnvironment& environment = all_.environment;
   const std::string file =
       fmt::format("{}/server-{}-{}.conf", environment.directory, host_.number(), events_.port());
-  write_whole_file(file, server_conf_of(all_.group, spec_, {host_.address(), host_.root()}));
+  write_whole_file(file, conf);
   std::vector<std::string> words = own_options();
   words.insert(words.begin(), {"-cp", environment.install.of(spec_).class_path});
   std::ranges::move(server_arguments(spec_, environment.directory, file),
                     std::back_inserter(words));
   starting_since_ = all_.clock.now();
-  jvm_ = std::make_unique<Jvm>(environment, host_, words, host_.cgroup());
+  if (events_.is_broker() && !events_.broker().name_servers.empty())
+    tap_.emplace(events_.broker().name_servers.front().port);
+  jvm_ = std::make_unique<Jvm>(environment, host_, words, host_.cgroup(), tap_ ? &*tap_ : nullptr);
   return jvm_->release();
 }
 
@@ -100,9 +102,18 @@ std::vector<ChannelRecord> JavaServer::read() {
     const auto port = text_after(line, "drydock: listening on port ");
     if (!port || !events_.listens(leading_number(*port))) continue;
     if (const auto error = events_.unlogged_key()) throw std::runtime_error(*error);
+    if (events_.is_broker())
+      question_.emplace(Endpoint{host_.address(), events_.port()}, configuration_request());
     if (!std::holds_alternative<ControllerConfiguration>(spec_.program))
       note_time(events_.is_broker() ? Step::broker_start : Step::name_server_start,
                 starting_since_);
+  }
+  if (tap_) {
+    for (const Traffic& traffic : tap_->read()) events_.take_traffic(traffic);
+  }
+  if (const auto answer = question_ ? question_->poll() : std::nullopt) {
+    question_.reset();
+    jvm_->log(events_.take_configuration(*answer));
   }
   events_.follow_log();
   if (const auto due = events_.due_transfer()) send_transfer(*due);

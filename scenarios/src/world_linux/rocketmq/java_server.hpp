@@ -50,6 +50,8 @@ class JavaServer final : public ChildProgram, ServerWatcher {
   ProgramSpec spec_;
   ServerEvents events_;
   std::unique_ptr<Jvm> jvm_;
+  std::optional<TrafficTap> tap_;
+  std::optional<PolledRequest> question_;  // It asks a broker for its configuration.
   std::vector<ChannelRecord> records_;
   // A signal clears these two, because the time would no longer be that of a normal start or stop.
   std::optional<MonotonicTime> starting_since_;

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
-#include <sys/utsname.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,25 +20,9 @@
 namespace drydock::scenarios {
 namespace {
 
-std::string host_name() {
-  utsname system = {};
-  ::uname(&system);
-  return system.nodename;
-}
-
 std::vector<std::string> common_options(const JvmEnvironment& environment, const LinuxHost& host) {
-  // With a hosts file of its own, the JVM asks no DNS server.
-  const std::string hosts = fmt::format("{}/hosts-{}", environment.directory, host.number());
-  const std::string address = address_text(host.address());
-  if (!std::filesystem::exists(hosts)) {
-    write_whole_file(hosts, fmt::format("{} {} localhost\n", address, host_name()));
-  }
-  return {"java",
-          "-Djdk.net.hosts.file=" + hosts,
-          "-Ddrydock.host=" + address,
-          "-Duser.home=" + host.root(),
-          "-Djava.io.tmpdir=" + environment.directory,
-          "-Djna.tmpdir=" + environment.directory};
+  return {"java", "-Ddrydock.host=" + address_text(host.address()), "-Duser.home=" + host.root(),
+          "-Djava.io.tmpdir=" + environment.directory, "-Djna.tmpdir=" + environment.directory};
 }
 
 }  // namespace
@@ -59,7 +42,7 @@ JvmEnvironment::JvmEnvironment(const RocketMqInstall& its_install,
 }
 
 Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
-         const std::vector<std::string>& arguments, int cgroup) {
+         const std::vector<std::string>& arguments, int cgroup, const TrafficTap* tap) {
   // A socket is used, because a write to a pipe without a reader raises SIGPIPE.
   std::array<int, 2> ends = {};
   faults::checked_call(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()),
@@ -73,17 +56,23 @@ Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
   words.insert(words.end(), arguments.begin(), arguments.end());
   const int library = environment.library.get();
   // The user's environment is left out: NAMESRV_ADDR and JAVA_TOOL_OPTIONS would change the run.
-  const std::vector<std::string> variables = {
+  std::vector<std::string> variables = {
       fmt::format("LD_PRELOAD=/proc/self/fd/{}", library),
       fmt::format("DRYDOCK_HOST={}", host.address()),
       fmt::format("DRYDOCK_HOST_MASK={}", ~(LoopbackBlock::kAddresses - 1)),
       "ROCKETMQ_HOME=" + environment.directory, "LC_ALL=C.UTF-8"};
+  std::vector<int> inherited = {library, environment.scratch.lifeline()};
+  if (tap != nullptr) {
+    inherited.push_back(tap->child_end());
+    variables.push_back(fmt::format("DRYDOCK_TAP={}", tap->child_end()));
+    variables.push_back(fmt::format("DRYDOCK_TAP_PORT={}", tap->port()));
+  }
   pid_ = faults::start_child({.program = environment.install.java,
                               .arguments = std::move(words),
                               .directory = environment.directory,
                               .group = environment.scratch.group(),
                               .output = pipe.write_end.get(),
-                              .inherited = {library, environment.scratch.lifeline()},
+                              .inherited = inherited,
                               .input = child_input.get(),
                               .environment = variables,
                               .cgroup = cgroup});
@@ -113,13 +102,17 @@ std::vector<std::string> Jvm::read_lines() {
   for (std::size_t end = 0; (end = partial_line_.find('\n', begin)) != std::string::npos;) {
     lines.push_back(partial_line_.substr(begin, end - begin));
     begin = end + 1;
-    const std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
-    log_ << fmt::format("{:.3f} {}\n", now.count(), lines.back()) << std::flush;
+    log(lines.back());
     // Without the library, the JVM would listen on every address.
     if (lines.back().starts_with("ERROR: ld.so")) throw std::runtime_error(lines.back());
   }
   partial_line_.erase(0, begin);
   return lines;
+}
+
+void Jvm::log(std::string_view line) {
+  const std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
+  log_ << fmt::format("{:.3f} {}\n", now.count(), line) << std::flush;
 }
 
 void Jvm::write(std::string_view text) {

@@ -11,6 +11,7 @@
 
 #include "engine/linux/descriptor.hpp"
 #include "scenarios/src/world_linux/linux_drill_world.hpp"
+#include "scenarios/src/world_linux/rocketmq/server_sockets.hpp"
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
 
 namespace drydock::scenarios {
@@ -32,7 +33,7 @@ class Jvm {
  public:
   // Starts the JVM. `arguments` are its own options, its main class and that class's arguments.
   Jvm(const JvmEnvironment& environment, const LinuxHost& host,
-      const std::vector<std::string>& arguments, int cgroup = -1);
+      const std::vector<std::string>& arguments, int cgroup = -1, const TrafficTap* tap = nullptr);
   // Kills and collects the process, unless `release` was called.
   ~Jvm();
   Jvm(const Jvm&) = delete;
@@ -49,6 +50,8 @@ class Jvm {
   // Writes to standard input. The call has no effect if the process has ended.
   void write(std::string_view text);
 
+  // Appends a line to the file that has the output.
+  void log(std::string_view line);
   // Notes a line that may explain a failure later.
   void remember(const std::string& line) { failure_.remember(line); }
   // Returns the remembered line that explains a failure best.

@@ -5,6 +5,7 @@
 //   recovery_run      one recovery of an aged store, which aged_files writes
 //   jvm               a Java process; host_sockets confines it to its host's address
 //   java_server       the name server, the controller and the broker
+//   server_sockets    what a broker exchanges with its name servers, and a request to it
 //   java_client       producers and consumers; client_classes compiles the folder `java`
 //   java_reader       the final read with RocketMQ's consumer
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
@@ -125,7 +126,7 @@ RocketMqRun run_on_rocketmq(const Experiment& experiment, const Cell& given, std
     DrillRun drill(world, experiment, cell, seed, Provenance::latest);
     run_to_end(drill);
     reports::RunResult result = drill.result();
-    remove_unobserved(cell, Watched::from_outside, result);
+    remove_unobserved(experiment, cell, Watched::from_outside, result);
     drill.judge(result);
     run.times = programs.times();
     return result;

@@ -11,7 +11,7 @@
 #include "scenarios/src/drill/scenario_text.hpp"
 #include "scenarios/src/ha/registry.hpp"
 #include "scenarios/src/rocketmq/limits.hpp"
-#include "scenarios/src/rocketmq/server_launch.hpp"
+#include "scenarios/src/rocketmq/replaced_keys.hpp"
 #include "scenarios/src/world_linux/linux_disks.hpp"
 #include "scenarios/src/world_linux/linux_memory.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
