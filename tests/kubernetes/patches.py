@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "drills"))
-from command_test import main  # noqa: E402
+from command_test import ROOT, main  # noqa: E402
 from patched_manifests import LAYOUTS, apply_patch, workload, write_fix  # noqa: E402
 from real_cluster import RealCluster, programs  # noqa: E402
 
@@ -38,9 +38,19 @@ def patches(session):
             **options,
         )
 
-    def expect(what, status, space, file, **options):
-        done = kubectl(space, "apply", "--validate=strict", "-f", file, **options)
+    def expect(what, status, space, file, *flags, **options):
+        done = kubectl(space, "apply", "--validate=strict", "-f", file, *flags, **options)
         session.check(f"{space}: {what}", done.returncode == status, done.stderr)
+
+    def apply_on_server(name, *remedy):
+        cluster.call("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
+        steps = " ".join(write_fix(session, name, workload()).stdout.split())
+        session.check(f"{name}: the steps warn of it", "delete the Deployment first" in steps, steps)
+        expect("the original is accepted", 0, name, name, "--server-side")
+        apply_patch(session, name)
+        expect("the new strategy is refused", 1, name, name, "--server-side")
+        kubectl(name, *remedy)
+        expect("it is accepted after the remedy", 0, name, name, "--server-side")
 
     with RealCluster(session.folder) as cluster:
         cluster.start()
@@ -73,6 +83,10 @@ def patches(session):
                 0,
                 input=stored.stdout,
             )
+        apply_on_server("server-side-deleted", "delete", "deployment", "mq")
+        manual = (ROOT / "docs/reference/manifests.md").read_text()
+        change = re.search(r"kubectl patch deployment NAME --patch '(.*)'", manual)[1]
+        apply_on_server("server-side-patched", "patch", "deployment", "mq", "--patch", change)
         broker = cluster.call("GET", "/apis/rocketmq.apache.org/v1alpha1/namespaces/operator/brokers/orders")
         claim = {
             "apiVersion": "v1",

@@ -34,9 +34,13 @@ std::string volume_step(const BrokerWorkload& workload, const std::string& root)
         "delete the StatefulSet before you apply it.",
         subject, root);
   }
-  return fmt::format(
-      "{} a PersistentVolumeClaim, mounted at {}{}.", subject, root,
-      kind == "Deployment" ? ", and the strategy Recreate" : ", and create it again");
+  const std::string claim = fmt::format("{} a PersistentVolumeClaim, mounted at {}", subject, root);
+  if (kind != "Deployment") return claim + ", and create it again.";
+  if (workload.object["spec"]["strategy"]["type"].text() == "Recreate") return claim + ".";
+  // The API server has filled in rollingUpdate, and refuses Recreate while that field is set.
+  return claim +
+         ", and the strategy Recreate. Server-side apply cannot make that change, so if you use "
+         "it, delete the Deployment first.";
 }
 
 // The simulated copies have one path for all stores. A real store stays where it is, and so does a
