@@ -20,9 +20,15 @@ can have other defects. Losses that the settings permit, such as that of ASYNC_F
 | medium | The harm needs several faults, a rare fault or a narrow window. | It is listed. |
 | low | Messages are repeated or delayed, or a query misses them. | It is listed. |
 
-The evidence is *read* in RocketMQ's source, also *simulated* by Drydock's broker, or
-[*run* on real RocketMQ](../evidence/real-rocketmq.md). Every range of releases comes from the source, and
-none before 4.2.0 was examined. To see a defect, run its drill as root.
+| evidence | meaning |
+|---|---|
+| read | It was found in RocketMQ's source. |
+| run on Linux | RocketMQ showed it [on a real kernel](../evidence/real-rocketmq.md). |
+| run in the simulator | RocketMQ's jars showed it only [on the simulated kernel](sim-rocketmq.md). |
+| simulated | Drydock's model of the broker has it. |
+
+Every range of releases comes from the source, and none before 4.2.0 was examined. To see a defect, run its
+drill as root. If it was run only in the simulator, use `--world sim-rocketmq` instead.
 Add `--rocketmq-home DIR` to test a patch.
 
 ```
@@ -34,6 +40,7 @@ These drills expect the damage, so **a drill fails once its defect is fixed**. T
 AREAS = ("Store", "Delayed, timed and popped messages", "Master and slave", "Controller mode", "DLedger mode",
          "Name server")
 TERMS = {"controller": "Controller mode", "dledger": "DLedger mode", "replicas": "replicas"}
+RUNS = {"linux": "run on Linux", "simulator": "run in the simulator"}
 
 
 def releases(defect: Defect) -> str:
@@ -53,7 +60,8 @@ def exposure(defect: Defect) -> str:
 
 
 def evidence(defect: Defect) -> str:
-    parts = ["run on " + " and ".join(defect["run_on"])] if defect["evidence"] == "run" else ["read"]
+    run = RUNS[defect.get("run_in", "linux")]
+    parts = [f"{run} with {' and '.join(defect['run_on'])}" if defect["evidence"] == "run" else "read"]
     parts.append("simulated" if defect.get("simulated") else "not simulated")
     if "signs" in defect:
         parts.append("[recognised by a search](jar-search.md)")

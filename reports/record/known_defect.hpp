@@ -29,6 +29,7 @@ struct KnownDefect {
   std::string evidence;               // "read", "simulated" or "run".
   std::vector<std::string> run_on;    // The releases on which it was seen.
   bool simulated = false;
+  std::string run_in = {};  // Where it was seen: "linux" or "simulator". It is empty without a run.
 
   bool is_serious() const { return severity <= DefectSeverity::high; }
   // The adviser judges a change by simulating it, which cannot show such a defect.

@@ -33,9 +33,11 @@ std::string defects_in_short(const std::vector<const KnownDefect*>& defects) {
 }  // namespace
 
 std::string rated_text(const KnownDefect& defect) {
-  const std::string evidence = !defect.run_on.empty() ? "seen on " + in_a_list(defect.run_on)
-                               : defect.simulated     ? "simulated"
-                                                      : "read in the source";
+  const char* const world = defect.run_in == "simulator" ? " in the simulator" : "";
+  const std::string evidence = !defect.run_on.empty()
+                                   ? "seen on " + in_a_list(defect.run_on) + world
+                               : defect.simulated ? "simulated"
+                                                  : "read in the source";
   return fmt::format("{} ({}, {}): {}", defect.id, name_of(defect.severity), evidence, defect.text);
 }
 

@@ -779,6 +779,7 @@ void add_defects(const DrillFacts& facts, Json& whole) {
                                 {"issue", defect.issue == 0 ? Json() : Json(defect.issue)},
                                 {"evidence", defect.evidence},
                                 {"run_on", defect.run_on},
+                                {"run_in", defect.run_in.empty() ? Json() : Json(defect.run_in)},
                                 {"simulated", defect.simulated}});
   }
   if (!facts.upgrade) return;

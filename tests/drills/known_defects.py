@@ -101,6 +101,19 @@ def exposure(session):
                        ["lint-conf", *files_of(session, POOL), "--strict", "--rocketmq", release], status)
 
 
+def evidence(session):
+    defects = {each["id"]: each for each in answer_for(session, CONTROLLED, "5.5.1").result["defects"]}
+    text = session.run("lint-conf", *files_of(session, CONTROLLED), "--rocketmq", "5.5.1").stdout
+    for name, world, words in (
+            ("early-shrink", "linux", "(high, seen on 5.5.1)"),
+            ("pop-buffer-cleared", "simulator", "(low, seen on 5.5.1 in the simulator)")):
+        session.check(f"result.json says where {name} was seen",
+                      (defects[name]["evidence"], defects[name]["run_in"]) == ("run", world))
+        session.check("lint-conf says the same", f"{name} {words}" in " ".join(text.split()), text)
+    session.check("a defect without a run has no such place",
+                  all((each["run_in"] is None) == (not each["run_on"]) for each in defects.values()))
+
+
 def default_release(session):
     session.expect("lint-conf names the defects without --rocketmq",
                    ["lint-conf", *files_of(session, SINGLE)], 0, "timed-messages-dropped")
@@ -151,7 +164,7 @@ def table(session):
     keys = (ROOT / "tools/conf_table/properties.tsv").read_text().split()
     required = {"severity", "area", "since", "effect", "cause", "source", "evidence"}
     members = required | {"fixed", "except", "when", "messages", "remedy", "issue", "run_on", "simulated",
-                          "rule", "switch", "drill", "real_runs_lack_it", "signs"}
+                          "run_in", "rule", "switch", "drill", "real_runs_lack_it", "signs"}
     faults = re.findall(r"[\w.-]+", session.run("list", "faults").stdout)
     kinds = {"delayed", "retried", "timed", "popped", "transactional", "ordered", "with attributes"}
     for name, row in TABLE.items():
@@ -170,6 +183,7 @@ def table(session):
             "releases": releases and set(row.get("run_on", [])) <= releases,
             "evidence": row["evidence"] == ("run" if "run_on" in row
                                             else "simulated" if row.get("simulated") else "read"),
+            "world": "run_in" not in row or ("run_on" in row and row["run_in"] in ("linux", "simulator")),
             "rule": "rule" not in row or releases_of_rule(rules[row["rule"]]) == releases,
             "drill": "drill" not in row or (ROOT / f"scenarios/{row['drill']}.json").exists(),
         }
@@ -177,4 +191,4 @@ def table(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(table, fixes, on_the_screen, exposure, default_release, own_load, advice))
+    sys.exit(main(table, fixes, on_the_screen, exposure, evidence, default_release, own_load, advice))
