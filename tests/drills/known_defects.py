@@ -91,6 +91,9 @@ def exposure(session):
             ("dledger-empty-pool", "5.3.3", slave, slave[:-2]),
             ("pool-writes-nothing", "5.1.0", (*POOL, *slave[-2:]), (*SINGLE, *slave[-2:])),
             ("jraft-never-scans", "5.3.3", JRAFT, CONTROLLED),
+            ("controller-reads-unflushed", "5.5.1", (*CONTROLLED, "flushDiskType=SYNC_FLUSH"), SINGLE),
+            ("uncommitted-reads", "5.5.1", (*SINGLE, "readUnCommitted=true"), SINGLE),
+            ("pop-buffer-cleared", "5.5.1", CONTROLLED, (*CONTROLLED, "enableSlaveActingMaster=true")),
             ("lost-topics", "5.3.3", CONTROLLED, SINGLE)):
         for cluster in (exposed, safe):
             answer = answer_for(session, cluster, release)
