@@ -42,8 +42,9 @@ inline void unsupported_if(bool lacking, const char* detail) {
 }
 
 inline constexpr const char* kAllowTracing =
-    "allow it (in Docker: --cap-add SYS_PTRACE --security-opt seccomp=unconfined; on a host: "
-    "kernel.yama.ptrace_scope at most 1), and do not run the test under strace -f";
+    "in a container, use Drydock's profile share/drydock/seccomp.json (Docker: --security-opt "
+    "seccomp=FILE; Kubernetes: a Localhost profile; gVisor cannot work); on a host, set "
+    "kernel.yama.ptrace_scope to at most 1, and do not use strace -f";
 
 // Checks a real call that the simulator has made for its own needs.
 inline void check_real(bool succeeded, const char* call) {

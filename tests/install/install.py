@@ -26,6 +26,7 @@ INSTALLED = (
     "share/zsh/*/_drydock",
     "share/drydock/scenario.schema.json",
     "share/drydock/result.schema.json",
+    "share/drydock/seccomp.json",
     "share/doc/drydock/docs/reference/cli.md",
     "include/drydock/scenarios/world_sim/testbed.hpp",
     "lib/systemd/system/drydock-agent.service",

@@ -4,6 +4,16 @@ test('install', python3,
   depends: installable,
   protocol: 'tap', suite: 'install', timeout: 900)
 
+if can_trace
+  foreach part, suites : {'rules': ['install'], 'drill': ['interop', 'full']}
+    test('install-seccomp-' + part, python3,
+      args: [files('seccomp_profile.py'), part],
+      env: ['DRYDOCK=' + drydock_exe.full_path()],
+      depends: drydock_exe,
+      protocol: 'tap', suite: suites, timeout: 5000)
+  endforeach
+endif
+
 # It fails unless the optimised program makes the same runs as this build.
 test('optimise', find_program(meson.project_source_root() / 'tools' / 'optimise'),
   args: meson.project_build_root(),

@@ -88,7 +88,7 @@ TEST(CommandRefusals, AMachineThatRefusesTracingGetsTheRemedy) {
       refuse_call(number);
       const RunReport report = run_subjects({"say=a"});
       EXPECT_TRUE(gives_up(report, name));
-      EXPECT_TRUE(gives_up(report, "SYS_PTRACE"));
+      EXPECT_TRUE(gives_up(report, "seccomp.json"));
       EXPECT_TRUE(replay(alone(idle), {}).passed());
     }).join();
   }

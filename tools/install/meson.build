@@ -19,6 +19,7 @@ endforeach
 install_data('../../scenarios/schema.json', '../../reports/result.schema.json',
   rename: ['scenario.schema.json', 'result.schema.json'],
   install_dir: datadir / 'drydock')
+install_data('seccomp.json', install_dir: datadir / 'drydock')
 install_data('../../README.md', install_dir: datadir / 'doc' / 'drydock')
 install_subdir('../../docs', install_dir: datadir / 'doc' / 'drydock')
 
