@@ -25,7 +25,7 @@ can have other defects. Losses that the settings permit, such as that of ASYNC_F
 | read | It was found in RocketMQ's source. |
 | run on Linux | RocketMQ showed it [on a real kernel](../evidence/real-rocketmq.md). |
 | run in the simulator | RocketMQ's jars showed it only [on the simulated kernel](sim-rocketmq.md). |
-| simulated | Drydock's model of the broker has it. |
+| in the model | Drydock's simulated broker has it. |
 
 Every range of releases comes from the source, and none before 4.2.0 was examined. To see a defect, run its
 drill as root. If it was run only in the simulator, use `--world sim-rocketmq` instead.
@@ -62,7 +62,7 @@ def exposure(defect: Defect) -> str:
 def evidence(defect: Defect) -> str:
     run = RUNS[defect.get("run_in", "linux")]
     parts = [f"{run} with {' and '.join(defect['run_on'])}" if defect["evidence"] == "run" else "read"]
-    parts.append("simulated" if defect.get("simulated") else "not simulated")
+    parts.append("in the model" if defect.get("simulated") else "not in the model")
     if "signs" in defect:
         parts.append("[recognised by a search](jar-search.md)")
     return ", ".join(parts) + (f"; drill `{defect['drill']}`" if "drill" in defect else "")
