@@ -61,6 +61,10 @@ Filter call_filter() {
            {{kPointerAt, kInjected}, {kPointerAt + kUpperHalf, kInjected >> 32}});
   add_rule(filter, SECCOMP_RET_TRAP, {{offsetof(seccomp_data, arch), AUDIT_ARCH_I386}});
   add_rule(filter, SECCOMP_RET_TRACE, {{kNumberAt, SYS_getpid}});  // Every posted call makes it.
+  // A container's filter refuses these calls before the tracer can charge virtual time for them.
+  // They are refused in the same way here, so that a seed gives the same run outside a container.
+  for (const int number : {SYS_clone3, SYS_get_mempolicy, SYS_io_uring_setup})
+    add_rule(filter, SECCOMP_RET_ERRNO | ENOSYS, {{kNumberAt, number}});
   for (const auto& [number, entry] : call_table()) add_entry(filter, entry);
   for (const int number : {SYS_execve, SYS_exit_group}) {
     add_rule(filter, SECCOMP_RET_ALLOW,

@@ -171,7 +171,6 @@ CallFamily io_calls() {
       {SYS_preadv2, &refused<ENOSYS>},
       {SYS_pwritev2, &refused<ENOSYS>},
       {SYS_copy_file_range, &refused<ENOSYS>},
-      {SYS_io_uring_setup, &refused<ENOSYS>},
       {SYS_sendfile, &refused<EINVAL>},
   };
 }

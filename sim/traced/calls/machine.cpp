@@ -69,7 +69,7 @@ CallFamily machine_calls() {
       {SYS_getrlimit, sys_getrlimit},   {SYS_setrlimit, sys_setrlimit},
       {SYS_getuid, &constant<kUserId>}, {SYS_geteuid, &constant<kUserId>},
       {SYS_getgid, &constant<kUserId>}, {SYS_getegid, &constant<kUserId>},
-      {SYS_getgroups, &constant<0>},    {SYS_get_mempolicy, &refused<ENOSYS>},
+      {SYS_getgroups, &constant<0>},
   };
 }
 

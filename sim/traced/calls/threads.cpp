@@ -125,7 +125,6 @@ CallFamily thread_calls() {
       {SYS_set_robust_list, Native()},
       {SYS_sched_get_priority_min, Native()},
       {SYS_sched_get_priority_max, Native()},
-      {SYS_clone3, &refused<ENOSYS>},
       {SYS_rseq, &refused<ENOSYS>},
       {SYS_membarrier, &refused<ENOSYS>},
       {SYS_setpriority, &refused<EPERM>},
