@@ -40,7 +40,8 @@ DefectRow read_defect(const std::string& id, const DefectJson& json) {
        .issue = json.value("issue", 0),
        .evidence = json.at("evidence"),
        .run_on = json.value("run_on", std::vector<std::string>()),
-       .simulated = json.value("simulated", false)},
+       .simulated = json.value("simulated", false),
+       .run_in = json.value("run_in", json.contains("run_on") ? "linux" : "")},
       releases_of_defect(json),
       json.value("when", std::vector<std::string>()),
       std::nullopt};
