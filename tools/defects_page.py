@@ -38,8 +38,8 @@ drydock run DRILL --world rocketmq --seed 1
 These drills expect the damage, so **a drill fails once its defect is fixed**. The exceptions are noted.
 """
 AREAS = ("Store", "Delayed, timed and popped messages", "Master and slave", "Controller mode", "DLedger mode",
-         "Name server")
-TERMS = {"controller": "Controller mode", "dledger": "DLedger mode", "replicas": "replicas"}
+         "Name server", "JDK")
+TERMS = {"controller": "Controller mode", "dledger": "DLedger mode"}
 RUNS = {"linux": "run on Linux", "simulator": "run in the simulator"}
 
 
@@ -53,7 +53,7 @@ def exposure(defect: Defect) -> str:
     parts = []
     for term in defect.get("when", []):
         name = term.removeprefix("not ")
-        parts.append(("" if name == term else "not ") + (f"`{name}`" if "=" in name else TERMS[name]))
+        parts.append(("" if name == term else "not ") + (f"`{name}`" if "=" in name else TERMS.get(name, name)))
     if "messages" in defect:
         parts.append("messages: " + ", ".join(defect["messages"]))
     return "; ".join(parts) or "any cluster"

@@ -146,7 +146,17 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   // A slave rejects a send with the same code as a busy master.
   if (status == "system-busy" && run.failover && !run.failover->elections.empty() &&
       longest_broker_wait(run, kFailingWaitNs).empty()) {
-    return with_fault(Cause::fault, "the client's route still named a former master", sends, run);
+    // Clients ask for their routes every 30 s. Only RocketMQ's own master can refuse sends for
+    // good.
+    const Election& last = run.failover->elections.back();
+    const bool outlasts_route = run.missing_probes.contains(Probe::engine_events) &&
+                                last.serving_ns >= 0 &&
+                                sends.last_ns - last.serving_ns > 60'000'000'000;
+    return with_fault(Cause::fault,
+                      outlasts_route ? "the new master had no free buffer in its transient pool, "
+                                       "or the client's route was never renewed"
+                                     : "the client's route still named a former master",
+                      sends, run);
   }
   if (status == "system-busy" || sends.remark.contains("BUSY")) {
     return cause_of_waiting(Cause::broker_busy, sends, run);

@@ -80,12 +80,12 @@ void add_jar_table(const JarCheck& check, const std::vector<CauseRow>& rows, Bri
   BriefTable table{{{"Repeated on RocketMQ's jars", "Your files", "With fix " + check.fix}}};
   brief.notes.push_back(
       {"Jars", fmt::format("This check uses RocketMQ {}{} and JDK {} on a simulated kernel. Each "
-                           "figure is from one run, and other seeds can lose more.",
+                           "figure is from one run, and other seeds can lose more.{}{}",
                            check.rocketmq,
                            check.fix_rocketmq.empty() || check.fix_rocketmq == check.rocketmq
                                ? ""
                                : fmt::format(" ({} for the fix)", check.fix_rocketmq),
-                           check.jdk)});
+                           check.jdk, check.stand_in.empty() ? "" : " ", check.stand_in)});
   for (const CauseRow& row : rows) {
     const JarCheck::Row* const checked = check.row_of(row.example.cause);
     if (checked == nullptr) continue;

@@ -54,7 +54,8 @@ struct JarCheck {
   };
   std::string rocketmq;
   std::string jdk = {};
-  std::string fix = {};  // Its letter, or empty if there is no fix.
+  std::string stand_in = {};  // The sentences on a JDK that is not the brokers' own.
+  std::string fix = {};       // Its letter, or empty if there is no fix.
   std::string fix_rocketmq = {};
   std::vector<Row> rows = {};
   std::vector<std::string> warnings = {};  // Sentences on unused settings and on outages.

@@ -49,9 +49,10 @@ void answer_cpuid(user_regs_struct& registers) {
       std::tuple_cat(cpuid_leaf(registers.rax, registers.rcx));
 }
 
-std::string pinned_processor() {
+std::string processor_of_programs(bool pins_processor) {
   // Allowing CPUID changes nothing, but fails if it could not be forbidden.
-  if (syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0) return "x86-64-v2 (pinned)";
+  if (pins_processor && syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0)
+    return "x86-64-v2 (pinned)";
   std::array<CpuidAnswer, 4> brand{};
   for (unsigned part = 0; part < 3; ++part) {
     auto& [a, b, c, d] = brand[part];

@@ -122,8 +122,8 @@ class Program {
   virtual void discard() = 0;
 };
 
-// Describes the processor that a program with `pins_processor` sees on this machine.
-std::string pinned_processor();
+// Describes the processor that a program sees on this machine.
+std::string processor_of_programs(bool pins_processor);
 
 // Starts the program as a part of `owner`. Returns null after it has given up.
 std::unique_ptr<Program> start_program(SimProcess& owner, Options options, Supervisor& supervisor);

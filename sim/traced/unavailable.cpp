@@ -3,7 +3,7 @@
 
 namespace drydock::sim::traced {
 
-std::string pinned_processor() { return "none"; }
+std::string processor_of_programs(bool /*pins_processor*/) { return "none"; }
 
 std::unique_ptr<Program> start_program(SimProcess&, Options, Supervisor& supervisor) {
   supervisor.give_up(

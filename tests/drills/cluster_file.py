@@ -102,7 +102,12 @@ def machine(session: Session) -> None:
             drill["rocketmq"],
         )
         == (
-            {"heap": "16 GiB", "pre_touch": True, "jdk": "17"},
+            {
+                "heap": "16 GiB",
+                "pre_touch": True,
+                "jdk": "17",
+                "options": "-XX:+UseG1GC -XX:MaxDirectMemorySize=15g -Drocketmq.home.dir=<redacted>",
+            },
             "el8",
             {"size": "64G", "min_free": "88 MiB"},
             {"ratio": "30%", "background_ratio": "10%", "expire": "30 s", "writeback": "5 s"},

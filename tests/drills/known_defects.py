@@ -169,6 +169,8 @@ def table(session):
     members = required | {"fixed", "except", "when", "messages", "remedy", "issue", "run_on", "simulated",
                           "run_in", "rule", "switch", "drill", "signs"}
     faults = re.findall(r"[\w.-]+", session.run("list", "faults").stdout)
+    words = {"controller", "dledger", "replicas", "own JVM options", "java.nio opened", "sun.nio.ch exported",
+             "jdk.internal.ref exported", *(f"JDK {major} or later" for major in (11, 17, 21))}
     kinds = {"delayed", "retried", "timed", "popped", "transactional", "ordered", "with attributes"}
     for name, row in TABLE.items():
         end = RELEASES.index(row["fixed"]) if "fixed" in row else None
@@ -177,7 +179,7 @@ def table(session):
         facts = {
             "members": required <= row.keys() <= members,
             "terms": all(term.split("=")[0] in keys if "=" in term
-                         else term in ("controller", "dledger", "replicas") for term in terms),
+                         else term in words for term in terms),
             "kinds": set(row.get("messages", [])) <= kinds,
             "signs": all({"symptoms"} <= sign.keys() <= {"symptoms", "faults", "log"}
                          and all(kind in faults for some in sign.get("faults", []) for kind in some)

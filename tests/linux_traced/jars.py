@@ -101,7 +101,7 @@ def refusals(session):
     refused("--rocketmq 5.3.77", drill(session, rocketmq="5.3.77"))
     (session.folder / "lib").mkdir()
     for jar in ("broker-5.3.3", "namesrv-5.3.3", "store-5.3.3", "store-5.3.4-FIX"):
-        (session.folder / f"lib/rocketmq-{jar}.jar").touch()
+        zipfile.ZipFile(session.folder / f"lib/rocketmq-{jar}.jar", "w").close()
     refused("rocketmq-store-5.3.4-FIX.jar", drill(session), "--rocketmq-home", ".")
     refused(
         "in bursts", drill(session, clients="rocketmq", load={"producers": {"p": {"rate": 5, "burst": 2}}})

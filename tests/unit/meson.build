@@ -187,6 +187,7 @@ unit_tests = {
       '../unit_linux/batch.cpp',
       '../unit_linux/nvme.cpp',
       '../validate/simulated_devices.cpp',
+      'jar_launch.cpp',
       'jar_search.cpp',
       'jar_truncation.cpp',
       'reports_agreement.cpp',

@@ -39,7 +39,7 @@ void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options) 
       "File system of the stores, such as xfs or ext4,dioread_lock (default: the drill's, usually "
       "ext4)");
   add("--jdk", options.jdk, "VERSION",
-      "JDK of the brokers: 8, 11 or 17 (default: the drill's, usually 8)");
+      "JDK of the brokers: 8, 11, 17, 21 or 25 (default: the image's or the drill's, usually 8)");
   add("--memory", options.memory, "SIZE",
       "Memory of each broker's host, such as 64GiB (default: the drill's, usually unlimited)");
   add("--rate", options.rate, "RATE",

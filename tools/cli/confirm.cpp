@@ -10,6 +10,7 @@
 #include "reports/agreement/confirmation.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/aged_store.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "tools/batch/runs.hpp"
 #include "tools/cli/run_jars.hpp"
@@ -114,7 +115,11 @@ class ConfirmCommand {
     if (!options_.world->rocketmq) {
       real_.emplace(std::nullopt, options_.real.disk_dir);
     } else if (real_count_ > 0 || timing_drill_) {
-      real_.emplace(find_rocketmq(result_.rocketmq, options_.real.home), options_.real.disk_dir);
+      const scenarios::Drill& drill = subject_.experiment.drill;
+      scenarios::RocketMqInstall install =
+          find_rocketmq(result_.rocketmq, named_jdk(drill), options_.real.home);
+      describe_jvms(install.jdk, drill, scenarios::Watched::from_outside, result_.facts.notes);
+      real_.emplace(std::move(install), options_.real.disk_dir);
     }
   }
 

@@ -255,7 +255,7 @@ int confirm_plans(const ConfirmOptions& options) {
   const RealPlans generator(std::move(experiments), false, *options.world);
   if (!options.remote.wanted()) {
     generator.check_machine(options.real);
-    find_rocketmq(version, options.real.home);
+    find_rocketmq(version, 0, options.real.home);
     fmt::print(stderr, "drydock: each plan takes {} 5 min on RocketMQ {}\n",
                options.world->virtual_time ? "up to" : "1 to", version);
   }

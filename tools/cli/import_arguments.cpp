@@ -60,9 +60,10 @@ void add_import(CLI::App& app, Chosen& chosen) {
                    "(default: ext4)")
       ->type_name("TYPE[,OPTION...]");
   command
-      ->add_option("--jdk", options->jdk,
-                   "The brokers' JDK: 8, 11 or 17 (default: the one in the path of java in --jvm, "
-                   "or else 8)")
+      ->add_option(
+          "--jdk", options->jdk,
+          "The brokers' JDK: 8, 11, 17, 21 or 25 (default: the one in the path of java in --jvm, "
+          "or else 8)")
       ->type_name("VERSION");
   CLI::Option* const fio =
       command->add_option("--fio", options->fio, "The JSON output of fio for a broker's disk")

@@ -108,7 +108,7 @@ OptionValues disk_values() { return sim::builtin_profile_names(); }
 
 OptionValues file_system_values() { return {"ext4", "xfs"}; }
 
-OptionValues jdk_values() { return {"8", "11", "17"}; }
+OptionValues jdk_values() { return {"8", "11", "17", "21", "25"}; }
 
 void group_options(CLI::App& command, const char* heading,
                    std::initializer_list<const char*> names) {

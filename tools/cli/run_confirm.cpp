@@ -8,6 +8,7 @@
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/cause_rows.hpp"
 #include "scenarios/src/rocketmq/scratch_directory.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 #include "tools/cli/run_jars.hpp"
@@ -68,8 +69,7 @@ struct JarSubject {
     std::erase_if(experiment.cells,
                   [&](const scenarios::Cell& cell) { return cell.id.at("fault") != fault->cell; });
     trial.command = fmt::format("{} --faults {}", experiment.facts.replay, name);
-    kept.emplace(install_of(real_version(experiment.drill, options.real), options.real), experiment,
-                 experiment.cells.at(0));
+    kept.emplace(install_of(experiment.drill, options.real), experiment, experiment.cells.at(0));
   }
 };
 
@@ -218,7 +218,7 @@ JarChecker::ClusterSource written_fix(const RunOptions& options,
 
 scenarios::RocketMqInstall jars_to_confirm(const LoadedDrill& drill) {
   const RealOptions real = options_on_jars(drill.options, drill.options.experiment, true).real;
-  return install_of(real_version(drill.experiment.drill, real), real);
+  return install_of(drill.experiment.drill, real);
 }
 
 // Only the basic faults wait long enough to tell.
@@ -267,7 +267,8 @@ void confirm_on_jars(const LoadedDrill& drill, const std::vector<scenarios::Chan
   const RunOptions& options = drill.options;
   const scenarios::RocketMqInstall install = jars_to_confirm(drill);
   const auto check =
-      std::make_shared<reports::JarCheck>(reports::JarCheck{install.version, jdk_version(install)});
+      std::make_shared<reports::JarCheck>(reports::JarCheck{install.version, install.jdk.version});
+  check->stand_in = stand_in_text(install.jdk, drill.experiment.drill.brokers.front().jvm);
   study.jar_check = check;
   JarChecker checker(drill, *check);
   {

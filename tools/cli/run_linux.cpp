@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/world_hosts/hosts_runner.hpp"
 #include "scenarios/src/world_linux/linux_runner.hpp"
 #include "scenarios/src/world_linux/linux_support.hpp"
@@ -101,6 +102,11 @@ reports::DrillResult run_batch_on_linux(const scenarios::Experiment& experiment,
     return scenarios::run_on_linux(experiment, cell, seed, scratch);
   };
   reports::DrillResult result = run_batch(experiment, options);
+  for (const scenarios::Cell& cell : experiment.cells) {
+    if (installs.empty()) break;
+    describe_jvms(installs.at(cell.id).jdk, drill_of(experiment, cell),
+                  scenarios::Watched::from_outside, result.facts.notes);
+  }
   note_full_disk(scratch.path(), result.facts);
   return result;
 }

@@ -94,7 +94,7 @@ class LinuxSearch final : public SearchWorld {
     facts = clusters.front().facts;
     if (options.remote.wanted() && !options.remote.as_shard) return;
     plans_.check_machine(real_);
-    runs_ = std::make_unique<RealRuns>(install_of(version, real_), real_.disk_dir);
+    runs_ = std::make_unique<RealRuns>(install_of(clusters.front().drill, real_), real_.disk_dir);
   }
 
   bool search(Seeds seeds, const StopRule& rule, Progress& progress, const Take& take) override

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <pwd.h>
 #include <sys/file.h>
 #include <unistd.h>
 
@@ -11,11 +12,13 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
+#include <set>
 
 #include "faults/on_linux/child_process.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/worlds/jdk_search.hpp"
+#include "tools/worlds/search_path.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -45,54 +48,9 @@ constexpr const char* kPom = R"(<project xmlns="http://maven.apache.org/POM/4.0.
 constexpr const char* kClassPathGoal =
     "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath";
 
-std::string environment_variable(const char* name) {
-  const char* const value = std::getenv(name);
-  return value == nullptr ? "" : value;
-}
-
-std::vector<fs::path> paths_in(const std::string& list) {
-  std::vector<fs::path> paths;
-  std::istringstream stream(list);
-  for (std::string path; std::getline(stream, path, ':');) {
-    if (!path.empty()) paths.emplace_back(path);
-  }
-  return paths;
-}
-
-bool is_program(const fs::path& path) {
-  std::error_code unknown;
-  return fs::is_regular_file(path, unknown) && ::access(path.c_str(), X_OK) == 0;
-}
-
-std::optional<fs::path> program_on_path(const char* name) {
-  for (const fs::path& directory : paths_in(environment_variable("PATH"))) {
-    if (is_program(directory / name)) return fs::absolute(directory / name);
-  }
-  return std::nullopt;
-}
-
-// The client is compiled from source, so a JRE is not enough.
-fs::path find_java() {
-  if (const fs::path home = environment_variable("JAVA_HOME"); !home.empty()) {
-    if (is_program(home / "bin/java") && is_program(home / "bin/javac"))
-      return fs::absolute(home / "bin/java");
-    throw InputError(printable(
-        fmt::format("JAVA_HOME: {} has no bin/java and bin/javac; set it to a JDK, or unset it",
-                    home.string())));
-  }
-  if (const std::optional<fs::path> compiler = program_on_path("javac")) {
-    fs::path java = fs::canonical(*compiler).replace_filename("java");
-    if (is_program(java)) return java;
-  }
-  throw InputError(
-      "no JDK was found on PATH; install one (apt install default-jdk-headless), or set JAVA_HOME");
-}
-
 fs::path cache_of_release(const std::string& version) {
-  fs::path base = environment_variable("XDG_CACHE_HOME");
-  if (!base.is_absolute()) base = fs::path(environment_variable("HOME")) / ".cache";
-  if (!base.is_absolute()) throw InputError("there is no cache directory; set XDG_CACHE_HOME");
-  fs::path cache = base / "drydock" / ("rocketmq-" + version);
+  fs::path cache = cache_directory() / ("rocketmq-" + version);
+  if (!cache.is_absolute()) throw InputError("there is no cache directory; set XDG_CACHE_HOME");
   std::error_code error;
   fs::create_directories(cache, error);
   if (!error && ::access(cache.c_str(), W_OK) == 0) return cache;
@@ -114,6 +72,71 @@ std::optional<std::string> complete_class_path(const fs::path& file) {
   return class_path;
 }
 
+// Java takes the home from the user database, where a container's user may have none.
+std::vector<std::string> environment_of_maven() {
+  std::vector<std::string> variables;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    if (!std::string_view(*entry).starts_with("MAVEN_OPTS=")) variables.emplace_back(*entry);
+  }
+  const auto is_writable = [](const std::string& path) {
+    return path.starts_with('/') && ::access(path.c_str(), W_OK) == 0;
+  };
+  std::string options = environment_variable("MAVEN_OPTS");
+  if (const passwd* const user = ::getpwuid(::geteuid());
+      user == nullptr || !is_writable(user->pw_dir)) {
+    const std::string home = environment_variable("HOME");
+    // Maven's script splits this variable at blanks. Maven runs in a folder of Drydock's cache.
+    options.insert(
+        0, fmt::format("-Duser.home={} ", is_writable(home) && !home.contains(' ') ? home : ".."));
+  }
+  variables.push_back("MAVEN_OPTS=" + options);
+  return variables;
+}
+
+std::string why_maven_failed(const fs::path& log) {
+  std::ifstream file(log);
+  for (std::string line; std::getline(file, line);) {
+    if (line.contains("Checksum validation failed"))
+      return "a file has a wrong checksum or none, so repair or change Maven's mirror";
+    if (line.contains("Could not reserve") || line.contains("insufficient memory") ||
+        line.contains("Could not allocate"))
+      return "its JVM lacks memory, so check ulimit -v";
+  }
+  return "check the version and that it reaches its repository";
+}
+
+// A jar is a zip file, which ends with the record of its central directory and a short comment.
+bool has_end_of_zip(const fs::path& jar) {
+  constexpr std::uintmax_t kTailBytes = 22 + 65'535;
+  std::error_code unknown;
+  const std::uintmax_t size = fs::file_size(jar, unknown);
+  if (unknown) return false;
+  std::string tail(std::min(size, kTailBytes), 0);
+  std::ifstream file(jar, std::ios::binary);
+  file.seekg(static_cast<std::streamoff>(size - tail.size())).read(tail.data(), std::ssize(tail));
+  const std::size_t record = tail.rfind("PK\x05\x06");
+  return record != std::string::npos && record + 22 <= tail.size();
+}
+
+// The JVM skips a damaged jar in silence, and then misses its classes.
+void require_whole_jars(const std::string& class_path) {
+  static std::set<std::string> checked;  // Each cell of a drill asks again.
+  if (checked.contains(class_path)) return;
+  const bool own = class_path.ends_with("/*");
+  std::error_code unknown;
+  const std::vector<fs::path> jars =
+      own ? std::vector<fs::path>(
+                fs::directory_iterator(fs::path(class_path).parent_path(), unknown), {})
+          : paths_in(class_path);
+  for (const fs::path& jar : jars) {
+    if (jar.extension() != ".jar" || has_end_of_zip(jar)) continue;
+    throw InputError(printable(fmt::format(
+        "{} is damaged or cannot be read; {}", jar.string(),
+        own ? "replace it with a whole copy" : "delete it, and Maven will download it again")));
+  }
+  checked.insert(class_path);
+}
+
 std::string download_jars(const std::string& version, const fs::path& cache, const char* remedy) {
   const std::optional<fs::path> maven = program_on_path("mvn");
   if (!maven) {
@@ -130,19 +153,20 @@ std::string download_jars(const std::string& version, const fs::path& cache, con
       faults::checked_call(::open(log.c_str(), O_WRONLY | O_CLOEXEC), "open"));
   if (::isatty(STDERR_FILENO) == 1)
     fmt::print(stderr, "drydock: downloading RocketMQ {} with Maven\n", version);
-  const int status = faults::wait_for_child(
-      faults::start_child({.program = *maven,
-                           .arguments = {*maven, "--batch-mode", "--update-snapshots",
-                                         kClassPathGoal, "-Dmdep.outputFile=" + draft.string()},
-                           .directory = cache,
-                           .output = output.get()}));
+  const int status = faults::wait_for_child(faults::start_child(
+      {.program = *maven,
+       .arguments = {*maven, "--batch-mode", "--update-snapshots", "--strict-checksums",
+                     // The TLS library of 4.2.0 needs this property, and no drill loads it.
+                     "-Dos.detected.classifier=linux-x86_64", kClassPathGoal,
+                     "-Dmdep.outputFile=" + draft.string()},
+       .directory = cache,
+       .output = output.get(),
+       .environment = environment_of_maven()}));
   std::optional<std::string> class_path = complete_class_path(draft);
   fs::remove(draft);
   if (status == 0 && class_path) return std::move(*class_path);
-  throw InputError(
-      printable(fmt::format("Maven could not download RocketMQ {} (see {}); check the version and "
-                            "that it reaches its repository, or {}",
-                            version, log.string(), remedy)));
+  throw InputError(printable(fmt::format("Maven could not download RocketMQ {} (see {}); {}, or {}",
+                                         version, log.string(), why_maven_failed(log), remedy)));
 }
 
 // The class path is stored only after Maven has succeeded. The lock makes concurrent commands wait
@@ -177,16 +201,17 @@ std::string version_in_home(const std::string& home, const char* option) {
                             option, lib.string())));
 }
 
-scenarios::RocketMqInstall find_rocketmq(const std::string& version,
+scenarios::RocketMqInstall find_rocketmq(const std::string& version, int jdk,
                                          const std::optional<std::string>& home,
                                          const char* remedy) {
-  const fs::path java = find_java();
-  const fs::path cache = cache_of_release(version);
-  return {.java = java,
-          .class_path = home ? (fs::absolute(*home) / "lib/*").string()
-                             : class_path_from_maven(version, cache, remedy),
-          .version = version,
-          .cache = cache};
+  scenarios::RocketMqInstall install{.jdk = find_jdk(jdk),
+                                     .class_path = "",
+                                     .version = version,
+                                     .cache = cache_of_release(version)};
+  install.class_path = home ? (fs::absolute(*home) / "lib/*").string()
+                            : class_path_from_maven(version, install.cache, remedy);
+  require_whole_jars(install.class_path);
+  return install;
 }
 
 }  // namespace drydock::cli

@@ -13,9 +13,10 @@ namespace drydock::cli {
 std::string version_in_home(const std::string& home, const char* option = "--rocketmq-home");
 
 // The jars are those of the distribution in `home`. Without one, Maven downloads `version`, unless
-// it has done so before. `remedy` ends the error message of a failed download.
+// it has done so before. `remedy` ends the error message of a failed download. `jdk` is as for
+// find_jdk.
 scenarios::RocketMqInstall find_rocketmq(
-    const std::string& version, const std::optional<std::string>& home,
+    const std::string& version, int jdk, const std::optional<std::string>& home,
     const char* remedy = "give --rocketmq-home DIR with a binary distribution");
 
 }  // namespace drydock::cli

@@ -2,7 +2,7 @@
 //
 //   world_functions  what each world refuses, and how it prepares a drill (this file)
 //   world_options    the options that select RocketMQ's build
-//   installation     finds the JDK and the jars
+//   installation     finds the jars; jdk_search finds the JDK, and both use search_path
 //
 // Errors are thrown as scenarios::InputError.
 #pragma once

@@ -10,6 +10,7 @@
 #include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/rocketmq/replaced_keys.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 #include "tools/support/broker_conf.hpp"
 #include "tools/support/terminal.hpp"
@@ -97,8 +98,9 @@ scenarios::LoadTarget target_of(const reports::WorldRow& world, const RealOption
   return {&world, options.version, may_have_new_keys(options)};
 }
 
-scenarios::RocketMqInstall install_of(const std::string& version, const RealOptions& options) {
-  scenarios::RocketMqInstall install = find_rocketmq(version, options.home);
+scenarios::RocketMqInstall install_of(const scenarios::Drill& drill, const RealOptions& options) {
+  scenarios::RocketMqInstall install =
+      find_rocketmq(real_version(drill, options), named_jdk(drill), options.home);
   install.new_keys = options.new_keys;
   return install;
 }
@@ -110,8 +112,8 @@ std::string real_version(const scenarios::Drill& drill, const RealOptions& optio
 scenarios::RocketMqInstall install_of(const scenarios::Experiment& experiment,
                                       const scenarios::Cell& cell, const RealOptions& options) {
   const scenarios::Drill& drill = drill_of(experiment, cell);
-  scenarios::RocketMqInstall install = install_of(real_version(drill, options), options);
-  const auto add = [&install](const faults::Parameters& jars, const char* remedy) {
+  scenarios::RocketMqInstall install = install_of(drill, options);
+  const auto add = [&](const faults::Parameters& jars, const char* remedy) {
     if (!scenarios::is_version(jars.release)) return;
     std::optional<std::string> home;
     if (!jars.home.empty()) {
@@ -122,8 +124,8 @@ scenarios::RocketMqInstall install_of(const scenarios::Experiment& experiment,
             printable(fmt::format("operator.upgrade: {} has RocketMQ {}, not {}; correct \"to\"",
                                   jars.home, found, jars.release)));
     }
-    install.others[scenarios::jars_of(jars)] =
-        std::make_shared<scenarios::RocketMqInstall>(find_rocketmq(jars.release, home, remedy));
+    install.others[scenarios::jars_of(jars)] = std::make_shared<scenarios::RocketMqInstall>(
+        find_rocketmq(jars.release, named_jdk(drill), home, remedy));
   };
   for (const scenarios::FaultSpec& fault : cell.faults)
     add(fault.parameters, "upgrade to the directory of a binary distribution");

@@ -35,7 +35,7 @@ void choose_world(const reports::WorldRow& world, RealOptions& options,
 // Returns what the loader needs to know. Call this after `choose_world`.
 scenarios::LoadTarget target_of(const reports::WorldRow& world, const RealOptions& options);
 std::string real_version(const scenarios::Drill& drill, const RealOptions& options);
-scenarios::RocketMqInstall install_of(const std::string& version, const RealOptions& options);
+scenarios::RocketMqInstall install_of(const scenarios::Drill& drill, const RealOptions& options);
 // Also fetches the jars of the cell's upgrades and clients.
 scenarios::RocketMqInstall install_of(const scenarios::Experiment& experiment,
                                       const scenarios::Cell& cell, const RealOptions& options);

@@ -165,8 +165,13 @@ void Fitter::put_platform() {
   for (const BrokerSpec& broker : drill_.brokers) {
     const std::string place = "/topology/brokers/" + broker.name;
     put(kJdkName, place + "/jvm/jdk", cluster_.value(kJdkName));
+    if (stating(place + "/jvm/image_jdk") == 0)
+      put(kImageJdkName, place + "/jvm/image_jdk", cluster_.value(kImageJdkName));
+    put(kJvmOptionsName, place + "/jvm/options", cluster_.value(kJvmOptionsName));
     // The short form of a heap cannot stand beside "jvm".
-    if (!cluster_.values.contains(kJdkName)) continue;
+    if (std::ranges::none_of(std::array{kJdkName, kImageJdkName, kJvmOptionsName},
+                             [this](const char* name) { return cluster_.values.contains(name); }))
+      continue;
     if (Json& own = at(place); own.contains("heap")) {
       own["jvm"]["heap"] = Json(own["heap"]);
       own.erase("heap");

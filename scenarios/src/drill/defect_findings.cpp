@@ -8,6 +8,7 @@
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/defect_table.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
+#include "scenarios/src/drill/jvm_options.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -55,6 +56,22 @@ struct ExposedBroker {
   }
 };
 
+void add_jvm_terms(const JvmSpec& jvm, std::set<std::string>& terms) {
+  for (const int major : {11, 17, 21}) {
+    if (jvm.jdk >= major) terms.insert("JDK " + std::to_string(major) + " or later");
+  }
+  if (!jvm.options) return;
+  terms.insert("own JVM options");
+  const std::vector<std::string>& options = *jvm.options;
+  for (const std::string package : {"sun.nio.ch", "jdk.internal.ref"}) {
+    if (exports_package(options, package)) terms.insert(package + " exported");
+  }
+  // Without the two exports, that would not help.
+  if (opens_package(options, "java.nio") && terms.contains("sun.nio.ch exported") &&
+      terms.contains("jdk.internal.ref exported"))
+    terms.insert("java.nio opened");
+}
+
 std::vector<ExposedBroker> exposed_brokers(const Drill& drill, const Cell& cell,
                                            const std::vector<BrokerFile>& files,
                                            const Settings& settings, const DefectScope& scope) {
@@ -71,6 +88,7 @@ std::vector<ExposedBroker> exposed_brokers(const Drill& drill, const Cell& cell,
     BrokerSpec spec = drill.brokers[i];
     std::set<std::string> terms;
     if (slaves_of(drill, spec.group) > 0) terms.insert("replicas");
+    add_jvm_terms(spec.jvm, terms);
     for (const HaRules* const mode : modes_of(drill)) {
       terms.emplace(mode->name());
       for (const std::string& line : mode->real_only_settings(drill)) terms.insert(line);

@@ -20,6 +20,7 @@ drill_sources += files(
   'fault_members.cpp',
   'json_at.cpp',
   'json_position.cpp',
+  'jvm_options.cpp',
   'new_settings.cpp',
   'other_releases.cpp',
   'plans.cpp',

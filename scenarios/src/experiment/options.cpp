@@ -212,6 +212,8 @@ void check_values(const ClusterInput& input) {
          {std::pair("/topology/hosts/broker-a-host/disk/profile", kDiskName),
           std::pair("/topology/hosts/broker-a-host/disk/mount", kFileSystemName),
           std::pair("/topology/brokers/broker-a/jvm/jdk", kJdkName),
+          std::pair("/topology/brokers/broker-a/jvm/image_jdk", kImageJdkName),
+          std::pair("/topology/brokers/broker-a/jvm/options", kJvmOptionsName),
           std::pair("/topology/hosts/broker-a-host", "host"),
           std::pair("/topology/brokers/broker-a/jvm", "jvm"),
           std::pair("/topology/brokers/broker-a/pod", "pod"),

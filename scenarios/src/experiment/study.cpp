@@ -73,8 +73,7 @@ reports::ConfStudy study_of(const Assembled& job, bool on_model) {
       fmt::format("RocketMQ {} (name yours with --rocketmq), ", experiment.facts.rocketmq);
   const BrokerSpec& broker = experiment.drill.brokers.at(0);
   std::string platform;
-  if (on_model && !job.cluster.values.contains(kJdkName) && !broker.jvm.jdk_17)
-    platform = "JDK 8, ";
+  if (on_model && broker.jvm.jdk == 0) platform = "JDK 8, ";
   if (on_model && !job.cluster.values.contains(kFileSystemName))
     platform += file_system_of(experiment.drill, broker.host) + ", ";
   const bool one_host = std::ranges::all_of(job.cluster.groups, [&job](const GroupSpec& group) {

@@ -1,6 +1,9 @@
 // jvm: the Java virtual machine of a broker or a bare writer.
 #include <algorithm>
+#include <iterator>
+#include <sstream>
 
+#include "scenarios/src/drill/jvm_options.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
 namespace drydock::scenarios {
@@ -43,11 +46,33 @@ void read_direct_memory(const JsonAt& json, const HostSpec& host, JvmSpec& jvm) 
   }
 }
 
+int read_jdk(const JsonAt& json) {
+  for (const int major : {8, 11, 17, 21, 25}) {
+    if (json.scalar() == std::to_string(major)) return major;
+  }
+  json.refuse("must be 8, 11, 17, 21 or 25");
+}
+
+std::vector<std::string> read_jvm_options(const JsonAt& json) {
+  std::istringstream text(json.scalar());
+  const std::vector<std::string> words(std::istream_iterator<std::string>(text), {});
+  for (const std::string& word : words) {
+    if (storable_jvm_options({word}) == std::vector{word}) continue;
+    // A word that is no option may be a part of a secret.
+    json.refuse(
+        (word.starts_with('-') ? std::string(name_of_jvm_option(word)) : "a word") +
+        " cannot be passed on; write options such as --add-opens=MODULE/PACKAGE=ALL-UNNAMED, "
+        "without heap sizes, paths, addresses or secrets");
+  }
+  return words;
+}
+
 }  // namespace
 
 JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   json.allow_only({"heap", "young", "direct", "transient_pool", "pre_touch", "allocation",
-                   "young_pause", "safepoint_interval", "gc_log", "perf_data", "jdk", "native"});
+                   "young_pause", "safepoint_interval", "gc_log", "perf_data", "jdk", "image_jdk",
+                   "options", "native"});
   JvmSpec jvm;
   read_generations(json, jvm);
   read_direct_memory(json, host, jvm);
@@ -65,11 +90,10 @@ JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   if (jvm.safepoint_interval > Duration() && jvm.safepoint_interval < kIntervalMin) {
     json.at("safepoint_interval").report("must be at least 10 ms, or 0 s for none");
   }
-  json.with("jdk", [&jvm](const JsonAt& jdk) {
-    const std::string version = jdk.scalar();
-    if (version != "8" && version != "11" && version != "17") jdk.refuse("must be 8, 11 or 17");
-    jvm.jdk_17 = version == "17";
-  });
+  jvm.jdk_is_of_image = json.read("image_jdk", jvm.jdk, read_jdk) && !json.has("jdk");
+  json.read("jdk", jvm.jdk, read_jdk);
+  jvm.jdk_17 = jvm.jdk >= 17;
+  json.with("options", [&jvm](const JsonAt& options) { jvm.options = read_jvm_options(options); });
   json.read("gc_log", jvm.gc_log, read_path);
   if (json.read("perf_data", jvm.perf_data, read_path) && jvm.perf_data == jvm.gc_log) {
     json.at("perf_data").report("must be another file than gc_log");

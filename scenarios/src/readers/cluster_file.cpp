@@ -46,6 +46,8 @@ void read_values(const JsonAt& values, ClusterInput& cluster) {
                      kDiskName,
                      scenarios::kFileSystemName,
                      scenarios::kJdkName,
+                     scenarios::kImageJdkName,
+                     scenarios::kJvmOptionsName,
                      scenarios::kModeName,
                      "producer/timeout",
                      "producer/retries",

@@ -60,6 +60,7 @@ struct StartedProcess {
   std::string unread_file = {};        // In that case, the path of a mounted broker's file.
   MemoryLimit memory_limit = {};
   std::map<std::string, std::string> heap_flags = {};  // The stated values of -Xms and -Xmx.
+  std::optional<SourcedValue> jvm_options = {};        // They are separated by blanks.
   bool finds_name_servers = false;                     // An operator supplies them.
   bool has_unknown_name_servers = false;  // Their list depends on a value outside the files.
   std::optional<std::string> name_server_option = {};    // The value of -n.
@@ -107,9 +108,9 @@ bool is_memory_path(const std::string& path);
 // Throws scenarios::InputError if a script exceeds the limits.
 ContainerStart read_container_start(const Container& container);
 
-// Adds the release of the image's tag and the broker's heap, unless `input` has them. A tag that is
-// no supported release gives the nearest one and a missing fact. A tag that differs from the
-// release in `input` is a missing fact too, unless a flag gave that release.
+// Adds the image's release and JDK, and the broker's heap and JVM options, unless `input` has them.
+// A tag that is no supported release gives the nearest one and a missing fact. A tag that differs
+// from the release in `input` is a missing fact too, unless a flag gave that release.
 void add_release_and_heap(const Container& container, const StartedProcess& broker,
                           ClusterInput& input);
 

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "scenarios/src/drill/conf_findings.hpp"
+#include "scenarios/src/drill/jvm_options.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/readers/sources.hpp"
 #include "sim/profiles/quantity.hpp"
@@ -60,21 +61,26 @@ std::vector<std::string> words_of(std::string line) {
 
 // Returns the version in a path such as /usr/lib/jvm/java-17-openjdk/bin/java, or null.
 const char* jdk_in(const std::string& word) {
-  if (!word.ends_with("/bin/java")) return nullptr;
-  for (const char* version : {"8", "11", "17"}) {
-    for (const char* name : {"java-", "java-1.", "jdk", "jdk-", "jdk1.", "jre-", "temurin-"}) {
-      if (word.contains(fmt::format("{}{}", name, version))) return version;
+  return word.ends_with("/bin/java") ? jdk_named_in(word) : nullptr;
+}
+
+}  // namespace
+
+const char* jdk_named_in(const std::string& text) {
+  for (const char* version : {"8", "11", "17", "21", "25"}) {
+    for (const char* name : {"java-", "java-1.", "jdk", "jdk-", "jdk1.", "jdk:", "jre", "jre-",
+                             "temurin-", "temurin:", "corretto:"}) {
+      if (text.contains(fmt::format("{}{}", name, version))) return version;
     }
   }
   return nullptr;
 }
 
-}  // namespace
-
 void read_jvm_flags(const std::string& file, const std::string& text, ClusterInput& findings) {
   std::map<std::string, SourcedValue>& values = findings.values;
   values["jvm/pre_touch"] = {"false", file + ": no -XX:+AlwaysPreTouch"};
   std::vector<std::string> others;
+  std::vector<std::string> words;
   int number = 0;
   int heap_line = 0;
   for (const std::string& line : trimmed_lines(text)) {
@@ -85,6 +91,7 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
           "a script chooses its flags when it runs; use the output of `ps -ww -o args= -p PID`");
     }
     for (const std::string& word : words_of(line)) {
+      words.push_back(word);
       const auto flag = std::ranges::find_if(
           kSizeFlags, [&word](const auto& each) { return word.starts_with(each.first); });
       const std::string source = fmt::format("{}: {}", place, word);
@@ -104,20 +111,21 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
       } else if (const char* const jdk = jdk_in(word)) {
         values.emplace(scenarios::kJdkName, SourcedValue{jdk, source});
       } else if (word.ends_with("/bin/java") && !values.contains(scenarios::kJdkName)) {
-        scenarios::add_once(
-            findings.ignored,
-            place +
-                ": the path of java does not name JDK 8, 11 or 17; give the nearest with --jdk");
+        scenarios::add_once(findings.ignored, place +
+                                                  ": the path of java does not name JDK 8, 11, 17, "
+                                                  "21 or 25; give the nearest with --jdk");
       } else if (word.starts_with("-X") || word.starts_with("-D")) {
         // A value may be a password, so only the name is kept.
-        scenarios::add_once(
-            others, word.substr(0, word.find_first_of("=:", word.starts_with("-XX:") ? 4 : 0)));
+        scenarios::add_once(others, std::string(scenarios::name_of_jvm_option(word)));
       }
     }
   }
   if (heap_line == 0) {
     refuse_flags(file, "has no -Xmx or -XX:MaxHeapSize; use the output of `jcmd PID VM.flags`");
   }
+  std::erase(words, "-XX:MaxDirectMemorySize=0");
+  values[scenarios::kJvmOptionsName] = {
+      fmt::to_string(fmt::join(scenarios::storable_jvm_options(words), " ")), file};
   const auto direct = values.find("jvm/direct");
   if (direct == values.end() || scenarios::parse_size(direct->second.text) == 0) {
     values["jvm/direct"] = {values["jvm/heap"].text, file + ": the JVM's default, the heap size"};

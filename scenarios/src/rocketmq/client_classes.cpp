@@ -18,16 +18,17 @@ namespace {
 // Compiles the client into `directory`/classes. Throws InputError.
 void compile_client(const RocketMqInstall& install, const ScratchDirectory& scratch,
                     const std::string& directory) {
-  std::vector<std::string> words = {"java", "-XX:-UsePerfData", "-XX:TieredStopAtLevel=1"};
-  words.insert(words.end(), {"-cp", install.class_path, "com.sun.tools.javac.Main"});
-  words.insert(words.end(), {"-proc:none", "-nowarn", "--release", "11", "-d", "classes"});
+  std::vector<std::string> words = {"javac", "-J-XX:-UsePerfData", "-J-XX:TieredStopAtLevel=1",
+                                    "-J-Xmx256m"};
+  words.insert(words.end(), {"-cp", install.class_path, "-proc:none", "-nowarn", "-d", "classes"});
+  std::filesystem::create_directories(directory + "/classes");
   for (const EmbeddedBytes& source : java_client_sources()) {
     if (source.name == "PopConsumer.java" && install.version.starts_with("4.")) continue;
     write_whole_file(fmt::format("{}/{}", directory, source.name), source.content);
     words.emplace_back(source.name);
   }
   faults::Pipe output;
-  const pid_t child = faults::start_child({.program = install.java,
+  const pid_t child = faults::start_child({.program = install.jdk.home + "/bin/javac",
                                            .arguments = words,
                                            .directory = directory,
                                            .group = scratch.group(),
@@ -38,12 +39,11 @@ void compile_client(const RocketMqInstall& install, const ScratchDirectory& scra
   const std::string text = faults::read_to_end(output.read_end);
   const int status = faults::wait_for_child(child);
   if (status == 0) return;
-  throw InputError(
-      fmt::format("{} cannot compile the client for RocketMQ {} ({}); use a JDK of version 11 or "
-                  "later, and all "
-                  "jars of the release",
-                  install.java, install.version,
-                  text.empty() ? text_of_wait_status(status) : text.substr(0, text.find('\n'))));
+  throw InputError(fmt::format(
+      "the JDK in {} cannot compile the client for RocketMQ {} ({}); check that it has all "
+      "jars of the release, and enough memory (ulimit -v)",
+      install.jdk.home, install.version,
+      text.empty() ? text_of_wait_status(status) : text.substr(0, text.find('\n'))));
 }
 
 }  // namespace
@@ -61,8 +61,8 @@ std::string text_of_wait_status(int status) {
 }
 
 std::string client_classes_of(const RocketMqInstall& install) {
-  std::string inputs =
-      fmt::format("{}\n{}\n{}\n", install.java, install.class_path, install.version);
+  std::string inputs = fmt::format("{}\n{}\n{}\n", install.jdk.home + install.jdk.version,
+                                   install.class_path, install.version);
   for (const EmbeddedBytes& source : java_client_sources()) inputs += source.content;
   return fmt::format("{}/client-{}", install.cache, digest(inputs));
 }

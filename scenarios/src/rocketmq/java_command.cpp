@@ -49,14 +49,11 @@ std::set<std::string> clients_of(const Drill& drill) {
   return clients;
 }
 
-std::vector<std::string> java_options() {
-  return {"--add-opens=java.base/java.nio=ALL-UNNAMED",
-          "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-          "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-          "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
-          "-XX:-UsePerfData",  // Its file would be in /tmp.
-          "-XX:-CreateCoredumpOnCrash",
-          "-Djava.net.preferIPv4Stack=true"};
+std::vector<std::string> java_options(const Jdk& jdk) {
+  std::vector<std::string> options = {"-XX:-UsePerfData",  // Its file would be in /tmp.
+                                      "-Djava.net.preferIPv4Stack=true"};
+  if (jdk.major > 8) options.emplace_back("-XX:-CreateCoredumpOnCrash");
+  return options;
 }
 
 // RocketMQ 4.9 requires the first two names.
@@ -81,21 +78,13 @@ std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::st
   const std::string logging = fmt::format("-Drmq.logback.configurationFile={}/conf/logback_{}.xml",
                                           home, name_server ? "namesrv" : "broker");
   if (name_server || controller != nullptr) {
-    return {"-Xmx256m", logging,
+    return {logging,
             name_server || controller->name_server
                 ? "org.apache.rocketmq.namesrv.NamesrvStartup"
                 : "org.apache.rocketmq.controller.ControllerStartup",
             "-c", conf};
   }
-  // The options are those of RocketMQ's runbroker.sh.
-  return {fmt::format("-Xmx{}", spec.jvm->heap_bytes),
-          fmt::format("-XX:MaxDirectMemorySize={}", spec.jvm->direct_bytes),
-          "-XX:SoftRefLRUPolicyMSPerMB=0",
-          "-XX:-OmitStackTraceInFastThrow",
-          logging,
-          "org.apache.rocketmq.broker.BrokerStartup",
-          "-c",
-          conf};
+  return {logging, "org.apache.rocketmq.broker.BrokerStartup", "-c", conf};
 }
 
 void FailureLine::remember(const std::string& line) {
@@ -103,7 +92,8 @@ void FailureLine::remember(const std::string& line) {
   const bool bare = !first_message_.empty() && !first_message_.contains(' ');
   if (bare && line.starts_with("\tat org.apache.rocketmq.") && !line.contains(".common."))
     first_message_ += " " + line.substr(1);
-  constexpr std::array kHarmless = {"INFO", "WARN", "SLF4J", "OpenJDK", "\t", "The "};
+  constexpr std::array kHarmless = {"INFO",         "WARN", "SLF4J", "OpenJDK",
+                                    "Java HotSpot", "\t",   "The "};
   const auto begins_line = [&line](const char* prefix) { return line.starts_with(prefix); };
   // MappedFileQueue only warns of a file of the wrong size, although the start then fails.
   const bool fatal = line.starts_with("WARN ") && line.contains(" length not matched ");

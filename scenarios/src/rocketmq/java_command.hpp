@@ -1,8 +1,12 @@
 // scenarios/src/rocketmq has what both worlds need to run RocketMQ's own servers.
 //
 //   java_command     the JDK and the jars, and how a server is started (this file)
-//   server_events    what a server does, from its output (controller_lines, log_text) and from its
-//                    CommitLog (log_follower, or entry_follower in DLedger mode)
+//   broker_settings  a broker's file; replaced_keys lists what is not as the user wrote it
+//   server_options   the options of a server's JVM
+//   machine_faults   the failures of a JVM that are not RocketMQ's
+//   server_events    what a server does, from its traffic (registrations), from its output
+//                    (controller_lines, log_text) and from its CommitLog
+//                    (log_follower, or entry_follower in DLedger mode)
 //   client_dialogue  what RocketMQ's producers and consumers report and ask
 //   first_leader     gives a DLedger group the leader that the drill names
 //   consumed_queues  the final read through the broker
@@ -16,9 +20,17 @@
 
 namespace drydock::scenarios {
 
+struct Jdk {
+  std::string home;     // It has bin/java and bin/javac.
+  std::string version;  // For example "17.0.15".
+  int major = 0;
+
+  std::string java() const { return home + "/bin/java"; }
+};
+
 // A JDK and one release of RocketMQ. All paths are absolute.
 struct RocketMqInstall {
-  std::string java;        // The `java` program of a JDK. A JRE cannot compile the client.
+  Jdk jdk;
   std::string class_path;  // The broker, the name server, the client and their dependencies.
   std::string version;     // For example "5.3.3".
   std::string cache;       // A writable directory, which keeps the compiled client between runs.
@@ -40,13 +52,13 @@ inline const std::string& jars_of(const faults::Parameters& upgrade) {
 std::set<std::string> clients_of(const Drill& drill);
 
 // Returns the options that every JVM needs.
-std::vector<std::string> java_options();
+std::vector<std::string> java_options(const Jdk& jdk);
 // Returns the files of ROCKETMQ_HOME by their relative paths. They send all logs to standard
 // output.
 std::map<std::string, std::string> home_files();
 // Returns the end of a client's command line. `logging` is the path of one of those files.
 std::vector<std::string> client_arguments(const std::string& logging);
-// Returns the end of a server's command line, from its last options to the file `conf`.
+// Returns the end of a server's command line, from its log's configuration to the file `conf`.
 std::vector<std::string> server_arguments(const ProgramSpec& spec, const std::string& home,
                                           const std::string& conf);
 

@@ -20,9 +20,11 @@ real_world_sources += files(
   'java_command.cpp',
   'limits.cpp',
   'log_follower.cpp',
+  'machine_faults.cpp',
   'registrations.cpp',
   'replaced_keys.cpp',
   'scratch_directory.cpp',
   'server_events.cpp',
   'server_launch.cpp',
+  'server_options.cpp',
 )

@@ -175,8 +175,12 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   }
   if (node.is_master()) request.consume = cluster_.world.final_consumer(node.host, node.endpoint());
   // Under simulated faults, a real broker can append after a record that it has damaged.
-  if (request.consume && (store.has_transient_pool() || cluster_.experiment.world().traced))
-    request.pool_owner = node.endpoint();
+  // In Controller mode, only a real broker can have a pool.
+  const reports::WorldRow& world = cluster_.experiment.world();
+  const bool may_have_pool =
+      store.has_transient_pool() || (world.rocketmq && node.configuration->ha.controller_mode);
+  if (request.consume && (may_have_pool || world.traced)) request.pool_owner = node.endpoint();
+  request.dledger = store.dledger;
   const Program audit = [request, &findings](Context& context) {
     return run_audit(context, request, findings);
   };

@@ -15,6 +15,8 @@ namespace drydock::scenarios {
 inline constexpr const char* kReleaseName = "rocketmq";
 inline constexpr const char* kDiskName = "disk";
 inline constexpr const char* kJdkName = "jdk";
+inline constexpr const char* kImageJdkName = "image_jdk";
+inline constexpr const char* kJvmOptionsName = "jvm_options";
 inline constexpr const char* kFileSystemName = "file_system";
 inline constexpr const char* kModeName = "ha";  // A mode that broker.conf cannot state.
 inline constexpr const char* kPodVolumeName = "pod/volume";  // "movable", or as in a scenario.

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <variant>
 #include <vector>
@@ -21,6 +22,11 @@
 #include "scenarios/src/world/shared_storage.hpp"
 
 namespace drydock::scenarios {
+
+// The run cannot continue, and is inconclusive.
+struct NotSimulated : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 using faults::ProcessHandle;
 

@@ -34,6 +34,8 @@ reports::RunResult run_in_directory(
   result.seed = seed;
   try {
     result = run(directory);
+  } catch (const NotSimulated& limit) {
+    reports::give_up_unsimulated(result, limit.what());
   } catch (const std::exception& error) {
     reports::give_up(result, error.what());
   }

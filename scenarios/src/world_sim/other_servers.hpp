@@ -1,17 +1,10 @@
 // Servers that a simulated run has in place of Drydock's own; see Experiment::servers.
 #pragma once
 
-#include <stdexcept>
-
 #include "scenarios/src/world/world.hpp"
 #include "sim/host/process.hpp"
 
 namespace drydock::scenarios {
-
-// The run cannot continue, and is inconclusive.
-struct NotSimulated : std::runtime_error {
-  using std::runtime_error::runtime_error;
-};
 
 class OtherServers {
  public:

@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "scenarios/src/drill/scenario_text.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/world_sim_rocketmq/jar_world.hpp"
 
 namespace drydock::scenarios {
@@ -47,9 +47,14 @@ void describe_for_jars(Experiment& experiment) {
   }
 }
 
-void describe_jdk(const std::string& version, Experiment& experiment) {
+void describe_jdks(const std::map<reports::CellId, RocketMqInstall>& installs,
+                   Experiment& experiment) {
+  std::set<std::string> versions;
   std::set<std::string> clients;
   for (const Cell& cell : experiment.cells) {
+    const Jdk& jdk = installs.at(cell.id).jdk;
+    versions.insert(jdk.version);
+    describe_jvms(jdk, drill_of(experiment, cell), Watched::by_tracer, experiment.facts.notes);
     for (const std::string& client : clients_of(drill_of(experiment, cell)))
       clients.insert(!asks_for_java(client)     ? "Drydock's"
                      : client == kServersClient ? "RocketMQ's"
@@ -59,22 +64,7 @@ void describe_jdk(const std::string& version, Experiment& experiment) {
       NoteKind::notice,
       fmt::format("RocketMQ's own servers run on JDK {}, with {} clients. Computation takes "
                   "no virtual time here, so latencies and throughput mean little.",
-                  version, fmt::join(clients, " and ")));
-  const std::string major = version.starts_with("1.8") ? "8" : version.substr(0, version.find('.'));
-  for (const Cell& cell : experiment.cells) {
-    const Drill& drill = drill_of(experiment, cell);
-    for (const BrokerSpec& broker : drill.brokers) {
-      std::string stated =
-          ScenarioText(drill.canonical).at("/topology/brokers/" + broker.name + "/jvm/jdk");
-      std::erase(stated, '"');
-      if (stated.empty() || stated == major) continue;
-      experiment.facts.notes.add(
-          NoteKind::unsimulated,
-          fmt::format("The scenario asks for JDK {}, but JDK {} runs. Set JAVA_HOME, or "
-                      "change --jdk or the key jdk.",
-                      stated, major));
-    }
-  }
+                  fmt::join(versions, " and "), fmt::join(clients, " and ")));
 }
 
 }  // namespace drydock::scenarios

@@ -96,7 +96,7 @@ void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall>
         prepare_rocketmq(install.named(client), ScratchDirectory());
     }
   }
-  describe_jdk(jdk_version(installs.begin()->second), experiment);
+  describe_jdks(installs, experiment);
   experiment.servers = [installs = std::move(installs), logs = std::move(logs)](
                            const Experiment& whole, const Cell& cell, std::uint64_t seed,
                            bool repeat) {

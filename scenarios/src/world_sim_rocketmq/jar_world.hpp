@@ -4,6 +4,7 @@
 //   jar_support    which drills can run, and what their reports must say
 //   traced_run     one incarnation of a server (traced_server) or of a client (traced_client)
 //   traced_jvm     its command line, and the real files that it sees
+//   isa_level      whether it can run on the tracer's fixed processor
 //   class_archive  the parsed classes, with which a JVM starts faster
 //   archive_cache  keeps them between runs
 #pragma once
@@ -19,8 +20,9 @@ inline constexpr const char* kLogHeading =
 Reason why_not_on_jars(const Experiment& experiment, const Cell& cell);
 // Adds the notes about RocketMQ's servers on simulated machines.
 void describe_for_jars(Experiment& experiment);
-// Names the JDK in the facts. A scenario that states another one cannot pass.
-void describe_jdk(const std::string& version, Experiment& experiment);
+// Names the cells' JDKs in the facts. A scenario that states another one cannot pass.
+void describe_jdks(const std::map<reports::CellId, RocketMqInstall>& installs,
+                   Experiment& experiment);
 
 // Makes every simulated run of the experiment use the jars. Unless `logs` is empty, each run writes
 // its servers' output to a file in that existing directory.

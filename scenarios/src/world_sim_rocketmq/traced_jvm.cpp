@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <sys/utsname.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -10,7 +12,9 @@
 #include "scenarios/src/drill/digest.hpp"
 #include "scenarios/src/rocketmq/client_classes.hpp"
 #include "scenarios/src/rocketmq/server_launch.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/workload/client_program.hpp"
+#include "scenarios/src/world_sim_rocketmq/isa_level.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -25,8 +29,13 @@ constexpr const char* kShownClient = "/drydock/client";
 constexpr const char* kSpinLock = "org/apache/rocketmq/store/PutMessageSpinLock.lock";
 constexpr const char* kLoader = "/lib64/ld-linux-x86-64.so.2";
 
-std::filesystem::path jdk_directory(const RocketMqInstall& install) {
-  return std::filesystem::canonical(install.java).parent_path().parent_path();
+// The dynamic loader refuses a program that needs more than the processor has.
+bool fits_pinned_processor(const Jdk& jdk) {
+  return std::ranges::none_of(
+      std::array<std::string, 6>{jdk.java(), jdk.home + "/lib/server/libjvm.so",
+                                 jdk.home + "/jre/lib/amd64/server/libjvm.so", kLoader,
+                                 "/lib64/libc.so.6", "/lib/x86_64-linux-gnu/libc.so.6"},
+      [](const std::string& file) { return needed_isa_level(file) > 2; });
 }
 
 // Returns the real jars by their fixed names. The same jars give the same order in any directory.
@@ -47,13 +56,11 @@ std::map<std::string, std::string> shown_jars(const RocketMqInstall& install) {
   return jars;
 }
 
-std::vector<std::string> tracing_options() {
-  return {
-      kShownJava,
-      "-XX:+IgnoreUnrecognizedVMOptions",  // JDK 8 lacks some of the options.
-      "-XX:+UnlockDiagnosticVMOptions",
+std::vector<std::string> tracing_options(const Jdk& jdk) {
+  std::vector<std::string> options = {
+      kShownJava, "-XX:+UnlockDiagnosticVMOptions",
       // A thread that waits in an interpreted loop would starve a background compiler.
-      "-Xbatch", "-XX:CICompilerCount=2", "-XX:-UseDynamicNumberOfCompilerThreads",
+      "-Xbatch", "-XX:CICompilerCount=2",
       // Runs are short, so the quick compiler starts early, and only very hot code is optimised.
       // The timer wheel's scan is such code. It takes twenty times as long without that.
       "-XX:Tier3BackEdgeThreshold=10000", "-XX:Tier4InvocationThreshold=100000",
@@ -64,8 +71,6 @@ std::vector<std::string> tracing_options() {
       "-XX:CompileCommand=quiet", fmt::format("-XX:CompileCommand=dontinline,{}", kSpinLock),
       fmt::format("-XX:CompileCommand=option,{},intx,MaxNodeLimit,1", kSpinLock),
       fmt::format("-XX:CompileCommand=option,{},double,CompileThresholdScaling,0.00003", kSpinLock),
-      // The JVM cannot see whether it needs this. The timer wheel's scan gains a quarter.
-      "-XX:+IntelJccErratumMitigation",
       // The heap may reach the broker's -Xmx, but takes only the real memory that it needs.
       "-XX:+UseSerialGC", "-Xms64m", "-Xmn32m",
       "-verbose:gc",  // See is_about_collection.
@@ -81,6 +86,10 @@ std::vector<std::string> tracing_options() {
       // This option matters only where CPUID cannot be pinned.
       "-XX:UseAVX=0", "-XX:ErrorFile=/dev/null", "-Dfile.encoding=UTF-8", "-Duser.timezone=UTC",
       "-Duser.home=/home/rocketmq"};
+  if (jdk.major >= 11) options.emplace_back("-XX:-UseDynamicNumberOfCompilerThreads");
+  // The JVM cannot see whether it needs this. The timer wheel's scan gains a quarter.
+  if (jdk.major >= 15) options.emplace_back("-XX:+IntelJccErratumMitigation");
+  return options;
 }
 
 std::string digest_of_file(const std::string& path) {
@@ -93,15 +102,6 @@ std::string digest_of_file(const std::string& path) {
 }
 
 }  // namespace
-
-std::string jdk_version(const RocketMqInstall& install) {
-  std::ifstream release(jdk_directory(install) / "release");
-  for (std::string line; std::getline(release, line);) {
-    std::erase(line, '"');
-    if (line.starts_with("JAVA_VERSION=")) return line.substr(line.find('=') + 1);
-  }
-  return std::filesystem::exists(jdk_directory(install) / "jre/lib/rt.jar") ? "8" : "(unknown)";
-}
 
 bool is_about_collection(std::string_view line) {
   return line.starts_with('[') && (line.contains("] GC(") || line.ends_with("] Using Serial") ||
@@ -123,34 +123,38 @@ void check_jars(const RocketMqInstall& install) {
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::string& archive) {
   sim::traced::Options options{
       .executable = kShownJava,
-      .arguments = tracing_options(),
+      .arguments = tracing_options(install.jdk),
       // Without the second variable, RocksDB's loader starts a shell to look for musl.
       .environment = {fmt::format("ROCKETMQ_HOME={}", kShownHome), "ROCKSDB_MUSL_LIBC=false"},
       .compute_limit = Duration::s(120),
       .system_paths = {"/lib", "/lib64", "/usr/lib", "/usr/lib64"},
       .renamed = shown_jars(install),
       .texts = {{"/etc/os-release", ""}},
-      .pins_processor = true};
+      .pins_processor = fits_pinned_processor(install.jdk)};
   std::string class_path;
   for (const auto& [shown, real] : options.renamed)
     class_path += (class_path.empty() ? "" : ":") + shown;
   options.arguments.insert(options.arguments.end(), {"-cp", class_path});
-  std::ranges::move(java_options(), std::back_inserter(options.arguments));
+  std::ranges::move(java_options(install.jdk), std::back_inserter(options.arguments));
   if (!archive.empty()) {
     options.renamed[kShownArchive] = archive;
-    options.arguments.insert(options.arguments.end(),
-                             {"-Xshare:auto", "-XX:ArchiveRelocationMode=0",
-                              fmt::format("-XX:SharedArchiveFile={}", kShownArchive)});
+    options.arguments.insert(
+        options.arguments.end(),
+        {"-Xshare:auto", fmt::format("-XX:SharedArchiveFile={}", kShownArchive)});
+    if (install.jdk.major >= 14) options.arguments.emplace_back("-XX:ArchiveRelocationMode=0");
   }
   options.special_paths.emplace_back(kShownRoot);
-  options.renamed[kShownJdk] = jdk_directory(install);
+  options.renamed[kShownJdk] = install.jdk.home;
   for (const auto& [name, text] : home_files())
     options.texts[fmt::format("{}/{}", kShownHome, name)] = text;
   return options;
 }
 
-void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm) {
+void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const std::string& conf,
+                sim::traced::Options& jvm) {
   jvm.texts[kShownConf] = conf;
+  std::ranges::move(server_options(install, spec, Watched::by_tracer),
+                    std::back_inserter(jvm.arguments));
   std::ranges::move(server_arguments(spec, kShownHome, kShownConf),
                     std::back_inserter(jvm.arguments));
 }
@@ -173,7 +177,7 @@ std::string digest_of_programs(const RocketMqInstall& install) {
   std::map<std::string, std::string> files = {{"program", "/proc/self/exe"}};
   for (const char* const name :
        {"lib/modules", "lib/server/libjvm.so", "jre/lib/rt.jar", "jre/lib/amd64/server/libjvm.so"})
-    files[name] = jdk_directory(install) / name;
+    files[name] = install.jdk.home + "/" + name;
   std::string all;
   for (const auto& [name, value] : platform_of(install, files))
     all += fmt::format("{}={}\n", name, value);
@@ -184,12 +188,13 @@ std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
                                                std::map<std::string, std::string> opened) {
   utsname system = {};
   ::uname(&system);
-  std::map<std::string, std::string> platform = {{"processor", sim::traced::pinned_processor()},
-                                                 {"kernel", system.release},
-                                                 {"JDK", jdk_version(install)}};
+  std::map<std::string, std::string> platform = {
+      {"processor", sim::traced::processor_of_programs(fits_pinned_processor(install.jdk))},
+      {"kernel", system.release},
+      {"JDK", install.jdk.version}};
   opened.merge(shown_jars(install));
   // The real kernel opens these two.
-  opened.insert({{kShownJava, install.java}, {kLoader, kLoader}});
+  opened.insert({{kShownJava, install.jdk.java()}, {kLoader, kLoader}});
   for (const auto& [name, real] : opened)
     platform[name.substr(name.starts_with(kShownRoot) ? kShownRoot.size() + 1 : 0)] =
         digest_of_file(real);

@@ -7,8 +7,6 @@
 
 namespace drydock::scenarios {
 
-std::string jdk_version(const RocketMqInstall& install);
-
 // Returns true for a line that the JVM prints during a garbage collection.
 bool is_about_collection(std::string_view line);
 
@@ -19,7 +17,8 @@ void check_jars(const RocketMqInstall& install);
 // archive, or empty.
 sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::string& archive);
 // Makes the JVM run a server. `conf` is the text of its configuration file.
-void add_server(const ProgramSpec& spec, const std::string& conf, sim::traced::Options& jvm);
+void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const std::string& conf,
+                sim::traced::Options& jvm);
 // Makes it run a client on the host with this address. The client must have been compiled.
 void add_client(const RocketMqInstall& install, const ProgramSpec& spec, std::uint32_t address,
                 sim::traced::Options& jvm);

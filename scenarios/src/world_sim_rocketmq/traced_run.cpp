@@ -50,6 +50,7 @@ Task<void> JvmSupervisor::printed(int stream, std::string_view text) {
     const std::string line = std::exchange(open_lines_[stream], {});
     if (stream == 2 && run_.class_lines != nullptr) run_.class_lines->push_back(line);
     if (!is_about_collection(line)) {
+      if (const std::optional<std::string> fault = machine_faults_.take_line(line)) give_up(*fault);
       take_line(line);
     } else if (line.contains("(Allocation Failure)")) {
       // A loop that waits for another thread and allocates, such as doReput in 5.3.3, stops only

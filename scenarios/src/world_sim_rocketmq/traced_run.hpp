@@ -3,6 +3,7 @@
 
 #include <fstream>
 
+#include "scenarios/src/rocketmq/machine_faults.hpp"
 #include "scenarios/src/rocketmq/server_events.hpp"
 #include "sim/traced/program.hpp"
 
@@ -45,6 +46,7 @@ class JvmSupervisor : public sim::traced::Supervisor {
   const RocketMqInstall& install_;
   TracedJars& jars_;
   FailureLine failure_;
+  MachineFaults machine_faults_;
   std::unique_ptr<sim::traced::Program> jvm_;
 
  private:

@@ -62,7 +62,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     sim::traced::Options command = traced_jvm(install_, jars_.archive);
     if (run_.class_lines != nullptr)
       command.arguments.emplace_back("-XX:DumpLoadedClassList=/dev/stderr");
-    add_server(spec_, conf, command);
+    add_server(install_, spec_, conf, command);
     jvm_ = sim::traced::start_program(process_, std::move(command), *this);
     if (jvm_ == nullptr) co_return;
     const sim::traced::Ending ending = co_await jvm_->run();
@@ -83,6 +83,10 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     if (events_.crashed() || (ending.signal != 0 && ending.signal != SIGTERM))
       process_.note_crash();
     if (process_.context().terminate.is_set() && !process_.crashed()) return;
+    const std::optional<std::string> fault = events_.serving() || ending.signal != 0
+                                                 ? std::nullopt
+                                                 : machine_faults_.failed_start(ending.status);
+    if (fault) return give_up(*fault);
     const std::string how =
         fmt::format("RocketMQ {} with {}", events_.serving() ? "ended" : "did not start; it ended",
                     text_of(ending));

@@ -34,10 +34,11 @@ final class FixedRoute {
     }
 
     private static void answer(Socket socket, String topic, byte[] route) throws Exception {
-        try (socket) {
-            DataInputStream input = new DataInputStream(socket.getInputStream());
+        try (DataInputStream input = new DataInputStream(socket.getInputStream())) {
             while (true) {
-                RemotingCommand request = RemotingCommand.decode(input.readNBytes(input.readInt()));
+                byte[] frame = new byte[input.readInt()];
+                input.readFully(frame);
+                RemotingCommand request = RemotingCommand.decode(frame);
                 boolean known = topic == null || topic.equals(request.getExtFields().get("topic"));
                 RemotingCommand response =
                     RemotingCommand.createResponseCommand(known ? SUCCESS : TOPIC_NOT_EXIST, "");

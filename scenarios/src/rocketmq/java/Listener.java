@@ -1,7 +1,8 @@
 package drydock;
 
 import java.util.Map;
-import java.util.Set;
+import java.util.Arrays;
+import java.util.List;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -12,9 +13,9 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 final class Listener implements RPCHook {
     private static final int PULL_MESSAGE = 11;
     // If CONSUMER_SEND_MSG_BACK fails, the client sends the message to the retry topic itself.
-    private static final Set<Integer> SEND_BACK_REQUESTS = Set.of(36, 10, 310);
+    private static final List<Integer> SEND_BACK_REQUESTS = Arrays.asList(36, 10, 310);
     // It does not look at the status of that send, so a flush time-out counts as success.
-    private static final Set<Integer> ACCEPTING_RESPONSES = Set.of(0, 10, 11, 12);
+    private static final List<Integer> ACCEPTING_RESPONSES = Arrays.asList(0, 10, 11, 12);
 
     private final Client client;
     // The client raises a message's count before a local retry. These are the broker's counts.

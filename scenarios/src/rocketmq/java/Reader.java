@@ -1,5 +1,6 @@
 package drydock;
 
+import java.util.Collections;
 import java.util.List;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
 import org.apache.rocketmq.client.consumer.PullResult;
@@ -49,6 +50,6 @@ final class Reader {
     }
 
     private static List<MessageExt> found(PullResult result) {
-        return result.getMsgFoundList() == null ? List.of() : result.getMsgFoundList();
+        return result.getMsgFoundList() == null ? Collections.emptyList() : result.getMsgFoundList();
     }
 }

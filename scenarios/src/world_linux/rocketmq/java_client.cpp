@@ -30,6 +30,7 @@ void await_client_jvm(Jvm& jvm) {
       jvm.remember(line);
     }
   }
+  if (const auto fault = jvm.machine_faults().failed_start(1)) throw NotSimulated(*fault);
   throw std::runtime_error("RocketMQ's client did not start: " + jvm.failure());
 }
 

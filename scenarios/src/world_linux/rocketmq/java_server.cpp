@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -14,6 +15,7 @@
 #include "engine/linux/file_system.hpp"
 #include "scenarios/src/rocketmq/log_text.hpp"
 #include "scenarios/src/rocketmq/server_launch.hpp"
+#include "scenarios/src/rocketmq/server_options.hpp"
 #include "scenarios/src/world_linux/linux_memory.hpp"
 
 namespace drydock::scenarios {
@@ -34,27 +36,15 @@ JavaServer::JavaServer(JavaServers& all, const LinuxHost& host, ProgramSpec spec
       spec_(std::move(spec)),
       events_(all.group, spec_, host.address(), all.clock, *this) {}
 
-// A broker's are those of RocketMQ's runbroker.sh, without the garbage collector's log.
-std::vector<std::string> JavaServer::own_options() const {
-  if (std::holds_alternative<ControllerConfiguration>(spec_.program))
-    return {"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"};
-  if (!events_.is_broker()) return {"-XX:+UseSerialGC"};
-  return {fmt::format("-Xms{}", spec_.jvm->heap_bytes),
-          fmt::format("-XX:{}AlwaysPreTouch", spec_.jvm->pre_touch ? '+' : '-'),
-          "-XX:+UseG1GC",
-          "-XX:G1HeapRegionSize=16m",
-          "-XX:G1ReservePercent=25",
-          "-XX:InitiatingHeapOccupancyPercent=30"};
-}
-
 pid_t JavaServer::start() {
   const std::string conf = events_.start({host_.address(), host_.root()});
   const JvmEnvironment& environment = all_.environment;
   const std::string file =
       fmt::format("{}/server-{}-{}.conf", environment.directory, host_.number(), events_.port());
   write_whole_file(file, conf);
-  std::vector<std::string> words = own_options();
-  words.insert(words.begin(), {"-cp", environment.install.of(spec_).class_path});
+  const RocketMqInstall& install = environment.install.of(spec_);
+  std::vector<std::string> words = server_options(install, spec_, Watched::from_outside);
+  words.insert(words.begin(), {"-cp", install.class_path});
   std::ranges::move(server_arguments(spec_, environment.directory, file),
                     std::back_inserter(words));
   starting_since_ = all_.clock.now();
@@ -128,6 +118,10 @@ void JavaServer::signalled(int number) {
 }
 
 std::string JavaServer::ended(int status) {
+  if (!events_.serving() && !told_to_end_ && WIFEXITED(status)) {
+    if (const auto fault = jvm_->machine_faults().failed_start(WEXITSTATUS(status)))
+      throw NotSimulated(spec_.node + ": " + *fault);
+  }
   const std::string how =
       fmt::format("{} with {}: {}", events_.serving() ? "ended" : "did not start; it ended",
                   text_of_wait_status(status), jvm_->failure());

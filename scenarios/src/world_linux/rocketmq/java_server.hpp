@@ -42,7 +42,6 @@ class JavaServer final : public ChildProgram, ServerWatcher {
   bool files_may_block() const override { return host_.files_may_block(); }
   void happened(MonotonicTime time, LoggedEvent event) override;
 
-  std::vector<std::string> own_options() const;
   void note_time(ProcessTime::Step step, std::optional<MonotonicTime> since);
 
   JavaServers& all_;

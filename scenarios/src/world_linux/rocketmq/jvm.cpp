@@ -52,7 +52,7 @@ Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
   faults::Pipe pipe = faults::polled_pipe();
   output_ = std::move(pipe.read_end);
   std::vector<std::string> words = common_options(environment, host);
-  std::ranges::move(java_options(), std::back_inserter(words));
+  std::ranges::move(java_options(environment.install.jdk), std::back_inserter(words));
   words.insert(words.end(), arguments.begin(), arguments.end());
   const int library = environment.library.get();
   // The user's environment is left out: NAMESRV_ADDR and JAVA_TOOL_OPTIONS would change the run.
@@ -67,7 +67,7 @@ Jvm::Jvm(const JvmEnvironment& environment, const LinuxHost& host,
     variables.push_back(fmt::format("DRYDOCK_TAP={}", tap->child_end()));
     variables.push_back(fmt::format("DRYDOCK_TAP_PORT={}", tap->port()));
   }
-  pid_ = faults::start_child({.program = environment.install.java,
+  pid_ = faults::start_child({.program = environment.install.jdk.java(),
                               .arguments = std::move(words),
                               .directory = environment.directory,
                               .group = environment.scratch.group(),
@@ -103,6 +103,7 @@ std::vector<std::string> Jvm::read_lines() {
     lines.push_back(partial_line_.substr(begin, end - begin));
     begin = end + 1;
     log(lines.back());
+    if (const auto fault = machine_faults_.take_line(lines.back())) throw NotSimulated(*fault);
     // Without the library, the JVM would listen on every address.
     if (lines.back().starts_with("ERROR: ld.so")) throw std::runtime_error(lines.back());
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "engine/linux/descriptor.hpp"
+#include "scenarios/src/rocketmq/machine_faults.hpp"
 #include "scenarios/src/world_linux/linux_drill_world.hpp"
 #include "scenarios/src/world_linux/rocketmq/server_sockets.hpp"
 #include "scenarios/src/world_linux/rocketmq_runner.hpp"
@@ -43,7 +44,8 @@ class Jvm {
   pid_t release();
   // Returns the descriptor that is readable when `read_lines` has something to read.
   int output() const { return output_.get(); }
-  // Returns the complete lines that were printed since the last call, without blocking.
+  // Returns the complete lines that were printed since the last call, without blocking. Throws
+  // NotSimulated if one shows a fault of the machine.
   std::vector<std::string> read_lines();
   // Returns true once `read_lines` has seen the end of the output.
   bool output_ended() const { return output_ended_; }
@@ -56,6 +58,7 @@ class Jvm {
   void remember(const std::string& line) { failure_.remember(line); }
   // Returns the remembered line that explains a failure best.
   std::string failure() const { return failure_.text(); }
+  const MachineFaults& machine_faults() const { return machine_faults_; }
 
  private:
   pid_t pid_ = 0;
@@ -65,6 +68,7 @@ class Jvm {
   std::string partial_line_;
   bool output_ended_ = false;
   FailureLine failure_;
+  MachineFaults machine_faults_;
 };
 
 }  // namespace drydock::scenarios

@@ -73,7 +73,13 @@ void use_small_heaps(Drill& drill) {
   const ScenarioText scenario(drill.canonical);
   for (BrokerSpec& broker : drill.brokers) {
     const std::string place = "/topology/brokers/" + broker.name;
-    if (!scenario.at(place + "/jvm").empty() || !scenario.at(place + "/heap").empty()) continue;
+    const auto only_names_jvm = [](const std::string& member) {
+      return member.ends_with("jdk") || member.ends_with("/options");
+    };
+    const std::vector<std::string> members = scenario.inside(place + "/jvm");
+    const bool states_memory = members.empty() ? !scenario.at(place + "/jvm").empty()
+                                               : !std::ranges::all_of(members, only_names_jvm);
+    if (states_memory || !scenario.at(place + "/heap").empty()) continue;
     broker.jvm.heap_bytes = std::int64_t{512} << 20;
     broker.jvm.young_bytes = broker.jvm.heap_bytes / 2;
     broker.jvm.pre_touch = false;

@@ -1,0 +1,23 @@
+// The options of a broker's JVM, as a scenario keeps them in jvm/options.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace drydock::scenarios {
+
+// Returns the JVM's options among the words of a command line, in the form in which they may be
+// stored. A value that can be a secret, a path or an address is redacted. The options that the
+// other keys of a scenario stand for, such as -Xmx, are left out.
+std::vector<std::string> storable_jvm_options(const std::vector<std::string>& words);
+
+// Returns the option without its value, such as "-XX:G1ReservePercent" or "-javaagent".
+std::string_view name_of_jvm_option(std::string_view option);
+
+// Returns true if the options let the class path use this package of java.base. An exported package
+// can be called, and an opened one can also be reached by reflection.
+bool exports_package(const std::vector<std::string>& options, std::string_view package);
+bool opens_package(const std::vector<std::string>& options, std::string_view package);
+
+}  // namespace drydock::scenarios

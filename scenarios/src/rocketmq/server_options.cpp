@@ -1,0 +1,149 @@
+#include "scenarios/src/rocketmq/server_options.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "engine/config/redaction.hpp"
+#include "scenarios/src/drill/conf_findings.hpp"
+#include "scenarios/src/drill/jvm_options.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+using JvmOptions = std::vector<std::string>;
+
+// With these packages, every release runs on a newer JDK as it does on JDK 8.
+constexpr std::array kOpenedPackages = {"java.nio", "sun.nio.ch", "jdk.internal.misc",
+                                        "jdk.internal.ref"};
+constexpr const char* kIgnoreUnknown = "-XX:+IgnoreUnrecognizedVMOptions";
+
+bool has_any(std::string_view text, std::initializer_list<std::string_view> parts) {
+  return std::ranges::any_of(parts, [text](std::string_view part) { return text.contains(part); });
+}
+
+bool is_given_to_jvm(const std::string& option, Watched watched) {
+  // These write logs and dumps, or decide what the drill must decide: addresses, TLS and logging.
+  if (option.ends_with(kRedacted) ||
+      has_any(option, {"Print", "GCLog", "HeapDump", "PerfData", "FlightRecord", "-Xlog", "-Xdebug",
+                       "-Dtls.", "-Drocketmq.namesrv.", "-Drmq.logback.", "-Djava.net."}))
+    return false;
+  if (watched == Watched::from_outside || !option.starts_with("-X")) return true;
+  // The tracer decides about the collector, the compilers and the pages of memory.
+  return has_any(option, {"-Xss", "ExplicitGC", "OnOutOfMemoryError", "MaxDirectMemorySize",
+                          "MaxMetaspaceSize", "OmitStackTraceInFastThrow", "UseBiasedLocking",
+                          "SoftRefLRUPolicyMSPerMB", "IgnoreUnrecognizedVMOptions"});
+}
+
+JvmOptions stand_in_options() {
+  JvmOptions options = {kIgnoreUnknown};
+  for (const char* const package : kOpenedPackages)
+    options.push_back(fmt::format("--add-opens=java.base/{}=ALL-UNNAMED", package));
+  return options;
+}
+
+// Source: distribution/bin/runbroker.sh of each release. The heap is the scenario's.
+JvmOptions script_options(const RocketMqInstall& install, const JvmSpec& jvm, Watched watched) {
+  JvmOptions options = {fmt::format("-Xmx{}", jvm.heap_bytes),
+                        fmt::format("-XX:MaxDirectMemorySize={}", jvm.direct_bytes),
+                        "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:-OmitStackTraceInFastThrow",
+                        "-XX:-UseLargePages"};
+  const RocketMqRelease release = release_for(install.version).value_or(kNewestRelease);
+  const bool ignores_unknown = release >= RocketMqRelease::v5_3_2;
+  if (ignores_unknown) options.emplace_back(kIgnoreUnknown);
+  // A deployment with its own options is taken to have removed those that its JDK refuses.
+  if (!jvm.options || install.jdk.major < 21) options.emplace_back("-XX:-UseBiasedLocking");
+  if (!jvm.options && release < RocketMqRelease::v4_9_3 && jvm.jdk == install.jdk.major &&
+      jvm.jdk > 8)
+    options.emplace_back("-Djava.ext.dirs=lib");
+  if (watched == Watched::by_tracer) return options;
+  options.insert(options.end(), {fmt::format("-Xms{}", jvm.heap_bytes),
+                                 fmt::format("-XX:{}AlwaysPreTouch", jvm.pre_touch ? '+' : '-')});
+  const auto selects_collector = [](const std::string& option) {
+    return option.starts_with("-XX:+Use") && option.ends_with("GC");
+  };
+  if (std::ranges::none_of(jvm.options.value_or(JvmOptions()), selects_collector))
+    options.insert(options.end(),
+                   {"-XX:+UseG1GC", "-XX:G1HeapRegionSize=16m", "-XX:G1ReservePercent=25",
+                    "-XX:InitiatingHeapOccupancyPercent=30"});
+  return options;
+}
+
+}  // namespace
+
+int named_jdk(const Drill& drill) {
+  for (const BrokerSpec& broker : drill.brokers) {
+    if (broker.jvm.jdk != 0) return broker.jvm.jdk;
+  }
+  return 0;
+}
+
+JvmOptions server_options(const RocketMqInstall& install, const ProgramSpec& spec,
+                          Watched watched) {
+  // No input says which JDK the name servers and the controllers have.
+  if (!std::holds_alternative<BrokerProgram>(spec.program)) {
+    JvmOptions options = stand_in_options();
+    options.insert(options.end(), {"-Xmx256m", "-XX:+UseSerialGC"});
+    if (watched == Watched::from_outside &&
+        std::holds_alternative<ControllerConfiguration>(spec.program))
+      options.emplace_back("-XX:TieredStopAtLevel=1");
+    return options;
+  }
+  const JvmSpec& jvm = *spec.jvm;
+  JvmOptions options = script_options(install, jvm, watched);
+  for (const std::string& option : jvm.options.value_or(JvmOptions())) {
+    if (is_given_to_jvm(option, watched)) options.push_back(option);
+  }
+  if (jvm.direct_bytes != JvmSpec().direct_bytes)
+    options.push_back(fmt::format("-XX:MaxDirectMemorySize={}", jvm.direct_bytes));
+  if (install.jdk.major != jvm.assumed_jdk())
+    std::ranges::move(stand_in_options(), std::back_inserter(options));
+  return options;
+}
+
+std::string stand_in_text(const Jdk& jdk, const JvmSpec& jvm) {
+  const int wanted = jvm.assumed_jdk();
+  if (jdk.major == wanted) return "";
+  std::string text = fmt::format("JDK {} stands in for {} JDK {}", jdk.major,
+                                 jvm.jdk == 0          ? "an assumed"
+                                 : jvm.jdk_is_of_image ? "the image's"
+                                                       : "your",
+                                 wanted);
+  if (jdk.major > 8)
+    text += fmt::format(", with --add-opens for {}, which RocketMQ's scripts lack",
+                        fmt::join(kOpenedPackages, ", "));
+  return text + fmt::format(
+                    ". {} (micromamba create -p ~/.cache/drydock/openjdk-{} -c conda-forge "
+                    "openjdk={}), or set JAVA_HOME to it.",
+                    jvm.jdk == 0 ? "Name yours with --jdk, and install it" : "Install that JDK",
+                    wanted, wanted);
+}
+
+void describe_jvms(const Jdk& jdk, const Drill& drill, Watched watched, reports::NoteBook& notes) {
+  JvmOptions left_out;
+  for (const BrokerSpec& broker : drill.brokers) {
+    const JvmSpec& jvm = broker.jvm;
+    for (const std::string& option : jvm.options.value_or(JvmOptions())) {
+      if (!is_given_to_jvm(option, watched))
+        add_once(left_out, std::string(name_of_jvm_option(option)));
+    }
+    std::string text = stand_in_text(jdk, jvm);
+    if (text.empty()) continue;
+    if (jvm.jdk != named_jdk(drill))
+      text = fmt::format(
+          "All brokers of a run have one JDK, so {} runs on JDK {}, with --add-opens. Give them "
+          "the same jdk.",
+          broker.name, jdk.major);
+    const bool decides = !jvm.jdk_is_of_image && watched == Watched::by_tracer;
+    notes.add(jvm.jdk == 0 ? NoteKind::notice
+              : decides    ? NoteKind::unsimulated
+                           : NoteKind::difference,
+              std::move(text));
+  }
+  if (!left_out.empty())
+    notes.add(NoteKind::notice, fmt::format("The brokers do not get these JVM options here: {}.",
+                                            fmt::join(left_out, " ")));
+}
+
+}  // namespace drydock::scenarios
