@@ -23,7 +23,7 @@ def result_of(session):
 
 
 def notices(session):
-    return " ".join(result_of(session)["drill"]["notices"])
+    return " ".join(result_of(session)["notices"])
 
 
 def has_jdk(session, major):

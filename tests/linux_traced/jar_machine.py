@@ -55,6 +55,8 @@ def mirror(session):
     run(session, "the jars are in the repository", [file], 0)
     served = session.folder / "mirror"
     shutil.copytree(REPOSITORY, served, ignore=lambda place, names: unneeded(Path(place), names))
+    for listing in list(served.rglob("maven-metadata-central.xml*")):
+        listing.rename(listing.with_name(listing.name.replace("-central", "")))
     home = session.folder / "home"
     (home / ".m2").mkdir(parents=True)
     (home / ".m2/settings.xml").write_text(
@@ -96,7 +98,7 @@ def newer_processor(session):
     flags = ["-Wl,-z,x86-64-v3", "-Wl,-rpath,$ORIGIN/../lib", f"-L{copy}/lib", "-ljli"]
     built = session.command("gcc", "java.c", "-o", copy / "bin/java", *flags)
     session.check("the launcher is built", built.returncode == 0, built.stderr)
-    file = drill(session, expectations=["send_acked = 0"])
+    file = drill(session, expectations=["send.acked = 0"])
     (result,) = run(session, "the drill runs", [file], 1, env=os.environ | {"JAVA_HOME": str(copy)})
     session.check("the broker serves", result["loss"]["acked"] > 0)
     platform = json.loads((session.folder / "out/repro.json").read_text())["runs"][0]["platform"]
