@@ -81,7 +81,8 @@ def mirror(session):
 
 def unneeded(place, names):
     """Returns the other releases of RocketMQ, which would only make the copy large."""
-    return [name for name in names if place.parent.name == "rocketmq" and name != "5.3.3"]
+    of_release = place.parent.name == "rocketmq" and "5.3.3" in names
+    return [name for name in names if of_release and name != "5.3.3"]
 
 
 def newer_processor(session):

@@ -2,6 +2,7 @@
 
 The rule is that of docs/reference/confirm.md, with up to three seeds and without the records' exemptions.
 The environment variable DRYDOCK_RECORDS selects other lines of real-outcomes.jsonl, with commas.
+DRYDOCK_JDK names the JDK, as --jdk does.
 """
 
 import json
@@ -18,8 +19,10 @@ DRAWN = sorted(random.Random(89).sample(range(1, 133), 20))
 def check_record(session, line):
     record = RECORDS[line - 1] | {"differs": []}
     runs = []
+    jdk = ["--jdk", os.environ["DRYDOCK_JDK"]] if "DRYDOCK_JDK" in os.environ else []
     for seed in (1, 2, 3):
-        done = session.run(*confirm_words(session, record), *WORLD, "--only", "rocketmq", "--seed", seed)
+        words = [*confirm_words(session, record), *WORLD, *jdk]
+        done = session.run(*words, "--only", "rocketmq", "--seed", seed)
         if record["rocketmq"] == "4.9.8" and "could not download" in done.stderr:
             session.skip(f"line {line}", "Maven Central has no broker of 4.9.8")
             return

@@ -151,6 +151,9 @@ GroupTraits traits_with(const ClusterSpec& cluster, const GroupSpec& group,
 // Files that contradict each other may be completed by a script that was not understood.
 std::vector<GroupFiles> group_files_of(const ClusterSpec& cluster) {
   try {
+    for (const UserConfiguration& file : cluster.conf) {
+      if (!cluster.target.world->rocketmq) refuse_missing_mode(file, cluster.settings);
+    }
     return group_files(cluster.conf, cluster.settings);
   } catch (const InputError& error) {
     const auto doubt = std::ranges::find(cluster.missing, kAsReadFlag, &MissingFact::supplied_by);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <ranges>
 
@@ -115,11 +116,19 @@ bool is_set_by_release(const std::string& key, const std::string& wanted, const 
   if (key == "accessMessageInMemoryMaxRatio")
     return std::strtoll(wanted.c_str(), nullptr, 10) - 10 ==
            std::strtoll(value.c_str(), nullptr, 10);
-  return key == "inBrokerContainer" ||
+  // The setters of these keys convert a value, or the broker calls them itself. Source: the
+  // configuration classes, and every call of their setters, in 4.2.0 to 5.5.1.
+  constexpr auto kOwn = std::to_array<std::string_view>(
+      {"bitMapLengthConsumeQueueExt", "inBrokerContainer", "metricsExporterType",
+       "timerPrecisionMs", "timerRocksDBEnable", "timerRocksDBStopScan", "timerStopEnqueue"});
+  return std::ranges::count(kOwn, std::string_view(key)) > 0 ||
          (key == "transientStorePoolEnable" && is_on("writeWithoutMmap"));
 }
 
 bool is_same_value(PropertyType type, const std::string& wanted, const std::string& value) {
+  // The answer repeats the file's text if a field has another name than its key.
+  if (type == PropertyType::boolean)
+    return equal_ignoring_case(value, "true") == (wanted == "true");
   if (type == PropertyType::real)
     return std::strtod(wanted.c_str(), nullptr) == std::strtod(value.c_str(), nullptr);
   if (type == PropertyType::int32 || type == PropertyType::int64)

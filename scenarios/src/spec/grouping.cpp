@@ -16,17 +16,6 @@
 namespace drydock::scenarios {
 namespace {
 
-// A mode that is not built yet has other roles, so it is named before any complaint about them.
-void refuse_missing_mode(const UserConfiguration& file, const Settings& settings) {
-  for (const ConfigurationNote& note :
-       parse_broker_configuration(file.text, {}, UnknownKeys::skip).notes) {
-    const bool overridden =
-        std::ranges::count(settings, note.key, &Settings::value_type::first) > 0;
-    if (note.severity != ConfigurationNote::Severity::refused || overridden) continue;
-    throw InputError(fmt::format("{}: {}", file.file, describe(note)));
-  }
-}
-
 // Files form the groups that their author means, even if the release lacks their mode.
 HaConfiguration mode_meant_by(const UserConfiguration& file, const Settings& settings) {
   return parsed_with(file, settings, kDefaultRelease).ha;
@@ -222,8 +211,17 @@ BrokersByName brokers_by_name(const UserConfigurations& files) {
   return groups;
 }
 
+void refuse_missing_mode(const UserConfiguration& file, const Settings& settings) {
+  for (const ConfigurationNote& note :
+       parse_broker_configuration(file.text, {}, UnknownKeys::skip).notes) {
+    const bool overridden =
+        std::ranges::count(settings, note.key, &Settings::value_type::first) > 0;
+    if (note.severity != ConfigurationNote::Severity::refused || overridden) continue;
+    throw InputError(fmt::format("{}: {}", file.file, describe(note)));
+  }
+}
+
 std::vector<GroupFiles> group_files(const UserConfigurations& files, const Settings& settings) {
-  for (const UserConfiguration& file : files) refuse_missing_mode(file, settings);
   for (const UserConfiguration& file : files) {
     const HaConfiguration ha = mode_meant_by(file, settings);
     if (ha.is_elected()) return group_elected(files, settings, ha.dledger.enabled);

@@ -30,10 +30,14 @@ struct GroupFiles {
   std::vector<UserConfiguration> slaves;  // In the order in which they were given.
 };
 
+// Throws InputError if the file selects a mode that the model lacks. Such a mode has other roles,
+// so call this before group_files can complain about them.
+void refuse_missing_mode(const UserConfiguration& file, const Settings& settings);
+
 // Returns the groups in the order of their names. A file is a slave's if its target or else its
 // brokerRole says so. With one master or none, all files form one group whatever their names, and
-// the drill shows what a wrong name does. Throws InputError for a mode that is not supported, two
-// masters with one name, a slave without a master, or two slaves with one id.
+// the drill shows what a wrong name does. Throws InputError for two masters with one name, a slave
+// without a master, or two slaves with one id.
 std::vector<GroupFiles> group_files(const UserConfigurations& files, const Settings& settings);
 
 }  // namespace drydock::scenarios

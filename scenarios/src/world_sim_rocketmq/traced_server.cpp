@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <csignal>
+#include <filesystem>
 
 #include "engine/wire/request_connection.hpp"
 #include "scenarios/src/audit/queue_files.hpp"
@@ -62,6 +63,8 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     sim::traced::Options command = traced_jvm(install_, jars_.archive);
     if (run_.class_lines != nullptr)
       command.arguments.emplace_back("-XX:DumpLoadedClassList=/dev/stderr");
+    if (events_.is_broker() && !is_mounted("/tmp"))
+      command.arguments.push_back("-Djava.io.tmpdir=" + mount_point_of_store());
     add_server(install_, spec_, conf, command);
     jvm_ = sim::traced::start_program(process_, std::move(command), *this);
     if (jvm_ == nullptr) co_return;
@@ -186,6 +189,17 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
       jvm_->delay_caller(kLateConnection);
   }
 
+  bool is_mounted(const std::string& path) const {
+    return static_cast<bool>(
+        dynamic_cast<sim::ProcessFiles&>(process_.context().files).file_at(path));
+  }
+  // RocksDB and JNA unpack their native libraries, which a host without a disk must keep here.
+  std::string mount_point_of_store() const {
+    std::filesystem::path point = events_.broker().store.store_path_root;
+    while (point.has_relative_path() && is_mounted(point.parent_path()))
+      point = point.parent_path();
+    return point;
+  }
   const sim::Inode* inode_at(const std::string& path) const {
     const auto place = dynamic_cast<sim::ProcessFiles&>(process_.context().files).file_at(path);
     return place ? place->mount->inode_at(place->path) : nullptr;
