@@ -26,7 +26,9 @@ constexpr auto kCauseTexts = std::to_array<CauseText>({
     {"stranded-slave", "Clear the slave's store and restart it."},
     {"diverged-slave", "Clear a slave's store whenever its master has lost messages."},
     {"slow-disk", "Use a faster disk, or add a broker group to which producers can move."},
-    {"broker-busy", "Check the disk. If it is healthy, add broker groups or use a faster one."},
+    {"broker-busy",
+     "Check the disk, and the size of a transient pool. If both are fine, add broker groups or use "
+     "a faster disk."},
     {"missing-topic", "Create the topic on the master with mqadmin updateTopic."},
     {"no-permission", "Restore the write permission of the broker and the topic."},
     {"failed-write", "Repair or replace the disk, and then reboot the host."},

@@ -62,7 +62,13 @@ RootCause cause_of_waiting(Cause cause, const FailedSends& sends, const RunResul
   const FaultFact* const fault = fault_of(sends, run);
   if (wait.empty() && (fault == nullptr ? cause == Cause::slow_disk : stops_a_process(fault)))
     return with_fault(Cause::fault, "", sends, run);
-  return with_fault(cause, wait.empty() ? "the broker could not keep up" : wait, sends, run);
+  if (!wait.empty()) return with_fault(cause, wait, sends, run);
+  // A master gives this remark for a slow append, and for an empty pool.
+  return with_fault(cause,
+                    sends.remark.contains("REJECTREQUEST")
+                        ? "the broker could not keep up, or its transient pool had no free buffer"
+                        : "the broker could not keep up",
+                    sends, run);
 }
 
 // These sends got no response at all.

@@ -106,7 +106,7 @@ def machine(session: Session) -> None:
                 "heap": "16 GiB",
                 "pre_touch": True,
                 "jdk": "17",
-                "options": "-XX:+UseG1GC -XX:MaxDirectMemorySize=15g -Drocketmq.home.dir=<redacted>",
+                "options": "java -XX:+UseG1GC -XX:MaxDirectMemorySize=15g -Drocketmq.home.dir=<redacted>",
             },
             "el8",
             {"size": "64G", "min_free": "88 MiB"},

@@ -169,7 +169,8 @@ def table(session):
     members = required | {"fixed", "except", "when", "messages", "remedy", "issue", "run_on", "simulated",
                           "run_in", "rule", "switch", "drill", "signs"}
     faults = re.findall(r"[\w.-]+", session.run("list", "faults").stdout)
-    words = {"controller", "dledger", "replicas", "own JVM options", "java.nio opened", "sun.nio.ch exported",
+    words = {"controller", "dledger", "replicas", "own java command", "unknown options ignored",
+             "java.nio opened", "sun.nio.ch exported",
              "jdk.internal.ref exported", *(f"JDK {major} or later" for major in (11, 17, 21))}
     kinds = {"delayed", "retried", "timed", "popped", "transactional", "ordered", "with attributes"}
     for name, row in TABLE.items():

@@ -10,6 +10,7 @@ from jars import CACHE, POWER_LOSS, WORLD, drill, main, run
 
 KILL = POWER_LOSS | {"do": "process.kill"}
 POOL = {"transientStorePoolEnable": True, "mappedFileSizeCommitLog": 1 << 20}
+PACKAGES = ("java.nio", "sun.nio.ch", "jdk.internal.ref")
 JDK = Path(os.environ.get("JAVA_HOME") or Path(shutil.which("javac")).resolve().parents[1])
 WITHOUT_JAVA_HOME = {name: value for name, value in os.environ.items() if name != "JAVA_HOME"}
 
@@ -37,10 +38,10 @@ def module_options(session):
     file = drill(session, conf={"a": POOL}, topology=with_jvm(jdk=17))
     (failed,) = run(session, "the pool fails on JDK 17", [file], 1)
     session.check("for lack of access", "IllegalAccessError" in failed["note"], failed["note"])
-    options = "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED -XX:+UseZGC"
+    options = "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED -XX:MaxGCPauseMillis=50"
     file = drill(session, conf={"a": POOL}, topology=with_jvm(jdk=17, options=options))
     run(session, "it works with the user's option", [file], 0)
-    session.check("the tracer's change is named", "-XX:+UseZGC" in notices(session), notices(session))
+    session.check("the tracer's change is named", "-XX:MaxGCPauseMillis" in notices(session), notices(session))
     run(session, "it works if JDK 17 only stands in", [drill(session, conf={"a": POOL})], 0)
     session.check("the added options are named", "--add-opens" in notices(session), notices(session))
 
@@ -66,6 +67,13 @@ def newer(session):
     if has_jdk(session, 21):
         (refused,) = run(session, "4.9.4's script fails", [file, "--jdk", 21, "--rocketmq", "4.9.4"], 4)
         session.check("its option is named", "UseBiasedLocking" in refused["note"], refused["note"])
+        opens = " ".join(f"--add-opens=java.base/{name}=ALL-UNNAMED" for name in PACKAGES)
+        for options, status in ((opens, 4), (f"java {opens}", 0)):
+            file = drill(session, KILL, rocketmq="4.9.4", topology=with_jvm(jdk=21, options=options))
+            run(session, "only a whole command line replaces the script", [file], status)
+    file = drill(session, topology=with_jvm(options="-XX:+UseParallelGC"))
+    (refused,) = run(session, "a second collector fails", [file], 4)
+    session.check("as it does with the script", "collector" in refused["note"], refused["note"])
 
 
 def jdks_on_linux(session):
@@ -96,22 +104,40 @@ def version_manager(session):
     run(session, "the JDK is found behind scripts", [drill(session)], 0, env=environment)
 
 
-def deployment(session):
-    (session.folder / "broker.conf").write_text("brokerName=a\nnamesrvAddr=names:9876\n")
-    (session.folder / "compose.yaml").write_text("""services:
-  names: {image: "apache/rocketmq:5.3.3", command: sh mqnamesrv}
-  broker:
-    image: apache/rocketmq:5.3.3
-    command: sh mqbroker -c /broker.conf
-    volumes: ["./broker.conf:/broker.conf", "store:/home/rocketmq/store"]
-    environment:
-      JAVA_OPT_EXT: -Xmx1g -Xms1g -Drocketmq.broker.diskSpaceWarningLevelRatio=0.5 -Ddb.pin=4711 -javaagent:/a.jar
-volumes: {store: {}}
-""")
+def checked_deployment(session, *brokers):
+    """Returns the first broker's JVM, and the result. Each broker is an image and its variables."""
+    services = {"names": {"image": "apache/rocketmq:5.3.3", "command": "sh mqnamesrv"}}
+    for index, (image, variables) in enumerate(brokers):
+        (session.folder / f"{index}.conf").write_text(f"brokerName=b{index}\nnamesrvAddr=names:9876\n")
+        services[f"b{index}"] = {"image": image, "command": "sh mqbroker -c /b.conf", "environment": variables}
+        services[f"b{index}"]["volumes"] = [f"./{index}.conf:/b.conf", f"./s{index}:/home/rocketmq/store"]
+    (session.folder / "compose.yaml").write_text(json.dumps({"services": services}))
     checked = json.loads(session.run("check", "--conf", "compose.yaml").stdout)
-    (jvm,) = (broker["jvm"] for broker in checked["topology"]["brokers"].values())
-    kept = "-Drocketmq.broker.diskSpaceWarningLevelRatio=0.5 -Ddb.pin=<redacted> -javaagent:<redacted>"
+    session.run("run", "--conf", "compose.yaml", "--faults", "process-kill", "--seed", 1, "--out", "out")
+    return next(iter(checked["topology"]["brokers"].values()))["jvm"], result_of(session)
+
+
+def deployment(session):
+    ratio = "-Drocketmq.broker.diskSpaceWarningLevelRatio=0.5"
+    variables = {
+        "JAVA_OPT": "-XX:MaxDirectMemorySize=1m -Xss1m",
+        "JAVA_TOOL_OPTIONS": "--add-opens java.base/java.nio=ALL-UNNAMED",
+        "JAVA_OPT_EXT": f"-Xmx1g -Xms1g {ratio} -Drocketmq.acl.sk=x4711 -javaagent:/x4711.jar @/x4711",
+    }
+    jvm, result = checked_deployment(session, ("apache/rocketmq:5.3.3", variables))
+    kept = f"--add-opens= -Xss1m {ratio} -Drocketmq.acl.sk=<redacted> -javaagent:<redacted> @<redacted>"
     session.check("the drill has the JVM", (jvm["image_jdk"], jvm["options"]) == ("8", kept), str(jvm))
+    session.check("the result has no secret", "x4711" not in json.dumps(result))
+    for tag, jdk, defects in (("jdk11", "11", {"unmap-needs-export"}), ("java17", "17", {"unmap-needs-opens"}),
+                              ("jre-22", "21", {"unmap-needs-opens", "script-needs-biased-locking"})):
+        jvm, result = checked_deployment(session, (f"mq:4.9.4-{tag}", {}))
+        named = {each["id"] for each in result["defects"] if "-needs-" in each["id"]}
+        session.check(f"{tag} has its JDK's defects", (jvm["image_jdk"], named) == (jdk, defects), str(named))
+    first = ("mq:5.3.3-jdk17", {})
+    for second, differs in ((first, False), (("mq:5.3.3", {}), True), ((first[0], {"JAVA_OPT": ratio}), True)):
+        _, result = checked_deployment(session, first, second)
+        doubts = json.dumps(result["judgement"])
+        session.check(f"{second} is a doubt if it differs", ("brokers have different" in doubts) == differs, doubts)
     file = drill(session, topology=with_jvm(options="-Ddb.password=4711"))
     done = session.expect("a secret is refused", ["run", file, *WORLD], 2, "-Ddb.password")
     session.check("and not shown", "4711" not in done.stderr)

@@ -42,9 +42,12 @@ def damaged_jars(session):
         session.expect(f"{name} in place of a jar is refused", words, 2, store.name)
     store.write_bytes(whole)
     with zipfile.ZipFile(store) as jar:
-        begin = jar.getinfo("org/apache/rocketmq/store/DefaultMessageStore.class").header_offset + 200
-    store.write_bytes(whole[:begin] + bytes(4096) + whole[begin + 4096 :])
-    session.expect("a block of zeros gives no answer", words, 4, "jar")
+        # The first class is loaded at the start, and the second one at the first send.
+        names = ("DefaultMessageStore", "PutMessageContext")
+        places = [jar.getinfo(f"org/apache/rocketmq/store/{name}.class").header_offset + 150 for name in names]
+    for place in places:
+        store.write_bytes(whole[:place] + bytes(64) + whole[place + 64 :])
+        session.expect("zeros in a class give no answer", words, 4, "download RocketMQ again")
     store.unlink()
     session.expect("so does a missing jar", words, 4, "org.apache.rocketmq.store.")
 

@@ -150,13 +150,12 @@ TEST(JarRegistrations, RolesAreSeenWithoutAnyLogLine) {
 }
 
 TEST(JarOptions, NoPathOrSecretIsStored) {
-  EXPECT_EQ(
-      storable_jvm_options({"java", "-Xmx8g", "--add-opens", "java.base/java.nio=ALL-UNNAMED",
-                            "-XX:MaxMetaspaceSize=320m", "-XX:OnError=reboot", "-Dpin=1234",
-                            "-Drocketmq.token=7", "-Drocketmq.x=10.0.0.1", "-Xloggc:/gc", "-c"}),
-      (Texts{"--add-opens=java.base/java.nio=ALL-UNNAMED", "-XX:MaxMetaspaceSize=320m",
-             "-XX:OnError=<redacted>", "-Dpin=<redacted>", "-Drocketmq.token=<redacted>",
-             "-Drocketmq.x=<redacted>", "-Xloggc:<redacted>"}));
+  EXPECT_EQ(storable_jvm_options({"java", "-Xmx8g", "--add-opens", "java.base/java.nio=ALL-UNNAMED",
+                                  "-XX:MaxMetaspaceSize=320m", "-XX:OnError=reboot", "-Dpin=1234",
+                                  "-Drocketmq.sk=7", "-Drocketmq.x=10.0.0.1", "-Xloggc:/gc", "-c"}),
+            (Texts{"--add-opens=java.base/java.nio=ALL-UNNAMED", "-XX:MaxMetaspaceSize=320m",
+                   "-XX:OnError=<redacted>", "-Dpin=<redacted>", "-Drocketmq.sk=<redacted>",
+                   "-Drocketmq.x=<redacted>", "-Xloggc:<redacted>"}));
 }
 
 TEST(JarOptions, OnlyAJdkThatStandsInGetsOpenedPackages) {

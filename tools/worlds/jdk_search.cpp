@@ -19,30 +19,9 @@ namespace fs = std::filesystem;
 using scenarios::InputError;
 using scenarios::Jdk;
 
-// The client is compiled from source, so a JRE is not enough. `java` may be a link.
-std::optional<Jdk> jdk_around(const fs::path& java) {
-  std::error_code unknown;
-  fs::path home = fs::canonical(java, unknown).parent_path().parent_path();
-  if (home.filename() == "jre") home = home.parent_path();
-  const bool is_8 = fs::exists(home / "jre/lib/rt.jar", unknown);
-  if (!is_program(home / "bin/java") || !is_program(home / "bin/javac") ||
-      !(is_8 || fs::exists(home / "lib/modules", unknown)))
-    return std::nullopt;
-  Jdk jdk{home, is_8 ? "8" : "(unknown)"};
-  std::ifstream release(home / "release");
-  for (std::string line; std::getline(release, line);) {
-    std::erase(line, '"');
-    if (line.starts_with("JAVA_VERSION=")) jdk.version = line.substr(line.find('=') + 1);
-  }
-  jdk.major =
-      is_8 ? 8 : std::max(9, static_cast<int>(std::strtol(jdk.version.c_str(), nullptr, 10)));
-  return jdk;
-}
-
-// A version manager puts a script in place of `java`, so only the JVM knows its directory. The
-// script can choose by the working directory.
-std::optional<Jdk> jdk_behind(const fs::path& java) {
-  if (std::optional<Jdk> jdk = jdk_around(java); jdk || !is_program(java)) return jdk;
+// Returns a system property of the JVM, or an empty string. A version manager's script can choose
+// the JVM by the working directory.
+std::string property_of(const fs::path& java, std::string_view name) {
   std::error_code unknown;
   faults::Pipe output;
   const pid_t child =
@@ -53,9 +32,37 @@ std::optional<Jdk> jdk_behind(const fs::path& java) {
   output.write_end.close();
   const std::string text = faults::read_to_end(output.read_end);
   faults::wait_for_child(child);
-  const std::optional<std::string_view> home = scenarios::text_after(text, " java.home = ");
-  if (!home) return std::nullopt;
-  return jdk_around(fs::path(home->substr(0, home->find('\n'))) / "bin/java");
+  const std::string_view rest =
+      scenarios::text_after(text, fmt::format(" {} = ", name)).value_or("");
+  return std::string(rest.substr(0, rest.find('\n')));
+}
+
+// The client is compiled from source, so a JRE is not enough. `java` may be a link.
+std::optional<Jdk> jdk_around(const fs::path& java) {
+  std::error_code unknown;
+  fs::path home = fs::canonical(java, unknown).parent_path().parent_path();
+  if (home.filename() == "jre") home = home.parent_path();
+  const bool is_8 = fs::exists(home / "jre/lib/rt.jar", unknown);
+  if (!is_program(home / "bin/java") || !is_program(home / "bin/javac") ||
+      !(is_8 || fs::exists(home / "lib/modules", unknown)))
+    return std::nullopt;
+  Jdk jdk{home, is_8 ? "8" : ""};
+  std::ifstream release(home / "release");
+  for (std::string line; std::getline(release, line);) {
+    std::erase(line, '"');
+    if (line.starts_with("JAVA_VERSION=")) jdk.version = line.substr(line.find('=') + 1);
+  }
+  // Some builds have no such file.
+  if (jdk.version.empty()) jdk.version = property_of(jdk.java(), "java.version");
+  jdk.major = is_8 ? 8 : static_cast<int>(std::strtol(jdk.version.c_str(), nullptr, 10));
+  return jdk.major >= 8 ? std::optional(jdk) : std::nullopt;
+}
+
+// A version manager puts a script in place of `java`, so only the JVM knows its directory.
+std::optional<Jdk> jdk_behind(const fs::path& java) {
+  if (std::optional<Jdk> jdk = jdk_around(java); jdk || !is_program(java)) return jdk;
+  const fs::path home = property_of(java, "java.home");
+  return home.empty() ? std::nullopt : jdk_around(home / "bin/java");
 }
 
 std::optional<Jdk> jdk_on_path() {
@@ -70,7 +77,8 @@ std::optional<Jdk> default_jdk() {
   if (home.empty()) return jdk_on_path();
   if (std::optional<Jdk> jdk = jdk_behind(fs::absolute(home / "bin/java"))) return jdk;
   throw InputError(printable(fmt::format(
-      "JAVA_HOME: {} has no bin/java and bin/javac; set it to a JDK, or unset it", home.string())));
+      "JAVA_HOME: {} has no bin/java and bin/javac that run; set it to a JDK, or unset it",
+      home.string())));
 }
 
 // Packages, version managers and the setup-java action of GitHub install JDKs in these places.

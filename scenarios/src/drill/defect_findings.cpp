@@ -60,9 +60,10 @@ void add_jvm_terms(const JvmSpec& jvm, std::set<std::string>& terms) {
   for (const int major : {11, 17, 21}) {
     if (jvm.jdk >= major) terms.insert("JDK " + std::to_string(major) + " or later");
   }
-  if (!jvm.options) return;
-  terms.insert("own JVM options");
-  const std::vector<std::string>& options = *jvm.options;
+  const std::vector<std::string>& options = jvm.options;
+  if (std::ranges::count(options, kOwnJavaCommand) > 0) terms.insert("own java command");
+  if (std::ranges::count(options, "-XX:+IgnoreUnrecognizedVMOptions") > 0)
+    terms.insert("unknown options ignored");
   for (const std::string package : {"sun.nio.ch", "jdk.internal.ref"}) {
     if (exports_package(options, package)) terms.insert(package + " exported");
   }

@@ -208,8 +208,7 @@ struct JvmSpec {
   std::int64_t native_bytes = 0;  // Its code, classes, stacks and network buffers.
   int jdk = 0;                    // The major version. It is 0 if the scenario names none.
   bool jdk_is_of_image = false;   // Only the container's image names it.
-  // See jvm_options.hpp. Without any, the release's start script decides.
-  std::optional<std::vector<std::string>> options = std::nullopt;
+  std::vector<std::string> options = {};  // See jvm_options.hpp.
 
   // Returns the JDK that is named, or else the one of RocketMQ's official images.
   int assumed_jdk() const { return jdk == 0 ? 8 : jdk; }

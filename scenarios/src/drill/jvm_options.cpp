@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <initializer_list>
 
@@ -30,7 +31,9 @@ bool is_about_modules(std::string_view option) {
 
 bool is_jvm_option(std::string_view word) {
   return is_about_modules(word) || word == "-ea" || word == "-da" ||
-         starts_with_any(word, {"-X", "-D", "-javaagent", "-agentlib", "-agentpath"});
+         starts_with_any(
+             word, {"-XX:", "-Xss", "-Xint", "-Xcomp", "-Xlog", "-Xdebug", "-Xrunjdwp", "-Xverify",
+                    "-Xbootclasspath", "-D", "-javaagent", "-agentlib", "-agentpath"});
 }
 
 bool has_key_in_scenario(std::string_view option) {
@@ -44,12 +47,19 @@ bool may_be_stored(std::string_view name, std::string_view value) {
   if (is_about_modules(name)) return has_only(value, "./=,-_");
   if (name.starts_with("-XX:"))
     return has_only(value, ".") && (value.empty() || std::isdigit(value.front()) != 0);
-  // RocketMQ and its libraries read only these properties.
-  return starts_with_any(name, {"-Drocketmq.", "-Dcom.rocketmq.", "-Drmq.", "-Dio.netty.",
-                                "-Dfastjson", "-Djdk.", "-Dsun."}) &&
-         !may_be_secret(name, "text") &&
-         (has_only(value, "-_") || value.find_first_not_of("0123456789.") == value.npos) &&
-         std::ranges::count(value, '.') < 2;
+  // These are the properties that a broker of 4.2 to 5.5 reads, apart from its paths and addresses.
+  constexpr auto kOfBroker = std::to_array<std::string_view>(
+      {"-Drocketmq.broker.diskSpaceCleanForciblyRatio",
+       "-Drocketmq.broker.diskSpaceWarningLevelRatio",
+       "-Drocketmq.broker.rebalance.lockMaxLiveTime", "-Drocketmq.message.compressLevel",
+       "-Drocketmq.message.compressType", "-Drocketmq.serialize.type", "-Drocketmq.zone",
+       "-Drocketmq.zone.mode"});
+  const bool is_number =
+      value.find_first_not_of("-0123456789.") == value.npos && std::ranges::count(value, '.') < 2;
+  if (std::ranges::count(kOfBroker, name) > 0) return is_number || has_only(value, "-_");
+  return starts_with_any(name, {"-Dcom.rocketmq.remoting.", "-Dio.netty.", "-Dfastjson",
+                                "-Djdk.nio.", "-Dsun.nio."}) &&
+         !may_be_secret(name, "text") && (is_number || value == "true" || value == "false");
 }
 
 bool has_module_option(const std::vector<std::string>& options, std::string_view name,
@@ -72,6 +82,8 @@ std::vector<std::string> storable_jvm_options(const std::vector<std::string>& wo
     std::string option = words[i];
     if (is_about_modules(option) && !option.contains('=') && i + 1 < words.size())
       option += "=" + words[++i];
+    if (option.starts_with('@'))
+      options.push_back("@" + std::string(kRedacted));  // A file of options.
     const std::string name(name_of_jvm_option(option));
     if (!is_jvm_option(option) || has_key_in_scenario(option) || !has_only(name, ".:+-_")) continue;
     if (name != option && !may_be_stored(name, std::string_view(option).substr(name.size() + 1)))

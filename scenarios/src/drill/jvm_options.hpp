@@ -1,11 +1,18 @@
 // The options of a broker's JVM, as a scenario keeps them in jvm/options.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace drydock::scenarios {
+
+// The major versions that a scenario can name.
+inline constexpr std::array kKnownJdks = {8, 11, 17, 21, 25};
+
+// If jvm/options begins with this word, it is a whole command line, and no start script adds to it.
+inline constexpr const char* kOwnJavaCommand = "java";
 
 // Returns the JVM's options among the words of a command line, in the form in which they may be
 // stored. A value that can be a secret, a path or an address is redacted. The options that the

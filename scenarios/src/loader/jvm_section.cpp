@@ -47,7 +47,7 @@ void read_direct_memory(const JsonAt& json, const HostSpec& host, JvmSpec& jvm) 
 }
 
 int read_jdk(const JsonAt& json) {
-  for (const int major : {8, 11, 17, 21, 25}) {
+  for (const int major : kKnownJdks) {
     if (json.scalar() == std::to_string(major)) return major;
   }
   json.refuse("must be 8, 11, 17, 21 or 25");
@@ -57,7 +57,9 @@ std::vector<std::string> read_jvm_options(const JsonAt& json) {
   std::istringstream text(json.scalar());
   const std::vector<std::string> words(std::istream_iterator<std::string>(text), {});
   for (const std::string& word : words) {
-    if (storable_jvm_options({word}) == std::vector{word}) continue;
+    if (storable_jvm_options({word}) == std::vector{word} ||
+        (word == kOwnJavaCommand && &word == words.data()))
+      continue;
     // A word that is no option may be a part of a secret.
     json.refuse(
         (word.starts_with('-') ? std::string(name_of_jvm_option(word)) : "a word") +
@@ -93,7 +95,7 @@ JvmSpec read_jvm(const JsonAt& json, const HostSpec& host) {
   jvm.jdk_is_of_image = json.read("image_jdk", jvm.jdk, read_jdk) && !json.has("jdk");
   json.read("jdk", jvm.jdk, read_jdk);
   jvm.jdk_17 = jvm.jdk >= 17;
-  json.with("options", [&jvm](const JsonAt& options) { jvm.options = read_jvm_options(options); });
+  json.read("options", jvm.options, read_jvm_options);
   json.read("gc_log", jvm.gc_log, read_path);
   if (json.read("perf_data", jvm.perf_data, read_path) && jvm.perf_data == jvm.gc_log) {
     json.at("perf_data").report("must be another file than gc_log");

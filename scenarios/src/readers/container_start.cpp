@@ -1,13 +1,11 @@
 // The facts about images come from the Dockerfiles and scripts of apache/rocketmq-docker and
 // apache/rocketmq-operator.
 #include "scenarios/src/readers/container_start.hpp"
-#include "scenarios/src/drill/jvm_options.hpp"
+#include "scenarios/src/readers/container_jvm.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
-#include <sstream>
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/configuration_line.hpp"
@@ -190,28 +188,6 @@ std::string last_flag(const std::string& flags, const std::string& start) {
   return rest.substr(0, rest.find_first_of(" \t\r\n"));
 }
 
-// The JVM's own variables count for every start, and those of runbroker.sh only for that script.
-std::optional<SourcedValue> started_jvm_options(const Container& container,
-                                                const TracedStart& start) {
-  Words words;
-  const auto take = [&](const char* name) {
-    std::istringstream text(variable_text(start.variables, name));
-    std::copy(std::istream_iterator<std::string>(text), {}, std::back_inserter(words));
-  };
-  const bool direct = !start.words.empty() && start.words[0] == "java";
-  take("JAVA_TOOL_OPTIONS");
-  if (!image_name_of(container.image.text).official) take("JDK_JAVA_OPTIONS");  // JDK 8 ignores it.
-  if (direct) {
-    std::ranges::copy(start.words, std::back_inserter(words));
-  } else {
-    for (const char* const name : {"JAVA_OPT", "HEAP_OPTS", "JAVA_OPT_EXT"}) take(name);
-  }
-  take("_JAVA_OPTIONS");
-  const Words options = scenarios::storable_jvm_options(words);
-  if (options.empty() && !direct) return std::nullopt;
-  return SourcedValue{fmt::to_string(fmt::join(options, " ")), container.place};
-}
-
 // runbroker.sh puts its own heap size after JAVA_OPT, and JAVA_OPT_EXT after that.
 void read_started_jvm(const Container& container, const TracedStart& start,
                       StartedProcess& process) {
@@ -231,7 +207,8 @@ void read_started_jvm(const Container& container, const TracedStart& start,
     if (!heap.empty() && with_heap) process.heap = {heap, flags.source + ": -Xmx" + heap};
   };
   process.home = image_user_home(container);
-  process.jvm_options = started_jvm_options(container, start);
+  process.jvm_options = {started_jvm_options(start.words, start.variables, official),
+                         container.place};
   if (!start.words.empty() && start.words[0] == "java")
     return take({fmt::format("{}", fmt::join(start.words, " ")), container.place}, true);
   if (official) process.heap = {"2g", container.image.source + ": the image's default"};
@@ -507,28 +484,12 @@ void add_release(const SourcedValue& version, const std::string& subject, Cluste
        kReleaseName});
 }
 
-// The first broker that has options stands for all.
-static void add_jvm_options(const StartedProcess& broker, ClusterInput& input) {
-  if (!broker.jvm_options) return;
-  const SourcedValue& used =
-      input.values.emplace(scenarios::kJvmOptionsName, *broker.jvm_options).first->second;
-  if (used.text == broker.jvm_options->text) return;
-  input.notes.add(
-      reports::NoteKind::notice,
-      fmt::format("The brokers' JVM options differ. On RocketMQ's jars, all get those of {}.",
-                  used.source));
-}
-
 void add_release_and_heap(const Container& container, const StartedProcess& broker,
                           ClusterInput& input) {
   const SourcedValue& image = container.image;
   add_release({image_name_of(image.text).version, image.source + ": image"},
               image.source + ": the tag of the image " + image.text, input);
-  const bool official = image_name_of(image.text).official;
-  if (const char* const jdk = jdk_named_in(image.text); jdk != nullptr || official)
-    input.values.emplace(scenarios::kImageJdkName,
-                         SourcedValue{jdk == nullptr ? "8" : jdk, image.source + ": image"});
-  add_jvm_options(broker, input);
+  add_container_jvm(image, image_name_of(image.text).official, broker.jvm_options, input);
   if (!broker.heap || input.values.contains("jvm/heap")) return;
   // The image's script adds the other flags, so only the heap size is known.
   ClusterInput jvm;

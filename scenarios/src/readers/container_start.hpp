@@ -60,7 +60,7 @@ struct StartedProcess {
   std::string unread_file = {};        // In that case, the path of a mounted broker's file.
   MemoryLimit memory_limit = {};
   std::map<std::string, std::string> heap_flags = {};  // The stated values of -Xms and -Xmx.
-  std::optional<SourcedValue> jvm_options = {};        // They are separated by blanks.
+  SourcedValue jvm_options = {};                       // They are separated by blanks.
   bool finds_name_servers = false;                     // An operator supplies them.
   bool has_unknown_name_servers = false;  // Their list depends on a value outside the files.
   std::optional<std::string> name_server_option = {};    // The value of -n.

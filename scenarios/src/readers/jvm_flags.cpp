@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <sstream>
 
 #include "scenarios/src/drill/conf_findings.hpp"
@@ -59,21 +60,27 @@ std::vector<std::string> words_of(std::string line) {
   return words;
 }
 
-// Returns the version in a path such as /usr/lib/jvm/java-17-openjdk/bin/java, or null.
-const char* jdk_in(const std::string& word) {
-  return word.ends_with("/bin/java") ? jdk_named_in(word) : nullptr;
+// Returns the version in a path such as /usr/lib/jvm/java-17-openjdk/bin/java, or 0.
+int jdk_in(const std::string& word) {
+  const int major = word.ends_with("/bin/java") ? jdk_named_in(word) : 0;
+  return std::ranges::count(scenarios::kKnownJdks, major) > 0 ? major : 0;
 }
 
 }  // namespace
 
-const char* jdk_named_in(const std::string& text) {
-  for (const char* version : {"8", "11", "17", "21", "25"}) {
-    for (const char* name : {"java-", "java-1.", "jdk", "jdk-", "jdk1.", "jdk:", "jre", "jre-",
-                             "temurin-", "temurin:", "corretto:"}) {
-      if (text.contains(fmt::format("{}{}", name, version))) return version;
+int jdk_named_in(const std::string& text) {
+  constexpr int kMajorMax = 60;
+  for (const std::string_view name : {"java", "jdk", "jre", "temurin", "corretto", "zulu"}) {
+    for (std::size_t at = 0; (at = text.find(name, at)) != std::string::npos;) {
+      std::string_view rest = std::string_view(text).substr(at += name.size());
+      if (rest.find_first_of("-_:") == 0) rest.remove_prefix(1);
+      if (rest.starts_with("1.")) rest.remove_prefix(2);
+      int major = 0;
+      std::from_chars(rest.data(), rest.data() + rest.size(), major);
+      if (major >= 8 && major <= kMajorMax) return major;
     }
   }
-  return nullptr;
+  return 0;
 }
 
 void read_jvm_flags(const std::string& file, const std::string& text, ClusterInput& findings) {
@@ -108,8 +115,8 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
             flag_size(place, word, std::string_view(word).substr(flag->first.size())), source};
       } else if (word == "-XX:+AlwaysPreTouch" || word == "-XX:-AlwaysPreTouch") {
         values["jvm/pre_touch"] = {word.contains('+') ? "true" : "false", source};
-      } else if (const char* const jdk = jdk_in(word)) {
-        values.emplace(scenarios::kJdkName, SourcedValue{jdk, source});
+      } else if (const int jdk = jdk_in(word)) {
+        values.emplace(scenarios::kJdkName, SourcedValue{std::to_string(jdk), source});
       } else if (word.ends_with("/bin/java") && !values.contains(scenarios::kJdkName)) {
         scenarios::add_once(findings.ignored, place +
                                                   ": the path of java does not name JDK 8, 11, 17, "
@@ -124,8 +131,9 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
     refuse_flags(file, "has no -Xmx or -XX:MaxHeapSize; use the output of `jcmd PID VM.flags`");
   }
   std::erase(words, "-XX:MaxDirectMemorySize=0");
-  values[scenarios::kJvmOptionsName] = {
-      fmt::to_string(fmt::join(scenarios::storable_jvm_options(words), " ")), file};
+  std::vector<std::string> options = scenarios::storable_jvm_options(words);
+  options.insert(options.begin(), scenarios::kOwnJavaCommand);
+  values[scenarios::kJvmOptionsName] = {fmt::to_string(fmt::join(options, " ")), file};
   const auto direct = values.find("jvm/direct");
   if (direct == values.end() || scenarios::parse_size(direct->second.text) == 0) {
     values["jvm/direct"] = {values["jvm/heap"].text, file + ": the JVM's default, the heap size"};

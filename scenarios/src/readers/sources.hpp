@@ -33,8 +33,8 @@ void add_doubt(std::vector<MissingFact>& facts, const std::string& what,
 // Reads a broker's command line, or the output of `jcmd PID VM.flags`. The last of several equal
 // flags counts, as in HotSpot. Throws scenarios::InputError.
 void read_jvm_flags(const std::string& file, const std::string& text, ClusterInput& findings);
-// Returns the major version in a JDK's path or an image's name, such as "17", or null.
-const char* jdk_named_in(const std::string& text);
+// Returns the major version in a JDK's path or an image's name, or 0.
+int jdk_named_in(const std::string& text);
 
 // Reads the output of `sysctl -a`, or a sysctl.conf. `findings` must already have the size of the
 // memory if the user gave it. Throws scenarios::InputError.

@@ -44,6 +44,16 @@ std::string_view quoted_line(std::string_view line) {
   return trimmed(line.substr(line.starts_with('#') ? 1 : 0, kQuotedBytesMax));
 }
 
+// The JVM also reports a damaged class as missing. If it is one of the JDK's own, RocketMQ really
+// does not work on that JDK.
+std::optional<std::string_view> missing_class_in(std::string_view line) {
+  const auto rest = text_after(line, "Caused by: java.lang.ClassNotFoundException: ");
+  if (!rest || rest->starts_with("sun.") || rest->starts_with("com.sun.") ||
+      rest->starts_with("java") || rest->starts_with("jdk."))
+    return std::nullopt;
+  return rest->substr(0, std::min(rest->find(' '), kQuotedBytesMax));
+}
+
 }  // namespace
 
 std::optional<std::string> MachineFaults::take_line(std::string_view line) {
@@ -52,8 +62,12 @@ std::optional<std::string> MachineFaults::take_line(std::string_view line) {
   if (first_message_.empty() || first_message_.ends_with("initialization of VM")) {
     if (!has_sign(line, {" warning: ", "WARNING: "})) first_message_ = quoted_line(line);
   }
-  if (const auto name = text_after(line, "Caused by: java.lang.ClassNotFoundException: "))
-    missing_class_ = quoted_line(*name);
+  if (const auto name = missing_class_in(line)) {
+    return fmt::format(
+        "the class {} is missing or damaged; download RocketMQ again, or put the jar of a plug-in "
+        "into the folder lib of --rocketmq-home",
+        *name);
+  }
   if (shows_refused_resource(line)) {
     const char option = address_limit();
     return fmt::format("this machine has refused memory or a thread to the JVM ({}); {}",
@@ -72,18 +86,15 @@ std::optional<std::string> MachineFaults::take_line(std::string_view line) {
 
 // The launcher exits with 1, and the dynamic loader with 127. RocketMQ uses negative numbers.
 std::optional<std::string> MachineFaults::failed_start(int exit_status) const {
-  if (!missing_class_.empty()) {
-    return fmt::format(
-        "no jar has the class {}; put its jar into the folder lib of --rocketmq-home",
-        missing_class_);
-  }
   if (reached_rocketmq_ || (exit_status != 1 && exit_status != 127)) return std::nullopt;
-  const bool of_option = has_sign(first_message_, {"option", "java.ext.dirs"});
+  const bool of_option =
+      has_sign(first_message_, {"option", "java.ext.dirs", "collector", "--add-"});
   return fmt::format("the JVM does not start ({}); {}", first_message_,
-                     of_option ? "this JDK refuses an option of your deployment or of the "
-                                 "release's runbroker.sh, so correct --jdk, or give your broker's "
-                                 "real options with 'drydock import --jvm FILE'"
-                               : "check the JDK and the jars, or set JAVA_HOME to another JDK");
+                     of_option
+                         ? "this JDK refuses an option of your deployment or of the "
+                           "release's runbroker.sh, so correct it or --jdk, or give your broker's "
+                           "real options with 'drydock import --jvm FILE'"
+                         : "check the JDK and the jars, or set JAVA_HOME to another JDK");
 }
 
 }  // namespace drydock::scenarios

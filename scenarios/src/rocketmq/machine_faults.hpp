@@ -19,7 +19,6 @@ class MachineFaults {
  private:
   bool reached_rocketmq_ = false;
   std::string first_message_;  // The first line that is no warning.
-  std::string missing_class_;
 };
 
 }  // namespace drydock::scenarios

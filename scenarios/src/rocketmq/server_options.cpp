@@ -25,7 +25,7 @@ bool has_any(std::string_view text, std::initializer_list<std::string_view> part
 
 bool is_given_to_jvm(const std::string& option, Watched watched) {
   // These write logs and dumps, or decide what the drill must decide: addresses, TLS and logging.
-  if (option.ends_with(kRedacted) ||
+  if (option.ends_with(kRedacted) || option == kOwnJavaCommand ||
       has_any(option, {"Print", "GCLog", "HeapDump", "PerfData", "FlightRecord", "-Xlog", "-Xdebug",
                        "-Dtls.", "-Drocketmq.namesrv.", "-Drmq.logback.", "-Djava.net."}))
     return false;
@@ -43,27 +43,27 @@ JvmOptions stand_in_options() {
   return options;
 }
 
-// Source: distribution/bin/runbroker.sh of each release. The heap is the scenario's.
+bool has_option(const JvmSpec& jvm, std::string_view option) {
+  return std::ranges::count(jvm.options, option) > 0;
+}
+
+// Source: distribution/bin/runbroker.sh of each release.
 JvmOptions script_options(const RocketMqInstall& install, const JvmSpec& jvm, Watched watched) {
-  JvmOptions options = {fmt::format("-Xmx{}", jvm.heap_bytes),
-                        fmt::format("-XX:MaxDirectMemorySize={}", jvm.direct_bytes),
+  JvmOptions options = {fmt::format("-XX:MaxDirectMemorySize={}", jvm.direct_bytes),
                         "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:-OmitStackTraceInFastThrow",
-                        "-XX:-UseLargePages"};
+                        "-XX:-UseLargePages", "-XX:-UseBiasedLocking"};
   const RocketMqRelease release = release_for(install.version).value_or(kNewestRelease);
-  const bool ignores_unknown = release >= RocketMqRelease::v5_3_2;
-  if (ignores_unknown) options.emplace_back(kIgnoreUnknown);
-  // A deployment with its own options is taken to have removed those that its JDK refuses.
-  if (!jvm.options || install.jdk.major < 21) options.emplace_back("-XX:-UseBiasedLocking");
-  if (!jvm.options && release < RocketMqRelease::v4_9_3 && jvm.jdk == install.jdk.major &&
-      jvm.jdk > 8)
+  if (release >= RocketMqRelease::v5_3_2) options.emplace_back(kIgnoreUnknown);
+  // JDK 8 takes the jars from this directory, and later ones refuse the option.
+  if (release < RocketMqRelease::v4_9_3 && jvm.jdk == install.jdk.major && jvm.jdk > 8)
     options.emplace_back("-Djava.ext.dirs=lib");
-  if (watched == Watched::by_tracer) return options;
-  options.insert(options.end(), {fmt::format("-Xms{}", jvm.heap_bytes),
-                                 fmt::format("-XX:{}AlwaysPreTouch", jvm.pre_touch ? '+' : '-')});
-  const auto selects_collector = [](const std::string& option) {
-    return option.starts_with("-XX:+Use") && option.ends_with("GC");
+  // The JVM refuses a second collector. That must also happen if the tracer has chosen its own.
+  const auto selects_other_collector = [](const std::string& option) {
+    return option.starts_with("-XX:+Use") && option.ends_with("GC") && option != "-XX:+UseG1GC";
   };
-  if (std::ranges::none_of(jvm.options.value_or(JvmOptions()), selects_collector))
+  const bool has_two_collectors =
+      std::ranges::any_of(jvm.options, selects_other_collector) && !has_option(jvm, "-XX:-UseG1GC");
+  if (watched == Watched::from_outside || has_two_collectors)
     options.insert(options.end(),
                    {"-XX:+UseG1GC", "-XX:G1HeapRegionSize=16m", "-XX:G1ReservePercent=25",
                     "-XX:InitiatingHeapOccupancyPercent=30"});
@@ -91,8 +91,13 @@ JvmOptions server_options(const RocketMqInstall& install, const ProgramSpec& spe
     return options;
   }
   const JvmSpec& jvm = *spec.jvm;
-  JvmOptions options = script_options(install, jvm, watched);
-  for (const std::string& option : jvm.options.value_or(JvmOptions())) {
+  JvmOptions options =
+      has_option(jvm, kOwnJavaCommand) ? JvmOptions() : script_options(install, jvm, watched);
+  options.push_back(fmt::format("-Xmx{}", jvm.heap_bytes));
+  if (watched == Watched::from_outside)
+    options.insert(options.end(), {fmt::format("-Xms{}", jvm.heap_bytes),
+                                   fmt::format("-XX:{}AlwaysPreTouch", jvm.pre_touch ? '+' : '-')});
+  for (const std::string& option : jvm.options) {
     if (is_given_to_jvm(option, watched)) options.push_back(option);
   }
   if (jvm.direct_bytes != JvmSpec().direct_bytes)
@@ -116,7 +121,8 @@ std::string stand_in_text(const Jdk& jdk, const JvmSpec& jvm) {
   return text + fmt::format(
                     ". {} (micromamba create -p ~/.cache/drydock/openjdk-{} -c conda-forge "
                     "openjdk={}), or set JAVA_HOME to it.",
-                    jvm.jdk == 0 ? "Name yours with --jdk, and install it" : "Install that JDK",
+                    jvm.jdk == 0 ? "Name yours with --jdk. If it is missing, install it"
+                                 : "Install that JDK",
                     wanted, wanted);
 }
 
@@ -124,9 +130,10 @@ void describe_jvms(const Jdk& jdk, const Drill& drill, Watched watched, reports:
   JvmOptions left_out;
   for (const BrokerSpec& broker : drill.brokers) {
     const JvmSpec& jvm = broker.jvm;
-    for (const std::string& option : jvm.options.value_or(JvmOptions())) {
-      if (!is_given_to_jvm(option, watched))
-        add_once(left_out, std::string(name_of_jvm_option(option)));
+    for (const std::string& option : jvm.options) {
+      if (option != kOwnJavaCommand && !is_given_to_jvm(option, watched))
+        add_once(left_out,
+                 option.starts_with('@') ? "@FILE" : std::string(name_of_jvm_option(option)));
     }
     std::string text = stand_in_text(jdk, jvm);
     if (text.empty()) continue;
@@ -141,9 +148,11 @@ void describe_jvms(const Jdk& jdk, const Drill& drill, Watched watched, reports:
                            : NoteKind::difference,
               std::move(text));
   }
+  // A file of options can have anything.
   if (!left_out.empty())
-    notes.add(NoteKind::notice, fmt::format("The brokers do not get these JVM options here: {}.",
-                                            fmt::join(left_out, " ")));
+    notes.add(std::ranges::count(left_out, "@FILE") > 0 ? NoteKind::difference : NoteKind::notice,
+              fmt::format("The brokers do not get these JVM options here: {}.",
+                          fmt::join(left_out, " ")));
 }
 
 }  // namespace drydock::scenarios

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <nlohmann/json_fwd.hpp>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,8 @@ struct ClusterInput {
   std::vector<std::string> controllers;
   // True for a whole deployment. No broker is then added, even if the settings need one more.
   bool lists_all_brokers = false;
+  // The JDK and the JVM options of the first container with a broker, while a deployment is read.
+  std::optional<std::pair<int, std::string>> first_jvm = std::nullopt;
 
   std::vector<MissingFact> missing;
   reports::NoteBook notes;           // Mistakes, notices and differences.
