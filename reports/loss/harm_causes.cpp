@@ -74,6 +74,10 @@ class CauseFinder {
     if (kind == store_destroyed) return plain;
     if (had(TroubleKind::diverged_slave, broker)) return HarmCause::diverged_slave;
     if (run_.fencing && run_.fencing->ghost_acks_lost > 0) return HarmCause::failed_write;
+    // Without another broker, a message that never reached the log is one that was not written.
+    if (kind == not_replicated && fault("disk.fill", &broker) &&
+        std::ranges::count(run_.replicas, broker.group, &ReplicaFacts::group) == 1)
+      return HarmCause::unwritten_records;
     if (kind == not_replicated) return fault("net.stray-client") ? HarmCause::stray_client : plain;
     if (writes_failed(broker)) return HarmCause::failed_write;
     const bool crashed = fault("host.power-loss") || fault("host.panic");

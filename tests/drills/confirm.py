@@ -7,6 +7,7 @@ import json
 import os
 import socket
 import sys
+import zipfile
 
 from command_test import ROOT, main
 from whole_job import CONTROLLED, DLEDGER, catalogue, write
@@ -65,7 +66,7 @@ def missing_jdk(session):
 def missing_jars(session):
     write_broken_jdk(session)
     jar = session.folder / "rocketmq.jar"
-    jar.touch()
+    zipfile.ZipFile(jar, "w").close()
     cached = session.folder / "cache/drydock/rocketmq-5.3.3/class-path"
     maven = session.folder / "bin/mvn"
     refused(session, "without Maven, the message offers --rocketmq-home", KILL, "--rocketmq-home DIR")
@@ -90,7 +91,7 @@ def distributions(session):
         lib = session.folder / version / "lib"
         lib.mkdir(parents=True, exist_ok=True)
         for name in ("broker", "namesrv"):
-            (lib / f"rocketmq-{name}-{version}.jar").touch()
+            zipfile.ZipFile(lib / f"rocketmq-{name}-{version}.jar", "w").close()
         return ["--rocketmq-home", version]
 
     refused(session, "an unknown version is refused", [*KILL, "--rocketmq", "6.0.0"], "cannot be simulated")

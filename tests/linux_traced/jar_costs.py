@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import sys
+import zipfile
 
 from jars import CACHE, EQUAL, POWER_LOSS, WORLD, drill, main, run
 
@@ -91,7 +92,7 @@ def shrink(session):
     session.expect("another failure is not shrunk", [*in_place, "--limit", "100ms"], 4, "not shrunk")
     (session.folder / "lib").mkdir()
     for jar in ("broker", "namesrv"):
-        (session.folder / f"lib/rocketmq-{jar}-5.3.3.jar").touch()
+        zipfile.ZipFile(session.folder / f"lib/rocketmq-{jar}-5.3.3.jar", "w").close()
     session.expect("nor is another release", [*in_place, "--rocketmq-home", "."], 2, "another release")
     session.expect("it replays", ["replay", "small/repro.json"], 1, EQUAL)
 

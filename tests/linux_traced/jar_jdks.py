@@ -41,7 +41,9 @@ def module_options(session):
     options = "--add-exports=java.base/sun.nio.ch=ALL-UNNAMED -XX:MaxGCPauseMillis=50"
     file = drill(session, conf={"a": POOL}, topology=with_jvm(jdk=17, options=options))
     run(session, "it works with the user's option", [file], 0)
-    session.check("the tracer's change is named", "-XX:MaxGCPauseMillis" in notices(session), notices(session))
+    session.check(
+        "the tracer's change is named", "-XX:MaxGCPauseMillis" in notices(session), notices(session)
+    )
     run(session, "it works if JDK 17 only stands in", [drill(session, conf={"a": POOL})], 0)
     session.check("the added options are named", "--add-opens" in notices(session), notices(session))
 
@@ -109,7 +111,11 @@ def checked_deployment(session, *brokers):
     services = {"names": {"image": "apache/rocketmq:5.3.3", "command": "sh mqnamesrv"}}
     for index, (image, variables) in enumerate(brokers):
         (session.folder / f"{index}.conf").write_text(f"brokerName=b{index}\nnamesrvAddr=names:9876\n")
-        services[f"b{index}"] = {"image": image, "command": "sh mqbroker -c /b.conf", "environment": variables}
+        services[f"b{index}"] = {
+            "image": image,
+            "command": "sh mqbroker -c /b.conf",
+            "environment": variables,
+        }
         services[f"b{index}"]["volumes"] = [f"./{index}.conf:/b.conf", f"./s{index}:/home/rocketmq/store"]
     (session.folder / "compose.yaml").write_text(json.dumps({"services": services}))
     checked = json.loads(session.run("check", "--conf", "compose.yaml").stdout)
@@ -128,16 +134,25 @@ def deployment(session):
     kept = f"--add-opens= -Xss1m {ratio} -Drocketmq.acl.sk=<redacted> -javaagent:<redacted> @<redacted>"
     session.check("the drill has the JVM", (jvm["image_jdk"], jvm["options"]) == ("8", kept), str(jvm))
     session.check("the result has no secret", "x4711" not in json.dumps(result))
-    for tag, jdk, defects in (("jdk11", "11", {"unmap-needs-export"}), ("java17", "17", {"unmap-needs-opens"}),
-                              ("jre-22", "21", {"unmap-needs-opens", "script-needs-biased-locking"})):
+    for tag, jdk, defects in (
+        ("jdk11", "11", {"unmap-needs-export"}),
+        ("java17", "17", {"unmap-needs-opens"}),
+        ("jre-22", "21", {"unmap-needs-opens", "script-needs-biased-locking"}),
+    ):
         jvm, result = checked_deployment(session, (f"mq:4.9.4-{tag}", {}))
         named = {each["id"] for each in result["defects"] if "-needs-" in each["id"]}
         session.check(f"{tag} has its JDK's defects", (jvm["image_jdk"], named) == (jdk, defects), str(named))
     first = ("mq:5.3.3-jdk17", {})
-    for second, differs in ((first, False), (("mq:5.3.3", {}), True), ((first[0], {"JAVA_OPT": ratio}), True)):
+    for second, differs in (
+        (first, False),
+        (("mq:5.3.3", {}), True),
+        ((first[0], {"JAVA_OPT": ratio}), True),
+    ):
         _, result = checked_deployment(session, first, second)
         doubts = json.dumps(result["judgement"])
-        session.check(f"{second} is a doubt if it differs", ("brokers have different" in doubts) == differs, doubts)
+        session.check(
+            f"{second} is a doubt if it differs", ("brokers have different" in doubts) == differs, doubts
+        )
     file = drill(session, topology=with_jvm(options="-Ddb.password=4711"))
     done = session.expect("a secret is refused", ["run", file, *WORLD], 2, "-Ddb.password")
     session.check("and not shown", "4711" not in done.stderr)
@@ -149,8 +164,12 @@ def property_of_user(session):
         topology = with_jvm(options=options)
         file = drill(session, fill, phases={"inject": "15 s"}, topology=topology, demands="safety")
         (result,) = run(session, f"the drill runs with '{options}'", [file], 0)
-        session.check("only the property stops sends", ("service-not-available" in result["statuses"]) == refuses)
+        session.check(
+            "only the property stops sends", ("service-not-available" in result["statuses"]) == refuses
+        )
 
 
 if __name__ == "__main__":
-    sys.exit(main(module_options, unmapping, newer, jdks_on_linux, version_manager, deployment, property_of_user))
+    sys.exit(
+        main(module_options, unmapping, newer, jdks_on_linux, version_manager, deployment, property_of_user)
+    )

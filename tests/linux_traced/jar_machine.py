@@ -44,7 +44,9 @@ def damaged_jars(session):
     with zipfile.ZipFile(store) as jar:
         # The first class is loaded at the start, and the second one at the first send.
         names = ("DefaultMessageStore", "PutMessageContext")
-        places = [jar.getinfo(f"org/apache/rocketmq/store/{name}.class").header_offset + 150 for name in names]
+        places = [
+            jar.getinfo(f"org/apache/rocketmq/store/{name}.class").header_offset + 150 for name in names
+        ]
     for place in places:
         store.write_bytes(whole[:place] + bytes(64) + whole[place + 64 :])
         session.expect("zeros in a class give no answer", words, 4, "download RocketMQ again")
@@ -76,7 +78,9 @@ def mirror(session):
         environment["MAVEN_OPTS"] = f"-Duser.home={home}"
     words = [program, "run", file, *WORLD, "--seed", 1]
     done = session.command(*words, env=environment, **NOBODY)
-    session.check("a short download is refused", done.returncode == 2 and "checksum" in done.stderr, done.stderr)
+    session.check(
+        "a short download is refused", done.returncode == 2 and "checksum" in done.stderr, done.stderr
+    )
     store.write_bytes(whole)
     done = session.command(*words, env=environment, **NOBODY)
     session.check("the next download passes", done.returncode == 0, done.stdout + done.stderr)

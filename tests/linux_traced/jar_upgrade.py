@@ -3,6 +3,7 @@
 import json
 import os
 import sys
+import zipfile
 
 from jar_clients import run_with_elections
 from jars import EQUAL, ROOT, WORLD, copy_jars, drill, main, run
@@ -62,7 +63,7 @@ def missing_release(session):
     home = session.folder / "home/lib"
     home.mkdir(parents=True)
     for name in ("broker", "namesrv"):
-        (home / f"rocketmq-{name}-5.3.3.jar").touch()
+        zipfile.ZipFile(home / f"rocketmq-{name}-5.3.3.jar", "w").close()
     changes = {"PATH": f"{session.folder}:{os.environ['PATH']}", "XDG_CACHE_HOME": str(session.folder)}
     words = ["run", "upgrade", *BROKER, "--rocketmq-home", "home", "--to", "5.4.0", "--out", "out"]
     session.expect("it is named", words, 2, "could not download RocketMQ 5.4.0", env=os.environ | changes)

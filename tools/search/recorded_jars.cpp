@@ -4,6 +4,7 @@
 
 #include "engine/config/configuration_keys.hpp"
 #include "engine/types/present.hpp"
+#include "scenarios/src/loader/loader.hpp"
 #include "scenarios/src/world_sim/other_servers.hpp"
 #include "scenarios/src/world_sim/runner.hpp"
 #include "scenarios/src/world_sim/scenario_loading.hpp"
@@ -158,7 +159,7 @@ reports::JarFacts JarTrials::jars_for(const scenarios::Trial& trial,
 
 scenarios::Experiment JarTrials::load(const scenarios::Trial& trial) const {
   const RocketMqRelease release =
-      behaviour_in(scenarios::load_for({&reports::kJarWorld}, trial).drill).release();
+      behaviour_in(scenarios::parse_drill("trial", trial.drill().at(""))).release();
   scenarios::Experiment experiment = load_on_recorded_jars(
       jars_for(trial, release), file_, release == release_ ? home_ : std::nullopt, trial);
   if (const auto open = experiment.facts.notes.in(reports::NoteList::unsimulated);

@@ -50,7 +50,7 @@ class Audit {
           "the broker did not report that its log is complete; read its own log, or with a "
           "transient pool lengthen phases.judge";
       const Result<std::int64_t> end =
-          co_await await_empty_pool(context_, *request_.pool_owner, request_.dledger);
+          co_await await_empty_pool(context_, *request_.pool_owner, request_.bypasses_pool);
       if (!end) co_return;
       request_.end_offset = *end;
     }

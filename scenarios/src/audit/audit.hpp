@@ -30,7 +30,7 @@ struct AuditRequest {
   // A real RocketMQ broker, whose transient pool cannot be observed. It is asked until the pool is
   // empty, and its answer replaces `end_offset`.
   std::optional<Endpoint> pool_owner = {};
-  bool dledger = false;  // True if that broker is in DLedger mode.
+  bool bypasses_pool = false;  // True if that broker's log is not written through its pool.
 };
 
 // Lets a second pass, in which the broker dispatches the end of its log, and waits for as long as

@@ -31,7 +31,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "tapped_bytes.hpp"
+#include "scenarios/src/rocketmq/tapped_bytes.hpp"
 
 namespace {
 

@@ -1,6 +1,6 @@
 # JVMs preload this library, so it must not need the runtime of a sanitizer or of C++.
 host_sockets = shared_module('host-sockets', 'host_sockets.cpp',
-  cpp_args: '-fno-exceptions',
+  cpp_args: '-fno-exceptions', include_directories: root_include,
   override_options: ['b_sanitize=none', 'b_coverage=false', 'b_lto=false', 'debug=false'])
 embedded_for_rocketmq = custom_target('embedded_for_rocketmq',
   command: [python3_of_build, files('embed.py'), '@OUTPUT@', '@INPUT@'],

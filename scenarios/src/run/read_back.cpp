@@ -175,12 +175,14 @@ void ReadBack::judge_broker(const Node& node, reports::FinalStore& findings) {
   }
   if (node.is_master()) request.consume = cluster_.world.final_consumer(node.host, node.endpoint());
   // Under simulated faults, a real broker can append after a record that it has damaged.
-  // In Controller mode, only a real broker can have a pool.
+  // A mode with a log of its own has neither the flushes nor the pool of the CommitLog. With
+  // elections, only a real broker can have a pool.
   const reports::WorldRow& world = cluster_.experiment.world();
-  const bool may_have_pool =
-      store.has_transient_pool() || (world.rocketmq && node.configuration->ha.controller_mode);
-  if (request.consume && (may_have_pool || world.traced)) request.pool_owner = node.endpoint();
-  request.dledger = store.dledger;
+  const HaRules& mode = *cluster_.drill.ha;
+  request.bypasses_pool = !mode.obeys_flush_type();
+  const bool may_use_pool = store.has_transient_pool() ||
+                            (world.rocketmq && mode.elects_masters() && !request.bypasses_pool);
+  if (request.consume && (may_use_pool || world.traced)) request.pool_owner = node.endpoint();
   const Program audit = [request, &findings](Context& context) {
     return run_audit(context, request, findings);
   };

@@ -177,7 +177,7 @@ Task<void> delete_topic(Context& context, TopicRemoval removal) {
   }
 }
 
-Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker, bool dledger) {
+Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker, bool bypasses_pool) {
   const SharedBytes question = request_of(RequestCode::get_broker_runtime_info, NoFields());
   // The values of one answer are not a snapshot, so the end is taken from the next answer.
   for (bool was_empty = false;;) {
@@ -186,7 +186,8 @@ Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker, b
     const std::optional<std::int64_t> end = status_number(*answer, "commitLogMaxOffset");
     // The key is missing if the broker does not use its pool.
     const bool empty =
-        end && (dledger || status_number(*answer, "remainHowManyDataToCommit").value_or(0) <= 0);
+        end &&
+        (bypasses_pool || status_number(*answer, "remainHowManyDataToCommit").value_or(0) <= 0);
     if (std::exchange(was_empty, empty) && empty) co_return *end;
     Result<void> slept = co_await sleep_for(context.clock, kPause);
     if (!slept) co_return slept.error();

@@ -55,9 +55,9 @@ struct TopicRemoval {
 Task<void> delete_topic(Context& context, TopicRemoval removal);
 
 // Repeats brokerStatus until the transient pool has nothing left to commit, and returns the end of
-// the CommitLog. DLedger writes past the pool, and its figure never falls, so it is ignored with
-// `dledger`. Error: cancelled.
-Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker, bool dledger);
+// the CommitLog. If the log bypasses the pool, the figure of uncommitted bytes never falls, so it
+// is ignored. Error: cancelled.
+Task<Result<std::int64_t>> await_empty_pool(Context& context, Endpoint broker, bool bypasses_pool);
 
 // deleteExpiredCommitLog.
 Task<void> order_deletion(Context& context, Endpoint broker);
