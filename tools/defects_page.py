@@ -53,7 +53,8 @@ def exposure(defect: Defect) -> str:
     parts = []
     for term in defect.get("when", []):
         name = term.removeprefix("not ")
-        parts.append(("" if name == term else "not ") + (f"`{name}`" if "=" in name else TERMS.get(name, name)))
+        words = f"`{name}`" if "=" in name else TERMS.get(name, name)
+        parts.append(words if name == term else "not " + words)
     if "messages" in defect:
         parts.append("messages: " + ", ".join(defect["messages"]))
     return "; ".join(parts) or "any cluster"

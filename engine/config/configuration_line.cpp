@@ -166,7 +166,7 @@ LineReading read_text(const PropertyLine& line, RocketMqRelease release) {
   if (key == "messageDelayLevel" && !DelayLevels::parse(value)) {
     return faulty(line, std::nullopt,
                   has_placeholder(value) ? NoteSeverity::assumed : NoteSeverity::no_start,
-                  "RocketMQ does not start with " + shown + "; Drydock uses the default levels",
+                  "RocketMQ does not start with " + shown + "; the model uses the default levels",
                   remedy("write delays such as 1s 5s 10m 2h 1d, separated by single spaces"));
   }
   if (const std::string kept = shown_value(key, value); kept.ends_with(kRedacted)) {

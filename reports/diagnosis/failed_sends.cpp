@@ -35,6 +35,12 @@ const FaultFact* fault_of(const FailedSends& sends, const RunResult& run) {
   return first != nullptr ? first : fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2);
 }
 
+bool preceded_faults(const FailedSends& sends, const RunResult& run) {
+  return !run.faults.empty() && std::ranges::none_of(run.faults, [&sends](const FaultFact& fault) {
+    return fault.began_ns >= 0 && fault.began_ns <= sends.first_ns;
+  });
+}
+
 RootCause with_fault(Cause cause, const std::string& text, const FailedSends& sends,
                      const RunResult& run) {
   return {cause, text + fault_text(text.empty() ? "of " : ", after ", fault_of(sends, run))};
@@ -151,7 +157,7 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   if (status == "flush-disk-timeout") return cause_of_waiting(Cause::slow_disk, sends, run);
   // A slave rejects a send with the same code as a busy master.
   if (status == "system-busy" && run.failover && !run.failover->elections.empty() &&
-      longest_broker_wait(run, kFailingWaitNs).empty()) {
+      !preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty()) {
     // Clients ask for their routes every 30 s. Only RocketMQ's own master can refuse sends for
     // good.
     const Election& last = run.failover->elections.back();

@@ -73,9 +73,23 @@ def newer(session):
         for options, status in ((opens, 4), (f"java {opens}", 0)):
             file = drill(session, KILL, rocketmq="4.9.4", topology=with_jvm(jdk=21, options=options))
             run(session, "only a whole command line replaces the script", [file], status)
-    file = drill(session, topology=with_jvm(options="-XX:+UseParallelGC"))
-    (refused,) = run(session, "a second collector fails", [file], 4)
-    session.check("as it does with the script", "collector" in refused["note"], refused["note"])
+
+
+def refused_options(session):
+    """The simulator leaves these options out. JDK 17 ignores CMS if the script of 5.3.3 lets it."""
+    for options, status, named in (
+        ("-XX:+UseParallelGC", 4, "collector"),
+        ("-XX:G1NewSizePercent=30", 4, "G1New"),
+        ("-XX:+UseConcMarkSweepGC", 0, ""),
+    ):
+        run(
+            session,
+            f"{options} is checked",
+            [drill(session, topology=with_jvm(jdk=17, options=options))],
+            status,
+        )
+        session.check("a refusal is named", named in " ".join(result_of(session)["unsimulated"]))
+    run(session, "a small heap works", [drill(session, topology=with_jvm(heap="48 MiB"))], 0)
 
 
 def jdks_on_linux(session):
@@ -171,5 +185,14 @@ def property_of_user(session):
 
 if __name__ == "__main__":
     sys.exit(
-        main(module_options, unmapping, newer, jdks_on_linux, version_manager, deployment, property_of_user)
+        main(
+            module_options,
+            unmapping,
+            newer,
+            refused_options,
+            jdks_on_linux,
+            version_manager,
+            deployment,
+            property_of_user,
+        )
     )

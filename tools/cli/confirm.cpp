@@ -118,7 +118,7 @@ class ConfirmCommand {
       const scenarios::Drill& drill = subject_.experiment.drill;
       scenarios::RocketMqInstall install =
           find_rocketmq(result_.rocketmq, named_jdk(drill), options_.real.home);
-      describe_jvms(install.jdk, drill, scenarios::Watched::from_outside, result_.facts.notes);
+      describe_jvms(install, drill, scenarios::Watched::from_outside, result_.facts.notes);
       real_.emplace(std::move(install), options_.real.disk_dir);
     }
   }

@@ -104,7 +104,7 @@ reports::DrillResult run_batch_on_linux(const scenarios::Experiment& experiment,
   reports::DrillResult result = run_batch(experiment, options);
   for (const scenarios::Cell& cell : experiment.cells) {
     if (installs.empty()) break;
-    describe_jvms(installs.at(cell.id).jdk, drill_of(experiment, cell),
+    describe_jvms(installs.at(cell.id), drill_of(experiment, cell),
                   scenarios::Watched::from_outside, result.facts.notes);
   }
   note_full_disk(scratch.path(), result.facts);

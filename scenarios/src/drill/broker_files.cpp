@@ -8,6 +8,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/configuration_line.hpp"
 #include "engine/config/properties_file.hpp"
+#include "engine/config/property_value.hpp"
 #include "engine/config/redaction.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
@@ -80,8 +81,14 @@ void fit_to_topology(const Drill& drill, const UserConfigurations& users,
     BrokerFile& file = files[i];
     const Setting* const role = file.find("brokerRole");
     const bool describes_slave = role != nullptr && role->value == "SLAVE";
+    const auto is_on = [&file](const char* key) {
+      return file.find(key) != nullptr && equal_ignoring_case(file.find(key)->value, "true");
+    };
+    // With elections, RocketMQ's own broker gets the role of its file.
+    const bool keeps_role = facts.world_row().rocketmq &&
+                            (is_on("enableControllerMode") || is_on("enableDLegerCommitLog"));
     if (broker.role == "slave") {
-      if (role != nullptr && !describes_slave &&
+      if (role != nullptr && !describes_slave && !keeps_role &&
           !shares_file(drill, files, i, "master", files.size())) {
         facts.notes.add({NoteKind::difference,
                          fmt::format("{} has brokerRole={}, but the drill runs {} as a slave.",
@@ -91,11 +98,12 @@ void fit_to_topology(const Drill& drill, const UserConfigurations& users,
       if (shares_file(drill, files, i, "slave", i)) drop_setting(file, "brokerId");
     } else if (describes_slave && (configuration_for(users, broker).target.empty() ||
                                    shares_file(drill, files, i, "slave", files.size()))) {
-      facts.notes.add(
-          NoteKind::difference,
-          fmt::format(
-              "{} describes a slave; the master runs with the same file as an ASYNC_MASTER.",
-              file.file));
+      if (!keeps_role)
+        facts.notes.add(
+            NoteKind::difference,
+            fmt::format(
+                "{} describes a slave; the master runs with the same file as an ASYNC_MASTER.",
+                file.file));
       drop_setting(file, "brokerRole");
       drop_setting(file, "brokerId");
     }

@@ -64,6 +64,14 @@ void check_heap_flags(const std::string& place, const StartedProcess& broker, Cl
   };
   const std::int64_t most = bytes_of("-Xmx");
   const std::int64_t initial = bytes_of("-Xms");
+  if (most > 0 && initial == 0 && !broker.initial_heap_of_script.empty() &&
+      most < heap_flag_bytes(broker.initial_heap_of_script)) {
+    input.notes.add(
+        reports::NoteKind::difference,
+        fmt::format("{}: the usual start script adds -Xms{}, which is more than your -Xmx, "
+                    "and the JVM then does not start. In these runs it does. Add -Xms.",
+                    place, broker.initial_heap_of_script));
+  }
   if (most >= 0 && initial >= 0 && (most == 0 || initial <= most)) return;
   input.notes.add(reports::NoteKind::hidden_mistake,
                   fmt::format("{}: the broker's JVM does not start, because {}. In these runs it "

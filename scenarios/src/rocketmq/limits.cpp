@@ -131,6 +131,12 @@ void remove_unobserved(const Experiment& experiment, const Cell& cell, Watched w
   run.missing_probes.insert(reports::Probe::engine_events);
   // The logs do not say why a master has removed a replica from the SyncStateSet.
   if (run.failover) run.failover->exclusions.clear();
+  // After a recovery, DLedger can log an end that lacks its uncommitted entries, which looks like a
+  // truncation. The audit of the copies still shows logs that really differ.
+  if (std::ranges::any_of(cell.brokers, [](const auto& broker) { return broker.store.dledger; }))
+    std::erase_if(run.health.troubles, [](const reports::Trouble& trouble) {
+      return trouble.kind == reports::TroubleKind::diverged_slave;
+    });
   const bool pool = has_transient_pool(experiment, cell);
   if (watched == Watched::by_tracer && !pool) return;
   run.loss.at_risk = 0;

@@ -4,10 +4,15 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <sstream>
 
 #include "engine/config/redaction.hpp"
+#include "faults/on_linux/child_process.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/drill/jvm_options.hpp"
+#include "scenarios/src/rocketmq/machine_faults.hpp"
+#include "scenarios/src/rocketmq/scratch_directory.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -17,6 +22,7 @@ using JvmOptions = std::vector<std::string>;
 // With these packages, every release runs on a newer JDK as it does on JDK 8.
 constexpr std::array kOpenedPackages = {"java.nio", "sun.nio.ch", "jdk.internal.misc",
                                         "jdk.internal.ref"};
+constexpr std::int64_t kSmallHeapBytes = 64 << 20;
 constexpr const char* kIgnoreUnknown = "-XX:+IgnoreUnrecognizedVMOptions";
 
 bool has_any(std::string_view text, std::initializer_list<std::string_view> parts) {
@@ -57,17 +63,41 @@ JvmOptions script_options(const RocketMqInstall& install, const JvmSpec& jvm, Wa
   // JDK 8 takes the jars from this directory, and later ones refuse the option.
   if (release < RocketMqRelease::v4_9_3 && jvm.jdk == install.jdk.major && jvm.jdk > 8)
     options.emplace_back("-Djava.ext.dirs=lib");
-  // The JVM refuses a second collector. That must also happen if the tracer has chosen its own.
-  const auto selects_other_collector = [](const std::string& option) {
-    return option.starts_with("-XX:+Use") && option.ends_with("GC") && option != "-XX:+UseG1GC";
-  };
-  const bool has_two_collectors =
-      std::ranges::any_of(jvm.options, selects_other_collector) && !has_option(jvm, "-XX:-UseG1GC");
-  if (watched == Watched::from_outside || has_two_collectors)
+  if (watched == Watched::from_outside)
     options.insert(options.end(),
                    {"-XX:+UseG1GC", "-XX:G1HeapRegionSize=16m", "-XX:G1ReservePercent=25",
                     "-XX:InitiatingHeapOccupancyPercent=30"});
   return options;
+}
+
+// No run gets all of a broker's options, so the real JVM is asked whether it accepts them together.
+// Returns its complaint, or an empty string.
+std::string refusal_of_options(const RocketMqInstall& install, const JvmSpec& jvm) {
+  JvmOptions words = has_option(jvm, kOwnJavaCommand)
+                         ? JvmOptions()
+                         : script_options(install, jvm, Watched::from_outside);
+  words.insert(words.begin(), install.jdk.java());
+  std::ranges::copy_if(jvm.options, std::back_inserter(words), [](const std::string& option) {
+    return option != kOwnJavaCommand && !option.ends_with(kRedacted);
+  });
+  words.insert(words.end(),
+               {fmt::format("-Xmx{}", jvm.heap_bytes), "-XX:-UsePerfData", "-version"});
+  static std::map<JvmOptions, std::string> answers;  // Each cell and each broker asks again.
+  if (answers.contains(words)) return answers.at(words);
+  const ScratchDirectory scratch;
+  faults::Pipe output;
+  const pid_t child = faults::start_child({.program = words.front(),
+                                           .arguments = words,
+                                           .directory = scratch.path(),
+                                           .output = output.write_end.get(),
+                                           .environment = {{"LC_ALL=C.UTF-8"}}});
+  output.write_end.close();
+  std::istringstream lines(faults::read_to_end(output.read_end));
+  if (faults::wait_for_child(child) == 0) return answers[words];
+  MachineFaults reader;
+  std::optional<std::string> fault;
+  for (std::string line; !fault && std::getline(lines, line);) fault = reader.take_line(line);
+  return answers[words] = fault ? *fault : reader.failed_start(1).value_or("");
 }
 
 }  // namespace
@@ -97,6 +127,10 @@ JvmOptions server_options(const RocketMqInstall& install, const ProgramSpec& spe
   if (watched == Watched::from_outside)
     options.insert(options.end(), {fmt::format("-Xms{}", jvm.heap_bytes),
                                    fmt::format("-XX:{}AlwaysPreTouch", jvm.pre_touch ? '+' : '-')});
+  // The tracer's own sizes must fit into the heap.
+  if (watched == Watched::by_tracer && jvm.heap_bytes < kSmallHeapBytes)
+    options.insert(options.end(), {fmt::format("-Xms{}", jvm.heap_bytes),
+                                   fmt::format("-Xmn{}", jvm.heap_bytes / 2)});
   for (const std::string& option : jvm.options) {
     if (is_given_to_jvm(option, watched)) options.push_back(option);
   }
@@ -126,7 +160,9 @@ std::string stand_in_text(const Jdk& jdk, const JvmSpec& jvm) {
                     wanted, wanted);
 }
 
-void describe_jvms(const Jdk& jdk, const Drill& drill, Watched watched, reports::NoteBook& notes) {
+void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched watched,
+                   reports::NoteBook& notes) {
+  const Jdk& jdk = install.jdk;
   JvmOptions left_out;
   for (const BrokerSpec& broker : drill.brokers) {
     const JvmSpec& jvm = broker.jvm;
@@ -136,7 +172,12 @@ void describe_jvms(const Jdk& jdk, const Drill& drill, Watched watched, reports:
                  option.starts_with('@') ? "@FILE" : std::string(name_of_jvm_option(option)));
     }
     std::string text = stand_in_text(jdk, jvm);
-    if (text.empty()) continue;
+    if (text.empty()) {
+      const std::string refusal = jvm.options.empty() ? "" : refusal_of_options(install, jvm);
+      if (!refusal.empty())
+        notes.add(NoteKind::unsimulated, fmt::format("With all of your options, {}.", refusal));
+      continue;
+    }
     if (jvm.jdk != named_jdk(drill))
       text = fmt::format(
           "All brokers of a run have one JDK, so {} runs on JDK {}, with --add-opens. Give them "

@@ -21,6 +21,8 @@ std::vector<std::string> server_options(const RocketMqInstall& install, const Pr
 // Returns the sentences on a JDK that stands in for the broker's own, or an empty string.
 std::string stand_in_text(const Jdk& jdk, const JvmSpec& jvm);
 // Adds the notes on the JDK that runs this drill, and on the options that its brokers do not get.
-void describe_jvms(const Jdk& jdk, const Drill& drill, Watched watched, reports::NoteBook& notes);
+// It starts that JDK once, to see whether it accepts the brokers' options.
+void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched watched,
+                   reports::NoteBook& notes);
 
 }  // namespace drydock::scenarios

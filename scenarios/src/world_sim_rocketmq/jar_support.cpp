@@ -52,9 +52,9 @@ void describe_jdks(const std::map<reports::CellId, RocketMqInstall>& installs,
   std::set<std::string> versions;
   std::set<std::string> clients;
   for (const Cell& cell : experiment.cells) {
-    const Jdk& jdk = installs.at(cell.id).jdk;
-    versions.insert(jdk.version);
-    describe_jvms(jdk, drill_of(experiment, cell), Watched::by_tracer, experiment.facts.notes);
+    const RocketMqInstall& install = installs.at(cell.id);
+    versions.insert(install.jdk.version);
+    describe_jvms(install, drill_of(experiment, cell), Watched::by_tracer, experiment.facts.notes);
     for (const std::string& client : clients_of(drill_of(experiment, cell)))
       clients.insert(!asks_for_java(client)     ? "Drydock's"
                      : client == kServersClient ? "RocketMQ's"
