@@ -47,6 +47,9 @@ def refused(session, name, arguments, text, **variables):
 def write_broken_jdk(session):
     for name in ("java", "javac"):
         write_program(session.folder / "bin" / name, "echo this JDK is broken; exit 1")
+    (session.folder / "lib").mkdir(exist_ok=True)
+    (session.folder / "lib/modules").touch()
+    (session.folder / "release").write_text('JAVA_VERSION="17"\n')
 
 
 def cells_of(session):

@@ -92,6 +92,34 @@ def refused_options(session):
     run(session, "a small heap works", [drill(session, topology=with_jvm(heap="48 MiB"))], 0)
 
 
+def cold_queue(session):
+    """A consumer starts at the end of a new queue only if the broker sees that its start is not cached."""
+    file = drill(
+        session,
+        {"do": "operator.restart", "on": "c", "when": "0 s", "for": "70 s"},
+        {"do": "operator.create-topic", "on": "a", "topic": "drill", "queues": 8, "when": "1 s"},
+        POWER_LOSS | {"when": "55 s"},
+        topology={"name_servers": {"n": {}}, "brokers": {"a": {}}},
+        topics={"drill": {"queues": 4}},
+        conf={
+            "a": {
+                "mappedFileSizeCommitLog": 16384,
+                "flushDiskType": "SYNC_FLUSH",
+                "flushConsumeQueueLeastPages": 0,
+                "timerWheelEnable": False,
+            }
+        },
+        load={"producers": {"p": {"rate": "10/s"}}, "consumers": {"c": {"group": "c", "from": "last"}}},
+        phases={"warm": "12 s", "inject": "75 s", "hold": "20 s", "heal": "1 s", "settle": "40 s"},
+        demands="safety",
+    )
+    for major in (8, 17):
+        if major == 17 or has_jdk(session, major):
+            session.run("run", file, *WORLD, "--jdk", major, "--seed", 1, "--out", "out")
+            skipped = result_of(session)["cells"][0]["runs"][0]["metrics"]["delivery_skipped"]
+            session.check(f"JDK {major} skips {skipped}, and only JDK 8 skips", (skipped > 0) == (major == 8))
+
+
 def jdks_on_linux(session):
     registered = KILL | {"when": {"event": "broker.registered"}}
     topology = {"name_servers": {"n": {}}, "brokers": {"a": {}}}
@@ -190,6 +218,7 @@ if __name__ == "__main__":
             unmapping,
             newer,
             refused_options,
+            cold_queue,
             jdks_on_linux,
             version_manager,
             deployment,

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
+#include <set>
 #include <sstream>
 
 #include "engine/config/redaction.hpp"
@@ -82,8 +82,6 @@ std::string refusal_of_options(const RocketMqInstall& install, const JvmSpec& jv
   });
   words.insert(words.end(),
                {fmt::format("-Xmx{}", jvm.heap_bytes), "-XX:-UsePerfData", "-version"});
-  static std::map<JvmOptions, std::string> answers;  // Each cell and each broker asks again.
-  if (answers.contains(words)) return answers.at(words);
   const ScratchDirectory scratch;
   faults::Pipe output;
   const pid_t child = faults::start_child({.program = words.front(),
@@ -93,11 +91,11 @@ std::string refusal_of_options(const RocketMqInstall& install, const JvmSpec& jv
                                            .environment = {{"LC_ALL=C.UTF-8"}}});
   output.write_end.close();
   std::istringstream lines(faults::read_to_end(output.read_end));
-  if (faults::wait_for_child(child) == 0) return answers[words];
+  if (faults::wait_for_child(child) == 0) return "";
   MachineFaults reader;
   std::optional<std::string> fault;
   for (std::string line; !fault && std::getline(lines, line);) fault = reader.take_line(line);
-  return answers[words] = fault ? *fault : reader.failed_start(1).value_or("");
+  return fault ? *fault : reader.failed_start(1).value_or("");
 }
 
 }  // namespace
@@ -164,6 +162,7 @@ void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched w
                    reports::NoteBook& notes) {
   const Jdk& jdk = install.jdk;
   JvmOptions left_out;
+  std::set<JvmOptions> checked;
   for (const BrokerSpec& broker : drill.brokers) {
     const JvmSpec& jvm = broker.jvm;
     for (const std::string& option : jvm.options) {
@@ -173,7 +172,8 @@ void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched w
     }
     std::string text = stand_in_text(jdk, jvm);
     if (text.empty()) {
-      const std::string refusal = jvm.options.empty() ? "" : refusal_of_options(install, jvm);
+      if (jvm.options.empty() || !checked.insert(jvm.options).second) continue;
+      const std::string refusal = refusal_of_options(install, jvm);
       if (!refusal.empty())
         notes.add(NoteKind::unsimulated, fmt::format("With all of your options, {}.", refusal));
       continue;
