@@ -95,7 +95,7 @@ configs:
     cluster = imported(session, files | {"p/jvm.env": "JAVA_OPT_EXT=-Xmx2g -Dpassword=hunter2"}, "p")
     equal(session, "mounted and inline files", setting(cluster, "brokerRole"), ["SYNC_MASTER", "SLAVE"])
     equal(session, "an inline file keeps its lines", cluster["conf"][1]["values"]["brokerId"]["line"], 20)
-    jvm = {"jvm/heap": "2 GiB", "image_jdk": "8", "jvm_options": "-Dpassword=<redacted>"}
+    jvm = {"jvm/heap": "2 GiB", "image_jdk": 8, "jvm_options": "-Dpassword=<redacted>"}
     equal(session, "the release and the JVM", values(cluster), {"rocketmq": "4.9.4"} | jvm)
     everything = machines(cluster) + machines(cluster, "name_servers")
     equal(session, "one machine", everything, ["compose project p/compose.yml"] * 4)

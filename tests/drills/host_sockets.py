@@ -38,5 +38,13 @@ def connecting(session):
                       str(lines))
 
 
+def names(session):
+    program = "print(*(socket.gethostbyname(name) for name in ('localhost', socket.gethostname())))"
+    lines = confined(session, program)
+    session.check("the host's names have its address", lines == [f"{HOST} {HOST}"], str(lines))
+    lines = confined(session, "socket.getaddrinfo('other.invalid', 1)")
+    session.check("no other name is known", f"[Errno {socket.EAI_NONAME}]" in lines[-1], str(lines))
+
+
 if __name__ == "__main__":
-    sys.exit(main(listening, connecting))
+    sys.exit(main(listening, connecting, names))

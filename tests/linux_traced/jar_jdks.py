@@ -92,6 +92,17 @@ def refused_options(session):
     run(session, "a small heap works", [drill(session, topology=with_jvm(heap="48 MiB"))], 0)
 
 
+def dumped_flags(session):
+    """The JVM lists an experimental flag that it has set itself, but not the user's --add-exports."""
+    flags = "-XX:G1EagerReclaimRemSetThreshold=8 -XX:InitialHeapSize=1073741824 -XX:MaxHeapSize=1073741824"
+    (session.folder / "flags.txt").write_text(f"4711:\n{flags} -XX:+UseG1GC\n")
+    (session.folder / "b.conf").write_text("transientStorePoolEnable=true\nmappedFileSizeCommitLog=1048576\n")
+    words = ["import", "--conf", "b.conf", "--jvm", "flags.txt", "--jdk", 17, "--out", "cluster.json"]
+    session.expect("the flags are imported", words, 0)
+    run(session, "the broker runs", [drill(session), "--cluster", "cluster.json"], 0)
+    session.check("with a doubt", "--add-opens" in json.dumps(result_of(session)["judgement"]))
+
+
 def cold_queue(session):
     """A consumer starts at the end of a new queue only if the broker sees that its start is not cached."""
     file = drill(
@@ -184,6 +195,11 @@ def deployment(session):
         jvm, result = checked_deployment(session, (f"mq:4.9.4-{tag}", {}))
         named = {each["id"] for each in result["defects"] if "-needs-" in each["id"]}
         session.check(f"{tag} has its JDK's defects", (jvm["image_jdk"], named) == (jdk, defects), str(named))
+    sizes = "-Xms1g -Xmx1g "
+    for options in ("-Xms16g", "-Xmx1g", sizes + "-Xmn512mb", sizes + "Xmn512m", sizes + "-Xmn512m"):
+        _, result = checked_deployment(session, ("mq:5.3.3-jdk17", {"JAVA_OPT_EXT": options}))
+        doubted = "JVM does not start" in json.dumps(result["judgement"])
+        session.check(f"{options} is a doubt if the JVM refuses it", doubted != options.endswith("-Xmn512m"))
     first = ("mq:5.3.3-jdk17", {})
     for second, differs in (
         (first, False),
@@ -219,6 +235,7 @@ if __name__ == "__main__":
             newer,
             refused_options,
             cold_queue,
+            dumped_flags,
             jdks_on_linux,
             version_manager,
             deployment,

@@ -59,7 +59,7 @@ jar_tests = {
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
   'jar_costs.py': ['cache', 'registration', 'memory', 'shrink', 'why'],
   'jar_jdks.py': ['module_options', 'unmapping', 'newer', 'jdks_on_linux', 'version_manager', 'deployment',
-    'property_of_user', 'refused_options', 'cold_queue'],
+    'property_of_user', 'refused_options', 'cold_queue', 'dumped_flags'],
   'jar_machine.py': ['address_limit', 'damaged_jars', 'mirror', 'newer_processor'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
   'jar_releases.py': ['every_release'],

@@ -130,7 +130,12 @@ std::string summary_of(const Json& whole, const ClusterInput& findings,
                     reports::counted(std::ssize(entry.at("values")), "key"), entry.at("file")});
   }
   for (const auto& [name, value] : findings.values) {
-    rows.push_back({name, name == kDiskName ? "a profile" : value.text, value.source});
+    const bool is_long = name == scenarios::kJvmOptionsName;
+    rows.push_back({name,
+                    name == kDiskName ? "a profile"
+                    : is_long         ? "see the file"
+                                      : value.text,
+                    value.source});
   }
   std::vector<std::string> ignored = findings.ignored;
   for (std::string& line : ignored) {

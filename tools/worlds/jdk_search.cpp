@@ -41,6 +41,7 @@ std::string property_of(const fs::path& java, std::string_view name) {
 std::optional<Jdk> jdk_around(const fs::path& java) {
   std::error_code unknown;
   fs::path home = fs::canonical(java, unknown).parent_path().parent_path();
+  if (unknown) return std::nullopt;
   if (home.filename() == "jre") home = home.parent_path();
   const bool is_8 = fs::exists(home / "jre/lib/rt.jar", unknown);
   if (!is_program(home / "bin/java") || !is_program(home / "bin/javac") ||

@@ -82,8 +82,7 @@ std::vector<std::string> storable_jvm_options(const std::vector<std::string>& wo
     std::string option = words[i];
     if (is_about_modules(option) && !option.contains('=') && i + 1 < words.size())
       option += "=" + words[++i];
-    if (option.starts_with('@'))
-      options.push_back("@" + std::string(kRedacted));  // A file of options.
+    if (option.starts_with('@')) options.emplace_back(kUnseenJvmOptions);
     const std::string name(name_of_jvm_option(option));
     if (!is_jvm_option(option) || has_key_in_scenario(option) || !has_only(name, ".:+-_")) continue;
     if (name != option && !may_be_stored(name, std::string_view(option).substr(name.size() + 1)))

@@ -13,6 +13,8 @@ inline constexpr std::array kKnownJdks = {8, 11, 17, 21, 25};
 
 // If jvm/options begins with this word, it is a whole command line, and no start script adds to it.
 inline constexpr const char* kOwnJavaCommand = "java";
+// This stands for options that Drydock has not seen, such as those of @FILE.
+inline constexpr const char* kUnseenJvmOptions = "@<redacted>";
 
 // Returns the JVM's options among the words of a command line, in the form in which they may be
 // stored. A value that can be a secret, a path or an address is redacted. The options that the

@@ -64,14 +64,18 @@ void check_heap_flags(const std::string& place, const StartedProcess& broker, Cl
   };
   const std::int64_t most = bytes_of("-Xmx");
   const std::int64_t initial = bytes_of("-Xms");
-  if (most > 0 && initial == 0 && !broker.initial_heap_of_script.empty() &&
-      most < heap_flag_bytes(broker.initial_heap_of_script)) {
-    input.notes.add(
-        reports::NoteKind::difference,
-        fmt::format("{}: the usual start script adds -Xms{}, which is more than your -Xmx, "
-                    "and the JVM then does not start. In these runs it does. Add -Xms.",
-                    place, broker.initial_heap_of_script));
-  }
+  // An image can have another script, so these are only doubts.
+  std::string flaw = broker.jvm_flaw;
+  const std::int64_t usual =
+      broker.heap_of_script.empty() ? 0 : heap_flag_bytes(broker.heap_of_script);
+  if (usual > 0 && ((initial == 0 && most > 0 && most < usual) || (most == 0 && initial > usual)))
+    flaw = fmt::format("the script adds -Xms{0} -Xmx{0}, and you replace only one of them",
+                       broker.heap_of_script);
+  if (!flaw.empty())
+    input.notes.add(reports::NoteKind::difference,
+                    fmt::format("{}: with the usual start script, the broker's JVM does not start, "
+                                "because {}. In these runs it does. Correct the options.",
+                                place, flaw));
   if (most >= 0 && initial >= 0 && (most == 0 || initial <= most)) return;
   input.notes.add(reports::NoteKind::hidden_mistake,
                   fmt::format("{}: the broker's JVM does not start, because {}. In these runs it "

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "scenarios/src/drill/jvm_options.hpp"
+#include "scenarios/src/readers/shell_text.hpp"
 #include "scenarios/src/readers/sources.hpp"
 
 namespace drydock::readers {
@@ -21,6 +22,18 @@ bool is_set_by_script(std::string_view option) {
                         "OmitStackTraceInFastThrow", "UseLargePages", "UseBiasedLocking", "UseG1GC",
                         "G1HeapRegionSize", "G1ReservePercent", "InitiatingHeapOccupancyPercent"},
              [option](const char* name) { return option.contains(name); });
+}
+
+bool is_malformed_heap_option(std::string_view word) {
+  for (const std::string_view start :
+       {"-Xmn", "-XX:NewSize=", "-XX:MaxNewSize=", "-XX:MaxHeapSize=", "-XX:InitialHeapSize="}) {
+    if (!word.starts_with(start)) continue;
+    const std::size_t unit = word.find_first_not_of("0123456789", start.size());
+    if (unit == std::string_view::npos) return word == start;
+    return unit == start.size() || unit + 1 < word.size() ||
+           !std::string_view("kKmMgGtT").contains(word[unit]);
+  }
+  return word == "-XX:AlwaysPreTouch";
 }
 
 }  // namespace
@@ -55,6 +68,23 @@ std::string started_jvm_options(const OptionWords& command,
   OptionWords options = scenarios::storable_jvm_options(words);
   if (own_command) options.insert(options.begin(), scenarios::kOwnJavaCommand);
   return fmt::to_string(fmt::join(options, " "));
+}
+
+std::string flaw_in_jvm_words(const std::map<std::string, SourcedValue>& variables) {
+  for (const std::string name : {"JAVA_OPT", "JAVA_OPT_EXT"}) {
+    if (!variables.contains(name) || variables.at(name).text.contains(kUnknownText)) continue;
+    std::istringstream text(variables.at(name).text);
+    std::string before;
+    for (std::string word; text >> word; before = word) {
+      const bool is_value = (before.starts_with("--") && !before.contains('=')) ||
+                            before == "-cp" || before == "-classpath";
+      // The word may be a part of a secret, so it is not shown.
+      if (!is_value && !word.starts_with('-') && !word.starts_with('@'))
+        return name + " has a word that is no option";
+      if (is_malformed_heap_option(word)) return name + " has a malformed option for the heap";
+    }
+  }
+  return "";
 }
 
 void add_container_jvm(const SourcedValue& image, bool official_image, const SourcedValue& options,

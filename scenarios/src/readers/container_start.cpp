@@ -220,8 +220,8 @@ void read_started_jvm(const Container& container, const TracedStart& start,
     if (start.variables.contains(name))
       take(start.variables.at(name), !is_among(name, "JAVA_OPT JAVA_TOOL_OPTIONS"));
   }
-  if (!start.variables.contains("HEAP_OPTS"))
-    process.initial_heap_of_script = official ? "2g" : "8g";
+  process.jvm_flaw = flaw_in_jvm_words(start.variables);
+  if (!start.variables.contains("HEAP_OPTS")) process.heap_of_script = official ? "2g" : "8g";
 }
 
 bool decides_the_answer(const std::string& key) {

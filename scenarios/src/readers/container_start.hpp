@@ -60,10 +60,11 @@ struct StartedProcess {
   std::string unread_file = {};        // In that case, the path of a mounted broker's file.
   MemoryLimit memory_limit = {};
   std::map<std::string, std::string> heap_flags = {};  // The stated values of -Xms and -Xmx.
-  std::string initial_heap_of_script = {};  // The -Xms that the usual start script would add.
-  SourcedValue jvm_options = {};            // They are separated by blanks.
-  bool finds_name_servers = false;          // An operator supplies them.
-  bool has_unknown_name_servers = false;    // Their list depends on a value outside the files.
+  std::string jvm_flaw = {};                           // See flaw_in_jvm_words.
+  std::string heap_of_script = {};  // The -Xms and -Xmx that the usual start script would add.
+  SourcedValue jvm_options = {};    // They are separated by blanks.
+  bool finds_name_servers = false;  // An operator supplies them.
+  bool has_unknown_name_servers = false;  // Their list depends on a value outside the files.
   std::optional<std::string> name_server_option = {};    // The value of -n.
   std::optional<std::string> name_server_property = {};  // The value of -Drocketmq.namesrv.addr.
   std::string name_server_variable = {};                 // The value of NAMESRV_ADDR.

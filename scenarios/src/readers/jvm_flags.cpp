@@ -66,6 +66,26 @@ int jdk_in(const std::string& word) {
   return std::ranges::count(scenarios::kKnownJdks, major) > 0 ? major : 0;
 }
 
+// Returns the text of jvm/options. The output of `jcmd PID VM.flags` has flags that the JVM has
+// chosen itself, and it lacks properties and the options for modules.
+std::string options_among(std::vector<std::string> words) {
+  const auto has = [&words](const auto& test) { return std::ranges::any_of(words, test); };
+  const bool is_command = has([](const std::string& word) {
+    return word == "java" || word.ends_with("/java") || word.ends_with(".BrokerStartup");
+  });
+  const bool is_dump = !is_command && has([](const std::string& word) {
+    return word.starts_with("-XX:InitialHeapSize=");
+  });
+  std::erase_if(words, [is_dump](const std::string& word) {
+    return word == "-XX:MaxDirectMemorySize=0" ||
+           (is_dump && !word.starts_with("-XX:MaxDirectMemorySize="));
+  });
+  std::vector<std::string> options = scenarios::storable_jvm_options(words);
+  if (is_command || is_dump) options.insert(options.begin(), scenarios::kOwnJavaCommand);
+  if (is_dump) options.emplace_back(scenarios::kUnseenJvmOptions);
+  return fmt::to_string(fmt::join(options, " "));
+}
+
 }  // namespace
 
 int jdk_named_in(const std::string& text) {
@@ -130,10 +150,7 @@ void read_jvm_flags(const std::string& file, const std::string& text, ClusterInp
   if (heap_line == 0) {
     refuse_flags(file, "has no -Xmx or -XX:MaxHeapSize; use the output of `jcmd PID VM.flags`");
   }
-  std::erase(words, "-XX:MaxDirectMemorySize=0");
-  std::vector<std::string> options = scenarios::storable_jvm_options(words);
-  options.insert(options.begin(), scenarios::kOwnJavaCommand);
-  values[scenarios::kJvmOptionsName] = {fmt::to_string(fmt::join(options, " ")), file};
+  values[scenarios::kJvmOptionsName] = {options_among(std::move(words)), file};
   const auto direct = values.find("jvm/direct");
   if (direct == values.end() || scenarios::parse_size(direct->second.text) == 0) {
     values["jvm/direct"] = {values["jvm/heap"].text, file + ": the JVM's default, the heap size"};

@@ -168,7 +168,7 @@ extern "C" ssize_t writev(int descriptor, const iovec* buffers, int count) {
 }
 
 // The answer is one block, as the C library's freeaddrinfo expects.
-extern "C" int getaddrinfo(const char* name, const char* /*service*/, const addrinfo* /*hints*/,
+extern "C" int getaddrinfo(const char* name, const char* service, const addrinfo* /*hints*/,
                            addrinfo** result) {
   struct Answer {
     addrinfo entry;
@@ -177,14 +177,16 @@ extern "C" int getaddrinfo(const char* name, const char* /*service*/, const addr
   utsname system = {};
   ::uname(&system);
   in_addr address = {htonl(number_in("DRYDOCK_HOST"))};
-  if (name == nullptr ||
-      (std::strcmp(name, "localhost") != 0 && std::strcmp(name, system.nodename) != 0 &&
-       ::inet_pton(AF_INET, name, &address) != 1))
+  if (name != nullptr && std::strcmp(name, "localhost") != 0 &&
+      std::strcmp(name, system.nodename) != 0 && ::inet_pton(AF_INET, name, &address) != 1)
     return EAI_NONAME;
+  std::uint16_t port = 0;
+  if (service != nullptr) std::from_chars(service, service + std::strlen(service), port);
   auto* const answer = static_cast<Answer*>(std::calloc(1, sizeof(Answer)));
   if (answer == nullptr) return EAI_MEMORY;
   answer->address.sin_family = AF_INET;
   answer->address.sin_addr = address;
+  answer->address.sin_port = htons(port);
   answer->entry.ai_family = AF_INET;
   answer->entry.ai_socktype = SOCK_STREAM;
   answer->entry.ai_addrlen = sizeof answer->address;

@@ -80,6 +80,8 @@ std::string refusal_of_options(const RocketMqInstall& install, const JvmSpec& jv
   std::ranges::copy_if(jvm.options, std::back_inserter(words), [](const std::string& option) {
     return option != kOwnJavaCommand && !option.ends_with(kRedacted);
   });
+  // JDK 8 refuses this option with any value.
+  if (has_option(jvm, fmt::format("-Xlog:{}", kRedacted))) words.emplace_back("-Xlog:disable");
   words.insert(words.end(),
                {fmt::format("-Xmx{}", jvm.heap_bytes), "-XX:-UsePerfData", "-version"});
   const ScratchDirectory scratch;
@@ -134,7 +136,7 @@ JvmOptions server_options(const RocketMqInstall& install, const ProgramSpec& spe
   }
   if (jvm.direct_bytes != JvmSpec().direct_bytes)
     options.push_back(fmt::format("-XX:MaxDirectMemorySize={}", jvm.direct_bytes));
-  if (install.jdk.major != jvm.assumed_jdk())
+  if (install.jdk.major != jvm.assumed_jdk() || has_option(jvm, kUnseenJvmOptions))
     std::ranges::move(stand_in_options(), std::back_inserter(options));
   return options;
 }
@@ -166,10 +168,17 @@ void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched w
   for (const BrokerSpec& broker : drill.brokers) {
     const JvmSpec& jvm = broker.jvm;
     for (const std::string& option : jvm.options) {
-      if (option != kOwnJavaCommand && !is_given_to_jvm(option, watched))
-        add_once(left_out,
-                 option.starts_with('@') ? "@FILE" : std::string(name_of_jvm_option(option)));
+      if (option != kOwnJavaCommand && option != kUnseenJvmOptions &&
+          !is_given_to_jvm(option, watched))
+        add_once(left_out, std::string(name_of_jvm_option(option)));
     }
+    if (has_option(jvm, kUnseenJvmOptions))
+      notes.add(
+          NoteKind::difference,
+          fmt::format("Some JVM options are not known, because they are in a file or VM.flags "
+                      "lacks them. The runs assume --add-opens for {}. Give the whole command "
+                      "line to drydock import --jvm.",
+                      fmt::join(kOpenedPackages, ", ")));
     std::string text = stand_in_text(jdk, jvm);
     if (text.empty()) {
       if (jvm.options.empty() || !checked.insert(jvm.options).second) continue;
@@ -189,11 +198,9 @@ void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched w
                            : NoteKind::difference,
               std::move(text));
   }
-  // A file of options can have anything.
   if (!left_out.empty())
-    notes.add(std::ranges::count(left_out, "@FILE") > 0 ? NoteKind::difference : NoteKind::notice,
-              fmt::format("The brokers do not get these JVM options here: {}.",
-                          fmt::join(left_out, " ")));
+    notes.add(NoteKind::notice, fmt::format("The brokers do not get these JVM options here: {}.",
+                                            fmt::join(left_out, " ")));
 }
 
 }  // namespace drydock::scenarios
