@@ -244,7 +244,7 @@ def spellings(session: Session) -> None:
     ):
         (session.folder / "input").write_bytes(text.encode())
         values = imported(session, option, "input", "--memory", "32G")["values"]
-        found = {name.split("/", 1)[1]: entry["value"] for name, entry in values.items()}
+        found = {name.split("/", 1)[-1]: entry["value"] for name, entry in values.items()}
         session.check(
             f"{text!r} is read", {name: found.get(name) for name in expected} == expected, str(found)
         )
