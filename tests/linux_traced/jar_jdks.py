@@ -89,7 +89,10 @@ def refused_options(session):
             status,
         )
         session.check("a refusal is named", named in " ".join(result_of(session)["unsimulated"]))
-    run(session, "a small heap works", [drill(session, topology=with_jvm(heap="48 MiB"))], 0)
+    withheld = "-Drocketmq.broker.diskSpaceWarningLevelRatio"
+    file = drill(session, topology=with_jvm(heap="48 MiB", options=f"{withheld}=<redacted>"))
+    run(session, "a small heap works", [file], 0)
+    session.check("a withheld property is a doubt", withheld in json.dumps(result_of(session)["judgement"]))
 
 
 def dumped_flags(session):
@@ -100,7 +103,11 @@ def dumped_flags(session):
     words = ["import", "--conf", "b.conf", "--jvm", "flags.txt", "--jdk", 17, "--out", "cluster.json"]
     session.expect("the flags are imported", words, 0)
     run(session, "the broker runs", [drill(session), "--cluster", "cluster.json"], 0)
-    session.check("with a doubt", "--add-opens" in json.dumps(result_of(session)["judgement"]))
+    (session.folder / "ps.txt").write_text("java -Xmx1g -Xss1m -XX:")
+    session.run("import", "--conf", "b.conf", "--jvm", "ps.txt", "--out", "cut.json")
+    options = json.loads((session.folder / "cut.json").read_text())["values"]["jvm_options"]["value"]
+    session.check("a cut line has unseen options", options == "java -Xss1m @<redacted>", options)
+    session.check("the run has a doubt", "--add-opens" in json.dumps(result_of(session)["judgement"]))
 
 
 def cold_queue(session):

@@ -69,8 +69,9 @@ void check_heap_flags(const std::string& place, const StartedProcess& broker, Cl
   const std::int64_t usual =
       broker.heap_of_script.empty() ? 0 : heap_flag_bytes(broker.heap_of_script);
   if (usual > 0 && ((initial == 0 && most > 0 && most < usual) || (most == 0 && initial > usual)))
-    flaw = fmt::format("the script adds -Xms{0} -Xmx{0}, and you replace only one of them",
-                       broker.heap_of_script);
+    flaw = fmt::format(
+        "the script of such an image adds -Xms{0} -Xmx{0}, and you replace only one of them",
+        broker.heap_of_script);
   if (!flaw.empty())
     input.notes.add(reports::NoteKind::difference,
                     fmt::format("{}: with the usual start script, the broker's JVM does not start, "

@@ -76,13 +76,17 @@ std::string options_among(std::vector<std::string> words) {
   const bool is_dump = !is_command && has([](const std::string& word) {
     return word.starts_with("-XX:InitialHeapSize=");
   });
+  // Without -ww, ps cuts a line short, possibly within an option.
+  const bool is_cut =
+      is_command && !has([](const std::string& word) { return word.ends_with("Startup"); });
+  if (is_cut) words.pop_back();
   std::erase_if(words, [is_dump](const std::string& word) {
     return word == "-XX:MaxDirectMemorySize=0" ||
            (is_dump && !word.starts_with("-XX:MaxDirectMemorySize="));
   });
   std::vector<std::string> options = scenarios::storable_jvm_options(words);
   if (is_command || is_dump) options.insert(options.begin(), scenarios::kOwnJavaCommand);
-  if (is_dump) options.emplace_back(scenarios::kUnseenJvmOptions);
+  if (is_dump || is_cut) options.emplace_back(scenarios::kUnseenJvmOptions);
   return fmt::to_string(fmt::join(options, " "));
 }
 

@@ -96,7 +96,10 @@ std::string refusal_of_options(const RocketMqInstall& install, const JvmSpec& jv
   if (faults::wait_for_child(child) == 0) return "";
   MachineFaults reader;
   std::optional<std::string> fault;
-  for (std::string line; !fault && std::getline(lines, line);) fault = reader.take_line(line);
+  for (std::string line; !fault && std::getline(lines, line);) {
+    if (line.ends_with("-Xlog:disable")) line.erase(line.rfind(':') + 1);
+    fault = reader.take_line(line);
+  }
   return fault ? *fault : reader.failed_start(1).value_or("");
 }
 
@@ -175,10 +178,11 @@ void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched w
     if (has_option(jvm, kUnseenJvmOptions))
       notes.add(
           NoteKind::difference,
-          fmt::format("Some JVM options are not known, because they are in a file or VM.flags "
-                      "lacks them. The runs assume --add-opens for {}. Give the whole command "
-                      "line to drydock import --jvm.",
-                      fmt::join(kOpenedPackages, ", ")));
+          fmt::format(
+              "Some JVM options are not known, because they are in a file, or the imported text "
+              "lacks them. The runs assume --add-opens for {}. Give the whole command "
+              "line to drydock import --jvm.",
+              fmt::join(kOpenedPackages, ", ")));
     std::string text = stand_in_text(jdk, jvm);
     if (text.empty()) {
       if (jvm.options.empty() || !checked.insert(jvm.options).second) continue;
@@ -198,9 +202,15 @@ void describe_jvms(const RocketMqInstall& install, const Drill& drill, Watched w
                            : NoteKind::difference,
               std::move(text));
   }
+  // The broker or its JVM would read these, and it may refuse a value that cannot be stored.
+  const bool can_matter = std::ranges::any_of(left_out, [](const std::string& name) {
+    return has_any(name, {"-Drocketmq.broker.", "-Drocketmq.message.", "-Drocketmq.serialize.",
+                          "-Dcom.rocketmq.", "-Dtls.", "RAMPercentage"});
+  });
   if (!left_out.empty())
-    notes.add(NoteKind::notice, fmt::format("The brokers do not get these JVM options here: {}.",
-                                            fmt::join(left_out, " ")));
+    notes.add(can_matter ? NoteKind::difference : NoteKind::notice,
+              fmt::format("The brokers do not get these JVM options here: {}.",
+                          fmt::join(left_out, " ")));
 }
 
 }  // namespace drydock::scenarios
