@@ -62,7 +62,7 @@ std::optional<std::string> MachineFaults::take_line(std::string_view line) {
   if (first_message_.empty() || first_message_.ends_with("initialization of VM")) {
     if (!has_sign(line, {" warning: ", "WARNING: "})) first_message_ = quoted_line(line);
   }
-  if (const auto name = missing_class_in(line)) {
+  if (const auto name = missing_class_in(line); name && !tests_build_) {
     return fmt::format(
         "the class {} is missing or damaged; download RocketMQ again, or put the jar of a plug-in "
         "into the folder lib of --rocketmq-home",

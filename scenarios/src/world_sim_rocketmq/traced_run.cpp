@@ -14,7 +14,9 @@ JvmSupervisor::JvmSupervisor(TracedRun& run, sim::SimProcess& process, const Pro
       spec_(spec),
       install_(run.group.install.of(spec)),
       jars_(run.jars[install_.class_path]),
-      kernel_(process.host().kernel()) {}
+      kernel_(process.host().kernel()) {
+  machine_faults_.run_for(spec);
+}
 
 void JvmSupervisor::end_jvm() {
   write_log(fmt::format("drydock: the process has ended, after {} stops for the tracer",

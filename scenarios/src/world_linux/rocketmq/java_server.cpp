@@ -51,6 +51,7 @@ pid_t JavaServer::start() {
   if (events_.is_broker() && !events_.broker().name_servers.empty())
     tap_.emplace(events_.broker().name_servers.front().port);
   jvm_ = std::make_unique<Jvm>(environment, host_, words, host_.cgroup(), tap_ ? &*tap_ : nullptr);
+  jvm_->machine_faults().run_for(spec_);
   return jvm_->release();
 }
 

@@ -58,7 +58,7 @@ class Jvm {
   void remember(const std::string& line) { failure_.remember(line); }
   // Returns the remembered line that explains a failure best.
   std::string failure() const { return failure_.text(); }
-  const MachineFaults& machine_faults() const { return machine_faults_; }
+  MachineFaults& machine_faults() { return machine_faults_; }
 
  private:
   pid_t pid_ = 0;
