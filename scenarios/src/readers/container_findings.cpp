@@ -72,12 +72,13 @@ void check_heap_flags(const std::string& place, const StartedProcess& broker, Cl
     flaw = fmt::format(
         "the script of such an image adds -Xms{0} -Xmx{0}, and you replace only one of them",
         broker.heap_of_script);
-  if (!flaw.empty())
+  const bool has_valid_sizes = most >= 0 && initial >= 0 && (most == 0 || initial <= most);
+  if (has_valid_sizes && !flaw.empty())
     input.notes.add(reports::NoteKind::difference,
                     fmt::format("{}: with the usual start script, the broker's JVM does not start, "
                                 "because {}. In these runs it does. Correct the options.",
                                 place, flaw));
-  if (most >= 0 && initial >= 0 && (most == 0 || initial <= most)) return;
+  if (has_valid_sizes) return;
   input.notes.add(reports::NoteKind::hidden_mistake,
                   fmt::format("{}: the broker's JVM does not start, because {}. In these runs it "
                               "does. Write sizes such as -Xms2g -Xmx2g.",
