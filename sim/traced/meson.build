@@ -1,8 +1,9 @@
 # This folder calls the operating system, so it is not a part of the sealed unit `sim`.
 can_trace = host_machine.cpu_family() == 'x86_64'
 untraced_sources = files('unavailable.cpp')
-traced_sources = untraced_sources
+traced_sources = files('call_log.cpp')
 if not can_trace
+  traced_sources += untraced_sources
   subdir_done()
 endif
 
@@ -15,7 +16,9 @@ traced_shim = custom_target('traced-shim',
   depend_files: 'layout.hpp',
   output: 'shim.so')
 
-traced_sources = files(
+traced_sources += files(
+  'call_signatures.cpp',
+  'call_text.cpp',
   'calls/counters.cpp',
   'calls/descriptors.cpp',
   'calls/files.cpp',
@@ -49,6 +52,7 @@ traced_sources = files(
   'socket_file.cpp',
   'spin.cpp',
   'streams.cpp',
+  'thread_log.cpp',
   'thread_loop.cpp',
   'tracee.cpp',
 )

@@ -14,6 +14,7 @@
 //   signals                 who gets a signal, and what it interrupts
 //   paths                   the names that a program sees
 //   open_file               descriptors; see simulated_file, real_file, socket_file and streams
+//   thread_log, call_*      the log of system calls
 //   mappings, page_copies   shared mappings of simulated files
 //
 // The real kernel executes only calls that concern the program's private memory and signal state.
@@ -34,6 +35,8 @@ class Inode;
 }  // namespace drydock::sim
 
 namespace drydock::sim::traced {
+
+class CallLog;
 
 // All paths are absolute and normalised.
 struct Options {
@@ -90,6 +93,10 @@ class Supervisor {
                            const SharedBytes& /*bytes*/) {}
   // The program has opened a real file, which it knows as `name`.
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
+  // The program has listed a real directory. `digest` covers the names and types of its entries.
+  virtual void lists_real_directory(const std::string& /*name*/, const std::string& /*digest*/) {}
+  // Returns the log of the run's system calls, or null.
+  virtual CallLog* call_log() { return nullptr; }
 
  protected:
   ~Supervisor() = default;

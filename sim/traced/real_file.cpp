@@ -1,7 +1,11 @@
 #include "sim/traced/real_file.hpp"
 
+#include <fmt/format.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
+
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 #include <filesystem>
 #include <set>
@@ -12,6 +16,13 @@ namespace drydock::sim::traced {
 namespace {
 
 constexpr dev_t kRealDevice = 1;
+
+std::string digest_of(const std::vector<DirectoryEntry>& entries) {
+  std::string all;
+  for (const DirectoryEntry& entry : entries)
+    all += fmt::format("{:o} {}/", entry.status.st_mode & S_IFMT, entry.name);
+  return fmt::format("{:016x}", XXH3_64bits(all.data(), all.size()));
+}
 
 class RealDirectory final : public RealFile, public Directory {
  public:
@@ -28,6 +39,7 @@ class RealDirectory final : public RealFile, public Directory {
     for (const std::filesystem::path& each : paths)
       entries.push_back(
           {each.filename(), call.process.paths.real_files.status(name_ / each.filename(), false)});
+    call.process.supervisor.lists_real_directory(name_, digest_of(entries));
     co_return entries;
   }
 

@@ -7,6 +7,7 @@
 #include "sim/traced/embedded.hpp"
 #include "sim/traced/processor.hpp"
 #include "sim/traced/spin.hpp"
+#include "sim/traced/thread_log.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -36,7 +37,8 @@ class ThreadLoop {
       : process_(process),
         thread_(thread),
         tracee_(process.tracee),
-        runner_(tracee_, thread.real) {}
+        runner_(tracee_, thread.real),
+        log_(process, thread) {}
 
   Task<void> run() {
     maybe_preempt();
@@ -127,6 +129,7 @@ class ThreadLoop {
               std::bit_cast<Arguments>(
                   std::array{given.rdi, given.rsi, given.rdx, given.r10, given.r8, given.r9})};
     thread_.latest_call = call.number;
+    log_.begin(call);
     try {
       const CallEntry* const entry = find_call(call.number);
       unsupported_if(entry == nullptr, "");
@@ -154,13 +157,14 @@ class ThreadLoop {
     // The real kernel chooses the address of a mapping.
     process_.record(call.number == SYS_mmap ? std::min<Word>(result, 0) : result);
     passes_ = result == kPassToKernel;
-    if (passes_) return;
+    if (passes_) return log_.end(call, result);
     if (result == -EIO || result == -ENOSPC || result == -EROFS) count_disk_error();
     if (result == -kRestartable) {
       const bool restarts =
           (process_.signals.action(thread_.interrupted_by).flags & SA_RESTART) != 0;
       result = restarts ? kRepeatCall : -EINTR;
     }
+    log_.end(call, result);
     user_regs_struct& registers = thread_.real.edit();
     registers.rax = result == kRepeatCall ? call.number : result;
     if (result == kRepeatCall) registers.rip -= kSyscallBytes;
@@ -175,12 +179,14 @@ class ThreadLoop {
     if (signal.si_signo == SIGSEGV && signal.si_code == SI_KERNEL && execute_trapped()) co_return;
     if (signal.si_signo == SIGSEGV && signal.si_code == SEGV_ACCERR &&
         process_.mappings.is_page_fault(address)) {
+      log_.note("page fault in a mapped file");
       thread_.busy = Duration();
       const Result<void> resolved =
           co_await process_.mappings.resolve_fault(thread_.worker, address);
       if (!resolved) process_.signals.bus_error(thread_, address);
       co_return;
     }
+    log_.signal(signal);
     passes_ = process_.signals.admit(thread_, signal);
     if (passes_) signal_ = signal.si_signo;
   }
@@ -210,6 +216,7 @@ class ThreadLoop {
     if (thread_.spun > kSpinMax)
       throw GiveUp{spin_message(
           thread_, fmt::format("after {} s of virtual time", kSpinMax / Duration::s(1)))};
+    log_.note("spins");
     const Duration pause = std::clamp(thread_.spun / 4, kStopTime * 50, kSpinPauseMax);
     thread_.spun += pause;
     const Timeout timeout = process_.clock.after(pause.count_ns());
@@ -220,6 +227,7 @@ class ThreadLoop {
   Thread& thread_;
   Tracee& tracee_;
   SpinDetector runner_;
+  ThreadLog log_;
   // Whether the real kernel handles the latest stop. An injected call would lose that stop, so the
   // thread then continues at once.
   bool passes_ = false;

@@ -26,7 +26,8 @@ foreach name, source : {'leveldb': 'lsm', 'rocksdb': 'lsm', 'lmdb': 'lmdb', 'sql
     depend_files: 'stores/writer.hpp')}
 endforeach
 
-commands_test = executable('unit-commands', 'faults.cpp', 'mappings.cpp', 'network.cpp', 'refusals.cpp',
+commands_test = executable('unit-commands', 'call_log.cpp',
+  'faults.cpp', 'mappings.cpp', 'network.cpp', 'refusals.cpp',
   cpp_args: '-DDRYDOCK_SUBJECT="@0@"'.format(traced_subject.full_path()),
   dependencies: [own_code_dep, gtest_dep, rapidcheck_dep, unoptimised_dep], build_by_default: false)
 test('unit-commands', commands_test, depends: traced_subject, suite: 'unit', protocol: 'gtest', timeout: 600)

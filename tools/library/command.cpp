@@ -86,11 +86,11 @@ class CommandRun final : sim::traced::Supervisor {
         record_(*thread_state().run) {}
   ~CommandRun() {
     std::erase(slot_.programs.commands, program_.get());
-    if (slot_.programs.healed && process_.now() - output_.line_began > kOpenLineMax)
-      doubt_open_line();
+    if (slot_.programs.healed && process_.now() - line_began_ > kOpenLineMax) doubt_open_line();
   }
 
   Task<CommandResult> run() {
+    record_.ran_commands = true;
     auto& owner = dynamic_cast<sim::SimProcess&>(process_.context.scope.process());
     program_ = sim::traced::start_program(owner, traced_options(command_), *this);
     // After give_up, the run ends before the test's code can see a result.
@@ -111,15 +111,15 @@ class CommandRun final : sim::traced::Supervisor {
   struct Stream {
     std::string text;
     std::size_t line_start = 0;
-    MonotonicTime line_began;
 
     bool has_open_line() const { return line_start < text.size(); }
   };
 
   // A crash would hide an acknowledgement without a line feed, so the search must not pass.
   void doubt_open_line() {
-    if (command_.on_line && slot_.program.role == ProgramRole::restartable &&
-        output_.has_open_line())
+    if (slot_.program.role != ProgramRole::restartable) return;
+    if ((command_.on_line && output_.has_open_line()) ||
+        (command_.on_error_line && errors_.has_open_line()))
       record_.sometimes[process_.name() +
                         " ends its output with a line feed, as Command::on_line needs"] = false;
   }
@@ -128,7 +128,8 @@ class CommandRun final : sim::traced::Supervisor {
     const std::string line = stream.text.substr(stream.line_start, end - stream.line_start);
     stream.line_start = end + 1;
     process_.log(line);
-    if (&stream == &output_ && command_.on_line) command_.on_line(line);
+    const auto& take = &stream == &output_ ? command_.on_line : command_.on_error_line;
+    if (take) take(line);
   }
 
   Task<void> printed(int number, std::string_view text) override {
@@ -136,13 +137,13 @@ class CommandRun final : sim::traced::Supervisor {
     if (stream.text.size() + text.size() > kOutputBytesMax)
       co_return give_up(fmt::format("the command prints more than {} MiB; let it print less",
                                     kOutputBytesMax >> 20));
+    const bool is_watched = number == STDOUT_FILENO || command_.on_error_line;
     for (const char character : text) {
-      if (!stream.has_open_line()) stream.line_began = process_.now();
+      if (is_watched && !stream.has_open_line()) line_began_ = process_.now();
       stream.text += character;
       if (character == '\n') take_line(stream, stream.text.size() - 1);
     }
-    if (number == STDOUT_FILENO && text.contains('\n'))
-      co_await slot_.programs.reach(slot_, "command.line");
+    if (is_watched && text.contains('\n')) co_await slot_.programs.reach(slot_, "command.line");
   }
   void record(std::span<const std::byte> bytes) override {
     slot_.programs.recorder.output(slot_.process->id(), bytes);
@@ -157,6 +158,13 @@ class CommandRun final : sim::traced::Supervisor {
   void give_up(const std::string& reason) override {
     record_.abandon(process_.name() + ": " + reason);
   }
+  // The line makes the listing a part of the fingerprint.
+  void lists_real_directory(const std::string& name, const std::string& digest) override {
+    if (std::exchange(record_.listings[name], digest) != digest)
+      process_.log(
+          fmt::format("the listing of the real directory {} has the digest {}", name, digest));
+  }
+  sim::traced::CallLog* call_log() override { return record_.calls.get(); }
 
   Process& process_;
   const Command& command_;
@@ -164,6 +172,7 @@ class CommandRun final : sim::traced::Supervisor {
   RunRecord& record_;
   Stream output_;
   Stream errors_;
+  MonotonicTime line_began_;  // When the latest line for on_line or on_error_line began.
   std::unique_ptr<sim::traced::Program> program_;
 };
 

@@ -18,6 +18,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -27,6 +28,10 @@
 #include "scenarios/src/drill/drill.hpp"
 #include "sim/kernel/fingerprint.hpp"
 #include "tools/library/search.hpp"
+
+namespace drydock::sim::traced {
+class CallLog;
+}  // namespace drydock::sim::traced
 
 namespace drydock::library {
 
@@ -65,6 +70,9 @@ struct RunRecord {
   std::string fingerprint;
   std::vector<sim::EventRecord> events;  // Only the first ones of a long run.
   std::map<std::uint32_t, std::string> process_names;
+  std::shared_ptr<sim::traced::CallLog> calls;  // It is null unless the run is to be compared.
+  bool ran_commands = false;
+  std::map<std::string, std::string> listings;  // The digest of each listed real directory.
 
   bool failed() const {
     return verdict == SimVerdict::fail || verdict == SimVerdict::not_deterministic;

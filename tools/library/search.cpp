@@ -4,6 +4,7 @@
 
 #include "scenarios/src/explore/moves.hpp"
 #include "scenarios/src/explore/shrink.hpp"
+#include "sim/traced/call_log.hpp"
 #include "tools/library/plan_generator.hpp"
 #include "tools/library/test_run.hpp"
 #include "tools/library/thread_state.hpp"
@@ -17,15 +18,29 @@ using SharedRecord = std::shared_ptr<const RunRecord>;
 // A search repeats one run in this many, besides its first runs and a failure.
 constexpr std::uint64_t kRepeatEvery = 16;
 
+// Describes the first system call in which two runs differ, or returns an empty text. If the first
+// run has no log, a third one takes its place.
+std::string different_call(const SimTest& test, const RunRecord& first, const RunRecord& second) {
+  if (!second.ran_commands) return "";
+  if (first.calls != nullptr) return first.calls->first_difference(*second.calls);
+  const std::string text = second.calls->first_difference(*run_test(test, first.plan, 2)->calls);
+  return text.empty() ? "" : "between the second run and a third one, " + text;
+}
+
 // Returns a second run of the same plan, whose verdict says if it differs from the first.
 SharedRecord repeated(const SimTest& test, const SharedRecord& first) {
   if (first->abandoned) return first;
-  std::shared_ptr<RunRecord> second = run_test(test, first->plan);
+  std::shared_ptr<RunRecord> second = run_test(test, first->plan, 1);
   if (second->abandoned) return first->failed() ? first : second;
   if (std::optional<std::string> difference = first_difference(*first, *second)) {
     second->verdict = SimVerdict::not_deterministic;
     second->message = std::move(*difference);
+    if (std::string call = different_call(test, *first, *second); !call.empty()) {
+      call.pop_back();
+      second->message += "\nIn the commands, " + call;
+    }
   }
+  second->calls.reset();
   return second;
 }
 
@@ -109,7 +124,7 @@ class Tally {
 
 RunReport replay(const SimTest& test, const FaultPlan& plan) {
   library::check_can_run("replay", test);
-  return RunReport(library::repeated(test, library::run_test(test, plan)));
+  return RunReport(library::repeated(test, library::run_test(test, plan, 0)));
 }
 
 SearchReport explore(const SimTest& test, const SearchOptions& options) {

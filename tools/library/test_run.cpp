@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "scenarios/src/drill/units.hpp"
+#include "sim/traced/call_log.hpp"
 #include "tools/library/assertions.hpp"
 #include "tools/library/fatal_signals.hpp"
 #include "tools/library/thread_state.hpp"
@@ -34,6 +35,15 @@ void fail_on_exception(RunRecord& record, const std::function<void()>& body) {
     fail(std::string(": ") + error.what());
   } catch (...) {
     fail("");
+  }
+}
+
+std::shared_ptr<sim::traced::CallLog> call_log_of(std::uint64_t seed, int copy) {
+  try {
+    return std::make_shared<sim::traced::CallLog>(
+        copy == 0 ? fmt::format("seed-{}", seed) : fmt::format("seed-{}.copy-{}", seed, copy));
+  } catch (const std::runtime_error& error) {
+    throw UsageError(error.what());
   }
 }
 
@@ -180,8 +190,10 @@ void TestRun::run(const SimPhases& phases) {
   unwind_if_over(record);
 }
 
-std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan) {
+std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan,
+                                    std::optional<int> copy) {
   auto record = std::make_shared<RunRecord>();
+  if (copy) record->calls = call_log_of(plan.seed, *copy);
   record->plan = plan;
   std::ostringstream last_words;
   last_words

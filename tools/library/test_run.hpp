@@ -22,8 +22,10 @@ struct TestRun {
   std::unique_ptr<Programs> programs = {};
 };
 
-// Calls the test once. Throws UsageError.
-std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan);
+// Calls the test once. Throws UsageError. With `copy`, which counts the runs of one plan from 0,
+// the system calls of commands are logged.
+std::shared_ptr<RunRecord> run_test(const SimTest& test, const FaultPlan& plan,
+                                    std::optional<int> copy = {});
 
 // Throws a UsageError that names `call` if the test is empty, or if this thread is inside a test.
 void check_can_run(const std::string& call, const SimTest& test);

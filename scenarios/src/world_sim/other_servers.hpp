@@ -19,6 +19,11 @@ class OtherServers {
   virtual void amend(reports::RunResult& run) = 0;
   // Also appends the programs' output to `lines`, which must outlive the run.
   virtual void copy_log_to(std::vector<std::string>& lines) = 0;
+  // Logs the programs' system calls. `copy` counts the runs of one seed that --verify makes, from
+  // 0.
+  virtual void log_calls(int /*copy*/) {}
+  // Describes the first call in which the logs of two runs differ. It is empty if there is none.
+  virtual std::string first_different_call(OtherServers& /*other*/) { return ""; }
 };
 
 }  // namespace drydock::scenarios

@@ -51,6 +51,8 @@ class SimRun : public sim::Verifiable {
   Cluster& cluster() { return run_.cluster(); }
 
   SimWorld& world() { return world_; }
+  // Returns null if the run has Drydock's own servers.
+  const std::shared_ptr<OtherServers>& servers() const { return servers_; }
 
  private:
   std::shared_ptr<OtherServers> servers_;

@@ -25,18 +25,27 @@ std::string log_name_of(const reports::CellId& cell, std::uint64_t seed) {
   std::ranges::replace_if(
       name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-' && c != '.'; }, '_');
   if (name != values) name += digest(values).substr(0, 8) + ".";
-  return fmt::format("{}seed-{}.log", name, seed);
+  return fmt::format("{}seed-{}", name, seed);
+}
+
+bool wants_call_logs() {
+  try {
+    return !sim::traced::CallLog::wanted_directory().empty();
+  } catch (const std::runtime_error& error) {
+    throw InputError(error.what());
+  }
 }
 
 class JarServers final : public OtherServers {
  public:
-  explicit JarServers(ServerGroup group) : run_{std::move(group)} {
+  JarServers(ServerGroup group, std::uint64_t seed)
+      : run_{std::move(group)}, log_name_(log_name_of(run_.group.cell.id, seed)) {
     add_archive(run_.group.install);
     for (const auto& [name, other] : run_.group.install.others) add_archive(*other);
   }
 
-  void log_to(const std::string& directory, std::uint64_t seed) {
-    log_path_ = directory + "/" + log_name_of(run_.group.cell.id, seed);
+  void log_to(const std::string& directory) {
+    log_path_ = directory + "/" + log_name_ + ".log";
     run_.log.open(log_path_);
     run_.log << kLogHeading;
   }
@@ -68,17 +77,26 @@ class JarServers final : public OtherServers {
     }
   }
   void copy_log_to(std::vector<std::string>& lines) override { run_.log_copy = &lines; }
+  void log_calls(int copy) override {
+    run_.calls = std::make_unique<sim::traced::CallLog>(
+        copy == 0 ? log_name_ : fmt::format("{}.copy-{}", log_name_, copy));
+  }
+  std::string first_different_call(OtherServers& other) override {
+    return run_.calls->first_difference(*dynamic_cast<JarServers&>(other).run_.calls);
+  }
 
  private:
   void add_archive(const RocketMqInstall& install) {
     run_.jars[install.class_path].archive = archives_.emplace_back(install).path();
   }
   std::map<std::string, std::string> platform_with(const RocketMqInstall& install) const {
-    return platform_of(install, run_.jars.at(install.class_path).real_files);
+    const TracedJars& jars = run_.jars.at(install.class_path);
+    return platform_of(install, jars.real_files, jars.listings);
   }
 
   std::deque<CachedArchive> archives_;
   TracedRun run_;
+  std::string log_name_;
   std::string log_path_;
 };
 
@@ -97,11 +115,13 @@ void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall>
     }
   }
   describe_jdks(installs, experiment);
-  experiment.servers = [installs = std::move(installs), logs = std::move(logs)](
-                           const Experiment& whole, const Cell& cell, std::uint64_t seed,
-                           bool repeat) {
-    auto servers = std::make_shared<JarServers>(ServerGroup{whole, cell, installs.at(cell.id)});
-    if (!logs.empty() && !repeat) servers->log_to(logs, seed);
+  experiment.servers = [installs = std::move(installs), logs = std::move(logs),
+                        logs_calls = wants_call_logs()](const Experiment& whole, const Cell& cell,
+                                                        std::uint64_t seed, bool repeat) {
+    auto servers =
+        std::make_shared<JarServers>(ServerGroup{whole, cell, installs.at(cell.id)}, seed);
+    if (!logs.empty() && !repeat) servers->log_to(logs);
+    if (logs_calls && !repeat) servers->log_calls(0);
     return servers;
   };
 }

@@ -179,13 +179,14 @@ std::string digest_of_programs(const RocketMqInstall& install) {
        {"lib/modules", "lib/server/libjvm.so", "jre/lib/rt.jar", "jre/lib/amd64/server/libjvm.so"})
     files[name] = install.jdk.home + "/" + name;
   std::string all;
-  for (const auto& [name, value] : platform_of(install, files))
+  for (const auto& [name, value] : platform_of(install, files, {}))
     all += fmt::format("{}={}\n", name, value);
   return digest(all);
 }
 
 std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
-                                               std::map<std::string, std::string> opened) {
+                                               std::map<std::string, std::string> opened,
+                                               const std::map<std::string, std::string>& listings) {
   utsname system = {};
   ::uname(&system);
   std::map<std::string, std::string> platform = {
@@ -195,9 +196,12 @@ std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
   opened.merge(shown_jars(install));
   // The real kernel opens these two.
   opened.insert({{kShownJava, install.jdk.java()}, {kLoader, kLoader}});
-  for (const auto& [name, real] : opened)
-    platform[name.substr(name.starts_with(kShownRoot) ? kShownRoot.size() + 1 : 0)] =
-        digest_of_file(real);
+  const auto key_of = [](const std::string& name) {
+    return name.substr(name.starts_with(fmt::format("{}/", kShownRoot)) ? kShownRoot.size() + 1
+                                                                        : 0);
+  };
+  for (const auto& [name, real] : opened) platform[key_of(name)] = digest_of_file(real);
+  for (const auto& [name, listing] : listings) platform[key_of(name) + "/ (listing)"] = listing;
   return platform;
 }
 

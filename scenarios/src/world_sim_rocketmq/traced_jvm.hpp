@@ -26,8 +26,10 @@ void add_client(const RocketMqInstall& install, const ProgramSpec& spec, std::ui
 // Returns a digest of Drydock, the JDK, the jars and the rest of the platform.
 std::string digest_of_programs(const RocketMqInstall& install);
 
-// Returns RunResult::platform. `opened` has the real path of each name that a JVM has opened.
+// Returns RunResult::platform. `opened` has the real path of each name that a JVM has opened,
+// and `listings` has the digest of each real directory that one has listed.
 std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
-                                               std::map<std::string, std::string> opened);
+                                               std::map<std::string, std::string> opened,
+                                               const std::map<std::string, std::string>& listings);
 
 }  // namespace drydock::scenarios

@@ -5,6 +5,7 @@
 
 #include "scenarios/src/rocketmq/machine_faults.hpp"
 #include "scenarios/src/rocketmq/server_events.hpp"
+#include "sim/traced/call_log.hpp"
 #include "sim/traced/program.hpp"
 
 namespace drydock::scenarios {
@@ -13,6 +14,7 @@ namespace drydock::scenarios {
 struct TracedJars {
   std::string archive = {};  // The real path of the class archive, or empty.
   std::map<std::string, std::string> real_files = {};  // The real path of each opened name.
+  std::map<std::string, std::string> listings = {};    // The digest of each listed real directory.
 };
 
 struct TracedRun {
@@ -24,6 +26,7 @@ struct TracedRun {
   std::vector<std::string>* log_copy = nullptr;  // So does this, if it is set.
   std::string problem = {};  // Why the run cannot be simulated any further, or empty.
   std::string internal_error = {};
+  std::unique_ptr<sim::traced::CallLog> calls = {};  // It is null unless somebody wants it.
 };
 
 class JvmSupervisor : public sim::traced::Supervisor {
@@ -56,6 +59,10 @@ class JvmSupervisor : public sim::traced::Supervisor {
   void uses_real_file(const std::string& name, const std::string& real) override {
     jars_.real_files[name] = real;
   }
+  void lists_real_directory(const std::string& name, const std::string& digest) override {
+    jars_.listings[name] = digest;
+  }
+  sim::traced::CallLog* call_log() override { return run_.calls.get(); }
 
   sim::Kernel& kernel_;
   std::map<int, std::string> open_lines_;  // By stream.

@@ -26,6 +26,9 @@ struct Command {
   std::vector<std::string> real_paths = {};
   // The run is inconclusive if a thread uses more real CPU time than this without a system call.
   Duration compute_limit = Duration::s(10);
+  // Does for the standard error what `on_line` does for the standard output. Many servers log
+  // there. To get the lines of both streams, set both members to the same function.
+  std::function<void(const std::string& line)> on_error_line = nullptr;
 };
 
 struct CommandResult {
