@@ -80,8 +80,6 @@ class Inode : public CachedFile {
   AllocationWindow window;
   std::vector<std::shared_ptr<PageRead>> reads;
   RangeLocks locks;
-  // What stat(2) reports to a traced program. It is neither enforced nor stored on the disk.
-  std::uint32_t permissions = record.is_directory ? 0755 : 0644;
   bool lazy_times = false;  // Changed in memory alone (lazytime).
 };
 

@@ -9,6 +9,7 @@ sim_sources += files(
   'held_names.cpp',
   'host_files.cpp',
   'journal.cpp',
+  'links.cpp',
   'metadata.cpp',
   'mount.cpp',
   'mounting.cpp',

@@ -21,7 +21,11 @@ void Metadata::apply(const MetadataOp& op, std::vector<BlockRun>& freed) {
     const auto [entry, inserted] = inodes_.try_emplace(op.inode);
     ENSURE(inserted);
     entry->second.is_directory = op.is_directory;
+    entry->second.special = op.special;
+    entry->second.permissions = op.is_directory ? 0755 : 0644;
+    entry->second.link_target = op.name;
     entry->second.modified = op.time;
+    had_symbolic_link_ = had_symbolic_link_ || op.special == SpecialFile::symbolic_link;
     next_inode_ = std::max(next_inode_, op.inode.next());
     return;
   }
@@ -47,6 +51,7 @@ void Metadata::apply(const MetadataOp& op, std::vector<BlockRun>& freed) {
       break;
     }
     case Kind::set_time: record->modified = op.time; break;
+    case Kind::set_mode: record->permissions = static_cast<std::uint16_t>(op.count); break;
     case Kind::set_size:
       record->size = op.count;
       record->modified = op.time;

@@ -15,6 +15,7 @@
 //   options          how a file system is made and mounted
 //   mount            the mounted file system; mounting, names, file_io, read_io, direct_io,
 //                    allocation, writeback, sync and early_writes are its parts
+//   links            the part of it that only traced programs use: links, permissions and times
 //   raw_device       a block device through the page cache
 //   mount_table      which of them a path leads to
 //   range_locks      the locks of a file
@@ -42,8 +43,8 @@
 // missing; they are taken from its end. They are written with their inode's block.
 //
 // What it does not do: the bytes of metadata (a journal block holds a header only, so a damaged
-// journal is a flag, not a puzzle; data in it is there as bytes), timestamps, permissions, quotas,
-// hard and symbolic links; and what limits.hpp lists.
+// journal is a flag, not a puzzle; data in it is there as bytes), times of access, owners, quotas;
+// and what limits.hpp lists. Permissions are stored, but not enforced.
 //
 // This file: metadata as a value. The same class is the live state and the state on the disk.
 #pragma once
@@ -93,8 +94,14 @@ struct OwnBlocks {
   }
 };
 
+// An inode without data. Only sim/traced interprets these.
+enum class SpecialFile : std::uint8_t { none, symbolic_link, socket, fifo };
+
 struct InodeRecord {
   bool is_directory = false;
+  SpecialFile special = SpecialFile::none;
+  std::uint16_t permissions = 0755;
+  std::string link_target;  // It is empty unless this is a symbolic link.
   std::int64_t links = 0;
   std::int64_t size = 0;
   WallTime modified;
@@ -126,6 +133,7 @@ struct MetadataOp {
     link,          // A name in a directory for an inode.
     unlink,        // Takes a name away.
     set_time,      // Of modification.
+    set_mode,      // The permissions become `count`.
     set_size,      // Truncate: the size becomes exactly that.
     grow_size,     // The size becomes at least that.
     map_blocks,    // Pages of a hole get blocks, unwritten.
@@ -137,13 +145,14 @@ struct MetadataOp {
   };
   Kind kind = Kind::make;
   bool is_directory = false;  // make: the new inode is one. unlink: the name led to one.
-  InodeNumber inode;          // link, unlink: the directory.
-  InodeNumber target;         // link: what gets the name.
-  std::int64_t page = 0;      // map_blocks, mark_written, cut.
-  std::int64_t count = 0;     // map_blocks, mark_written: pages. *_size: bytes. keep_blocks.
-  std::int64_t block = 0;     // map_blocks: the first one. take_block.
-  WallTime time;              // make, link, unlink, set_time, set_size: of modification.
-  std::string name;           // link, unlink.
+  SpecialFile special = SpecialFile::none;  // make.
+  InodeNumber inode;                        // link, unlink: the directory.
+  InodeNumber target;                       // link: what gets the name.
+  std::int64_t page = 0;                    // map_blocks, mark_written, cut.
+  std::int64_t count = 0;  // map_blocks, mark_written: pages. *_size: bytes. keep_blocks.
+  std::int64_t block = 0;  // map_blocks: the first one. take_block.
+  WallTime time;           // make, link, unlink, set_time, set_size: of modification.
+  std::string name;        // link, unlink. make: the target of a symbolic link.
 };
 
 class Metadata {
@@ -155,6 +164,8 @@ class Metadata {
   std::map<InodeNumber, InodeRecord>& inodes() { return inodes_; }
   // The number that the next `make` will use.
   InodeNumber next_inode() const { return next_inode_; }
+  // Returns false if no symbolic link has ever been made.
+  bool may_have_symbolic_links() const { return had_symbolic_link_; }
 
   // Makes the change. Blocks that lost their file are appended to `freed`.
   void apply(const MetadataOp& op, std::vector<BlockRun>& freed);
@@ -167,6 +178,7 @@ class Metadata {
 
   std::map<InodeNumber, InodeRecord> inodes_;
   InodeNumber next_inode_{2};
+  bool had_symbolic_link_ = false;
 };
 
 }  // namespace drydock::sim

@@ -108,6 +108,20 @@ class Mount final : public PageBacking,
   // Returns null if there is no such file or directory. The pointer is valid until the next wait.
   Inode* inode_at(const std::string& path);
 
+  // links.cpp. The paths have been looked up, and contain no symbolic links.
+  // Makes a symbolic link to `target`, or a socket or a FIFO. The pointer is valid until the next
+  // wait.
+  Task<Result<Inode*>> create_special(Worker& worker, std::string path, SpecialFile kind,
+                                      std::string target);
+  // Gives an inode, which is no directory, one more name.
+  Task<Result<void>> add_name(InodeHandle& handle, Worker& worker, std::string path);
+  // For an inode that has been made since the last wait, so that both changes are atomic.
+  void set_first_permissions(Inode& inode, std::uint32_t permissions);
+  Task<Result<void>> set_permissions(InodeHandle& handle, Worker& worker,
+                                     std::uint32_t permissions);
+  Task<Result<void>> set_modified(InodeHandle& handle, Worker& worker, WallTime time);
+  bool may_have_symbolic_links() const { return live_.may_have_symbolic_links(); }
+
   // file_io.cpp
   Task<Result<void>> write(Inode& inode, Worker& worker, std::int64_t offset, SharedBytes bytes);
   Task<Result<void>> truncate(Inode& inode, Worker& worker, std::int64_t size);
@@ -159,6 +173,8 @@ class Mount final : public PageBacking,
     return sync(handle.inode(), handle.errors(), worker, range, kind);
   }
   Task<Result<void>> commit(Worker& worker, Tid tid);
+  // Makes everything durable that has been written so far, as syncfs(2) does.
+  Task<Result<void>> sync_all(Worker& worker);
 
   // early_writes.cpp. These take no time, and are meant for the instant before a crash.
   // Writes back a random subset of the dirty pages. Some of the writes may stay in flight.
@@ -361,7 +377,7 @@ class Mount final : public PageBacking,
   }
   void link(const Location& location, const Inode& target, Transaction& names);
   void unlink(const Location& location, Transaction& names);
-  Inode& make(Location& location, bool is_directory);
+  Inode& make(Location& location, MetadataOp made);
   Result<void> may_replace(const Location& from, const Location& to);
   bool inside(const Inode& directory, InodeNumber possible_parent);
 

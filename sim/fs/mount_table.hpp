@@ -23,6 +23,7 @@ class MountTable {
   void mount(const std::string& point, std::shared_ptr<Mount> mount) { mounts_[point] = mount; }
   void unmount(const std::string& point) { mounts_.erase(point); }
   bool mounted(const std::string& point) const { return mounts_.contains(point); }
+  const std::map<std::string, std::shared_ptr<Mount>>& mounts() const { return mounts_; }
   void add_device(const std::string& path, std::shared_ptr<RawDevice> device) {
     devices_[path] = std::move(device);
   }

@@ -161,7 +161,7 @@ void Mount::build_live_state() {
     // A directory whose own name was not durable takes its entries with it.
     for (const auto& [name, number] : std::map(orphan.record.entries)) {
       unlink({&orphan, name, &inode(number)}, journal_.names());
-      orphans.push_back(number);
+      if (inode(number).record.links == 0) orphans.push_back(number);
     }
     free_if_unused(orphan);
   }

@@ -157,10 +157,12 @@ void Mount::unlink(const Location& location, Transaction& names) {
   touch(*location.found);
 }
 
-Inode& Mount::make(Location& location, bool is_directory) {
+Inode& Mount::make(Location& location, MetadataOp made) {
+  const bool is_directory = made.is_directory;
   const InodeNumber number = live_.next_inode();
   Transaction& transaction = journal_.running();
-  MetadataOp made{.kind = MetadataOp::Kind::make, .is_directory = is_directory, .inode = number};
+  ENSURE(made.kind == MetadataOp::Kind::make);
+  made.inode = number;
   live_.apply(made, transaction.freed);
   transaction.ops.push_back(std::move(made));
   location.found = &inode(number);
@@ -191,13 +193,14 @@ Task<Result<InodeHandle>> Mount::open(Worker& worker, std::string path, Create c
   }
   if (location->found == nullptr) {
     if (!has_inode()) co_return ErrorCode::no_space;
-    make(*location, false);
+    make(*location, MetadataOp());
   } else if (create == Create::must_be_new) {
     co_return ErrorCode::exists;
   }
   // EISDIR, and ENOTDIR for a file that is named like a directory.
   const bool like_directory = location->found->record.is_directory || path.back() == '/';
   if (like_directory) co_return ErrorCode::invalid_argument;
+  if (location->found->record.special != SpecialFile::none) co_return ErrorCode::not_supported;
   co_return InodeHandle(shared_from_this(), *location->found);
 }
 
@@ -302,7 +305,7 @@ Task<Result<Inode*>> Mount::create_directory(Worker& worker, std::string path) {
   if (!location) co_return location.error();
   if (location->found != nullptr) co_return ErrorCode::exists;
   if (!has_inode()) co_return ErrorCode::no_space;
-  co_return &make(*location, true);
+  co_return &make(*location, {.is_directory = true});
 }
 
 Task<Result<void>> Mount::create_directories(Worker& worker, std::string path) {

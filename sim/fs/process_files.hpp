@@ -29,6 +29,7 @@ class ProcessFiles final : public FileSystem {
 
   // Where a path of files leads to.
   Result<MountTable::Place> file_at(const std::string& path) const;
+  const MountTable& table() const { return *table_; }
 
  private:
   std::shared_ptr<MountTable> table_;

@@ -88,6 +88,26 @@ Task<Result<void>> Mount::commit(Worker& worker, Tid tid) {
   co_return Result<void>();
 }
 
+Task<Result<void>> Mount::sync_all(Worker& worker) {
+  Result<void> outcome = co_await enter(worker);
+  if (!outcome || read_only_) co_return outcome;
+  std::vector<InodeHandle> dirty;
+  for (const auto& [number, inode] : inodes_) {
+    if (inode->dirty_pages() + inode->writeback_pages() > 0 || inode->lazy_times)
+      dirty.emplace_back(shared_from_this(), *inode);
+  }
+  for (InodeHandle& handle : dirty) {
+    const Result<void> synced = co_await sync(handle, worker, PageRange(), SyncKind::all);
+    if (!synced) outcome = synced;
+  }
+  if (journal_.aborted()) co_return refusal();
+  journal_.join_names();
+  const Result<void> committed = co_await commit(worker, journal_.youngest());
+  if (!committed || !options_.barrier) co_return committed ? outcome : committed;
+  const Result<void> flushed = co_await flush_device(worker);
+  co_return flushed ? outcome : flushed;
+}
+
 Task<void> Mount::quiesce(Worker& worker) {
   if (read_only_) co_return;
   std::vector<InodeNumber> dirty;

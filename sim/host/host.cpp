@@ -57,6 +57,7 @@ void Host::go_down(EventName cause, void (HostListener::*told)(Host&)) {
   kernel_.engine_event(id_.value(), cause, id_.value(), 0);
   for (HostListener* listener : listeners_) (listener->*told)(*this);
   for (auto& process : processes_) process->host_lost();
+  traced_.tables.reset();
 }
 
 void Host::on_power_restored() {

@@ -10,7 +10,7 @@
 #include "sim/host/host_clock.hpp"
 #include "sim/host/host_memory.hpp"
 #include "sim/host/process.hpp"
-#include "sim/host/task_ids.hpp"
+#include "sim/host/traced_state.hpp"
 
 namespace drydock::sim {
 
@@ -61,7 +61,7 @@ class Host {
   const std::string& name() const { return options_.name; }
   std::uint32_t address() const { return options_.address; }
   HostClock& clock() { return clock_; }
-  TaskIds& task_ids() { return task_ids_; }
+  TracedState& traced() { return traced_; }
   Cores& cores() { return cores_; }
   // Null: memory never runs out.
   HostMemory* memory() const { return memory_.get(); }
@@ -132,7 +132,7 @@ class Host {
   HostOptions options_;
   HostClock clock_;
   Cores cores_;
-  TaskIds task_ids_;
+  TracedState traced_;
   std::unique_ptr<HostMemory> memory_;
   std::int64_t silent_until_ns_ = 0;
   bool powered_ = true;

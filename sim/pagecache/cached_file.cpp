@@ -237,12 +237,6 @@ void CachedFile::unmap(PageRange range) {
   }
 }
 
-void CachedFile::watch(PageWatcher& watcher) {
-  watchers_.push_back(&watcher);
-  if (watchers_.size() == 1) return;
-  for (PageWatcher* const each : watchers_) each->shares_file();
-}
-
 void CachedFile::drop_clean(PageRange range, Mapped mapped) {
   announce_change(range);
   const auto end = std::min(range.end, static_cast<std::int64_t>(chunks_.size()) * kChunk);

@@ -183,7 +183,7 @@ class CachedFile : public ListLink {  // Its place in the cache's list of dirty 
   // The next access to these pages takes a fault (MADV_DONTNEED).
   void unmap(PageRange range);
 
-  void watch(PageWatcher& watcher);
+  void watch(PageWatcher& watcher) { watchers_.push_back(&watcher); }
   void unwatch(PageWatcher& watcher) { std::erase(watchers_, &watcher); }
   void announce_change(PageRange range) const {
     for (PageWatcher* const watcher : watchers_) watcher->pages_change(range);

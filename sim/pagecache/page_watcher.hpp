@@ -10,8 +10,6 @@ class PageWatcher {
   // These pages may get new content, become clean, lose their young bit or leave the cache. The
   // change may still be in progress, so the watcher must look at the pages only later.
   virtual void pages_change(PageRange range) = 0;
-  // Another process watches the same file.
-  virtual void shares_file() = 0;
 
  protected:
   ~PageWatcher() = default;

@@ -31,18 +31,21 @@ inline Word ns_of(timeval time) {
 }
 
 // Calls and clock readings take time without an event, so the program's time runs ahead of its
-// host's. Once it is a whole slice ahead, the thread waits for the host's clock.
+// host's. Once it is a whole slice ahead, the thread waits for the host's clock. All processes of a
+// program share this clock, so none of them sees the time go back.
 class ProgramClock {
  public:
-  ProgramClock(HostClock& host, ClockPage& page) : host_(host), page_(page) {}
+  explicit ProgramClock(HostClock& host) : host_(host) {}
 
   Word now(ClockKind kind = ClockKind::monotonic) const {
-    return std::max(page_.now_ns, host_.now().count_ns()) + offset_of(kind);
+    return std::max(now_ns_, host_.now().count_ns()) + offset_of(kind);
   }
-  void advance(Duration length) { page_.now_ns = now() + length.count_ns(); }
+  void advance(Duration length) { now_ns_ = now() + length.count_ns(); }
   bool slice_is_over() const { return now() >= slice_end(); }
   // Brings the shim up to date, before a thread runs.
-  void publish() { page_ = {now(), offset_of(ClockKind::wall), slice_end()}; }
+  void publish(ClockPage& page) const { page = {now(), offset_of(ClockKind::wall), slice_end()}; }
+  // Adds the time that the shim has counted, after the thread has stopped.
+  void follow(const ClockPage& page) { now_ns_ = std::max(now_ns_, page.now_ns); }
 
   Timeout after(Word ns) const { return {now() + ns}; }
   Deadline deadline_of(Timeout timeout) const {
@@ -61,7 +64,7 @@ class ProgramClock {
   }
 
   HostClock& host_;
-  ClockPage& page_;
+  Word now_ns_ = 0;
 };
 
 }  // namespace drydock::sim::traced

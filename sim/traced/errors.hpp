@@ -32,6 +32,8 @@ struct Died {
 
 // An errno that becomes EINTR unless the signal's handler has SA_RESTART.
 inline constexpr int kRestartable = 512;
+// An errno that makes the thread repeat the call. The call must not have changed anything.
+inline constexpr int kOutdated = 513;
 
 inline void fail_if(bool fails, int number) {
   if (fails) throw CallError{number};

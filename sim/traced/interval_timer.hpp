@@ -7,12 +7,12 @@
 
 namespace drydock::sim::traced {
 
-struct Process;
+struct ProcessTree;
 
 class IntervalTimer {
  public:
   // `expired` gets the number of expirations since its last call.
-  IntervalTimer(Process& process, std::function<void(Word count)> expired);
+  IntervalTimer(ProcessTree& tree, std::function<void(Word count)> expired);
 
   // A delay of 0 stops the timer. With an interval of 0, it expires only once.
   void set(Word delay_ns, Word interval_ns);
@@ -23,7 +23,7 @@ class IntervalTimer {
  private:
   Task<void> run();
 
-  Process& process_;
+  ProcessTree& tree_;
   std::function<void(Word)> expired_;
   Word due_ns_ = 0;
   Word interval_ns_ = 0;

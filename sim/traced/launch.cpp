@@ -17,7 +17,6 @@
 
 #include "sim/traced/filter.hpp"
 #include "sim/traced/layout.hpp"
-#include "sim/traced/real_file.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -30,12 +29,13 @@ struct Launch {
   const char* hidden_path;  // If not null, `executable` is a descriptor of this file.
   std::vector<const char*> arguments;
   std::vector<const char*> environment;
+  SignalSet ignored;
   sock_fprog filter;
   int shared_memory;
   pid_t parent;
 
   const char* volatile failed_call = nullptr;
-  const char* volatile remedy = nullptr;
+  const char* volatile remedy = nullptr;  // It stays null if the executable is at fault.
   volatile int error = 0;
 };
 
@@ -45,20 +45,12 @@ std::vector<const char*> c_strings(const std::vector<std::string>& texts) {
   return pointers;
 }
 
-// The test's own environment is not inherited, so that a run does not depend on it.
-std::vector<std::string> environment_of(const Options& options) {
-  std::vector<std::string> entries = options.environment;
-  const auto entry = [&entries](const std::string& name, const char* preset) -> std::string& {
-    for (std::string& given : entries) {
-      if (given.starts_with(name)) return given;
-    }
-    return entries.emplace_back(name + preset);
-  };
-  entry("TZ=", "UTC0");
-  entry("HOME=", "/");
-  entry("PATH=", "/usr/bin:/bin");
-  entry("PYTHONUNBUFFERED=", "1");  // A kill must not hide lines that it has printed.
-  entry("LD_PRELOAD=", "").append(" ").append(kShimPath);
+// Every process gets the shim, even if its parent has cleared the environment.
+std::vector<std::string> with_shim(std::vector<std::string> entries) {
+  const auto preload = std::ranges::find_if(
+      entries, [](const std::string& entry) { return entry.starts_with("LD_PRELOAD="); });
+  std::string& entry = preload == entries.end() ? entries.emplace_back("LD_PRELOAD=") : *preload;
+  if (!entry.contains(kShimPath)) entry.append(" ").append(kShimPath);
   return entries;
 }
 
@@ -81,12 +73,13 @@ void become_program(Launch& launch) {
   syscall(SYS_close_range, kLentDescriptor + 1, ~0U, 0);
   if (launch.hidden_path != nullptr) {
     close(kExecutableDescriptor);
-    step(open(launch.hidden_path, O_PATH | O_CLOEXEC), "open", "check that the file exists");
+    step(open(launch.hidden_path, O_PATH | O_CLOEXEC), "open", nullptr);
   }
-  // An ignored signal would stay ignored.
-  const std::array<Word, 4> default_action{};
-  for (int signal = 1; signal < NSIG; ++signal)
-    syscall(SYS_rt_sigaction, signal, &default_action, nullptr, sizeof(Word));
+  // A signal that the test ignores would stay ignored.
+  for (int signal = 1; signal < NSIG; ++signal) {
+    const std::array<Word, 4> action{(launch.ignored & signal_bit(signal)) != 0 ? 1 : 0};
+    syscall(SYS_rt_sigaction, signal, &action, nullptr, sizeof(Word));
+  }
   // The limit 1 also prevents a core dump into a pipe. If it is refused, the limit is 0.
   const rlimit no_core{1, 1};
   setrlimit(RLIMIT_CORE, &no_core);
@@ -100,7 +93,7 @@ void become_program(Launch& launch) {
   step(prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &launch.filter), "seccomp", kAllowTracing);
   step(syscall(SYS_execve, launch.executable, launch.arguments.data(), launch.environment.data(),
                kLaunchMark),
-       "execve", "check that the command runs outside the simulator");
+       "execve", nullptr);
 }
 
 [[gnu::noinline]] pid_t fork_program(Launch& launch) {
@@ -119,26 +112,36 @@ void become_program(Launch& launch) {
 
 }  // namespace
 
-Child::Child(const Options& options, int shared_memory) {
-  const std::vector<std::string> environment = environment_of(options);
+Child::Child(const Executable& executable, int shared_memory) {
+  const std::vector<std::string> environment = with_shim(executable.environment);
   Filter filter = call_filter();
-  // Linux puts the executable's path on the stack, so its length would move the program's data.
-  const std::optional<std::string> hidden = original_name(options, options.executable);
-  const std::string executable =
-      hidden ? fmt::format("/proc/self/fd/{}", kExecutableDescriptor) : options.executable;
-  Launch launch{.executable = executable.c_str(),
-                .hidden_path = hidden ? hidden->c_str() : nullptr,
-                .arguments = c_strings(options.arguments),
+  const std::string path = executable.hides_path
+                               ? fmt::format("/proc/self/fd/{}", kExecutableDescriptor)
+                               : executable.path;
+  Launch launch{.executable = path.c_str(),
+                .hidden_path = executable.hides_path ? executable.path.c_str() : nullptr,
+                .arguments = c_strings(executable.arguments),
                 .environment = c_strings(environment),
+                .ignored = executable.ignored,
                 .filter = {static_cast<unsigned short>(filter.size()), filter.data()},
                 .shared_memory = shared_memory,
                 .parent = getpid()};
   id_ = fork_program(launch);
   if (launch.failed_call == nullptr) return;
   waitpid(id_, nullptr, 0);
-  throw GiveUp{fmt::format("{} cannot start, because {} is refused ({}); {}",
-                           hidden.value_or(executable), +launch.failed_call,
-                           std::strerror(launch.error), +launch.remedy)};
+  if (launch.remedy == nullptr) throw CallError{launch.error};
+  throw GiveUp{fmt::format("{} cannot start, because {} is refused ({}); {}", executable.path,
+                           +launch.failed_call, std::strerror(launch.error), +launch.remedy)};
+}
+
+// It has inherited PTRACE_O_EXITKILL, so it dies with the tracer.
+Child::Child(pid_t started) : id_(started) {
+  if (setpgid(id_, id_) == 0) return;
+  const int error = errno;
+  ::kill(id_, SIGKILL);
+  waitpid(id_, nullptr, __WALL);
+  errno = error;
+  check_real(false, "setpgid");
 }
 
 void Child::kill() {
@@ -146,7 +149,7 @@ void Child::kill() {
   siginfo_t state;
   // After the process has been reaped, its id may belong to another one.
   if (id == 0 || waitid(P_PID, id, &state, WEXITED | WNOHANG | WNOWAIT | __WALL) != 0) return;
-  ::kill(id, SIGKILL);
+  ::kill(-id, SIGKILL);
   while (waitpid(-id, nullptr, __WALL) > 0 || errno == EINTR) {
   }
 }

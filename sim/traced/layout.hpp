@@ -49,5 +49,7 @@ inline constexpr int kLentDescriptor = 3;
 inline constexpr const char* kShimPath = "/proc/drydock-shim.so";
 // The user and the group of every program.
 inline constexpr int kUserId = 1000;
+// The parent of a program's first process, and of orphans.
+inline constexpr int kInitId = 1;
 
 }  // namespace drydock::sim::traced

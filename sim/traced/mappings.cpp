@@ -67,6 +67,11 @@ void Mappings::map(Region region) {
   regions_.emplace(region.end, region);
 }
 
+void Mappings::inherit(const Mappings& parent) {
+  ENSURE(regions_.empty());
+  for (const auto& [end, region] : parent.regions_) map(region);
+}
+
 void Mappings::unmap(Word begin, Word end) {
   tracee_.defer(SYS_munmap, {begin, end - begin});
   forget(begin, end);
@@ -158,7 +163,6 @@ Task<void> Mappings::store(Worker& worker, Word address, SharedBytes bytes) {
 Word Mappings::futex_key(Word address) const {
   const Region* const region = in_window(address) ? region_at(address) : nullptr;
   if (region == nullptr) return address;
-  unsupported_if(region->file->shared, "in a file that another program has mapped too");
   return -(region->file->base * kPageBytes + region->offset_of(address));
 }
 

@@ -33,6 +33,11 @@ class Mappings {
   // Maps the region, in place of what was there. `region.file` need not be set.
   void map(Region region);
   void unmap(Word begin, Word end);
+  // Maps all regions of the process from which this one was forked.
+  void inherit(const Mappings& parent);
+  const std::map<Word, Region>& regions() const { return regions_; }
+  // Returns null if no file is mapped there.
+  const Region* region_at(Word address) const;
   // Returns the regions of [begin, end), or ends the call with `error` if they leave a gap.
   std::vector<Region> covering(Word begin, Word end, int error) const;
 
@@ -49,11 +54,10 @@ class Mappings {
   // Access a buffer of a system call, which may lie in a mapping. Errors end the call with EFAULT.
   Task<SharedBytes> load(Worker& worker, Word address, Word length);
   Task<void> store(Worker& worker, Word address, SharedBytes bytes);
-  // Returns a number that is equal for all addresses of one futex.
+  // Returns a number that is equal for all addresses of one futex in this memory.
   Word futex_key(Word address) const;
 
  private:
-  const Region* region_at(Word address) const;
   std::shared_ptr<MappedInode> mapped_inode(const SimulatedFile& opened);
   void forget(Word begin, Word end);
 

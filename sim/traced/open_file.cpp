@@ -16,13 +16,31 @@ FileStatus plain_status(mode_t mode, Word size) {
   return status;
 }
 
+FileStatus numbered_status(mode_t mode, FileDevice device, ino_t inode, Word size) {
+  FileStatus status = plain_status(mode, size);
+  status.st_dev = static_cast<dev_t>(device);
+  status.st_ino = inode;
+  return status;
+}
+
 // The pool would keep a slab for every size below a page that was ever used.
 SharedBytes call_buffer(Word length) {
   return SharedBytes::allocate(std::max(length, kPageBytes)).slice(0, length);
 }
 
-DescriptorTable::~DescriptorTable() {
+OpenFile::~OpenFile() {
+  if (shared_locks != nullptr) shared_locks->release(this);
+}
+
+void DescriptorTable::close_all() {
   while (!entries_.empty()) close(entries_.begin()->first);
+}
+
+void DescriptorTable::close_for_exec() {
+  for (auto next = entries_.begin(); next != entries_.end();) {
+    const auto& [number, entry] = *next++;
+    if (entry.close_on_exec) close(number);
+  }
 }
 
 DescriptorTable::Entry* DescriptorTable::find(int number) {
@@ -50,7 +68,7 @@ int DescriptorTable::place(int number, std::shared_ptr<OpenFile> file, int flags
 }
 
 void DescriptorTable::close(int number) {
-  // Closing any descriptor of a file releases all of the program's record locks on it.
+  // Closing any descriptor of a file releases all of the process's record locks on it.
   if (RangeLocks* const locks = at(number).file->locks()) locks->release(this);
   entries_.erase(number);
 }

@@ -16,18 +16,28 @@
 namespace drydock::sim::traced {
 
 struct Call;
+struct Process;
 using FileStatus = struct stat;
 
 // Returns the status of a file that the program's user owns.
 FileStatus plain_status(mode_t mode, Word size = 0);
 
+// The devices of files that lie on no simulated disk. Programs take two files with equal numbers of
+// device and inode for the same one; diff(1) then reads neither.
+enum class FileDevice : std::uint8_t { text = 0, real = 1, character = 250, terminal, channel };
+FileStatus numbered_status(mode_t mode, FileDevice device, ino_t inode, Word size = 0);
+
 // Returns uninitialised bytes for the data of one call.
 SharedBytes call_buffer(Word length);
+
+inline std::string_view as_text(const SharedBytes& bytes) {
+  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
 
 class OpenFile {
  public:
   explicit OpenFile(int its_flags) : flags(its_flags) {}
-  virtual ~OpenFile() = default;
+  virtual ~OpenFile();
 
   virtual FileStatus status() const = 0;
   virtual bool seekable() const { return true; }
@@ -42,20 +52,25 @@ class OpenFile {
   // Returns the events of poll(2) that hold, and the list that is woken when they change.
   virtual int readiness() const { return POLLIN | POLLOUT; }
   virtual WakeList* readiness_changes() { return nullptr; }
+  // Precedes these two calls, for a file whose events depend on who asks.
+  virtual void polled_by(Process& /*process*/) {}
+  // Returns true if `other` is the other end of this pipe or Unix socket.
+  virtual bool is_peer(const OpenFile& /*other*/) const { return false; }
   // Answers FIONREAD.
   virtual Word unread_bytes() const {
     fail_if(!S_ISREG(status().st_mode), ENOTTY);
     return status().st_size - position;
   }
   // Returns null if the file cannot be locked.
-  virtual RangeLocks* locks() { return nullptr; }
+  virtual RangeLocks* locks() { return shared_locks.get(); }
 
   bool readable() const { return (flags & O_ACCMODE) != O_WRONLY && (flags & O_PATH) == 0; }
   bool writable() const { return (flags & O_ACCMODE) != O_RDONLY; }
 
   int flags;
   Word position = 0;
-  Mutex position_lock;  // A call that uses the position holds it.
+  Mutex position_lock;                       // A call that uses the position holds it.
+  std::shared_ptr<RangeLocks> shared_locks;  // For a file that lies on no simulated disk.
 };
 
 // A file without a position, whose readiness changes.
@@ -72,7 +87,7 @@ class PolledFile : public OpenFile {
   WakeList changes_;
 };
 
-// The table's address is the owner of the program's POSIX record locks.
+// The table's address is the owner of the process's POSIX record locks.
 class DescriptorTable {
  public:
   struct Entry {
@@ -82,7 +97,11 @@ class DescriptorTable {
 
   // `limit` is the current RLIMIT_NOFILE, and must outlive the table.
   explicit DescriptorTable(const rlim_t& limit) : limit_(limit) {}
-  ~DescriptorTable();
+  ~DescriptorTable() { close_all(); }
+
+  // Copies the descriptors of a parent. Its record locks are not inherited.
+  void inherit(const DescriptorTable& parent) { entries_ = parent.entries_; }
+  const std::map<int, Entry>& entries() const { return entries_; }
 
   // Returns null if the descriptor is not open.
   Entry* find(int number);
@@ -96,6 +115,8 @@ class DescriptorTable {
   }
   int place(int number, std::shared_ptr<OpenFile> file, int flags);
   void close(int number);
+  void close_all();
+  void close_for_exec();
 
  private:
   const rlim_t& limit_;

@@ -41,11 +41,9 @@ class MappedInode final : public PageWatcher {
   std::byte* view(Word page);
 
   void pages_change(PageRange range) override;
-  void shares_file() override { shared = true; }
 
   const PageKey base;  // The key of its first page.
   PageFaults faults;
-  bool shared = false;  // Whether another program has had it mapped at the same time.
 
  private:
   PageCopies& copies_;

@@ -7,13 +7,17 @@
 
 #include "sim/net/network.hpp"
 #include "sim/traced/embedded.hpp"
-#include "sim/traced/process.hpp"
+#include "sim/traced/memory_file.hpp"
+#include "sim/traced/pipe.hpp"
+#include "sim/traced/proc_files.hpp"
+#include "sim/traced/process_tree.hpp"
 #include "sim/traced/streams.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
 constexpr dev_t kFirstSimulatedDevice = 2;
+constexpr int kFollowedLinksMax = 40;  // Source: path_resolution(7).
 
 std::string normalised(std::string_view name) {
   std::string result;
@@ -59,24 +63,26 @@ OpenOptions open_options(int flags) {
 
 }  // namespace
 
-Paths::Paths(Process& process)
-    : files(process.owner.context().files),
-      real_files(process.options, process.supervisor),
-      executable(original_name(process.options, process.options.executable)
-                     ? process.options.executable
-                     : process.tracee.executable()),
-      working_directory(process.options.directory),
-      process_(process),
-      real_roots_(process.options.system_paths),
-      texts_(process.options.texts) {
-  texts_.merge(fixed_texts(process.network.whole()));
-  real_roots_.insert(real_roots_.end(), {process.options.executable, executable});
-  for (const auto& [shown, real] : process.options.renamed) real_roots_.push_back(shown);
-  for (const std::string& path : process.options.real_paths) {
+Paths::Paths(ProcessTree& tree)
+    : files(tree.owner.context().files),
+      real_files(tree.options, tree.supervisor),
+      options_(tree.options),
+      host_(*tree.host),
+      mounted_(dynamic_cast<ProcessFiles*>(&files)),
+      real_roots_(options_.system_paths),
+      texts_(options_.texts) {
+  texts_.merge(fixed_texts(tree.network.whole()));
+  real_roots_.push_back(options_.executable);
+  for (const auto& [shown, real] : options_.renamed) real_roots_.push_back(shown);
+  for (const std::string& path : options_.real_paths) {
     std::error_code error;
     real_roots_.insert(real_roots_.end(), {path, std::filesystem::canonical(path, error)});
   }
   std::erase(real_roots_, "");
+}
+
+void Paths::show_real(const std::string& name) {
+  if (!name.empty() && !is_real(name)) real_roots_.push_back(name);
 }
 
 bool Paths::is_real(const std::string& name) const {
@@ -86,45 +92,93 @@ bool Paths::is_real(const std::string& name) const {
 
 bool Paths::is_implied(const std::string& name) const {
   const auto leads_to = [&](const std::string& path) { return is_at_or_below(path, name); };
-  return name == "/tmp" || leads_to(process_.options.directory) ||
+  return name == "/tmp" || leads_to(options_.directory) ||
          std::ranges::any_of(real_roots_, leads_to) ||
-         std::ranges::any_of(process_.options.texts,
+         std::ranges::any_of(options_.texts,
                              [&](const auto& text) { return text.first.starts_with(name + "/"); });
 }
 
-Path Paths::resolve(int base, Word address) const {
-  std::string given = process_.tracee.text(address, PATH_MAX);
+Path::Kind Paths::kind_of(const std::string& name) const {
+  if (texts_.contains(name)) return Path::Kind::special;
+  if (is_real(name)) return Path::Kind::real;
+  if (name != kMemoryDirectory && is_at_or_below(name, kMemoryDirectory)) return Path::Kind::memory;
+  const bool is_special = std::ranges::any_of(
+      options_.special_paths, [&](const std::string& root) { return is_at_or_below(name, root); });
+  return is_special ? Path::Kind::special : Path::Kind::simulated;
+}
+
+std::vector<std::shared_ptr<Mount>> Paths::mounts() const {
+  std::vector<std::shared_ptr<Mount>> all;
+  if (mounted_ == nullptr) return all;
+  for (const auto& [point, mount] : mounted_->table().mounts()) all.push_back(mount);
+  return all;
+}
+
+int Paths::mounts_with_links() const {
+  if (mounted_ == nullptr) return 0;
+  return static_cast<int>(std::ranges::count_if(mounted_->table().mounts(), [](const auto& entry) {
+    return entry.second->may_have_symbolic_links();
+  }));
+}
+
+std::optional<std::string> Paths::link_at(Process& process, const std::string& name) const {
+  const Path::Kind kind = kind_of(name);
+  if (kind == Path::Kind::special) return link_of_process(process, name);
+  const Inode* const inode =
+      kind == Path::Kind::simulated && mounts_with_links() > 0 ? inode_at(name) : nullptr;
+  if (inode == nullptr || inode->record.special != SpecialFile::symbolic_link) return std::nullopt;
+  return inode->record.link_target;
+}
+
+// The result is absolute, but it is not normalised after the last link.
+std::string Paths::without_links(Process& process, std::string given, LastLink last) const {
+  int followed = 0;
+  for (std::size_t end = 0; end < given.size();) {
+    end = std::min(given.find('/', end + 1), given.size());
+    if (end == given.size() && last == LastLink::kept) break;
+    const std::string name = normalised(given.substr(0, end));
+    const std::optional<std::string> target = link_at(process, name);
+    if (!target) continue;
+    fail_if(++followed > kFollowedLinksMax, ELOOP);
+    const std::string directory =
+        target->starts_with('/') ? "" : name.substr(0, name.rfind('/') + 1);
+    given = directory + *target + given.substr(end);
+    end = 0;
+  }
+  return given;
+}
+
+Path Paths::resolve(Process& process, int base, std::string given, LastLink last) const {
   fail_if(given.empty(), ENOENT);
   if (!given.starts_with('/') && base == AT_FDCWD) {
-    given.insert(0, working_directory + "/");
+    given.insert(0, process.working_directory + "/");
   } else if (!given.starts_with('/')) {
-    const auto* const directory =
-        dynamic_cast<Directory*>(process_.descriptors.at(base).file.get());
+    const auto* const directory = dynamic_cast<Directory*>(process.descriptors.at(base).file.get());
     if (directory == nullptr) throw CallError{ENOTDIR};
     given.insert(0, directory->path() + "/");
   }
   fail_if(given.size() >= PATH_MAX, ENAMETOOLONG);
-  Path path{Path::Kind::special, normalised(given), given.ends_with('/') || given.ends_with("/.")};
-  if (texts_.contains(path.name)) return path;
+  const int with_links = mounts_with_links();
+  if (with_links > 0 || given.contains("/dev/") || given.contains("/proc/"))
+    given = without_links(process, std::move(given), last);
+  std::string name = normalised(given);
+  const Path::Kind kind = kind_of(name);
   // Real paths can have links, so the real kernel must interpret their "..".
-  if (is_real(path.name))
-    return {Path::Kind::real,
-            is_real(given) && given.contains("/..") && !original_name(process_.options, given)
-                ? given
-                : path.name,
-            path.must_be_directory};
-  for (const std::string& special : process_.options.special_paths) {
-    if (is_at_or_below(path.name, special)) return path;
-  }
-  path.kind = Path::Kind::simulated;
-  return path;
+  if (kind == Path::Kind::real && given.contains("/..") && is_real(given) &&
+      !original_name(options_, given))
+    name = given;
+  return {kind, std::move(name), given.ends_with('/') || given.ends_with("/."), with_links};
 }
 
 std::optional<MountTable::Place> Paths::mounted_at(const std::string& name) const {
-  const auto* const mounts = dynamic_cast<ProcessFiles*>(&files);
-  if (mounts == nullptr) return std::nullopt;
-  Result<MountTable::Place> place = mounts->file_at(name);
+  if (mounted_ == nullptr) return std::nullopt;
+  Result<MountTable::Place> place = mounted_->file_at(name);
   return place ? std::optional(std::move(*place)) : std::nullopt;
+}
+
+std::string Paths::identity_of(const std::string& name) const {
+  return fmt::format("{} {}", fmt::ptr(&place_of(name).mount->image()),
+                     inode_at(name)->number.value());
 }
 
 MountTable::Place Paths::place_of(const std::string& name) const {
@@ -146,6 +200,7 @@ dev_t Paths::device_of(const std::string& name) {
 Task<Inode*> Paths::find(Call& call, Path path) {
   if (!mounted_at(path.name)) co_return nullptr;
   const Result<FileInfo> info = co_await files.info(call.thread.worker, path.name);
+  fail_if(mounts_with_links() > path.mounts_with_links, kOutdated);
   if (!info && info.error() == ErrorCode::not_found) co_return nullptr;
   fail_if(!info && info.error() == ErrorCode::invalid_argument, ENOTDIR);
   fail_if(!checked(info).is_directory && path.must_be_directory, ENOTDIR);
@@ -163,6 +218,7 @@ Task<void> Paths::create_implied(Call& call, std::string directory) {
 }
 
 Task<Inode*> Paths::begin_change(Call& call, Path path, const char* crash_point) {
+  unsupported_if(path.kind == Path::Kind::memory, "in /dev/shm");
   fail_if(!path.simulated(), EROFS);
   co_await call.enter_file_call(crash_point, path.name);
   co_await create_implied(call, path.parent());
@@ -172,32 +228,48 @@ Task<Inode*> Paths::begin_change(Call& call, Path path, const char* crash_point)
 
 Task<FileStatus> Paths::status(Call& call, Path path, bool follow_link) {
   if (path.kind == Path::Kind::real) co_return real_files.status(path.name, follow_link);
+  if (path.kind == Path::Kind::memory)
+    co_return open_in_memory(host_, path.name, O_RDONLY, 0)->status();
+  if (path.kind == Path::Kind::special && !follow_link && link_text_of(call.process, path.name))
+    co_return plain_status(S_IFLNK | ACCESSPERMS);
   if (path.simulated()) {
     co_await call.enter_file_call(nullptr);
     const Inode* const inode = co_await find(call, path);
     if (inode != nullptr) co_return inode_status(*inode, device_of(path.name));
   }
   if (is_implied(path.name)) co_return plain_status(S_IFDIR | 0755, kPageBytes);
-  co_return open_special(path.name, O_RDONLY)->status();
+  co_return open_special(call.process, path.name, O_RDONLY)->status();
 }
 
-std::shared_ptr<OpenFile> Paths::open_special(const std::string& name, int flags) {
-  if (name == "/dev/null") return open_device(Device::null, flags);
+std::shared_ptr<OpenFile> Paths::with_locks(std::shared_ptr<OpenFile> file,
+                                            const std::string& name) {
+  std::shared_ptr<RangeLocks>& locks = host_.locks[name];
+  if (locks == nullptr) locks = std::make_shared<RangeLocks>();
+  file->shared_locks = locks;
+  return file;
+}
+
+std::shared_ptr<OpenFile> Paths::open_special(Process& process, const std::string& name,
+                                              int flags) {
+  if (name == "/dev/null") return with_locks(open_device(Device::null, flags), name);
   if (name == "/dev/zero") return open_device(Device::zero, flags);
   if (name == "/dev/random" || name == "/dev/urandom") return open_device(Device::random, flags);
-  if (name == "/dev/stdin") return process_.descriptors.at(STDIN_FILENO).file;
-  if (name == "/dev/stdout") return process_.descriptors.at(STDOUT_FILENO).file;
-  if (name == "/dev/stderr") return process_.descriptors.at(STDERR_FILENO).file;
-  if (name == "/proc/self/exe") return real_files.open(executable, flags);
+  if (std::shared_ptr<OpenFile> file = open_of_process(process, name, flags)) return file;
   fail_if(!texts_.contains(name), ENOENT);
   fail_if((flags & O_ACCMODE) != O_RDONLY, EROFS);
-  return open_text(texts_.at(name));
+  return open_text(name, texts_.at(name));
 }
 
 Task<std::shared_ptr<OpenFile>> Paths::open(Call& call, Path path, int flags, mode_t mode) {
   fail_if((flags & O_TMPFILE) == O_TMPFILE, EOPNOTSUPP);
-  if (path.kind == Path::Kind::real) co_return real_files.open(path.name, flags);
-  if (path.kind == Path::Kind::special) co_return open_special(path.name, flags);
+  if (path.kind == Path::Kind::real)
+    co_return with_locks(real_files.open(path.name, flags), path.name);
+  if (path.kind == Path::Kind::memory) {
+    fail_if(path.parent() != kMemoryDirectory, ENOENT);
+    co_return open_in_memory(host_, path.name, flags,
+                             mode & ALLPERMS & ~call.process.creation_mask);
+  }
+  if (path.kind == Path::Kind::special) co_return open_special(call.process, path.name, flags);
   path.must_be_directory |= (flags & O_DIRECTORY) != 0;
   co_return co_await open_simulated(call, path, flags, mode);
 }
@@ -214,6 +286,11 @@ Task<std::shared_ptr<OpenFile>> Paths::open_simulated(Call& call, Path path, int
   const bool is_new = found == nullptr;
   fail_if(is_new && !creates, ENOENT);
   fail_if(!is_new && options.create == Create::must_be_new, EEXIST);
+  const SpecialFile special = is_new ? SpecialFile::none : found->record.special;
+  if (special == SpecialFile::fifo)
+    co_return co_await open_fifo(call, identity_of(path.name),
+                                 inode_status(*found, device_of(path.name)), flags);
+  fail_if(special != SpecialFile::none, special == SpecialFile::socket ? ENXIO : ELOOP);
   if (is_new ? path.must_be_directory : found->record.is_directory) {
     fail_if((flags & (O_ACCMODE | O_CREAT)) != 0, EISDIR);
     const MountTable::Place place = place_of(path.name);
@@ -225,7 +302,8 @@ Task<std::shared_ptr<OpenFile>> Paths::open_simulated(Call& call, Path path, int
   const auto file =
       std::static_pointer_cast<KernelFile>(std::shared_ptr(checked(std::move(opened))));
   if (is_new) {
-    file->handle()->inode().permissions = mode & ALLPERMS & ~creation_mask;
+    file->handle()->mount().set_first_permissions(file->handle()->inode(),
+                                                  mode & ALLPERMS & ~call.process.creation_mask);
   } else if ((flags & O_TRUNC) != 0) {
     co_await call.enter_file_call("file.resize", path.name);
     const Result<void> emptied = co_await file->truncate(worker, 0);

@@ -91,6 +91,12 @@ PostedCalls::PostedCalls(std::byte* fixed)
                 offsetof(Mailbox, timeout) == 80);
 }
 
+PostedCalls::PostedCalls(std::byte* fixed, const PostedCalls& parent) : PostedCalls(fixed) {
+  stubs_at_ = parent.stubs_at_;
+  sites_ = parent.sites_;
+  stops_ = parent.stops_;
+}
+
 bool PostedCalls::count(Word site) { return ++stops_[site] == kStopsUntilRedirect; }
 
 std::optional<Word> PostedCalls::redirect(Word site, Word code, Word number) {

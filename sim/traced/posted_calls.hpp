@@ -20,8 +20,11 @@ class PostedCalls {
  public:
   // Takes the tracer's view of the fixed pages and the stubs.
   explicit PostedCalls(std::byte* fixed);
+  // For a forked process, whose code has the same changes as its parent's.
+  PostedCalls(std::byte* fixed, const PostedCalls& parent);
   // The program has the stubs at this address.
   void place_stubs(Word address) { stubs_at_ = address; }
+  Word stubs_at() const { return stubs_at_; }
 
   // Counts a stop at this syscall instruction. Returns true once, when it has become frequent.
   bool count(Word site);

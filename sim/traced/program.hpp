@@ -1,9 +1,13 @@
 // sim/traced runs unmodified Linux executables, and answers their system calls from the simulator.
-// Each program is a real child process under ptrace. Each of its threads is a task, and real code
-// runs only inside an event of that task, so one thread runs at a time.
+// Each process of a program is a real child process under ptrace. Each of its threads is a task,
+// and real code runs only inside an event of that task, so one thread runs at a time. Read
+// docs/internals/tracer.md first.
 //
 //   program                 the interface (this file); `unavailable` implements it without x86-64
-//   process, thread_loop    the state of a program, and the loop of each thread
+//   process_tree, deadlocks the processes of a program, and those that can never continue
+//   process, thread_loop    the state of a process, and the loop of each thread
+//   address_space           the memory of a process
+//   host_tables             what the programs of one host share
 //   calls/                  the table of system calls, with one file for each family
 //   launch, filter, tracee  the real process: its start, its seccomp filter, and ptrace
 //   posted_calls            cheaper stops for frequent calls
@@ -13,7 +17,8 @@
 //   processor               the answers of CPUID
 //   signals                 who gets a signal, and what it interrupts
 //   paths                   the names that a program sees
-//   open_file               descriptors; see simulated_file, real_file, socket_file and streams
+//   open_file               descriptors; see simulated_file, real_file, memory_file, socket_file,
+//                           unix_socket, pipe and streams
 //   thread_log, call_*      the log of system calls
 //   mappings, page_copies   shared mappings of simulated files
 //
@@ -61,6 +66,11 @@ struct Options {
   bool interactive = false;  // Standard input is a pipe that never ends; see Program::add_input.
 };
 
+struct Ending {
+  int status = 0;  // The exit status, if `signal` is 0.
+  int signal = 0;
+};
+
 // The world that runs the program.
 class Supervisor {
  public:
@@ -95,6 +105,8 @@ class Supervisor {
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
   // The program has listed a real directory. `digest` covers the names and types of its entries.
   virtual void lists_real_directory(const std::string& /*name*/, const std::string& /*digest*/) {}
+  // A process other than the first has ended, and no parent is left to get its status.
+  virtual void ends_without_parent(const std::string& /*process*/, Ending /*ending*/) {}
   // Returns the log of the run's system calls, or null.
   virtual CallLog* call_log() { return nullptr; }
 
@@ -102,17 +114,16 @@ class Supervisor {
   ~Supervisor() = default;
 };
 
-struct Ending {
-  int status = 0;  // The exit status, if `signal` is 0.
-  int signal = 0;
-};
-
-// Its destruction kills the real process.
+// Its destruction kills all its processes.
 class Program {
  public:
   virtual ~Program() = default;
-  // Returns when the program has ended. SIGTERM for the simulated process reaches the program.
+  // Returns when the first process has ended. SIGTERM for the simulated process reaches the
+  // program.
   virtual Task<Ending> run() = 0;
+  // After `run`, other processes can still be running. `run_rest` returns when they have ended too.
+  virtual bool has_processes() const = 0;
+  virtual Task<void> run_rest() = 0;
   // Gives up if the program spins, is deadlocked, or has not obeyed SIGTERM. Call it at the end of
   // a run.
   virtual void check_progress() = 0;
@@ -123,9 +134,9 @@ class Program {
   virtual void delay_caller(Duration delay) = 0;
   // Appends to the standard input of an interactive program.
   virtual void add_input(std::string_view text) = 0;
-  // Returns how often the real process has stopped for the tracer. A seed repeats this number.
+  // Returns how often the real processes have stopped for the tracer. A seed repeats this number.
   virtual std::int64_t stops() const = 0;
-  // Kills the real process, for an owner that cannot run destructors.
+  // Kills the real processes, for an owner that cannot run destructors.
   virtual void discard() = 0;
 };
 

@@ -15,8 +15,6 @@
 namespace drydock::sim::traced {
 namespace {
 
-constexpr dev_t kRealDevice = 1;
-
 std::string digest_of(const std::vector<DirectoryEntry>& entries) {
   std::string all;
   for (const DirectoryEntry& entry : entries)
@@ -77,7 +75,7 @@ FileStatus RealFiles::status(const std::string& name, bool follow_link) {
   if (fstatat(AT_FDCWD, path.c_str(), &real, follow_link ? 0 : AT_SYMLINK_NOFOLLOW) != 0)
     throw CallError{errno};
   FileStatus shown = plain_status(real.st_mode, S_ISDIR(real.st_mode) ? kPageBytes : real.st_size);
-  shown.st_dev = kRealDevice;
+  shown.st_dev = static_cast<dev_t>(FileDevice::real);
   shown.st_ino =
       numbers_.try_emplace({real.st_dev, real.st_ino}, numbers_.size() + 1).first->second;
   if (original) shown.st_mode = (real.st_mode & S_IFMT) | 0555;

@@ -1,6 +1,6 @@
 #include "sim/traced/signals.hpp"
 
-#include "sim/traced/process.hpp"
+#include "sim/traced/process_tree.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -10,21 +10,44 @@ constexpr SignalSet kIgnoredByDefault =
 
 }  // namespace
 
-Signals::Effect Signals::effect_of(int signal) {
-  const Word handler = action(signal).handler;
+Signals::Signals(Process& process)
+    : process_(process),
+      alarm_(process.tree, [this](Word) { send(nullptr, SIGALRM, SI_KERNEL, 0); }) {}
+
+SignalSet Signals::ignored() const {
+  SignalSet set = 0;
+  for (int signal = 1; signal < NSIG; ++signal) {
+    if (actions_.at(signal).handler == SignalAction::kIgnore) set |= signal_bit(signal);
+  }
+  return set;
+}
+
+bool Signals::discards_children() const {
+  const SignalAction& child = actions_.at(SIGCHLD);
+  return child.handler == SignalAction::kIgnore || (child.flags & SA_NOCLDWAIT) != 0;
+}
+
+void Signals::reset_handlers() {
+  for (SignalAction& each : actions_)
+    each = {.handler = each.handler == SignalAction::kIgnore ? each.handler : 0};
+}
+
+Signals::Effect Signals::effect_of(int signal) const {
+  const Word handler = actions_.at(signal).handler;
   if (handler == SignalAction::kIgnore) return Effect::none;
   if (handler != SignalAction::kDefault) return Effect::handler;
   return (kIgnoredByDefault & signal_bit(signal)) != 0 ? Effect::none : Effect::end;
 }
 
 bool Signals::blocks(const Thread& thread, int signal) const {
-  return (process_.tracee.blocked_signals(thread.real) & signal_bit(signal)) != 0;
+  return (process_.memory->tracee.blocked_signals(thread.real) & signal_bit(signal)) != 0;
 }
 
 void Signals::send(Thread* target, int signal, int code, Word origin) {
-  if (process_.ended()) return;
+  if (process_.ended() || process_.threads.empty()) return;
+  had_sigterm_ = had_sigterm_ || signal == SIGTERM;
   for (Thread& thread : process_.threads) {
-    if (target == nullptr && !blocks(thread, signal)) target = &thread;
+    if (target == nullptr && !thread.exited && !blocks(thread, signal)) target = &thread;
   }
   if (target != nullptr && !blocks(*target, signal)) {
     if (effect_of(signal) == Effect::none) return;
@@ -36,19 +59,29 @@ void Signals::send(Thread* target, int signal, int code, Word origin) {
   queued.si_signo = signal;
   queued.si_errno = code;
   queued.si_ptr = reinterpret_cast<void*>(origin);
-  process_.tracee.queue_signal(target == nullptr ? nullptr : &target->real, queued);
+  process_.memory->tracee.queue_signal(
+      target == nullptr ? process_.threads.back().real : target->real,
+      target == nullptr ? Tracee::Receiver::process : Tracee::Receiver::thread, queued);
   arrivals_.wake_all();
+}
+
+// The upper half of the origin is si_status.
+void Signals::child_has_ended(int child, Ending ending) {
+  if (action(SIGCHLD).handler == SignalAction::kIgnore) return;
+  const Word status = ending.signal == 0 ? ending.status : ending.signal;
+  send(nullptr, SIGCHLD, ending.signal == 0 ? CLD_EXITED : CLD_KILLED, status << 32 | child);
 }
 
 siginfo_t Signals::decoded(const siginfo_t& signal) {
   siginfo_t shown{};
   shown.si_signo = signal.si_signo;
   shown.si_code = signal.si_errno;
-  if (shown.si_code > 0) {
+  if (shown.si_code > 0 && shown.si_signo != SIGCHLD) {
     shown.si_addr = signal.si_ptr;
   } else {
     shown.si_pid = signal.si_int;
     shown.si_uid = kUserId;
+    shown.si_status = static_cast<int>(reinterpret_cast<Word>(signal.si_ptr) >> 32);
   }
   return shown;
 }
@@ -67,7 +100,8 @@ bool Signals::admit(Thread& thread, const siginfo_t& signal) {
     return false;
   }
   if ((action(number).flags & SA_RESETHAND) != 0) action(number) = {};
-  if (Tracee::was_queued(signal)) process_.tracee.replace_signal(thread.real, decoded(signal));
+  if (Tracee::was_queued(signal))
+    process_.memory->tracee.replace_signal(thread.real, decoded(signal));
   return true;
 }
 

@@ -1,4 +1,4 @@
-// The signals of a program. Source: signal(7).
+// The signals of a process. Source: signal(7).
 //
 // The real kernel keeps the masks and the pending signals, and calls the handlers. Signals are sent
 // only while all threads are stopped, so each arrives at a defined instruction.
@@ -27,13 +27,23 @@ struct SignalAction {
 
 class Signals {
  public:
-  explicit Signals(Process& process) : process_(process) {}
+  explicit Signals(Process& process);
 
   SignalAction& action(int signal) { return actions_.at(signal); }
+  bool handles(int signal) const { return actions_.at(signal).handler > SignalAction::kIgnore; }
+  SignalSet ignored() const;
+  // Returns true if its children leave no zombies.
+  bool discards_children() const;
+  bool had_sigterm() const { return had_sigterm_; }
+  void inherit(const Signals& parent) { actions_ = parent.actions_; }
+  // Removes the handlers, as execve does.
+  void reset_handlers();
 
   // Sends a signal to a thread, or to the process if `target` is null. `code` is its si_code, and
   // `origin` its si_pid or si_addr.
   void send(Thread* target, int signal, int code, Word origin);
+  // Sends SIGCHLD.
+  void child_has_ended(int child, Ending ending);
   // Sends the SIGBUS of a failed access, which cannot be blocked or ignored.
   void bus_error(Thread& thread, Word address);
   // The thread has stopped for the signal. Returns true if it should get it.
@@ -50,13 +60,14 @@ class Signals {
 
  private:
   enum class Effect : std::uint8_t { none, handler, end };
-  Effect effect_of(int signal);
+  Effect effect_of(int signal) const;
   bool blocks(const Thread& thread, int signal) const;
 
   Process& process_;
   std::array<SignalAction, NSIG> actions_;
   WakeList arrivals_;
-  IntervalTimer alarm_{process_, [this](Word) { send(nullptr, SIGALRM, SI_KERNEL, 0); }};
+  bool had_sigterm_ = false;
+  IntervalTimer alarm_;
 };
 
 }  // namespace drydock::sim::traced

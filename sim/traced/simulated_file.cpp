@@ -5,9 +5,14 @@
 namespace drydock::sim::traced {
 
 FileStatus inode_status(const Inode& inode, dev_t device) {
-  FileStatus status = inode.record.is_directory ? plain_status(S_IFDIR, kPageBytes)
-                                                : plain_status(S_IFREG, inode.size);
-  status.st_mode |= inode.permissions;
+  const InodeRecord& record = inode.record;
+  FileStatus status = plain_status(S_IFREG, inode.size);
+  if (record.is_directory) status = plain_status(S_IFDIR, kPageBytes);
+  if (record.special == SpecialFile::socket) status = plain_status(S_IFSOCK);
+  if (record.special == SpecialFile::fifo) status = plain_status(S_IFIFO);
+  if (record.special == SpecialFile::symbolic_link)
+    status = plain_status(S_IFLNK | ACCESSPERMS, std::ssize(record.link_target));
+  status.st_mode |= record.permissions;
   status.st_dev = device;
   status.st_ino = inode.number.value();
   status.st_nlink = inode.record.links;

@@ -24,6 +24,7 @@ class SimulatedInode : public OpenFile {
 
   Mount& mount() const { return handle_->mount(); }
   Inode& inode() const { return handle_->inode(); }
+  InodeHandle& handle() const { return *handle_; }
   FileStatus status() const override { return inode_status(inode(), device_); }
   RangeLocks* locks() override { return &inode().locks; }
   // Returns 0 or a negated errno.

@@ -6,53 +6,29 @@
 #include "sim/net/network.hpp"
 
 namespace drydock::sim::traced {
-namespace {
-
-constexpr unsigned kBacklogMax = 4096;     // The default of net.core.somaxconn.
-constexpr Word kBufferBytesMin = 2304;     // Linux's SOCK_MIN_RCVBUF.
-constexpr Word kBufferBytesMax = 212'992;  // The default of net.core.wmem_max and rmem_max.
-
-}  // namespace
 
 // The network has no TIME_WAIT, no Nagle algorithm and no priorities, so some options are only
-// remembered. A buffer's option is twice the payload that it holds.
-SocketFile::SocketFile(ProcessNetwork& network, int domain, int type, int its_flags)
-    : PolledFile(its_flags),
-      network_(network),
-      domain_(domain),
-      type_(type),
-      options_{{{SOL_SOCKET, SO_SNDBUF}, 2 * network.stack().core().options.send_buffer_bytes},
-               {{SOL_SOCKET, SO_RCVBUF}, 2 * network.stack().core().options.receive_window_bytes},
-               {{SOL_SOCKET, SO_SNDTIMEO}, 0},
-               {{SOL_SOCKET, SO_RCVTIMEO}, 0},
-               {{SOL_SOCKET, SO_LINGER}, 0},
-               {{SOL_SOCKET, SO_KEEPALIVE}, 0},
-               {{SOL_TCP, TCP_KEEPIDLE}, KeepAlive().idle / Duration::s(1)},
-               {{SOL_TCP, TCP_KEEPINTVL}, KeepAlive().interval / Duration::s(1)},
-               {{SOL_TCP, TCP_KEEPCNT}, KeepAlive().probes},
-               {{SOL_SOCKET, SO_REUSEADDR}, 0},
-               {{SOL_TCP, TCP_NODELAY}, 0},
-               {{SOL_IP, IP_TOS}, 0}} {}
+// remembered.
+SocketFile::SocketFile(Process& process, int type, int its_flags)
+    : SocketBase(process.host, AF_INET, type, its_flags), network_(process.network) {
+  options_[{SOL_SOCKET, SO_SNDBUF}] = 2 * network_.stack().core().options.send_buffer_bytes;
+  options_[{SOL_SOCKET, SO_RCVBUF}] = 2 * network_.stack().core().options.receive_window_bytes;
+  options_[{SOL_TCP, TCP_KEEPIDLE}] = KeepAlive().idle / Duration::s(1);
+  options_[{SOL_TCP, TCP_KEEPINTVL}] = KeepAlive().interval / Duration::s(1);
+  options_[{SOL_TCP, TCP_KEEPCNT}] = KeepAlive().probes;
+  options_[{SOL_TCP, TCP_NODELAY}] = 0;
+  options_[{SOL_IP, IP_TOS}] = 0;
+}
 
 SocketFile::~SocketFile() {
   if (stream_ != nullptr && options_[{SOL_SOCKET, SO_LINGER}] != 0) stream_->reset();
-}
-
-Word SocketFile::option(Option name) const {
-  if (name == Option(SOL_SOCKET, SO_DOMAIN)) return domain_;
-  if (name == Option(SOL_SOCKET, SO_TYPE)) return type_;
-  if (name == Option(SOL_SOCKET, SO_ACCEPTCONN)) return listener_ != nullptr;
-  fail_if(!options_.contains(name), ENOPROTOOPT);
-  return options_.at(name);
 }
 
 void SocketFile::set_option(Option name, Word value) {
   fail_if(!options_.contains(name), ENOPROTOOPT);
   fail_if(name.first == SOL_TCP && name.second != TCP_NODELAY && (value < 1 || value > INT16_MAX),
           EINVAL);
-  if (name == Option(SOL_SOCKET, SO_SNDBUF) || name == Option(SOL_SOCKET, SO_RCVBUF))
-    value = 2 * std::clamp(value, kBufferBytesMin, kBufferBytesMax);
-  options_[name] = value;
+  SocketBase::set_option(name, value);
   if (stream_ != nullptr) apply_options();
 }
 
@@ -66,13 +42,8 @@ void SocketFile::apply_options() {
                          .probes = static_cast<int>(option({SOL_TCP, TCP_KEEPCNT}))});
 }
 
-Timeout SocketFile::timeout_of(const Call& call, int name) const {
-  const Word ns = option({SOL_SOCKET, name});
-  return ns == 0 ? Timeout() : call.process.clock.after(ns);
-}
-
 void SocketFile::require_tcp() const {
-  unsupported_if(domain_ != AF_INET || type_ != SOCK_STREAM, "for a protocol other than TCP");
+  unsupported_if(type_ != SOCK_STREAM, "for a protocol other than TCP");
 }
 
 void SocketFile::adopt(std::unique_ptr<SimStream> stream) {
@@ -113,7 +84,7 @@ Task<std::shared_ptr<SocketFile>> SocketFile::accept(Call& call, int new_flags) 
   fail_if(listener_ == nullptr, EINVAL);
   call.process.descriptors
       .lowest_free();  // Without a free descriptor, the connection stays queued.
-  const auto accepted = std::make_shared<SocketFile>(network_, domain_, type_, new_flags);
+  const auto accepted = std::make_shared<SocketFile>(call.process, type_, new_flags);
   accepted->options_ = options_;
   accepted->adopt(listener_->take_ready());
   co_return accepted;

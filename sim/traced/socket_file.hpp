@@ -1,40 +1,33 @@
-// A socket of a program. Only TCP over IPv4 carries data; it uses the simulated network directly,
+// An Internet socket. Only TCP over IPv4 carries data; it uses the simulated network directly,
 // without further buffers. Sources: socket(7), tcp(7).
 #pragma once
 
 #include "sim/net/listener.hpp"
-#include "sim/traced/process.hpp"
+#include "sim/traced/socket_base.hpp"
 
 namespace drydock::sim::traced {
 
-class SocketFile final : public PolledFile {
+class SocketFile final : public SocketBase {
  public:
-  using Option = std::pair<int, int>;  // The level and the name.
-
-  SocketFile(ProcessNetwork& network, int domain, int type, int its_flags);
+  SocketFile(Process& process, int type, int its_flags);
   ~SocketFile() override;
 
-  FileStatus status() const override { return plain_status(S_IFSOCK | ACCESSPERMS); }
   int readiness() const override;
   Word unread_bytes() const override;
   Task<SharedBytes> read(Call& call, Word offset, Word length) override;
   Task<Word> write(Call& call, Word& offset, SharedBytes bytes) override;
 
   void bind(Endpoint local);
-  void listen(int backlog);
+  void listen(int backlog) override;
   Task<std::shared_ptr<SocketFile>> accept(Call& call, int new_flags);
   Task<Word> connect(Call& call, Endpoint to);
-  void shutdown(int how);
+  void shutdown(int how) override;
   Endpoint local() const { return stream_ == nullptr ? bound_ : stream_->local(); }
   // Ends the call with ENOTCONN unless it is connected, or with `even_if_broken` has been.
   Endpoint peer(bool even_if_broken) const;
 
-  // A time-out is in nanoseconds, and SO_LINGER is 1 if closing resets the connection. An unknown
-  // option ends the call with ENOPROTOOPT.
-  Word option(Option name) const;
-  void set_option(Option name, Word value);
-  // Returns the errno of a broken connection, but only once.
-  int take_error();
+  void set_option(Option name, Word value) override;
+  int take_error() override;
 
  private:
   bool in_state(Socket::State state) const {
@@ -47,12 +40,9 @@ class SocketFile final : public PolledFile {
   void adopt(std::unique_ptr<SimStream> stream);
   void apply_options();
   void report(Call& call, bool sent, const SharedBytes& bytes) const;
-  Timeout timeout_of(const Call& call, int name) const;
+  bool is_listening() const override { return listener_ != nullptr; }
 
   ProcessNetwork& network_;
-  int domain_;
-  int type_;
-  std::map<Option, Word> options_;
   Endpoint bound_;
   std::unique_ptr<SimListener> listener_;
   std::unique_ptr<SimStream> stream_;

@@ -83,11 +83,11 @@ Stop SpinDetector::probe() {
 Stop SpinDetector::run(int signal, Duration limit) {
   Stop stop = parked_ ? probe() : tracee_.resume(thread_, signal);
   if (stop != Stop::interrupt) return stop;
-  const Duration began = tracee_.cpu_time();
+  const Duration began = Tracee::cpu_time(thread_);
   // A probe costs a few milliseconds, so a thread that computes gets ever fewer of them.
   for (Duration next_probe = std::min(patience_, limit / 32); stop == Stop::interrupt;) {
     stop = tracee_.resume(thread_);
-    const Duration used = tracee_.cpu_time() - began;
+    const Duration used = Tracee::cpu_time(thread_) - began;
     if (stop != Stop::interrupt || used > limit) break;
     if (used < next_probe) continue;
     next_probe = used * 2;

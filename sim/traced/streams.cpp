@@ -2,28 +2,24 @@
 
 #include <sys/sysmacros.h>
 
-#include <climits>
+#define XXH_INLINE_ALL
+#include <xxhash.h>
 
 #include "sim/traced/process.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
-constexpr std::size_t kPipeBytes = 64 << 10;  // Source: pipe(7).
 constexpr unsigned kTerminalMajor = 136;
-
-std::string_view as_text(const SharedBytes& bytes) {
-  return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
-}
 
 class TextFile final : public OpenFile {
  public:
-  explicit TextFile(std::string_view text) : OpenFile(O_RDONLY), text_(text) {}
+  // The dynamic loader takes a library with the inode number 0 for the program.
+  TextFile(std::string_view name, std::string_view text)
+      : OpenFile(O_RDONLY), text_(text), inode_(XXH32(name.data(), name.size(), 0) | 1) {}
 
   FileStatus status() const override {
-    FileStatus status = plain_status(S_IFREG | 0444, std::ssize(text_));
-    status.st_ino = 1;  // The dynamic loader takes a library with the number 0 for the program.
-    return status;
+    return numbered_status(S_IFREG | 0444, FileDevice::text, inode_, std::ssize(text_));
   }
   Task<SharedBytes> read(Call& /*call*/, Word offset, Word length) override {
     co_return SharedBytes::copy_of(text_.substr(std::min(offset, std::ssize(text_)), length));
@@ -31,18 +27,22 @@ class TextFile final : public OpenFile {
 
  private:
   std::string text_;
+  ino_t inode_;
 };
 
 class InputStream final : public PolledFile {
  public:
-  explicit InputStream(std::string_view text) : PolledFile(O_RDONLY), unread_(text) {}
+  InputStream(ino_t inode, std::string_view text)
+      : PolledFile(O_RDONLY), unread_(text), inode_(inode) {}
 
   void append(std::string_view text) {
     unread_ += text;
     changes_.wake_all();
   }
 
-  FileStatus status() const override { return plain_status(S_IFIFO | 0600); }
+  FileStatus status() const override {
+    return numbered_status(S_IFIFO | 0600, FileDevice::channel, inode_);
+  }
   Word unread_bytes() const override { return std::ssize(unread_); }
   int readiness() const override { return unread_.empty() ? 0 : POLLIN; }
   Task<SharedBytes> read(Call& call, Word /*offset*/, Word length) override {
@@ -54,6 +54,7 @@ class InputStream final : public PolledFile {
 
  private:
   std::string unread_;
+  ino_t inode_;
 };
 
 class OutputStream final : public OpenFile {
@@ -63,7 +64,7 @@ class OutputStream final : public OpenFile {
   // With this device number, glibc flushes every line. Otherwise a kill would hide the program's
   // latest acknowledgements from the test. isatty(3) still returns false.
   FileStatus status() const override {
-    FileStatus status = plain_status(S_IFCHR | 0620);
+    FileStatus status = numbered_status(S_IFCHR | 0620, FileDevice::terminal, stream_);
     status.st_rdev = makedev(kTerminalMajor, stream_);
     return status;
   }
@@ -81,7 +82,9 @@ class DeviceFile final : public OpenFile {
  public:
   DeviceFile(Device device, int its_flags) : OpenFile(its_flags), device_(device) {}
 
-  FileStatus status() const override { return plain_status(S_IFCHR | 0666); }
+  FileStatus status() const override {
+    return numbered_status(S_IFCHR | 0666, FileDevice::character, 1 + static_cast<ino_t>(device_));
+  }
   Task<SharedBytes> read(Call& call, Word /*offset*/, Word length) override {
     if (device_ == Device::random) co_return random_bytes(call.process.random, length);
     co_return SharedBytes::zeros(device_ == Device::zero ? length : 0);
@@ -94,76 +97,14 @@ class DeviceFile final : public OpenFile {
   Device device_;
 };
 
-// One end of a pipe or of a pair of sockets.
-class ChannelEnd final : public PolledFile {
- public:
-  ChannelEnd(mode_t type, ChannelEnd* peer, int its_flags)
-      : PolledFile(its_flags), type_(type), peer_(peer) {
-    if (peer_ != nullptr) peer_->peer_ = this;
-  }
-  ~ChannelEnd() override { disconnect(); }
-
-  void disconnect() {
-    if (peer_ == nullptr) return;
-    peer_->peer_ = nullptr;
-    std::exchange(peer_, nullptr)->changes_.wake_all();
-    changes_.wake_all();
-  }
-
-  FileStatus status() const override { return plain_status(type_ | 0600); }
-  Word unread_bytes() const override { return std::ssize(unread_); }
-  int readiness() const override {
-    int events = unread_.empty() ? 0 : POLLIN;
-    if (writable() && room() >= PIPE_BUF) events |= POLLOUT;
-    if (peer_ == nullptr) events |= readable() ? POLLHUP : POLLERR;
-    if (peer_ == nullptr && type_ == S_IFSOCK) events |= POLLIN | POLLRDHUP;
-    return events;
-  }
-
-  Task<SharedBytes> read(Call& call, Word /*offset*/, Word length) override {
-    while (unread_.empty() && peer_ != nullptr && length > 0) co_await call.await_change(*this);
-    const SharedBytes bytes = SharedBytes::copy_of(unread_.substr(0, length));
-    if ((call.message_flags & MSG_PEEK) != 0) co_return bytes;
-    if (peer_ != nullptr && peer_->room() < PIPE_BUF) peer_->changes_.wake_all();
-    unread_.erase(0, length);
-    co_return bytes;
-  }
-
-  Task<Word> write(Call& call, Word& /*offset*/, SharedBytes bytes) override {
-    const std::size_t least = bytes.size() <= PIPE_BUF ? bytes.size() : 1;
-    std::size_t written = 0;
-    try {
-      while (written < bytes.size()) {
-        while (room() < least) co_await call.await_change(*this);
-        if (peer_ == nullptr) call.break_pipe();
-        const std::string_view part = as_text(bytes).substr(written, room());
-        peer_->unread_ += part;
-        written += part.size();
-        peer_->changes_.wake_all();
-      }
-    } catch (const CallError&) {
-      if (written == 0) throw;
-    }
-    call.process.maybe_yield(call.thread);
-    co_return static_cast<Word>(written);
-  }
-
- private:
-  std::size_t room() const { return kPipeBytes - (peer_ == nullptr ? 0 : peer_->unread_.size()); }
-
-  mode_t type_;
-  ChannelEnd* peer_;  // Null once the other end is closed.
-  std::string unread_;
-};
-
 }  // namespace
 
-std::shared_ptr<OpenFile> open_text(std::string_view text) {
-  return std::make_shared<TextFile>(text);
+std::shared_ptr<OpenFile> open_text(std::string_view name, std::string_view text) {
+  return std::make_shared<TextFile>(name, text);
 }
 
-std::shared_ptr<OpenFile> open_input(std::string_view text) {
-  return std::make_shared<InputStream>(text);
+std::shared_ptr<OpenFile> open_input(HostTables& host, std::string_view text) {
+  return std::make_shared<InputStream>(++host.last_inode, text);
 }
 
 void append_input(OpenFile& input, std::string_view text) {
@@ -174,30 +115,6 @@ std::shared_ptr<OpenFile> open_output(int stream) { return std::make_shared<Outp
 
 std::shared_ptr<OpenFile> open_device(Device device, int flags) {
   return std::make_shared<DeviceFile>(device, flags);
-}
-
-Word open_channel(Call& call, mode_t type, int flags, Word address) {
-  unsupported_if((flags & ~(O_NONBLOCK | O_CLOEXEC)) != 0, "for packets");
-  DescriptorTable& table = call.process.descriptors;
-  const int first = table.lowest_free();
-  const std::array numbers{first, table.lowest_free(first + 1)};
-  call.tracee.put(address, numbers);
-  const bool duplex = type == S_IFSOCK;
-  const auto reader =
-      std::make_shared<ChannelEnd>(type, nullptr, flags | (duplex ? O_RDWR : O_RDONLY));
-  table.place(numbers[0], reader, flags);
-  table.place(
-      numbers[1],
-      std::make_shared<ChannelEnd>(type, reader.get(), flags | (duplex ? O_RDWR : O_WRONLY)),
-      flags);
-  return 0;
-}
-
-bool shut_down_channel(OpenFile& file, int how) {
-  auto* const end = dynamic_cast<ChannelEnd*>(&file);
-  if (end == nullptr || !S_ISSOCK(end->status().st_mode) || how != SHUT_RDWR) return false;
-  end->disconnect();
-  return true;
 }
 
 }  // namespace drydock::sim::traced

@@ -31,7 +31,7 @@ void ThreadLog::end(const Call& call, Word result) {
   } else if (result == kPassToKernel) {
     text = "(left to the real kernel)";
   } else if (result == kRepeatCall) {
-    text = "(repeated after a signal)";
+    text = "(will be repeated)";
   } else {
     text = result_text(call.tracee, call.number, given_, result);
   }

@@ -5,6 +5,7 @@
 
 #include "sim/traced/calls/table.hpp"
 #include "sim/traced/embedded.hpp"
+#include "sim/traced/process_tree.hpp"
 #include "sim/traced/processor.hpp"
 #include "sim/traced/spin.hpp"
 #include "sim/traced/thread_log.hpp"
@@ -36,7 +37,9 @@ class ThreadLoop {
   ThreadLoop(Process& process, Thread& thread)
       : process_(process),
         thread_(thread),
-        tracee_(process.tracee),
+        memory_(process.memory),
+        tracee_(memory_->tracee),
+        mappings_(memory_->mappings),
         runner_(tracee_, thread.real),
         log_(process, thread) {}
 
@@ -58,6 +61,7 @@ class ThreadLoop {
       maybe_preempt();
       if (thread_.yields_for > Duration() || process_.clock.slice_is_over()) co_await yield();
     }
+    check_robust_mutexes();
   }
 
  private:
@@ -70,10 +74,20 @@ class ThreadLoop {
   // with the number of stops, so that a long run gets only a few more of these delays.
   void maybe_preempt() {
     RandomStream& random = process_.random;
-    if (process_.threads.size() == 1 || !random.chance(kPreemptions, 2 * kPreemptions + turns_++))
+    if (process_.tree.thread_count == 1 ||
+        !random.chance(kPreemptions, 2 * kPreemptions + turns_++))
       return;
     const Word longest_ns = kPreemptionMax.count_ns() >> random.below(kPreemptionOctaves);
     thread_.yields_for += Duration::ns(random.between(1, longest_ns));
+  }
+
+  // The real kernel would not release such a mutex, because it contains the simulated thread id.
+  void check_robust_mutexes() const {
+    if (thread_.exited || process_.tree.thread_count == std::ssize(process_.threads) ||
+        !tracee_.holds_robust_mutex(thread_.real))
+      return;
+    process_.supervisor.give_up(description_of(process_) +
+                                " ends while it holds a robust mutex, which is not simulated");
   }
 
   void count_disk_error() {
@@ -90,15 +104,21 @@ class ThreadLoop {
   Stop run_to_stop() {
     if (!std::exchange(passes_, false)) {
       passes_in_row_ = 0;
-      process_.mappings.settle();
+      mappings_.settle();
       maybe_release_cpuid();
       tracee_.inject_deferred(thread_.real);
+      // Another thread may have taken the signal in the meantime.
+      const std::optional<SignalSet> mask = std::exchange(thread_.handler_mask, std::nullopt);
+      if (mask && (tracee_.pending_signals(thread_.real) & ~*mask) != 0)
+        return tracee_.stop_for_signal(thread_.real, *mask);
     } else if (++passes_in_row_ > kPassesInRowMax) {
       throw GiveUp{description_of(thread_) +
                    " spins on a signal; look for a fault that its handler does not resolve"};
     }
-    process_.clock.publish();
-    process_.running_thread = thread_.id;
+    // A deferred change of a protection would let the program write to a page unnoticed.
+    ENSURE(!tracee_.has_deferred());
+    process_.clock.publish(tracee_.clock_page());
+    process_.tree.running_thread = tracee_.running_thread() = thread_.id;
     thread_.interrupted_by = 0;
     const Word began_ns = process_.clock.now();
     const Stop stop = runner_.run(std::exchange(signal_, 0), process_.options.compute_limit);
@@ -108,10 +128,11 @@ class ThreadLoop {
           "loop sleep or yield, raise compute_limit, or give a JVM the option -Xbatch",
           description_of(thread_), process_.options.compute_limit.count_ms())};
     }
+    process_.clock.follow(tracee_.clock_page());
     account(Duration::ns(process_.clock.now() - began_ns));
     if (stop != Stop::spin) thread_.spun = Duration();
-    process_.mappings.publish();
-    process_.record(thread_.id);
+    mappings_.publish();
+    process_.tree.record(thread_.id);
     return stop;
   }
 
@@ -125,7 +146,11 @@ class ThreadLoop {
 
   Task<void> on_call() {
     const user_regs_struct& given = thread_.real.registers;
-    Call call{process_, thread_, tracee_, static_cast<Word>(given.orig_rax),
+    Call call{process_,
+              thread_,
+              tracee_,
+              mappings_,
+              static_cast<Word>(given.orig_rax),
               std::bit_cast<Arguments>(
                   std::array{given.rdi, given.rsi, given.rdx, given.r10, given.r8, given.r9})};
     thread_.latest_call = call.number;
@@ -153,12 +178,14 @@ class ThreadLoop {
   }
 
   void finish(const Call& call, Word result) {
-    process_.record(call.number);
+    process_.tree.record(call.number);
     // The real kernel chooses the address of a mapping.
-    process_.record(call.number == SYS_mmap ? std::min<Word>(result, 0) : result);
+    const bool is_address = call.number == SYS_mmap || call.number == SYS_shmat;
+    process_.tree.record(is_address ? std::min<Word>(result, 0) : result);
     passes_ = result == kPassToKernel;
     if (passes_) return log_.end(call, result);
     if (result == -EIO || result == -ENOSPC || result == -EROFS) count_disk_error();
+    if (result == -kOutdated) result = kRepeatCall;
     if (result == -kRestartable) {
       const bool restarts =
           (process_.signals.action(thread_.interrupted_by).flags & SA_RESTART) != 0;
@@ -178,11 +205,10 @@ class ThreadLoop {
                    " makes a 32-bit system call; build the program for x86-64"};
     if (signal.si_signo == SIGSEGV && signal.si_code == SI_KERNEL && execute_trapped()) co_return;
     if (signal.si_signo == SIGSEGV && signal.si_code == SEGV_ACCERR &&
-        process_.mappings.is_page_fault(address)) {
+        mappings_.is_page_fault(address)) {
       log_.note("page fault in a mapped file");
       thread_.busy = Duration();
-      const Result<void> resolved =
-          co_await process_.mappings.resolve_fault(thread_.worker, address);
+      const Result<void> resolved = co_await mappings_.resolve_fault(thread_.worker, address);
       if (!resolved) process_.signals.bus_error(thread_, address);
       co_return;
     }
@@ -225,7 +251,9 @@ class ThreadLoop {
 
   Process& process_;
   Thread& thread_;
+  const std::shared_ptr<AddressSpace> memory_;  // It outlives a call of execve.
   Tracee& tracee_;
+  Mappings& mappings_;
   SpinDetector runner_;
   ThreadLog log_;
   // Whether the real kernel handles the latest stop. An injected call would lose that stop, so the

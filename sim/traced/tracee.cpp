@@ -11,7 +11,6 @@
 
 #include <filesystem>
 
-#include "engine/types/present.hpp"
 #include "sim/traced/embedded.hpp"
 
 namespace drydock::sim::traced {
@@ -60,6 +59,10 @@ void bring_to_own_core(RealThread& thread) {
   if (std::exchange(thread.core, core) != core) CoreBinding::bind(thread.id, core);
 }
 
+std::string path_of_own(int descriptor) {
+  return fmt::format("/proc/{}/fd/{}", getpid(), descriptor);
+}
+
 }  // namespace
 
 SharedBytes random_bytes(RandomStream& random, Word count) {
@@ -68,26 +71,63 @@ SharedBytes random_bytes(RandomStream& random, Word count) {
   return bytes;
 }
 
-Tracee::Tracee(const Options& options, RandomStream& random)
-    : shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
+Tracee::Tracee(Tracer& tracer, const Executable& executable, RandomStream& random)
+    : tracer_(tracer),
+      shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
       fixed_(shared_.get(), 0, kFixedBytes + kAllStubsBytes),
-      child_(options, shared_.get()),
-      watchdog_(child_.id()),
-      posted_(fixed_.data()),
-      first_{child_.id()} {
+      child_(executable, shared_.get()),
+      posted_(fixed_.data()) {
+  first_.id = first_.process = child_.id();
+  size_shared_memory();
+  // Linux sends another signal if it fails to load the executable at a late stage.
+  if (const int status = wait_for(first_); WSTOPSIG(status) != SIGTRAP)
+    throw Died{WSTOPSIG(status)};
+  trace(PTRACE_SETOPTIONS, first_.id, 0L, long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP});
+  trace(PTRACE_GETREGS, first_.id, 0L, &first_.registers);
+  if (first_.registers.cs != kCodeSegment64)
+    throw GiveUp{executable.path + " is a 32-bit program; build it for x86-64"};
+  set_blocked_signals(first_, 0);
+  edit_auxiliary_vector(random);
+  map_fixed_pages();
+  if (tracer_.pins_processor) inject(first_, SYS_arch_prctl, {ARCH_SET_CPUID, 0});
+}
+
+// The copy is a child of the tracer, so the real kernel reports nothing about it to the program.
+Tracee::Tracee(Tracee& parent, RealThread& thread)
+    : tracer_(parent.tracer_),
+      shared_(memfd_create("drydock", MFD_CLOEXEC), "memfd_create"),
+      fixed_(shared_.get(), 0, kFixedBytes + kAllStubsBytes),
+      first_(parent.start_copy(thread, CLONE_PARENT | SIGCHLD)),
+      child_(first_.id),
+      posted_(fixed_.data(), parent.posted_),
+      lent_path_(parent.lent_path_) {
+  size_shared_memory();
+  take_own_pages(parent);
+}
+
+void Tracee::size_shared_memory() {
   // Exceeding this limit would kill the test with SIGXFSZ.
   if (rlimit size{}; getrlimit(RLIMIT_FSIZE, &size) == 0 && size.rlim_cur < kSharedBytes)
     throw GiveUp{"the tracer needs a large sparse file in memory; run 'ulimit -f unlimited' first"};
   check_real(ftruncate(shared_.get(), kSharedBytes) == 0, "ftruncate");
-  wait_for(first_.id);
-  trace(PTRACE_SETOPTIONS, first_.id, 0L, long{PTRACE_O_EXITKILL | PTRACE_O_TRACESECCOMP});
-  trace(PTRACE_GETREGS, first_.id, 0L, &first_.registers);
-  if (first_.registers.cs != kCodeSegment64)
-    throw GiveUp{options.executable + " is a 32-bit program; build it for x86-64"};
-  set_blocked_signals(first_, 0);
-  edit_auxiliary_vector(random);
-  map_fixed_pages();
-  if (options.pins_processor) inject(first_, SYS_arch_prctl, {ARCH_SET_CPUID, 0});
+}
+
+// The copy still has its parent's fixed pages, so the parent's batch replaces them. The last call
+// replaces the batch itself.
+void Tracee::take_own_pages(Tracee& parent) {
+  ENSURE(!parent.has_deferred());
+  std::memcpy(fixed_.data(), parent.fixed_.data(), fixed_.bytes());
+  lock_waiters() = 0;
+  const auto map = [&](Word address, Word bytes, Word protection, Word offset) {
+    parent.defer(SYS_mmap,
+                 {address, bytes, protection, MAP_SHARED | MAP_FIXED, kSharedDescriptor, offset});
+  };
+  parent.defer_open(path_of_own(shared_.get()), kSharedDescriptor, O_RDWR);
+  map(posted_.stubs_at(), kAllStubsBytes, PROT_READ | PROT_EXEC, kFixedBytes);
+  map(kGadgetPage, kClockPage - kGadgetPage, PROT_READ | PROT_EXEC, 0);
+  map(kClockPage, kBatchPage - kClockPage, PROT_READ | PROT_WRITE, kClockPage - kGadgetPage);
+  map(kBatchPage, kGadgetPage + kFixedBytes - kBatchPage, PROT_READ, kBatchPage - kGadgetPage);
+  parent.inject_deferred(first_);
 }
 
 void Tracee::edit_auxiliary_vector(RandomStream& random) const {
@@ -147,29 +187,26 @@ std::string Tracee::executable() const {
   return std::filesystem::read_symlink(fmt::format("/proc/{}/exe", first_.id), error);
 }
 
-Duration Tracee::cpu_time() const {
+Duration Tracee::cpu_time(const RealThread& thread) {
   clockid_t clock = 0;
   timespec used{};
-  check_real(clock_getcpuclockid(first_.id, &clock) == 0 && clock_gettime(clock, &used) == 0,
+  check_real(clock_getcpuclockid(thread.process, &clock) == 0 && clock_gettime(clock, &used) == 0,
              "clock_gettime");
   return Duration::s(used.tv_sec) + Duration::ns(used.tv_nsec);
 }
 
-void Tracee::kill() {
-  watchdog_.reset();
-  child_.kill();
-}
-
-int Tracee::wait_for(pid_t thread) {
+int Tracee::wait_for(const RealThread& thread) {
   for (;;) {
     int status = 0;
     // The death of the first thread is reported only after that of all others.
-    const pid_t reported = waitpid(thread == first_.id ? -thread : thread, &status, __WALL);
+    const pid_t reported =
+        waitpid(thread.id == thread.process ? -thread.id : thread.id, &status, __WALL);
     if (reported < 0 && errno == EINTR) continue;
     check_real(reported > 0, "waitpid");
     if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) throw GiveUp{kKilledFromOutside};
     if (WIFSIGNALED(status)) throw Died{WTERMSIG(status)};
-    if (reported == thread) return status;
+    if (reported == thread.id) return status;
+    ENSURE(stopped_early_ == 0);
     stopped_early_ = reported;
   }
 }
@@ -189,10 +226,13 @@ Stop Tracee::run(RealThread& thread, int request, int signal) {
   write_registers(thread);
   bring_to_own_core(thread);
   posted_.forget();
-  present(watchdog_).resumes(thread.id);
-  trace(request, thread.id, 0L, long{signal});
-  const int status = wait_for(thread.id);
-  present(watchdog_).stopped();
+  int status = 0;
+  {
+    const Watchdog::Running running(tracer_.watchdog, thread.process, thread.id);
+    trace(request, thread.id, 0L, long{signal});
+    status = wait_for(thread);
+  }
+  ENSURE(WIFSTOPPED(status));
   const bool is_call = status >> 16 == PTRACE_EVENT_SECCOMP;
   if (is_call && posted_.take(thread.registers)) {
     thread.posted_from = thread.registers.rip;
@@ -216,7 +256,8 @@ Stop Tracee::run(RealThread& thread, int request, int signal) {
 
 Stop Tracee::counted(Stop stop) {
   ++stops_;
-  binding_->review();
+  ++tracer_.stops;
+  tracer_.binding->review();
   return stop;
 }
 
@@ -235,6 +276,22 @@ Stop Tracee::resume(RealThread& thread, int signal) { return run(thread, PTRACE_
 
 Stop Tracee::step(RealThread& thread) { return run(thread, PTRACE_SINGLESTEP, 0); }
 
+Stop Tracee::stop_for_signal(RealThread& thread, SignalSet mask) {
+  ENSURE((pending_signals(thread) & ~mask) != 0);
+  put(kScratchPage, mask);
+  leave_stub(thread);
+  thread.edit();
+  RealThread borrowed = thread;
+  borrowed.registers.rip = gadget_;
+  borrowed.registers.rax = SYS_rt_sigsuspend;
+  borrowed.registers.rdi = kScratchPage;
+  borrowed.registers.rsi = sizeof mask;
+  Stop stop = Stop::interrupt;
+  while (stop == Stop::interrupt) stop = resume(borrowed);
+  ENSURE(stop == Stop::signal);
+  return stop;
+}
+
 user_fpregs_struct Tracee::vector_registers(const RealThread& thread) const {
   user_fpregs_struct registers{};
   trace(PTRACE_GETFPREGS, thread.id, 0L, &registers);
@@ -242,6 +299,7 @@ user_fpregs_struct Tracee::vector_registers(const RealThread& thread) const {
 }
 
 Word Tracee::run_batch(RealThread& thread, std::span<const InjectedCall> calls) {
+  ENSURE(!calls.empty() && calls.size() <= kBatchCallsMax);
   const auto& [number, arguments, may_fail] = calls.front();
   Word* list = reinterpret_cast<Word*>(fixed_.data() + (kBatchPage - kGadgetPage));
   for (const InjectedCall& call : calls.subspan(1)) {
@@ -267,7 +325,7 @@ Word Tracee::run_batch(RealThread& thread, std::span<const InjectedCall> calls) 
       throw GiveUp{"the program has removed the tracer's pages from its memory"};
     held.push_back(signal_);
   }
-  for (const siginfo_t& signal : held) queue_signal(&thread, signal);
+  for (const siginfo_t& signal : held) queue_signal(thread, Receiver::thread, signal);
   const auto result = static_cast<Word>(registers.rdi);
   if (result < 0) {
     const InjectedCall& failed = calls[calls.size() - registers.rbx];
@@ -292,46 +350,67 @@ Word Tracee::inject(RealThread& thread, Word number, const Arguments& arguments)
   return inject_deferred(thread);
 }
 
-void Tracee::lend_file(const std::string& path) {
-  if (std::exchange(lent_path_, path) == path) return;
+// All lower descriptors are open, so the file gets the number that has just become free.
+void Tracee::defer_open(const std::string& path, int number, int flags) {
   write(kScratchPage, std::as_bytes(std::span(path.c_str(), path.size() + 1)));
-  defer(SYS_close, {kLentDescriptor});
-  defer(SYS_open, {kScratchPage, O_RDONLY});
+  defer(SYS_close, {number});
+  defer(SYS_open, {kScratchPage, flags});
+}
+
+void Tracee::lend_file(const std::string& path) {
+  if (std::exchange(lent_path_, path) != path) defer_open(path, kLentDescriptor, O_RDONLY);
+}
+
+void Tracee::lend_memory(int descriptor, bool writable) {
+  lent_path_.clear();
+  defer_open(path_of_own(descriptor), kLentDescriptor, writable ? O_RDWR : O_RDONLY);
+}
+
+RealThread Tracee::start_copy(RealThread& thread, Word flags) {
+  defer(SYS_clone, {flags | CLONE_PTRACE});
+  const auto id = static_cast<pid_t>(inject_deferred(thread));
+  // It is still in its parent's process group, so `wait_for` must take it for a thread.
+  RealThread copy{
+      .id = id, .process = thread.process, .registers = thread.registers, .edited = true};
+  if (std::exchange(stopped_early_, 0) != id) wait_for(copy);
+  if ((flags & CLONE_THREAD) == 0) copy.process = id;
+  return copy;
 }
 
 RealThread Tracee::clone(RealThread& thread) {
-  constexpr Word kFlags =
-      CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_PTRACE;
-  defer(SYS_clone, {kFlags});
-  const auto id = static_cast<pid_t>(inject_deferred(thread));
-  if (std::exchange(stopped_early_, 0) != id) wait_for(id);
-  return {.id = id, .registers = thread.registers, .edited = true};
+  return start_copy(thread, CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD);
+}
+
+// The real descriptors are shared, so that `lent_path_` holds for both processes.
+RealThread Tracee::vfork(RealThread& thread) {
+  return start_copy(thread, CLONE_VM | CLONE_FILES | CLONE_PARENT | SIGCHLD);
 }
 
 void Tracee::exit(RealThread& thread) {
   // The first thread stays stopped instead, because its id gives access to the memory.
-  if (thread.id == first_.id) return;
+  if (thread.id == thread.process) return;
   set_blocked_signals(thread, ~SignalSet{0});
   thread.edit().rip = gadget_;
   thread.registers.rax = SYS_exit;
   write_registers(thread);
   do {
     trace(PTRACE_CONT, thread.id, 0L, 0L);
-  } while (WIFSTOPPED(wait_for(thread.id)));
+  } while (WIFSTOPPED(wait_for(thread)));
 }
 
 void Tracee::replace_signal(const RealThread& thread, const siginfo_t& signal) const {
   trace(PTRACE_SETSIGINFO, thread.id, 0L, &signal);
 }
 
-void Tracee::queue_signal(const RealThread* thread, siginfo_t signal) {
+void Tracee::queue_signal(const RealThread& thread, Receiver receiver, siginfo_t signal) {
+  ENSURE(thread.process > 0);
   ++queued_signals_;
   signal.si_code = SI_QUEUE;
   signal.si_pid = getpid();
   const long result =
-      thread == nullptr
-          ? syscall(SYS_rt_sigqueueinfo, first_.id, signal.si_signo, &signal)
-          : syscall(SYS_rt_tgsigqueueinfo, first_.id, thread->id, signal.si_signo, &signal);
+      receiver == Receiver::process
+          ? syscall(SYS_rt_sigqueueinfo, thread.process, signal.si_signo, &signal)
+          : syscall(SYS_rt_tgsigqueueinfo, thread.process, thread.id, signal.si_signo, &signal);
   check_real(result == 0, "sigqueue");
 }
 
@@ -339,16 +418,32 @@ bool Tracee::was_queued(const siginfo_t& signal) {
   return signal.si_code == SI_QUEUE && signal.si_pid == getpid();
 }
 
-SignalSet Tracee::pending_signals(const RealThread& thread) const {
-  SignalSet pending = 0;
+std::vector<siginfo_t> Tracee::queued_signals(const RealThread& thread) {
+  std::vector<siginfo_t> queued;
   for (const unsigned queue : {0U, unsigned{PTRACE_PEEKSIGINFO_SHARED}}) {
     siginfo_t signal{};
     for (__ptrace_peeksiginfo_args next{0, queue, 1};
          ptrace(PTRACE_PEEKSIGINFO, thread.id, &next, &signal) == 1; ++next.off) {
-      if (was_queued(signal)) pending |= signal_bit(signal.si_signo);
+      if (was_queued(signal)) queued.push_back(signal);
     }
   }
+  return queued;
+}
+
+SignalSet Tracee::pending_signals(const RealThread& thread) const {
+  SignalSet pending = 0;
+  for (const siginfo_t& signal : queued_signals(thread)) pending |= signal_bit(signal.si_signo);
   return pending;
+}
+
+bool Tracee::holds_robust_mutex(const RealThread& thread) const {
+  Word head = 0;
+  std::size_t size = 0;
+  // The call fails if the real kernel has ended the process.
+  if (syscall(SYS_get_robust_list, thread.id, &head, &size) != 0) return false;
+  Word first = head;
+  if (head != 0) peek(head, std::as_writable_bytes(std::span(&first, 1)));
+  return first != head;
 }
 
 SignalSet Tracee::blocked_signals(const RealThread& thread) const {

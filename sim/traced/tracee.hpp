@@ -1,4 +1,5 @@
-// The real process of a program, as ptrace(2) shows it. Between calls, all its threads are stopped.
+// A real process, as ptrace(2) shows it, with the children of vfork that use its memory. Between
+// calls, all their threads are stopped.
 #pragma once
 
 #include <sys/user.h>
@@ -7,6 +8,9 @@
 #include <csignal>
 #include <optional>
 
+#include "engine/types/bytes.hpp"
+#include "engine/types/random_stream.hpp"
+#include "engine/types/time.hpp"
 #include "sim/traced/core_binding.hpp"
 #include "sim/traced/launch.hpp"
 #include "sim/traced/layout.hpp"
@@ -18,12 +22,9 @@ namespace drydock::sim::traced {
 
 using Arguments = std::array<Word, 6>;
 
-// Bit N - 1 stands for the signal N.
-using SignalSet = std::uint64_t;
-constexpr SignalSet signal_bit(int signal) { return SignalSet{1} << (signal - 1); }
-
 struct RealThread {
   pid_t id = 0;
+  pid_t process = 0;
   user_regs_struct registers{};  // The thread continues with these.
   bool edited = false;           // Whether they differ from the kernel's.
   // If it has stopped in a posted call, this is the return address, and `registers` has only what
@@ -48,11 +49,22 @@ enum class Stop : std::uint8_t {
   spin,       // It is in a loop that only another thread can end; see spin.hpp.
 };
 
+// What all real processes of one program share.
+struct Tracer {
+  Watchdog watchdog;
+  std::shared_ptr<CoreBinding> binding = CoreBinding::of_this_thread();
+  bool pins_processor = false;
+  Word stops = 0;  // The sum of Tracee::stops.
+};
+
 class Tracee {
  public:
   static constexpr Word kSharedBytes = Word{1} << 62;  // Only the used pages take memory.
 
-  Tracee(const Options& options, RandomStream& random);
+  // Throws CallError if Linux refuses the executable.
+  Tracee(Tracer& tracer, const Executable& executable, RandomStream& random);
+  // Forks the parent. The copy has only this thread, and a shared memory of its own.
+  Tracee(Tracee& parent, RealThread& thread);
 
   const RealThread& first_thread() const { return first_; }
   int shared_memory() const { return shared_.get(); }
@@ -60,14 +72,17 @@ class Tracee {
   std::int64_t& lock_waiters() const;  // See kLockWaiters.
   int& running_thread() const;         // See kRunningThread.
   std::string executable() const;
-  Duration cpu_time() const;
+  static Duration cpu_time(const RealThread& thread);  // That of its whole process.
   // Returns the number of stops for calls, signals and injections. A seed repeats it.
   Word stops() const { return stops_; }
-  void kill();
+  void kill() { child_.kill(); }
 
   // Runs the thread to its next stop. A signal can be delivered only from a Stop::signal.
   Stop resume(RealThread& thread, int signal = 0);
   Stop step(RealThread& thread);
+  // Runs the thread to a pending signal that `mask` does not block. The handler runs with that
+  // mask, and the thread has its own one afterwards, as after sigsuspend(2).
+  Stop stop_for_signal(RealThread& thread, SignalSet mask);
   // The thread is at a call that always stops. If its site is busy, later calls are posted.
   void count_call(const RealThread& thread);
   user_fpregs_struct vector_registers(const RealThread& thread) const;
@@ -83,19 +98,28 @@ class Tracee {
   Word inject(RealThread& thread, Word number, const Arguments& arguments);
   // From the next injection on, kLentDescriptor reads this real file.
   void lend_file(const std::string& path);
+  // It is a copy of this descriptor of the tracer instead, which must be a file in memory.
+  void lend_memory(int descriptor, bool writable);
   // Returns a new stopped thread with the same registers.
   RealThread clone(RealThread& thread);
+  // Does the same, but the thread has a process of its own, which only shares the memory. The
+  // caller must give that process to a Child.
+  RealThread vfork(RealThread& thread);
   void exit(RealThread& thread);
 
   // Returns the signal of the latest Stop::signal.
   const siginfo_t& signal() const { return signal_; }
   void replace_signal(const RealThread& thread, const siginfo_t& signal) const;
-  // Makes a signal pending for a thread, or for the process if `thread` is null. It arrives with
-  // the code SI_QUEUE, and keeps only si_signo, si_errno and si_value.
-  void queue_signal(const RealThread* thread, siginfo_t signal);
+  enum class Receiver : std::uint8_t { thread, process };
+  // Makes a signal pending for the thread, or for its process. It arrives with the code SI_QUEUE,
+  // and keeps only si_signo, si_errno and si_value.
+  void queue_signal(const RealThread& thread, Receiver receiver, siginfo_t signal);
   static bool was_queued(const siginfo_t& signal);
   // Returns the signals from `queue_signal` that are pending for the thread or its process.
+  static std::vector<siginfo_t> queued_signals(const RealThread& thread);
   SignalSet pending_signals(const RealThread& thread) const;
+  // Returns true if the thread holds a robust mutex; see set_robust_list(2).
+  bool holds_robust_mutex(const RealThread& thread) const;
   SignalSet blocked_signals(const RealThread& thread) const;
   void set_blocked_signals(const RealThread& thread, SignalSet blocked) const;
 
@@ -130,22 +154,25 @@ class Tracee {
   };
 
   Word run_batch(RealThread& thread, std::span<const InjectedCall> calls);
+  RealThread start_copy(RealThread& thread, Word flags);
+  void defer_open(const std::string& path, int number, int flags);
+  void take_own_pages(Tracee& parent);
+  void size_shared_memory();
   void edit_auxiliary_vector(RandomStream& random) const;
   void map_fixed_pages();
-  int wait_for(pid_t thread);
+  int wait_for(const RealThread& thread);
   void write_registers(RealThread& thread);
   Stop counted(Stop stop);
   Stop run(RealThread& thread, int request, int signal);
 
+  Tracer& tracer_;
   RealDescriptor shared_;
   RealMapping fixed_;
+  RealThread first_;
   Child child_;
-  std::optional<Watchdog> watchdog_;
-  std::shared_ptr<CoreBinding> binding_ = CoreBinding::of_this_thread();
   PostedCalls posted_;
   Word stops_ = 0;
   Word queued_signals_ = 0;
-  RealThread first_;
   Word gadget_ = kGadgetPage;
   siginfo_t signal_{};
   pid_t stopped_early_ = 0;  // A new thread whose first stop has already been reported.

@@ -4,11 +4,12 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <atomic>
 #include <chrono>
 #include <csignal>
 #include <future>
+#include <mutex>
 #include <thread>
+#include <utility>
 
 namespace drydock::sim::traced {
 
@@ -16,34 +17,49 @@ namespace drydock::sim::traced {
 // may arrive late, so the tracer must expect it at any time.
 class Watchdog {
  public:
-  explicit Watchdog(pid_t process)
-      : thread_(&Watchdog::watch, this, process, ended_.get_future()) {}
+  // Exists while a thread runs. Afterwards its id may be reused, so it gets no more signals.
+  class Running {
+   public:
+    Running(Watchdog& watchdog, pid_t process, pid_t thread) : watchdog_(watchdog) {
+      watchdog_.set(process, thread);
+    }
+    ~Running() { watchdog_.set(0, 0); }
+    Running(const Running&) = delete;
+    Running& operator=(const Running&) = delete;
+
+   private:
+    Watchdog& watchdog_;
+  };
+
+  Watchdog() : watcher_(&Watchdog::watch, this, ended_.get_future()) {}
   ~Watchdog() {
     ended_.set_value();
-    thread_.join();
+    watcher_.join();
   }
-
-  void resumes(pid_t thread) {
-    progressed_.store(true, std::memory_order_relaxed);
-    running_.store(thread, std::memory_order_relaxed);
-  }
-  void stopped() { running_.store(0, std::memory_order_relaxed); }
 
  private:
   static constexpr std::chrono::milliseconds kPeriod{10};
 
-  void watch(pid_t process, const std::future<void>& ended) {
+  void set(pid_t process, pid_t thread) {
+    const std::lock_guard lock(mutex_);
+    process_ = process;
+    thread_ = thread;
+    progressed_ = true;
+  }
+  void watch(const std::future<void>& ended) {
     while (ended.wait_for(kPeriod) == std::future_status::timeout) {
-      const pid_t thread = running_;
-      if (!progressed_.exchange(false) && thread != 0)
-        syscall(SYS_tgkill, process, thread, SIGSTOP);
+      const std::lock_guard lock(mutex_);
+      if (!std::exchange(progressed_, false) && thread_ != 0)
+        syscall(SYS_tgkill, process_, thread_, SIGSTOP);
     }
   }
 
-  std::atomic<pid_t> running_ = 0;
-  std::atomic<bool> progressed_ = false;
+  std::mutex mutex_;
+  pid_t process_ = 0;
+  pid_t thread_ = 0;
+  bool progressed_ = false;
   std::promise<void> ended_;
-  std::thread thread_;
+  std::thread watcher_;
 };
 
 }  // namespace drydock::sim::traced

@@ -13,8 +13,9 @@ endif
 compile_c = [find_program('gcc-12', 'cc', 'gcc', 'clang'), '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
   '@INPUT@', '-o', '@OUTPUT@']
 traced_contract = custom_target(output: 'traced-contract', command: compile_c,
-  input: ['contract/files.c', 'contract/frequent.c', 'contract/main.c', 'contract/mappings.c',
-    'contract/network.c', 'contract/process.c'],
+  input: ['contract/children.c', 'contract/exec.c', 'contract/files.c', 'contract/frequent.c', 'contract/links.c',
+    'contract/main.c', 'contract/mappings.c', 'contract/network.c', 'contract/process.c', 'contract/sharing.c',
+    'contract/unix.c'],
   depend_files: 'contract/contract.h')
 traced_subject = custom_target(output: 'traced-subject', command: compile_c, input: 'subject.c')
 stores = {}

@@ -36,21 +36,21 @@ void refuse_call(unsigned number) {
 }  // namespace
 
 TEST(CommandRefusals, AnUnsupportedCallIsNamedWithItsThread) {
-  const std::string link = "call=" + std::to_string(SYS_link);
-  EXPECT_TRUE(gives_up(run_subjects({"thread name=linker " + link + " end wait"}),
-                       "(linker) makes the system call link,"));
-  EXPECT_TRUE(gives_up(run_subjects({"call=" + std::to_string(SYS_execve)}), "call execve,"));
+  const std::string mount = "call=" + std::to_string(SYS_mount);
+  EXPECT_TRUE(gives_up(run_subjects({"thread name=mounter " + mount + " end wait"}),
+                       "(mounter) makes the system call mount,"));
   EXPECT_TRUE(gives_up(run_subjects({"call=9999"}), "call 9999,"));
-  EXPECT_TRUE(gives_up(run_subjects({"fork"}), "clone to start another process"));
-  EXPECT_TRUE(gives_up(run_subjects({"map=1 sleep=500 wait", "map=1"}), "futex in a file"));
+  EXPECT_TRUE(gives_up(run_subjects({"call=" + std::to_string(SYS_clone)}),
+                       "clone for a process with these flags"));
   EXPECT_FALSE(has_children());
 }
 
 TEST(CommandRefusals, ACallThatOnlyARecoveryMakesEndsEverySearch) {
-  const SimTest test = alone_blocking(
-      [](Process& p) { block_on(run_command(p, subject(p.incarnation() > 1 ? "fork" : "idle"))); });
+  const SimTest test = alone_blocking([](Process& p) {
+    block_on(run_command(p, subject(p.incarnation() > 1 ? "call=9999" : "idle")));
+  });
   EXPECT_TRUE(replay(test, {}).passed());
-  EXPECT_TRUE(gives_up(explore(test), "clone"));
+  EXPECT_TRUE(gives_up(explore(test), "9999"));
   EXPECT_THROW(fault_plans(test), UsageError);
   try {
     rc_assert_passes(test, one_fault("process.kill"));

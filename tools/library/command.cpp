@@ -15,6 +15,7 @@ namespace drydock {
 namespace library {
 namespace {
 
+constexpr int kNotFoundStatus = 127;  // A shell has not found a command.
 constexpr int kSignalStatus = 128;
 constexpr Duration kOpenLineMax = Duration::ms(100);  // A line can take several writes.
 constexpr std::size_t kOutputBytesMax = 64 << 20;
@@ -76,35 +77,76 @@ sim::traced::Options traced_options(const Command& command) {
   return options;
 }
 
-// Connects one execution of a command with the run.
+// Whoever stops a process in the usual ways expects such an end.
+bool is_failure(int status) {
+  return status != 0 && std::ranges::count(std::array{SIGHUP, SIGINT, SIGKILL, SIGPIPE, SIGTERM},
+                                           status - kSignalStatus) == 0;
+}
+
+int status_of(sim::traced::Ending ending) {
+  return ending.signal == 0 ? ending.status : kSignalStatus + ending.signal;
+}
+
+std::string failure_text(const std::string& name, const CommandResult& result) {
+  std::string text = fmt::format("{} ends with status {}", name, result.status);
+  if (result.signal != 0) text += fmt::format(" ({})", strsignal(result.signal));
+  std::string last = result.errors.empty() ? result.output : result.errors;
+  last.erase(last.find_last_not_of('\n') + 1);
+  if (!last.empty()) text += ": " + last.substr(last.rfind('\n') + 1);
+  if (result.errors.contains("No such file") || result.errors.contains("ClassNotFound") ||
+      result.status == kNotFoundStatus)
+    text += "; if a real file is missing, add it to Command::real_paths";
+  return text;
+}
+
+// Connects one execution of a command with the run. It can outlive the test's Process.
 class CommandRun final : sim::traced::Supervisor {
  public:
-  CommandRun(Process& process, const Command& command)
-      : process_(process),
-        command_(command),
+  // With `checks_status`, the failure of a process without a parent fails the run.
+  CommandRun(Process& process, Command command, bool checks_status)
+      : command_(std::move(command)),
+        checks_status_(checks_status),
         slot_(slot_of(process)),
+        owner_(dynamic_cast<sim::SimProcess&>(process.context.scope.process())),
         record_(*thread_state().run) {}
   ~CommandRun() {
     std::erase(slot_.programs.commands, program_.get());
-    if (slot_.programs.healed && process_.now() - line_began_ > kOpenLineMax) doubt_open_line();
+    if (slot_.programs.healed && owner_.clock().now() - line_began_ > kOpenLineMax)
+      doubt_open_line();
   }
 
-  Task<CommandResult> run() {
+  // Returns when the first process has ended.
+  Task<CommandResult> run(Process& process) {
     record_.ran_commands = true;
-    auto& owner = dynamic_cast<sim::SimProcess&>(process_.context.scope.process());
-    program_ = sim::traced::start_program(owner, traced_options(command_), *this);
+    program_ = sim::traced::start_program(owner_, traced_options(command_), *this);
     // After give_up, the run ends before the test's code can see a result.
-    if (program_ == nullptr) co_await process_.sleep(Duration::max());
+    if (program_ == nullptr) co_await process.sleep(Duration::max());
     slot_.programs.commands.push_back(program_.get());
     const sim::traced::Ending ending = co_await program_->run();
-    if (ending.signal == 0) doubt_open_line();
-    for (Stream* const stream : {&output_, &errors_}) {
-      if (stream->has_open_line()) take_line(*stream, stream->text.size());
-    }
-    const int status = ending.signal == 0 ? ending.status : kSignalStatus + ending.signal;
-    process_.log(fmt::format("the command ends with status {}", status));
-    CommandResult result{status, ending.signal, std::move(output_.text), std::move(errors_.text)};
+    if (!has_processes()) end_lines(ending.signal == 0);
+    log(fmt::format("the command ends with status {}{}", status_of(ending),
+                    has_processes() ? ", and leaves processes running" : ""));
+    CommandResult result{status_of(ending), ending.signal, output_.text, errors_.text};
     co_return result;
+  }
+
+  bool has_processes() const { return program_->has_processes(); }
+  Task<void> run_rest() {
+    co_await program_->run_rest();
+    end_lines(!owner_.context().terminate.is_set());
+    log("the last process of the command has ended");
+  }
+  // Its functions may refer to the variables of a caller that has continued. A line that they miss
+  // could be an acknowledgement, so the run must not pass then.
+  void stop_calling_back() {
+    const auto doubt = [this](const std::string& /*line*/) {
+      record_.doubt(
+          slot_.program.name +
+          " has a process in the background, whose lines cannot reach Command::on_line "
+          "after run_command has returned; let the command wait for it, or use command()");
+    };
+    if (command_.on_line) command_.on_line = doubt;
+    if (command_.on_error_line) command_.on_error_line = doubt;
   }
 
  private:
@@ -115,21 +157,43 @@ class CommandRun final : sim::traced::Supervisor {
     bool has_open_line() const { return line_start < text.size(); }
   };
 
+  void log(std::string line) {
+    if (!slot_.process->ending()) slot_.programs.recorder.log(slot_.program.name, std::move(line));
+  }
+
   // A crash would hide an acknowledgement without a line feed, so the search must not pass.
   void doubt_open_line() {
     if (slot_.program.role != ProgramRole::restartable) return;
     if ((command_.on_line && output_.has_open_line()) ||
         (command_.on_error_line && errors_.has_open_line()))
-      record_.sometimes[process_.name() +
+      record_.sometimes[slot_.program.name +
                         " ends its output with a line feed, as Command::on_line needs"] = false;
   }
 
   void take_line(Stream& stream, std::size_t end) {
     const std::string line = stream.text.substr(stream.line_start, end - stream.line_start);
     stream.line_start = end + 1;
-    process_.log(line);
+    log(line);
     const auto& take = &stream == &output_ ? command_.on_line : command_.on_error_line;
     if (take) take(line);
+  }
+
+  void end_lines(bool has_exited) {
+    if (has_exited) doubt_open_line();
+    for (Stream* const stream : {&output_, &errors_}) {
+      if (stream->has_open_line()) take_line(*stream, stream->text.size());
+    }
+  }
+
+  void ends_without_parent(const std::string& process, sim::traced::Ending ending) override {
+    const int status = status_of(ending);
+    if (!is_failure(status)) return;
+    log(fmt::format("{} ends in the background with status {}", process, status));
+    if (!checks_status_) return;
+    const std::string& name = slot_.program.name;
+    record_.fail(fmt::format("{} background status {}", name, status),
+                 failure_text(fmt::format("{} has left {} in the background, which", name, process),
+                              {status, ending.signal, output_.text, errors_.text}));
   }
 
   Task<void> printed(int number, std::string_view text) override {
@@ -139,7 +203,7 @@ class CommandRun final : sim::traced::Supervisor {
                                     kOutputBytesMax >> 20));
     const bool is_watched = number == STDOUT_FILENO || command_.on_error_line;
     for (const char character : text) {
-      if (is_watched && !stream.has_open_line()) line_began_ = process_.now();
+      if (is_watched && !stream.has_open_line()) line_began_ = owner_.clock().now();
       stream.text += character;
       if (character == '\n') take_line(stream, stream.text.size() - 1);
     }
@@ -156,19 +220,19 @@ class CommandRun final : sim::traced::Supervisor {
     return write_or_tear(slot_, file, worker, offset, std::move(bytes));
   }
   void give_up(const std::string& reason) override {
-    record_.abandon(process_.name() + ": " + reason);
+    record_.abandon(slot_.program.name + ": " + reason);
   }
   // The line makes the listing a part of the fingerprint.
   void lists_real_directory(const std::string& name, const std::string& digest) override {
     if (std::exchange(record_.listings[name], digest) != digest)
-      process_.log(
-          fmt::format("the listing of the real directory {} has the digest {}", name, digest));
+      log(fmt::format("the listing of the real directory {} has the digest {}", name, digest));
   }
   sim::traced::CallLog* call_log() override { return record_.calls.get(); }
 
-  Process& process_;
-  const Command& command_;
+  Command command_;
+  const bool checks_status_;
   Slot& slot_;
+  sim::SimProcess& owner_;
   RunRecord& record_;
   Stream output_;
   Stream errors_;
@@ -176,39 +240,40 @@ class CommandRun final : sim::traced::Supervisor {
   std::unique_ptr<sim::traced::Program> program_;
 };
 
-Task<CommandResult> run_copy(Process& process, std::unique_ptr<const Command> command) {
-  CommandRun run(process, *command);
-  co_return co_await run.run();
+Task<void> keep_running(std::unique_ptr<CommandRun> run) { co_await run->run_rest(); }
+
+Task<CommandResult> run_first(Process& process, std::unique_ptr<CommandRun> run) {
+  CommandResult result = co_await run->run(process);
+  if (run->has_processes()) {
+    run->stop_calling_back();
+    auto& owner = dynamic_cast<sim::SimProcess&>(process.context.scope.process());
+    owner.context().scope.spawn(keep_running(std::move(run)));
+  }
+  co_return result;
 }
 
-std::string failure_text(const std::string& name, const CommandResult& result) {
-  std::string text = fmt::format("{} ends with status {}", name, result.status);
-  if (result.signal != 0) text += fmt::format(" ({})", strsignal(result.signal));
-  std::string last = result.errors.empty() ? result.output : result.errors;
-  last.erase(last.find_last_not_of('\n') + 1);
-  if (!last.empty()) text += ": " + last.substr(last.rfind('\n') + 1);
-  if (result.errors.contains("No such file") || result.errors.contains("ClassNotFound"))
-    text += "; if a real file is missing, add it to Command::real_paths";
-  return text;
-}
-
+// A program lives as long as any of its processes, so its command may start a daemon.
 Task<void> run_to_success(Process& process, const Command& command) {
-  const CommandResult result = co_await run_command(process, command);
+  CommandRun run(process, command, true);
+  const CommandResult result = co_await run.run(process);
   RunRecord& record = *thread_state().run;
+  const bool is_program = slot_of(process).program.role == ProgramRole::restartable;
   // The status of a verifier or a client is a check. That a program has merely run is none.
-  record.checked |= slot_of(process).program.role != ProgramRole::restartable;
+  record.checked |= !is_program;
   const bool terminated =
       process.context.terminate.is_set() && result.status == kSignalStatus + SIGTERM;
-  if (result.status == 0 || terminated) co_return;
-  record.fail(fmt::format("{} status {}", process.name(), result.status),
-              failure_text(process.name(), result));
+  if (result.status != 0 && !terminated)
+    record.fail(fmt::format("{} status {}", process.name(), result.status),
+                failure_text(process.name(), result));
+  if (is_program && run.has_processes()) co_await run.run_rest();
 }
 
 }  // namespace
 }  // namespace library
 
 Task<CommandResult> run_command(Process& process, const Command& command) {
-  return library::run_copy(process, std::make_unique<const Command>(command));
+  return library::run_first(process,
+                            std::make_unique<library::CommandRun>(process, command, false));
 }
 
 SimProgram command(Command command) {

@@ -55,10 +55,10 @@ class EventFile final : public CounterFile {
 
 class TimerFile final : public CounterFile {
  public:
-  TimerFile(Process& process, int its_clock, int its_flags)
+  TimerFile(ProcessTree& tree, int its_clock, int its_flags)
       : CounterFile(its_flags, 0),
         clock(its_clock),
-        timer_(process, [this](Word count) { add(count); }) {}
+        timer_(tree, [this](Word count) { add(count); }) {}
 
   itimerspec setting() const {
     return {timespec_of(timer_.interval_ns()), timespec_of(timer_.left_ns())};
@@ -86,7 +86,7 @@ Word sys_timerfd_create(Call& call) {
   const int flags = call.integer(1);
   fail_if(clock != CLOCK_REALTIME && clock != CLOCK_MONOTONIC && clock != CLOCK_BOOTTIME, EINVAL);
   fail_if((flags & ~kCounterFlags) != 0, EINVAL);
-  return call.process.descriptors.add(std::make_shared<TimerFile>(call.process, clock, flags),
+  return call.process.descriptors.add(std::make_shared<TimerFile>(call.process.tree, clock, flags),
                                       flags);
 }
 

@@ -1,10 +1,11 @@
 // Duplicating, closing and configuring descriptors.
 #include <fmt/format.h>
+#include <linux/close_range.h>
 #include <linux/fs.h>
 #include <sys/ioctl.h>
 
 #include "sim/traced/calls/table.hpp"
-#include "sim/traced/streams.hpp"
+#include "sim/traced/pipe.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -30,8 +31,28 @@ Word sys_dup3(Call& call) {
   return call.process.descriptors.place(call.integer(1), call.file(0), call.integer(2));
 }
 
-Word sys_pipe(Call& call) { return open_channel(call, S_IFIFO, 0, call[0]); }
-Word sys_pipe2(Call& call) { return open_channel(call, S_IFIFO, call.integer(1), call[0]); }
+Word sys_close_range(Call& call) {
+  const auto first = static_cast<unsigned>(call[0]);
+  const auto last = static_cast<unsigned>(call[1]);
+  const auto flags = static_cast<unsigned>(call[2]);
+  fail_if(first > last || (flags & ~(CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC)) != 0, EINVAL);
+  unsupported_if((flags & CLOSE_RANGE_UNSHARE) != 0 && call.process.threads.size() > 1,
+                 "to give a thread descriptors of its own");
+  DescriptorTable& table = call.process.descriptors;
+  for (auto next = table.entries().begin(); next != table.entries().end();) {
+    const int number = next++->first;
+    if (std::cmp_less(number, first) || std::cmp_greater(number, last)) continue;
+    table.at(number).close_on_exec = true;
+    if ((flags & CLOSE_RANGE_CLOEXEC) == 0) table.close(number);
+  }
+  return 0;
+}
+
+Word sys_pipe2(Call& call) {
+  const int flags = call.number == SYS_pipe ? 0 : call.integer(1);
+  unsupported_if((flags & ~(O_NONBLOCK | O_CLOEXEC)) != 0, "for packets");
+  return add_pair(call, open_pipe(call.process.host, flags), flags, call[0]);
+}
 
 Task<Word> sys_fcntl(Call& call) {
   DescriptorTable& table = call.process.descriptors;
@@ -52,6 +73,11 @@ Task<Word> sys_fcntl(Call& call) {
                      "to change O_DIRECT or O_ASYNC");
       entry.file->flags = (entry.file->flags & ~kChangeableFlags) | (value & kChangeableFlags);
       co_return 0;
+    case F_GETPIPE_SZ:
+    case F_SETPIPE_SZ:  // A pipe has one size, as if that were fs.pipe-max-size.
+      fail_if(!S_ISFIFO(entry.file->status().st_mode), EBADF);
+      fail_if(command == F_SETPIPE_SZ && std::cmp_greater(value, kPipeBytes), EPERM);
+      co_return Word(kPipeBytes);
     case F_SET_RW_HINT: co_return -EINVAL;  // As before Linux 4.13.
     case F_GETLK:
     case F_SETLK:
@@ -86,11 +112,22 @@ Word sys_ioctl(Call& call) {
 
 }  // namespace
 
+Word add_pair(Call& call, const std::array<std::shared_ptr<OpenFile>, 2>& ends, int flags,
+              Word address) {
+  DescriptorTable& table = call.process.descriptors;
+  const int first = table.lowest_free();
+  const std::array numbers{first, table.lowest_free(first + 1)};
+  call.tracee.put(address, numbers);
+  table.place(numbers[0], ends[0], flags);
+  table.place(numbers[1], ends[1], flags);
+  return 0;
+}
+
 CallFamily descriptor_calls() {
   return {
       {SYS_close, sys_close}, {SYS_dup, sys_dup},     {SYS_dup2, sys_dup2},
-      {SYS_dup3, sys_dup3},   {SYS_pipe, sys_pipe},   {SYS_pipe2, sys_pipe2},
-      {SYS_fcntl, sys_fcntl}, {SYS_ioctl, sys_ioctl}, {SYS_close_range, &refused<ENOSYS>},
+      {SYS_dup3, sys_dup3},   {SYS_pipe, sys_pipe2},  {SYS_pipe2, sys_pipe2},
+      {SYS_fcntl, sys_fcntl}, {SYS_ioctl, sys_ioctl}, {SYS_close_range, sys_close_range},
   };
 }
 

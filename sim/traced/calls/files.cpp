@@ -1,5 +1,6 @@
 // The size, durability and caching of open files.
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/memory_file.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -8,6 +9,12 @@ namespace {
 std::shared_ptr<SimulatedInode> on_disk(const Call& call) {
   fail_if((call.file(0)->flags & O_PATH) != 0, EBADF);
   return std::dynamic_pointer_cast<SimulatedInode>(call.file(0));
+}
+
+// Returns null unless the file exists only in memory.
+MemoryObject* in_memory(const std::shared_ptr<OpenFile>& file) {
+  const auto* const found = dynamic_cast<MemoryFile*>(file.get());
+  return found == nullptr ? nullptr : &found->object();
 }
 
 // Returns the pages of the second and third argument. The length 0 reaches to the end of the file.
@@ -19,10 +26,27 @@ PageRange range_argument(const Call& call) {
 
 Task<Word> sys_fsync(Call& call) {
   const std::shared_ptr<SimulatedInode> file = on_disk(call);
+  if (in_memory(call.file(0)) != nullptr) co_return 0;
   fail_if(file == nullptr, EINVAL);
   const auto kind = call.number == SYS_fsync ? Mount::SyncKind::all : Mount::SyncKind::data;
   const PageRange whole;
   co_return co_await file->sync(call, whole, kind);
+}
+
+// sync(2) reports no error.
+Task<Word> sys_sync(Call& call) {
+  std::vector<std::shared_ptr<Mount>> mounts;
+  if (call.number == SYS_sync) {
+    mounts = call.process.paths.mounts();
+  } else if (const std::shared_ptr<SimulatedInode> file = on_disk(call)) {
+    mounts = {file->mount().shared_from_this()};
+  }
+  for (const std::shared_ptr<Mount>& mount : mounts) {
+    co_await call.enter_file_call("file.sync");
+    const Result<void> synced = co_await mount->sync_all(call.thread.worker);
+    if (call.number == SYS_syncfs) co_return status_of(synced);
+  }
+  co_return 0;
 }
 
 Task<Word> sys_sync_file_range(Call& call) {
@@ -40,8 +64,15 @@ Task<Word> sys_sync_file_range(Call& call) {
   co_return 0;
 }
 
-Task<Word> resize(Call& call, std::shared_ptr<SimulatedInode> file) {
-  fail_if(file == nullptr || !file->writable(), EINVAL);
+Task<Word> resize(Call& call, std::shared_ptr<OpenFile> opened) {
+  fail_if((opened->flags & O_PATH) != 0, EBADF);
+  fail_if(!opened->writable(), EINVAL);
+  if (MemoryObject* const object = in_memory(opened)) {
+    object->resize(call[1]);
+    co_return 0;
+  }
+  const auto file = std::dynamic_pointer_cast<SimulatedInode>(opened);
+  fail_if(file == nullptr, EINVAL);
   check_file_range(0, call[1]);
   co_await call.enter_file_call("file.resize", file->name);
   const Result<void> resized =
@@ -49,24 +80,28 @@ Task<Word> resize(Call& call, std::shared_ptr<SimulatedInode> file) {
   co_return status_of(resized);
 }
 
-Task<Word> sys_ftruncate(Call& call) { return resize(call, on_disk(call)); }
+Task<Word> sys_ftruncate(Call& call) { return resize(call, call.file(0)); }
 
 Task<Word> sys_truncate(Call& call) {
-  const Path path = call.process.paths.resolve(AT_FDCWD, call[0]);
+  const Path path = call.path_at(AT_FDCWD, call[0]);
   const std::shared_ptr<OpenFile> opened =
       co_await call.process.paths.open(call, path, O_WRONLY, 0);
-  const auto file = std::dynamic_pointer_cast<SimulatedInode>(opened);
-  co_return co_await resize(call, file);
+  co_return co_await resize(call, opened);
 }
 
 Task<Word> sys_fallocate(Call& call) {
   const std::shared_ptr<SimulatedInode> file = on_disk(call);
   fail_if(call[3] == 0, EINVAL);
   fail_if(!call.file(0)->writable(), EBADF);
-  fail_if(file == nullptr, ENODEV);
+  MemoryObject* const object = in_memory(call.file(0));
+  fail_if(file == nullptr && object == nullptr, ENODEV);
   check_file_range(call[2], call[3]);
   // The simulated file system cannot punch holes, or keep blocks after the end of a file.
   if (call.integer(1) != 0) co_return -EOPNOTSUPP;
+  if (object != nullptr) {
+    object->resize(std::max(object->size(), call[2] + call[3]));
+    co_return 0;
+  }
   co_await call.enter_file_call("file.resize", file->name);
   const Result<void> allocated =
       co_await file->mount().allocate(file->inode(), call.thread.worker, call[2], call[3]);
@@ -97,6 +132,8 @@ CallFamily file_calls() {
   return {
       {SYS_fsync, sys_fsync},
       {SYS_fdatasync, sys_fsync},
+      {SYS_sync, sys_sync},
+      {SYS_syncfs, sys_sync},
       {SYS_sync_file_range, sys_sync_file_range},
       {SYS_ftruncate, sys_ftruncate},
       {SYS_truncate, sys_truncate},

@@ -1,7 +1,9 @@
 // Reading and writing, on every kind of descriptor.
 #include <climits>
 
+#include "sim/traced/calls/envelopes.hpp"
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/socket_base.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -37,7 +39,7 @@ std::vector<Buffer> buffers_of(const Call& call, Buffers form) {
 Task<SharedBytes> read_rest(Call& call, OpenFile& file, SharedBytes first, Word length) {
   ByteChain all(std::move(first));
   try {
-    while (std::ssize(all) < length) {
+    while (std::ssize(all) < length && call.envelope.files.empty()) {
       const SharedBytes more = co_await file.read(call, 0, length - std::ssize(all));
       if (more.empty()) break;
       all.append(more);
@@ -60,7 +62,7 @@ Task<Word> scatter(Call& call, OpenFile& file, const std::vector<Buffer>& buffer
   Word done = 0;
   for (const Buffer& buffer : buffers) {
     const SharedBytes part = bytes.slice(done, std::min(buffer.length, std::ssize(bytes) - done));
-    co_await call.process.mappings.store(call.thread.worker, buffer.address, part);
+    co_await call.mappings.store(call.thread.worker, buffer.address, part);
     done += std::ssize(part);
   }
   co_return done;
@@ -71,7 +73,7 @@ Task<Word> gather(Call& call, OpenFile& file, const std::vector<Buffer>& buffers
   ByteChain chain;
   for (const Buffer& buffer : buffers) {
     const SharedBytes part =
-        co_await call.process.mappings.load(call.thread.worker, buffer.address, buffer.length);
+        co_await call.mappings.load(call.thread.worker, buffer.address, buffer.length);
     chain.append(part);
   }
   co_return co_await file.write(call, offset, chain.flatten());
@@ -118,35 +120,40 @@ template <Transfer transfer>
 Task<Word> transfer_message(Call& call, Buffers form, int flags) {
   constexpr int kKnown =
       MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK | MSG_WAITALL | MSG_MORE | MSG_CMSG_CLOEXEC;
-  fail_if(!S_ISSOCK(call.file(0)->status().st_mode), ENOTSOCK);
+  const auto* const socket = dynamic_cast<SocketBase*>(call.file(0).get());
+  fail_if(socket == nullptr, ENOTSOCK);
   unsupported_if((flags & ~kKnown) != 0 || (~flags & (MSG_PEEK | MSG_WAITALL)) == 0,
                  "with these flags");
-  call.message_flags = flags;
+  call.message_flags = socket->type() == SOCK_STREAM ? flags : flags & ~MSG_WAITALL;
   return run_transfer(call, transfer, form, Offset::position);
 }
 
-// A stream has no address for each message.
 Task<Word> sys_sendto(Call& call) {
+  msghdr header{};
+  header.msg_name = reinterpret_cast<void*>(call[4]);
+  header.msg_namelen = call.integer(5);
+  read_envelope(call, header);
   return transfer_message<gather>(call, Buffers::one, call.integer(3));
 }
 
 Task<Word> sys_recvfrom(Call& call) {
-  if (call[4] != 0) call.tracee.put<socklen_t>(call[5], 0);
-  return transfer_message<scatter>(call, Buffers::one, call.integer(3));
+  const Word count = co_await transfer_message<scatter>(call, Buffers::one, call.integer(3));
+  const std::optional<std::string>& sender = call.envelope.address;
+  if (call[4] != 0) report_sized(call, call[4], call[5], sender ? unix_address(*sender) : "");
+  co_return count;
 }
 
 template <Transfer transfer>
 Task<Word> sys_message(Call& call) {
-  auto header = call.tracee.get<msghdr>(call[1]);
+  const Word header_at = call[1];
+  const auto header = call.tracee.get<msghdr>(header_at);
   const int flags = call.integer(2);
-  if (call.number == SYS_recvmsg) {
-    header.msg_controllen = header.msg_namelen = header.msg_flags = 0;
-    call.tracee.put(call[1], header);
-  }
-  unsupported_if(header.msg_controllen != 0, "with ancillary data");
-  call.arguments = {call[0], reinterpret_cast<Word>(header.msg_iov),
-                    static_cast<Word>(header.msg_iovlen)};
-  return transfer_message<transfer>(call, Buffers::several, flags);
+  if (call.number == SYS_sendmsg) read_envelope(call, header);
+  call.arguments[1] = reinterpret_cast<Word>(header.msg_iov);
+  call.arguments[2] = static_cast<Word>(header.msg_iovlen);
+  const Word count = co_await transfer_message<transfer>(call, Buffers::several, flags);
+  if (call.number == SYS_recvmsg) write_envelope(call, header_at);
+  co_return count;
 }
 
 }  // namespace
@@ -172,6 +179,7 @@ CallFamily io_calls() {
       {SYS_pwritev2, &refused<ENOSYS>},
       {SYS_copy_file_range, &refused<ENOSYS>},
       {SYS_sendfile, &refused<EINVAL>},
+      {SYS_splice, &refused<EINVAL>},
   };
 }
 

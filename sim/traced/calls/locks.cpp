@@ -11,13 +11,21 @@ using LockMode = RangeLock::Mode;
 
 RangeLocks& locks_of(OpenFile& file) {
   if (RangeLocks* const locks = file.locks()) return *locks;
-  throw Unsupported{"to lock a file that is not on the simulated disk"};
+  throw Unsupported{"to lock a pipe, a socket or a special file"};
 }
 
 Task<Word> take_lock(Call& call, RangeLocks& locks, RangeLock lock, bool waits) {
+  const Process::Awaited holds_conflict = [&locks, &lock](const Process& other) {
+    const RangeLock* const held = locks.conflict(lock);
+    return held != nullptr &&
+           (held->owner == &other.descriptors ||
+            std::ranges::any_of(other.descriptors.entries(), [held](const auto& entry) {
+              return held->owner == entry.second.file.get();
+            }));
+  };
   while (locks.conflict(lock) != nullptr) {
     if (!waits) co_return -EAGAIN;
-    co_await call.process.wait_in(call.thread, locks.changes());
+    co_await call.process.wait_for(call.thread, locks.changes(), holds_conflict);
   }
   lock.process = call.process.owner.id().value();
   locks.set(lock);

@@ -1,4 +1,5 @@
 // What a program learns about its machine and its user, and random numbers.
+#include <linux/capability.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 
@@ -14,7 +15,7 @@ constexpr std::uint64_t kRandomBytesMax = 32 << 20;
 Task<Word> sys_getrandom(Call& call) {
   const SharedBytes bytes =
       random_bytes(call.process.random, std::min<std::uint64_t>(call[1], kRandomBytesMax));
-  co_await call.process.mappings.store(call.thread.worker, call[0], bytes);
+  co_await call.mappings.store(call.thread.worker, call[0], bytes);
   co_return std::ssize(bytes);
 }
 
@@ -35,6 +36,32 @@ Word sys_sysinfo(Call& call) {
   machine.freeram = machine.totalram / 2;
   machine.mem_unit = 1;
   call.tracee.put(call[0], machine);
+  return 0;
+}
+
+Word sys_getresuid(Call& call) {
+  for (const Word address : {call[0], call[1], call[2]}) call.tracee.put(address, kUserId);
+  return 0;
+}
+
+// The user has no privileges, so it can only keep its ids.
+template <std::size_t count>
+Word keep_ids(Call& call) {
+  for (std::size_t index = 0; index < count; ++index)
+    fail_if(call.integer(index) != kUserId && call.integer(index) != -1, EPERM);
+  return 0;
+}
+
+// The user has no capabilities.
+Word sys_capget(Call& call) {
+  const auto version = call.tracee.get<std::uint32_t>(call[0]);
+  if (version != _LINUX_CAPABILITY_VERSION_1 && version != _LINUX_CAPABILITY_VERSION_2 &&
+      version != _LINUX_CAPABILITY_VERSION_3) {
+    call.tracee.put<std::uint32_t>(call[0], _LINUX_CAPABILITY_VERSION_3);
+    return call[1] == 0 ? 0 : -EINVAL;
+  }
+  const std::vector<__user_cap_data_struct> sets(version == _LINUX_CAPABILITY_VERSION_1 ? 1 : 2);
+  if (call[1] != 0) call.tracee.write(call[1], std::as_bytes(std::span(sets)));
   return 0;
 }
 
@@ -69,7 +96,12 @@ CallFamily machine_calls() {
       {SYS_getrlimit, sys_getrlimit},   {SYS_setrlimit, sys_setrlimit},
       {SYS_getuid, &constant<kUserId>}, {SYS_geteuid, &constant<kUserId>},
       {SYS_getgid, &constant<kUserId>}, {SYS_getegid, &constant<kUserId>},
-      {SYS_getgroups, &constant<0>},
+      {SYS_getgroups, &constant<0>},    {SYS_setgroups, &refused<EPERM>},
+      {SYS_getresuid, sys_getresuid},   {SYS_getresgid, sys_getresuid},
+      {SYS_setuid, &keep_ids<1>},       {SYS_setgid, &keep_ids<1>},
+      {SYS_setreuid, &keep_ids<2>},     {SYS_setregid, &keep_ids<2>},
+      {SYS_setresuid, &keep_ids<3>},    {SYS_setresgid, &keep_ids<3>},
+      {SYS_capget, sys_capget},
   };
 }
 

@@ -1,5 +1,6 @@
 // Mappings. Those of private memory are left to the real kernel.
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/memory_file.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -15,7 +16,7 @@ Word whole_pages(Word length) {
 // Returns the mapped range of the first two arguments.
 std::vector<Region> regions_of(const Call& call) {
   fail_if(call[0] % kPageBytes != 0, EINVAL);
-  return call.process.mappings.covering(call[0], call[0] + whole_pages(call[1]), ENOMEM);
+  return call.mappings.covering(call[0], call[0] + whole_pages(call[1]), ENOMEM);
 }
 
 // POSIX leaves open whether a private mapping shows later changes of its file. This one does not.
@@ -40,7 +41,7 @@ Word map_shared(Call& call, std::shared_ptr<SimulatedFile> file) {
   fail_if((call[3] & MAP_TYPE) == MAP_SHARED_VALIDATE && (call[3] & MAP_SYNC) != 0, EOPNOTSUPP);
   unsupported_if((call[3] & (MAP_FIXED_NOREPLACE | MAP_LOCKED)) != 0,
                  "with MAP_FIXED_NOREPLACE or MAP_LOCKED");
-  Mappings& mappings = call.process.mappings;
+  Mappings& mappings = call.mappings;
   const Word length = whole_pages(call[1]);
   const Word address = (call[3] & MAP_FIXED) != 0 ? call[0] : mappings.free_address(length);
   fail_if(address % kPageBytes != 0, EINVAL);
@@ -64,6 +65,12 @@ Task<Word> sys_mmap(Call& call) {
   if (const auto* const real = dynamic_cast<RealFile*>(file.get())) {
     call.tracee.lend_file(real->real_path());
     call.arguments[4] = kLentDescriptor;
+  } else if (const auto* const in_memory = dynamic_cast<MemoryFile*>(file.get())) {
+    call.tracee.lend_memory(in_memory->object().descriptor(), file->writable());
+    call.arguments[4] = kLentDescriptor;
+  } else if (file != nullptr && (call[3] & MAP_SHARED) != 0 && S_ISCHR(file->status().st_mode)) {
+    fail_if(!file->seekable(), ENODEV);
+    call.arguments[3] |= MAP_ANONYMOUS;  // This is /dev/zero, and a child must share the pages.
   } else if (file != nullptr) {
     fail_if(!file->seekable() || S_ISDIR(file->status().st_mode), ENODEV);
     co_return co_await map_copy(call, *file);
@@ -74,20 +81,20 @@ Task<Word> sys_mmap(Call& call) {
 
 Word sys_munmap(Call& call) {
   fail_if(call[0] % kPageBytes != 0 || call[1] == 0, EINVAL);
-  call.process.mappings.unmap(call[0], call[0] + whole_pages(call[1]));
+  call.mappings.unmap(call[0], call[0] + whole_pages(call[1]));
   return 0;
 }
 
 Word sys_mprotect(Call& call) {
   for (Region& region : regions_of(call)) {
     region.protection = call.integer(2);
-    call.process.mappings.map(region);
+    call.mappings.map(region);
   }
   return 0;
 }
 
 Word sys_mremap(Call& call) {
-  Mappings& mappings = call.process.mappings;
+  Mappings& mappings = call.mappings;
   const std::vector<Region> old = regions_of(call);
   const Word length = whole_pages(call[2]);
   fail_if(length == 0, EINVAL);
@@ -125,7 +132,7 @@ Word sys_madvise(Call& call) {
       case MADV_SEQUENTIAL: file.faults.set_pattern(ReadAhead::Pattern::sequential); break;
       case MADV_WILLNEED: file.mount().will_need(file.inode(), region.pages()); break;
       case MADV_DONTNEED: file.inode().unmap(region.pages()); break;
-      // There are no children, core dumps or huge pages.
+      // There are no core dumps or huge pages, and a child may keep a mapping that it never uses.
       case MADV_DONTFORK:
       case MADV_DONTDUMP:
       case MADV_NOHUGEPAGE: break;
@@ -179,6 +186,7 @@ CallFamily memory_calls() {
       {SYS_mlock, sys_mlock},
       {SYS_munlock, sys_mlock},
       {SYS_mincore, sys_mincore},
+      {SYS_pkey_alloc, &refused<ENOSYS>},
   };
 }
 

@@ -3,17 +3,20 @@
 
 #include <algorithm>
 #include <climits>
+#include <filesystem>
 
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/memory_file.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
 Task<Word> sys_openat(Call& call) {
   Process& process = call.process;
-  const Path path = call.path(0);
   int flags = call.integer(2);
   if ((flags & O_PATH) != 0) flags &= O_PATH | O_CLOEXEC | O_DIRECTORY;
+  const bool keeps_link = (flags & O_NOFOLLOW) != 0 || (~flags & (O_CREAT | O_EXCL)) == 0;
+  const Path path = call.path(0, keeps_link ? LastLink::kept : LastLink::followed);
   process.descriptors.lowest_free();  // Without a free descriptor, no file is created.
   const std::shared_ptr<OpenFile> file =
       co_await process.paths.open(call, path, flags, call.integer(3));
@@ -27,20 +30,27 @@ Task<Word> sys_creat(Call& call) {
 
 Task<Word> sys_mkdirat(Call& call) {
   Paths& paths = call.process.paths;
-  const Path path = call.path(0);
+  const Path path = call.path(0, LastLink::kept);
   fail_if(path.kind == Path::Kind::real && access(path.name.c_str(), F_OK) == 0, EEXIST);
   co_await paths.begin_change(call, path, "file.mkdir");
   const MountTable::Place place = paths.place_of(path.name);
   const Result<Inode*> made =
       co_await place.mount->create_directory(call.thread.worker, place.path);
-  checked(made)->permissions = call.integer(2) & ALLPERMS & ~paths.creation_mask;
+  place.mount->set_first_permissions(*checked(made),
+                                     call.integer(2) & ALLPERMS & ~call.process.creation_mask);
   co_return 0;
 }
 
 Task<Word> sys_unlinkat(Call& call) {
   Paths& paths = call.process.paths;
-  const Path path = call.path(0);
+  const Path path = call.path(0, LastLink::kept);
   const bool directory = (call[2] & AT_REMOVEDIR) != 0;
+  if (path.kind == Path::Kind::memory && !directory) {
+    const auto removed = call.process.host.memory_files.extract(path.name);
+    if (removed.empty()) co_return -ENOENT;
+    --removed.mapped()->links;
+    co_return 0;
+  }
   const Inode* const found = co_await paths.begin_change(call, path, "file.remove");
   if (found == nullptr) co_return -ENOENT;
   fail_if(found->record.is_directory != directory, directory ? ENOTDIR : EISDIR);
@@ -55,24 +65,31 @@ Task<Word> sys_rmdir(Call& call) {
   return sys_unlinkat(call);
 }
 
+// A working directory is kept as a path.
+void move_working_directories(HostTables& host, const std::string& from, const std::string& to) {
+  for (const auto& [id, process] : host.processes) {
+    if (is_at_or_below(process->working_directory, from))
+      process->working_directory.replace(0, from.size(), to);
+  }
+}
+
 Task<Word> sys_renameat(Call& call) {
   // As on NFS, renameat2 accepts no flags.
   fail_if(call.number == SYS_renameat2 && call.integer(4) != 0, EINVAL);
   Paths& paths = call.process.paths;
-  const Path from = call.path(0);
-  const Path to = call.path(2);
+  const Path from = call.path(0, LastLink::kept);
+  const Path to = call.path(2, LastLink::kept);
   co_await paths.begin_change(call, to, nullptr);
   const Inode* const moved = co_await paths.begin_change(call, from, "file.rename");
   if (moved == nullptr) co_return -ENOENT;
   fail_if(paths.place_of(from.name).mount != paths.place_of(to.name).mount, EXDEV);
   fail_if(paths.is_implied(from.name), EBUSY);
-  unsupported_if((paths.working_directory + "/").starts_with(from.name + "/"),
-                 "for its working directory");
   const bool directory = moved->record.is_directory;
   fail_if(to.must_be_directory && !directory, ENOTDIR);
   if (const Inode* const replaced = paths.inode_at(to.name))
     fail_if(replaced->record.is_directory != directory, directory ? ENOTDIR : EISDIR);
   const Result<void> renamed = co_await paths.files.rename(call.thread.worker, from.name, to.name);
+  if (renamed && directory) move_working_directories(call.process.host, from.name, to.name);
   co_return status_of(renamed);
 }
 
@@ -122,27 +139,31 @@ Task<Word> sys_getdents(Call& call) {
 
 Task<Word> sys_chdir(Call& call) {
   Paths& paths = call.process.paths;
-  const Path path = paths.resolve(AT_FDCWD, call[0]);
+  const Path path = call.path_at(AT_FDCWD, call[0]);
   const FileStatus status = co_await paths.status(call, path, true);
   fail_if(!S_ISDIR(status.st_mode), ENOTDIR);
-  paths.working_directory = path.name;
+  std::error_code error;
+  call.process.working_directory = path.kind == Path::Kind::real && path.name.contains("/..")
+                                       ? std::filesystem::canonical(path.name, error).string()
+                                       : path.name;
+  if (error) call.process.working_directory = path.name;
   co_return 0;
 }
 
 Word sys_fchdir(Call& call) {
-  call.process.paths.working_directory = as_directory(*call.file(0)).path();
+  call.process.working_directory = as_directory(*call.file(0)).path();
   return 0;
 }
 
 Word sys_getcwd(Call& call) {
-  const std::string path = call.process.paths.working_directory + '\0';
+  const std::string path = call.process.working_directory + '\0';
   fail_if(call[1] < std::ssize(path), ERANGE);
   call.tracee.write(call[0], std::as_bytes(std::span(path)));
   return std::ssize(path);
 }
 
 Word sys_umask(Call& call) {
-  return std::exchange(call.process.paths.creation_mask, call.integer(0) & ACCESSPERMS);
+  return std::exchange(call.process.creation_mask, call.integer(0) & ACCESSPERMS);
 }
 
 }  // namespace

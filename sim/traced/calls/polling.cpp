@@ -9,14 +9,14 @@ namespace drydock::sim::traced {
 namespace {
 
 constexpr Word kForever = -1;
-constexpr const char* kWithSignalMask = "with a signal mask";
 
 // One look at the files of a call. Until it is destroyed, their changes wake the thread.
 class Scan {
  public:
-  explicit Scan(Thread& thread) : thread_(thread) {}
+  explicit Scan(const Call& call) : process_(call.process), thread_(call.thread) {}
 
   void follow(OpenFile& file) {
+    file.polled_by(process_);
     if (WakeList* const changes = file.readiness_changes())
       entries_.emplace_back(*changes, thread_.wake);
   }
@@ -29,6 +29,7 @@ class Scan {
   }
 
  private:
+  Process& process_;
   Thread& thread_;
   std::deque<WakeList::Entry> entries_;
 };
@@ -37,13 +38,38 @@ class Scan {
 Task<Word> await_readiness(Call& call, Word patience_ns, std::function<Word(Scan&)> count_ready) {
   const Timeout timeout = patience_ns < 0 ? Timeout() : call.process.clock.after(patience_ns);
   for (bool last_round = patience_ns == 0;;) {
-    Scan scan(call.thread);
+    Scan scan(call);
     const Word ready = count_ready(scan);
     if (ready > 0 || last_round) co_return ready;
     const Word woken = co_await call.process.wait(call.thread, timeout);
     if (woken == -EINTR) co_return woken;
     last_round = woken == -ETIMEDOUT;
   }
+}
+
+// Runs `waiting` with the signal mask at this address. If a signal that only this mask lets through
+// ends the wait, the thread's loop has the real kernel run its handler.
+Task<Word> while_masked(Call& call, Word address, Task<Word> waiting) {
+  Thread& thread = call.thread;
+  const auto mask = call.tracee.get<SignalSet>(address);
+  const SignalSet before = call.tracee.blocked_signals(thread.real);
+  call.tracee.set_blocked_signals(thread.real, mask);
+  if (const SignalSet pending = call.tracee.pending_signals(thread.real) & ~mask; pending != 0)
+    thread.interrupted_by = std::countr_zero(pending) + 1;
+  Word result = 0;
+  try {
+    result = co_await std::move(waiting);
+  } catch (const CallError& error) {
+    result = -error.number;
+  }
+  call.tracee.set_blocked_signals(thread.real, before);
+  if (result == -EINTR) thread.handler_mask = mask;
+  co_return result;
+}
+
+Task<Word> with_signal_mask(Call& call, Word address, Task<Word> waiting) {
+  if (address == 0) return waiting;
+  return while_masked(call, address, std::move(waiting));
 }
 
 template <class Time>
@@ -69,8 +95,7 @@ Task<Word> poll_for(Call& call, Word patience_ns) {
 Task<Word> sys_poll(Call& call) { return poll_for(call, Duration::ms(call.integer(2)).count_ns()); }
 
 Task<Word> sys_ppoll(Call& call) {
-  unsupported_if(call[3] != 0, kWithSignalMask);
-  return poll_for(call, patience_at<timespec>(call, call[2]));
+  return with_signal_mask(call, call[3], poll_for(call, patience_at<timespec>(call, call[2])));
 }
 
 using DescriptorSets = std::array<std::vector<std::byte>, 3>;
@@ -94,8 +119,6 @@ Word keep_ready(const Call& call, Scan& scan, DescriptorSets& sets) {
 
 template <class Time, Time (*time_of)(Word)>
 Task<Word> sys_select(Call& call) {
-  unsupported_if(call.number == SYS_pselect6 && call[5] != 0 && call.tracee.get<Word>(call[5]) != 0,
-                 kWithSignalMask);
   fail_if(static_cast<rlim_t>(call.integer(0)) > call.process.limits[RLIMIT_NOFILE].rlim_cur,
           EINVAL);
   DescriptorSets given;
@@ -115,6 +138,12 @@ Task<Word> sys_select(Call& call) {
   for (std::size_t set = 0; set < ready.size() && count >= 0; ++set)
     call.tracee.write(call[1 + set], ready[set]);
   co_return count;
+}
+
+// The last argument points to the address and the size of the mask.
+Task<Word> sys_pselect6(Call& call) {
+  const Word mask_at = call[5] == 0 ? 0 : call.tracee.get<Word>(call[5]);
+  return with_signal_mask(call, mask_at, sys_select<timespec, timespec_of>(call));
 }
 
 class EpollFile final : public PolledFile {
@@ -187,12 +216,12 @@ Word sys_epoll_ctl(Call& call) {
   const int operation = call.integer(1);
   const epoll_event event =
       operation == EPOLL_CTL_DEL ? epoll_event() : call.tracee.get<epoll_event>(call[3]);
+  call.file(2)->polled_by(call.process);
   epoll_of(call)->control(operation, call.integer(2), call.file(2), event);
   return 0;
 }
 
 Task<Word> sys_epoll_wait(Call& call) {
-  unsupported_if(call.number == SYS_epoll_pwait && call[4] != 0, kWithSignalMask);
   fail_if(call.integer(2) <= 0, EINVAL);
   return await_readiness(
       call, Duration::ms(call.integer(3)).count_ns(), [&call, epoll = epoll_of(call)](Scan& scan) {
@@ -202,6 +231,10 @@ Task<Word> sys_epoll_wait(Call& call) {
       });
 }
 
+Task<Word> sys_epoll_pwait(Call& call) {
+  return with_signal_mask(call, call[4], sys_epoll_wait(call));
+}
+
 }  // namespace
 
 CallFamily polling_calls() {
@@ -209,12 +242,12 @@ CallFamily polling_calls() {
       {SYS_poll, sys_poll},
       {SYS_ppoll, sys_ppoll},
       {SYS_select, &sys_select<timeval, timeval_of>},
-      {SYS_pselect6, &sys_select<timespec, timespec_of>},
+      {SYS_pselect6, sys_pselect6},
       {SYS_epoll_create, sys_epoll_create1},
       {SYS_epoll_create1, sys_epoll_create1},
       {SYS_epoll_ctl, sys_epoll_ctl},
       {SYS_epoll_wait, sys_epoll_wait},
-      {SYS_epoll_pwait, sys_epoll_wait},
+      {SYS_epoll_pwait, sys_epoll_pwait},
       {SYS_epoll_pwait2, &refused<ENOSYS>},
   };
 }

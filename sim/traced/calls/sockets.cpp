@@ -5,24 +5,21 @@
 #include <netinet/in.h>
 #include <sys/ioctl.h>
 
+#include "sim/traced/calls/envelopes.hpp"
 #include "sim/traced/calls/table.hpp"
 #include "sim/traced/socket_file.hpp"
-#include "sim/traced/streams.hpp"
+#include "sim/traced/unix_socket.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
 constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-bool is_unix_socket(const Call& call) {
-  const auto socket = std::dynamic_pointer_cast<SocketFile>(call.file(0));
-  fail_if(!S_ISSOCK(call.file(0)->status().st_mode), ENOTSOCK);
-  return socket == nullptr || socket->option({SOL_SOCKET, SO_DOMAIN}) == AF_UNIX;
-}
-
-std::shared_ptr<SocketFile> socket_of(const Call& call) {
-  unsupported_if(is_unix_socket(call), "for a Unix socket");
-  return std::static_pointer_cast<SocketFile>(call.file(0));
+// Returns null if the socket of the first argument is of another class.
+template <class Kind = SocketBase>
+std::shared_ptr<Kind> socket_of(const Call& call) {
+  fail_if(dynamic_cast<SocketBase*>(call.file(0).get()) == nullptr, ENOTSOCK);
+  return std::dynamic_pointer_cast<Kind>(call.file(0));
 }
 
 // Returns the address of the second and third arguments.
@@ -41,77 +38,95 @@ sockaddr socket_address(Endpoint endpoint) {
 // Writes a result to the argument `index`. The next argument points to the length of its buffer.
 template <class T>
 Word report_sized(const Call& call, std::size_t index, const T& value) {
-  const int room = call.tracee.get<int>(call[index + 1]);
-  fail_if(room < 0, EINVAL);
-  call.tracee.write(
-      call[index],
-      std::as_bytes(std::span(&value, 1)).first(std::min<std::size_t>(room, sizeof value)));
-  call.tracee.put<int>(call[index + 1], sizeof value);
-  return 0;
+  return report_sized(call, call[index], call[index + 1],
+                      {reinterpret_cast<const char*>(&value), sizeof value});
+}
+
+std::shared_ptr<UnixSocket> open_unix(const Call& call) {
+  const int type = call.integer(1) & ~kSocketFlags;
+  fail_if(type != SOCK_STREAM && type != SOCK_DGRAM && type != SOCK_SEQPACKET, ESOCKTNOSUPPORT);
+  fail_if(call.integer(2) != 0 && call.integer(2) != AF_UNIX, EPROTONOSUPPORT);
+  return std::make_shared<UnixSocket>(call.process, type,
+                                      O_RDWR | (call.integer(1) & kSocketFlags));
 }
 
 Word sys_socket(Call& call) {
   const int domain = call.integer(0);
   const int type = call.integer(1) & ~kSocketFlags;
   const int protocol = call.integer(2);
-  fail_if(domain != AF_UNIX && domain != AF_INET, EAFNOSUPPORT);
+  if (domain == AF_UNIX) return call.process.descriptors.add(open_unix(call), call.integer(1));
+  fail_if(domain != AF_INET, EAFNOSUPPORT);
   fail_if(protocol != 0 && protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP),
           EPROTONOSUPPORT);
   const int flags = O_RDWR | (call.integer(1) & kSocketFlags);
-  return call.process.descriptors.add(
-      std::make_shared<SocketFile>(call.process.network, domain, type, flags), flags);
+  return call.process.descriptors.add(std::make_shared<SocketFile>(call.process, type, flags),
+                                      flags);
 }
 
 Word sys_socketpair(Call& call) {
-  unsupported_if(call.integer(0) != AF_UNIX || (call.integer(1) & ~kSocketFlags) != SOCK_STREAM,
-                 "for packets");
-  return open_channel(call, S_IFSOCK, call.integer(1) & kSocketFlags, call[3]);
+  fail_if(call.integer(0) != AF_UNIX, call.integer(0) == AF_INET ? EOPNOTSUPP : EAFNOSUPPORT);
+  const std::shared_ptr<UnixSocket> first = open_unix(call);
+  const std::shared_ptr<UnixSocket> second = open_unix(call);
+  UnixSocket::pair(*first, *second);
+  return add_pair(call, {first, second}, call.integer(1), call[3]);
 }
 
-Word sys_bind(Call& call) {
-  socket_of(call)->bind(given_endpoint(call));
-  return 0;
+Task<Word> sys_bind(Call& call) {
+  if (const std::shared_ptr<UnixSocket> local = socket_of<UnixSocket>(call)) {
+    co_await local->bind(call, given_unix_name(call, call[1], call.integer(2)));
+  } else {
+    socket_of<SocketFile>(call)->bind(given_endpoint(call));
+  }
+  co_return 0;
 }
 
 Word sys_listen(Call& call) {
   socket_of(call)->listen(call.integer(1));
-  call.process.supervisor.listens(socket_of(call)->local().port);
+  if (const std::shared_ptr<SocketFile> socket = socket_of<SocketFile>(call))
+    call.process.supervisor.listens(socket->local().port);
   return 0;
 }
 
 Task<Word> sys_accept4(Call& call) {
   const int flags = call.number == SYS_accept ? 0 : call.integer(3);
   fail_if((flags & ~kSocketFlags) != 0, EINVAL);
-  const std::shared_ptr<SocketFile> listener = socket_of(call);
+  if (const std::shared_ptr<UnixSocket> local = socket_of<UnixSocket>(call)) {
+    const std::shared_ptr<UnixSocket> accepted = co_await local->accept(call, O_RDWR | flags);
+    if (call[1] != 0) report_sized(call, call[1], call[2], unix_address(accepted->peer_name()));
+    co_return call.process.descriptors.add(accepted, flags);
+  }
+  const std::shared_ptr<SocketFile> listener = socket_of<SocketFile>(call);
   const std::shared_ptr<SocketFile> accepted = co_await listener->accept(call, O_RDWR | flags);
   if (call[1] != 0) report_sized(call, 1, socket_address(accepted->peer(true)));
   co_return call.process.descriptors.add(accepted, flags);
 }
 
 Task<Word> sys_connect(Call& call) {
-  // The C library looks for the sockets of nscd and syslog. No simulated host has such a file.
-  fail_if(is_unix_socket(call), ENOENT);
-  const std::shared_ptr<SocketFile> socket = socket_of(call);
+  if (const std::shared_ptr<UnixSocket> local = socket_of<UnixSocket>(call)) {
+    co_await local->connect(call, given_unix_name(call, call[1], call.integer(2)));
+    co_return 0;
+  }
+  const std::shared_ptr<SocketFile> socket = socket_of<SocketFile>(call);
   const Endpoint to = given_endpoint(call);
   call.process.supervisor.connects(to);
   co_return co_await socket->connect(call, to);
 }
 
 Word sys_shutdown(Call& call) {
-  if (!shut_down_channel(*call.file(0), call.integer(1)))
-    socket_of(call)->shutdown(call.integer(1));
+  socket_of(call)->shutdown(call.integer(1));
   return 0;
 }
 
 Word sys_getsockname(Call& call) {
-  if (is_unix_socket(call)) return report_sized<sa_family_t>(call, 1, AF_UNIX);
-  const std::shared_ptr<SocketFile> socket = socket_of(call);
-  return report_sized(
-      call, 1,
-      socket_address(call.number == SYS_getsockname ? socket->local() : socket->peer(false)));
+  const bool own = call.number == SYS_getsockname;
+  if (const std::shared_ptr<UnixSocket> local = socket_of<UnixSocket>(call))
+    return report_sized(call, call[1], call[2],
+                        unix_address(own ? local->name() : local->peer_name()));
+  const std::shared_ptr<SocketFile> socket = socket_of<SocketFile>(call);
+  return report_sized(call, 1, socket_address(own ? socket->local() : socket->peer(false)));
 }
 
-bool is_timeout(SocketFile::Option name) {
+bool is_timeout(SocketBase::Option name) {
   return name.first == SOL_SOCKET && (name.second == SO_RCVTIMEO || name.second == SO_SNDTIMEO);
 }
 
@@ -122,8 +137,8 @@ T given_option(const Call& call) {
 }
 
 Word sys_setsockopt(Call& call) {
-  const std::shared_ptr<SocketFile> socket = socket_of(call);
-  const SocketFile::Option name{call.integer(1), call.integer(2)};
+  const std::shared_ptr<SocketBase> socket = socket_of(call);
+  const SocketBase::Option name{call.integer(1), call.integer(2)};
   if (name == std::pair(SOL_SOCKET, SO_LINGER)) {
     const auto wanted = given_option<linger>(call);
     unsupported_if(wanted.l_onoff != 0 && wanted.l_linger != 0, "to make close wait (SO_LINGER)");
@@ -136,9 +151,12 @@ Word sys_setsockopt(Call& call) {
 }
 
 Word sys_getsockopt(Call& call) {
-  const std::shared_ptr<SocketFile> socket = socket_of(call);
-  const SocketFile::Option name{call.integer(1), call.integer(2)};
+  const std::shared_ptr<SocketBase> socket = socket_of(call);
+  const SocketBase::Option name{call.integer(1), call.integer(2)};
   if (name == std::pair(SOL_SOCKET, SO_ERROR)) return report_sized(call, 3, socket->take_error());
+  const std::shared_ptr<UnixSocket> local = socket_of<UnixSocket>(call);
+  if (local != nullptr && name == std::pair(SOL_SOCKET, SO_PEERCRED))
+    return report_sized(call, 3, ucred{local->peer_process(), kUserId, kUserId});
   if (is_timeout(name)) return report_sized(call, 3, timeval_of(socket->option(name)));
   const auto value = static_cast<int>(socket->option(name));
   if (name == std::pair(SOL_SOCKET, SO_LINGER)) return report_sized(call, 3, linger{value, 0});

@@ -1,4 +1,4 @@
-// The attributes of files and file systems.
+// Reading the attributes of files and file systems.
 #include <linux/magic.h>
 #include <sys/vfs.h>
 
@@ -6,20 +6,12 @@
 #include <filesystem>
 
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/proc_files.hpp"
 
 namespace drydock::sim::traced {
 namespace {
 
 constexpr Word kFlagsAreValid = 0x20;  // The kernel's ST_VALID.
-
-// Returns the status of the file that the first two arguments name.
-Task<FileStatus> status_at(Call& call, int flags) {
-  if ((flags & AT_EMPTY_PATH) != 0 && (call[1] == 0 || call.tracee.get<char>(call[1]) == '\0'))
-    co_return call.file(0)->status();
-  const Path path = call.path(0);
-  const bool follow_link = (flags & AT_SYMLINK_NOFOLLOW) == 0;
-  co_return co_await call.process.paths.status(call, path, follow_link);
-}
 
 Task<Word> sys_newfstatat(Call& call) {
   const int flags = call.number == SYS_lstat ? AT_SYMLINK_NOFOLLOW : call.integer(3);
@@ -42,41 +34,21 @@ Task<Word> sys_faccessat(Call& call) {
 
 Task<Word> sys_readlinkat(Call& call) {
   fail_if(call.integer(3) <= 0, EINVAL);
-  const Path path = call.path(0);
+  const Path path = call.path(0, LastLink::kept);
+  const FileStatus status = co_await call.process.paths.status(call, path, false);
+  if (!S_ISLNK(status.st_mode)) co_return -EINVAL;
   std::string target;
-  if (path.name == "/proc/self/exe") {
-    target = call.process.paths.executable;
-  } else {
-    const FileStatus status = co_await call.process.paths.status(call, path, false);
-    if (!S_ISLNK(status.st_mode)) co_return -EINVAL;
+  if (path.kind == Path::Kind::real) {
     target = std::filesystem::read_symlink(
         original_name(call.process.options, path.name).value_or(path.name));
+  } else if (path.simulated()) {
+    target = call.process.paths.inode_at(path.name)->record.link_target;
+  } else {
+    target = link_text_of(call.process, path.name).value_or("");
   }
   target = target.substr(0, call.integer(3));
   call.tracee.write(call[2], std::as_bytes(std::span(target)));
   co_return std::ssize(target);
-}
-
-Task<Word> sys_fchmodat(Call& call) {
-  const Path path = call.path(0);
-  Inode* const inode = co_await call.process.paths.begin_change(call, path, nullptr);
-  if (inode == nullptr) co_return -ENOENT;
-  inode->permissions = call.integer(2) & ALLPERMS;
-  co_return 0;
-}
-
-Word sys_fchmod(Call& call) {
-  const auto file = std::dynamic_pointer_cast<SimulatedInode>(call.file(0));
-  if (file == nullptr) return -EROFS;
-  file->inode().permissions = call.integer(1) & ALLPERMS;
-  return 0;
-}
-
-// The user owns every file, and cannot give one away.
-Word sys_fchown(Call& call) {
-  call.file(0);
-  for (const int id : {call.integer(1), call.integer(2)}) fail_if(id != -1 && id != kUserId, EPERM);
-  return 0;
 }
 
 // Without a mount, the answer is an empty file system in memory.
@@ -99,7 +71,7 @@ Word report_space(Call& call, const Mount* mount) {
 
 Task<Word> sys_statfs(Call& call) {
   Paths& paths = call.process.paths;
-  const Path path = paths.resolve(AT_FDCWD, call[0]);
+  const Path path = call.path_at(AT_FDCWD, call[0]);
   co_await paths.status(call, path, true);
   const Mount* mount = nullptr;
   if (path.simulated()) mount = paths.place_of(path.name).mount.get();
@@ -113,6 +85,17 @@ Word sys_fstatfs(Call& call) {
 
 }  // namespace
 
+Task<FileStatus> status_at(Call& call, int flags) {
+  if (names_descriptor(call, flags)) co_return call.file(0)->status();
+  const bool follow_link = (flags & AT_SYMLINK_NOFOLLOW) == 0;
+  const Path path = call.path(0, follow_link ? LastLink::followed : LastLink::kept);
+  co_return co_await call.process.paths.status(call, path, follow_link);
+}
+
+bool names_descriptor(const Call& call, int flags) {
+  return (flags & AT_EMPTY_PATH) != 0 && (call[1] == 0 || call.tracee.get<char>(call[1]) == '\0');
+}
+
 CallFamily status_calls() {
   CallFamily calls = {
       {SYS_newfstatat, sys_newfstatat},
@@ -124,10 +107,6 @@ CallFamily status_calls() {
       {SYS_access, &in_working_directory<sys_faccessat, 2>},
       {SYS_readlinkat, sys_readlinkat},
       {SYS_readlink, &in_working_directory<sys_readlinkat, 3>},
-      {SYS_fchmodat, sys_fchmodat},
-      {SYS_chmod, &in_working_directory<sys_fchmodat, 2>},
-      {SYS_fchmod, sys_fchmod},
-      {SYS_fchown, sys_fchown},
       {SYS_statfs, sys_statfs},
       {SYS_fstatfs, sys_fstatfs},
       {SYS_statx, &refused<ENOSYS>},

@@ -33,16 +33,21 @@ struct CallEntry {
 };
 using CallFamily = std::vector<CallEntry>;
 
+CallFamily attribute_calls();
 CallFamily counter_calls();
 CallFamily descriptor_calls();
+CallFamily exec_calls();
 CallFamily file_calls();
 CallFamily futex_calls();
 CallFamily io_calls();
+CallFamily link_calls();
 CallFamily lock_calls();
 CallFamily machine_calls();
 CallFamily memory_calls();
 CallFamily name_calls();
 CallFamily polling_calls();
+CallFamily process_calls();
+CallFamily shared_memory_calls();
 CallFamily signal_calls();
 CallFamily socket_calls();
 CallFamily status_calls();
@@ -73,7 +78,20 @@ Task<Word> in_working_directory(Call& call) {
   return handler(call);
 }
 
-// Wakes up to `most` threads that wait for the futex, and returns their number.
+// The forms of clone(2) that start a process.
+Task<Word> start_process(Call& call);
+// Ends the call unless the simulator can send this signal. The number 0 is allowed.
+void check_sendable(int signal);
+// Returns true if the first two arguments name a descriptor rather than a path. `flags` are AT_*.
+bool names_descriptor(const Call& call, int flags);
+// Returns the status of the file that the first two arguments name.
+Task<FileStatus> status_at(Call& call, int flags);
+// Makes a symbolic link to `target`, a socket or a FIFO.
+Task<void> create_special(Call& call, Path path, SpecialFile kind, mode_t mode, std::string target);
+// Gives both files a descriptor, stores these at `address`, and returns 0.
+Word add_pair(Call& call, const std::array<std::shared_ptr<OpenFile>, 2>& ends, int flags,
+              Word address);
+// Wakes up to `most` threads of the process that wait for the futex, and returns their number.
 Word wake_futex(Process& process, Word address, int most, std::uint32_t bits = UINT32_MAX);
 // The requests of ioctl for network interfaces.
 Word interface_request(Call& call);

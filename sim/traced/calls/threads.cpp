@@ -3,6 +3,7 @@
 #include <sys/prctl.h>
 
 #include "sim/traced/calls/table.hpp"
+#include "sim/traced/process_tree.hpp"
 
 namespace drydock::sim::traced {
 namespace {
@@ -11,17 +12,18 @@ constexpr std::size_t kThreadNameMax = 15;
 constexpr Duration kYieldTime = Duration::us(20);
 constexpr Word kNiceZero = 20;  // The kernel reports a priority as 20 - nice.
 
-Word sys_clone(Call& call) {
+Word start_thread(Call& call) {
   const auto [flags, stack, parent_id, child_id, storage, unused] = call.arguments;
   constexpr Word kNeeded = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD;
   constexpr Word kOptional = CLONE_SYSVSEM | CLONE_SETTLS | CLONE_PARENT_SETTID |
                              CLONE_CHILD_SETTID | CLONE_CHILD_CLEARTID | CLONE_DETACHED;
-  unsupported_if((flags & ~kOptional) != kNeeded, "to start another process");
+  unsupported_if((flags & ~kOptional) != kNeeded, "with these flags");
+  unsupported_if(call.process.borrower.has_value(), "for a thread in a child of vfork");
   RealThread real = call.tracee.clone(call.thread.real);
   real.registers.rax = 0;
   real.registers.rsp = stack;
   if ((flags & CLONE_SETTLS) != 0) real.registers.fs_base = storage;
-  Thread& thread = call.process.add_thread(real, call.thread.name);
+  Thread& thread = call.process.add_thread(real, call.thread.name, call.process.tree.next_id());
   if ((flags & CLONE_PARENT_SETTID) != 0) call.tracee.put(parent_id, thread.id);
   if ((flags & CLONE_CHILD_SETTID) != 0) call.tracee.put(child_id, thread.id);
   if ((flags & CLONE_CHILD_CLEARTID) != 0) thread.clear_at_exit = child_id;
@@ -29,24 +31,21 @@ Word sys_clone(Call& call) {
   return thread.id;
 }
 
+Task<Word> sys_clone(Call& call) {
+  if ((call[0] & CLONE_THREAD) != 0) co_return start_thread(call);
+  co_return co_await start_process(call);
+}
+
 Word sys_exit_group(Call& call) {
   call.process.end({.status = call.integer(0) & 0xff});
   return 0;
 }
 
-// The real kernel would not release such a mutex, because it contains the simulated thread id.
-bool holds_robust_mutex(const Call& call) {
-  Word head = 0;
-  std::size_t size = 0;
-  check_real(syscall(SYS_get_robust_list, call.thread.real.id, &head, &size) == 0,
-             "get_robust_list");
-  return head != 0 && call.tracee.get<Word>(head) != head;
-}
-
 Word sys_exit(Call& call) {
   Thread& thread = call.thread;
   if (call.process.threads.size() == 1) return sys_exit_group(call);
-  unsupported_if(holds_robust_mutex(call), "while it holds a robust mutex");
+  // The real kernel would not release it, because it contains the simulated thread id.
+  unsupported_if(call.tracee.holds_robust_mutex(thread.real), "while it holds a robust mutex");
   thread.exited = true;
   call.tracee.exit(thread.real);
   call.tracee.put_unless_null(thread.clear_at_exit, 0);
@@ -95,7 +94,27 @@ Word sys_prctl(Call& call) {
       call.thread.worker.rename(call.thread.name);
       return kPassToKernel;
     case PR_GET_NAME: return kPassToKernel;
-    case PR_SET_VMA: return -EINVAL;  // As without CONFIG_ANON_VMA_NAME.
+    case PR_SET_PDEATHSIG:
+      fail_if(call[1] < 0 || call[1] >= NSIG, EINVAL);
+      check_sendable(call.integer(1));
+      call.process.signal_at_parents_end = call.integer(1);
+      return 0;
+    case PR_GET_PDEATHSIG: call.tracee.put(call[1], call.process.signal_at_parents_end); return 0;
+    case PR_SET_CHILD_SUBREAPER: call.process.adopts_orphans = call[1] != 0; return 0;
+    case PR_GET_CHILD_SUBREAPER:
+      call.tracee.put<int>(call[1], call.process.adopts_orphans ? 1 : 0);
+      return 0;
+    // No process can gain privileges.
+    case PR_SET_NO_NEW_PRIVS: return call[1] == 1 ? 0 : -EINVAL;
+    case PR_GET_NO_NEW_PRIVS:
+    case PR_GET_DUMPABLE: return 1;
+    case PR_GET_SECUREBITS: return 0;
+    // These fail as on a kernel without the feature.
+    case PR_CAPBSET_READ:
+    case PR_CAP_AMBIENT:
+    case PR_SET_THP_DISABLE:
+    case PR_GET_THP_DISABLE:
+    case PR_SET_VMA: return -EINVAL;
     default: throw Unsupported{"with the option " + std::to_string(call.integer(0))};
   }
 }
@@ -109,10 +128,7 @@ CallFamily thread_calls() {
       {SYS_exit_group, sys_exit_group},
       {SYS_set_tid_address, sys_set_tid_address},
       {SYS_getpid, sys_getpid},
-      {SYS_getpgrp, sys_getpid},
-      {SYS_getppid, &constant<1>},
       {SYS_gettid, sys_gettid},
-      {SYS_wait4, &constant<-ECHILD>},
       {SYS_sched_yield, sys_sched_yield},
       {SYS_sched_getaffinity, sys_sched_getaffinity},
       {SYS_sched_setaffinity, sys_sched_setaffinity},

@@ -45,15 +45,18 @@ Word sys_time(Call& call) {
 }
 
 Word sys_times(Call& call) {
-  call.tracee.put_unless_null(call[0],
-                              tms{.tms_utime = call.process.cpu_time.count_ns() / kTickNs});
+  call.tracee.put_unless_null(
+      call[0], tms{.tms_utime = call.process.cpu_time.count_ns() / kTickNs,
+                   .tms_cutime = call.process.cpu_time_of_children.count_ns() / kTickNs});
   return call.process.clock.now() / kTickNs;
 }
 
 Word sys_getrusage(Call& call) {
   rusage used{};
-  if (call.integer(0) != RUSAGE_CHILDREN)
-    used.ru_utime = timeval_of(call.process.cpu_time.count_ns());
+  const Process& process = call.process;
+  used.ru_utime = timeval_of(
+      (call.integer(0) == RUSAGE_CHILDREN ? process.cpu_time_of_children : process.cpu_time)
+          .count_ns());
   call.tracee.put(call[1], used);
   return 0;
 }
@@ -120,6 +123,7 @@ CallFamily time_calls() {
       {SYS_getitimer, sys_getitimer},
       {SYS_setitimer, sys_setitimer},
       {SYS_alarm, sys_alarm},
+      {SYS_timer_create, &refused<ENOSYS>},
   };
 }
 

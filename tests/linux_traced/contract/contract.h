@@ -24,8 +24,20 @@ int create_file(const char* path, const char* text);
 pthread_t start_thread(void* (*body)(void*), void* argument);
 long join_thread(pthread_t thread);
 
+// Runs `body` in a child, which then exits with 0.
+pid_t start_child(void (*body)(void));
+// Waits for the child, and returns its exit status, or 1000 plus its fatal signal.
+long end_of(pid_t child);
+// The program runs this instead of the contracts if it has arguments.
+int run_as_helper(char** arguments);
+
+void child_contracts(void);
+void exec_contracts(void);
 void file_contracts(void);
 void frequent_contracts(void);
+void link_contracts(void);
 void mapping_contracts(void);
 void network_contracts(void);
 void process_contracts(void);
+void sharing_contracts(void);
+void unix_contracts(void);

@@ -36,7 +36,9 @@ static void* outlive_main(void* main_thread) {
   exit(0);
 }
 
-int main(void) {
+int main(int count, char** arguments) {
+  setlinebuf(stdout);  // A child must not inherit unwritten lines.
+  if (count > 1) return run_as_helper(arguments);
   for (int inherited = 3; inherited < 64; ++inherited) close(inherited);
   umask(022);
   file_contracts();
@@ -44,6 +46,11 @@ int main(void) {
   process_contracts();
   network_contracts();
   frequent_contracts();
+  child_contracts();
+  exec_contracts();
+  sharing_contracts();
+  link_contracts();
+  unix_contracts();
   start_thread(outlive_main, (void*)pthread_self());
   pthread_exit((void*)7);
 }

@@ -38,12 +38,16 @@ struct CommandResult {
   std::string errors = {};
 };
 
-// Runs the command as a part of the process, and returns when it has ended. The faults of the
-// process and its host hit it. Its output also goes into the run's log.
+// Runs the command as a part of the process, and returns when its first process has ended. The
+// faults of the process and its host hit all processes that it starts. Its output also goes into
+// the run's log. Processes in the background continue until `process` ends, but a later line
+// for `on_line` makes the run inconclusive.
 Task<CommandResult> run_command(Process& process, const Command& command);
 
 // Returns a program, a client or a verifier that runs the command. The run fails if the status is
-// not 0, unless the command has ended because of a fault's SIGTERM.
+// not 0, unless the command has ended because of a fault's SIGTERM. It also fails if a process in
+// the background fails, and no parent gets its status. A program lasts until its last process has
+// ended.
 SimProgram command(Command command);
 
 }  // namespace drydock

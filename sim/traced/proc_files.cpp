@@ -1,0 +1,84 @@
+#include "sim/traced/proc_files.hpp"
+
+#include <fmt/format.h>
+
+#include <charconv>
+
+#include "sim/traced/memory_file.hpp"
+#include "sim/traced/process.hpp"
+
+namespace drydock::sim::traced {
+namespace {
+
+constexpr std::string_view kDescriptors = "/proc/self/fd";
+
+class SpecialDirectory final : public OpenFile, public Directory {
+ public:
+  SpecialDirectory(std::string name, int its_flags) : OpenFile(its_flags), name_(std::move(name)) {}
+
+  FileStatus status() const override {
+    return numbered_status(S_IFDIR | ACCESSPERMS, FileDevice::text, name_ == kDescriptors ? 2 : 4);
+  }
+  std::string path() const override { return name_; }
+  Task<std::vector<DirectoryEntry>> list(Call& call) override {
+    std::vector<DirectoryEntry> entries;
+    if (name_ == kDescriptors) {
+      for (const auto& [number, entry] : call.process.descriptors.entries())
+        entries.push_back({std::to_string(number), numbered_status(S_IFLNK, FileDevice::text, 6)});
+    } else {
+      for (const auto& [name, object] : call.process.host.memory_files)
+        entries.push_back({name.substr(name_.size() + 1), object->status()});
+    }
+    co_return entries;
+  }
+
+ private:
+  std::string name_;
+};
+
+// Returns the file that /proc/self/fd/N stands for, or null.
+std::shared_ptr<OpenFile> described_by(Process& process, std::string_view name) {
+  if (name == kDescriptors || !is_at_or_below(name, kDescriptors)) return nullptr;
+  name.remove_prefix(kDescriptors.size() + 1);
+  int number = -1;
+  if (std::from_chars(name.begin(), name.end(), number).ptr != name.end()) return nullptr;
+  const DescriptorTable::Entry* const entry = process.descriptors.find(number);
+  return entry == nullptr ? nullptr : entry->file;
+}
+
+}  // namespace
+
+std::optional<std::string> link_of_process(Process& process, const std::string& name) {
+  if (name == "/dev/fd") return std::string(kDescriptors);
+  if (name == "/dev/stdin") return fmt::format("{}/{}", kDescriptors, STDIN_FILENO);
+  if (name == "/dev/stdout") return fmt::format("{}/{}", kDescriptors, STDOUT_FILENO);
+  if (name == "/dev/stderr") return fmt::format("{}/{}", kDescriptors, STDERR_FILENO);
+  if (name == fmt::format("/proc/{}", process.id)) return "/proc/self";
+  if (name == "/proc/self/exe") return process.memory->executable;
+  if (name == "/proc/self/cwd") return process.working_directory;
+  const std::shared_ptr<OpenFile> file = described_by(process, name);
+  if (const auto* const directory = dynamic_cast<Directory*>(file.get())) return directory->path();
+  const auto* const on_disk = dynamic_cast<SimulatedInode*>(file.get());
+  if (on_disk != nullptr && process.paths.inode_at(on_disk->name) == &on_disk->inode())
+    return on_disk->name;
+  return std::nullopt;
+}
+
+std::optional<std::string> link_text_of(Process& process, const std::string& name) {
+  if (std::optional<std::string> target = link_of_process(process, name)) return target;
+  const std::shared_ptr<OpenFile> file = described_by(process, name);
+  if (file == nullptr) return std::nullopt;
+  const FileStatus status = file->status();
+  const char* const kind = S_ISSOCK(status.st_mode)   ? "socket"
+                           : S_ISFIFO(status.st_mode) ? "pipe"
+                                                      : "anon_inode";
+  return fmt::format("{}:[{}]", kind, status.st_ino);
+}
+
+std::shared_ptr<OpenFile> open_of_process(Process& process, const std::string& name, int flags) {
+  if (name != kDescriptors && name != kMemoryDirectory) return described_by(process, name);
+  fail_if((flags & (O_ACCMODE | O_CREAT)) != 0, EISDIR);
+  return std::make_shared<SpecialDirectory>(name, flags);
+}
+
+}  // namespace drydock::sim::traced

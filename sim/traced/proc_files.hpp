@@ -1,0 +1,20 @@
+// The special files that depend on the process: /proc/self, its aliases in /dev, and /dev/shm.
+#pragma once
+
+#include <optional>
+
+#include "sim/traced/open_file.hpp"
+
+namespace drydock::sim::traced {
+
+inline constexpr std::string_view kMemoryDirectory = "/dev/shm";
+
+// Returns the target of a link that leads to another path, or nothing.
+std::optional<std::string> link_of_process(Process& process, const std::string& name);
+// Returns what readlink(2) shows. Unlike the first function, it also covers descriptors without a
+// path, such as pipes.
+std::optional<std::string> link_text_of(Process& process, const std::string& name);
+// Returns null if `name` is none of these files. A descriptor without a path is duplicated.
+std::shared_ptr<OpenFile> open_of_process(Process& process, const std::string& name, int flags);
+
+}  // namespace drydock::sim::traced
