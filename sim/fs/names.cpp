@@ -163,6 +163,7 @@ Inode& Mount::make(Location& location, MetadataOp made) {
   Transaction& transaction = journal_.running();
   ENSURE(made.kind == MetadataOp::Kind::make);
   made.inode = number;
+  made.time = clock_.wall_now();
   live_.apply(made, transaction.freed);
   transaction.ops.push_back(std::move(made));
   location.found = &inode(number);

@@ -61,7 +61,7 @@ class OpenFile {
     fail_if(!S_ISREG(status().st_mode), ENOTTY);
     return status().st_size - position;
   }
-  // Returns null if the file cannot be locked.
+  // It may return null if the file has never been locked.
   virtual RangeLocks* locks() { return shared_locks.get(); }
 
   bool readable() const { return (flags & O_ACCMODE) != O_WRONLY && (flags & O_PATH) == 0; }

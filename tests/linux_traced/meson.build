@@ -54,6 +54,15 @@ foreach name, check : traced_checks
   test('traced-' + name, python3, args: [files('programs.py'), check[1]], suite: check[0], protocol: 'tap', timeout: 900)
 endforeach
 
+traced_services = executable('traced-services', 'services.cpp', dependencies: [own_code_dep, unoptimised_dep],
+  build_by_default: false)
+foreach name : ['pipeline', 'python', 'node', 'etcd', 'redis', 'postgres']
+  test('traced-' + name, python3, args: [files('runtimes.py'), traced_services, name, '1'],
+    suite: 'interop', protocol: 'tap', timeout: 900)
+  test('traced-' + name + '-in-full', python3, args: [files('runtimes.py'), traced_services, name, '5'],
+    suite: ['interop', 'full'], protocol: 'tap', timeout: 3000)
+endforeach
+
 jar_tests = {
   'jars.py': ['loss', 'refusals', 'pair', 'releases', 'other_cluster', 'changed_jar', 'outcomes', 'settings'],
   'jar_clients.py': ['rebalance', 'switchover', 'kinds', 'classic_kinds', 'lost_kinds', 'kinds_on_linux',

@@ -9,9 +9,10 @@ namespace {
 using LockRequest = struct flock;
 using LockMode = RangeLock::Mode;
 
+// A pipe, a socket or a fixed text has locks only for those who share its description.
 RangeLocks& locks_of(OpenFile& file) {
-  if (RangeLocks* const locks = file.locks()) return *locks;
-  throw Unsupported{"to lock a pipe, a socket or a special file"};
+  if (file.locks() == nullptr) file.shared_locks = std::make_shared<RangeLocks>();
+  return *file.locks();
 }
 
 Task<Word> take_lock(Call& call, RangeLocks& locks, RangeLock lock, bool waits) {

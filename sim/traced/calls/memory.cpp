@@ -161,8 +161,17 @@ Task<Word> sys_mlock(Call& call) {
   co_return 0;
 }
 
+// Programs such as grep(1) probe their stack in this way. The real answer would depend on the real
+// machine's memory, so every mapped page counts as resident. msync(2) only checks the range here.
+Word report_private_pages(Call& call) {
+  const Word mapped = call.tracee.inject(call.thread.real, SYS_msync, {call[0], call[1], MS_ASYNC});
+  if (mapped < 0) return mapped;
+  call.tracee.write(call[2], std::vector(whole_pages(call[1]) / kPageBytes, std::byte{1}));
+  return 0;
+}
+
 Word sys_mincore(Call& call) {
-  unsupported_if(!in_window(call[0]), "outside a shared mapping of a simulated file");
+  if (!in_window(call[0])) return report_private_pages(call);
   std::vector<std::byte> resident;
   for (const Region& region : regions_of(call)) {
     for (Word page = region.pages().first; page < region.pages().end; ++page)

@@ -249,6 +249,8 @@ CallFamily polling_calls() {
       {SYS_epoll_wait, sys_epoll_wait},
       {SYS_epoll_pwait, sys_epoll_pwait},
       {SYS_epoll_pwait2, &refused<ENOSYS>},
+      {SYS_inotify_init, &refused<ENOSYS>},
+      {SYS_inotify_init1, &refused<ENOSYS>},
   };
 }
 

@@ -25,7 +25,7 @@ static void use_inherited_file(void) {
   SHOW(flock(file, LOCK_EX | LOCK_NB));
 }
 
-static void lock_null(void) { SHOW(flock(open("/dev/null", O_RDWR), LOCK_EX | LOCK_NB)); }
+static void lock_executable(void) { SHOW(flock(open("/proc/self/exe", O_RDONLY), LOCK_EX | LOCK_NB)); }
 
 static void descriptors(void) {
   file = create_file("shared", "abc");
@@ -33,12 +33,15 @@ static void descriptors(void) {
   end_of(start_child(use_inherited_file));
   SHOW(lseek(file, 0, SEEK_CUR));
   close(file);
-  // Other programs of the real machine may lock it too, so only the query is portable.
   struct flock request = {.l_type = F_WRLCK};
   file = open("/dev/null", O_RDWR);
   SHOW(fcntl(file, F_OFD_GETLK, &request));
+  close(file);
+  request = (struct flock){.l_type = F_RDLCK};
+  SHOW(fcntl(STDOUT_FILENO, F_OFD_GETLK, &request));
+  file = open("/proc/self/exe", O_RDONLY);
   flock(file, LOCK_SH);
-  end_of(start_child(lock_null));
+  end_of(start_child(lock_executable));
   close(file);
 }
 
@@ -88,6 +91,10 @@ static void mappings(void) {
   file = -1;
   table = map_table(MAP_ANONYMOUS);
   SHOW(play(answer));
+  unsigned char resident = 0;
+  SHOW(mincore(table, kPage, &resident) + (resident & 1));
+  munmap(table, kPage);
+  SHOW(mincore(table, kPage, &resident));
   file = open("/dev/zero", O_RDWR);
   table = map_table(0);
   SHOW(play(answer));
