@@ -166,10 +166,9 @@ void ProcessTree::hand_over(Process& orphan, Process* adopter) {
 void ProcessTree::report_end(Process& zombie) {
   Process* const parent = zombie.parent;
   const Ending ending = present(zombie.ending);
-  if (parent == nullptr) {
-    if (zombie.id != first_id) supervisor.ends_without_parent(description_of(zombie), ending);
-    return reap(zombie);
-  }
+  if (zombie.id != first_id)
+    supervisor.child_ended(description_of(zombie), ending, parent != nullptr);
+  if (parent == nullptr) return reap(zombie);
   parent->signals.child_has_ended(zombie.id, ending);
   parent->changes.wake_all();
   if (parent->signals.discards_children()) reap(zombie);

@@ -105,8 +105,10 @@ class Supervisor {
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
   // The program has listed a real directory. `digest` covers the names and types of its entries.
   virtual void lists_real_directory(const std::string& /*name*/, const std::string& /*digest*/) {}
-  // A process other than the first has ended, and no parent is left to get its status.
-  virtual void ends_without_parent(const std::string& /*process*/, Ending /*ending*/) {}
+  // A process other than the first has ended. It is reported again if its parent ends without
+  // having waited for it.
+  virtual void child_ended(const std::string& /*process*/, Ending /*ending*/, bool /*has_parent*/) {
+  }
   // Returns the log of the run's system calls, or null.
   virtual CallLog* call_log() { return nullptr; }
 

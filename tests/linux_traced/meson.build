@@ -27,7 +27,7 @@ foreach name, source : {'leveldb': 'lsm', 'rocksdb': 'lsm', 'lmdb': 'lmdb', 'sql
     depend_files: 'stores/writer.hpp')}
 endforeach
 
-commands_test = executable('unit-commands', 'call_log.cpp',
+commands_test = executable('unit-commands', 'call_log.cpp', 'children.cpp',
   'faults.cpp', 'mappings.cpp', 'network.cpp', 'refusals.cpp',
   cpp_args: '-DDRYDOCK_SUBJECT="@0@"'.format(traced_subject.full_path()),
   dependencies: [own_code_dep, gtest_dep, rapidcheck_dep, unoptimised_dep], build_by_default: false)

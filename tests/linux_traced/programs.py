@@ -3,8 +3,10 @@
 python3 tests/linux_traced/programs.py CHECK DRIVER [PROGRAM]
 """
 
+import contextlib
 import json
 import os
+import re
 import select
 import shutil
 import signal
@@ -56,6 +58,10 @@ def check_contract(report, driver, program):
         all(result["verdict"] == "PASS" for result, _ in runs),
         str([result for result, _ in runs]),
     )
+    logged, _ = drive(driver, "run", 0, program, env=os.environ | {"DRYDOCK_CALL_LOG": "."})
+    report.check("a named log does not change the run", logged == runs[0][0])
+    unnamed = set(re.findall(r" (\w+)\(arg1=", Path("seed-0.calls").read_text()))
+    report.check("the log names the arguments of every call", not unnamed, str(unnamed))
     for index, line in enumerate(real):
         simulated = {"".join(lines[index : index + 1]) for _, lines in runs}
         report.check(line, simulated == {line}, f"in the simulator: {simulated}")
@@ -120,16 +126,20 @@ def check_java_in_full(report, driver):
 
 
 def start_endless(driver, subject):
-    """Returns a running driver, and a descriptor for the process that it traces."""
+    """Returns a running driver, and a descriptor for each of the four processes that it traces."""
+    script = 'setsid "$0" idle & ("$0" idle &); sleep 1; "$0" thread wait end say=ready count=-1; true'
     process = subprocess.Popen(
-        [driver, "run", "1", subject, "thread", "wait", "end", "say=ready", "count=-1"],
+        [driver, "run", "1", "bash", "-c", script, subject],
         stdout=subprocess.PIPE,
         text=True,
+        cwd=subject.parent,
         start_new_session=True,
         preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
     )
     assert process.stdout.readline() == "!ready\n"
-    return process, os.pidfd_open(int(subprocess.check_output(["pgrep", "-P", str(process.pid)])))
+    traced = subprocess.check_output(["pgrep", "-P", str(process.pid)]).split()
+    assert len(traced) == 4
+    return process, [os.pidfd_open(int(each)) for each in traced]
 
 
 def check_lifetime(report, driver, subject):
@@ -137,9 +147,13 @@ def check_lifetime(report, driver, subject):
         process, traced = start_endless(driver, subject)
         send(process.pid, number)
         report.check(f"{name} ends the test", process.wait() == -number)
-        report.check(f"{name} ends the traced program", bool(select.select([traced], [], [], 60)[0]))
+        report.check(
+            f"{name} ends all traced processes", all(select.select([each], [], [], 60)[0] for each in traced)
+        )
     process, traced = start_endless(driver, subject)
-    signal.pidfd_send_signal(traced, signal.SIGKILL)
+    for each in traced:
+        with contextlib.suppress(ProcessLookupError):  # The driver may have ended the others by now.
+            signal.pidfd_send_signal(each, signal.SIGKILL)
     result = json.loads(process.communicate()[0].splitlines()[-1])
     report.check(
         "a kill from outside is inconclusive",

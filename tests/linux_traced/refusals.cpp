@@ -113,6 +113,11 @@ TEST(CommandRefusals, NoRealFileChanges) {
             "0!5 changes ");  // On the simulated disk.
   changer.real_paths = {folder};
   EXPECT_EQ(said_in(replay(alone(command(changer)), {})), "0!0 changes ");
+  changer.arguments.insert(
+      changer.arguments.begin(),
+      {"/bin/sh", "-c", R"(ln -s a b; mkfifo c; touch file; "$0" "$1"; true)"});
+  changer.real_paths.emplace_back(DRYDOCK_SUBJECT);
+  EXPECT_EQ(said_in(replay(alone(command(changer)), {})), "0!0 changes ");
   EXPECT_TRUE(state() == before);
   fs::remove_all(folder);
 }
@@ -126,6 +131,9 @@ TEST(CommandRefusals, NoRealSocketIsOpened) {
   ASSERT_EQ(listen(listener, 4), 0);
   const std::string step = "connect=localhost:" + std::to_string(ntohs(address.sin_port));
   EXPECT_EQ(said_in(run_subjects({step})), "0!Connection refused ");
+  const Command child{.arguments = {"/bin/sh", "-c", R"("$0" "$1"; true)", DRYDOCK_SUBJECT, step},
+                      .real_paths = {DRYDOCK_SUBJECT}};
+  EXPECT_EQ(said_in(replay(alone(command(child)), {})), "0!Connection refused ");
   EXPECT_EQ(accept(listener, nullptr, nullptr), -1);
   // The control: on Linux, the same step connects.
   ASSERT_EQ(std::system(("'" DRYDOCK_SUBJECT "' " + step).c_str()), 0);
@@ -135,7 +143,7 @@ TEST(CommandRefusals, NoRealSocketIsOpened) {
 
 TEST(CommandRefusals, NoProcessRemainsAfterAnAbortOfTheTest) {
   const LeaksAllowed leaks;
-  Command line = subject("thread wait end say=a");
+  Command line{.arguments = {"/bin/sh", "-c", "sleep 9 & sleep 9 | (sleep 1; echo a)"}};
   line.on_line = [](const std::string&) { std::abort(); };
   EXPECT_EQ(replay(alone(command(line)), {}).verdict(), SimVerdict::fail);
   EXPECT_FALSE(has_children());

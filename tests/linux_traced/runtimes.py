@@ -20,7 +20,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "guards"))
 import tap
 
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.getuid() == 0 else {}
-SECONDS = 13
+SECONDS = 15
 LIST_FILE = "sed 's/^/has /' /keys | tr -d '\\0'"
 
 PYTHON = """
@@ -44,7 +44,7 @@ require('http').createServer((request, answer) => {
 """
 NODE_CLIENT = """
 (async () => {
-  for (let key = 0; performance.now() < 15000; ++key) {
+  for (let key = 0; performance.now() < 17000; ++key) {
     const answer = await fetch(`http://h:8080/${key}`, {signal: AbortSignal.timeout(500)})
       .then(response => response.text(), () => 'failed');
     if (answer === 'ok') console.log('ack', key);
@@ -145,7 +145,7 @@ def faults_of(seed):
     draw = random.Random(seed)
     return [
         {"do": "process.kill", "on": "server", "when": f"{draw.randint(5500, 6500)} ms", "for": "200 ms"},
-        {"do": "host.power-loss", "on": "h", "when": f"{draw.randint(9000, 10000)} ms", "for": "200 ms"},
+        {"do": "host.power-loss", "on": "h", "when": f"{draw.randint(11000, 12000)} ms", "for": "200 ms"},
     ]
 
 

@@ -16,6 +16,7 @@
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 enum { kPage = 4096 };
@@ -130,6 +131,22 @@ static void spin_until(volatile char* flag) {
   }
 }
 
+static void fork_without_end(void) {
+  for (;;) {
+    if (vfork() == 0) _exit(0);
+    wait(NULL);
+  }
+}
+
+static void lock_robust_mutex(void) {
+  pthread_mutexattr_t kind;
+  pthread_mutexattr_init(&kind);
+  pthread_mutexattr_setrobust(&kind, PTHREAD_MUTEX_ROBUST);
+  pthread_mutexattr_setpshared(&kind, PTHREAD_PROCESS_SHARED);
+  pthread_mutex_init((pthread_mutex_t*)mapped, &kind);
+  pthread_mutex_lock((pthread_mutex_t*)mapped);
+}
+
 static void run_step(const char* step) {
   const char* const text = strchr(step, '=') ? strchr(step, '=') + 1 : "";
   const long number = atol(text);
@@ -162,7 +179,9 @@ static void run_step(const char* step) {
   else if (is(step, "release")) counter = 1;
   else if (is(step, "count")) count_up_to(number);
   else if (is(step, "call")) syscall(number, 0L, 0L, 0L, 0L);
-  else if (is(step, "fork")) fork();
+  else if (is(step, "forks")) fork_without_end();
+  else if (is(step, "post")) sem_post((sem_t*)mapped);
+  else if (is(step, "robust")) lock_robust_mutex();
   else if (is(step, "change")) change_file(text);
   else if (is(step, "connect")) connect_to(address_of(text));
   else if (is(step, "accept")) accept_at(address_of(text));

@@ -148,7 +148,9 @@ void add_run(CLI::App& app, Chosen& chosen) {
   add_jobs(*command, options->jobs);
   add_limit(*command, options->limit);
   command->add_flag("--verify", options->verify,
-                    "Repeat each run twice, side by side, and report the first event that differs");
+                    "Repeat each run twice, side by side, and report the first event that differs. "
+                    "With the jars, "
+                    "also report the first system call that differs");
   command->add_flag("--perturb", options->perturb,
                     "Let each seed choose the order of events that happen at the same instant");
   CLI::Option* const verbose = command->add_flag(

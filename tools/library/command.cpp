@@ -185,11 +185,13 @@ class CommandRun final : sim::traced::Supervisor {
     }
   }
 
-  void ends_without_parent(const std::string& process, sim::traced::Ending ending) override {
+  void child_ended(const std::string& process, sim::traced::Ending ending,
+                   bool has_parent) override {
     const int status = status_of(ending);
-    if (!is_failure(status)) return;
-    log(fmt::format("{} ends in the background with status {}", process, status));
-    if (!checks_status_) return;
+    if (!is_failure(status) || (has_parent && ending.signal == 0)) return;
+    log(fmt::format("{} ends with status {}{}", process, status,
+                    has_parent ? "" : ", and has no parent"));
+    if (has_parent || !checks_status_) return;
     const std::string& name = slot_.program.name;
     record_.fail(fmt::format("{} background status {}", name, status),
                  failure_text(fmt::format("{} has left {} in the background, which", name, process),
