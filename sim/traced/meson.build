@@ -1,9 +1,8 @@
 # This folder calls the operating system, so it is not a part of the sealed unit `sim`.
 can_trace = host_machine.cpu_family() == 'x86_64'
-untraced_sources = files('unavailable.cpp')
-traced_sources = files('call_log.cpp')
+untraced_sources = files('call_log.cpp', 'unavailable.cpp')
+traced_sources = untraced_sources
 if not can_trace
-  traced_sources += untraced_sources
   subdir_done()
 endif
 
@@ -16,8 +15,9 @@ traced_shim = custom_target('traced-shim',
   depend_files: 'layout.hpp',
   output: 'shim.so')
 
-traced_sources += files(
+traced_sources = files(
   'address_space.cpp',
+  'call_log.cpp',
   'call_signatures.cpp',
   'call_text.cpp',
   'calls/attributes.cpp',
