@@ -82,8 +82,10 @@ def _translation_unit(path):
         return path
     if path.startswith("docs/"):  # Each example is a program.
         return path
-    if path.endswith((".c", "/shim.cpp", "linux_traced/driver.cpp")) or "linux_traced/stores/" in path:
+    if path.endswith((".c", "/shim.cpp", "linux_traced/driver.cpp", "linux_traced/services.cpp")):
         return path  # It is compiled by itself.
+    if "linux_traced/stores/" in path:
+        return path
     if path.startswith("sim/traced/"):  # Its two variants define the same function.
         return "engine" if path.endswith("/unavailable.cpp") else "traced"
     if "/library/" in path or "/linux_traced/" in path:

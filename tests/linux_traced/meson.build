@@ -65,6 +65,7 @@ endforeach
 
 jar_tests = {
   'jars.py': ['loss', 'refusals', 'pair', 'releases', 'other_cluster', 'changed_jar', 'outcomes', 'settings'],
+  'jar_calls.py': ['logged', 'divergence'],
   'jar_clients.py': ['rebalance', 'switchover', 'kinds', 'classic_kinds', 'lost_kinds', 'kinds_on_linux',
     'rocksdb'],
   'jar_confirm.py': ['answer', 'limits', 'lost_master', 'model'],
@@ -83,7 +84,7 @@ jar_tests = {
 }
 jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_release', 'changed_keys',
   'failed_rollback', 'bad_searches', 'finding', 'module_options', 'deployment', 'beyond_model',
-  'version_manager']
+  'version_manager', 'divergence']
 foreach file, parts : jar_tests
   foreach part : parts
     costly = part in ['drawn_records', 'controlled', 'every_release', 'generated'] ? ['long'] : ['full']

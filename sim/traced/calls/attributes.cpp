@@ -73,7 +73,8 @@ Task<Word> sys_fchownat(Call& call) {
 Task<Word> change_time(Call& call, timespec time, int flags) {
   const bool is_special = time.tv_nsec == UTIME_NOW || time.tv_nsec == UTIME_OMIT;
   const Word ns = is_special ? call.process.clock.now(ClockKind::wall) : ns_of(time);
-  const Subject subject = co_await subject_at(call, call[1] == 0 ? AT_EMPTY_PATH : flags);
+  if (call[1] == 0) flags = AT_EMPTY_PATH;
+  const Subject subject = co_await subject_at(call, flags);
   if (subject.on_disk == nullptr || time.tv_nsec == UTIME_OMIT) co_return 0;
   InodeHandle& handle = *subject.on_disk;
   const WallTime modified = WallTime() + Duration::ns(ns);

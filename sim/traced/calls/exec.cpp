@@ -53,7 +53,8 @@ Task<std::shared_ptr<OpenFile>> open_executable(Call& call, Path path) {
 }
 
 // The real kernel cannot read the simulated disk.
-Task<std::shared_ptr<MemoryObject>> copy_to_memory(Call& call, std::shared_ptr<OpenFile> file) {
+Task<std::shared_ptr<MemoryObject>> copy_unless_real(Call& call, std::shared_ptr<OpenFile> file) {
+  if (dynamic_cast<RealFile*>(file.get()) != nullptr) co_return nullptr;
   const auto copy = std::make_shared<MemoryObject>(call.process.host, ACCESSPERMS);
   for (;;) {
     const SharedBytes bytes = co_await file->read(call, copy->size(), kPieceBytes);
@@ -76,9 +77,8 @@ Task<std::shared_ptr<AddressSpace>> launch(Call& call, std::string given, Execut
       continue;
     }
     fail_if(!as_text(head).starts_with(ELFMAG), ENOEXEC);
-    std::shared_ptr<MemoryObject> copy;
     const auto* const real = dynamic_cast<RealFile*>(file.get());
-    if (real == nullptr) copy = co_await copy_to_memory(call, file);
+    const std::shared_ptr<MemoryObject> copy = co_await copy_unless_real(call, file);
     fail_if(process.ended() || call.thread.exited, EINTR);
     executable.path = real == nullptr ? copy->real_path() : real->real_path();
     executable.hides_path = executable.path != path.name;

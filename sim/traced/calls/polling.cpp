@@ -58,7 +58,8 @@ Task<Word> while_masked(Call& call, Word address, Task<Word> waiting) {
     thread.interrupted_by = std::countr_zero(pending) + 1;
   Word result = 0;
   try {
-    result = co_await std::move(waiting);
+    const Word count = co_await std::move(waiting);
+    result = count;
   } catch (const CallError& error) {
     result = -error.number;
   }

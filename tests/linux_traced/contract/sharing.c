@@ -25,7 +25,9 @@ static void use_inherited_file(void) {
   SHOW(flock(file, LOCK_EX | LOCK_NB));
 }
 
-static void lock_executable(void) { SHOW(flock(open("/proc/self/exe", O_RDONLY), LOCK_EX | LOCK_NB)); }
+static void lock_executable(void) {
+  SHOW(flock(open("/proc/self/exe", O_RDONLY), LOCK_EX | LOCK_NB));
+}
 
 static void descriptors(void) {
   file = create_file("shared", "abc");
