@@ -51,6 +51,7 @@ AddressSpace::AddressSpace(AddressSpace& parent, RealThread& thread, Supervisor&
     : tracee(parent.tracee, thread),
       mappings(tracee, supervisor),
       executable(parent.executable),
+      executed(parent.executed),
       attached(parent.attached) {
   mappings.inherit(parent.mappings);
 }

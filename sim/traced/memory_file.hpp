@@ -37,6 +37,9 @@ class MemoryFile final : public OpenFile {
 
   MemoryObject& object() const { return *object_; }
   FileStatus status() const override { return object_->status(); }
+  std::shared_ptr<OpenFile> reopened(int its_flags) const override {
+    return std::make_shared<MemoryFile>(object_, its_flags);
+  }
   Task<SharedBytes> read(Call& call, Word offset, Word length) override;
   Task<Word> write(Call& call, Word& offset, SharedBytes bytes) override;
 

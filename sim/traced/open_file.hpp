@@ -56,6 +56,8 @@ class OpenFile {
   virtual void polled_by(Process& /*process*/) {}
   // Returns true if `other` is the other end of this pipe or Unix socket.
   virtual bool is_peer(const OpenFile& /*other*/) const { return false; }
+  // Returns a new description of the same file, or null if it has no position of its own.
+  virtual std::shared_ptr<OpenFile> reopened(int /*its_flags*/) const { return nullptr; }
   // Answers FIONREAD.
   virtual Word unread_bytes() const {
     fail_if(!S_ISREG(status().st_mode), ENOTTY);
@@ -71,6 +73,7 @@ class OpenFile {
   Word position = 0;
   Mutex position_lock;                       // A call that uses the position holds it.
   std::shared_ptr<RangeLocks> shared_locks;  // For a file that lies on no simulated disk.
+  std::string fixed_path;                    // The path of a real file or of /dev/null, or empty.
 };
 
 // A file without a position, whose readiness changes.

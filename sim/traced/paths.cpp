@@ -55,6 +55,13 @@ std::map<std::string, std::string> fixed_texts(const SimNetwork& network) {
   };
 }
 
+bool is_executed(const HostTables& host, const Inode& inode) {
+  return std::ranges::any_of(host.processes, [&inode](const auto& entry) {
+    const std::shared_ptr<AddressSpace>& memory = entry.second->memory;
+    return memory != nullptr && memory->executed != nullptr && &memory->executed->inode() == &inode;
+  });
+}
+
 OpenOptions open_options(int flags) {
   const Create create = (flags & O_EXCL) != 0 ? Create::must_be_new : Create::if_missing;
   return {.create = (flags & O_CREAT) != 0 ? create : Create::never,
@@ -136,6 +143,7 @@ std::string Paths::without_links(Process& process, std::string given, LastLink l
   for (std::size_t end = 0; end < given.size();) {
     end = std::min(given.find('/', end + 1), given.size());
     if (end == given.size() && last == LastLink::kept) break;
+    if (last == LastLink::changed && given.find_first_not_of('/', end) == std::string::npos) break;
     const std::string name = normalised(given.substr(0, end));
     const std::optional<std::string> target = link_at(process, name);
     if (!target) continue;
@@ -151,6 +159,7 @@ std::string Paths::without_links(Process& process, std::string given, LastLink l
 Path Paths::resolve(Process& process, int base, std::string given, LastLink last) const {
   fail_if(given.empty(), ENOENT);
   if (!given.starts_with('/') && base == AT_FDCWD) {
+    fail_if(process.has_lost_directory && !given.starts_with(".."), ENOENT);
     given.insert(0, process.working_directory + "/");
   } else if (!given.starts_with('/')) {
     const auto* const directory = dynamic_cast<Directory*>(process.descriptors.at(base).file.get());
@@ -232,6 +241,8 @@ Task<FileStatus> Paths::status(Call& call, Path path, bool follow_link) {
     co_return open_in_memory(host_, path.name, O_RDONLY, 0)->status();
   if (path.kind == Path::Kind::special && !follow_link && link_text_of(call.process, path.name))
     co_return plain_status(S_IFLNK | ACCESSPERMS);
+  if (path.kind == Path::Kind::special && is_directory_of_process(call.process, path.name))
+    co_return plain_status(S_IFDIR | 0555);
   if (path.simulated()) {
     co_await call.enter_file_call(nullptr);
     const Inode* const inode = co_await find(call, path);
@@ -246,6 +257,7 @@ std::shared_ptr<OpenFile> Paths::with_locks(std::shared_ptr<OpenFile> file,
   std::shared_ptr<RangeLocks>& locks = host_.locks[name];
   if (locks == nullptr) locks = std::make_shared<RangeLocks>();
   file->shared_locks = locks;
+  file->fixed_path = name;
   return file;
 }
 
@@ -298,6 +310,7 @@ Task<std::shared_ptr<OpenFile>> Paths::open_simulated(Call& call, Path path, int
     co_return std::make_shared<SimulatedDirectory>(checked(std::move(handle)), *this, path.name,
                                                    flags);
   }
+  fail_if(!is_new && (flags & (O_ACCMODE | O_TRUNC)) != 0 && is_executed(host_, *found), ETXTBSY);
   Result<std::unique_ptr<File>> opened = co_await files.open(worker, path.name, options);
   const auto file =
       std::static_pointer_cast<KernelFile>(std::shared_ptr(checked(std::move(opened))));

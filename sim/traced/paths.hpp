@@ -17,8 +17,9 @@ namespace drydock::sim::traced {
 struct Process;
 struct ProcessTree;
 
-// Whether a symbolic link at the end of a path is followed.
-enum class LastLink : std::uint8_t { followed, kept };
+// Whether a symbolic link at the end of a path is followed. A slash after it overrides `kept`, but
+// not `changed`, which is for the calls that remove or rename it.
+enum class LastLink : std::uint8_t { followed, kept, changed };
 
 struct Path {
   enum class Kind : std::uint8_t { simulated, real, special, memory };

@@ -14,7 +14,10 @@ std::optional<std::string> link_of_process(Process& process, const std::string& 
 // Returns what readlink(2) shows. Unlike the first function, it also covers descriptors without a
 // path, such as pipes.
 std::optional<std::string> link_text_of(Process& process, const std::string& name);
-// Returns null if `name` is none of these files. A descriptor without a path is duplicated.
+// Returns true for /proc/self, and for /proc/PID of an existing process. These cannot be opened.
+bool is_directory_of_process(const Process& process, const std::string& name);
+// Returns null if `name` is none of these files. The descriptor of a pipe or a stream is
+// duplicated.
 std::shared_ptr<OpenFile> open_of_process(Process& process, const std::string& name, int flags);
 
 }  // namespace drydock::sim::traced

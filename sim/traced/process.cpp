@@ -61,6 +61,7 @@ void Process::inherit(Process& its_parent) {
   name = parent->name;
   limits = parent->limits;
   working_directory = parent->working_directory;
+  has_lost_directory = parent->has_lost_directory;
   creation_mask = parent->creation_mask;
   signals.inherit(parent->signals);
   descriptors.inherit(parent->descriptors);

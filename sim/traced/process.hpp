@@ -73,6 +73,8 @@ struct Process {
   bool adopts_orphans = false;    // See PR_SET_CHILD_SUBREAPER(2const).
   int signal_at_parents_end = 0;  // See PR_SET_PDEATHSIG(2const).
   std::optional<Ending> ending;
+  Word zombie_since_ns = 0;
+  std::string last_errors;  // The end of what it has written to the program's standard error.
   // It is woken when a thread or a child has ended, and when a child of vfork returns the memory.
   WakeList changes;
 
@@ -80,6 +82,7 @@ struct Process {
   Duration cpu_time_of_children;
   std::array<rlimit, RLIM_NLIMITS> limits;
   std::string working_directory;
+  bool has_lost_directory = false;  // Whether its working directory has been removed.
   mode_t creation_mask = 022;
   std::list<Thread> threads;
   Signals signals;

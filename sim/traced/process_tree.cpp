@@ -16,6 +16,8 @@ namespace {
 constexpr std::size_t kRecordsInBatch = 1024;
 // At the end of a run, a shorter spin counts as an ordinary wait for a lock.
 constexpr Duration kFinalSpinMax = Duration::ms(10);
+// The parent of a younger zombie may be about to wait for it.
+constexpr Duration kUnnoticedMin = Duration::s(1);
 
 std::shared_ptr<HostTables> tables_of(Host& host) {
   std::shared_ptr<HostTables>& tables = host.traced().tables;
@@ -33,6 +35,10 @@ std::vector<std::string> with_defaults(std::vector<std::string> entries) {
       entries.emplace_back(preset);
   }
   return entries;
+}
+
+ChildEnding report_of(const Process& zombie, bool is_unnoticed) {
+  return {description_of(zombie), present(zombie.ending), zombie.last_errors, is_unnoticed};
 }
 
 bool is_running(const Process& process) { return !process.is_zombie(); }
@@ -143,6 +149,7 @@ void ProcessTree::retire(Process& process) {
   process.leave_memory();
   process.descriptors.close_all();
   ENSURE(process.is_zombie());
+  process.zombie_since_ns = clock.now();
   Process* adopter = process.parent;
   while (adopter != nullptr && (!adopter->adopts_orphans || adopter->ended()))
     adopter = adopter->parent;
@@ -150,7 +157,16 @@ void ProcessTree::retire(Process& process) {
   for (Process& each : processes) {
     if (each.parent == &process) orphans.push_back(&each);
   }
-  for (Process* const orphan : orphans) hand_over(*orphan, adopter);
+  // A parent's own failure is the one to report, so it stands for the children that it has left.
+  const Ending ending = present(process.ending);
+  const bool has_failed = ending.status != 0 || (ending.signal != 0 && !terminating_);
+  for (Process* const orphan : orphans) {
+    if (has_failed && adopter == nullptr && orphan->is_zombie()) {
+      reap(*orphan);
+    } else {
+      hand_over(*orphan, adopter);
+    }
+  }
   report_end(process);
 }
 
@@ -166,8 +182,10 @@ void ProcessTree::hand_over(Process& orphan, Process* adopter) {
 void ProcessTree::report_end(Process& zombie) {
   Process* const parent = zombie.parent;
   const Ending ending = present(zombie.ending);
-  if (zombie.id != first_id)
-    supervisor.child_ended(description_of(zombie), ending, parent != nullptr);
+  // A parent that ignores SIGCHLD has no use for a status, but cannot have expected a crash.
+  const bool is_unnoticed =
+      parent == nullptr || (parent->signals.discards_children() && ending.signal != 0);
+  if (zombie.id != first_id) supervisor.child_ended(report_of(zombie, is_unnoticed));
   if (parent == nullptr) return reap(zombie);
   parent->signals.child_has_ended(zombie.id, ending);
   parent->changes.wake_all();
@@ -206,6 +224,8 @@ void ProcessTree::check_progress() {
   flush_records();
   std::vector<const Process*> running;
   for (const Process& process : processes) {
+    if (process.is_zombie() && clock.now() - process.zombie_since_ns > kUnnoticedMin.count_ns())
+      supervisor.child_ended(report_of(process, true));
     if (process.ended() || process.threads.empty()) continue;
     running.push_back(&process);
     for (const Thread& thread : process.threads) {

@@ -71,6 +71,16 @@ struct Ending {
   int signal = 0;
 };
 
+// The end of a process other than the first.
+struct ChildEnding {
+  std::string process;  // Its id and its name, as text.
+  Ending ending;
+  std::string last_errors;  // The end of what it has written to the standard error.
+  // Whether its status is lost, because its parent has ended, or has not waited for it by the end
+  // of the run.
+  bool is_unnoticed = false;
+};
+
 // The world that runs the program.
 class Supervisor {
  public:
@@ -105,10 +115,8 @@ class Supervisor {
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
   // The program has listed a real directory. `digest` covers the names and types of its entries.
   virtual void lists_real_directory(const std::string& /*name*/, const std::string& /*digest*/) {}
-  // A process other than the first has ended. It is reported again if its parent ends without
-  // having waited for it.
-  virtual void child_ended(const std::string& /*process*/, Ending /*ending*/, bool /*has_parent*/) {
-  }
+  // A child can be reported a second time, when its end turns out to be unnoticed.
+  virtual void child_ended(const ChildEnding& /*child*/) {}
   // Returns the log of the run's system calls, or null.
   virtual CallLog* call_log() { return nullptr; }
 

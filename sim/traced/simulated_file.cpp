@@ -34,7 +34,7 @@ Task<Word> SimulatedInode::sync(Call& call, PageRange range, Mount::SyncKind kin
 
 Task<SharedBytes> SimulatedFile::read(Call& call, Word offset, Word length) {
   co_await call.enter_file_call(nullptr);
-  Result<ByteChain> found = co_await file_.read_at(call.thread.worker, offset, length);
+  Result<ByteChain> found = co_await file_->read_at(call.thread.worker, offset, length);
   const ByteChain pieces = checked(std::move(found));
   SharedBytes bytes = call_buffer(std::ssize(pieces));
   pieces.copy_to(0, bytes.writable());
@@ -60,7 +60,7 @@ Task<Word> SimulatedFile::write_at(Call& call, Word offset, SharedBytes bytes) {
   Supervisor& supervisor = call.process.supervisor;
   supervisor.record(bytes.span());
   const Word end_before = std::max(inode().size, offset);
-  const Result<void> written = co_await supervisor.write(file_, call.thread.worker, offset, bytes);
+  const Result<void> written = co_await supervisor.write(*file_, call.thread.worker, offset, bytes);
   // A write that fills the disk is short, and only the next one fails.
   const Word stored = inode().size - offset;
   if (status_of(written) == -ENOSPC && inode().size > end_before && stored < std::ssize(bytes))

@@ -42,8 +42,11 @@ class SimulatedFile final : public SimulatedInode {
   SimulatedFile(const std::shared_ptr<KernelFile>& file, std::string its_name, dev_t device,
                 int its_flags)
       : SimulatedInode({file, file->handle()}, std::move(its_name), device, its_flags),
-        file_(*file) {}
+        file_(file) {}
 
+  std::shared_ptr<OpenFile> reopened(int its_flags) const override {
+    return std::make_shared<SimulatedFile>(file_, name, status().st_dev, its_flags);
+  }
   Task<SharedBytes> read(Call& call, Word offset, Word length) override;
   Task<Word> write(Call& call, Word& offset, SharedBytes bytes) override;
 
@@ -51,7 +54,7 @@ class SimulatedFile final : public SimulatedInode {
   Task<Word> write_at(Call& call, Word offset, SharedBytes bytes);
   Task<Word> append(Call& call, Word& offset, SharedBytes bytes);
 
-  KernelFile& file_;
+  std::shared_ptr<KernelFile> file_;
 };
 
 class SimulatedDirectory final : public SimulatedInode, public Directory {

@@ -1,5 +1,7 @@
 #include "sim/traced/socket_base.hpp"
 
+#include <netinet/in.h>
+
 namespace drydock::sim::traced {
 namespace {
 
@@ -18,6 +20,8 @@ SocketBase::SocketBase(HostTables& host, int domain, int type, int its_flags)
 Word SocketBase::option(Option name) const {
   if (name == Option(SOL_SOCKET, SO_DOMAIN)) return domain_;
   if (name == Option(SOL_SOCKET, SO_TYPE)) return type_;
+  if (name == Option(SOL_SOCKET, SO_PROTOCOL))
+    return domain_ == AF_UNIX ? 0 : type_ == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
   if (name == Option(SOL_SOCKET, SO_ACCEPTCONN)) return is_listening() ? 1 : 0;
   fail_if(domain_ == AF_UNIX && name.first != SOL_SOCKET, EOPNOTSUPP);
   fail_if(!options_.contains(name), ENOPROTOOPT);

@@ -10,6 +10,7 @@
 namespace drydock::sim::traced {
 namespace {
 
+constexpr std::size_t kLastErrorBytes = 1024;
 constexpr unsigned kTerminalMajor = 136;
 
 class TextFile final : public OpenFile {
@@ -70,6 +71,11 @@ class OutputStream final : public OpenFile {
   }
   bool seekable() const override { return false; }
   Task<Word> write(Call& call, Word& /*offset*/, SharedBytes bytes) override {
+    if (stream_ == STDERR_FILENO) {
+      std::string& last = call.process.last_errors;
+      last += as_text(bytes);
+      last.erase(0, last.size() - std::min(last.size(), kLastErrorBytes));
+    }
     co_await call.process.supervisor.printed(stream_, as_text(bytes));
     co_return std::ssize(bytes);
   }

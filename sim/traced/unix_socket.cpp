@@ -2,10 +2,25 @@
 
 #include <fmt/format.h>
 
+#include <bit>
+
 #include "sim/traced/calls/table.hpp"
 
 namespace drydock::sim::traced {
 namespace {
+
+constexpr std::size_t kDatagramsMax = 10;       // The kernel's default of net.unix.max_dgram_qlen.
+constexpr std::size_t kPieceBytesMax = 36'544;  // A longer write to a stream takes several buffers.
+
+// Linux charges a message with the memory of its struct sk_buff and its data, so the default buffer
+// holds only 278 small ones. This approximates that.
+Word charge_of(Word bytes) {
+  constexpr Word kHeaderBytes = 256;
+  constexpr Word kTrailerBytes = 320;
+  const Word data = bytes + kTrailerBytes;
+  return kHeaderBytes + (data > kPageBytes ? pages_of(0, data).end * kPageBytes
+                                           : static_cast<Word>(std::bit_ceil<std::size_t>(data)));
+}
 
 bool is_abstract(const std::string& name) { return name.starts_with('\0'); }
 
@@ -35,6 +50,11 @@ void UnixSocket::pair(UnixSocket& first, UnixSocket& second) {
   }
 }
 
+bool UnixSocket::has_room_for(const UnixSocket& sender) const {
+  return charged_bytes_ < sender.option({SOL_SOCKET, SO_SNDBUF}) &&
+         (peer_.lock().get() == &sender || queue_.size() <= kDatagramsMax);
+}
+
 int UnixSocket::readiness() const {
   if (is_listening()) return backlog_.empty() ? 0 : POLLIN;
   const std::shared_ptr<UnixSocket> peer = peer_.lock();
@@ -43,7 +63,8 @@ int UnixSocket::readiness() const {
   if (input_ended_) events |= POLLIN | POLLRDHUP;
   if ((input_ended_ && output_ended_) || (!connected_ && type_ != SOCK_DGRAM)) events |= POLLHUP;
   // A receiver of datagrams wakes only the socket to which it is connected itself.
-  if (peer == nullptr || peer->has_room() || peer->peer_.lock().get() != this) events |= POLLOUT;
+  if (peer == nullptr || peer->has_room_for(*this) || peer->peer_.lock().get() != this)
+    events |= POLLOUT;
   return events;
 }
 
@@ -168,7 +189,6 @@ void UnixSocket::shutdown(int how) {
 // A stream joins messages, but not beyond one with descriptors.
 std::string UnixSocket::take(Call& call, Word length) {
   const bool peeks = (call.message_flags & MSG_PEEK) != 0;
-  const bool had_room = has_room();
   std::string bytes;
   call.envelope = {};
   for (std::size_t next = 0; next < queue_.size();) {
@@ -185,12 +205,13 @@ std::string UnixSocket::take(Call& call, Word length) {
       message.envelope.files.clear();
     } else {
       queued_bytes_ -= std::ssize(message.bytes);
+      charged_bytes_ -= message.charge;
       queue_.pop_front();
     }
     if (type_ != SOCK_STREAM || std::ssize(bytes) == length || !call.envelope.files.empty()) break;
   }
-  ENSURE(queued_bytes_ >= 0);
-  if (had_room || !has_room()) return bytes;
+  ENSURE(queued_bytes_ >= 0 && charged_bytes_ >= queued_bytes_);
+  if (peeks) return bytes;
   room_.wake_all();
   if (const std::shared_ptr<UnixSocket> peer = peer_.lock()) peer->changes_.wake_all();
   return bytes;
@@ -213,6 +234,8 @@ void UnixSocket::deliver(Call& call, UnixSocket& receiver, std::string_view byte
   message.bytes = bytes;
   message.envelope.files = std::exchange(call.envelope.files, {});
   if (!name_.empty()) message.envelope.address = name_;
+  message.charge = charge_of(std::ssize(bytes));
+  receiver.charged_bytes_ += message.charge;
   receiver.queued_bytes_ += std::ssize(bytes);
   receiver.changes_.wake_all();
 }
@@ -230,7 +253,7 @@ Task<Word> UnixSocket::write_datagram(Call& call, SharedBytes bytes) {
   for (;;) {
     std::shared_ptr<UnixSocket> receiver = receiver_of(call);
     fail_if(output_ended_ || receiver->input_ended_, EPIPE);
-    if (receiver->has_room()) {
+    if (receiver->has_room_for(*this)) {
       deliver(call, *receiver, as_text(bytes));
       co_return std::ssize(bytes);
     }
@@ -240,16 +263,18 @@ Task<Word> UnixSocket::write_datagram(Call& call, SharedBytes bytes) {
 }
 
 Task<Word> UnixSocket::write(Call& call, Word& /*offset*/, SharedBytes bytes) {
-  fail_if(type_ != SOCK_STREAM && std::ssize(bytes) > kBufferBytesMax, EMSGSIZE);
+  fail_if(type_ != SOCK_STREAM && std::ssize(bytes) > option({SOL_SOCKET, SO_SNDBUF}), EMSGSIZE);
   if (type_ == SOCK_DGRAM) co_return co_await write_datagram(call, bytes);
   fail_if(!connected_, ENOTCONN);
   const Timeout timeout = timeout_of(call, SO_SNDTIMEO);
   std::size_t written = 0;
   try {
     for (bool is_done = bytes.empty() && type_ == SOCK_STREAM && !output_ended_; !is_done;) {
-      while (!output_ended_ && !peer_.lock()->has_room()) co_await call.await_peer(*this, timeout);
+      while (!output_ended_ && !peer_.lock()->has_room_for(*this))
+        co_await call.await_peer(*this, timeout);
       if (output_ended_) call.break_pipe();
-      const std::string_view part = as_text(bytes).substr(written, kBufferBytesMax);
+      const std::string_view part =
+          as_text(bytes).substr(written, type_ == SOCK_STREAM ? kPieceBytesMax : bytes.size());
       deliver(call, *peer_.lock(), part);
       written += part.size();
       is_done = written == bytes.size();

@@ -40,10 +40,11 @@ class UnixSocket final : public SocketBase, public std::enable_shared_from_this<
   struct Message {
     std::string bytes;
     Envelope envelope;
+    Word charge = 0;  // What it takes of the sender's buffer.
   };
 
   bool is_listening() const override { return backlog_max_ > 0; }
-  bool has_room() const { return queued_bytes_ < kBufferBytesMax; }
+  bool has_room_for(const UnixSocket& sender) const;
   std::shared_ptr<UnixSocket> find(Call& call, const std::string& name) const;
   std::shared_ptr<UnixSocket> receiver_of(Call& call) const;
   void deliver(Call& call, UnixSocket& receiver, std::string_view bytes) const;
@@ -64,6 +65,7 @@ class UnixSocket final : public SocketBase, public std::enable_shared_from_this<
 
   std::deque<Message> queue_;
   Word queued_bytes_ = 0;
+  Word charged_bytes_ = 0;
   std::deque<std::shared_ptr<UnixSocket>> backlog_;
   std::size_t backlog_max_ = 0;
   WakeList room_;  // For those who wait to connect or to send a datagram.

@@ -69,7 +69,8 @@ TEST(CommandChildren, AProgramLastsAsLongAsItsDaemon) {
 TEST(CommandChildren, AFailureInTheBackgroundFailsTheRun) {
   for (const char* const text :
        {"$S sleep=3000 exit=3 &", "$S sleep=500 abort & $S idle & exec sleep 1",
-        "($S sleep=100 exit=1 &); $S idle"}) {
+        "($S sleep=100 exit=1 &); $S idle", "$S sleep=500 exit=1 & exec $S idle",
+        R"sh(exec perl -e '$SIG{CHLD} = "IGNORE"; fork or exec $ENV{S}, "abort"; sleep')sh"}) {
     const RunReport report = run_scripts({text});
     EXPECT_EQ(report.verdict(), SimVerdict::fail) << text;
     EXPECT_TRUE(prints(report, "(traced-subject) in the background"));
@@ -81,6 +82,14 @@ TEST(CommandChildren, AFailureInTheBackgroundFailsTheRun) {
   EXPECT_TRUE(std::ranges::any_of(handled.log(), [](const SimLogLine& line) {
     return line.text.contains("(traced-subject) ends with status 134");
   }));
+}
+
+TEST(CommandChildren, AFailureNamesTheRightProcess) {
+  EXPECT_TRUE(prints(run_scripts({"$S sleep=500 exit=1 & exec $S sleep=1000 exit=9"}),
+                     "p ends with status 9"));
+  const RunReport report =
+      run_scripts({"(echo own >&2; sleep 1; exit 3) & (sleep 0.5; echo other >&2) &"});
+  EXPECT_TRUE(report.message().ends_with("status 3: own")) << report;
 }
 
 TEST(CommandChildren, ADaemonOutlivesRunCommand) {
@@ -117,6 +126,8 @@ TEST(CommandChildren, DeadlocksAreFound) {
       {"$S idle & /usr/bin/python3 -Ic 'import subprocess as s; "
        "s.Popen([\"seq\", \"100000\"], stdout=s.PIPE).wait()'",
        "(seq) is in write"},
+      {"mkfifo a b; $S idle & (exec 3>a 4<b; read -u 4) & exec 3<a 4>b; read -u 3", "is in read"},
+      {"mkfifo a b; (echo >a; cat b) & echo >b; cat a", "is in openat"},
       {"$S idle & flock /a sh -c 'sleep 1; exec flock /b true' & "
        "flock /b sh -c 'sleep 1; exec flock /a true'",
        "(flock) is in flock"}};
@@ -128,8 +139,9 @@ TEST(CommandChildren, DeadlocksAreFound) {
 }
 
 TEST(CommandChildren, AWaitForAnIdleProcessIsNoDeadlock) {
-  for (const char* const text : {"$S idle | cat", "$S map=1 wait & $S sleep=500 map=1 idle",
-                                 "mkfifo /f; cat /f", "flock /a $S idle & sleep 1; flock /a true"})
+  for (const char* const text :
+       {"$S idle | cat", "$S map=1 wait & $S sleep=500 map=1 idle", "mkfifo /f; cat <>/f",
+        "flock /a $S idle & sleep 1; flock /a true"})
     EXPECT_EQ(seconds_in(run_scripts({text})), "") << text;
 }
 

@@ -93,6 +93,8 @@ std::string failure_text(const std::string& name, const CommandResult& result) {
   std::string last = result.errors.empty() ? result.output : result.errors;
   last.erase(last.find_last_not_of('\n') + 1);
   if (!last.empty()) text += ": " + last.substr(last.rfind('\n') + 1);
+  if (result.errors.contains("Read-only file system"))
+    return text + "; note that real paths are read-only, and that a client has no disk";
   if (result.errors.contains("No such file") || result.errors.contains("ClassNotFound") ||
       result.status == kNotFoundStatus)
     text += "; if a real file is missing, add it to Command::real_paths";
@@ -185,17 +187,17 @@ class CommandRun final : sim::traced::Supervisor {
     }
   }
 
-  void child_ended(const std::string& process, sim::traced::Ending ending,
-                   bool has_parent) override {
-    const int status = status_of(ending);
-    if (!is_failure(status) || (has_parent && ending.signal == 0)) return;
-    log(fmt::format("{} ends with status {}{}", process, status,
-                    has_parent ? "" : ", and has no parent"));
-    if (has_parent || !checks_status_) return;
+  void child_ended(const sim::traced::ChildEnding& child) override {
+    const int status = status_of(child.ending);
+    if (!is_failure(status) || (!child.is_unnoticed && child.ending.signal == 0)) return;
+    log(fmt::format("{} ends with status {}{}", child.process, status,
+                    child.is_unnoticed ? ", and no parent waits for it" : ""));
+    if (!child.is_unnoticed || !checks_status_) return;
     const std::string& name = slot_.program.name;
-    record_.fail(fmt::format("{} background status {}", name, status),
-                 failure_text(fmt::format("{} has left {} in the background, which", name, process),
-                              {status, ending.signal, output_.text, errors_.text}));
+    record_.fail(
+        fmt::format("{} background status {}", name, status),
+        failure_text(fmt::format("{} has left {} in the background, which", name, child.process),
+                     {status, child.ending.signal, "", child.last_errors}));
   }
 
   Task<void> printed(int number, std::string_view text) override {

@@ -73,11 +73,8 @@ Task<Word> sys_fcntl(Call& call) {
                      "to change O_DIRECT or O_ASYNC");
       entry.file->flags = (entry.file->flags & ~kChangeableFlags) | (value & kChangeableFlags);
       co_return 0;
-    case F_GETPIPE_SZ:
-    case F_SETPIPE_SZ:  // A pipe has one size, as if that were fs.pipe-max-size.
-      fail_if(!S_ISFIFO(entry.file->status().st_mode), EBADF);
-      fail_if(command == F_SETPIPE_SZ && std::cmp_greater(value, kPipeBytes), EPERM);
-      co_return Word(kPipeBytes);
+    case F_GETPIPE_SZ: co_return pipe_size(*entry.file, std::nullopt);
+    case F_SETPIPE_SZ: co_return pipe_size(*entry.file, value);
     case F_SET_RW_HINT: co_return -EINVAL;  // As before Linux 4.13.
     case F_GETLK:
     case F_SETLK:

@@ -46,10 +46,23 @@ std::vector<std::string> interpreter_of(std::string_view head) {
   return words;
 }
 
+bool has_writer(const HostTables& host, const Inode& inode) {
+  for (const auto& [id, process] : host.processes) {
+    for (const auto& [number, entry] : process->descriptors.entries()) {
+      const auto* const file = dynamic_cast<SimulatedFile*>(entry.file.get());
+      if (file != nullptr && file->writable() && &file->inode() == &inode) return true;
+    }
+  }
+  return false;
+}
+
 Task<std::shared_ptr<OpenFile>> open_executable(Call& call, Path path) {
   const FileStatus status = co_await call.process.paths.status(call, path, true);
   fail_if(!S_ISREG(status.st_mode) || (status.st_mode & S_IXUSR) == 0, EACCES);
-  co_return co_await call.process.paths.open(call, path, O_RDONLY, 0);
+  const std::shared_ptr<OpenFile> file = co_await call.process.paths.open(call, path, O_RDONLY, 0);
+  const auto* const on_disk = dynamic_cast<SimulatedFile*>(file.get());
+  fail_if(on_disk != nullptr && has_writer(call.process.host, on_disk->inode()), ETXTBSY);
+  co_return file;
 }
 
 // The real kernel cannot read the simulated disk.
@@ -87,6 +100,7 @@ Task<std::shared_ptr<AddressSpace>> launch(Call& call, std::string given, Execut
     const auto memory = std::make_shared<AddressSpace>(process.tree.tracer, executable,
                                                        process.random, process.supervisor);
     memory->executable = executable.hides_path ? path.name : memory->tracee.executable();
+    memory->executed = std::dynamic_pointer_cast<SimulatedFile>(file);
     if (real != nullptr) process.paths.show_real(memory->executable);
     co_return memory;
   }

@@ -41,9 +41,25 @@ Task<Word> sys_mkdirat(Call& call) {
   co_return 0;
 }
 
+// A working directory is kept as a path, so these two functions follow its changes.
+void remove_working_directories(HostTables& host, const std::string& removed) {
+  for (const auto& [id, process] : host.processes) {
+    if (process->working_directory == removed) process->has_lost_directory = true;
+  }
+}
+
+void move_working_directories(HostTables& host, const std::string& from, const std::string& to) {
+  if (from == to) return;
+  remove_working_directories(host, to);
+  for (const auto& [id, process] : host.processes) {
+    if (!process->has_lost_directory && is_at_or_below(process->working_directory, from))
+      process->working_directory.replace(0, from.size(), to);
+  }
+}
+
 Task<Word> sys_unlinkat(Call& call) {
   Paths& paths = call.process.paths;
-  const Path path = call.path(0, LastLink::kept);
+  const Path path = call.path(0, LastLink::changed);
   const bool directory = (call[2] & AT_REMOVEDIR) != 0;
   if (path.kind == Path::Kind::memory && !directory) {
     const auto removed = call.process.host.memory_files.extract(path.name);
@@ -57,6 +73,7 @@ Task<Word> sys_unlinkat(Call& call) {
   fail_if(("/" + call.tracee.text(call[1], PATH_MAX)).ends_with("/."), EINVAL);
   fail_if(paths.is_implied(path.name), EBUSY);
   const Result<void> removed = co_await paths.files.remove(call.thread.worker, path.name);
+  if (removed && directory) remove_working_directories(call.process.host, path.name);
   co_return status_of(removed);
 }
 
@@ -65,20 +82,25 @@ Task<Word> sys_rmdir(Call& call) {
   return sys_unlinkat(call);
 }
 
-// A working directory is kept as a path.
-void move_working_directories(HostTables& host, const std::string& from, const std::string& to) {
-  for (const auto& [id, process] : host.processes) {
-    if (is_at_or_below(process->working_directory, from))
-      process->working_directory.replace(0, from.size(), to);
-  }
+Word rename_in_memory(HostTables& host, const std::string& from, const std::string& to) {
+  fail_if(!host.memory_files.contains(from), ENOENT);
+  std::shared_ptr<MemoryObject>& replaced = host.memory_files[to];
+  if (replaced == host.memory_files.at(from)) return 0;
+  if (replaced != nullptr) --replaced->links;
+  replaced = host.memory_files.extract(from).mapped();
+  return 0;
 }
 
 Task<Word> sys_renameat(Call& call) {
   // As on NFS, renameat2 accepts no flags.
   fail_if(call.number == SYS_renameat2 && call.integer(4) != 0, EINVAL);
   Paths& paths = call.process.paths;
-  const Path from = call.path(0, LastLink::kept);
-  const Path to = call.path(2, LastLink::kept);
+  const Path from = call.path(0, LastLink::changed);
+  const Path to = call.path(2, LastLink::changed);
+  if (from.kind == Path::Kind::memory || to.kind == Path::Kind::memory) {
+    fail_if(from.kind != to.kind, EXDEV);
+    co_return rename_in_memory(call.process.host, from.name, to.name);
+  }
   co_await paths.begin_change(call, to, nullptr);
   const Inode* const moved = co_await paths.begin_change(call, from, "file.rename");
   if (moved == nullptr) co_return -ENOENT;
@@ -147,15 +169,18 @@ Task<Word> sys_chdir(Call& call) {
                                        ? std::filesystem::canonical(path.name, error).string()
                                        : path.name;
   if (error) call.process.working_directory = path.name;
+  call.process.has_lost_directory = false;
   co_return 0;
 }
 
 Word sys_fchdir(Call& call) {
   call.process.working_directory = as_directory(*call.file(0)).path();
+  call.process.has_lost_directory = false;
   return 0;
 }
 
 Word sys_getcwd(Call& call) {
+  fail_if(call.process.has_lost_directory, ENOENT);
   const std::string path = call.process.working_directory + '\0';
   fail_if(call[1] < std::ssize(path), ERANGE);
   call.tracee.write(call[0], std::as_bytes(std::span(path)));

@@ -28,6 +28,10 @@ int run_as_helper(char** arguments) {
   char byte;
   if (strcmp(arguments[1], "inherit") == 0) {
     show_inheritance(arguments[2]);
+  } else if (strcmp(arguments[1], "remove") == 0) {
+    SHOW(open("copy", O_WRONLY));
+    SHOW(unlink("copy"));
+    execl("/proc/self/exe", "helper", "after its removal", NULL);
   } else if (strcmp(arguments[1], "wait") == 0) {
     close(kRange);
     return (int)read(kKept, &byte, 1);
@@ -86,6 +90,8 @@ static void copy_self(const char* path) {
   close(to);
 }
 
+static void execute_copy(void) { execl("copy", "helper", "remove", NULL); }
+
 static void executables(void) {
   static char huge[200000];
   char* const too_long[] = {memset(huge, 'x', sizeof huge - 1), NULL};
@@ -111,6 +117,10 @@ static void executables(void) {
   SHOW(spawned("blank"));
   copy_self("copy");
   SHOW(spawned("copy"));
+  const int writer = open("copy", O_WRONLY);
+  SHOW(spawned("copy"));
+  close(writer);
+  SHOW(end_of(start_child(execute_copy)));
   SHOW(WEXITSTATUS(system("echo a | cat; exit 3")));
 }
 

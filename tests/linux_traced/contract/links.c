@@ -40,6 +40,8 @@ static void symbolic_links(void) {
   SHOW(lstat("short/", &status) + S_ISDIR(status.st_mode));
   SHOW(open("short/back", O_RDONLY | O_NOFOLLOW));
   SHOW(rmdir("short"));
+  SHOW(rmdir("short/"));
+  SHOW(rename("short/", "long"));
   SHOW(linkat(AT_FDCWD, "short/back", AT_FDCWD, "followed", AT_SYMLINK_FOLLOW));
   SHOW(lstat("followed", &status) + S_ISREG(status.st_mode));
   SHOW(link("short/back", "kept") + lstat("kept", &status) + S_ISLNK(status.st_mode));
@@ -115,7 +117,6 @@ static void identities(void) {
   SHOW(are_same(first[0], first[1]) * 10 + are_same(first[0], second[0]));
   SHOW(are_same(STDOUT_FILENO, open("/dev/null", O_RDONLY)));
   SHOW(are_same(open("/etc/passwd", O_RDONLY), open("/etc/group", O_RDONLY)));
-  SHOW(fcntl(first[0], F_GETPIPE_SZ) == fcntl(first[0], F_SETPIPE_SZ, 65536));
   write(first[1], "through /dev/fd", 15);
   close(first[1]);
   snprintf(path, sizeof path, "/dev/fd/%d", dup2(first[0], 50));
@@ -123,6 +124,41 @@ static void identities(void) {
   snprintf(path, sizeof path, "/proc/self/fd/%d",
            dup2(create_file("opened", "from its start"), 50));
   show_file(path);
+  unlink("opened");
+  show_file(path);
+  show_file(path);
+  snprintf(path, sizeof path, "/proc/%d", getppid());
+  SHOW(access(path, F_OK));
+}
+
+static void lose_directory(void) {
+  char path[kPage];
+  SHOW(mkdir("doomed", 0777) + chdir("doomed") + rmdir("../doomed") + mkdir("../doomed", 0777));
+  SHOW(open("file", O_RDWR | O_CREAT, 0600));
+  SHOW(syscall(SYS_getcwd, path, sizeof path));
+  SHOW(chdir("..") + access("doomed", F_OK));
+}
+
+// Returns how many bytes a new pipe of this size takes in writes of this length.
+static long capacity(int size, int length) {
+  static const char bytes[3 * kPage];
+  int ends[2];
+  long total = 0;
+  pipe2(ends, O_NONBLOCK);
+  SHOW(fcntl(ends[0], F_SETPIPE_SZ, size) + fcntl(ends[1], F_GETPIPE_SZ));
+  for (long count; (count = write(ends[1], bytes, length)) > 0;) total += count;
+  SHOW(fcntl(ends[0], F_SETPIPE_SZ, 0));
+  close(ends[0]);
+  close(ends[1]);
+  return total;
+}
+
+static void capacities(void) {
+  SHOW(capacity(65536, 100));
+  SHOW(capacity(65536, 2049));
+  SHOW(capacity(65536, 5000));
+  SHOW(capacity(1, 3 * kPage));
+  SHOW(capacity(100000, kPage));
 }
 
 void link_contracts(void) {
@@ -130,5 +166,7 @@ void link_contracts(void) {
   symbolic_links();
   attributes();
   fifos();
+  capacities();
   end_of(start_child(identities));
+  end_of(start_child(lose_directory));
 }

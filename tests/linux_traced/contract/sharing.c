@@ -123,6 +123,12 @@ static void files_in_memory(void) {
   SHOW(mmap(NULL, kPage, PROT_WRITE, MAP_SHARED, reader, 0));
   puts(mmap(NULL, kPage, PROT_READ, MAP_SHARED, reader, 0));
   close(reader);
+  char from[80];
+  char to[80];
+  snprintf(from, sizeof from, "/dev/shm%s", name);
+  snprintf(to, sizeof to, "/dev/shm%s.new", name);
+  SHOW(rename(from, to) + access(from, F_OK));
+  SHOW(rename(to, from));
   SHOW(shm_unlink(name));
   SHOW(shm_unlink(name));
   play_in_file();

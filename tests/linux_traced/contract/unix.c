@@ -74,8 +74,15 @@ static void streams(void) {
   SHOW(shutdown(ends[0], SHUT_WR));
   SHOW(ready(ends[1]));
   SHOW(read(ends[1], bytes, 1));
-  while (write(ends[1], bytes, kPage) > 0) {
-  }
+  // The exact number depends on the kernel's version and settings, but bytes alone would allow far
+  // more.
+  int writes = 0;
+  int size = 0;
+  socklen_t length = sizeof size;
+  while (write(ends[1], bytes, 1) > 0) ++writes;
+  getsockopt(ends[1], SOL_SOCKET, SO_SNDBUF, &size, &length);
+  SHOW(writes > size / 2000 && writes < size / 500);
+  SHOW(getsockopt(ends[1], SOL_SOCKET, SO_PROTOCOL, &size, &length) + size);
   SHOW(ready(ends[1]));
   close(ends[0]);
   SHOW(read(ends[1], bytes, 1));
