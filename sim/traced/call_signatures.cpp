@@ -38,7 +38,7 @@ execve: path:s argv:a envp:x
 execveat: dirfd path:s argv:a envp:x flags:x
 exit exit_group: status
 faccessat fchmodat mkdirat: dirfd path:s mode:o
-faccessat2 fchmodat2: dirfd path:s mode:o flags:x
+faccessat2: dirfd path:s mode:o flags:x
 fadvise64: fd offset:l length:l advice
 fallocate: fd mode:x offset:l length:l
 fchmod: fd mode:o
@@ -141,6 +141,10 @@ symlinkat: target:s dirfd path:s
 sync_file_range: fd offset:l length:l flags:x
 sysinfo time times uname: result:x
 tgkill: pid tid signal
+timer_create: clock event:x timer:x
+timer_delete: timer
+timer_gettime: timer value:x
+timer_settime: timer flags:x value:x old_value:x
 timerfd_create: clock flags:x
 timerfd_gettime: fd value:x
 timerfd_settime: fd flags:x value:x old_value:x

@@ -35,7 +35,7 @@ Processes helpers_of(const Process& process, const Thread& thread) {
 
 // Returns the processes that can let this one continue. It is empty if it needs none.
 Processes helpers_of(const Process& process) {
-  if (process.ended() || ns_of(process.signals.alarm().it_value) != 0) return {};
+  if (process.ended() || process.signals.expects_timer()) return {};
   Processes all;
   for (const Thread& thread : process.threads) {
     Processes helpers = helpers_of(process, thread);

@@ -23,6 +23,8 @@ constexpr std::uint32_t kFirstArgumentAt = offsetof(seccomp_data, args);
 constexpr std::uint32_t kFourthArgumentAt = kFirstArgumentAt + 3 * sizeof(Word);
 constexpr std::uint32_t kUpperHalf = 4;
 
+constexpr int kFchmodat2 = 452;  // Headers before Linux 6.6 lack this call.
+
 constexpr Word kWindowMask = -(kWindowEnd - kWindowBegin);
 static_assert((kWindowBegin & kWindowMask) == kWindowBegin &&
               ((kWindowEnd - 1) & kWindowMask) == kWindowBegin);
@@ -63,7 +65,7 @@ Filter call_filter() {
   add_rule(filter, SECCOMP_RET_TRACE, {{kNumberAt, SYS_getpid}});  // Every posted call makes it.
   // A container's filter refuses these calls before the tracer can charge virtual time for them.
   // They are refused in the same way here, so that a seed gives the same run outside a container.
-  for (const int number : {SYS_clone3, SYS_get_mempolicy, SYS_io_uring_setup})
+  for (const int number : {SYS_clone3, SYS_get_mempolicy, SYS_io_uring_setup, kFchmodat2})
     add_rule(filter, SECCOMP_RET_ERRNO | ENOSYS, {{kNumberAt, number}});
   for (const auto& [number, entry] : call_table()) add_entry(filter, entry);
   for (const int number : {SYS_execve, SYS_exit_group}) {

@@ -42,6 +42,7 @@ traced_sources = files(
   'calls/table.cpp',
   'calls/threads.cpp',
   'calls/time.cpp',
+  'calls/timers.cpp',
   'core_binding.cpp',
   'deadlocks.cpp',
   'filter.cpp',

@@ -292,13 +292,19 @@ Task<std::shared_ptr<OpenFile>> Paths::open_simulated(Call& call, Path path, int
   const OpenOptions options = open_options(flags);
   const bool creates = options.create != Create::never;
   co_await call.enter_file_call("file.open", path.name);
+  if (is_implied(path.name) && !mounted_at(path.name))
+    co_return open_special_directory(path.name, flags);
   if (creates) co_await create_implied(call, path.parent());
   if (is_implied(path.name)) co_await create_implied(call, path.name);
-  const Inode* const found = co_await find(call, path);
+  Inode* const found = co_await find(call, path);
   const bool is_new = found == nullptr;
   fail_if(is_new && !creates, ENOENT);
   fail_if(!is_new && options.create == Create::must_be_new, EEXIST);
   const SpecialFile special = is_new ? SpecialFile::none : found->record.special;
+  if (special != SpecialFile::none && (flags & O_PATH) != 0)
+    co_return std::make_shared<SimulatedInode>(
+        std::make_shared<InodeHandle>(place_of(path.name).mount, *found), path.name,
+        device_of(path.name), flags);
   if (special == SpecialFile::fifo)
     co_return co_await open_fifo(call, identity_of(path.name),
                                  inode_status(*found, device_of(path.name)), flags);

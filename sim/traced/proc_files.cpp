@@ -17,7 +17,10 @@ class SpecialDirectory final : public OpenFile, public Directory {
   SpecialDirectory(std::string name, int its_flags) : OpenFile(its_flags), name_(std::move(name)) {}
 
   FileStatus status() const override {
-    return numbered_status(S_IFDIR | ACCESSPERMS, FileDevice::text, name_ == kDescriptors ? 2 : 4);
+    return numbered_status(S_IFDIR | ACCESSPERMS, FileDevice::text,
+                           name_ == kDescriptors       ? 2
+                           : name_ == kMemoryDirectory ? 4
+                                                       : 8);
   }
   std::string path() const override { return name_; }
   Task<std::vector<DirectoryEntry>> list(Call& call) override {
@@ -25,7 +28,7 @@ class SpecialDirectory final : public OpenFile, public Directory {
     if (name_ == kDescriptors) {
       for (const auto& [number, entry] : call.process.descriptors.entries())
         entries.push_back({std::to_string(number), numbered_status(S_IFLNK, FileDevice::text, 6)});
-    } else {
+    } else if (name_ == kMemoryDirectory) {
       for (const auto& [name, object] : call.process.host.memory_files)
         entries.push_back({name.substr(name_.size() + 1), object->status()});
     }
@@ -101,7 +104,11 @@ std::shared_ptr<OpenFile> open_of_process(Process& process, const std::string& n
                    "to truncate a file without a name");
     return again == nullptr ? file : again;
   }
-  if (name != kDescriptors && name != kMemoryDirectory) return nullptr;
+  return name == kDescriptors || name == kMemoryDirectory ? open_special_directory(name, flags)
+                                                          : nullptr;
+}
+
+std::shared_ptr<OpenFile> open_special_directory(const std::string& name, int flags) {
   fail_if((flags & (O_ACCMODE | O_CREAT)) != 0, EISDIR);
   return std::make_shared<SpecialDirectory>(name, flags);
 }

@@ -18,6 +18,9 @@ constexpr std::size_t kRecordsInBatch = 1024;
 constexpr Duration kFinalSpinMax = Duration::ms(10);
 // The parent of a younger zombie may be about to wait for it.
 constexpr Duration kUnnoticedMin = Duration::s(1);
+// After the first process has ended, others get this long to close the program's output.
+constexpr Duration kDrainMax = Duration::s(1);
+constexpr Duration kDrainStep = Duration::ms(5);
 
 std::shared_ptr<HostTables> tables_of(Host& host) {
   std::shared_ptr<HostTables>& tables = host.traced().tables;
@@ -63,6 +66,7 @@ ProcessTree::ProcessTree(SimProcess& its_owner, Options its_options, Supervisor&
 
 // The tasks refer to the processes, and a process's tasks refer to other processes.
 ProcessTree::~ProcessTree() {
+  report_unnoticed_zombies();
   forwarder_.destroy_tasks();
   children_.destroy_tasks();
   while (!processes.empty()) processes.pop_back();
@@ -88,8 +92,10 @@ void ProcessTree::start_first() {
   paths.show_real(first.memory->executable);
   input_ = options.interactive ? open_input(*host, options.input) : open_text("", options.input);
   first.descriptors.add(input_, 0);
-  first.descriptors.add(open_output(STDOUT_FILENO), 0);
-  first.descriptors.add(open_output(STDERR_FILENO), 0);
+  for (const int stream : {STDOUT_FILENO, STDERR_FILENO}) {
+    first.descriptors.add(open_output(stream), 0);
+    outputs_.at(stream - 1) = first.descriptors.at(stream).file;
+  }
 }
 
 Task<Ending> ProcessTree::run() {
@@ -97,6 +103,13 @@ Task<Ending> ProcessTree::run() {
   first.add_thread(first.memory->tracee.first_thread(), first.name, first.id);
   forwarder_.spawn(guarded(forward_sigterm()));
   const Ending ending = co_await supervise(first);
+  // A filter such as tee(1) may still have the last lines.
+  for (Duration waited; waited < kDrainMax && has_processes() &&
+                        !std::ranges::all_of(outputs_, &std::weak_ptr<OpenFile>::expired);
+       waited += kDrainStep) {
+    const Result<void> slept = co_await sleep_for(owner.clock(), kDrainStep);
+    if (!slept) break;
+  }
   flush_records();
   co_return ending;
 }
@@ -160,6 +173,7 @@ void ProcessTree::retire(Process& process) {
   // A parent's own failure is the one to report, so it stands for the children that it has left.
   const Ending ending = present(process.ending);
   const bool has_failed = ending.status != 0 || (ending.signal != 0 && !terminating_);
+  if (process.id == first_id) first_has_failed_ = has_failed && !terminating_;
   for (Process* const orphan : orphans) {
     if (has_failed && adopter == nullptr && orphan->is_zombie()) {
       reap(*orphan);
@@ -185,7 +199,8 @@ void ProcessTree::report_end(Process& zombie) {
   // A parent that ignores SIGCHLD has no use for a status, but cannot have expected a crash.
   const bool is_unnoticed =
       parent == nullptr || (parent->signals.discards_children() && ending.signal != 0);
-  if (zombie.id != first_id) supervisor.child_ended(report_of(zombie, is_unnoticed));
+  if (zombie.id != first_id)
+    supervisor.child_ended(report_of(zombie, is_unnoticed && !first_has_failed_));
   if (parent == nullptr) return reap(zombie);
   parent->signals.child_has_ended(zombie.id, ending);
   parent->changes.wake_all();
@@ -220,12 +235,18 @@ void ProcessTree::discard() {
   }
 }
 
-void ProcessTree::check_progress() {
-  flush_records();
-  std::vector<const Process*> running;
+void ProcessTree::report_unnoticed_zombies() {
   for (const Process& process : processes) {
     if (process.is_zombie() && clock.now() - process.zombie_since_ns > kUnnoticedMin.count_ns())
       supervisor.child_ended(report_of(process, true));
+  }
+}
+
+void ProcessTree::check_progress() {
+  flush_records();
+  report_unnoticed_zombies();
+  std::vector<const Process*> running;
+  for (const Process& process : processes) {
     if (process.ended() || process.threads.empty()) continue;
     running.push_back(&process);
     for (const Thread& thread : process.threads) {

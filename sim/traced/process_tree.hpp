@@ -68,11 +68,14 @@ struct ProcessTree final : Program {
   void retire(Process& process);
   void hand_over(Process& orphan, Process* adopter);
   void report_end(Process& zombie);
+  void report_unnoticed_zombies();
   void give_up(const std::string& reason);
   Task<void> forward_sigterm();
   void flush_records();
 
   std::shared_ptr<OpenFile> input_;
+  std::array<std::weak_ptr<OpenFile>, 2> outputs_;
+  bool first_has_failed_ = false;
   int starts_ = 0;
   bool terminating_ = false;
   std::vector<Word> records_;

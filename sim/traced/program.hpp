@@ -76,8 +76,8 @@ struct ChildEnding {
   std::string process;  // Its id and its name, as text.
   Ending ending;
   std::string last_errors;  // The end of what it has written to the standard error.
-  // Whether its status is lost, because its parent has ended, or has not waited for it by the end
-  // of the run.
+  // Whether its status is lost. Its parent has ended, or has left it a zombie for a second when the
+  // program or the run ends.
   bool is_unnoticed = false;
 };
 
@@ -128,7 +128,8 @@ class Supervisor {
 class Program {
  public:
   virtual ~Program() = default;
-  // Returns when the first process has ended. SIGTERM for the simulated process reaches the
+  // Returns when the first process has ended, and the others have closed the standard output and
+  // error, or have had a second for that. SIGTERM for the simulated process reaches the
   // program.
   virtual Task<Ending> run() = 0;
   // After `run`, other processes can still be running. `run_rest` returns when they have ended too.

@@ -89,6 +89,11 @@ FileStatus RealFiles::status(const std::string& name, bool follow_link) {
 std::shared_ptr<OpenFile> RealFiles::open(const std::string& name, int flags) {
   const std::string path = original_name(options_, name).value_or(name);
   fail_if((flags & (O_ACCMODE | O_CREAT | O_TRUNC)) != 0, EROFS);
+  if ((~flags & (O_PATH | O_NOFOLLOW)) == 0 && S_ISLNK(status(name, false).st_mode)) {
+    fail_if((flags & O_DIRECTORY) != 0, ENOTDIR);
+    return std::make_shared<RealFile>(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC), path,
+                                      status(name, false), flags);
+  }
   const FileStatus found = status(name, true);
   // A link can lead to a device, a pipe or the tracer's own /proc.
   struct statfs system = {};

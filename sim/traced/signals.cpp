@@ -27,7 +27,14 @@ bool Signals::discards_children() const {
   return child.handler == SignalAction::kIgnore || (child.flags & SA_NOCLDWAIT) != 0;
 }
 
+bool Signals::expects_timer() const {
+  return alarm_.left_ns() != 0 || std::ranges::any_of(timers, [](const auto& entry) {
+           return entry.second.timer.left_ns() != 0;
+         });
+}
+
 void Signals::reset_handlers() {
+  timers.clear();
   for (SignalAction& each : actions_)
     each = {.handler = each.handler == SignalAction::kIgnore ? each.handler : 0};
 }
@@ -78,6 +85,8 @@ siginfo_t Signals::decoded(const siginfo_t& signal) {
   shown.si_code = signal.si_errno;
   if (shown.si_code > 0 && shown.si_signo != SIGCHLD) {
     shown.si_addr = signal.si_ptr;
+  } else if (shown.si_code == SI_TIMER) {
+    shown.si_ptr = signal.si_ptr;
   } else {
     shown.si_pid = signal.si_int;
     shown.si_uid = kUserId;

@@ -7,6 +7,7 @@
 #include <sys/time.h>
 
 #include <array>
+#include <map>
 
 #include "sim/traced/interval_timer.hpp"
 #include "sim/traced/thread.hpp"
@@ -25,6 +26,16 @@ struct SignalAction {
   SignalSet mask = 0;
 };
 
+// A timer of timer_create(2).
+struct SignalTimer {
+  SignalTimer(ProcessTree& tree, int its_clock, bool queued, std::function<void(Word)> expired)
+      : clock(its_clock), is_queued(queued), timer(tree, std::move(expired)) {}
+
+  const int clock;
+  const bool is_queued;  // Whether its signal is a real-time one.
+  IntervalTimer timer;
+};
+
 class Signals {
  public:
   explicit Signals(Process& process);
@@ -36,11 +47,11 @@ class Signals {
   bool discards_children() const;
   bool had_sigterm() const { return had_sigterm_; }
   void inherit(const Signals& parent) { actions_ = parent.actions_; }
-  // Removes the handlers, as execve does.
+  // Removes the handlers and the timers, as execve does.
   void reset_handlers();
 
   // Sends a signal to a thread, or to the process if `target` is null. `code` is its si_code, and
-  // `origin` its si_pid or si_addr.
+  // `origin` its si_pid, si_addr or si_value.
   void send(Thread* target, int signal, int code, Word origin);
   // Sends SIGCHLD.
   void child_has_ended(int child, Ending ending);
@@ -57,6 +68,11 @@ class Signals {
     return {timeval_of(alarm_.interval_ns()), timeval_of(alarm_.left_ns())};
   }
   void set_alarm(itimerval timer) { alarm_.set(ns_of(timer.it_value), ns_of(timer.it_interval)); }
+  // Returns true if the alarm or a timer is running.
+  bool expects_timer() const;
+
+  std::map<int, SignalTimer> timers;
+  int next_timer = 0;
 
  private:
   enum class Effect : std::uint8_t { none, handler, end };

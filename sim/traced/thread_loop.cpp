@@ -185,6 +185,10 @@ class ThreadLoop {
     passes_ = result == kPassToKernel;
     if (passes_) return log_.end(call, result);
     if (result == -EIO || result == -ENOSPC || result == -EROFS) count_disk_error();
+    // A daemon closes every possible descriptor, one after another. That is no polling.
+    if (result == -EBADF &&
+        std::abs(std::exchange(bad_descriptor_, call.integer(0)) - call.integer(0)) == 1)
+      thread_.busy = Duration();
     if (result == -kOutdated) result = kRepeatCall;
     if (result == -kRestartable) {
       const bool restarts =
@@ -261,6 +265,7 @@ class ThreadLoop {
   bool passes_ = false;
   bool may_trap_cpuid_ = process_.options.pins_processor;
   int passes_in_row_ = 0;
+  Word bad_descriptor_ = 0;  // The first argument of the latest call that got EBADF.
   std::uint64_t turns_ = 0;  // The stops at which it could have been preempted.
   int signal_ = 0;           // The signal that it continues with.
 };

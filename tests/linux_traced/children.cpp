@@ -84,6 +84,28 @@ TEST(CommandChildren, AFailureInTheBackgroundFailsTheRun) {
   }));
 }
 
+TEST(CommandChildren, AKillDoesNotHideAnUnnoticedFailure) {
+  const std::string text = "test -e /ran && exit; : >/ran; sync; $S sleep=500 abort & exec $S idle";
+  for (const auto& [kind, on] : {std::pair("process.kill", "p"), std::pair("host.power-loss", "h")})
+    EXPECT_EQ(run_scripts({text}, one_fault(kind, on, R"("2s")")).verdict(), SimVerdict::fail);
+}
+
+TEST(CommandChildren, TheLastLinesOfAClientPassThroughItsFilter) {
+  const auto test = [](Sim& sim) {
+    sim.host("h");
+    sim.program("h", "p", idle);
+    sim.client("c", command(script("exec > >(sleep 0.5; cat); ls /tmp && echo '!last'")));
+    sim.run();
+  };
+  EXPECT_EQ(seconds_in(replay(test, {})), "0!last ");
+}
+
+TEST(CommandChildren, ClosingEveryDescriptorIsNotTakenForPolling) {
+  EXPECT_EQ(seconds_in(run_scripts(
+                {"perl -MPOSIX -e 'POSIX::close($_) for 3..20000, reverse 3..20000'; echo '!a'"})),
+            "0!a ");
+}
+
 TEST(CommandChildren, AFailureNamesTheRightProcess) {
   EXPECT_TRUE(prints(run_scripts({"$S sleep=500 exit=1 & exec $S sleep=1000 exit=9"}),
                      "p ends with status 9"));
@@ -101,7 +123,7 @@ TEST(CommandChildren, ADaemonOutlivesRunCommand) {
                   {});
   };
   Command start = script("$S catch=10 idle & echo $! >/pid");
-  EXPECT_EQ(seconds_in(run_with(start)), "1!signal 10 ");
+  EXPECT_EQ(seconds_in(run_with(start)), "2!signal 10 ");
   start.on_line = [](const std::string& /*line*/) {};
   EXPECT_TRUE(is_inconclusive(run_with(start), "cannot reach Command::on_line"));
 }

@@ -138,6 +138,13 @@ class CommandRun final : sim::traced::Supervisor {
     end_lines(!owner_.context().terminate.is_set());
     log("the last process of the command has ended");
   }
+  // Passes on the lines that have no line feed.
+  void end_lines(bool has_exited) {
+    if (has_exited) doubt_open_line();
+    for (Stream* const stream : {&output_, &errors_}) {
+      if (stream->has_open_line()) take_line(*stream, stream->text.size());
+    }
+  }
   // Its functions may refer to the variables of a caller that has continued. A line that they miss
   // could be an acknowledgement, so the run must not pass then.
   void stop_calling_back() {
@@ -178,13 +185,6 @@ class CommandRun final : sim::traced::Supervisor {
     log(line);
     const auto& take = &stream == &output_ ? command_.on_line : command_.on_error_line;
     if (take) take(line);
-  }
-
-  void end_lines(bool has_exited) {
-    if (has_exited) doubt_open_line();
-    for (Stream* const stream : {&output_, &errors_}) {
-      if (stream->has_open_line()) take_line(*stream, stream->text.size());
-    }
   }
 
   void child_ended(const sim::traced::ChildEnding& child) override {
@@ -269,7 +269,9 @@ Task<void> run_to_success(Process& process, const Command& command) {
   if (result.status != 0 && !terminated)
     record.fail(fmt::format("{} status {}", process.name(), result.status),
                 failure_text(process.name(), result));
-  if (is_program && run.has_processes()) co_await run.run_rest();
+  if (!run.has_processes()) co_return;
+  if (is_program) co_await run.run_rest();
+  run.end_lines(false);
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ namespace {
 Task<Word> sys_openat(Call& call) {
   Process& process = call.process;
   int flags = call.integer(2);
-  if ((flags & O_PATH) != 0) flags &= O_PATH | O_CLOEXEC | O_DIRECTORY;
+  if ((flags & O_PATH) != 0) flags &= O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW;
   const bool keeps_link = (flags & O_NOFOLLOW) != 0 || (~flags & (O_CREAT | O_EXCL)) == 0;
   const Path path = call.path(0, keeps_link ? LastLink::kept : LastLink::followed);
   process.descriptors.lowest_free();  // Without a free descriptor, no file is created.

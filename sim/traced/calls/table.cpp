@@ -9,7 +9,8 @@ const std::map<Word, CallEntry>& call_table() {
          {attribute_calls, counter_calls, descriptor_calls, exec_calls,    file_calls,
           futex_calls,     io_calls,      link_calls,       lock_calls,    machine_calls,
           memory_calls,    name_calls,    polling_calls,    process_calls, shared_memory_calls,
-          signal_calls,    socket_calls,  status_calls,     thread_calls,  time_calls}) {
+          signal_calls,    socket_calls,  status_calls,     thread_calls,  time_calls,
+          timer_calls}) {
       for (const CallEntry& entry : family()) {
         const bool is_new = entries.emplace(entry.number, entry).second;
         ENSURE(is_new);

@@ -53,6 +53,7 @@ CallFamily socket_calls();
 CallFamily status_calls();
 CallFamily thread_calls();
 CallFamily time_calls();
+CallFamily timer_calls();
 
 const std::map<Word, CallEntry>& call_table();
 // Returns null if the table lacks the call.

@@ -123,7 +123,6 @@ CallFamily time_calls() {
       {SYS_getitimer, sys_getitimer},
       {SYS_setitimer, sys_setitimer},
       {SYS_alarm, sys_alarm},
-      {SYS_timer_create, &refused<ENOSYS>},
   };
 }
 

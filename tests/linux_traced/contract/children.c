@@ -235,6 +235,24 @@ static void masks_of_waits(void) {
   close(epoll);
 }
 
+static void timers(void) {
+  const sigset_t none = set_of(0);
+  const struct itimerspec soon = {{0, 0}, {0, 1000000}};
+  const struct itimerspec late = {{7, 0}, {1000, 0}};
+  struct itimerspec left;
+  struct sigevent event = {.sigev_value = {42}, .sigev_signo = SIGUSR2};
+  timer_t timer;
+  catch_blocked(SIGUSR2);
+  SHOW(timer_create(CLOCK_MONOTONIC, &event, &timer));
+  SHOW(timer_settime(timer, 0, &late, NULL) + timer_gettime(timer, &left));
+  SHOW(left.it_interval.tv_sec + (left.it_value.tv_sec > 0));
+  SHOW(timer_settime(timer, 0, &soon, NULL));
+  SHOW(sigsuspend(&none));
+  SHOW(last.si_code * 100 + last.si_int);
+  SHOW(timer_delete(timer));
+  SHOW(timer_delete(timer));
+}
+
 static void credentials(void) {
   uid_t ids[3];
   struct __user_cap_header_struct header = {0, 0};
@@ -259,5 +277,6 @@ void child_contracts(void) {
   orphans();
   signals_of_children();
   masks_of_waits();
+  end_of(start_child(timers));
   end_of(start_child(credentials));
 }

@@ -131,6 +131,19 @@ static void identities(void) {
   SHOW(access(path, F_OK));
 }
 
+// ln -sfn, tar and lchmod(3) rely on these.
+static void paths_of_links(void) {
+  SHOW(symlink("renamed", "current"));
+  SHOW(open("current", O_PATH | O_DIRECTORY | O_NOFOLLOW));
+  SHOW(fstat(open("current", O_PATH | O_NOFOLLOW), &status) + S_ISLNK(status.st_mode));
+  SHOW(fstat(open("loop", O_PATH | O_NOFOLLOW), &status) + S_ISLNK(status.st_mode));
+  SHOW(fstat(open("/bin/sh", O_PATH | O_NOFOLLOW), &status) + S_ISLNK(status.st_mode));
+  SHOW(fstat(open("fifo", O_PATH), &status) + S_ISFIFO(status.st_mode));
+  SHOW(fchmodat(AT_FDCWD, "current", 0700, AT_SYMLINK_NOFOLLOW));
+  SHOW(fchmodat(AT_FDCWD, "second", 0600, AT_SYMLINK_NOFOLLOW));
+  SHOW(stat("second", &status) + status.st_mode);
+}
+
 static void lose_directory(void) {
   char path[kPage];
   SHOW(mkdir("doomed", 0777) + chdir("doomed") + rmdir("../doomed") + mkdir("../doomed", 0777));
@@ -168,5 +181,6 @@ void link_contracts(void) {
   fifos();
   capacities();
   end_of(start_child(identities));
+  end_of(start_child(paths_of_links));
   end_of(start_child(lose_directory));
 }

@@ -40,6 +40,7 @@ int main(int count, char** arguments) {
   setlinebuf(stdout);  // A child must not inherit unwritten lines.
   if (count > 1) return run_as_helper(arguments);
   for (int inherited = 3; inherited < 64; ++inherited) close(inherited);
+  for (int number = 1; number < SIGSYS; ++number) signal(number, SIG_DFL);  // nohup(1) ignores one.
   umask(022);
   file_contracts();
   mapping_contracts();
