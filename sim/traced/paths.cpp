@@ -176,7 +176,9 @@ Path Paths::resolve(Process& process, int base, std::string given, LastLink last
   if (kind == Path::Kind::real && given.contains("/..") && is_real(given) &&
       !original_name(options_, given))
     name = given;
-  return {kind, std::move(name), given.ends_with('/') || given.ends_with("/."), with_links};
+  const std::string_view trimmed(given.data(), given.find_last_not_of('/') + 1);
+  const bool dots = trimmed.ends_with("/.") || trimmed.ends_with("/..");
+  return {kind, std::move(name), given.ends_with('/') || dots, with_links, dots};
 }
 
 std::optional<MountTable::Place> Paths::mounted_at(const std::string& name) const {
@@ -233,6 +235,14 @@ Task<Inode*> Paths::begin_change(Call& call, Path path, const char* crash_point)
   co_await create_implied(call, path.parent());
   co_await create_implied(call, path.name);
   co_return co_await find(call, path);
+}
+
+Task<void> Paths::begin_creation(Call& call, Path path, const char* crash_point,
+                                 bool is_directory) {
+  const bool has_slash = std::exchange(path.must_be_directory, false);
+  const Inode* const found = co_await begin_change(call, path, crash_point);
+  fail_if(found != nullptr, EEXIST);
+  fail_if(path.ends_with_dots || (has_slash && !is_directory), ENOENT);
 }
 
 Task<FileStatus> Paths::status(Call& call, Path path, bool follow_link) {

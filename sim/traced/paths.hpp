@@ -18,7 +18,7 @@ struct Process;
 struct ProcessTree;
 
 // Whether a symbolic link at the end of a path is followed. A slash after it overrides `kept`, but
-// not `changed`, which is for the calls that remove or rename it.
+// not `changed`, which is for the calls that make, remove or rename a name.
 enum class LastLink : std::uint8_t { followed, kept, changed };
 
 struct Path {
@@ -29,6 +29,7 @@ struct Path {
   // How many mounts had symbolic links when the path was resolved. A mount shows none until it is
   // ready, so the path is outdated if this number has grown.
   int mounts_with_links = 0;
+  bool ends_with_dots = false;  // Whether its last part was "." or "..", which no call can change.
 
   bool simulated() const { return kind == Kind::simulated; }
   std::string parent() const { return name.substr(0, std::max<std::size_t>(name.rfind('/'), 1)); }
@@ -50,6 +51,8 @@ class Paths {
   Task<std::shared_ptr<OpenFile>> open(Call& call, Path path, int flags, mode_t mode);
   // Begins a call that creates or removes the path. Returns its inode, as `find` does.
   Task<Inode*> begin_change(Call& call, Path path, const char* crash_point);
+  // Does the same for a call that makes a name, and ends the call unless that name is free.
+  Task<void> begin_creation(Call& call, Path path, const char* crash_point, bool is_directory);
   // Looks up a simulated path, and returns null if it is missing. The pointer is valid until the
   // next wait. Unlike `inode_at`, this reads from the disk if necessary, and reports errors.
   Task<Inode*> find(Call& call, Path path);

@@ -170,12 +170,13 @@ void ProcessTree::retire(Process& process) {
   for (Process& each : processes) {
     if (each.parent == &process) orphans.push_back(&each);
   }
-  // A parent's own failure is the one to report, so it stands for the children that it has left.
+  // A parent that exits with an error or crashes is the one to report, unless a child has crashed.
   const Ending ending = present(process.ending);
-  const bool has_failed = ending.status != 0 || (ending.signal != 0 && !terminating_);
-  if (process.id == first_id) first_has_failed_ = has_failed && !terminating_;
+  const bool has_failed = is_failure(ending);
+  if (process.id == first_id) first_has_failed_ = has_failed;
   for (Process* const orphan : orphans) {
-    if (has_failed && adopter == nullptr && orphan->is_zombie()) {
+    if (has_failed && adopter == nullptr && orphan->is_zombie() &&
+        present(orphan->ending).signal == 0) {
       reap(*orphan);
     } else {
       hand_over(*orphan, adopter);

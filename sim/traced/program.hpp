@@ -26,6 +26,9 @@
 // The program owns no real descriptor. This protects against accidents, but it is no sandbox.
 #pragma once
 
+#include <algorithm>
+#include <array>
+#include <csignal>
 #include <map>
 #include <memory>
 #include <string>
@@ -70,6 +73,18 @@ struct Ending {
   int status = 0;  // The exit status, if `signal` is 0.
   int signal = 0;
 };
+
+// Returns the status as a shell shows it.
+inline int status_of(Ending ending) {
+  return ending.signal == 0 ? ending.status : 128 + ending.signal;
+}
+
+// Whoever stops a process in one of the usual ways expects its end, so that is no failure.
+inline bool is_failure(Ending ending) {
+  const int status = status_of(ending);
+  return status != 0 && std::ranges::count(std::array{SIGHUP, SIGINT, SIGKILL, SIGPIPE, SIGTERM},
+                                           status - 128) == 0;
+}
 
 // The end of a process other than the first.
 struct ChildEnding {

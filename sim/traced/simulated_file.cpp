@@ -16,7 +16,9 @@ FileStatus inode_status(const Inode& inode, dev_t device) {
   status.st_dev = device;
   status.st_ino = inode.number.value();
   status.st_nlink = inode.record.links;
-  status.st_atim = status.st_ctim = status.st_mtim = timespec_of(inode.modified().count_ns());
+  timespec modified = timespec_of(inode.modified().count_ns());
+  if (modified.tv_nsec < 0) modified = {modified.tv_sec - 1, modified.tv_nsec + kSecondNs};
+  status.st_atim = status.st_ctim = status.st_mtim = modified;
   return status;
 }
 

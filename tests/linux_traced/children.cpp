@@ -70,6 +70,9 @@ TEST(CommandChildren, AFailureInTheBackgroundFailsTheRun) {
   for (const char* const text :
        {"$S sleep=3000 exit=3 &", "$S sleep=500 abort & $S idle & exec sleep 1",
         "($S sleep=100 exit=1 &); $S idle", "$S sleep=500 exit=1 & exec $S idle",
+        "($S sleep=500 exit=1 & exec $S idle) & sleep 1; kill $!; wait",
+        "($S sleep=500 abort & exec $S idle) & sleep 1; kill -9 $!; wait",
+        "($S sleep=500 abort & exec $S sleep=1000 exit=1); true",
         R"sh(exec perl -e '$SIG{CHLD} = "IGNORE"; fork or exec $ENV{S}, "abort"; sleep')sh"}) {
     const RunReport report = run_scripts({text});
     EXPECT_EQ(report.verdict(), SimVerdict::fail) << text;

@@ -77,16 +77,6 @@ sim::traced::Options traced_options(const Command& command) {
   return options;
 }
 
-// Whoever stops a process in the usual ways expects such an end.
-bool is_failure(int status) {
-  return status != 0 && std::ranges::count(std::array{SIGHUP, SIGINT, SIGKILL, SIGPIPE, SIGTERM},
-                                           status - kSignalStatus) == 0;
-}
-
-int status_of(sim::traced::Ending ending) {
-  return ending.signal == 0 ? ending.status : kSignalStatus + ending.signal;
-}
-
 std::string failure_text(const std::string& name, const CommandResult& result) {
   std::string text = fmt::format("{} ends with status {}", name, result.status);
   if (result.signal != 0) text += fmt::format(" ({})", strsignal(result.signal));
@@ -189,14 +179,15 @@ class CommandRun final : sim::traced::Supervisor {
 
   void child_ended(const sim::traced::ChildEnding& child) override {
     const int status = status_of(child.ending);
-    if (!is_failure(status) || (!child.is_unnoticed && child.ending.signal == 0)) return;
+    if (!is_failure(child.ending) || (!child.is_unnoticed && child.ending.signal == 0)) return;
     log(fmt::format("{} ends with status {}{}", child.process, status,
                     child.is_unnoticed ? ", and no parent waits for it" : ""));
     if (!child.is_unnoticed || !checks_status_) return;
     const std::string& name = slot_.program.name;
     record_.fail(
         fmt::format("{} background status {}", name, status),
-        failure_text(fmt::format("{} has left {} in the background, which", name, child.process),
+        failure_text(fmt::format("{} has left {} in the background without waiting for it; it",
+                                 name, child.process),
                      {status, child.ending.signal, "", child.last_errors}));
   }
 

@@ -72,7 +72,11 @@ Task<Word> sys_fchownat(Call& call) {
 // Only the time of modification is stored, and only on the simulated disk.
 Task<Word> change_time(Call& call, timespec time, int flags) {
   const bool is_special = time.tv_nsec == UTIME_NOW || time.tv_nsec == UTIME_OMIT;
-  const Word ns = is_special ? call.process.clock.now(ClockKind::wall) : ns_of(time);
+  fail_if(!is_special && (time.tv_nsec < 0 || time.tv_nsec >= kSecondNs), EINVAL);
+  unsupported_if(!is_special && (time.tv_sec < INT32_MIN || time.tv_sec >= INT64_MAX / kSecondNs),
+                 "for a time before 1902 or after 2261");
+  const Word ns =
+      is_special ? call.process.clock.now(ClockKind::wall) : time.tv_sec * kSecondNs + time.tv_nsec;
   if (call[1] == 0) flags = AT_EMPTY_PATH;
   const Subject subject = co_await subject_at(call, flags);
   if (subject.on_disk == nullptr || time.tv_nsec == UTIME_OMIT) co_return 0;
@@ -90,7 +94,8 @@ Task<Word> sys_utimensat(Call& call) {
   if (times != 0 && call.number == SYS_utimensat) {
     time = call.tracee.get<std::array<timespec, 2>>(times)[1];
   } else if (times != 0 && call.number == SYS_utimes) {
-    time = timespec_of(ns_of(call.tracee.get<std::array<timeval, 2>>(times)[1]));
+    const timeval given = call.tracee.get<std::array<timeval, 2>>(times)[1];
+    time = {given.tv_sec, std::clamp<Word>(given.tv_usec, -1, 1'000'000) * 1000};
   } else if (times != 0) {
     time = {call.tracee.get<std::array<time_t, 2>>(times)[1], 0};
   }

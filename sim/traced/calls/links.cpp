@@ -21,14 +21,13 @@ Task<Word> sys_linkat(Call& call) {
   fail_if((flags & ~AT_SYMLINK_FOLLOW) != 0, EINVAL);
   Paths& paths = call.process.paths;
   const Path from = call.path(0, flags == 0 ? LastLink::kept : LastLink::followed);
-  const Path to = call.path(2, LastLink::kept);
+  const Path to = call.path(2, LastLink::changed);
   if (to.kind == Path::Kind::memory) co_return link_in_memory(call.process.host, from, to);
-  co_await paths.begin_change(call, to, "file.rename");
+  co_await paths.begin_creation(call, to, "file.rename", false);
   fail_if(!from.simulated(), EXDEV);
   Inode* const target = co_await paths.find(call, from);
   if (target == nullptr) co_return -ENOENT;
   const MountTable::Place place = paths.place_of(to.name);
-  fail_if(paths.inode_at(to.name) != nullptr, EEXIST);
   fail_if(paths.place_of(from.name).mount != place.mount, EXDEV);
   fail_if(target->record.is_directory, EPERM);
   InodeHandle handle(place.mount, *target);
@@ -46,7 +45,7 @@ Task<Word> sys_symlinkat(Call& call) {
   const std::string target = call.tracee.text(call[0], PATH_MAX);
   fail_if(target.empty(), ENOENT);
   fail_if(target.size() == PATH_MAX, ENAMETOOLONG);
-  const Path path = call.path(1, LastLink::kept);
+  const Path path = call.path(1, LastLink::changed);
   co_await create_special(call, path, SpecialFile::symbolic_link, ACCESSPERMS, target);
   co_return 0;
 }
@@ -60,7 +59,7 @@ Task<Word> sys_mknodat(Call& call) {
   const auto mode = static_cast<mode_t>(call.integer(2));
   fail_if(S_ISCHR(mode) || S_ISBLK(mode) || S_ISDIR(mode), EPERM);
   unsupported_if(!S_ISFIFO(mode), "for a file that is no FIFO");
-  const Path path = call.path(0, LastLink::kept);
+  const Path path = call.path(0, LastLink::changed);
   co_await create_special(call, path, SpecialFile::fifo, mode, "");
   co_return 0;
 }
@@ -70,7 +69,7 @@ Task<Word> sys_mknodat(Call& call) {
 Task<void> create_special(Call& call, Path path, SpecialFile kind, mode_t mode,
                           std::string target) {
   Paths& paths = call.process.paths;
-  co_await paths.begin_change(call, path, "file.open");
+  co_await paths.begin_creation(call, path, "file.open", false);
   const MountTable::Place place = paths.place_of(path.name);
   const Result<Inode*> made =
       co_await place.mount->create_special(call.thread.worker, place.path, kind, std::move(target));

@@ -30,9 +30,9 @@ Task<Word> sys_creat(Call& call) {
 
 Task<Word> sys_mkdirat(Call& call) {
   Paths& paths = call.process.paths;
-  const Path path = call.path(0, LastLink::kept);
+  const Path path = call.path(0, LastLink::changed);
   fail_if(path.kind == Path::Kind::real && access(path.name.c_str(), F_OK) == 0, EEXIST);
-  co_await paths.begin_change(call, path, "file.mkdir");
+  co_await paths.begin_creation(call, path, "file.mkdir", true);
   const MountTable::Place place = paths.place_of(path.name);
   const Result<Inode*> made =
       co_await place.mount->create_directory(call.thread.worker, place.path);
@@ -70,7 +70,7 @@ Task<Word> sys_unlinkat(Call& call) {
   const Inode* const found = co_await paths.begin_change(call, path, "file.remove");
   if (found == nullptr) co_return -ENOENT;
   fail_if(found->record.is_directory != directory, directory ? ENOTDIR : EISDIR);
-  fail_if(("/" + call.tracee.text(call[1], PATH_MAX)).ends_with("/."), EINVAL);
+  fail_if(path.ends_with_dots, EINVAL);
   fail_if(paths.is_implied(path.name), EBUSY);
   const Result<void> removed = co_await paths.files.remove(call.thread.worker, path.name);
   if (removed && directory) remove_working_directories(call.process.host, path.name);
@@ -105,7 +105,7 @@ Task<Word> sys_renameat(Call& call) {
   const Inode* const moved = co_await paths.begin_change(call, from, "file.rename");
   if (moved == nullptr) co_return -ENOENT;
   fail_if(paths.place_of(from.name).mount != paths.place_of(to.name).mount, EXDEV);
-  fail_if(paths.is_implied(from.name), EBUSY);
+  fail_if(paths.is_implied(from.name) || from.ends_with_dots || to.ends_with_dots, EBUSY);
   const bool directory = moved->record.is_directory;
   fail_if(to.must_be_directory && !directory, ENOTDIR);
   if (const Inode* const replaced = paths.inode_at(to.name))

@@ -71,6 +71,11 @@ static void attributes(void) {
   SHOW(syscall(SYS_utimes, "dated", coarse) + stat("dated", &status) + status.st_mtim.tv_nsec);
   SHOW(syscall(SYS_utime, "dated", &whole) + stat("dated", &status) + status.st_mtim.tv_sec);
   SHOW(write(file, "a", 1) + fstat(file, &status) + (status.st_mtim.tv_sec > 4000));
+  for (long seconds = -3600; seconds < 5000000000; seconds += 4200000000) {
+    const struct timespec far[] = {{1, 0}, {seconds, 9}};
+    SHOW(futimens(file, far) + fstat(file, &status) + status.st_mtim.tv_sec +
+         status.st_mtim.tv_nsec);
+  }
   SHOW(utimensat(AT_FDCWD, "missing", NULL, 0));
   SHOW(chown("dated", getuid(), -1) + lchown("loop", -1, getgid()));
   SHOW(fchownat(AT_FDCWD, "missing", -1, -1, 0));
@@ -144,6 +149,19 @@ static void paths_of_links(void) {
   SHOW(stat("second", &status) + status.st_mode);
 }
 
+static void ends_of_paths(void) {
+  SHOW(rename("renamed/.", "other"));
+  SHOW(rename("renamed/inner/..", "other"));
+  SHOW(symlink("second", "absent/"));
+  SHOW(link("second", "absent/"));
+  SHOW(mkfifo("absent/", 0600));
+  SHOW(mkdir("absent/.", 0700));
+  SHOW(mkdir("renamed/.", 0700));
+  SHOW(mkdir("second/", 0700));
+  SHOW(symlink("absent", "ahead") + mkdir("ahead/", 0700));
+  SHOW(access("absent", F_OK));
+}
+
 static void lose_directory(void) {
   char path[kPage];
   SHOW(mkdir("doomed", 0777) + chdir("doomed") + rmdir("../doomed") + mkdir("../doomed", 0777));
@@ -180,6 +198,7 @@ void link_contracts(void) {
   attributes();
   fifos();
   capacities();
+  ends_of_paths();
   end_of(start_child(identities));
   end_of(start_child(paths_of_links));
   end_of(start_child(lose_directory));
