@@ -73,8 +73,9 @@ struct Process {
   bool adopts_orphans = false;    // See PR_SET_CHILD_SUBREAPER(2const).
   int signal_at_parents_end = 0;  // See PR_SET_PDEATHSIG(2const).
   std::optional<Ending> ending;
-  Word zombie_since_ns = 0;
-  std::string last_errors;  // The end of what it has written to the program's standard error.
+  bool is_overdue = false;    // Whether it has been a zombie for a second, apart from pauses.
+  Word excused_until_ns = 0;  // Until then, its exit status does not matter; see hand_over.
+  std::string last_errors;    // The end of what it has written to the program's standard error.
   // It is woken when a thread or a child has ended, and when a child of vfork returns the memory.
   WakeList changes;
 

@@ -16,8 +16,8 @@ namespace {
 constexpr std::size_t kRecordsInBatch = 1024;
 // At the end of a run, a shorter spin counts as an ordinary wait for a lock.
 constexpr Duration kFinalSpinMax = Duration::ms(10);
-// The parent of a younger zombie may be about to wait for it.
-constexpr Duration kUnnoticedMin = Duration::s(1);
+// A parent gets this long to wait for a child that has ended.
+constexpr Duration kWaitingTime = Duration::s(1);
 // After the first process has ended, others get this long to close the program's output.
 constexpr Duration kDrainMax = Duration::s(1);
 constexpr Duration kDrainStep = Duration::ms(5);
@@ -40,10 +40,6 @@ std::vector<std::string> with_defaults(std::vector<std::string> entries) {
   return entries;
 }
 
-ChildEnding report_of(const Process& zombie, bool is_unnoticed) {
-  return {description_of(zombie), present(zombie.ending), zombie.last_errors, is_unnoticed};
-}
-
 bool is_running(const Process& process) { return !process.is_zombie(); }
 
 }  // namespace
@@ -58,7 +54,7 @@ ProcessTree::ProcessTree(SimProcess& its_owner, Options its_options, Supervisor&
       random(owner.context().random.stream(fmt::format("traced/{}", first_id))),
       clock(owner.host().clock()),
       paths(*this),
-      forwarder_(owner.context().scope),
+      watchers_(owner.context().scope),
       children_(owner.context().scope) {
   tracer.pins_processor = options.pins_processor;
   start_first();
@@ -66,8 +62,8 @@ ProcessTree::ProcessTree(SimProcess& its_owner, Options its_options, Supervisor&
 
 // The tasks refer to the processes, and a process's tasks refer to other processes.
 ProcessTree::~ProcessTree() {
-  report_unnoticed_zombies();
-  forwarder_.destroy_tasks();
+  report_overdue_zombies();
+  watchers_.destroy_tasks();
   children_.destroy_tasks();
   while (!processes.empty()) processes.pop_back();
 }
@@ -101,11 +97,11 @@ void ProcessTree::start_first() {
 Task<Ending> ProcessTree::run() {
   Process& first = processes.front();
   first.add_thread(first.memory->tracee.first_thread(), first.name, first.id);
-  forwarder_.spawn(guarded(forward_sigterm()));
+  watchers_.spawn(guarded(forward_sigterm()));
   const Ending ending = co_await supervise(first);
   // A filter such as tee(1) may still have the last lines.
   for (Duration waited; waited < kDrainMax && has_processes() &&
-                        !std::ranges::all_of(outputs_, &std::weak_ptr<OpenFile>::expired);
+                        (can_print(STDOUT_FILENO) || can_print(STDERR_FILENO));
        waited += kDrainStep) {
     const Result<void> slept = co_await sleep_for(owner.clock(), kDrainStep);
     if (!slept) break;
@@ -162,7 +158,6 @@ void ProcessTree::retire(Process& process) {
   process.leave_memory();
   process.descriptors.close_all();
   ENSURE(process.is_zombie());
-  process.zombie_since_ns = clock.now();
   Process* adopter = process.parent;
   while (adopter != nullptr && (!adopter->adopts_orphans || adopter->ended()))
     adopter = adopter->parent;
@@ -170,23 +165,19 @@ void ProcessTree::retire(Process& process) {
   for (Process& each : processes) {
     if (each.parent == &process) orphans.push_back(&each);
   }
-  // A parent that exits with an error or crashes is the one to report, unless a child has crashed.
-  const Ending ending = present(process.ending);
-  const bool has_failed = is_failure(ending);
-  if (process.id == first_id) first_has_failed_ = has_failed;
-  for (Process* const orphan : orphans) {
-    if (has_failed && adopter == nullptr && orphan->is_zombie() &&
-        present(orphan->ending).signal == 0) {
-      reap(*orphan);
-    } else {
-      hand_over(*orphan, adopter);
-    }
-  }
+  if (process.id == first_id) first_has_failed_ = is_failure(present(process.ending));
+  for (Process* const orphan : orphans) hand_over(*orphan, adopter);
   report_end(process);
 }
 
+// A parent that fails is the one to report. A parent that is stopped may have been about to wait
+// for the child, and to handle its error, as a shell does for a command in the foreground.
 void ProcessTree::hand_over(Process& orphan, Process* adopter) {
-  orphan.parent = adopter;
+  const Ending of_parent = present(std::exchange(orphan.parent, adopter)->ending);
+  const bool was_stopped = !is_failure(of_parent) && (status_of(of_parent) != 0 || terminating_);
+  if (was_stopped || (is_failure(of_parent) && orphan.is_zombie()))
+    orphan.excused_until_ns = clock.now() + kWaitingTime.count_ns();
+  if (was_stopped && orphan.is_overdue) report(orphan, ChildEnding::Status::overdue);
   if (orphan.is_zombie()) return report_end(orphan);
   if (orphan.signal_at_parents_end != 0)
     orphan.signals.send(nullptr, orphan.signal_at_parents_end, SI_USER, kInitId);
@@ -197,15 +188,30 @@ void ProcessTree::hand_over(Process& orphan, Process* adopter) {
 void ProcessTree::report_end(Process& zombie) {
   Process* const parent = zombie.parent;
   const Ending ending = present(zombie.ending);
-  // A parent that ignores SIGCHLD has no use for a status, but cannot have expected a crash.
-  const bool is_unnoticed =
-      parent == nullptr || (parent->signals.discards_children() && ending.signal != 0);
-  if (zombie.id != first_id)
-    supervisor.child_ended(report_of(zombie, is_unnoticed && !first_has_failed_));
+  // A crash is never excused, and a parent that ignores SIGCHLD cannot have expected one.
+  const bool has_no_taker = parent == nullptr || parent->signals.discards_children();
+  const bool matters =
+      ending.signal != 0 || (parent == nullptr && clock.now() > zombie.excused_until_ns);
+  report(zombie,
+         has_no_taker && matters ? ChildEnding::Status::lost : ChildEnding::Status::handled);
   if (parent == nullptr) return reap(zombie);
   parent->signals.child_has_ended(zombie.id, ending);
   parent->changes.wake_all();
-  if (parent->signals.discards_children()) reap(zombie);
+  if (has_no_taker) return reap(zombie);
+  if (is_failure(ending)) watchers_.spawn(watch_zombie(zombie.id));
+}
+
+void ProcessTree::report(const Process& zombie, ChildEnding::Status status) {
+  if (zombie.id == first_id) return;
+  supervisor.child_ended({description_of(zombie), present(zombie.ending), zombie.last_errors,
+                          first_has_failed_ ? ChildEnding::Status::handled : status});
+}
+
+// A pause of the program also holds back this task.
+Task<void> ProcessTree::watch_zombie(int id) {
+  const Result<void> slept = co_await sleep_for(owner.clock(), kWaitingTime);
+  if (Process* const zombie = host->process(id); slept && zombie != nullptr)
+    zombie->is_overdue = true;
 }
 
 void ProcessTree::reap(Process& process) {
@@ -236,16 +242,15 @@ void ProcessTree::discard() {
   }
 }
 
-void ProcessTree::report_unnoticed_zombies() {
+void ProcessTree::report_overdue_zombies() {
   for (const Process& process : processes) {
-    if (process.is_zombie() && clock.now() - process.zombie_since_ns > kUnnoticedMin.count_ns())
-      supervisor.child_ended(report_of(process, true));
+    if (process.is_overdue) report(process, ChildEnding::Status::overdue);
   }
 }
 
 void ProcessTree::check_progress() {
   flush_records();
-  report_unnoticed_zombies();
+  report_overdue_zombies();
   std::vector<const Process*> running;
   for (const Process& process : processes) {
     if (process.ended() || process.threads.empty()) continue;

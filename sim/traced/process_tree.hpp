@@ -25,6 +25,7 @@ struct ProcessTree final : Program {
   Task<Ending> run() override;
   bool has_processes() const override;
   Task<void> run_rest() override;
+  bool can_print(int stream) const override { return !outputs_.at(stream - 1).expired(); }
   void check_progress() override;
   void delay_waker() override;
   void delay_caller(Duration delay) override { thread_of(running_thread)->yields_for += delay; }
@@ -68,7 +69,9 @@ struct ProcessTree final : Program {
   void retire(Process& process);
   void hand_over(Process& orphan, Process* adopter);
   void report_end(Process& zombie);
-  void report_unnoticed_zombies();
+  void report(const Process& zombie, ChildEnding::Status status);
+  Task<void> watch_zombie(int id);
+  void report_overdue_zombies();
   void give_up(const std::string& reason);
   Task<void> forward_sigterm();
   void flush_records();
@@ -79,7 +82,7 @@ struct ProcessTree final : Program {
   int starts_ = 0;
   bool terminating_ = false;
   std::vector<Word> records_;
-  TaskScope forwarder_;
+  TaskScope watchers_;
   TaskScope children_;
 };
 

@@ -91,9 +91,12 @@ struct ChildEnding {
   std::string process;  // Its id and its name, as text.
   Ending ending;
   std::string last_errors;  // The end of what it has written to the standard error.
-  // Whether its status is lost. Its parent has ended, or has left it a zombie for a second when the
-  // program or the run ends.
-  bool is_unnoticed = false;
+  enum class Status : std::uint8_t {
+    handled,  // Its parent may still wait for it, or its status does not matter.
+    overdue,  // Its parent had not waited for a second when it was stopped, or when the run ended.
+    lost,     // No parent can get it.
+  };
+  Status status = Status::handled;
 };
 
 // The world that runs the program.
@@ -130,7 +133,7 @@ class Supervisor {
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
   // The program has listed a real directory. `digest` covers the names and types of its entries.
   virtual void lists_real_directory(const std::string& /*name*/, const std::string& /*digest*/) {}
-  // A child can be reported a second time, when its end turns out to be unnoticed.
+  // A child can be reported a second time, when its status turns out to be overdue or lost.
   virtual void child_ended(const ChildEnding& /*child*/) {}
   // Returns the log of the run's system calls, or null.
   virtual CallLog* call_log() { return nullptr; }
@@ -150,6 +153,8 @@ class Program {
   // After `run`, other processes can still be running. `run_rest` returns when they have ended too.
   virtual bool has_processes() const = 0;
   virtual Task<void> run_rest() = 0;
+  // Returns true if a process can still write to the standard output (1) or error (2).
+  virtual bool can_print(int stream) const = 0;
   // Gives up if the program spins, is deadlocked, or has not obeyed SIGTERM. Call it at the end of
   // a run.
   virtual void check_progress() = 0;

@@ -69,8 +69,8 @@ TEST(CommandChildren, AProgramLastsAsLongAsItsDaemon) {
 TEST(CommandChildren, AFailureInTheBackgroundFailsTheRun) {
   for (const char* const text :
        {"$S sleep=3000 exit=3 &", "$S sleep=500 abort & $S idle & exec sleep 1",
-        "($S sleep=100 exit=1 &); $S idle", "$S sleep=500 exit=1 & exec $S idle",
-        "($S sleep=500 exit=1 & exec $S idle) & sleep 1; kill $!; wait",
+        "($S sleep=100 exit=1 &); $S idle", "$S sleep=500 abort & exec $S idle",
+        "($S sleep=3000 exit=1 & exec $S idle) & sleep 1; kill $!; wait",
         "($S sleep=500 abort & exec $S idle) & sleep 1; kill -9 $!; wait",
         "($S sleep=500 abort & exec $S sleep=1000 exit=1); true",
         R"sh(exec perl -e '$SIG{CHLD} = "IGNORE"; fork or exec $ENV{S}, "abort"; sleep')sh"}) {
@@ -91,6 +91,37 @@ TEST(CommandChildren, AKillDoesNotHideAnUnnoticedFailure) {
   const std::string text = "test -e /ran && exit; : >/ran; sync; $S sleep=500 abort & exec $S idle";
   for (const auto& [kind, on] : {std::pair("process.kill", "p"), std::pair("host.power-loss", "h")})
     EXPECT_EQ(run_scripts({text}, one_fault(kind, on, R"("2s")")).verdict(), SimVerdict::fail);
+}
+
+TEST(CommandChildren, AStatusThatALivingParentHasNotTakenIsInconclusive) {
+  for (const char* const text : {"$S sleep=500 exit=1 & exec $S idle",
+                                 "($S sleep=500 exit=1 & exec $S idle) & sleep 2; kill $!; wait"})
+    EXPECT_TRUE(is_inconclusive(run_scripts({text}), "has not waited for its child")) << text;
+}
+
+TEST(CommandChildren, AFaultThatStopsTheParentDoesNotBlameItsChild) {
+  const std::string once = "test -e /ran && exit; : >/ran; ";
+  EXPECT_EQ(seconds_in(run_scripts({once + "$S swallow=15 sleep=1200 exit=1 || true"},
+                                   one_fault("operator.restart"))),
+            "");
+  const FaultPlan plan{1, R"([{"do": "process.pause", "on": "p", "when": "300ms", "for": "5s"},
+                              {"do": "process.kill", "on": "p", "when": "3s", "for": "1s"}])"};
+  EXPECT_EQ(seconds_in(run_scripts({once + "exec perl -e 'fork or exit 1; sleep 1; wait'"}, plan)),
+            "");
+}
+
+TEST(CommandChildren, ASearchDoesNotPassWhileAFilterMayHoldALine) {
+  Command line = script("exec > >(sort); sleep 100 & echo a");
+  line.on_line = [](const std::string& /*line*/) {};
+  const auto test = [&line](Sim& sim) {
+    sim.host("h");
+    sim.program("h", "p", idle);
+    sim.verifier("h", command(line));
+    sim.run();
+  };
+  const SearchReport report = explore(test, {.runs = 4, .faults = {"process.kill"}});
+  EXPECT_EQ(report.verdict, SimVerdict::inconclusive);
+  EXPECT_TRUE(prints(report, "would not reach Command::on_line"));
 }
 
 TEST(CommandChildren, TheLastLinesOfAClientPassThroughItsFilter) {
@@ -128,7 +159,9 @@ TEST(CommandChildren, ADaemonOutlivesRunCommand) {
   Command start = script("$S catch=10 idle & echo $! >/pid");
   EXPECT_EQ(seconds_in(run_with(start)), "2!signal 10 ");
   start.on_line = [](const std::string& /*line*/) {};
-  EXPECT_TRUE(is_inconclusive(run_with(start), "cannot reach Command::on_line"));
+  EXPECT_TRUE(is_inconclusive(run_with(start), "would not reach Command::on_line"));
+  start.arguments.back() = "$S catch=10 idle >/dev/null & echo $! >/pid";
+  EXPECT_TRUE(run_with(start).passed());
 }
 
 TEST(CommandChildren, ProgramsOfOneHostShareSocketsAndFutexes) {

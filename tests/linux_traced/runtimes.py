@@ -163,6 +163,12 @@ def keys_in(result, word):
     return {text[4:]: at for at, _, text in result["log"] if text.startswith(word + " ")}
 
 
+def acks_in(result):
+    """A server still runs during the verifier, which need not see the keys of that time."""
+    end = min((at for at, source, _ in result["log"] if source.startswith("verifier")), default=float("inf"))
+    return {key: at for key, at in keys_in(result, "ack").items() if at < end}
+
+
 def details_of(result):
     return "\n".join([result["message"], *(" ".join(map(str, line)) for line in result["log"][-60:])])
 
@@ -175,7 +181,7 @@ def check_service(report, driver, name, seeds):
         fingerprints.append(result["fingerprint"])
         details = details_of(result)
         report.check(f"seed {seed} passes, with equal fingerprints", result["verdict"] == "PASS", details)
-        acks = keys_in(result, "ack")
+        acks = acks_in(result)
         kill, power = (int(fault["when"].split()[0]) for fault in faults_of(seed))
         phases = {(at > kill) + (at > power) for at in acks.values()}
         report.check("it works before, between and after the faults", phases == {0, 1, 2}, details)
@@ -188,7 +194,7 @@ def check_service(report, driver, name, seeds):
     again = replay(driver, service, 1)["fingerprint"]
     report.check("another process and user get the same fingerprint", again == fingerprints[0])
     control = replay(driver, SERVICES[name](durable=False), 1)
-    lost = keys_in(control, "ack").keys() - keys_in(control, "has").keys()
+    lost = acks_in(control).keys() - keys_in(control, "has").keys()
     report.check(
         "without syncs, the power loss does harm",
         control["verdict"] == "FAIL" or (control["verdict"] == "PASS" and bool(lost)),

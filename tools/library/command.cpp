@@ -128,24 +128,16 @@ class CommandRun final : sim::traced::Supervisor {
     end_lines(!owner_.context().terminate.is_set());
     log("the last process of the command has ended");
   }
-  // Passes on the lines that have no line feed.
-  void end_lines(bool has_exited) {
-    if (has_exited) doubt_open_line();
-    for (Stream* const stream : {&output_, &errors_}) {
-      if (stream->has_open_line()) take_line(*stream, stream->text.size());
-    }
-  }
-  // Its functions may refer to the variables of a caller that has continued. A line that they miss
-  // could be an acknowledgement, so the run must not pass then.
+  // Ends the calls of on_line, whose function may refer to the variables of a caller that
+  // continues. A line that it misses could be an acknowledgement, so the run must not pass then.
   void stop_calling_back() {
-    const auto doubt = [this](const std::string& /*line*/) {
-      record_.doubt(
-          slot_.program.name +
-          " has a process in the background, whose lines cannot reach Command::on_line "
-          "after run_command has returned; let the command wait for it, or use command()");
-    };
-    if (command_.on_line) command_.on_line = doubt;
-    if (command_.on_error_line) command_.on_error_line = doubt;
+    end_lines(false);
+    if ((command_.on_line && program_->can_print(STDOUT_FILENO)) ||
+        (command_.on_error_line && program_->can_print(STDERR_FILENO)))
+      give_up(
+          "the command has ended, but a process in the background can still print lines that "
+          "would not reach Command::on_line; wait for that process, or redirect its output");
+    command_.on_line = command_.on_error_line = nullptr;
   }
 
  private:
@@ -177,18 +169,33 @@ class CommandRun final : sim::traced::Supervisor {
     if (take) take(line);
   }
 
+  void end_lines(bool has_exited) {
+    if (has_exited) doubt_open_line();
+    for (Stream* const stream : {&output_, &errors_}) {
+      if (stream->has_open_line()) take_line(*stream, stream->text.size());
+    }
+  }
+
   void child_ended(const sim::traced::ChildEnding& child) override {
-    const int status = status_of(child.ending);
-    if (!is_failure(child.ending) || (!child.is_unnoticed && child.ending.signal == 0)) return;
-    log(fmt::format("{} ends with status {}{}", child.process, status,
-                    child.is_unnoticed ? ", and no parent waits for it" : ""));
-    if (!child.is_unnoticed || !checks_status_) return;
+    using Status = sim::traced::ChildEnding::Status;
+    const bool has_crashed = child.ending.signal != 0;
+    const bool is_handled = child.status == Status::handled;
+    if (!is_failure(child.ending) || (is_handled && !has_crashed)) return;
+    const CommandResult result{status_of(child.ending), child.ending.signal, "", child.last_errors};
+    log(fmt::format("{} ends with status {}{}", child.process, result.status,
+                    is_handled ? "" : ", and no parent has waited for it"));
+    if (is_handled || !checks_status_) return;
+    if (child.status == Status::overdue && !has_crashed)
+      return give_up(
+          "a parent has not waited for its child within a second, so it is unknown whether it "
+          "would have accepted this: " +
+          failure_text(child.process, result));
     const std::string& name = slot_.program.name;
     record_.fail(
-        fmt::format("{} background status {}", name, status),
+        fmt::format("{} background status {}", name, result.status),
         failure_text(fmt::format("{} has left {} in the background without waiting for it; it",
                                  name, child.process),
-                     {status, child.ending.signal, "", child.last_errors}));
+                     result));
   }
 
   Task<void> printed(int number, std::string_view text) override {
@@ -261,8 +268,8 @@ Task<void> run_to_success(Process& process, const Command& command) {
     record.fail(fmt::format("{} status {}", process.name(), result.status),
                 failure_text(process.name(), result));
   if (!run.has_processes()) co_return;
-  if (is_program) co_await run.run_rest();
-  run.end_lines(false);
+  if (!is_program) co_return run.stop_calling_back();
+  co_await run.run_rest();
 }
 
 }  // namespace

@@ -40,8 +40,8 @@ struct CommandResult {
 
 // Runs the command as a part of the process, and returns when its first process has ended. The
 // faults of the process and its host hit all processes that it starts. Its output also goes into
-// the run's log. Processes in the background continue until `process` ends, but a later line
-// for `on_line` makes the run inconclusive.
+// the run's log. Processes in the background continue until `process` ends, but the run is
+// inconclusive if one of them keeps the stream of `on_line` open.
 Task<CommandResult> run_command(Process& process, const Command& command);
 
 // Returns a program, a client or a verifier that runs the command. The run fails if the status is
