@@ -52,6 +52,7 @@ AddressSpace::AddressSpace(AddressSpace& parent, RealThread& thread, Supervisor&
       mappings(tracee, supervisor),
       executable(parent.executable),
       executed(parent.executed),
+      is_dumpable(parent.is_dumpable),
       attached(parent.attached) {
   mappings.inherit(parent.mappings);
 }

@@ -32,9 +32,10 @@ struct AddressSpace {
 
   Tracee tracee;
   Mappings mappings;
-  std::string executable;                             // The target of /proc/self/exe.
-  std::shared_ptr<SimulatedFile> executed;            // That file, if it is on the simulated disk.
-  std::vector<Thread*> futex_waiters;                 // In the order of their arrival.
+  std::string executable;                   // The target of /proc/self/exe.
+  std::shared_ptr<SimulatedFile> executed;  // That file, if it is on the simulated disk.
+  bool is_dumpable = true;                  // See PR_SET_DUMPABLE(2const). It is only remembered.
+  std::vector<Thread*> futex_waiters;       // In the order of their arrival.
   std::map<Word, std::shared_ptr<Segment>> attached;  // See shmat(2). The key is the address.
 };
 

@@ -62,6 +62,11 @@ TEST(CommandChildren, SigtermReachesTheServerOfAStartScript) {
   EXPECT_EQ(seconds_in(run_scripts({text}, one_fault("operator.restart"))), "1!signal 15 ");
 }
 
+TEST(CommandChildren, AWrapperPassesOnTheSignalOfItsChild) {
+  EXPECT_TRUE(run_scripts({"exec timeout 100 $S idle"}, one_fault("operator.restart")).passed());
+  EXPECT_TRUE(prints(run_scripts({"exec timeout 100 $S abort"}), "ends with status 134"));
+}
+
 TEST(CommandChildren, AProgramLastsAsLongAsItsDaemon) {
   EXPECT_EQ(seconds_in(run_scripts({"$S sleep=3000 say=alive &"})), "3!alive ");
 }

@@ -189,7 +189,8 @@ class CommandRun final : sim::traced::Supervisor {
       return give_up(
           "a parent has not waited for its child within a second, so it is unknown whether it "
           "would have accepted this: " +
-          failure_text(child.process, result));
+          failure_text(child.process, result) +
+          "; let the parent wait sooner, or judge the command yourself with run_command");
     const std::string& name = slot_.program.name;
     record_.fail(
         fmt::format("{} background status {}", name, result.status),

@@ -106,8 +106,13 @@ Word sys_prctl(Call& call) {
       return 0;
     // No process can gain privileges.
     case PR_SET_NO_NEW_PRIVS: return call[1] == 1 ? 0 : -EINVAL;
-    case PR_GET_NO_NEW_PRIVS:
-    case PR_GET_DUMPABLE: return 1;
+    case PR_GET_NO_NEW_PRIVS: return 1;
+    // No process dumps core, and the real one must stay open to the tracer.
+    case PR_SET_DUMPABLE:
+      fail_if(call[1] != 0 && call[1] != 1, EINVAL);
+      call.process.memory->is_dumpable = call[1] == 1;
+      return 0;
+    case PR_GET_DUMPABLE: return call.process.memory->is_dumpable ? 1 : 0;
     case PR_GET_SECUREBITS: return 0;
     // These fail as on a kernel without the feature.
     case PR_CAPBSET_READ:

@@ -265,6 +265,7 @@ static void credentials(void) {
   SHOW(syscall(SYS_capget, &header, sets));
   SHOW(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) + prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0));
   SHOW(prctl(PR_GET_DUMPABLE) + prctl(PR_GET_SECUREBITS));
+  SHOW(prctl(PR_SET_DUMPABLE, 0L) + prctl(PR_GET_DUMPABLE));
 }
 
 void child_contracts(void) {
