@@ -79,7 +79,7 @@ inline int status_of(Ending ending) {
   return ending.signal == 0 ? ending.status : 128 + ending.signal;
 }
 
-// Whoever stops a process in one of the usual ways expects its end, so that is no failure.
+// Returns false for status 0, and for the signals that are normally sent to stop a process.
 inline bool is_failure(Ending ending) {
   const int status = status_of(ending);
   return status != 0 && std::ranges::count(std::array{SIGHUP, SIGINT, SIGKILL, SIGPIPE, SIGTERM},

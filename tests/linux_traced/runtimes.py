@@ -196,8 +196,8 @@ def check_service(report, driver, name, seeds):
     control = replay(driver, SERVICES[name](durable=False), 1)
     lost = acks_in(control).keys() - keys_in(control, "has").keys()
     report.check(
-        "without syncs, the power loss does harm",
-        control["verdict"] == "FAIL" or (control["verdict"] == "PASS" and bool(lost)),
+        "without syncs, the power loss loses acknowledged keys",
+        control["verdict"] == "PASS" and bool(lost),
         details_of(control),
     )
 
