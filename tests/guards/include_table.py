@@ -54,7 +54,8 @@ TABLE = {
     "scenarios/rocketmq": ["scenarios/*", "faults/real_disk"],  # What both worlds with its jars need.
     "scenarios/world_linux": ["scenarios/world_sim", "scenarios/rocketmq"],
     "scenarios/world_hosts": ["scenarios/world_linux", "scenarios/world_sim", "scenarios/readers"],
-    "scenarios/world_sim_rocketmq": ["scenarios/world_sim", "scenarios/rocketmq", "sim/traced"],
+    "scenarios/traced": ["scenarios/world_sim", "scenarios/rocketmq", "sim/traced"],
+    "scenarios/world_sim_rocketmq": ["scenarios/traced"],
     "scenarios/advice": ["scenarios/readers"],  # A fix edits the addresses and paths that they read.
     "scenarios/experiment": ["scenarios/world_sim", "scenarios/readers"],
     "scenarios/readers": ["scenarios/*", "sim"],
@@ -81,7 +82,7 @@ OUTSIDE_HEADERS = re.compile(
     r"|pthread\.h|sched\.h|poll\.h|dirent\.h|netdb\.h|ifaddrs\.h|dlfcn\.h|liburing\.h"
     r"|(?:sys|linux|net|netinet|arpa|asm)/[^>]*|boost/asio[^>]*)>")
 MAY_REACH_OUTSIDE = ("engine/linux/", "faults/on_linux/", "faults/real_disk/", "scenarios/src/world_linux/",
-                     "scenarios/src/world_hosts/", "scenarios/src/world_sim_rocketmq/",
+                     "scenarios/src/world_hosts/", "scenarios/src/world_sim_rocketmq/", "scenarios/src/traced/",
                      "scenarios/src/rocketmq/", "scenarios/src/readers/", "sim/traced/", "tools/", "tests/")
 
 _INCLUDE = re.compile(r'#\s*include\s*([<"])([^>"]+)[>"]')

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "scenarios/src/drill/digest.hpp"
-#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "scenarios/src/traced/jvm_profile.hpp"
 #include "tools/support/output_file.hpp"
 
 namespace drydock::reports {
@@ -28,8 +28,8 @@ KeptRuns::KeptRuns(const scenarios::RocketMqInstall& install,
                    const scenarios::Experiment& experiment, const scenarios::Cell& cell)
     : directory_(install.cache + "/confirmed"),
       name_(scenarios::digest(kept_line(nlohmann::json::array(
-          {digest_of_programs(install), install.new_keys, experiment.effective, experiment.written,
-           experiment.perturb, cell.id})))) {}
+          {digest_of_programs(install.jdk, shown_jars(install)), install.new_keys,
+           experiment.effective, experiment.written, experiment.perturb, cell.id})))) {}
 
 std::string KeptRuns::file_of(std::uint64_t seed) const {
   return fmt::format("{}/{}-{}", directory_, name_, seed);

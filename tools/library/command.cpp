@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "sim/traced/program.hpp"
+#include "scenarios/src/traced/traced_node.hpp"
 #include "tools/library/interruptible_files.hpp"
 #include "tools/library/thread_state.hpp"
 
@@ -92,7 +92,7 @@ std::string failure_text(const std::string& name, const CommandResult& result) {
 }
 
 // Connects one execution of a command with the run. It can outlive the test's Process.
-class CommandRun final : sim::traced::Supervisor {
+class CommandRun final : scenarios::TracedNode {
  public:
   // With `checks_status`, the failure of a process without a parent fails the run.
   CommandRun(Process& process, Command command, bool checks_status)
@@ -105,33 +105,33 @@ class CommandRun final : sim::traced::Supervisor {
     std::erase(slot_.programs.commands, program_.get());
     if (slot_.programs.healed && owner_.clock().now() - line_began_ > kOpenLineMax)
       doubt_open_line();
+    program_.reset();
   }
 
   // Returns when the first process has ended.
   Task<CommandResult> run(Process& process) {
     record_.ran_commands = true;
-    program_ = sim::traced::start_program(owner_, traced_options(command_), *this);
     // After give_up, the run ends before the test's code can see a result.
-    if (program_ == nullptr) co_await process.sleep(Duration::max());
+    if (!start(owner_, traced_options(command_))) co_await process.sleep(Duration::max());
     slot_.programs.commands.push_back(program_.get());
     const sim::traced::Ending ending = co_await program_->run();
-    if (!has_processes()) end_lines(ending.signal == 0);
-    log(fmt::format("the command ends with status {}{}", status_of(ending),
-                    has_processes() ? ", and leaves processes running" : ""));
-    CommandResult result{status_of(ending), ending.signal, output_.text, errors_.text};
+    if (!has_processes()) end_output(ending.signal == 0);
+    note(fmt::format("the command ends with status {}{}", status_of(ending),
+                     has_processes() ? ", and leaves processes running" : ""));
+    CommandResult result{status_of(ending), ending.signal, output_, errors_};
     co_return result;
   }
 
   bool has_processes() const { return program_->has_processes(); }
   Task<void> run_rest() {
     co_await program_->run_rest();
-    end_lines(!owner_.context().terminate.is_set());
-    log("the last process of the command has ended");
+    end_output(!owner_.context().terminate.is_set());
+    note("the last process of the command has ended");
   }
   // Ends the calls of on_line, whose function may refer to the variables of a caller that
   // continues. A line that it misses could be an acknowledgement, so the run must not pass then.
   void stop_calling_back() {
-    end_lines(false);
+    end_output(false);
     if ((command_.on_line && program_->can_print(STDOUT_FILENO)) ||
         (command_.on_error_line && program_->can_print(STDERR_FILENO)))
       give_up(
@@ -141,51 +141,34 @@ class CommandRun final : sim::traced::Supervisor {
   }
 
  private:
-  struct Stream {
-    std::string text;
-    std::size_t line_start = 0;
-
-    bool has_open_line() const { return line_start < text.size(); }
-  };
-
-  void log(std::string line) {
-    if (!slot_.process->ending()) slot_.programs.recorder.log(slot_.program.name, std::move(line));
+  void note(const std::string& text) override {
+    if (!slot_.process->ending()) slot_.programs.recorder.log(slot_.program.name, text);
   }
 
   // A crash would hide an acknowledgement without a line feed, so the search must not pass.
   void doubt_open_line() {
     if (slot_.program.role != ProgramRole::restartable) return;
-    if ((command_.on_line && output_.has_open_line()) ||
-        (command_.on_error_line && errors_.has_open_line()))
+    if ((command_.on_line && has_open_line(STDOUT_FILENO)) ||
+        (command_.on_error_line && has_open_line(STDERR_FILENO)))
       record_.sometimes[slot_.program.name +
                         " ends its output with a line feed, as Command::on_line needs"] = false;
   }
 
-  void take_line(Stream& stream, std::size_t end) {
-    const std::string line = stream.text.substr(stream.line_start, end - stream.line_start);
-    stream.line_start = end + 1;
-    log(line);
-    const auto& take = &stream == &output_ ? command_.on_line : command_.on_error_line;
+  void take_line(int stream, const std::string& line) override {
+    note(line);
+    const auto& take = stream == STDOUT_FILENO ? command_.on_line : command_.on_error_line;
     if (take) take(line);
   }
 
-  void end_lines(bool has_exited) {
+  void end_output(bool has_exited) {
     if (has_exited) doubt_open_line();
-    for (Stream* const stream : {&output_, &errors_}) {
-      if (stream->has_open_line()) take_line(*stream, stream->text.size());
-    }
+    end_lines();
   }
 
-  void child_ended(const sim::traced::ChildEnding& child) override {
-    using Status = sim::traced::ChildEnding::Status;
-    const bool has_crashed = child.ending.signal != 0;
-    const bool is_handled = child.status == Status::handled;
-    if (!is_failure(child.ending) || (is_handled && !has_crashed)) return;
+  void child_failed(const sim::traced::ChildEnding& child) override {
+    if (!checks_status_) return;
     const CommandResult result{status_of(child.ending), child.ending.signal, "", child.last_errors};
-    log(fmt::format("{} ends with status {}{}", child.process, result.status,
-                    is_handled ? "" : ", and no parent has waited for it"));
-    if (is_handled || !checks_status_) return;
-    if (child.status == Status::overdue && !has_crashed)
+    if (child.status == sim::traced::ChildEnding::Status::overdue && child.ending.signal == 0)
       return give_up(
           "a parent has not waited for its child within a second, so it is unknown whether it "
           "would have accepted this: " +
@@ -200,16 +183,16 @@ class CommandRun final : sim::traced::Supervisor {
   }
 
   Task<void> printed(int number, std::string_view text) override {
-    Stream& stream = number == STDOUT_FILENO ? output_ : errors_;
-    if (stream.text.size() + text.size() > kOutputBytesMax)
+    std::string& whole = number == STDOUT_FILENO ? output_ : errors_;
+    if (whole.size() + text.size() > kOutputBytesMax)
       co_return give_up(fmt::format("the command prints more than {} MiB; let it print less",
                                     kOutputBytesMax >> 20));
     const bool is_watched = number == STDOUT_FILENO || command_.on_error_line;
-    for (const char character : text) {
-      if (is_watched && !stream.has_open_line()) line_began_ = owner_.clock().now();
-      stream.text += character;
-      if (character == '\n') take_line(stream, stream.text.size() - 1);
-    }
+    const bool begins_line =
+        !has_open_line(number) || text.substr(0, text.size() - 1).contains('\n');
+    if (is_watched && begins_line) line_began_ = owner_.clock().now();
+    whole += text;
+    take_text(number, text);
     if (is_watched && text.contains('\n')) co_await slot_.programs.reach(slot_, "command.line");
   }
   void record(std::span<const std::byte> bytes) override {
@@ -228,7 +211,7 @@ class CommandRun final : sim::traced::Supervisor {
   // The line makes the listing a part of the fingerprint.
   void lists_real_directory(const std::string& name, const std::string& digest) override {
     if (std::exchange(record_.listings[name], digest) != digest)
-      log(fmt::format("the listing of the real directory {} has the digest {}", name, digest));
+      note(fmt::format("the listing of the real directory {} has the digest {}", name, digest));
   }
   sim::traced::CallLog* call_log() override { return record_.calls.get(); }
 
@@ -237,10 +220,9 @@ class CommandRun final : sim::traced::Supervisor {
   Slot& slot_;
   sim::SimProcess& owner_;
   RunRecord& record_;
-  Stream output_;
-  Stream errors_;
+  std::string output_;
+  std::string errors_;
   MonotonicTime line_began_;  // When the latest line for on_line or on_error_line began.
-  std::unique_ptr<sim::traced::Program> program_;
 };
 
 Task<void> keep_running(std::unique_ptr<CommandRun> run) { co_await run->run_rest(); }

@@ -14,9 +14,9 @@ class OtherServers {
   virtual Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) = 0;
   // Throws NotSimulated. It is called after each event.
   virtual void check() const = 0;
-  virtual World::FinalConsumer final_consumer(Endpoint broker) = 0;
+  virtual World::FinalConsumer final_consumer(Endpoint /*broker*/) { return nullptr; }
   // Completes a result before it is judged.
-  virtual void amend(reports::RunResult& run) = 0;
+  virtual void amend(reports::RunResult& /*run*/) {}
   // Also appends the programs' output to `lines`, which must outlive the run.
   virtual void copy_log_to(std::vector<std::string>& lines) = 0;
   // Logs the programs' system calls. `copy` counts the runs of one seed that --verify makes, from

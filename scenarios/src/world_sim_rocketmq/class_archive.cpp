@@ -25,22 +25,18 @@ constexpr const char* kTrainingDrill = R"({
   "phases": {"prepare": "15 s", "warm": "11 s", "inject": "1 ms", "hold": "1 ms", "heal": "1 ms"}
 })";
 
-class ListingServers final : public OtherServers {
+class ListingServers final : public DrillNodes {
  public:
-  explicit ListingServers(TracedRun& run) : run_(run) {}
+  explicit ListingServers(ServerGroup group)
+      : DrillNodes({}, 1),
+        traced{.nodes = *this, .group = std::move(group), .class_lines = &lines} {}
 
   Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
-    return run_traced_server(run_, process, spec, observer);
+    return run_traced_server(traced, process, spec, observer);
   }
-  void check() const override {
-    if (!run_.problem.empty()) throw NotSimulated(run_.problem);
-  }
-  World::FinalConsumer final_consumer(Endpoint /*broker*/) override { return nullptr; }
-  void copy_log_to(std::vector<std::string>& lines) override { run_.log_copy = &lines; }
-  void amend(reports::RunResult& /*run*/) override {}
 
- private:
-  TracedRun& run_;
+  std::vector<std::string> lines;
+  TracedRun traced;
 };
 
 // The JVMs number their classes independently, and print other lines too.
@@ -57,41 +53,42 @@ std::string class_list_of(const std::vector<std::string>& lines) {
 }
 
 // Runs the JVM that writes the archive, which is the only file that it writes.
-class ArchiveWriter final : sim::traced::Supervisor {
+class ArchiveWriter final : DrillNode {
  public:
-  explicit ArchiveWriter(TracedRun& run) : run_(run) {}
+  ArchiveWriter(TracedRun& run, sim::SimProcess& process)
+      : DrillNode(run.nodes, run.jars[""].used, process, ""), run_(run) {}
+  ~ArchiveWriter() { end_program(); }
 
-  Task<void> run(sim::SimProcess& process) {
+  Task<std::string> run() {
     sim::traced::Options command = traced_jvm(run_.group.install, "");
     command.texts[kClassList] = class_list_of(*run_.class_lines);
     command.arguments.insert(command.arguments.end(),
                              {"-Xmx1g", "-Xshare:dump", "-XX:SharedArchiveFile=/tmp/classes.jsa",
                               fmt::format("-XX:SharedClassListFile={}", kClassList)});
-    const auto jvm = sim::traced::start_program(process, std::move(command), *this);
-    if (jvm == nullptr) co_return;
-    const sim::traced::Ending ending = co_await jvm->run();
-    archive = ending.status == 0 && ending.signal == 0 ? std::move(written_) : "";
+    if (!start(process_, std::move(command))) co_return "";
+    const sim::traced::Ending ending = co_await program_->run();
+    co_return status_of(ending) == 0 ? std::move(written_) : "";
   }
-
-  std::optional<std::string> archive;  // It is set when the JVM has ended.
 
  private:
-  Task<void> printed(int /*stream*/, std::string_view /*text*/) override { co_return; }
-  void record(std::span<const std::byte> /*bytes*/) override {}
-  Task<void> enter_file_call(const char* /*point*/, std::string_view /*path*/) override {
-    co_return;
-  }
+  void take_line(int /*stream*/, const std::string& /*line*/) override {}
   Task<Result<void>> write(sim::KernelFile& /*file*/, Worker& /*worker*/, std::int64_t offset,
                            SharedBytes bytes) override {
     written_.resize(std::max(written_.size(), offset + bytes.size()));
     written_.replace(offset, bytes.size(), as_text(bytes.span()));
     co_return Result<void>();
   }
-  void give_up(const std::string& reason) override { run_.problem = reason; }
 
   TracedRun& run_;
   std::string written_;
 };
+
+Task<void> write_archive(TracedRun& run, sim::SimProcess& process,
+                         std::optional<std::string>& archive) {
+  ArchiveWriter writer(run, process);
+  std::string bytes = co_await writer.run();
+  archive = std::move(bytes);
+}
 
 }  // namespace
 
@@ -101,20 +98,20 @@ std::string make_class_archive(RocketMqInstall install) {
   drill.set("/rocketmq", std::string(version_of(present(release_for(install.version)))));
   Experiment training =
       load_for({&reports::kJarWorld}, "the drill for the class archive", drill.at(""));
-  std::vector<std::string> lines;
-  TracedRun traced{.group = {training, training.cells.front(), install}, .class_lines = &lines};
-  auto servers = std::make_shared<ListingServers>(traced);
+  auto servers =
+      std::make_shared<ListingServers>(ServerGroup{training, training.cells.front(), install});
   training.servers = [&servers](const auto&... /*run*/) { return servers; };
-  ArchiveWriter writer(traced);
+  std::optional<std::string> archive;
   SimRun run(training, training.cells.front(), 1);
   while (run.advance() && !run.judging()) {
   }
   SimHardware& hardware = run.world().hardware();
   hardware.machine("broker-host").host->lose_power();  // An idle broker costs real time.
   sim::SimProcess& process = hardware.spawn(hardware.machine("archive-host"), "archive");
-  process.start([&](Context& /*context*/) { return writer.run(process); });
-  while (!writer.archive && run.world().step(INT64_MAX)) servers->check();
-  return std::move(writer.archive).value_or("");
+  process.start(
+      [&](Context& /*context*/) { return write_archive(servers->traced, process, archive); });
+  while (!archive && run.world().step(INT64_MAX)) servers->check();
+  return std::move(archive).value_or("");
 }
 
 }  // namespace drydock::scenarios

@@ -6,58 +6,27 @@
 #include <filesystem>
 
 #include "reports/record/numbers.hpp"
-#include "scenarios/src/drill/digest.hpp"
 #include "scenarios/src/rocketmq/client_classes.hpp"
 #include "scenarios/src/rocketmq/consumed_queues.hpp"
-#include "scenarios/src/world_sim/other_servers.hpp"
-#include "scenarios/src/world_sim_rocketmq/archive_cache.hpp"
+#include "scenarios/src/traced/archive_cache.hpp"
+#include "scenarios/src/world_sim_rocketmq/class_archive.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
 #include "scenarios/src/world_sim_rocketmq/traced_run.hpp"
 
 namespace drydock::scenarios {
 namespace {
 
-// If the cell's values do not fit into a file name, a digest keeps the names distinct.
-std::string log_name_of(const reports::CellId& cell, std::uint64_t seed) {
-  std::string values;
-  for (const auto& [axis, value] : cell) values += value + ".";
-  std::string name = values.substr(0, 120);
-  std::ranges::replace_if(
-      name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '-' && c != '.'; }, '_');
-  if (name != values) name += digest(values).substr(0, 8) + ".";
-  return fmt::format("{}seed-{}", name, seed);
-}
-
-bool wants_call_logs() {
-  try {
-    return !sim::traced::CallLog::wanted_directory().empty();
-  } catch (const std::runtime_error& error) {
-    throw InputError(error.what());
-  }
-}
-
-class JarServers final : public OtherServers {
+class JarServers final : public DrillNodes {
  public:
   JarServers(ServerGroup group, std::uint64_t seed)
-      : run_{std::move(group)}, log_name_(log_name_of(run_.group.cell.id, seed)) {
+      : DrillNodes(group.cell.id, seed), run_{*this, std::move(group)} {
     add_archive(run_.group.install);
     for (const auto& [name, other] : run_.group.install.others) add_archive(*other);
-  }
-
-  void log_to(const std::string& directory) {
-    log_path_ = directory + "/" + log_name_ + ".log";
-    run_.log.open(log_path_);
-    run_.log << kLogHeading;
   }
 
   Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) override {
     if (spec.client != nullptr) return run_traced_client(run_, process, spec, observer);
     return run_traced_server(run_, process, spec, observer);
-  }
-  void check() const override {
-    if (!run_.internal_error.empty()) throw std::runtime_error(run_.internal_error);
-    if (!run_.problem.empty()) throw NotSimulated(run_.problem);
-    if (!run_.log) throw std::runtime_error(log_path_ + ": cannot be written; use another --out");
   }
   World::FinalConsumer final_consumer(Endpoint broker) override {
     return [&drill = drill_of(run_.group.experiment, run_.group.cell), broker](
@@ -76,28 +45,22 @@ class JarServers final : public OtherServers {
       }
     }
   }
-  void copy_log_to(std::vector<std::string>& lines) override { run_.log_copy = &lines; }
-  void log_calls(int copy) override {
-    run_.calls = std::make_unique<sim::traced::CallLog>(
-        copy == 0 ? log_name_ : fmt::format("{}.copy-{}", log_name_, copy));
-  }
-  std::string first_different_call(OtherServers& other) override {
-    return run_.calls->first_difference(*dynamic_cast<JarServers&>(other).run_.calls);
-  }
 
  private:
   void add_archive(const RocketMqInstall& install) {
-    run_.jars[install.class_path].archive = archives_.emplace_back(install).path();
+    const auto make = [&install] { return make_class_archive(install); };
+    const std::string name = digest_of_programs(install.jdk, shown_jars(install));
+    run_.jars[install.class_path].archive =
+        archives_.emplace_back(install.cache, name, "these jars", make).path();
   }
   std::map<std::string, std::string> platform_with(const RocketMqInstall& install) const {
-    const TracedJars& jars = run_.jars.at(install.class_path);
-    return platform_of(install, jars.real_files, jars.listings);
+    RealUse used = run_.jars.at(install.class_path).used;
+    used.files.merge(shown_jars(install));
+    return platform_of(install.jdk, std::move(used));
   }
 
   std::deque<CachedArchive> archives_;
   TracedRun run_;
-  std::string log_name_;
-  std::string log_path_;
 };
 
 }  // namespace
@@ -120,7 +83,7 @@ void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall>
                                                         std::uint64_t seed, bool repeat) {
     auto servers =
         std::make_shared<JarServers>(ServerGroup{whole, cell, installs.at(cell.id)}, seed);
-    if (!logs.empty() && !repeat) servers->log_to(logs);
+    if (!logs.empty() && !repeat) servers->log_to(logs, kLogHeading);
     if (logs_calls && !repeat) servers->log_calls(0);
     return servers;
   };

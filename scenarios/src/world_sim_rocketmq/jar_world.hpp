@@ -4,9 +4,7 @@
 //   jar_support    which drills can run, and what their reports must say
 //   traced_run     one incarnation of a server (traced_server) or of a client (traced_client)
 //   traced_jvm     its command line, and the real files that it sees
-//   isa_level      whether it can run on the tracer's fixed processor
 //   class_archive  the parsed classes, with which a JVM starts faster
-//   archive_cache  keeps them between runs
 #pragma once
 
 #include "scenarios/src/rocketmq/java_command.hpp"

@@ -1,7 +1,5 @@
 real_world_sources += files(
-  'archive_cache.cpp',
   'class_archive.cpp',
-  'isa_level.cpp',
   'jar_support.cpp',
   'jar_world.cpp',
   'traced_client.cpp',

@@ -7,38 +7,33 @@
 namespace drydock::scenarios {
 namespace {
 
-class TracedClient final : JvmSupervisor {
+class TracedClient final : RocketMqNode {
  public:
   TracedClient(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
                Observer& observer)
-      : JvmSupervisor(run, process, spec),
+      : RocketMqNode(run, process, spec),
         dialogue_(*spec.client, drill_of(run.group.experiment, run.group.cell), run.group.cell,
                   [&observer](EventName name, std::int64_t a, std::int64_t b) {
                     observer.event(name, a, b);
                   }) {}
-  ~TracedClient() { end_jvm(); }
+  ~TracedClient() { end_program(); }
 
   Task<void> run() {
-    write_log("drydock: the JVM starts with RocketMQ " + install_.version);
+    note("the JVM starts with RocketMQ " + install_.version);
     sim::traced::Options command = traced_jvm(install_, jars_.archive);
     add_client(install_, spec_, process_.host().address(), command);
     command.input = dialogue_.begin();
-    jvm_ = sim::traced::start_program(process_, std::move(command), *this);
-    if (jvm_ == nullptr) co_return;
-    const sim::traced::Ending ending = co_await jvm_->run();
+    if (!start(process_, std::move(command))) co_return;
+    const sim::traced::Ending ending = co_await program_->run();
     if (!process_.context().terminate.is_set() && !process_.ending())
       give_up("RocketMQ's client ended with " + text_of(ending));
   }
 
  private:
-  void take_line(const std::string& line) override {
+  void take_own_line(const std::string& line) override {
     std::string answers;
     if (!dialogue_.take_line(line, answers)) failure_.remember(line);
-    answers.empty() ? write_log(line) : jvm_->add_input(answers);
-  }
-  Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
-                           SharedBytes bytes) override {
-    co_return co_await file.write_at(worker, offset, std::move(bytes));
+    answers.empty() ? write_log(line) : program_->add_input(answers);
   }
 
   ClientDialogue dialogue_;

@@ -2,8 +2,7 @@
 // and nothing else of the real machine except the system's libraries.
 #pragma once
 
-#include "scenarios/src/rocketmq/java_command.hpp"
-#include "sim/traced/program.hpp"
+#include "scenarios/src/traced/jvm_profile.hpp"
 
 namespace drydock::scenarios {
 
@@ -22,14 +21,5 @@ void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const s
 // Makes it run a client on the host with this address. The client must have been compiled.
 void add_client(const RocketMqInstall& install, const ProgramSpec& spec, std::uint32_t address,
                 sim::traced::Options& jvm);
-
-// Returns a digest of Drydock, the JDK, the jars and the rest of the platform.
-std::string digest_of_programs(const RocketMqInstall& install);
-
-// Returns RunResult::platform. `opened` has the real path of each name that a JVM has opened,
-// and `listings` has the digest of each real directory that one has listed.
-std::map<std::string, std::string> platform_of(const RocketMqInstall& install,
-                                               std::map<std::string, std::string> opened,
-                                               const std::map<std::string, std::string>& listings);
 
 }  // namespace drydock::scenarios

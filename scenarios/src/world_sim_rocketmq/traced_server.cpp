@@ -38,17 +38,17 @@ Duration broker_age_for(const Cell& cell) {
   return needs_age ? Duration::s(60) : Duration();
 }
 
-class TracedServer final : JvmSupervisor, ServerWatcher {
+class TracedServer final : RocketMqNode, ServerWatcher {
  public:
   TracedServer(TracedRun& run, sim::SimProcess& process, const ProgramSpec& spec,
                Observer& observer)
-      : JvmSupervisor(run, process, spec),
+      : RocketMqNode(run, process, spec),
         observer_(observer),
         events_(run.group, spec, process.host().address(), process.clock(), *this),
         helpers_(process.context().scope) {}
   ~TracedServer() {
     events_.end_turn();
-    end_jvm();
+    end_program();
   }
 
   Task<void> run() {
@@ -58,7 +58,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     }
     const std::string conf =
         events_.start({.address = process_.host().address(), .simulated = true});
-    write_log("drydock: the JVM starts with RocketMQ " + install_.version);
+    note("the JVM starts with RocketMQ " + install_.version);
     if (events_.is_broker()) begin_broker();
     sim::traced::Options command = traced_jvm(install_, jars_.archive);
     if (run_.class_lines != nullptr)
@@ -66,9 +66,8 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     if (events_.is_broker() && !is_mounted("/tmp"))
       command.arguments.push_back("-Djava.io.tmpdir=" + mount_point_of_store());
     add_server(install_, spec_, conf, command);
-    jvm_ = sim::traced::start_program(process_, std::move(command), *this);
-    if (jvm_ == nullptr) co_return;
-    const sim::traced::Ending ending = co_await jvm_->run();
+    if (!start(process_, std::move(command))) co_return;
+    const sim::traced::Ending ending = co_await program_->run();
     report_end(ending);
   }
 
@@ -97,10 +96,10 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     observer_.log(LogLevel::error, how);
   }
 
-  void take_line(const std::string& line) override {
+  void take_own_line(const std::string& line) override {
     if (line.starts_with("ERROR ")) {
       repeats_ = std::exchange(last_error_, line) == line ? repeats_ + 1 : 0;
-      if (repeats_ > kFreeRepeats) jvm_->delay_caller(kRepeatedErrorTime);
+      if (repeats_ > kFreeRepeats) program_->delay_caller(kRepeatedErrorTime);
     }
     write_log(line);
     failure_.remember(line);
@@ -123,7 +122,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
     try {
       if (answer) write_log(events_.take_configuration(*answer));
     } catch (const std::runtime_error& difference) {
-      run_.internal_error = difference.what();
+      run_.nodes.internal_error = difference.what();
     }
     co_await connection.close();
   }
@@ -171,7 +170,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
   void listens(std::uint16_t port) override {
     if (!std::exchange(has_listened_, true) && events_.is_broker() &&
         !events_.broker().loses_first_registration)
-      jvm_->delay_caller(kComputeBeforeRegistration);
+      program_->delay_caller(kComputeBeforeRegistration);
     if (!events_.listens(port)) return;
     if (const std::optional<std::string> error = events_.unlogged_key()) give_up(*error);
     if (events_.is_broker()) helpers_.spawn(check_configuration());
@@ -186,7 +185,7 @@ class TracedServer final : JvmSupervisor, ServerWatcher {
         !events_.broker().ha.is_elected() &&
         std::ranges::count(events_.broker().name_servers, to) > 0 &&
         !std::exchange(has_called_name_server_, true))
-      jvm_->delay_caller(kLateConnection);
+      program_->delay_caller(kLateConnection);
   }
 
   bool is_mounted(const std::string& path) const {

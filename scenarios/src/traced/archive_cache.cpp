@@ -1,4 +1,4 @@
-#include "scenarios/src/world_sim_rocketmq/archive_cache.hpp"
+#include "scenarios/src/traced/archive_cache.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -10,9 +10,7 @@
 #include <fstream>
 
 #include "scenarios/src/drill/digest.hpp"
-#include "scenarios/src/world_sim/other_servers.hpp"
-#include "scenarios/src/world_sim_rocketmq/class_archive.hpp"
-#include "scenarios/src/world_sim_rocketmq/traced_jvm.hpp"
+#include "scenarios/src/world/world.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -43,9 +41,10 @@ void make_room_for_archive(const std::filesystem::path& directory) {
 
 }  // namespace
 
-CachedArchive::CachedArchive(const RocketMqInstall& install) {
-  const std::filesystem::path directory = install.cache + "/classes";
-  const std::filesystem::path file = directory / (digest_of_programs(install) + ".jsa");
+CachedArchive::CachedArchive(const std::string& cache, const std::string& name,
+                             const std::string& subject, const std::function<std::string()>& make) {
+  const std::filesystem::path directory = cache + "/classes";
+  const std::filesystem::path file = directory / (name + ".jsa");
   const auto require = [&directory](bool succeeded) {
     if (!succeeded)
       throw NotSimulated(directory.string() +
@@ -59,11 +58,12 @@ CachedArchive::CachedArchive(const RocketMqInstall& install) {
   ::flock(lock.get(), LOCK_EX);
   if (!is_whole_archive(file)) {
     fmt::print(stderr,
-               "drydock: the first run with these jars also makes their class archive, which "
-               "counts against --limit and --max-memory\n");
+               "drydock: the first run with {} also makes a class archive, which counts against "
+               "--limit and --max-memory\n",
+               subject);
     std::string archive;
     try {
-      archive = make_class_archive(install);
+      archive = make();
     } catch (const NotSimulated&) {
       return;  // If the user's own run has the same problem, it reports that.
     }

@@ -1,4 +1,4 @@
-#include "scenarios/src/world_sim_rocketmq/isa_level.hpp"
+#include "scenarios/src/traced/isa_level.hpp"
 
 #include <elf.h>
 
