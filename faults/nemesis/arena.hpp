@@ -10,6 +10,7 @@
 //   pod_episodes   episodes for brokers in Kubernetes pods
 //   lease_episodes  episodes for a broker on a shared file system
 //   jar_episodes  plans for RocketMQ's jars
+//   program_episodes  plans for the user's own programs
 //   nemesis     swarm, weights and atlas: from a seed to a plan
 //
 // What it does not do: run anything, or know how a scenario is written.

@@ -9,5 +9,6 @@ faults_sources += files(
   'lease_episodes.cpp',
   'nemesis.cpp',
   'pod_episodes.cpp',
+  'program_episodes.cpp',
   'raft_episodes.cpp',
 )

@@ -13,6 +13,7 @@ class SimTimeline final : public Timeline {
 
   std::int64_t now_ns() const override { return kernel_.now(); }
   void post(Wakeup& wakeup) override { kernel_.post(wakeup); }
+  void post_first(Wakeup& wakeup) override { kernel_.post_urgent(wakeup); }
   void after(Wakeup& wakeup, Duration delay) override { kernel_.after(wakeup, delay); }
   std::uint64_t occurrences(EventName name) const override {
     return kernel_.triggers().occurrences(name);

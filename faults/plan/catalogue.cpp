@@ -326,6 +326,10 @@ constexpr KindEntry kCatalogue[] = {
      "the cluster has recovered, and the server keeps its new release",
      R"({"do": "operator.upgrade", "on": "role:master", "to": "5.5.1", "when": {"at": "1 s"}})", "",
      [](const Fault& fault) { return "to " + fault.parameters.release; }},
+    {FaultKind::operator_run, "operator.run", Subject::process, Harm::breaks, "",
+     "runs a program of the drill that has the role step, such as a command of mqadmin",
+     "the program has exited", R"({"do": "operator.run", "on": "reset", "when": {"at": "1 s"}})",
+     ""},
 };
 
 constexpr bool follows_the_enumeration() {
@@ -340,6 +344,10 @@ static_assert(follows_the_enumeration());
 }  // namespace
 
 std::span<const KindEntry> catalogue() { return kCatalogue; }
+
+bool ends_by_itself(FaultKind kind) {
+  return kind == FaultKind::operator_upgrade || kind == FaultKind::operator_run;
+}
 
 const KindEntry& entry_of(FaultKind kind) {
   ENSURE(kind < FaultKind::count_);

@@ -64,6 +64,8 @@ struct KindEntry {
 // In the order of the enumeration.
 std::span<const KindEntry> catalogue();
 const KindEntry& entry_of(FaultKind kind);
+// Returns true if the fault is a procedure that ends when it is complete.
+bool ends_by_itself(FaultKind kind);
 // Returns the members of a kind, as `KindEntry::members` lists them.
 std::vector<std::string_view> members_of(FaultKind kind);
 // Whether it is among the members of that kind.

@@ -85,6 +85,7 @@ enum class FaultKind : std::uint8_t {
   volume_api_error,
   volume_busy,
   operator_upgrade,
+  operator_run,
   count_,
 };
 

@@ -83,6 +83,9 @@ class Targets {
   virtual void arm(ProcessHandle& process, const AtCrashPoint& at, Wakeup& wakeup) {
     process.arm(at, wakeup);
   }
+  // Runs `wakeup` when programs have printed this many further lines of the fact, before the
+  // program of the last one continues.
+  virtual void at_fact(const std::string& /*name*/, std::uint64_t /*lines*/, Wakeup& /*wakeup*/) {}
   // Starts a process again, as its supervisor would. A process that is shutting down starts when it
   // has ended. The call has no effect if the process is running or its host is powered off.
   virtual void restart(const std::string& name) = 0;

@@ -19,6 +19,8 @@ class Timeline {
   virtual std::int64_t now_ns() const = 0;
   // Runs `wakeup` after the events that are due now.
   virtual void post(Wakeup& wakeup) = 0;
+  // Runs it before those events, if the world can do that.
+  virtual void post_first(Wakeup& wakeup) { post(wakeup); }
   virtual void after(Wakeup& wakeup, Duration delay) = 0;
   // Returns how often all processes together have emitted the event since the start of the run.
   virtual std::uint64_t occurrences(EventName name) const = 0;

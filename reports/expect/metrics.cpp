@@ -6,6 +6,7 @@
 
 #include "engine/types/ensure.hpp"
 #include "reports/evidence/disk_figures.hpp"
+#include "reports/expect/check_metrics.hpp"
 #include "reports/expect/failover_metrics.hpp"
 #include "reports/expect/kubernetes_metrics.hpp"
 #include "reports/expect/pop_metrics.hpp"
@@ -991,6 +992,7 @@ constexpr MetricFamily kFamilies[] = {
     {"Fenced brokers", kFencedBrokers},
     {"Elections", kFailoverMetrics},
     {"Kubernetes", kKubernetesMetrics},
+    {"Your own programs", kCheckMetrics},
 };
 
 constexpr auto kDefinitions = [] {
@@ -1145,6 +1147,10 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
   for (const MetricDef* const row : kDefinitions) {
     if (row->needs_owner() || row->owner == Owner::waiter || row->metric == Metric::stage) continue;
     if (row->metric == Metric::status) continue;
+    // Without Drydock's producers, the other figures are about no message.
+    if (!run.has_own_load() && row->metric < Metric::check_missing &&
+        row->metric != Metric::corruption)
+      continue;
     // The run alone does not say whether these two needs were met.
     if (row->has(kExpectation) || row->has(kInventory)) continue;
     if (row->owner == Owner::group && run.groups.empty()) continue;
@@ -1193,7 +1199,12 @@ std::span<const Metric> damage_metrics() {
                                                  Metric::interrupted_recoveries,
                                                  Metric::blind_renewals,
                                                  Metric::shared_epochs,
-                                                 Metric::torn_records});
+                                                 Metric::torn_records,
+                                                 Metric::check_missing,
+                                                 Metric::check_unexpected,
+                                                 Metric::check_repeated,
+                                                 Metric::check_out_of_order,
+                                                 Metric::check_stalls});
   return kDamage;
 }
 

@@ -13,6 +13,9 @@ export interface Timeline {
   end_ns: number;
   lanes: Lane[];
   series: Series[];
+  /** What the programs of a drill have printed. */
+  output?: [at_ns: number, program: string, text: string][];
+  omitted_lines?: number;
 }
 export interface Lane {
   kind: "host" | "broker" | "process" | "program" | "state" | "sync-state-set" | "reservation" | "routes" | "destination";
@@ -20,7 +23,7 @@ export interface Lane {
   changes: [at_ns: number, state: string][];
 }
 export interface Series {
-  kind: "sends" | "latency" | "dirty" | "queue" | "lag" | "unflushed" | "waiting";
+  kind: "sends" | "keys" | "latency" | "dirty" | "queue" | "lag" | "unflushed" | "waiting";
   /** The sends named "added" are those of "acked" that were made only for the timeline. */
   name: string;
   values: number[];

@@ -35,6 +35,9 @@ std::string timeline_to_json(const RunTimeline& timeline) {
   }
   for (const auto& [kind, name, values] : timeline.series)
     json["series"].push_back({{"kind", kind}, {"name", name}, {"values", values}});
+  for (const auto& [at_ns, program, text] : timeline.output)
+    json["output"].push_back(nlohmann::json::array({at_ns, program, text}));
+  if (timeline.omitted_lines > 0) json["omitted_lines"] = timeline.omitted_lines;
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 

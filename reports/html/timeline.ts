@@ -10,6 +10,7 @@ import type { Format, Group, Scale, Svg } from "./charts";
 import type { Fault, Lane, Series, Timeline } from "./data";
 import { button, el, hint } from "./dom";
 import { bytes, count, moment, roundDuration } from "./format";
+import { outputView } from "./output";
 
 /** The part of a run that the charts need besides its timeline. */
 interface Run {
@@ -31,6 +32,7 @@ const PEAK_LABEL_WIDTH = 80;
 // `unit` converts a recorded value to what `format` takes.
 const PANELS: Record<Series["kind"], { title: string; unit: number; format: Format }> = {
   sends: { title: "Sends per second", unit: 1, format: (rate) => count(Number(rate.toPrecision(4))) },
+  keys: { title: "New keys per second", unit: 1, format: (rate) => count(Number(rate.toPrecision(4))) },
   latency: { title: "Latency of acked sends", unit: 1000, format: roundDuration },
   waiting: { title: "Unanswered sends, peak", unit: 1, format: count },
   lag: { title: "Replication lag, peak", unit: 1, format: bytes },
@@ -56,6 +58,7 @@ const STATE_STYLES = new Map([
   ["up", "up"],
   ["running", "slave"],
   ["finished", "up"],
+  ["not started", "up"],
   ["starting", "busy"],
   ["stopping", "busy"],
   ["paused", "busy"],
@@ -102,7 +105,7 @@ function visiblePart(fault: Fault, [from, to]: Span): Span | null {
 
 /** Returns the intervals of a series that overlap the span. An interval without a value has NaN. */
 function intervals(series: Series, { step_ns: step, load_ns, end_ns }: Timeline, [from, to]: Span): Interval[] {
-  const isRate = series.kind === "sends";
+  const isRate = series.kind === "sends" || series.kind === "keys";
   const merged = isRate ? Math.ceil((to - from) / step / RATE_POINTS) : 1;
   const result: Interval[] = [];
   let i = Math.floor(from / step / merged) * merged;
@@ -295,7 +298,8 @@ function drawLanes(box: HTMLElement, run: Run, lanes: Lane[], x: Scale, namesAbo
 export function sendsChart(run: Run, timeline: Timeline): HTMLElement {
   return figure((box, width) => {
     const x = timeScale(wholeSpan(run, timeline), 48, width);
-    if (drawPanel(box, { run, timeline, x, kind: "sends", height: 170 }) === null) {
+    const kind = timeline.series.some((series) => series.kind === "keys") ? "keys" : "sends";
+    if (drawPanel(box, { run, timeline, x, kind, height: 170 }) === null) {
       box.append(hint("This drill has no producers."));
     }
   });
@@ -393,6 +397,7 @@ export function timelineView(run: Run, timeline: Timeline): HTMLElement {
       readouts.push(panel.readout);
       interact(panel.svg, x);
     }
+    box.append(...outputView(timeline, span));
     pointAt(cursor !== null && cursor >= span[0] && cursor <= span[1] ? cursor : null);
   });
 

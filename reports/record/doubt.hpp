@@ -25,14 +25,16 @@ enum class DoubtKind : std::uint8_t {
   incomplete,       // What was not examined could make an expectation false.
   missing_probe,    // The world cannot measure an expectation's metric.
   too_few_seeds,
-  differs,  // The runs differ from the user's files in a way that could change the result.
+  differs,   // The runs differ from the user's files in a way that could change the result.
+  program,   // A program of the drill has not done its part.
+  untested,  // Nothing in the run could have broken a check.
 };
 
 inline constexpr auto kDoubtNames = std::to_array<std::string_view>(
     {"unsimulated", "unfinished", "out-of-memory", "store-unread", "no-takeover", "fault-missed",
      "fault-unfelt", "fault-cut-short", "unreached", "not-applicable", "unmeasured", "incomplete",
-     "missing-probe", "too-few-seeds", "differs"});
-static_assert(kDoubtNames.size() == static_cast<std::size_t>(DoubtKind::differs) + 1);
+     "missing-probe", "too-few-seeds", "differs", "program", "untested"});
+static_assert(kDoubtNames.size() == static_cast<std::size_t>(DoubtKind::untested) + 1);
 
 inline std::string_view name_of(DoubtKind kind) {
   return kDoubtNames.at(static_cast<std::size_t>(kind));
@@ -73,12 +75,13 @@ enum class RiskKind : std::uint8_t {
   damaged_copy,
   undelivered,
   unchecked,
+  program_crash,
 };
 
 inline constexpr auto kRiskNames = std::to_array<std::string_view>(
     {"loss", "skipped", "stays-down", "no-answer", "torn", "known-loss", "deleted-unread",
-     "dead-topic", "broker-down", "damaged-copy", "undelivered", "unchecked"});
-static_assert(kRiskNames.size() == static_cast<std::size_t>(RiskKind::unchecked) + 1);
+     "dead-topic", "broker-down", "damaged-copy", "undelivered", "unchecked", "program-crash"});
+static_assert(kRiskNames.size() == static_cast<std::size_t>(RiskKind::program_crash) + 1);
 
 inline std::string_view name_of(RiskKind kind) {
   return kRiskNames.at(static_cast<std::size_t>(kind));

@@ -144,6 +144,12 @@ enum class Metric : std::uint8_t {
   pod_forced_detaches,
   delivery_backlog_rate,
   latent_loss,
+  check_missing,
+  check_unexpected,
+  check_repeated,
+  check_out_of_order,
+  check_stalls,
+  check_redeliveries,
   count_,
 };
 // Drydock 0.1.0 measured the metrics up to this one. New metrics are added at the end.
@@ -269,6 +275,8 @@ struct DrillFacts : ReleasedNoteLists {
   std::optional<JarFacts> jars = std::nullopt;  // Set with --world sim-rocketmq.
   std::vector<ReleaseChange> release_changes = {};
   GroupPlans group_plans = {};
+  bool has_checks = false;   // The drill checks the facts of the user's own programs.
+  bool has_own_load = true;  // If it is false, only those programs send.
 
   const WorldRow& world_row() const { return world_named(world); }
   // Adds a note about Drydock's own broker, unless RocketMQ's servers run in its place.

@@ -13,6 +13,7 @@
 
 #include "engine/types/run_properties.hpp"
 #include "engine/types/wait_place.hpp"
+#include "reports/record/application.hpp"
 #include "reports/record/copy_audit.hpp"
 #include "reports/record/deferred.hpp"
 #include "reports/record/detailed_stage.hpp"
@@ -542,6 +543,8 @@ std::string why_not_checked(Probe missing);
 // The signature of a run that was stopped for its memory. Its verdict is `inconclusive`.
 inline constexpr std::string_view kOutOfMemory = "inconclusive/out-of-memory";
 inline constexpr const char* kNotSimulated = "inconclusive/not-simulated";
+// That of a run in which one of the user's programs has failed before any fault.
+inline constexpr std::string_view kProgramFailed = "inconclusive/program-failed";
 
 struct RunResult {
   std::uint64_t seed = 0;
@@ -598,13 +601,17 @@ struct RunResult {
   RunScope scope = {};
   std::vector<Account> accounts = {};  // One for each topic and consumer group.
   std::vector<Doubt> doubts = {};
-  // With --world sim-rocketmq, the processor, the kernel and the digest of each real file in use.
+  // With traced programs, the processor, the kernel and the digest of each real file in use.
   std::map<std::string, std::string> platform = {};
   std::vector<CopyAudit> copies = {};           // One for each surviving broker of a simulated run.
   std::vector<UpgradeStep> steps = {};          // In the order of the plan, if that has an upgrade.
   std::vector<std::string> failed_checks = {};  // The checker of each of `findings`.
   // Keys of broker.conf that this run is known not to have read. Their values cannot matter to it.
   std::set<std::string> unconsulted_keys = {};
+  std::optional<ApplicationReport> application = std::nullopt;  // Set if the drill has programs.
+
+  // Returns false if only the user's programs have sent, so that there are no sends to measure.
+  bool has_own_load() const { return !application || application->has_own_load; }
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.
@@ -619,7 +626,8 @@ struct RunResult {
   bool fault_took_effect() const { return fault() != nullptr && fault()->began_ns >= 0; }
   // False if the run did not finish. Its figures are then left out of all statistics.
   bool has_figures() const {
-    return verdict != Verdict::harness && signature != kOutOfMemory && signature != kNotSimulated;
+    return verdict != Verdict::harness && signature != kOutOfMemory && signature != kNotSimulated &&
+           signature != kProgramFailed;
   }
 
   friend bool operator==(const RunResult&, const RunResult&) = default;

@@ -23,11 +23,18 @@ struct TimelineLane {
 
 // One value for each step of the timeline. A step without a value has -1.
 struct TimelineSeries {
-  // "sends" or "waiting" (counts), "latency" (us), "dirty" (KiB), "queue" (thousandths), or "lag"
-  // or "unflushed" (bytes).
+  // "sends", "keys" or "waiting" (counts), "latency" (us), "dirty" (KiB), "queue" (thousandths), or
+  // "lag" or "unflushed" (bytes).
   std::string kind;
   std::string name;
   std::vector<std::int64_t> values = {};
+};
+
+// A line that one of the user's programs has printed.
+struct TimelineLine {
+  std::int64_t at_ns = 0;
+  std::string program;
+  std::string text;
 };
 
 struct RunTimeline {
@@ -36,6 +43,8 @@ struct RunTimeline {
   std::int64_t end_ns = 0;   // The load is over, and the stores are read back from here on.
   std::vector<TimelineLane> lanes;
   std::vector<TimelineSeries> series;
+  std::vector<TimelineLine> output = {};
+  std::int64_t omitted_lines = 0;
 };
 
 }  // namespace drydock::reports

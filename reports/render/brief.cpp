@@ -11,6 +11,7 @@
 #include "reports/loss/explain.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
+#include "reports/render/application.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/failover.hpp"
 #include "reports/render/first_screen.hpp"
@@ -214,6 +215,18 @@ void add_refusals(const std::vector<const CellResult*>& cells, Brief& brief) {
   }
 }
 
+// Without Drydock's producers, the columns of the checks replace those of the sends.
+void add_checks(const DrillResult& result, const std::vector<const CellResult*>& cells,
+                Brief& brief) {
+  const Rows columns = check_columns(cells);
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    std::vector<std::string>& row = brief.table[i];
+    if (!result.facts.has_own_load) row.erase(row.begin() + 1, row.end() - 1);
+    row.insert(row.end() - 1, columns[i].begin(), columns[i].end());
+  }
+  std::ranges::move(check_notes(result, cells), std::back_inserter(brief.notes));
+}
+
 void describe_drill(const DrillResult& result, Brief& brief) {
   const DrillFacts& facts = result.facts;
   const std::vector<const CellResult*> cells = by_interest(result);
@@ -244,6 +257,8 @@ void describe_drill(const DrillResult& result, Brief& brief) {
              (in_cell == 0 ? "" : fmt::format(", but {} excused", count_text(in_cell))),
          outage_in_words(summary), verdict_in_words(cell->verdict)});
   }
+  if (facts.has_checks) add_checks(result, cells, brief);
+  if (!facts.has_own_load) return;
   add_groups(cells, brief);
   add_failovers(cells, brief);
   add_consumers(cells, brief);
@@ -286,7 +301,7 @@ Brief brief_of(const DrillResult& result) {
   Brief brief;
   brief.judgement = judge(result);
   brief.hint = "Details: --verbose, or --out DIR.";
-  brief.explanations = explanations_of(result);
+  if (result.facts.has_own_load) brief.explanations = explanations_of(result);
   brief.warnings = warning_notes(result.facts.notes);
   if (result.study) {
     describe_study(result, brief);

@@ -9,6 +9,7 @@
 #include "reports/loss/harm_causes.hpp"
 #include "reports/render/advice_json.hpp"
 #include "reports/render/advice_words.hpp"
+#include "reports/render/application.hpp"
 #include "reports/render/deferred.hpp"
 #include "reports/render/failover.hpp"
 #include "reports/render/groups.hpp"
@@ -616,6 +617,7 @@ Json json_of(const RunResult& run) {
                        {"sent_bytes", run.traffic->sent_bytes}};
   }
   if (run.monitoring) json["monitoring"] = monitoring_json(*run.monitoring);
+  if (run.application) json["application"] = application_json(*run.application);
   add_operations(json, run);
   add_deferred(json, run);
   add_examined(json, run);
@@ -911,6 +913,7 @@ RunResult run_from_json(const std::string& text) {
   if (json.contains("traffic"))
     run.traffic = {json.at("traffic").at("written_bytes"), json.at("traffic").at("sent_bytes")};
   if (json.contains("monitoring")) run.monitoring = monitoring_from(json.at("monitoring"));
+  if (json.contains("application")) run.application = application_from(json.at("application"));
   take_operations(json, run);
   read_deferred(json, run);
   read_examined(json, run);

@@ -12,6 +12,16 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Account, topic, group, sends, acked, delivere
 
 namespace {
 
+nlohmann::json optional_time_json(std::optional<std::int64_t> time_ns) {
+  return time_ns ? nlohmann::json(*time_ns) : nlohmann::json();
+}
+
+std::optional<std::int64_t> time_unless_null(const nlohmann::json& json) {
+  return json.is_null() ? std::nullopt : std::optional(json.get<std::int64_t>());
+}
+
+}  // namespace
+
 nlohmann::json doubts_json(const std::vector<Doubt>& doubts) {
   nlohmann::json all = nlohmann::json::array();
   for (const Doubt& doubt : doubts) {
@@ -25,16 +35,6 @@ nlohmann::json doubts_json(const std::vector<Doubt>& doubts) {
   }
   return all;
 }
-
-nlohmann::json optional_time_json(std::optional<std::int64_t> time_ns) {
-  return time_ns ? nlohmann::json(*time_ns) : nlohmann::json();
-}
-
-std::optional<std::int64_t> time_unless_null(const nlohmann::json& json) {
-  return json.is_null() ? std::nullopt : std::optional(json.get<std::int64_t>());
-}
-
-}  // namespace
 
 Doubt doubt_from(const nlohmann::json& json) {
   const std::string kind = json.at("kind");

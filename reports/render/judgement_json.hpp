@@ -10,6 +10,7 @@ namespace drydock::reports {
 nlohmann::json judgement_json(const Judgement& judgement);
 // Throws std::runtime_error or an exception of nlohmann::json.
 Doubt doubt_from(const nlohmann::json& json);
+nlohmann::json doubts_json(const std::vector<Doubt>& doubts);
 nlohmann::json accounts_json(const std::vector<Account>& accounts);
 
 // Adds `accounts`, `doubts`, `scope`, each fault's `reach` and each replica's `serving`.

@@ -1,6 +1,7 @@
 render_sources += files(
   'advice_json.cpp',
   'advice_words.cpp',
+  'application.cpp',
   'brief.cpp',
   'brief_details.cpp',
   'brief_layout.cpp',

@@ -26,7 +26,7 @@ Breach breach_of(const CellResult& cell, const RunResult& run) {
     return Breach::loss;
   if (run.deliveries.expired_unread > 0 && breaks(cell, run, Metric::expired_unread))
     return Breach::unread;
-  if (run.verdict == Verdict::safety) return Breach::other;
+  if (run.verdict == Verdict::safety || !run.has_own_load()) return Breach::other;
   if (std::ranges::count(run.faults, "disk.fill", &FaultFact::kind) > 0 &&
       run.health.first(TroubleKind::disk_full) == nullptr &&
       (breaks(cell, run, Metric::status, /*from_below=*/true) ||
@@ -37,6 +37,7 @@ Breach breach_of(const CellResult& cell, const RunResult& run) {
 }
 
 TypedCause cause_of_failure(const CellResult& cell, const RunResult& run, Breach breach) {
+  if (!run.has_own_load()) return {};
   if (breach == Breach::loss) return cause_in(run, std::nullopt);
   for (const auto& [metric, symptom] :
        {std::pair(Metric::expired_unread, Symptom::unread),

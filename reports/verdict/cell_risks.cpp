@@ -19,6 +19,7 @@ class RiskFinder {
   std::vector<RiskNote> find() {
     for (const Account& account : run_.accounts) find_in(account);
     find_outages();
+    if (run_.application) find_crashes(*run_.application);
     for (const CopyAudit& copy : run_.copies) find_in(copy);
     for (const Trouble& trouble : run_.health.troubles) find_in(trouble);
     for (const FaultFact& fault : run_.faults) find_unread_damage(fault);
@@ -83,9 +84,18 @@ class RiskFinder {
     }
   }
 
+  void find_crashes(const ApplicationReport& application) {
+    for (const ProgramSummary& program : application.programs) {
+      if (program.crashes == 0) continue;
+      add(RiskKind::program_crash,
+          fmt::format("{} crashed {}: {}", program.name, counted(program.crashes, "time"),
+                      program.last_crash));
+    }
+  }
+
   void find_outages() {
     using enum Metric;
-    if (!run_.fault_took_effect() || run_.all_sent ||
+    if (!run_.fault_took_effect() || run_.all_sent || !run_.has_own_load() ||
         predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
       return;
     if (!run_.rto.fault_ns || !run_.rto.client_ns)

@@ -18,6 +18,7 @@ namespace {
 // Returns true if another seed with the evidence removes the doubt.
 bool adds_up(const Doubt& doubt) {
   return doubt.kind == DoubtKind::unmeasured || doubt.kind == DoubtKind::fault_unfelt ||
+         doubt.kind == DoubtKind::untested ||
          (doubt.kind == DoubtKind::fault_cut_short && !doubt.expectation.empty());
 }
 
@@ -144,7 +145,8 @@ class CellTally {
     for (auto& [name, account] : accounts_) cell_.accounts.push_back(std::move(account));
     std::vector<Doubt>& doubts = cell_.doubts;
     std::erase_if(doubts, [this](const Doubt& doubt) {
-      return doubt.expectation.empty() && adds_up(doubt) && counts_[key_of(doubt)] < runs_;
+      const bool is_of_run = doubt.expectation.empty() || doubt.kind == DoubtKind::untested;
+      return is_of_run && adds_up(doubt) && counts_[key_of(doubt)] < runs_;
     });
     if (terms.entry) apply_terms_of_entry();
     for (const Doubt& doubt : terms.doubts) {

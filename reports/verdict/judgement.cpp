@@ -222,10 +222,13 @@ std::string pass_of_drill(const DrillResult& result, const Judgement& judgement)
   }
   const std::string objection = first_objection(result, judgement);
   const std::string rest = !objection.empty() ? ", but " + objection
-                           : lost == 0        ? ", and no acked message was lost"
-                                              : "";
-  return fmt::format("every expectation holds{}.{}", rest,
-                     waived.empty() ? "" : " The drill allows " + in_a_list(waived) + ".");
+                           : lost == 0 && !result.facts.has_checks
+                               ? ", and no acked message was lost"
+                               : "";
+  return fmt::format(
+      "every {} holds{}.{}",
+      result.facts.has_checks ? (waived.empty() ? "check" : "other check") : "expectation", rest,
+      waived.empty() ? "" : " The drill allows " + in_a_list(waived) + ".");
 }
 
 std::string reason_for(const DrillResult& result, const Judgement& judgement) {
@@ -256,8 +259,9 @@ std::string reason_for(const DrillResult& result, const Judgement& judgement) {
     }
     case Status::fail: break;
   }
-  if (std::ranges::all_of(result.cells,
-                          [](const CellResult& cell) { return summarise(cell).acked == 0; }))
+  if (!result.facts.has_checks && std::ranges::all_of(result.cells, [](const CellResult& cell) {
+        return summarise(cell).acked == 0;
+      }))
     return "no send succeeded.";
   if (!result.study) return fmt::format("a check failed{}.", where);
   const CommonFaults common = common_faults_of(result);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "reports/expect/check_metrics.hpp"
 #include "reports/expect/expect.hpp"
+#include "reports/facts/checks.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/damage.hpp"
 #include "reports/verdict/expectation_doubts.hpp"
@@ -31,6 +33,7 @@ class RunJudge {
     for (const Damage& damage : damage_of(run_, expectations_))
       fail(Verdict::safety, damage.checker, damage.text);
     find_failed_first_starts();
+    if (run_.application) judge_application(*run_.application);
     for (const UpgradeStep& step : run_.steps) judge_step(step);
     find_unfinished_work();
     if (find_fault_doubts()) {
@@ -105,6 +108,21 @@ class RunJudge {
     }
   }
 
+  void judge_application(const ApplicationReport& application) {
+    for (const CheckReport& report : application.checks) {
+      const FactCheck& check = report.check;
+      if (!report.answered || report.failed == 0 || allow(expectations_, metric_of(check.kind)))
+        continue;
+      const std::string_view kind = kCheckKindNames.at(static_cast<std::size_t>(check.kind));
+      fail(Verdict::safety, std::string(kind) + "-" + check.fact, failure_text(report));
+    }
+    for (const std::string& stall : application.stalls) {
+      if (!allow(expectations_, Metric::check_stalls))
+        fail(Verdict::liveness, "application-stalled", stall);
+    }
+    for (const Doubt& each : application.doubts) doubt(name_of(each.kind), each);
+  }
+
   void judge_step(const UpgradeStep& step) {
     const FaultFact& fault = run_.faults.at(step.fault);
     const std::string name = fault.what() + " on " + fault.target + ": ";
@@ -164,7 +182,7 @@ class RunJudge {
 
   void find_stalls(const std::optional<Stall>& stall) {
     // A drill with the phase `repair` foresees this outage, so it is a risk.
-    if (run_.health.first(TroubleKind::repair) != nullptr) return;
+    if (run_.health.first(TroubleKind::repair) != nullptr || !run_.has_own_load()) return;
     if (demands_ == Demands::safety || run_.all_sent || expects_failed_start() ||
         expects(Metric::rto, std::nullopt) || expects(Metric::rto_fault, std::nullopt))
       return;
@@ -231,6 +249,13 @@ void give_up_unsimulated(RunResult& run, std::string why) {
   run.verdict = Verdict::inconclusive;
   run.signature = kNotSimulated;
   run.doubts = {{DoubtKind::unsimulated, run.note}};
+}
+
+void give_up_for_program(RunResult& run, std::string why) {
+  give_up(run, std::move(why));
+  run.verdict = Verdict::inconclusive;
+  run.signature = kProgramFailed;
+  run.doubts = {{DoubtKind::program, run.note}};
 }
 
 }  // namespace drydock::reports

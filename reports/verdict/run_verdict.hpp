@@ -23,5 +23,7 @@ void give_up(RunResult& run, std::string why, std::string_view cause = "exceptio
 void give_up_for_memory(RunResult& run, std::string why);
 // The run is inconclusive, because one of its programs cannot be simulated.
 void give_up_unsimulated(RunResult& run, std::string why);
+// The run is inconclusive, because one of the user's programs has failed before any fault.
+void give_up_for_program(RunResult& run, std::string why);
 
 }  // namespace drydock::reports

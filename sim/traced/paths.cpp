@@ -105,6 +105,20 @@ bool Paths::is_implied(const std::string& name) const {
                              [&](const auto& text) { return text.first.starts_with(name + "/"); });
 }
 
+std::map<std::string, bool> Paths::given_names_in(const std::string& directory) const {
+  std::map<std::string, bool> names;
+  const auto add = [&](const std::string& path, bool is_directory) {
+    if (directory == "/" || !path.starts_with(directory + "/")) return;
+    const std::string rest = path.substr(directory.size() + 1);
+    names[rest.substr(0, rest.find('/'))] = is_directory || rest.contains('/');
+  };
+  std::error_code unknown;
+  for (const auto& [shown, real] : options_.renamed)
+    add(shown, std::filesystem::is_directory(real, unknown));
+  for (const auto& [shown, text] : options_.texts) add(shown, false);
+  return names;
+}
+
 Path::Kind Paths::kind_of(const std::string& name) const {
   if (texts_.contains(name)) return Path::Kind::special;
   if (is_real(name)) return Path::Kind::real;

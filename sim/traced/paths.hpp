@@ -64,6 +64,9 @@ class Paths {
   std::vector<std::shared_ptr<Mount>> mounts() const;
   dev_t device_of(const std::string& name);
   bool is_implied(const std::string& name) const;
+  // Returns the entries of a simulated directory that lead to Options::renamed or Options::texts,
+  // and for each whether it is a directory.
+  std::map<std::string, bool> given_names_in(const std::string& directory) const;
 
   FileSystem& files;
   RealFiles real_files;

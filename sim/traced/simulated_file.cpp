@@ -110,6 +110,10 @@ Task<std::vector<DirectoryEntry>> SimulatedDirectory::list(Call& call) {
     if (const Inode* const found = paths_.inode_at(name + "/" + file.name))
       entries.push_back({file.name, inode_status(*found, 0)});
   }
+  for (const auto& [child, is_directory] : paths_.given_names_in(name)) {
+    if (std::ranges::count(entries, child, &DirectoryEntry::name) == 0)
+      entries.push_back({child, plain_status(is_directory ? S_IFDIR : S_IFREG, 0)});
+  }
   // Linux lists names in the order of a hash, so a program must not rely on any order.
   call.process.random.shuffle(std::span(entries));
   co_return entries;

@@ -56,6 +56,7 @@ TABLE = {
     "scenarios/world_hosts": ["scenarios/world_linux", "scenarios/world_sim", "scenarios/readers"],
     "scenarios/traced": ["scenarios/world_sim", "scenarios/rocketmq", "sim/traced"],
     "scenarios/world_sim_rocketmq": ["scenarios/traced"],
+    "scenarios/commands": ["scenarios/traced"],
     "scenarios/advice": ["scenarios/readers"],  # A fix edits the addresses and paths that they read.
     "scenarios/experiment": ["scenarios/world_sim", "scenarios/readers"],
     "scenarios/readers": ["scenarios/*", "sim"],
@@ -83,6 +84,7 @@ OUTSIDE_HEADERS = re.compile(
     r"|(?:sys|linux|net|netinet|arpa|asm)/[^>]*|boost/asio[^>]*)>")
 MAY_REACH_OUTSIDE = ("engine/linux/", "faults/on_linux/", "faults/real_disk/", "scenarios/src/world_linux/",
                      "scenarios/src/world_hosts/", "scenarios/src/world_sim_rocketmq/", "scenarios/src/traced/",
+                     "scenarios/src/commands/",
                      "scenarios/src/rocketmq/", "scenarios/src/readers/", "sim/traced/", "tools/", "tests/")
 
 _INCLUDE = re.compile(r'#\s*include\s*([<"])([^>"]+)[>"]')

@@ -199,9 +199,9 @@ std::string ExplorationReport::failures() const {
   return text;
 }
 
-std::string ExplorationReport::summary() const {
+std::string ExplorationReport::summary(const std::string& checked) const {
   std::string text = line("runs", count_text(runs_) + ", with " + counted(faults_, "fault") +
-                                      " and " + counted(acked_, "acknowledged message") + "; " +
+                                      " and " + counted(acked_, checked) + "; " +
                                       count_text(repeated_) + " were run twice and compared");
   if (failed_ > 0) text += line("failed", count_text(failed_) + ": " + failures());
   if (failed_ == 0 && passed_ > 0) {

@@ -50,7 +50,7 @@ class ExplorationReport {
   std::int64_t unexplained() const { return unexplained_; }
   // "safety/acked-loss 3, liveness/no-write 1"
   std::string failures() const;
-  std::string summary() const;
+  std::string summary(const std::string& checked = "acknowledged message") const;
   // Design, section 0. Drawn faults may leave nobody to read a store, so it is 4 only if no run
   // gave an answer, nothing was acknowledged, or more than 1 % gave none though their integrity was
   // in force.

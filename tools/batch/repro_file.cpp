@@ -70,6 +70,11 @@ const scenarios::Cell& ReproFile::cell_of(const reports::ReproRun& run) const {
 }
 
 void ReproFile::require_model() const {
+  if (experiment_.drill.has_programs()) {
+    throw InputError(file_ +
+                     ": a run with programs can only be replayed as a whole; use drydock replay "
+                     "or shrink with this file, or read the logs that --out has kept");
+  }
   if (!world().traced) return;
   throw InputError(file_ +
                    ": a run of --world sim-rocketmq can only be replayed as a whole; use drydock "
@@ -133,6 +138,9 @@ void save_failure(const std::string& directory, const scenarios::Trial& trial,
   const std::string heading =
       "// " + printable(outcome.signature + ": " + outcome.note) + "\n" +
       (trial.perturb ? "// Run it with --perturb.\n" : "") +
+      (trial.scenario.at("/programs").empty()
+           ? ""
+           : "// Run it with --allow-programs, in the directory of the search.\n") +
       (outcome.jars ? "// Run it with --world sim-rocketmq and the same jars. "
                       "Only repro.json repeats the run exactly.\n"
                     : "");

@@ -19,12 +19,14 @@ class ReproFile {
   const reports::WorldRow& world() const {
     return repro_.jars ? reports::kJarWorld : reports::kModelWorld;
   }
+  // Returns true if the runs have RocketMQ's jars or the user's programs.
+  bool is_traced() const { return world().traced || experiment_.drill.has_programs(); }
   // This one is assembled for that world, but it has no jars.
   const scenarios::Experiment& experiment() const { return experiment_; }
   scenarios::Experiment experiment_for(const scenarios::LoadTarget& target) const;
   const std::vector<reports::ReproRun>& runs() const { return repro_.runs; }
   const std::optional<reports::JarFacts>& jars() const { return repro_.jars; }
-  // Throws if the runs are those of RocketMQ's jars. `trial_of` does that too.
+  // Throws if the runs are traced. `trial_of` does that too.
   void require_model() const;
   // `number`: of --run, from 1.
   const reports::ReproRun& run(std::int64_t number) const;

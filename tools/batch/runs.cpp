@@ -62,7 +62,8 @@ Duration limit_of(const std::optional<std::string>& limit, const scenarios::Phas
 Duration run_limit_of(const std::optional<std::string>& limit,
                       const scenarios::Experiment& experiment) {
   const Duration usual = limit_of(limit, experiment.drill.phases);
-  return limit || !experiment.world().traced ? usual : std::max(usual, kUnannouncedLimitMax);
+  const bool is_traced = experiment.world().traced || experiment.drill.has_programs();
+  return limit || !is_traced ? usual : std::max(usual, kUnannouncedLimitMax);
 }
 
 std::string packed_run(const reports::RunResult& run) {

@@ -8,6 +8,7 @@
 #include "tools/node/serve_host.hpp"
 #include "tools/store/dump_parts.hpp"
 #include "tools/support/output_file.hpp"
+#include "tools/worlds/own_programs.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -518,6 +519,12 @@ void add_rocketmq(CLI::App& command, std::optional<std::string>& version) {
                       " (default: 5.3.3, unless a scenario names another)")
       ->type_name("VERSION");
   offer(command, "--rocketmq", release_values);
+}
+
+void add_allow_programs(CLI::App& command) {
+  command.add_flag_callback(kAllowPrograms, allow_programs,
+                            "Run the commands in the drill's \"programs\"; the simulator is no "
+                            "sandbox, so allow only those that you trust");
 }
 
 void add_jobs(CLI::App& command, std::optional<int>& jobs) {

@@ -41,6 +41,7 @@ void add_linted_files(CLI::App& command, std::vector<std::string>& files, bool& 
                       const char* help);
 void add_cluster_options(CLI::App& command, scenarios::ClusterOptions& options);
 void add_real_options(CLI::App& command, RealOptions& options);
+void add_allow_programs(CLI::App& command);
 void add_jobs(CLI::App& command, std::optional<int>& jobs);
 void add_max_memory(CLI::App& command);
 // Adds --limit and --max-memory.

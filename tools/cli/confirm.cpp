@@ -134,7 +134,7 @@ class ConfirmCommand {
     }
     describe_for_jars(jars);
     install_jars(options_.real, options_.out ? *options_.out + kLogFolder : "", jars);
-    if (options_.out) reset_rocketmq_logs(*options_.out, jars);
+    if (options_.out) reset_logs(*options_.out, jars);
     result_.facts.notes = jars.facts.notes;
   }
 

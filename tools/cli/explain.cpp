@@ -18,6 +18,7 @@
 #include "tools/batch/repro_file.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/worlds/own_programs.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -45,6 +46,7 @@ ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
                                 "again with --out");
   }
   ListedRuns listed{scenarios::load_scenario(file + "#/scenario", json.at("scenario").dump()), {}};
+  refuse_programs(listed.experiment.drill, "explain");
   listed.experiment.perturb = json.value("perturb", false);
   for (const nlohmann::json& cell : json.at("cells")) {
     for (const nlohmann::json& run : cell.at("runs")) {

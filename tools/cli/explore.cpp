@@ -143,7 +143,12 @@ int finish(const ExploreOptions& options, const SearchWorld& world, const Explor
 
 void print_heading(const ExploreOptions& options, const SearchWorld& world) {
   print_plain("exploring     " + world.subject + "\n");
-  if (!options.experiment.scenario.empty()) print_plain(kOfOwnScenario);
+  if (world.facts.has_checks) {
+    print_plain(
+        "scenario      Generated faults replace its faults and expectations. Its checks apply.\n");
+  } else if (!options.experiment.scenario.empty()) {
+    print_plain(kOfOwnScenario);
+  }
 }
 
 int explore_here(const ExploreOptions& options, SearchWorld& world) {
@@ -296,13 +301,14 @@ int explore(const ExploreOptions& given) {
     options.experiment.rocketmq = version_of(preset->release());
   const std::vector<scenarios::Experiment> clusters =
       experiments_to_explore(options, target_of(row, options.real));
-  const std::unique_ptr<SearchWorld> world = row.traced ? search_jars(options, clusters)
-                                             : row.virtual_time
-                                                 ? search_model(options, clusters)
-                                                 : search_on_linux(options, clusters);
+  const std::unique_ptr<SearchWorld> world =
+      clusters.front().drill.has_programs() ? search_programs(options, clusters.front())
+      : row.traced                          ? search_jars(options, clusters)
+      : row.virtual_time                    ? search_model(options, clusters)
+                                            : search_on_linux(options, clusters);
   if (!options.remote.collects()) return explore_remotely(options, *world);
   print_cluster_warnings(world->facts);
-  if (options.experiment.names_cluster()) {
+  if (options.experiment.names_cluster() || world->facts.has_checks) {
     for (const std::string& line : world->facts.notes.of(reports::NoteKind::unknown_key))
       print_plain(reports::paragraph("WARNING", printable(line), 14, terminal_width()));
     for (const std::string& line : world->facts.notes.of(reports::NoteKind::notice))

@@ -26,7 +26,7 @@ using scenarios::Outcome;
 int replay_whole(const ReproFile& repro, const std::vector<reports::ReproRun>& recorded,
                  const ReplayOptions& options) {
   const scenarios::Experiment experiment =
-      repro.world().traced ? load_on_recorded_jars(repro, options.home) : repro.experiment();
+      repro.is_traced() ? load_on_recorded_jars(repro, options.home) : repro.experiment();
   std::vector<WantedRun> wanted;
   for (const reports::ReproRun& run : recorded) wanted.push_back({&repro.cell_of(run), run.seed});
   const std::vector<reports::RunResult> again =
@@ -152,15 +152,14 @@ int replay(const ReplayOptions& options) {
   const reports::ReproRun& run = repro.run(options.run.value_or(1));
   check_home_option(repro, options.home);
   const bool varied = options.seeds || options.rocketmq || options.out;
-  if (varied && !repro.world().traced)
+  if ((varied && !repro.is_traced()) || (options.rocketmq && !repro.world().traced))
     throw InputError(
         "--seed, --rocketmq and --out need a run of --world sim-rocketmq; use drydock run "
         "with the drill.json of this failure");
   if (options.at) return branch(repro.trial_of(run), run, options);
   if (options.until) return watch(repro.trial_of(run), options) ? 0 : kInconclusive;
   if (options.trace) watch(repro.trial_of(run), options);
-  if (repro.world().traced && (varied || !run.finding.empty()))
-    return replay_on_jars(repro, options);
+  if (repro.is_traced() && (varied || !run.finding.empty())) return replay_on_jars(repro, options);
   const bool one = options.trace || options.run;
   return replay_whole(repro, one ? std::vector{run} : repro.runs(), options);
 }

@@ -42,6 +42,7 @@
 #include "tools/support/output_file.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/worlds/own_programs.hpp"
 #include "tools/worlds/world_functions.hpp"
 
 namespace drydock::cli {
@@ -203,6 +204,8 @@ LoadedDrill load_drill(const RunOptions& options, scenarios::ClusterSpec cluster
   experiment.evidence = options.evidence;
   if (options.perturb) experiment.facts.replay += " --perturb";
   if (options.verify) experiment.facts.replay += " --verify";
+  if (options.remote.wanted()) refuse_programs(experiment.drill, "--on");
+  install_programs(options.real, options.out ? *options.out + kProgramLogFolder : "", experiment);
   if (options.hosts) {
     drill.hosts_file = hosts::prepare_for_hosts(experiment, *options.hosts, options.destroy_data);
   } else if (world.traced) {
@@ -238,7 +241,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   const scenarios::Experiment& experiment = drill.experiment;
   BatchOptions batch_options = drill.batch_options;
   batch_options.title = step_title(drill, RunStep::faults);
-  if (options.world->traced) announce_jar_time(experiment, batch_options);
+  if (options.world->traced && !experiment.programs) announce_jar_time(experiment, batch_options);
   result = options.world->virtual_time
                ? run_batch(experiment, batch_options)
                : run_batch_on_linux(experiment, batch_options, options, drill.hosts_file);
@@ -250,7 +253,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
           study_faults(*drill.main_job, batch_options, result));
       result.study = study;
       if (!result.interrupted) finish_main_job(drill, *study, result, printed, written);
-    } else if (!result.interrupted && wants_advice(options)) {
+    } else if (!result.interrupted && wants_advice(options) && !experiment.programs) {
       const Progress progress(std::nullopt, step_title(drill, RunStep::advice));
       advise_briefly(experiment, {options.jobs, options.limit}, result);
     }

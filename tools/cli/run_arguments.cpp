@@ -36,6 +36,7 @@ void group_run_options(CLI::App& command) {
   group_options(command, "RocketMQ's own programs, and real machines",
                 {"--world", "--rocketmq-home", "--disk-dir", "--kinds", "--clients", "--hosts",
                  "--destroy-data"});
+  group_options(command, "Your own programs", {"--allow-programs"});
   group_options(command, "Upgrades", {"--to", "--to-set"});
   group_options(command, "Resources", {"--jobs", "--limit", "--max-memory"});
   group_options(
@@ -145,6 +146,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->add_flag("--destroy-data", options->destroy_data,
                  "Allow the drill to overwrite the disk of --hosts")
       ->needs(hosts);
+  add_allow_programs(*command);
   add_jobs(*command, options->jobs);
   add_limit(*command, options->limit);
   command->add_flag("--verify", options->verify,

@@ -79,7 +79,7 @@ void invalidate_run_files(const RunOptions& options, const scenarios::Experiment
   result.facts.notes.add(reports::NoteKind::notice, "This run has not finished.");
   write_run_files(files, experiment, result);
   write_page(files, result, reports::brief_of(result), {});
-  if (options.out) reset_rocketmq_logs(*options.out, experiment);
+  if (options.out) reset_logs(*options.out, experiment);
 }
 
 void write_run_files(const RunOptions& options, const scenarios::Experiment& experiment,

@@ -92,15 +92,18 @@ void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experime
       "here, give the repro.json of --out to drydock why.");
 }
 
-void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment) {
-  const std::string logs = out + kLogFolder;
-  std::error_code unknown;
-  for (const std::filesystem::path& file : std::filesystem::directory_iterator(logs, unknown)) {
-    if (!file.filename().string().contains("seed-") || file.extension() != ".log") continue;
-    if (experiment.world().traced) check_output_file("--out", file, OutputKind::rocketmq_log);
-    remove_earlier_output(file, OutputKind::rocketmq_log);
+void reset_logs(const std::string& out, const scenarios::Experiment& experiment) {
+  for (const auto& [logs, is_used] :
+       {std::pair(out + kLogFolder, experiment.world().traced),
+        std::pair(out + kProgramLogFolder, experiment.drill.has_programs())}) {
+    std::error_code unknown;
+    for (const std::filesystem::path& file : std::filesystem::directory_iterator(logs, unknown)) {
+      if (!file.filename().string().contains("seed-") || file.extension() != ".log") continue;
+      if (is_used) check_output_file("--out", file, OutputKind::rocketmq_log);
+      remove_earlier_output(file, OutputKind::rocketmq_log);
+    }
+    if (is_used) make_directory(logs);
   }
-  if (experiment.world().traced) make_directory(logs);
 }
 
 // The same runs of the model show how long they are.

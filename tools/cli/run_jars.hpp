@@ -9,12 +9,13 @@
 namespace drydock::cli {
 
 inline constexpr const char* kLogFolder = "/rocketmq-logs";
+inline constexpr const char* kProgramLogFolder = "/program-logs";
 
 // Checks the options and the drill, finds the JDK and the jars, and makes the experiment use them.
 void prepare_for_jars(const RunOptions& options, scenarios::Experiment& experiment);
 
 // Removes the logs of an earlier invocation from --out, and makes room for those of the experiment.
-void reset_rocketmq_logs(const std::string& out, const scenarios::Experiment& experiment);
+void reset_logs(const std::string& out, const scenarios::Experiment& experiment);
 
 // These print an estimate of the real time to standard error. Each wanted run counts `times` times.
 void announce_jar_time(const scenarios::Experiment& experiment, std::vector<WantedRun> wanted,

@@ -47,7 +47,8 @@ std::string step_title(const LoadedDrill& drill, RunStep step) {
 int timelines_wanted(const LoadedDrill& drill) {
   const RunOptions& options = drill.options;
   if (!options.out || !options.world->virtual_time) return 0;
-  return options.timelines.value_or(options.world->timelines);
+  // Each timeline costs another run of the programs.
+  return options.timelines.value_or(drill.experiment.programs ? 1 : options.world->timelines);
 }
 
 }  // namespace drydock::cli

@@ -117,6 +117,7 @@ void add_explore(CLI::App& app, Chosen& chosen) {
       ->type_name("DIR")
       ->capture_default_str();
   add_explore_world(*command, *options);
+  add_allow_programs(*command);
   add_pool(*command, options->pool);
   add_remote(*command, options->remote, {"--store", "--out", "--shrink-for"})->excludes("--shard");
   offer(*command, "--mode", scenarios::mode_names);
@@ -153,6 +154,7 @@ void add_shrink(CLI::App& app, Chosen& chosen) {
                    "run of --world sim-rocketmq)")
       ->type_name("DURATION");
   add_recorded_home(*command, options->home);
+  add_allow_programs(*command);
   add_pool(*command, options->pool);
   command->footer(
       "Each successful step is saved, so you can interrupt the command and resume from its "
@@ -191,19 +193,21 @@ void add_replay(CLI::App& app, Chosen& chosen) {
   at->needs(branch)->excludes(trace)->excludes(until);
   branch->needs(at)->check(from_one_to(100'000));
   add_recorded_home(*command, options->home);
+  add_allow_programs(*command);
   command
       ->add_option("--rocketmq", options->rocketmq,
                    "For a run of --world sim-rocketmq, replay its plan on this release (default: "
                    "the recorded one)")
       ->type_name("VERSION");
   command
-      ->add_option(
-          "--seed", options->seeds,
-          "For a run of --world sim-rocketmq, also run its plan with these seeds, such as 1..5")
+      ->add_option("--seed", options->seeds,
+                   "For a run of --world sim-rocketmq or with programs, also run its plan with "
+                   "these seeds, such as 1..5")
       ->type_name("SEEDS");
   command
-      ->add_option("--out", options->out,
-                   "For a run of --world sim-rocketmq, keep RocketMQ's logs in this directory")
+      ->add_option(
+          "--out", options->out,
+          "For a run of --world sim-rocketmq or with programs, keep their output in this directory")
       ->type_name("DIR");
   add_pool(*command, options->pool);
   offer(*command, "--rocketmq", release_values);

@@ -7,6 +7,7 @@
 #include "tools/search/shrink_jars.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/worlds/own_programs.hpp"
 
 namespace drydock::cli {
 
@@ -15,11 +16,13 @@ constexpr const char* kTimeLimit = "harness/time-limit";
 int shrink(const ShrinkOptions& options) {
   const TrialPool pool(options.pool);
   const ReproFile repro(options.file);
-  const Duration budget =
-      duration_of("--for", options.budget.value_or(std::string(repro.world().trial_budget)));
+  const Duration budget = duration_of(
+      "--for",
+      options.budget.value_or(std::string(
+          (repro.is_traced() ? with_rocketmq(repro.world()) : repro.world()).trial_budget)));
   check_home_option(repro, options.home);
   std::optional<JarTrials> jars;
-  if (repro.world().traced) jars.emplace(repro, repro.run(options.run), options.home);
+  if (repro.is_traced()) jars.emplace(repro, repro.run(options.run), options.home);
   const scenarios::Trial trial = jars ? jars->first() : repro.trial_of(repro.run(options.run));
   check_directory(options.out);
   const std::string& recorded = repro.run(options.run).signature;
@@ -41,10 +44,11 @@ int shrink(const ShrinkOptions& options) {
   }
   print_plain(
       fmt::format("{}{}: {}\nWrote repro.json and drill.json. To see the failure:\n"
-                  "  drydock replay {}{}\n",
+                  "  drydock replay {}{}{}\n",
                   fault_lines(shrunk.trial), shrunk.outcome.signature,
                   printable(shrunk.outcome.note), path_word(options.out + "/repro.json"),
-                  options.home ? " --rocketmq-home " + path_word(*options.home) : ""));
+                  options.home ? " --rocketmq-home " + path_word(*options.home) : "",
+                  programs_flag(repro.experiment().drill)));
   return 0;
 }
 

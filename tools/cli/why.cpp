@@ -19,6 +19,7 @@
 #include "tools/search/recorded_jars.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/worlds/own_programs.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -33,6 +34,7 @@ scenarios::Experiment subject_of(const WhyOptions& given, AdviceRuns& means) {
   if (options.scenario.empty() || !ReproFile::is_one(options.scenario)) {
     if (run) throw InputError("--run: applies only to a repro.json; use --seed with a scenario");
     scenarios::Experiment experiment = experiment_of(options);
+    refuse_programs(experiment.drill, "why");
     if (given.home)
       throw InputError("--rocketmq-home: applies only to a repro.json of --world sim-rocketmq");
     std::erase_if(experiment.cells,
@@ -43,6 +45,7 @@ scenarios::Experiment subject_of(const WhyOptions& given, AdviceRuns& means) {
                      "drydock why its repro.json");
   }
   const ReproFile repro(options.scenario);
+  refuse_programs(repro.experiment().drill, "why");
   if (repro.world().traced && options != scenarios::ClusterOptions())
     throw InputError(
         "a repro.json includes its cluster and its load; to change them, make a new one with "

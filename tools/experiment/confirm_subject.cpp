@@ -13,6 +13,7 @@
 #include "tools/experiment/main_job.hpp"
 #include "tools/support/terminal.hpp"
 #include "tools/worlds/installation.hpp"
+#include "tools/worlds/own_programs.hpp"
 #include "tools/worlds/world_functions.hpp"
 
 namespace drydock::cli {
@@ -34,10 +35,15 @@ ConfirmSubject experiment_to_confirm(const ExperimentOptions& options, const std
     }
     return {std::move(job.experiment), std::move(job.faults)};
   }
-  if (!ReproFile::is_one(options.scenario)) return {experiment_of(options)};
+  if (!ReproFile::is_one(options.scenario)) {
+    scenarios::Experiment experiment = experiment_of(options);
+    refuse_programs(experiment.drill, "confirm");
+    return {std::move(experiment)};
+  }
   if (options.names_cluster())
     throw InputError("--conf: a repro.json includes its configuration; use --set to change a key");
   const ReproFile repro(options.scenario);
+  refuse_programs(repro.experiment().drill, "confirm");
   recorded = repro.runs();
   scenarios::Experiment experiment = experiment_of(options, repro.experiment().effective);
   experiment.perturb = repro.experiment().perturb;

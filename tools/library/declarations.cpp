@@ -95,7 +95,7 @@ scenarios::Drill topology_of(const Declarations& declared) {
   try {
     const Json json = {{"topology", with_default_disks(declared.topology)}};
     scenarios::Problems problems(drill.source);
-    scenarios::JsonAt(problems, json).with("topology", scenarios::read_topology, drill);
+    scenarios::JsonAt(problems, json).with("topology", scenarios::read_topology, drill, true);
     problems.throw_if_any();
     scenarios::check_simulated(drill);
   } catch (const scenarios::InputError& error) {

@@ -1,24 +1,16 @@
 // drydock explore --world sim-rocketmq
 #include <fmt/format.h>
 
-#include <filesystem>
-
-#include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/layout.hpp"
-#include "tools/batch/runs.hpp"
 #include "tools/search/jar_plans.hpp"
-#include "tools/search/search_worlds.hpp"
-#include "tools/search/shrink_jars.hpp"
+#include "tools/search/traced_search.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/support/terminal.hpp"
 
 namespace drydock::cli {
 namespace {
 
-// The cores wait for each other only at the end of a round.
-constexpr std::int64_t kJarRunsPerJobAndRound = 40;
-constexpr const char* kNotStarted = "not started";
 // Before this release, the logs of Controller mode do not have the lines that show the roles.
 constexpr RocketMqRelease kFirstFollowedController = RocketMqRelease::v5_1_1;
 
@@ -35,13 +27,11 @@ Exclusions checked_exclusions(const std::vector<std::string>& names) {
   return {names};
 }
 
-class JarSearch final : public SearchWorld {
+class JarSearch final : public TracedSearch {
  public:
   JarSearch(const ExploreOptions& options, const std::vector<scenarios::Experiment>& clusters)
-      : options_(options),
+      : TracedSearch(options),
         excluded_(checked_exclusions(options.excluded)),
-        shrink_for_(duration_of("--shrink-for", options.shrink_for.value_or("5 min"))),
-        pool_(pool_for_jars(options.pool)),
         plans_(options, clusters) {
     scenarios::Experiment first = plans_.first_cluster();
     prepare_world(first, options.real);
@@ -55,58 +45,9 @@ class JarSearch final : public SearchWorld {
                           real_version(first.drill, options.real));
   }
 
-  bool search(Seeds seeds, const StopRule& rule, Progress& progress, const Take& take) override {
-    progress.print_lines();
-    const std::int64_t round_max = kJarRunsPerJobAndRound * jobs_of(options_.pool.jobs);
-    for (std::int64_t made = 0;
-         const std::int64_t count = std::min(round_max, rule.runs_left(made)); made += count) {
-      const auto draw = [&](std::size_t i) {
-        const std::int64_t index = made + static_cast<std::int64_t>(i);
-        return ExploredRun{plans_.draw(seeds.at(index)), {}, (index + 1) % kRepeatEvery == 0};
-      };
-      const auto work = [&](std::size_t i) {
-        return rule.out_of_time() ? scenarios::Outcome{.signature = kNotStarted} : run(draw(i));
-      };
-      const auto done = [&](std::size_t i, const scenarios::Outcome& outcome) {
-        if (outcome.signature == kNotStarted) return;
-        ExploredRun finished = draw(i);
-        finished.outcome = outcome;
-        finished.outcome.jars = facts.jars;  // A worker that has crashed returns none.
-        take({finished}, {});
-        progress.remark(fmt::format("seed {}, {}: {}", finished.drawn.trial.seed,
-                                    printable(finished.drawn.drill),
-                                    outcome.signature.empty() ? "passes" : outcome.signature));
-        progress.step();
-      };
-      if (pool_.run_until_interrupted(count, work, done).interrupted) return false;
-    }
-    return true;
-  }
-
-  std::optional<scenarios::Shrunk> shrink(const ExploredRun& run,
-                                          const std::string& folder) const override {
-    if (shrink_for_ == Duration() || run.outcome.verdict == reports::Verdict::harness)
-      return std::nullopt;
-    const ReproFile repro(folder, repro_text(run.drawn.trial, run.outcome));
-    return shrink_on_jars({repro, repro.run(1), options_.real.home}, options_.pool, shrink_for_,
-                          folder);
-  }
-
-  std::string how_to_see(const std::string& folder) const override {
-    const std::optional<std::string>& home = options_.real.home;
-    std::string text = fmt::format("  drydock replay {}{}\n", path_word(folder + "/repro.json"),
-                                   home ? " --rocketmq-home " + path_word(*home) : "");
-    if (std::filesystem::exists(folder + "/finding.txt"))
-      text += fmt::format("  The timeline and RocketMQ's log are in {}\n",
-                          path_word(folder + "/finding.txt"));
-    return text;
-  }
-
   std::string summary(const ExplorationReport& report,
                       const Coverage& /*coverage*/) const override {
-    return report.summary() + fmt::format("time          {} virtual, in {} of CPU time\n",
-                                          reports::duration_text(report.virtual_time().count_ns()),
-                                          reports::duration_text(report.cpu_time().count_ns()));
+    return report.summary() + time_line(report);
   }
 
   std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {
@@ -128,25 +69,19 @@ class JarSearch final : public SearchWorld {
   }
 
  private:
-  // It is called in a worker.
-  scenarios::Outcome run(const ExploredRun& wanted) const {
-    const scenarios::Trial& trial = wanted.drawn.trial;
+  scenarios::DrawnTrial draw(std::uint64_t seed) const override { return plans_.draw(seed); }
+
+  scenarios::Outcome run(const scenarios::Trial& trial) const override {
     const scenarios::Experiment experiment =
-        load_on_recorded_jars(present(facts.jars), "the search", options_.real.home, trial);
+        load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial);
     const auto rank = [this](const JarFinding& finding) {
       return (excluded_.has(finding.signature()) ? 2 : 0) + (finding.defect == nullptr ? 0 : 1);
     };
     LogLines log;
-    scenarios::Outcome outcome = run_on_jars(experiment, trial.seed, rank, log);
-    log.clear();
-    if (wanted.repeated) compare_repeat(outcome, run_on_jars(experiment, trial.seed, rank, log));
-    return outcome;
+    return run_on_jars(experiment, trial.seed, rank, log);
   }
 
-  ExploreOptions options_;
   Exclusions excluded_;
-  Duration shrink_for_;
-  TrialPool pool_;
   JarPlans plans_;
 };
 

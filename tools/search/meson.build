@@ -4,7 +4,9 @@ search_sources += files(
   'jar_plans.cpp',
   'jar_replay.cpp',
   'jar_search.cpp',
+  'program_search.cpp',
   'recorded_jars.cpp',
   'search_worlds.cpp',
   'shrink_jars.cpp',
+  'traced_search.cpp',
 )

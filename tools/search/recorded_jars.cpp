@@ -12,6 +12,7 @@
 #include "scenarios/world_sim/testbed.hpp"
 #include "tools/support/output_file.hpp"
 #include "tools/worlds/installation.hpp"
+#include "tools/worlds/own_programs.hpp"
 #include "tools/worlds/world_functions.hpp"
 
 namespace drydock::cli {
@@ -19,8 +20,15 @@ namespace {
 
 using scenarios::InputError;
 
-scenarios::Experiment with_recorded_jars(const reports::JarFacts& jars, const std::string& file,
+scenarios::Experiment with_recorded_jars(const std::optional<reports::JarFacts>& recorded,
+                                         const std::string& file,
                                          const std::optional<std::string>& home, const auto& load) {
+  if (!recorded) {
+    scenarios::Experiment experiment = load(scenarios::LoadTarget());
+    install_programs({}, "", experiment);
+    return experiment;
+  }
+  const reports::JarFacts& jars = *recorded;
   // The version becomes a part of a path and of Maven's input.
   if (!std::ranges::all_of(jars.version, [](unsigned char c) {
         return std::isalnum(c) != 0 || std::string_view(".-_+").contains(c);
@@ -37,6 +45,7 @@ scenarios::Experiment with_recorded_jars(const reports::JarFacts& jars, const st
   choose_world(world, options, cluster);
   scenarios::Experiment experiment = load(target_of(world, options));
   experiment.written = jars.written;
+  install_programs(options, "", experiment);
   prepare_world(experiment, options);
   install_jars(options, "", experiment);
   return experiment;
@@ -50,7 +59,8 @@ void check_home_option(const ReproFile& repro, const std::optional<std::string>&
                      " is not a run of --world sim-rocketmq; remove the option");
 }
 
-scenarios::Experiment load_on_recorded_jars(const reports::JarFacts& jars, const std::string& file,
+scenarios::Experiment load_on_recorded_jars(const std::optional<reports::JarFacts>& jars,
+                                            const std::string& file,
                                             const std::optional<std::string>& home,
                                             const scenarios::Trial& trial) {
   return with_recorded_jars(jars, file, home, [&trial](const scenarios::LoadTarget& target) {
@@ -61,7 +71,7 @@ scenarios::Experiment load_on_recorded_jars(const reports::JarFacts& jars, const
 scenarios::Experiment load_on_recorded_jars(const ReproFile& repro,
                                             const std::optional<std::string>& home) {
   return with_recorded_jars(
-      present(repro.jars()), repro.file(), home,
+      repro.jars(), repro.file(), home,
       [&repro](const scenarios::LoadTarget& target) { return repro.experiment_for(target); });
 }
 
@@ -72,11 +82,14 @@ TrialPool pool_for_jars(PoolOptions options) {
 
 scenarios::Outcome run_on_jars(scenarios::Experiment experiment, std::uint64_t seed,
                                const FindingRank& rank, LogLines& log) {
-  experiment.servers = [make = experiment.servers, &log](const auto&... arguments) {
-    std::shared_ptr<scenarios::OtherServers> servers = make(arguments...);
-    servers->copy_log_to(log);
-    return servers;
-  };
+  for (auto* const traced : {&experiment.servers, &experiment.programs}) {
+    if (!*traced) continue;
+    *traced = [make = *traced, &log](const auto&... arguments) {
+      std::shared_ptr<scenarios::OtherServers> servers = make(arguments...);
+      servers->copy_log_to(log);
+      return servers;
+    };
+  }
   const reports::RunResult run =
       run_one(experiment, experiment.cells.front(), seed, scenarios::Verification::none);
   scenarios::Outcome outcome = scenarios::outcome_of(run, {});
@@ -113,20 +126,23 @@ JarTrials::JarTrials(const ReproFile& repro, const reports::ReproRun& run,
                      std::optional<std::string> home, const std::optional<std::string>& rocketmq)
     : file_(repro.file()),
       recorded_(recorded_outcome(repro, run)),
-      jars_(present(repro.jars())),
+      jars_(repro.jars()),
       home_(std::move(home)),
       first_(trial_of(repro.experiment(), repro.cell_of(run), run.seed)),
       release_(behaviour_in(drill_of(repro.experiment(), repro.cell_of(run))).release()) {
+  require_permission(repro.experiment());
+  if (!jars_) return;
   RealOptions options{.home = home_};
   scenarios::ClusterOptions cluster{.rocketmq = rocketmq};
   choose_world(repro.world(), options, cluster);
-  if (options.version && !home_) jars_ = {.version = *options.version, .written = jars_.written};
+  if (options.version && !home_)
+    jars_ = reports::JarFacts{.version = *options.version, .written = jars_->written};
   if (cluster.rocketmq && *cluster.rocketmq != version_of(release_)) {
     release_ = present(release_named(*cluster.rocketmq));
     first_.scenario.set("/rocketmq", *cluster.rocketmq);
     first_.scenario.erase("/behaviour/preset");
   }
-  for (auto& [broker, lines] : jars_.written) {
+  for (auto& [broker, lines] : jars_->written) {
     for (const auto& [key, value] : repro.cell_of(run).settings)
       lines.erase(std::string(spelling_in(release_, key)));
   }
@@ -143,10 +159,11 @@ FindingRank JarTrials::rank() const {
 }
 
 // A line of the user's file must not override a changed value, and another release needs its jars.
-reports::JarFacts JarTrials::jars_for(const scenarios::Trial& trial,
-                                      RocketMqRelease release) const {
+std::optional<reports::JarFacts> JarTrials::jars_for(const scenarios::Trial& trial,
+                                                     RocketMqRelease release) const {
+  if (!jars_) return std::nullopt;
   reports::JarFacts jars =
-      release == release_ ? jars_ : reports::JarFacts{.written = jars_.written};
+      release == release_ ? *jars_ : reports::JarFacts{.written = jars_->written};
   for (auto& [broker, lines] : jars.written) {
     for (const std::string& place : trial.scenario.inside("/conf/" + broker)) {
       const std::string key = place.substr(place.rfind('/') + 1);

@@ -1,5 +1,5 @@
-// Repeats a repro.json of --world sim-rocketmq, as it is or with changes. Errors are thrown as
-// scenarios::InputError.
+// Repeats a repro.json of --world sim-rocketmq or with programs, as it is or with changes. Errors
+// are thrown as scenarios::InputError.
 #pragma once
 
 #include "tools/batch/repro_file.hpp"
@@ -11,9 +11,10 @@ namespace drydock::cli {
 // Throws if --rocketmq-home is given for a run of the model.
 void check_home_option(const ReproFile& repro, const std::optional<std::string>& home);
 
-// These find the JDK and the jars, and load a trial or a whole file for them. `file` is for
-// messages.
-scenarios::Experiment load_on_recorded_jars(const reports::JarFacts& jars, const std::string& file,
+// These find the JDK, the jars and the programs, and load a trial or a whole file for them. `file`
+// is for messages.
+scenarios::Experiment load_on_recorded_jars(const std::optional<reports::JarFacts>& jars,
+                                            const std::string& file,
                                             const std::optional<std::string>& home,
                                             const scenarios::Trial& trial);
 scenarios::Experiment load_on_recorded_jars(const ReproFile& repro,
@@ -46,11 +47,12 @@ class JarTrials {
   scenarios::Experiment load(const scenarios::Trial& trial) const;
 
  private:
-  reports::JarFacts jars_for(const scenarios::Trial& trial, RocketMqRelease release) const;
+  std::optional<reports::JarFacts> jars_for(const scenarios::Trial& trial,
+                                            RocketMqRelease release) const;
 
   std::string file_;
   scenarios::Outcome recorded_;
-  reports::JarFacts jars_;
+  std::optional<reports::JarFacts> jars_;  // It is unset if the programs run beside the model.
   std::optional<std::string> home_;
   scenarios::Trial first_;
   RocketMqRelease release_;

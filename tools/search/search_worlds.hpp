@@ -1,11 +1,14 @@
 // tools/search has the worlds of `drydock explore`, and what is special about RocketMQ's jars.
 //
 //   search_worlds   the interface, the model, and RocketMQ on Linux (this file)
+//   traced_search   what the next two share
+//   program_search  the search of a drill with the user's own programs
 //   jar_search      the search of the jars in the simulator
 //   jar_plans       its clusters, loads and faults
 //   findings        the symptoms of a run, and the known defects that explain them
 //   finding_text    the timeline and the log lines of finding.txt
-//   recorded_jars   runs a repro.json of the jars; jar_replay and shrink_jars build on it
+//   recorded_jars   runs a repro.json of the jars or of programs; jar_replay and shrink_jars build
+//   on it
 #pragma once
 
 #include <chrono>
@@ -80,5 +83,7 @@ std::unique_ptr<SearchWorld> search_on_linux(const ExploreOptions& options,
                                              const std::vector<scenarios::Experiment>& clusters);
 std::unique_ptr<SearchWorld> search_jars(const ExploreOptions& options,
                                          const std::vector<scenarios::Experiment>& clusters);
+std::unique_ptr<SearchWorld> search_programs(const ExploreOptions& options,
+                                             const scenarios::Experiment& experiment);
 
 }  // namespace drydock::cli

@@ -79,7 +79,7 @@ class LookAheadRuns {
 
 scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& pool, Duration cpu,
                                  const std::string& directory) {
-  fmt::print(stderr, "drydock: shrinking on RocketMQ's jars, with a budget of {} of CPU time\n",
+  fmt::print(stderr, "drydock: shrinking with a budget of {} of CPU time\n",
              scenarios::text_of(cpu));
   const Duration end = cpu_used() + cpu;
   const std::string& signature = trials.recorded().signature;
@@ -108,7 +108,8 @@ scenarios::Shrunk shrink_on_jars(const JarTrials& trials, const PoolOptions& poo
     save(trial, outcome);
     fmt::print(stderr, "drydock: after {} runs, saved a simpler drill ({}, {})\n", runs.count(),
                reports::counted(std::ssize(trial.plan.faults), "fault"),
-               reports::counted(outcome.acked, "acked message"));
+               reports::counted(outcome.acked,
+                                trial.scenario.at("/checks").empty() ? "acked message" : "key"));
   };
   scenarios::Shrunk shrunk = scenarios::shrink(trials.first(), means);
   shrunk.runs = runs.count();

@@ -40,7 +40,9 @@ std::vector<const char*> content_patterns(OutputKind kind) {
     case OutputKind::timing_profile: return {"{*\n  \"source\": \"measured by drydock confirm*"};
     case OutputKind::trace: return {R"({"traceEvents":*)"};
     case OutputKind::fidelity: return {R"({*"inside_by_words":*)"};
-    case OutputKind::rocketmq_log: return {"# RocketMQ's output, recorded by Drydock*"};
+    case OutputKind::rocketmq_log:
+      return {"# RocketMQ's output, recorded by Drydock*",
+              "# The output of your programs, recorded by Drydock*"};
     case OutputKind::database: return {"SQLite format 3"};  // RunDatabase checks the rest.
   }
   return {};

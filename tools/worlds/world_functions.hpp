@@ -2,6 +2,7 @@
 //
 //   world_functions  what each world refuses, and how it prepares a drill (this file)
 //   world_options    the options that select RocketMQ's build
+//   own_programs     the permission for the user's own programs
 //   installation     finds the jars; jdk_search finds the JDK, and both use search_path
 //
 // Errors are thrown as scenarios::InputError.

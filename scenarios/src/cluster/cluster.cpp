@@ -166,6 +166,7 @@ void Cluster::process_ended(const ProcessHandle& process) {
     }
   }
   upgrades.process_ended(process);
+  commands.process_ended(process);
   deployment->process_ended(process);
   supervisor.process_ended(process);
 }

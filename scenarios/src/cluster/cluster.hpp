@@ -1,6 +1,7 @@
 // scenarios/src/cluster is a drill's cluster in any world and any HA mode.
 //
 //   nodes, programs  the node table, and the program of each kind of node
+//   command_nodes    the user's own programs; message_watch follows their messages
 //   supervisor       when nodes start and stop
 //   deployment       what the HA mode adds
 //   event_log        what the brokers reported about their stores
@@ -15,6 +16,7 @@
 
 #include "reports/liveness/liveness.hpp"
 #include "scenarios/src/cluster/actions.hpp"
+#include "scenarios/src/cluster/command_nodes.hpp"
 #include "scenarios/src/cluster/deployment.hpp"
 #include "scenarios/src/cluster/event_log.hpp"
 #include "scenarios/src/cluster/selectors.hpp"
@@ -73,6 +75,7 @@ class Cluster final : private WorldListener {
   EventLog events;
   Actions actions{*this};
   Upgrades upgrades{*this};
+  CommandNodes commands{*this};
   std::unique_ptr<Deployment> deployment;
   std::vector<Endpoint> name_servers;
   std::vector<reports::TakeoverFacts> takeovers;  // One for each standby.

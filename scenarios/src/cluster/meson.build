@@ -1,8 +1,10 @@
 run_sources += files(
   'actions.cpp',
   'cluster.cpp',
+  'command_nodes.cpp',
   'elected_deployment.cpp',
   'event_log.cpp',
+  'message_watch.cpp',
   'nodes.cpp',
   'preparation.cpp',
   'programs.cpp',

@@ -22,6 +22,7 @@ enum class NodeKind : std::uint8_t {
   owner,  // Mounts a shared disk for writers, and then exits.
   standby,
   companion,  // A program that the HA mode adds, such as a node agent.
+  command,    // One of the user's own programs.
 };
 
 // A node is also the wake-up that makes its supervisor start it.

@@ -42,7 +42,7 @@ std::vector<std::string> Selectors::neighbours(const std::string& host) {
 std::vector<std::string> Selectors::processes_on(const std::string& host) {
   std::vector<std::string> names;
   for (const NodeKind kind : {NodeKind::broker, NodeKind::name_server, NodeKind::producer,
-                              NodeKind::consumer, NodeKind::companion}) {
+                              NodeKind::consumer, NodeKind::companion, NodeKind::command}) {
     for (const Node* const node : cluster_.nodes.of(kind)) {
       if (node->host.name() == host) names.push_back(node->name);
     }
@@ -97,12 +97,17 @@ faults::ProcessHandle* Selectors::process(const std::string& name) {
 
 void Selectors::terminate(const std::string& name) { cluster_.nodes.named(name)->terminate(); }
 
+void Selectors::at_fact(const std::string& name, std::uint64_t lines, Wakeup& wakeup) {
+  cluster_.commands.at_fact(name, lines, wakeup);
+}
+
 void Selectors::restart(const std::string& name) {
   if (Node* const node = cluster_.nodes.named(name)) cluster_.supervisor.restart(*node);
 }
 
 std::optional<faults::Undo> Selectors::apply(const faults::Hit& hit) {
   std::optional<faults::Undo> undo = cluster_.upgrades.apply(hit);
+  if (!undo) undo = cluster_.commands.apply(hit);
   if (!undo) undo = cluster_.deployment->apply(hit);
   return undo ? undo : cluster_.actions.apply(hit);
 }

@@ -17,7 +17,8 @@ constexpr Duration kCrashRestart = Duration::s(1);
 // The order in which a host starts its programs.
 constexpr std::array kBootOrder = {NodeKind::name_server, NodeKind::broker,   NodeKind::owner,
                                    NodeKind::companion,   NodeKind::producer, NodeKind::writer,
-                                   NodeKind::consumer,    NodeKind::reader,   NodeKind::standby};
+                                   NodeKind::consumer,    NodeKind::reader,   NodeKind::standby,
+                                   NodeKind::command};
 
 }  // namespace
 

@@ -302,7 +302,7 @@ class Expansion {
         throw InputError(fault.refused_by_model);
     }
     for (const reports::Expectation& expectation : drill_.expectations) {
-      if (reports::applies_to(expectation, cell.id)) cell.expectations.push_back(expectation);
+      if (applies_in(drill_, expectation, cell)) cell.expectations.push_back(expectation);
     }
   }
 
@@ -394,7 +394,7 @@ class Expansion {
     for (std::size_t i = 0; i < drill_.expectations.size(); ++i) {
       const reports::Expectation& expectation = drill_.expectations[i];
       const bool used = std::any_of(cells.begin(), cells.end(), [&](const Cell& cell) {
-        return reports::applies_to(expectation, cell.id);
+        return applies_in(drill_, expectation, cell);
       });
       if (!used) {
         throw InputError(drill_.source.at("/expectations/" + std::to_string(item_of(i))) +
@@ -409,7 +409,7 @@ class Expansion {
     const reports::Expectation& expectation = drill_.expectations[i];
     if (!reports::definition_of(expectation.metric).needs_fault()) return;
     for (const Cell& cell : cells) {
-      if (!cell.faults.empty() || !reports::applies_to(expectation, cell.id)) continue;
+      if (!cell.faults.empty() || !applies_in(drill_, expectation, cell)) continue;
       const bool alone = cell.id.empty();
       throw InputError(drill_.source.at("/expectations/" + std::to_string(item_of(i))) +
                        ": there is no " + std::string(reports::name_of(expectation.metric)) +
@@ -501,6 +501,13 @@ std::string set_options(const Drill& drill, const Settings& settings) {
   return command;
 }
 
+bool applies_in(const Drill& drill, const reports::Expectation& expectation, const Cell& cell) {
+  const auto set = cell.id.find(kFaultAxis);
+  const bool is_control = drill.has_programs() && set != cell.id.end() && set->second == kNoFaults;
+  return reports::applies_to(expectation, cell.id) &&
+         (!is_control || expectation.allowance || expectation.cells.contains(kFaultAxis));
+}
+
 Behaviour behaviour_in(const Drill& drill) {
   Behaviour behaviour = *Behaviour::preset(drill.behaviour.preset);
   if (drill.timing.legacy) behaviour.use_legacy_timing();
@@ -555,6 +562,8 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   }
   facts.id = drill.id;
   facts.title = drill.title;
+  facts.has_checks = !drill.application.checks.empty();
+  facts.has_own_load = drill.has_own_load();
   facts.scenario_file = drill.source.file;
   experiment.effective = effective_scenario(drill, expansion.files(), settings);
   for (std::size_t i = 0; i < drill.brokers.size(); ++i) {

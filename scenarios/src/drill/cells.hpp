@@ -75,6 +75,8 @@ struct Experiment {
   std::function<std::shared_ptr<OtherServers>(const Experiment&, const Cell&, std::uint64_t seed,
                                               bool repeat)>
       servers = {};
+  // It does the same for the user's programs. Only an option of the command line can set it.
+  decltype(servers) programs = {};
 
   const reports::WorldRow& world() const { return facts.world_row(); }
 };
@@ -83,6 +85,10 @@ struct Experiment {
 inline const Drill& drill_of(const Experiment& experiment, const Cell& cell) {
   return cell.variant == nullptr ? experiment.drill : *cell.variant;
 }
+
+// Returns true if the expectation holds in the cell. One that names no set of faults says nothing
+// about the cell kNoFaults.
+bool applies_in(const Drill& drill, const reports::Expectation& expectation, const Cell& cell);
 
 // The preset with what is set on top of it.
 Behaviour behaviour_in(const Drill& drill);

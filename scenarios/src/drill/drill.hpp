@@ -30,6 +30,7 @@
 #include "engine/types/time.hpp"
 #include "faults/plan/fault.hpp"
 #include "reports/record/drill_result.hpp"
+#include "scenarios/src/drill/application_spec.hpp"
 #include "scenarios/src/drill/load_options.hpp"
 #include "scenarios/src/drill/timing.hpp"
 
@@ -498,7 +499,7 @@ struct BehaviourSpec {
 class HaRules;
 struct AgedStore;
 
-// A program of a user's C++ test (tools/library). A scenario file cannot have one.
+// A program of a user's C++ test (tools/library), or one of Drill::application.
 struct OwnProgramSpec {
   std::string name;
   std::string host;
@@ -544,6 +545,11 @@ struct Drill {
   std::any platform_settings = {};
   std::vector<OwnProgramSpec> own_programs = {};
   std::string clients = {};  // The default of each `client`.
+  ApplicationSpec application = {};
+
+  bool has_programs() const { return !application.programs.empty(); }
+  // Returns false if only the user's programs send.
+  bool has_own_load() const { return !has_programs() || !producers.empty(); }
 };
 
 // Returns the number of the broker's group.

@@ -57,9 +57,11 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
     return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
-  const std::string name = point_name(point);
-  if (point.one_in > 0) return {{"crash_point", name}, {"one_in", point.one_in}};
-  return {{"crash_point", name}, {"occurrence", point.occurrence}};
+  const std::string fact = fact_of(trigger);
+  const char* const key = fact.empty() ? "crash_point" : "fact";
+  const std::string name = fact.empty() ? point_name(point) : fact;
+  if (point.one_in > 0) return {{key, name}, {"one_in", point.one_in}};
+  return {{key, name}, {"occurrence", point.occurrence}};
 }
 
 void print_separation(const faults::Fault& fault, nlohmann::json& json) {

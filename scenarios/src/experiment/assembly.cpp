@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "engine/config/redaction.hpp"
 #include "engine/types/json_input.hpp"
 #include "engine/types/present.hpp"
 #include "reports/record/shell_word.hpp"
@@ -103,6 +104,35 @@ BoundDrill bound_or_refused(const ClusterSpec& cluster, const Source& drill,
   }
 }
 
+// A check that fails without any fault says nothing about the faults, and a wrong pattern shows
+// there first. So a drill with checks gets one more set of faults, which is empty.
+void add_run_without_faults(Json& scenario) {
+  if (!scenario.contains("checks") || !scenario.contains("faults") ||
+      !scenario["faults"].is_object() || scenario["faults"].empty() ||
+      std::ranges::any_of(scenario["faults"], &Json::empty) ||
+      scenario["faults"].contains(kNoFaults))
+    return;
+  scenario["faults"][kNoFaults] = Json::array();
+  if (!scenario.contains("matrix") || !scenario["matrix"].contains(kFaultAxis)) return;
+  Json& axis = scenario["matrix"][kFaultAxis];
+  if (axis.is_array()) axis.push_back(kNoFaults);
+  if (axis.is_object()) axis[kNoFaults] = Json::object();
+}
+
+// Returns the options without the values of --set that have a secret of a program.
+ClusterOptions without_program_secrets(ClusterOptions options, const Drill& drill) {
+  for (std::string& setting : options.set) {
+    const std::size_t equals = setting.find('=');
+    for (const auto& [name, secret] : drill.application.secrets) {
+      const std::string quoted = Json(secret).dump();
+      if (setting.find(secret, equals) != std::string::npos ||
+          setting.find(quoted.substr(1, quoted.size() - 2), equals) != std::string::npos)
+        setting = setting.substr(0, equals + 1) + std::string(kRedacted);
+    }
+  }
+  return options;
+}
+
 Assembled load_bound(const ClusterOptions& options, const ClusterSpec& cluster, Source source,
                      const ReadProfile& read_profile, const Variables& variables) {
   source.set = paths_of(options);
@@ -116,6 +146,7 @@ Assembled load_bound(const ClusterOptions& options, const ClusterSpec& cluster, 
   }
   result.faults =
       studied_faults(bound.section.value("rows", Json::object()), bound.cluster.release);
+  add_run_without_faults(bound.scenario);
   Drill drill = read_scenario(bound.source, std::move(bound.scenario));
   read_disk_profiles(drill, [&read_profile](const std::string& place, const std::string& file) {
     return read_profile ? read_profile(place, file)
@@ -155,7 +186,8 @@ Assembled load_bound(const ClusterOptions& options, const ClusterSpec& cluster, 
     facts.configuration_file = cluster.file;
   }
   facts.replay =
-      "drydock run " + reports::shell_word(source.file) + replay_options(options, cluster.target);
+      "drydock run " + reports::shell_word(source.file) +
+      replay_options(without_program_secrets(options, result.experiment.drill), cluster.target);
   return result;
 }
 

@@ -1,6 +1,7 @@
 #include "scenarios/src/explore/trial.hpp"
 
-#include "reports/expect/expect.hpp"
+#include <nlohmann/json.hpp>
+#include <ranges>
 
 namespace drydock::scenarios {
 
@@ -30,7 +31,14 @@ Trial trial_of(const Experiment& experiment, const Cell& cell, std::uint64_t see
     const std::string place = "/expectations/" + std::to_string(item);
     scenario.erase(place + "/cells");
     scenario.erase(place + "/seeds_at_least");
-    if (!reports::applies_to(drill.expectations[i], cell.id)) scenario.erase(place);
+    if (!applies_in(drill, drill.expectations[i], cell)) scenario.erase(place);
+  }
+  for (const std::string& check : scenario.inside("/checks") | std::views::reverse) {
+    const bool applies =
+        std::ranges::all_of(scenario.inside(check + "/cells"), [&](const std::string& axis) {
+          return cell.id.at(nlohmann::json::json_pointer(axis).back()) == scenario.at(axis);
+        });
+    scenario.erase(applies ? check + "/cells" : check);
   }
   return {std::move(scenario), draw_plan(cell, seed), seed, experiment.perturb};
 }

@@ -23,6 +23,12 @@ struct Trial {
 // The same run as (experiment, cell, seed).
 Trial trial_of(const Experiment& experiment, const Cell& cell, std::uint64_t seed);
 
+// The features of a run with the user's programs. The text of the check follows the first one. The
+// second one means that the run is inconclusive only for want of a fault or of a redelivery.
+inline constexpr const char* kTestedCheck = "tested ";
+inline constexpr const char* kOnlyLacksEvidence = "only lacks evidence";
+inline constexpr const char* kProgramCrashed = "program crashed";
+
 // What is kept of a run among thousands.
 struct Outcome {
   reports::Verdict verdict = reports::Verdict::harness;

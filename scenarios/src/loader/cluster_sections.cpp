@@ -328,7 +328,7 @@ void read_behaviour(const JsonAt& behaviour, Drill& drill) {
   behaviour.with("set", read_switches, drill);
 }
 
-void read_load(const JsonAt& load, Drill& drill) {
+void read_load(const JsonAt& load, Drill& drill, bool has_programs) {
   load.allow_only({"producers", "consumers", "writers", "readers", "standbys"});
   for (const char* key : {"producers", "consumers"}) {
     if (drill.brokers.empty() && load.has(key))
@@ -342,6 +342,9 @@ void read_load(const JsonAt& load, Drill& drill) {
   load.with("producers", read_producers, drill);
   load.with("consumers", read_consumers, drill);
   read_bare_programs(load, drill);
+  if (has_programs && load.has("writers"))
+    load.at("writers").report("is not supported together with programs; remove it");
+  if (has_programs && load.keys().empty()) return;
   if (drill.brokers.empty() && drill.writers.empty()) {
     load.report("must have writers, because the topology has no brokers", {kBrokerNames});
   }

@@ -17,7 +17,7 @@ struct CountLimit {
   std::size_t most;
 };
 
-constexpr std::array<CountLimit, 14> kCountLimits = {{
+constexpr std::array<CountLimit, 16> kCountLimits = {{
     {"/topology/hosts", "hosts", 1'000},
     {"/topology/disks", "shared disks", 256},
     {"/topology/links", "links", 4'096},
@@ -28,6 +28,8 @@ constexpr std::array<CountLimit, 14> kCountLimits = {{
     {"/load/writers", "writers", 1'000},
     {"/load/readers", "readers", 1'000},
     {"/load/standbys", "standbys", 256},
+    {"/programs", "programs", 100},
+    {"/checks", "checks", 100},
     {"/topics", "topics", 1'000},
     {"/faults", "fault sets", 1'000},
     {"/matrix", "axes", 32},

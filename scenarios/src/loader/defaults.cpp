@@ -103,6 +103,23 @@ void fill_disk(Json* disk, const char* profile, std::int64_t aged_log) {
   set_default(find_member(disk, "mount"), "type", "ext4");
 }
 
+// A program gets a host of its own, unless it names a host or another program. Its host has a disk.
+void place_commands(Json* programs, Json* topology) {
+  set_default(topology, "hosts", Json::object());
+  for (const auto& [name, program] : children_of(programs))
+    place_program(program, as_name(name) + "-host", topology);
+  for (const auto& [name, program] : children_of(programs)) {
+    Json* const hosts = find_member(topology, "hosts");
+    Json* const other = find_member(programs, member_text(program, "host"));
+    if (other != nullptr && find_member(hosts, member_text(program, "host")) == nullptr)
+      (*program)["host"] = member_text(other, "host");
+    const std::string host = member_text(program, "host");
+    const Json* const shared = find_member(topology, "disks");
+    if (shared == nullptr || !shared->dump().contains('"' + host + '"'))
+      set_default(find_member(hosts, host), "disk", Json::object());
+  }
+}
+
 ClusterShape fill_topology(Json* topology, std::int64_t aged_log) {
   set_default(topology, "hosts", Json::object());
   Json* const hosts = find_member(topology, "hosts");
@@ -199,7 +216,7 @@ void fill_fault(Json* fault, std::size_t index, const ClusterShape& shape) {
   } else if (kind == FaultKind::operator_promote) {
     // With several groups, the author must say whose slave is promoted.
     if (!shape.has_slaves || !shape.only_master.empty()) set_default(fault, "on", "role:slave");
-  } else if (!shape.only_master.empty()) {
+  } else if (!shape.only_master.empty() && kind != FaultKind::operator_run) {
     set_default(fault, "on", "role:master");
   }
 }
@@ -274,6 +291,18 @@ Duration schedule_length(Json* set, Json* timing) {
   return length;
 }
 
+// The faults wait for the first keys of the application, and the verifiers wait until it is idle.
+void fill_phases_of_checks(Json* phases, const ClusterShape& shape, bool has_faults,
+                           Duration wait_max) {
+  const auto until_keys = [](Duration at_most, Duration then) -> Json {
+    return {
+        {"at_most", text_of(at_most + then)}, {"until", "writes-resume"}, {"then", text_of(then)}};
+  };
+  set_default(phases, "warm", until_keys(Duration::s(60), Duration::s(shape.has_slaves ? 12 : 6)));
+  if (has_faults) set_default(phases, "heal", until_keys(wait_max, Duration::s(7)));
+  set_default(phases, "settle", "300 s");
+}
+
 void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Duration schedule,
                  Duration wait_max) {
   for (const auto& [name, phase] : children_of(phases)) {
@@ -314,12 +343,25 @@ void fill_defaults(const std::string& file, Json& scenario) {
   fill_heading(file, scenario);
   fill_timing(scenario);
   const bool has_writers = find_member(find_member(&scenario, "load"), "writers") != nullptr;
-  set_default(&scenario, "topology",
-              Json::parse(has_writers ? "{}" : R"({"brokers": {"broker-a": {}}})"));
+  const bool has_programs = scenario.contains("programs");
+  const bool has_checks = has_programs && scenario.contains("checks");
+  const std::size_t slash = file.rfind('/');
+  if (has_programs)
+    set_default(&scenario, "program_directory",
+                slash == std::string::npos ? "." : file.substr(0, std::max<std::size_t>(slash, 1)));
+  set_default(
+      &scenario, "topology",
+      Json::parse(has_writers ? "{}"
+                  : has_programs
+                      ? R"({"name_servers": {"name-server": {}}, "brokers": {"broker-a": {}}})"
+                      : R"({"brokers": {"broker-a": {}}})"));
+  if (has_programs)
+    place_commands(find_member(&scenario, "programs"), find_member(&scenario, "topology"));
   const ClusterShape shape = fill_topology(find_member(&scenario, "topology"),
                                            aged_log_bytes(find_member(&scenario, "store")));
-  set_default(&scenario, "load",
-              Json::parse(shape.has_brokers ? R"({"producers": {"producer": {}}})" : "{}"));
+  set_default(
+      &scenario, "load",
+      Json::parse(shape.has_brokers && !has_checks ? R"({"producers": {"producer": {}}})" : "{}"));
   fill_load(find_member(&scenario, "load"), find_member(&scenario, "topology"), shape);
 
   Json set_names = Json::array();
@@ -346,9 +388,12 @@ void fill_defaults(const std::string& file, Json& scenario) {
                 {{"until", "writes-resume"}, {"at_most", text_of(schedule + Duration::s(1))}});
     set_default(find_member(&scenario, "phases"), "hold", "10 s");
   }
-  fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule,
-              recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")) +
-                  aged_recovery_limit(find_member(&scenario, "store")));
+  const Duration wait_max =
+      recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")) +
+      aged_recovery_limit(find_member(&scenario, "store"));
+  if (has_checks)
+    fill_phases_of_checks(find_member(&scenario, "phases"), shape, has_faults, wait_max);
+  fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule, wait_max);
   for (const auto& [index, expectation] : children_of(find_member(&scenario, "expectations"))) {
     expand_string(expectation, "every_run");
   }

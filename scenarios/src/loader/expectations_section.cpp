@@ -225,26 +225,11 @@ void read_measurable(const JsonAt& json, const Drill& drill, reports::Expectatio
   }
 }
 
-void read_cells(const JsonAt& cells, const Drill& drill, reports::Expectation& expectation) {
-  Names axes;
-  for (const Axis& axis : drill.matrix) axes.push_back(axis.key);
-  cells.each_member([&](const std::string& key, const JsonAt& json) {
-    const auto axis = std::ranges::find(drill.matrix, key, &Axis::key);
-    if (axis == drill.matrix.end())
-      json.refuse(no_such("matrix axis", key, axes), {"/matrix/#", "/faults/#"});
-    const std::string value = expectation.cells[key] = json.scalar();
-    if (key == kFaultAxis && !drill.fault_sets.contains(value)) {
-      json.refuse(no_such("fault set", value, keys_of(drill.fault_sets)),
-                  {"/faults/#", "/matrix/fault"});
-    }
-  });
-}
-
 reports::Expectation read_expectation(const JsonAt& json, const Drill& drill) {
   json.allow_only({"cells", "every_run", "total", "p50", "p90", "p99", "of", "seeds_at_least"});
   reports::Expectation expectation;
   expectation.over = read_over(json);
-  json.with("cells", read_cells, drill, expectation);
+  json.read("cells", expectation.cells, read_cell_values, drill);
   json.with("seeds_at_least", read_seeds_at_least, drill, expectation);
   const std::string over(reports::name_of(expectation.over));
   if (!json.with(over, read_measurable, drill, expectation)) return expectation;
@@ -286,13 +271,30 @@ void read_allowances(const JsonAt& list, Drill& drill, const reports::Expectatio
 void read_allowing_item(const JsonAt& json, Drill& drill, std::int32_t item) {
   json.allow_only({"cells", "allow", "of"});
   reports::Expectation common{.item = item};
-  json.with("cells", read_cells, drill, common);
+  json.read("cells", common.cells, read_cell_values, drill);
   json.read("of", common.process, read_owner, definition_of(reports::Metric::group_acked_loss),
             drill);
   json.with("allow", read_allowances, drill, common);
 }
 
 }  // namespace
+
+reports::CellId read_cell_values(const JsonAt& cells, const Drill& drill) {
+  reports::CellId values;
+  Names axes;
+  for (const Axis& axis : drill.matrix) axes.push_back(axis.key);
+  cells.each_member([&](const std::string& key, const JsonAt& json) {
+    const auto axis = std::ranges::find(drill.matrix, key, &Axis::key);
+    if (axis == drill.matrix.end())
+      json.refuse(no_such("matrix axis", key, axes), {"/matrix/#", "/faults/#"});
+    const std::string value = values[key] = json.scalar();
+    if (key == kFaultAxis && !drill.fault_sets.contains(value)) {
+      json.refuse(no_such("fault set", value, keys_of(drill.fault_sets)),
+                  {"/faults/#", "/matrix/fault"});
+    }
+  });
+  return values;
+}
 
 reports::Metric metric_in_condition(const std::string& text) {
   const Source source;

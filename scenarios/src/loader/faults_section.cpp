@@ -89,7 +89,7 @@ faults::Selector read_selector(const JsonAt& json, faults::FaultKind kind, const
     const std::string why =
         has_role(drill, text) ? "write a role as role:" + text : no_such(what, text, names);
     json.refuse(why, {kHostNames, kBrokerNames, kNameServerNames, kProgramNames,
-                      "/topology/brokers/*/*/#"});
+                      "/topology/brokers/*/*/#", "/programs"});
   }
   // Of processes with one name the world finds brokers and name servers first.
   if (subject == Subject::producer &&
@@ -130,7 +130,7 @@ faults::AfterFault read_after(const JsonAt& when, const std::vector<FaultSpec>& 
   after.index = static_cast<std::size_t>(when.at(key).count(0, 1'000'000));
   if (after.index >= earlier.size()) when.at(key).refuse(what);
   if (after.edge == Edge::end && !earlier[after.index].lasts &&
-      earlier[after.index].kind != faults::FaultKind::operator_upgrade) {
+      !faults::ends_by_itself(earlier[after.index].kind)) {
     when.at(key).refuse("that fault does not end before heal; give it a \"for\"",
                         {set_path + "/" + std::to_string(after.index) + "/for"});
   }
@@ -148,7 +148,8 @@ BetweenTimes read_between(const JsonAt& json) {
 }
 
 faults::AtCrashPoint read_crash_point(const JsonAt& json, const Drill& drill) {
-  if (!drill.own_programs.empty() || faults::is_file_point(json.text())) {
+  const bool is_of_library = !drill.own_programs.empty() && !drill.has_programs();
+  if (is_of_library || faults::is_file_point(json.text())) {
     if (json.text().size() > faults::PointName::kLengthMax)
       json.refuse(fmt::format("must have at most {} characters", faults::PointName::kLengthMax));
     return {.own_name = faults::PointName(json.text())};
@@ -158,6 +159,30 @@ faults::AtCrashPoint read_crash_point(const JsonAt& json, const Drill& drill) {
   if (json.text().starts_with("file."))
     json.refuse(fmt::format("unknown call; use one of {}", fmt::join(faults::kFileCalls, ", ")));
   json.refuse("unknown crash point; see 'drydock list'" + did_you_mean<CrashPoint>(json.text()));
+}
+
+faults::PointName read_fact_point(const JsonAt& json, const Drill& drill) {
+  const std::string name = std::string(faults::kFactPoint) + read_fact_name(json, drill);
+  const CommandRole role = drill.application.sources_of(json.text()).front()->role;
+  if (role == CommandRole::verifier || name.size() > faults::PointName::kLengthMax)
+    json.refuse("a verifier runs after the faults; choose another fact", {"/programs"});
+  return faults::PointName(name);
+}
+
+// Only operator.run starts a step, and the other faults of processes need one that keeps running.
+void check_role_of_target(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
+  const CommandSpec* const program = drill.application.program(fault.on.value);
+  const CommandRole role = program == nullptr ? CommandRole::server : program->role;
+  if (fault.kind == faults::FaultKind::operator_run) {
+    if (role != CommandRole::step)
+      json.at("on").refuse("must be a program with the role step", {"/programs"});
+    if (fault.lasts) json.at("for").refuse("the step ends when its program exits; remove \"for\"");
+  } else if (program != nullptr && fault.kind == faults::FaultKind::operator_upgrade) {
+    json.at("on").refuse("must be one of RocketMQ's servers");
+  } else if (entry_of(fault.kind).subject == Subject::process &&
+             (role == CommandRole::setup || role == CommandRole::verifier)) {
+    json.at("on").refuse("does not run during the faults; choose a server or a client");
+  }
 }
 
 // Returns 0 if the trigger counts occurrences instead.
@@ -191,6 +216,11 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
     point.occurrence = occurrence;
     point.one_in = read_one_in(when);
     fault.when = point;
+  } else if (when.has("fact")) {
+    when.allow_only({"fact", "occurrence", "one_in"});
+    fault.when = faults::AtCrashPoint{.occurrence = read_occurrence(when),
+                                      .one_in = read_one_in(when),
+                                      .own_name = read_fact_point(when.at("fact"), drill)};
   } else if (when.has("gauge")) {
     fault.when = read_level(when, drill);
   } else if (when.has("after") || when.has("after_end_of")) {
@@ -201,7 +231,8 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
     }
     fault.when = after;
   } else {
-    when.refuse("must have one of at, between, event, crash_point, gauge, after, after_end_of");
+    when.refuse(
+        "must have one of at, between, event, crash_point, fact, gauge, after, after_end_of");
   }
 }
 
@@ -366,6 +397,7 @@ void read_fault(const JsonAt& json, const Drill& drill, Operators operators,
     json.report("'on' is missing; add the host or process to hit", {kBrokerRoles});
   if (!aimed) return;
   json.with("on", [&](const JsonAt& on) {
+    check_role_of_target(json, fault, drill);
     for (const HaMode* const mode : ha_modes()) mode->check_fault(json, fault, drill);
     refuse_unmet_requirements(json, fault, drill, operators);
     refuse_crash_point_without_broker(json, fault, drill);

@@ -11,6 +11,7 @@
 #include "engine/types/json_input.hpp"
 #include "scenarios/src/drill/other_releases.hpp"
 #include "scenarios/src/drill/real_only.hpp"
+#include "scenarios/src/drill/secrets.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/loader/counts.hpp"
@@ -91,12 +92,21 @@ Drill read_drill(const Source& source, const Json& json) {
   const JsonAt root(problems, json);
   Drill drill;
   root.attempt([&] {
-    root.allow_only({"drill", "title", "why", "seeds", "demands", "topology", "conf", "behaviour",
-                     "load", "topics", "phases", "faults", "expectations", "matrix", "timing",
-                     "rocketmq", "allow", "store", "clients"});
+    root.allow_only({"drill",        "title",
+                     "why",          "seeds",
+                     "demands",      "topology",
+                     "conf",         "behaviour",
+                     "load",         "topics",
+                     "phases",       "faults",
+                     "expectations", "matrix",
+                     "timing",       "rocketmq",
+                     "allow",        "store",
+                     "clients",      "programs",
+                     "checks",       "program_directory"});
     read_heading(root, drill);
     root.with("timing", read_timing, drill.timing);
-    root.with("topology", read_topology, drill);
+    const bool has_programs = root.has("programs");
+    root.with("topology", read_topology, drill, has_programs);
     set_boot_times(root, drill);
     share_boot_times(drill);
     root.with("store", read_store, drill);
@@ -104,12 +114,15 @@ Drill read_drill(const Source& source, const Json& json) {
     root.with("behaviour", read_behaviour, drill);
     root.with("rocketmq", read_release, drill);
     root.read("clients", drill.clients, read_client);
-    root.with("load", read_load, drill);
+    root.with("load", read_load, drill, has_programs);
+    root.with("programs", read_programs_section, drill);
+    root.read("program_directory", drill.application.directory, &JsonAt::text);
     root.with("topics", read_topics, drill);
     root.with("phases", read_phases, drill);
     drill.phases.settle.at_most += settle_extension_of(drill);
     root.with("faults", read_faults, drill);
     root.with("matrix", read_matrix, drill);
+    read_checks(root, drill);
     root.with("expectations", read_expectations, drill);
     root.with("allow", read_allow, drill);
     refuse_too_late(root, drill);
@@ -124,10 +137,13 @@ Drill read_drill(const Source& source, const Json& json) {
 Drill read_with(const Source& source, const std::vector<PathSetting>& settings, Json& json) {
   apply_path_settings(source, settings, json);
   refuse_excessive_counts(source, json);
+  std::map<std::string, std::string> secrets = extract_secrets(json);
   fill_defaults(source.file, json);
   // The defaults can add hosts and an axis, and `drydock check` must print a valid scenario.
   refuse_excessive_counts(source, json);
-  return read_drill(source, json);
+  Drill drill = read_drill(source, json);
+  drill.application.secrets = std::move(secrets);
+  return drill;
 }
 
 // What a value of an axis puts into places of the scenario.
@@ -223,6 +239,11 @@ void read_variants_of(Json base, Drill& drill) {
                                                 reports::text_of(choice.values), why)));
       }
     }
+  }
+  for (const auto& [values, variant] : drill.variants) {
+    if (variant->application.secrets.empty()) continue;
+    throw InputError(drill.source.at("/matrix") +
+                     ": reports print its values, and one has a secret; write ${env:NAME} instead");
   }
   if (!lines.empty()) throw InputError(fmt::format("{}", fmt::join(lines, "\n")));
 }

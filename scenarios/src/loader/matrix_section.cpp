@@ -14,7 +14,7 @@ namespace {
 // Places that cells may differ in: the world and what happens in it. The rest makes the cells.
 void refuse_fixed_path(const JsonAt& json, const std::string& path) {
   for (const char* part : {"topology/hosts/", "topology/disks/", "behaviour/set/", "topics/",
-                           "load/", "phases/", "faults/"}) {
+                           "load/", "programs/", "phases/", "faults/"}) {
     if (path.starts_with(part)) return;
   }
   if (path == "behaviour/bugs" || path == "behaviour/preset") return;
@@ -31,7 +31,7 @@ void refuse_fixed_path(const JsonAt& json, const std::string& path) {
   json.refuse(fmt::format(
       "this path cannot be varied; the matrix can vary paths in topology/hosts, topology/disks, "
       "topology/controllers, topology/kubernetes, a broker's {}, behaviour/set, topics, load, "
-      "phases and "
+      "programs, phases and "
       "faults, and also "
       "behaviour/bugs and "
       "behaviour/preset",

@@ -1,6 +1,7 @@
 drill_sources += files(
   'binding_section.cpp',
   'broker_groups.cpp',
+  'checks_section.cpp',
   'cluster_sections.cpp',
   'counts.cpp',
   'defaults.cpp',
@@ -14,11 +15,12 @@ drill_sources += files(
   'mount_section.cpp',
   'path_settings.cpp',
   'phases_section.cpp',
+  'programs_section.cpp',
   'storage_sections.cpp',
   'store_section.cpp',
   'timing_section.cpp',
   'too_late.cpp',
-  'versions.cpp',
   'topics_section.cpp',
   'topology_section.cpp',
+  'versions.cpp',
 )

@@ -28,7 +28,7 @@ std::string read_conf_value(const JsonAt& json, const std::string& key);
 // How the file system on a disk of that size is made and mounted, on a host with that kernel.
 // The size is 0 and the kernel is empty if they could not be read.
 MountSpec read_mount(const JsonAt& json, std::int64_t disk_bytes, const std::string& kernel);
-void read_topology(const JsonAt& topology, Drill& drill);
+void read_topology(const JsonAt& topology, Drill& drill, bool has_programs);
 // Sorts the brokers, masters first and then by name, and gives each its group. The master of group
 // g is then drill.brokers[g].
 void form_groups(const JsonAt& brokers, Drill& drill);
@@ -36,11 +36,19 @@ void form_groups(const JsonAt& brokers, Drill& drill);
 void read_store(const JsonAt& json, Drill& drill);
 void read_conf(const JsonAt& conf, Drill& drill);
 void read_behaviour(const JsonAt& behaviour, Drill& drill);
-void read_load(const JsonAt& load, Drill& drill);
+void read_load(const JsonAt& load, Drill& drill, bool has_programs);
 // The topology and the load have been read.
 void read_topics(const JsonAt& topics, Drill& drill);
 // Of load: what uses files without a broker.
 void read_bare_programs(const JsonAt& load, Drill& drill);
+// The topology and the load have been read.
+void read_programs_section(const JsonAt& programs, Drill& drill);
+// Returns the name of a fact that some program has.
+std::string read_fact_name(const JsonAt& json, const Drill& drill);
+// Reads /checks, and reports programs that have none. The matrix has been read.
+void read_checks(const JsonAt& root, Drill& drill);
+// Returns the values with which an expectation or a check selects its cells.
+reports::CellId read_cell_values(const JsonAt& cells, const Drill& drill);
 void read_phases(const JsonAt& phases, Drill& drill);
 // The name of an event, and which occurrence of it the member `occurrence` says; without it the
 // first.

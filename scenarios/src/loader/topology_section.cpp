@@ -434,7 +434,7 @@ void report_without_memory(const JsonAt& json, const HostSpec& host) {
       {host_member(host.name, "memory")});
 }
 
-void read_topology(const JsonAt& topology, Drill& drill) {
+void read_topology(const JsonAt& topology, Drill& drill, bool has_programs) {
   Names keys = {"hosts", "disks", "links", "name_servers", "brokers", "object_store"};
   for (const HaMode* const mode : ha_modes()) {
     if (!mode->topology_section().empty()) keys.push_back(mode->topology_section());
@@ -449,7 +449,7 @@ void read_topology(const JsonAt& topology, Drill& drill) {
   topology.with("brokers", read_brokers, drill);
   topology.with("name_servers", read_name_servers, drill);
   for (const char* key : {"links", "name_servers", "object_store"}) {
-    if (has_brokers || !drill.own_programs.empty() || !topology.has(key)) continue;
+    if (has_brokers || has_programs || !topology.has(key)) continue;
     topology.at(key).report("has no effect without brokers; add /topology/brokers, or remove it",
                             {kBrokerNames});
   }

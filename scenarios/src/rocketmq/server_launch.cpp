@@ -115,11 +115,6 @@ ConfValues values_from_scenario(const Experiment& experiment, const Cell& cell,
   return values;
 }
 
-std::string address_text(std::uint32_t address) {
-  const std::string endpoint = to_text(Endpoint{address, 0});
-  return endpoint.substr(0, endpoint.find(':'));
-}
-
 std::string text_of(const ServerSetup& setup) {
   return nlohmann::json{{"channel", setup.channel},
                         {"seed", setup.seed},

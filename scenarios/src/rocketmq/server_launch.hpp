@@ -55,7 +55,5 @@ struct HostPlace {
 // Returns the file for RocketMQ's name server or controller. broker_settings.hpp has a broker's.
 std::string server_conf_of(const Drill& drill, const ProgramSpec& spec, const HostPlace& host);
 
-// Returns the address in dotted form.
-std::string address_text(std::uint32_t address);
 
 }  // namespace drydock::scenarios

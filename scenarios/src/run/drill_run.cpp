@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "reports/verdict/run_verdict.hpp"
+#include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/run/application_report.hpp"
 #include "scenarios/src/run/copy_audit.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/result.hpp"
@@ -67,21 +69,28 @@ const PhaseSpec* DrillRun::spec_of(Phase phase) const {
     case Phase::judge: return &phases.judge;
     case Phase::start:
     case Phase::prepare:
+    case Phase::programs:
+    case Phase::verify:
     case Phase::repair:
     case Phase::over: break;
   }
   return nullptr;
 }
 
+bool DrillRun::has_phase(Phase phase) const {
+  if (phase == Phase::prepare) return preparation_limit(cluster_.drill, cluster_.cell).has_value();
+  if (phase == Phase::programs || phase == Phase::verify) return cluster_.drill.has_programs();
+  return phase != Phase::repair || cluster_.drill.phases.repair;
+}
+
 DrillRun::Phase DrillRun::next(Phase phase) const {
-  if (phase == Phase::start && !preparation_limit(cluster_.drill, cluster_.cell))
-    return Phase::warm;
-  if (phase == Phase::settle && !cluster_.drill.phases.repair) return Phase::judge;
-  return static_cast<Phase>(static_cast<int>(phase) + 1);
+  const auto following = static_cast<Phase>(static_cast<int>(phase) + 1);
+  return has_phase(following) ? following : next(following);
 }
 
 bool DrillRun::advance_within(std::int64_t limit_ns) {
   if (phase_ == Phase::over) return false;
+  if (application_) application_->check();
   disks_.tick(timeline_.now_ns());
   cluster_.vitals.tick(timeline_.now_ns());
   cluster_.upgrades.tick(timeline_.now_ns());
@@ -122,8 +131,19 @@ bool DrillRun::wait_for_restarts() {
   return true;
 }
 
+bool DrillRun::application_resumed() const {
+  if (phase_ == Phase::warm) return application_->has_first_keys();
+  reports::FaultSpan span{.heal_ns = phase_ == Phase::heal ? times_.heal_ns : 0};
+  for (const faults::FaultStatus& status : cluster_.faults.statuses()) {
+    if (phase_ != Phase::heal && status.state == faults::FaultStatus::State::armed) return false;
+    span.over_ns = std::max({span.over_ns, status.began_ns, status.ended_ns});
+  }
+  return application_->has_resumed(span.recovered_ns());
+}
+
 bool DrillRun::writes_resumed(const PhaseSpec& phase) const {
-  if (cluster_.upgrades.in_progress()) return false;
+  if (cluster_.upgrades.in_progress() || (application_ && !application_resumed())) return false;
+  if (!cluster_.drill.has_own_load()) return phase_ != Phase::heal || cluster_.brokers_serving();
   const Recorder& recorder = cluster_.recorder;
   const std::int64_t acked_ns = phase.every_group ? recorder.latest_acked_in_every_group_ns()
                                                   : recorder.latest_acked_invocation_ns();
@@ -154,9 +174,12 @@ bool DrillRun::has_come(const PhaseSpec& phase) const {
 bool DrillRun::ends_early() {
   if (phase_ == Phase::start) return cluster_.brokers_serving() && cluster_.shared_disks_mounted();
   if (phase_ == Phase::prepare) return preparation_->done();
+  if (phase_ == Phase::programs) return application_->has_started();
   if (phase_ == Phase::settle)
     return !cluster_.producers_running() && cluster_.deployment->settled() &&
-           cluster_.recorder.is_quiet(times_.settle_ns);
+           cluster_.recorder.is_quiet(times_.settle_ns) &&
+           (!application_ || application_->is_quiet());
+  if (phase_ == Phase::verify) return application_->is_verified();
   if (phase_ == Phase::repair) return repair_.advance();
   if (phase_ == Phase::judge) return !read_back_->running();
   if (waiting_for_restarts_) {
@@ -190,8 +213,13 @@ void DrillRun::enter(Phase phase) {
       phase_end_ns_ = now + preparation_limit(cluster_.drill, cluster_.cell)->count_ns();
       preparation_.emplace(cluster_);
       return;
+    case Phase::programs:
+      phase_end_ns_ = now + kDurationMax.count_ns();  // Each program has a limit of its own.
+      application_.emplace(cluster_).start();
+      return;
     case Phase::warm:
       if (preparation_) preparation_note_ = preparation_->note();
+      if (application_) application_->start_clients();
       times_.warm_ns = now;
       if (cluster_.experiment.evidence) disks_.begin_seconds(now);
       traffic_before_load_ = world_.traffic();
@@ -216,12 +244,19 @@ void DrillRun::enter(Phase phase) {
       disks_.tick(now);
       disks_.end_seconds();
       cluster_.supervisor.stop_writing();
+      if (application_) application_->stop_clients();
+      return;
+    case Phase::verify:
+      phase_end_ns_ = now + 4 * kDurationMax.count_ns();  // It has limits of its own.
+      application_->verify();
       return;
     case Phase::repair:
       phase_end_ns_ = now + present(cluster_.drill.phases.repair).count_ns();
       return;
     case Phase::judge:
       times_.judge_ns = now;
+      if (application_)
+        application_report_ = report_application(cluster_, application_->end(), times_);
       cluster_.supervisor.stop_reading();
       read_back_.emplace(cluster_);
       return;
@@ -233,6 +268,7 @@ reports::RunResult DrillRun::result() {
   ENSURE(phase_ == Phase::over);
   reports::RunResult run = assemble_result(cluster_, plan_, times_, *read_back_, preparation_note_);
   run.disks = disks_.in_hold();
+  run.application = application_report_;
   // A fault can replace a disk, and with it the counters.
   if (const auto total = run.faults.empty() ? world_.traffic() : std::nullopt;
       total && traffic_before_load_) {

@@ -3,6 +3,7 @@
 //   drill_run   the phases
 //   heal_watch  whether the cluster has recovered
 //   disk_meter  disk use during the phases
+//   application_run  the user's own programs; application_report judges them
 //   repair      brokers that do not start
 //   read_back   what the stores hold at the end
 //   result      the checkers and measurements
@@ -10,6 +11,7 @@
 #pragma once
 
 #include "scenarios/src/cluster/preparation.hpp"
+#include "scenarios/src/run/application_run.hpp"
 #include "scenarios/src/run/disk_meter.hpp"
 #include "scenarios/src/run/heal_watch.hpp"
 #include "scenarios/src/run/read_back.hpp"
@@ -50,17 +52,20 @@ class DrillRun {
   enum class Phase : std::uint8_t {
     start,
     prepare,
+    programs,
     warm,
     inject,
     hold,
     heal,
     settle,
+    verify,
     repair,
     judge,
     over
   };
 
   Phase next(Phase phase) const;
+  bool has_phase(Phase phase) const;
   const PhaseSpec* spec_of(Phase phase) const;
   // Returns true if the phase ends before its time.
   bool ends_early();
@@ -68,6 +73,8 @@ class DrillRun {
   // Returns true if a send that began after the latest fault was acknowledged, by every group if
   // the phase asks for that.
   bool writes_resumed(const PhaseSpec& phase) const;
+  // Does the same for the facts of the user's programs.
+  bool application_resumed() const;
   // Extends the phase heal, once, if its time is up while a restart is in progress. Returns true if
   // it did.
   bool wait_for_restarts();
@@ -80,6 +87,8 @@ class DrillRun {
   DiskMeter disks_;
   std::optional<reports::Traffic> traffic_before_load_;
   std::optional<Preparation> preparation_;
+  std::optional<ApplicationRun> application_;
+  std::optional<reports::ApplicationReport> application_report_;
   std::optional<HealWatch> healing_;
   Repair repair_{cluster_};
   std::optional<ReadBack> read_back_;

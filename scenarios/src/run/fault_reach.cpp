@@ -12,6 +12,7 @@ constexpr std::int64_t kReadBeyondEndBytes = 4096;
 
 // Returns true for a name server that no client asks, and a broker whose group got no send.
 bool is_idle(const Drill& drill, const Node& node, const reports::RunResult& run) {
+  if (drill.has_programs()) return false;
   const auto asks = [](const auto& client) { return client.broker.empty(); };
   if (node.kind == NodeKind::name_server)
     return std::ranges::none_of(drill.producers, asks) &&

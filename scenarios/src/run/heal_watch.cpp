@@ -41,6 +41,7 @@ bool HealWatch::follows(const Node& slave) const {
 }
 
 bool HealWatch::healed() const {
+  if (!cluster_.drill.has_own_load()) return cluster_.brokers_serving();
   if (!writes_resumed()) return false;
   if (cluster_.drill.demands != reports::Demands::safety_and_progress) return true;
   if (!healing_.first_offset() || !healing_.as_before()) return false;
@@ -61,7 +62,7 @@ reports::ClusterLook HealWatch::part_of(reports::ClusterLook look, std::int32_t 
 std::optional<reports::Stall> HealWatch::stall() const {
   const Drill& drill = cluster_.drill;
   if (drill.phases.heal.until != PhaseEnd::writes_resume) return std::nullopt;
-  if (drill.brokers.empty() || healed()) return std::nullopt;
+  if (drill.brokers.empty() || !drill.has_own_load() || healed()) return std::nullopt;
   const reports::ClusterLook end = cluster_.look();
   const reports::ClusterLook middle = middle_.value_or(end);
   if (!writes_resumed()) {  // No group takes writes, so the first one will do as an example.

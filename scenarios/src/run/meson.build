@@ -1,4 +1,6 @@
 run_sources += files(
+  'application_report.cpp',
+  'application_run.cpp',
   'copy_audit.cpp',
   'deferred_result.cpp',
   'disk_meter.cpp',

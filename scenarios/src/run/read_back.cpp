@@ -36,6 +36,18 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
 }
 
+// The checks of the drill judge the messages of the user's programs. Their KEYS can look like ours.
+void leave_out_messages_of_programs(const Drill& drill, reports::FinalStore& store) {
+  reports::PackedTable<reports::StoredCopy> own;
+  for (const reports::StoredCopy& copy : store.copies) {
+    const std::string topic = copy.queue < 0 ? "" : store.queues.at(copy.queue).topic;
+    if (copy.intact || std::ranges::count(drill.producers, topic, &ProducerSpec::topic) > 0)
+      own.push_back(copy);
+  }
+  store.copies = std::move(own);
+  if (drill.producers.empty()) store.deferred.clear();
+}
+
 }  // namespace
 
 void count_tail_as_queued(const Cluster& cluster, const Node& broker, reports::FinalStore& store) {
@@ -232,6 +244,7 @@ bool ReadBack::running() const { return std::ranges::any_of(judges_, &ProcessHan
 
 bool ReadBack::complete() const {
   if (!files_.empty()) return std::ranges::all_of(files_, &reports::FinalStore::read);
+  if (cluster_.drill.brokers.empty() && cluster_.drill.has_programs()) return true;
   return !stores_.empty() && std::ranges::all_of(stores_, &reports::FinalStore::read);
 }
 
@@ -264,6 +277,10 @@ void ReadBack::discard_cached_store(std::size_t broker) {
 reports::FinalStore ReadBack::take_store() {
   for (const Node* const survivor : survivors_) {
     count_tail_as_queued(cluster_, *survivor, stores_[static_cast<std::size_t>(survivor->group)]);
+  }
+  if (cluster_.drill.has_programs()) {
+    for (reports::FinalStore& store : stores_)
+      leave_out_messages_of_programs(cluster_.drill, store);
   }
   for (const reports::FinalStore& store : stores_)
     served_.push_back(reports::served_keys(cluster_.recorder.history(), store));

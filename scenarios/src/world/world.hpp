@@ -15,6 +15,7 @@
 #include "engine/nameserver/name_server.hpp"
 #include "engine/runtime/context.hpp"
 #include "engine/store/store_stats.hpp"
+#include "engine/wire/endpoint_text.hpp"
 #include "faults/schedule/scheduler.hpp"
 #include "reports/record/final_store.hpp"
 #include "reports/record/run_result.hpp"
@@ -23,8 +24,17 @@
 
 namespace drydock::scenarios {
 
+// The wall time at which a simulated run begins.
+// 2023-11-14 22:13:20 UTC: any date does, but a store with timestamps of 1970 is refused by tools.
+inline constexpr std::int64_t kWallOffsetNs = 1'700'000'000'000'000'000;
+
 // The run cannot continue, and is inconclusive.
 struct NotSimulated : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+// One of the user's programs has failed before any fault, so the run is inconclusive.
+struct ProgramFailed : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
@@ -45,6 +55,7 @@ struct BrokerProgram {
 };
 
 struct ClientProgram;
+struct CommandProgram;
 
 // What a simulated world adds to a process. In real time, a process takes as long as it takes.
 struct ProcessTiming {
@@ -66,6 +77,7 @@ struct ProgramSpec {
   // Describes a producer or a consumer, for a world that runs RocketMQ's client in its place.
   std::shared_ptr<const ClientProgram> client = {};
   const faults::Parameters* upgrade = nullptr;  // Those of the node's latest operator.upgrade.
+  std::shared_ptr<const CommandProgram> command = {};  // If it is set, `program` is unused.
 };
 
 class HostHandle {
@@ -80,6 +92,8 @@ class HostHandle {
   virtual bool destroyed() const = 0;
   // Keeps a host whose power has just returned off the network. A real machine does that itself.
   virtual void stay_silent_until(std::int64_t /*time_ns*/) {}
+  // Switches the power outside of any plan. Only the worlds that run the user's programs can.
+  virtual void set_power(bool /*on*/) {}
   // Returns true if the host is powered and the file exists on its own disk.
   virtual bool has_file(const std::string& path) const = 0;
   // Returns true if the file system on the host's own disk can never be mounted again.
@@ -155,6 +169,12 @@ class World {
   // Adds what only the world knows to a result, such as the fingerprint and kernel waits.
   virtual void report(reports::RunResult& run) = 0;
 };
+
+// Returns a text such as "10.0.0.1".
+inline std::string address_text(std::uint32_t address) {
+  const std::string endpoint = to_text(Endpoint{address, 0});
+  return endpoint.substr(0, endpoint.rfind(':'));
+}
 
 // Returns a copy of `context` that sends its events to `observer`.
 inline Context observed_by(const Context& context, Observer& observer) {

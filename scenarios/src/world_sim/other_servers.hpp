@@ -1,4 +1,5 @@
-// Servers that a simulated run has in place of Drydock's own; see Experiment::servers.
+// Servers that a simulated run has in place of Drydock's own, or the user's programs beside them;
+// see Experiment::servers and Experiment::programs.
 #pragma once
 
 #include "scenarios/src/world/world.hpp"
@@ -10,7 +11,7 @@ class OtherServers {
  public:
   virtual ~OtherServers() = default;
 
-  // Runs one incarnation of a broker, a name server, a controller or a Java client.
+  // Runs one incarnation of a broker, a name server, a controller, a Java client or a command.
   virtual Task<void> run(sim::SimProcess& process, const ProgramSpec& spec, Observer& observer) = 0;
   // Throws NotSimulated. It is called after each event.
   virtual void check() const = 0;

@@ -25,23 +25,29 @@ class FingerprintedRun : public SimRun {
   std::string& fingerprint_;
 };
 
+using Traced = std::vector<std::shared_ptr<OtherServers>>;
+
+std::string first_different_calls(const Traced& one, const Traced& other) {
+  std::string text;
+  for (std::size_t i = 0; i < one.size(); ++i) text += one[i]->first_different_call(*other[i]);
+  return text;
+}
+
 // The first difference between two runs side by side, or between them and one that was alone; empty
-// if there is none. `servers` are those of the latter, or null.
+// if there is none. `traced` are the programs of the latter.
 std::string compare(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
-                    const std::string& alone, OtherServers* servers) {
+                    const std::string& alone, const Traced& traced) {
   std::string beside;
-  std::vector<std::shared_ptr<OtherServers>> copies;
+  std::vector<Traced> copies;
   const auto divergence = sim::verify([&]() {
     auto run = std::make_unique<FingerprintedRun>(experiment, cell, seed, beside);
-    copies.push_back(run->servers());
-    if (servers != nullptr) copies.back()->log_calls(static_cast<int>(copies.size()));
+    for (const auto& each : copies.emplace_back(run->traced()))
+      each->log_calls(static_cast<int>(copies.size()));
     return run;
   });
-  if (divergence)
-    return divergence->describe() +
-           (servers == nullptr ? "" : copies[0]->first_different_call(*copies[1]));
+  if (divergence) return divergence->describe() + first_different_calls(copies[0], copies[1]);
   if (beside == alone) return "";
-  const std::string call = servers == nullptr ? "" : servers->first_different_call(*copies[0]);
+  const std::string call = first_different_calls(traced, copies[0]);
   return "two runs side by side agree (" + beside + "), but a separate run does not (" + alone +
          ")" + (call.empty() ? "" : "\n" + call);
 }
@@ -58,20 +64,24 @@ reports::RunResult run_one(const Experiment& experiment, const Cell& cell, std::
     for (BrokerConfiguration& broker : watched.brokers)
       broker.store.retention.clean_file_forcibly_enable.note_reads_in(consulted);
     SimRun run(experiment, experiment.servers ? cell : watched, seed, Provenance::full);
-    if (verification == Verification::side_by_side && run.servers()) run.servers()->log_calls(0);
+    if (verification == Verification::side_by_side) {
+      for (const auto& each : run.traced()) each->log_calls(0);
+    }
     MonitorSampler sampler(run);
     while (run.advance() && !run.judging()) sampler.tick();
     while (run.advance()) {
     }
     result = run.result();
-    if (!experiment.servers) result.monitoring = sampler.finish(result);
+    if (!experiment.servers && result.has_own_load()) result.monitoring = sampler.finish(result);
     run.audit(result);
     if (verification == Verification::side_by_side) {
       further(2);
-      result.divergence = compare(experiment, cell, seed, result.fingerprint, run.servers().get());
+      result.divergence = compare(experiment, cell, seed, result.fingerprint, run.traced());
     }
     run.judge(result);
     if (!experiment.servers && !consulted) result.unconsulted_keys = {kWatchedKey};
+  } catch (const ProgramFailed& failure) {
+    reports::give_up_for_program(result, failure.what());
   } catch (const NotSimulated& limit) {
     reports::give_up_unsimulated(result, limit.what());
   } catch (const std::exception& error) {

@@ -10,8 +10,6 @@ namespace {
 
 // Addresses 10.0.0.1 and up, in the order of the topology.
 constexpr std::uint32_t kFirstAddress = 0x0a000001;
-// 2023-11-14 22:13:20 UTC: any date does, but a store with timestamps of 1970 is refused by tools.
-constexpr std::int64_t kWallOffsetNs = 1'700'000'000'000'000'000;
 
 // Returns the options of a host's files, with this seed's phase of the kernel's writeback timer.
 auto phased_files(const SimMachine& machine, const DiskSpec& disk) {

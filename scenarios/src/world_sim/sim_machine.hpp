@@ -18,6 +18,7 @@ struct SimMachine final : HostHandle {
   bool powered() const override { return host->powered(); }
   bool destroyed() const override { return lost; }
   void stay_silent_until(std::int64_t time_ns) override { host->stay_silent_until(time_ns); }
+  void set_power(bool on) override { on ? host->restore_power() : host->lose_power(); }
   bool has_file(const std::string& path) const override;
   bool files_damaged() const override;
   std::string file_system() const override;

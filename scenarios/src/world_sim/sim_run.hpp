@@ -16,14 +16,16 @@ class SimRun : public sim::Verifiable {
   // The experiment outlives the run. Provenance changes nothing in the run but what is kept of it.
   SimRun(const Experiment& experiment, const Cell& cell, std::uint64_t seed,
          Provenance provenance = Provenance::latest)
-      : servers_(experiment.servers
-                     ? experiment.servers(experiment, cell, seed, provenance != Provenance::full)
-                     : nullptr),
-        world_(drill_of(experiment, cell), seed, experiment.perturb, servers_.get()),
+      : servers_(made_by(experiment.servers, experiment, cell, seed, provenance)),
+        programs_(made_by(experiment.programs, experiment, cell, seed, provenance)),
+        world_(drill_of(experiment, cell), seed, experiment.perturb, servers_.get(),
+               programs_.get()),
         run_(world_, experiment, cell, seed, provenance) {
     // The model must never answer for a drill whose notes were written for RocketMQ's servers.
     if (experiment.world().rocketmq && !servers_)
       throw std::logic_error("the drill was assembled for RocketMQ's servers, but has none");
+    if (experiment.drill.has_programs() && !programs_)
+      throw InputError("the drill has programs, which this command cannot run; use drydock run");
   }
 
   sim::Kernel& kernel() override { return world_.kernel(); }
@@ -32,6 +34,7 @@ class SimRun : public sim::Verifiable {
   // See DrillRun.
   bool advance_within(std::int64_t limit_ns) {
     if (servers_) servers_->check();
+    if (programs_) programs_->check();
     return run_.advance_within(limit_ns);
   }
   bool over() const { return run_.over(); }
@@ -39,7 +42,7 @@ class SimRun : public sim::Verifiable {
   void prolong_phase(Duration extra) { run_.prolong_phase(extra); }
   reports::RunResult result() {
     reports::RunResult run = run_.result();
-    if (servers_) servers_->amend(run);
+    for (const auto& each : traced()) each->amend(run);
     return run;
   }
   void audit(reports::RunResult& result) {
@@ -51,11 +54,22 @@ class SimRun : public sim::Verifiable {
   Cluster& cluster() { return run_.cluster(); }
 
   SimWorld& world() { return world_; }
-  // Returns null if the run has Drydock's own servers.
-  const std::shared_ptr<OtherServers>& servers() const { return servers_; }
+  // Returns RocketMQ's servers and the user's programs, as far as the run has them.
+  std::vector<std::shared_ptr<OtherServers>> traced() const {
+    std::vector<std::shared_ptr<OtherServers>> all = {servers_, programs_};
+    std::erase(all, nullptr);
+    return all;
+  }
 
  private:
+  static std::shared_ptr<OtherServers> made_by(const decltype(Experiment::servers)& make,
+                                               const Experiment& experiment, const Cell& cell,
+                                               std::uint64_t seed, Provenance provenance) {
+    return make ? make(experiment, cell, seed, provenance != Provenance::full) : nullptr;
+  }
+
   std::shared_ptr<OtherServers> servers_;
+  std::shared_ptr<OtherServers> programs_;
   SimWorld world_;
   DrillRun run_;
 };

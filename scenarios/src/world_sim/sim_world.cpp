@@ -21,9 +21,11 @@ Task<void> run_with_timing(Context& context, ProcessTiming timing, Task<void> pr
 
 }  // namespace
 
-SimWorld::SimWorld(const Drill& drill, std::uint64_t seed, bool perturb, OtherServers* servers)
+SimWorld::SimWorld(const Drill& drill, std::uint64_t seed, bool perturb, OtherServers* servers,
+                   OtherServers* programs)
     : drill_(drill),
       servers_(servers),
+      programs_(programs),
       behaviour_(behaviour_in(drill)),
       kernel_(sim::KernelOptions{.seed = seed, .perturb_schedule = perturb}),
       hardware_(kernel_, drill) {}
@@ -94,6 +96,7 @@ Task<void> SimWorld::run(Spawned& spawned, Context& context) {
   ProgramSpec& spec = spawned.spec;
   Context& used =
       spec.tap ? spawned.tapped.emplace(observed_by(context, spec.tap(context.observer))) : context;
+  if (spec.command != nullptr) return programs_->run(spawned.process, spec, used.observer);
   if (is_replaced(spec)) return servers_->run(spawned.process, spec, used.observer);
   if (const auto* const broker = std::get_if<BrokerProgram>(&spec.program)) {
     BrokerWatch watch{.stats = broker->stats, .gauges = &spawned.gauges, .objects = &objects_};

@@ -31,7 +31,8 @@ namespace drydock::scenarios {
 class SimWorld final : public World, private sim::HostListener {
  public:
   // The drill outlives the world. With `perturb`, the seed draws the order of simultaneous events.
-  SimWorld(const Drill& drill, std::uint64_t seed, bool perturb, OtherServers* servers = nullptr);
+  SimWorld(const Drill& drill, std::uint64_t seed, bool perturb, OtherServers* servers = nullptr,
+           OtherServers* programs = nullptr);
 
   faults::Scheduler& attach(faults::Targets& targets, WorldListener& listener) override;
   void shut_down() override;
@@ -82,6 +83,7 @@ class SimWorld final : public World, private sim::HostListener {
   // Order matters: what is declared first outlives what follows.
   const Drill& drill_;
   OtherServers* servers_;  // Null if the servers are Drydock's own.
+  OtherServers* programs_;
   Behaviour behaviour_;
   sim::Kernel kernel_;
   faults::SimTimeline timeline_{kernel_};

@@ -67,7 +67,7 @@ std::vector<std::string> run_covered(SimRun& run, const Drill& drill,
 std::optional<faults::Suspensions> survey(const Trial& trial) {
   try {
     const Experiment experiment = load_for({}, trial);
-    if (experiment.drill.brokers.empty()) return faults::Suspensions();
+    if (experiment.drill.producers.empty()) return faults::Suspensions();
     return faults::suspended_by(
         trial.plan, arena_of(experiment.drill, experiment.cells.front(), has_volatile_cache));
   } catch (const InputError&) {
@@ -80,6 +80,27 @@ std::string news_of(const faults::Fault& fault, const faults::FaultStatus& statu
                            : status.state == State::ended ? " ends"
                                                           : " misses";
   return std::string(name_of(fault.kind)) + " on " + status.target + what;
+}
+
+void add_application(const reports::RunResult& result,
+                     const reports::ApplicationReport& application, Outcome& outcome) {
+  std::int64_t keys = 0;
+  for (const reports::CheckReport& report : application.checks) {
+    keys = std::max(keys, report.examined);
+    const bool is_tested = report.failed > 0 || report.redeliveries.value_or(report.examined) > 0;
+    if (report.answered && is_tested && result.fault_took_effect())
+      outcome.features.push_back(kTestedCheck + report.check.text());
+  }
+  outcome.acked += keys;
+  if (std::ranges::any_of(application.programs, &reports::ProgramSummary::crashes))
+    outcome.features.emplace_back(kProgramCrashed);
+  const auto is_lack_of_evidence = [](const reports::Doubt& doubt) {
+    return !doubt.decisive || doubt.kind == reports::DoubtKind::untested ||
+           doubt.kind == reports::DoubtKind::fault_missed;
+  };
+  if (result.verdict == reports::Verdict::inconclusive &&
+      std::ranges::all_of(result.doubts, is_lack_of_evidence))
+    outcome.features.emplace_back(kOnlyLacksEvidence);
 }
 
 }  // namespace
@@ -107,6 +128,7 @@ Outcome outcome_of(const reports::RunResult& result, std::vector<std::string> fe
     if (result.properties[i].held == 0) continue;
     outcome.features.push_back("property " + std::string(name_of(static_cast<RunProperty>(i))));
   }
+  if (result.application) add_application(result, *result.application, outcome);
   return outcome;
 }
 

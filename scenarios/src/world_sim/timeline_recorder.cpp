@@ -12,6 +12,7 @@ namespace drydock::scenarios {
 namespace {
 
 constexpr std::int64_t kTimelineStepsMax = 1000;
+constexpr std::size_t kTimelineLinesMax = 10'000;
 // A prolonged load lasts a quarter longer, within these limits.
 constexpr Duration kAddedLoadMin = Duration::s(2);
 constexpr Duration kAddedLoadMax = Duration::s(30);
@@ -26,9 +27,17 @@ std::int64_t timeline_step_ns(std::int64_t run_ns) {
 }
 
 std::string_view state_of_node(const Cluster& cluster, const Node& node) {
+  if (node.kind == NodeKind::command && !node.alive()) {
+    if (node.incarnations == 0) return "not started";
+    if (cluster.commands.named(node.name).is_ready() || node.held) return "finished";
+  }
   if (!node.alive() || node.process->ending()) return "down";
   if (!node.process->running()) return "paused";
   if (node.process->terminating()) return "stopping";
+  if (node.kind == NodeKind::command) {
+    const CommandNode& command = cluster.commands.named(node.name);
+    return command.spec.role != CommandRole::server || command.is_ready() ? "running" : "starting";
+  }
   if (node.kind != NodeKind::broker) return "up";
   return cluster.events.serving(node.process->id()) ? std::string_view(node.role) : "starting";
 }
@@ -94,7 +103,12 @@ class TimelineRecorder {
           {{"waiting", "all producers"}, [this] { return cluster_.recorder.unanswered_sends(); }});
     }
     for (const SharedDiskSpec& disk : cluster_.drill.shared_disks) watch_reservation(disk);
+    cluster_.commands.on_line = [this](reports::TimelineLine line) {
+      if (output_.size() < kTimelineLinesMax) return output_.push_back(std::move(line));
+      ++omitted_lines_;
+    };
   }
+  ~TimelineRecorder() { cluster_.commands.on_line = nullptr; }
 
   // Call it after each event.
   void sample() {
@@ -144,6 +158,7 @@ class TimelineRecorder {
     for (const auto& [name, listed] : listed_) timeline.lanes.push_back(listed.lane);
     add_destinations(timeline);
     add_sends(steps, loss, judged_sends, timeline);
+    add_facts(steps, timeline);
     for (const Gauge& gauge : gauges_) timeline.series.push_back(gauge.peaks);
     for (const HostQueues& host : queues_) timeline.series.push_back(host.means);
     std::erase_if(timeline.series, [](const reports::TimelineSeries& series) {
@@ -198,7 +213,9 @@ class TimelineRecorder {
   }
 
   void watch_node(const Node& node) {
-    lanes_.push_back({{node.kind == NodeKind::broker ? "broker" : "process",
+    lanes_.push_back({{node.kind == NodeKind::broker    ? "broker"
+                       : node.kind == NodeKind::command ? "program"
+                                                        : "process",
                        node.volume.empty() ? node.name : node.name + " on " + node.host.name()},
                       [this, &node] { return state_of_node(cluster_, node); },
                       &node});
@@ -295,6 +312,19 @@ class TimelineRecorder {
     return "no route";
   }
 
+  void add_facts(std::size_t steps, reports::RunTimeline& timeline) const {
+    timeline.output = output_;
+    timeline.omitted_lines = omitted_lines_;
+    for (const auto& [name, fact] : cluster_.commands.facts) {
+      if (fact.of_verifier) continue;
+      timeline.series.push_back({"keys", name, std::vector<std::int64_t>(steps)});
+      for (const std::size_t index : fact.firsts())
+        ++timeline.series.back().values.at(
+            static_cast<std::size_t>(fact.lines()[index].at_ns / step_ns_));
+    }
+    if (cluster_.drill.has_programs()) timeline.load_ns = 0;
+  }
+
   // A send counts in the step in which it ended.
   void add_sends(std::size_t steps, const reports::LossReport& loss, std::size_t judged_sends,
                  reports::RunTimeline& timeline) const {
@@ -336,6 +366,8 @@ class TimelineRecorder {
   std::int64_t step_ns_;
   std::int64_t end_ns_ = 0;  // The time of the latest sample.
   std::int64_t queues_read_ns_ = 0;
+  std::vector<reports::TimelineLine> output_;
+  std::int64_t omitted_lines_ = 0;
   std::vector<const Node*> brokers_;
   std::vector<WatchedLane> lanes_;
   std::vector<Gauge> gauges_;
@@ -350,7 +382,7 @@ reports::RunTimeline record_timeline(const Experiment& experiment, const Cell& c
                                      const reports::RunResult& run) {
   const Drill& drill = drill_of(experiment, cell);
   std::optional<LoadEnd> end;
-  if (!experiment.servers && load_ends_at_recovery(drill.phases, run))
+  if (!experiment.servers && !drill.has_programs() && load_ends_at_recovery(drill.phases, run))
     end = find_load_end(experiment, cell, run);
   const Duration added = end ? std::clamp(end->load / 4, kAddedLoadMin, kAddedLoadMax) : Duration();
 

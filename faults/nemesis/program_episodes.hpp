@@ -1,0 +1,21 @@
+// Plans for a drill with the user's own programs. Every fault ends, and none destroys a disk.
+#pragma once
+
+#include "faults/plan/fault.hpp"
+
+namespace drydock::faults {
+
+// Either `programs` or `brokers` must have a name.
+struct ProgramArena {
+  std::vector<std::string> programs;  // Those that start again after a fault.
+  std::vector<std::string> brokers;
+  std::vector<std::string> name_servers;
+  std::vector<std::string> facts;  // Those that programs print during the load.
+};
+
+// A fault with a time begins within this span.
+inline constexpr Duration kProgramInject = Duration::s(10);
+
+Plan draw_program_faults(const ProgramArena& arena, RandomStream& random);
+
+}  // namespace drydock::faults

@@ -1,0 +1,5 @@
+checker_sources += files(
+  'checks.cpp',
+  'facts.cpp',
+  'progress.cpp',
+)

@@ -1,0 +1,31 @@
+// Checks that a fact has new keys before the faults and after them. Otherwise a check would pass
+// although the faults met no load, or although the application never recovered.
+#pragma once
+
+#include "reports/facts/facts.hpp"
+
+namespace drydock::reports {
+
+// The times of a run in which a fault took effect.
+struct FaultSpan {
+  std::int64_t first_ns = 0;  // The first fault began.
+  std::int64_t over_ns = 0;   // The last fault ended, or began if it is permanent.
+  std::int64_t heal_ns = 0;
+  std::int64_t load_end_ns = 0;
+  bool load_ran = true;  // Some client ran until `load_end_ns`, or the drill has no client.
+
+  // Returns the time after which a new key shows that the application has recovered.
+  std::int64_t recovered_ns() const;
+};
+
+// An application that has not recovered within this time after the faults has failed.
+inline constexpr std::int64_t kRecoveryPatienceNs = 60'000'000'000;
+
+// Adds a stall or a doubt to the report unless the fact shows such progress.
+void judge_progress(const std::string& name, const Fact& fact, const FaultSpan& span,
+                    ApplicationReport& report);
+
+FactSummary summary_of(const std::string& name, const Fact& fact,
+                       const std::optional<FaultSpan>& span);
+
+}  // namespace drydock::reports

@@ -1,0 +1,107 @@
+// What a drill asks of the user's own programs, and what a run has shown about them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "reports/record/doubt.hpp"
+
+namespace drydock::reports {
+
+enum class CheckKind : std::uint8_t { every, only, once, in_order };
+inline constexpr auto kCheckKindNames =
+    std::to_array<std::string_view>({"every", "only", "once", "in_order"});
+
+// A comparison of facts. A fact is a named list of keys that programs have printed.
+struct FactCheck {
+  CheckKind kind = CheckKind::every;
+  std::string fact;
+  std::string in = {};  // The other fact. It is empty for CheckKind::once.
+  // The number of keys that the check must examine. With 0, it needs no evidence at all.
+  std::int64_t at_least = 1;
+  // For CheckKind::once, the program or the fact that shows the redeliveries, or empty.
+  std::string deliveries = {};
+  std::map<std::string, std::string> cells = {};  // It applies in the cells with these values.
+
+  std::string text() const {
+    switch (kind) {
+      case CheckKind::every: return "every " + fact + " in " + in;
+      case CheckKind::only: return "only " + fact + " in " + in;
+      case CheckKind::once: return "every " + fact + " once";
+      case CheckKind::in_order: break;
+    }
+    return in + " in the order of " + fact;
+  }
+  // Returns the fact whose keys the check examines.
+  const std::string& subject() const { return kind == CheckKind::every || in.empty() ? fact : in; }
+
+  friend bool operator==(const FactCheck&, const FactCheck&) = default;
+};
+
+struct KeySighting {
+  std::string fact;
+  std::string program;
+  std::int64_t at_ns = 0;
+
+  friend bool operator==(const KeySighting&, const KeySighting&) = default;
+};
+
+struct FailedKey {
+  std::string key;
+  std::vector<KeySighting> seen;  // Where any fact has the key, in the order of time.
+  std::string after = {};         // For CheckKind::in_order, the later key that has overtaken it.
+
+  friend bool operator==(const FailedKey&, const FailedKey&) = default;
+};
+
+struct CheckReport {
+  FactCheck check;
+  std::int64_t examined = 0;  // Distinct keys.
+  std::int64_t failed = 0;
+  std::vector<FailedKey> keys = {};  // The first of those that have failed.
+  // For CheckKind::once, the redeliveries that have tested it.
+  std::optional<std::int64_t> redeliveries = std::nullopt;
+  bool answered = true;  // If it is false, a doubt or a stall says why.
+
+  friend bool operator==(const CheckReport&, const CheckReport&) = default;
+};
+
+struct FactSummary {
+  std::string name;
+  std::int64_t lines = 0;
+  std::int64_t keys = 0;
+  std::int64_t first_ns = -1;
+  std::int64_t last_ns = -1;
+  // The longest time without a new key that ended after the first fault, while the load ran. It is
+  // -1 for a verifier's fact, and if no fault took effect.
+  std::int64_t longest_gap_ns = -1;
+
+  friend bool operator==(const FactSummary&, const FactSummary&) = default;
+};
+
+struct ProgramSummary {
+  std::string name;
+  std::int64_t starts = 0;
+  std::int64_t crashes = 0;  // It has failed by itself, and not by a fault's signal.
+  std::string last_crash = {};
+
+  friend bool operator==(const ProgramSummary&, const ProgramSummary&) = default;
+};
+
+struct ApplicationReport {
+  bool has_own_load = false;  // Drydock's producers have run too.
+  std::vector<ProgramSummary> programs = {};
+  std::vector<FactSummary> facts = {};
+  std::vector<CheckReport> checks = {};
+  std::map<std::string, std::int64_t> redeliveries = {};  // By consumer group.
+  // A sentence for each program or fact that has not recovered after the faults.
+  std::vector<std::string> stalls = {};
+  std::vector<Doubt> doubts = {};
+
+  friend bool operator==(const ApplicationReport&, const ApplicationReport&) = default;
+};
+
+}  // namespace drydock::reports

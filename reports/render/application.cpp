@@ -1,0 +1,174 @@
+#include "reports/render/application.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+
+#include "reports/record/numbers.hpp"
+#include "reports/render/judgement_json.hpp"
+
+namespace drydock::reports {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KeySighting, fact, program, at_ns)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailedKey, key, seen, after)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FactSummary, name, lines, keys, first_ns, last_ns,
+                                   longest_gap_ns)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProgramSummary, name, starts, crashes, last_crash)
+
+namespace {
+
+nlohmann::json check_json(const CheckReport& report) {
+  const FactCheck& check = report.check;
+  nlohmann::json json = {{"check", check.text()},
+                         {"kind", kCheckKindNames.at(static_cast<std::size_t>(check.kind))},
+                         {"fact", check.fact},
+                         {"in", check.in},
+                         {"at_least", check.at_least},
+                         {"deliveries", check.deliveries},
+                         {"cells", check.cells},
+                         {"answered", report.answered},
+                         {"examined", report.examined},
+                         {"failed", report.failed},
+                         {"keys", report.keys}};
+  if (report.redeliveries) json["redeliveries"] = *report.redeliveries;
+  return json;
+}
+
+CheckReport check_from(const nlohmann::json& json) {
+  const std::string kind = json.at("kind");
+  const auto* const name = std::ranges::find(kCheckKindNames, kind);
+  if (name == kCheckKindNames.end()) throw std::runtime_error("no such kind of check: " + kind);
+  CheckReport report{
+      .check = {static_cast<CheckKind>(name - kCheckKindNames.begin()), json.at("fact"),
+                json.at("in"), json.at("at_least"), json.at("deliveries"), json.at("cells")},
+      .examined = json.at("examined"),
+      .failed = json.at("failed"),
+      .keys = json.at("keys"),
+      .answered = json.at("answered")};
+  if (json.contains("redeliveries")) report.redeliveries = json.at("redeliveries");
+  return report;
+}
+
+using CheckFigure = std::function<std::optional<std::int64_t>(const ApplicationReport&)>;
+
+std::optional<std::int64_t> largest_figure(const CellResult& cell, const CheckFigure& figure) {
+  std::optional<std::int64_t> largest;
+  for (const RunResult& run : cell.runs) {
+    if (run.application) largest = std::max(largest, figure(*run.application));
+  }
+  return largest;
+}
+
+// Returns the largest value of a member among the checks of a kind, or among all of them.
+CheckFigure figure_of_checks(auto member, std::optional<CheckKind> kind, bool needs_answer) {
+  return [=](const ApplicationReport& application) {
+    std::optional<std::int64_t> largest;
+    for (const CheckReport& report : application.checks) {
+      if (report.check.kind == kind.value_or(report.check.kind) &&
+          (report.answered || !needs_answer))
+        largest = std::max(largest, std::optional<std::int64_t>(report.*member));
+    }
+    return largest;
+  };
+}
+
+std::optional<std::int64_t> longest_silence(const ApplicationReport& application) {
+  std::optional<std::int64_t> longest;
+  for (const FactSummary& fact : application.facts) {
+    const auto needs_it = [&fact](const CheckReport& report) {
+      return report.check.at_least > 0 &&
+             (report.check.fact == fact.name || report.check.in == fact.name);
+    };
+    if (fact.longest_gap_ns >= 0 && std::ranges::any_of(application.checks, needs_it))
+      longest = std::max(longest, std::optional(fact.longest_gap_ns));
+  }
+  return longest;
+}
+
+bool fails_check(const RunResult& run) {
+  return run.verdict != Verdict::pass && run.verdict != Verdict::inconclusive && run.application &&
+         (!run.application->stalls.empty() ||
+          std::ranges::any_of(run.application->checks, [](const CheckReport& report) {
+            return report.answered && report.failed > 0;
+          }));
+}
+
+}  // namespace
+
+nlohmann::json application_json(const ApplicationReport& application) {
+  nlohmann::json checks = nlohmann::json::array();
+  for (const CheckReport& report : application.checks) checks.push_back(check_json(report));
+  return {{"has_own_load", application.has_own_load},
+          {"programs", application.programs},
+          {"facts", application.facts},
+          {"checks", checks},
+          {"redeliveries", application.redeliveries},
+          {"stalls", application.stalls},
+          {"doubts", doubts_json(application.doubts)}};
+}
+
+ApplicationReport application_from(const nlohmann::json& json) {
+  ApplicationReport application{.has_own_load = json.at("has_own_load"),
+                                .programs = json.at("programs"),
+                                .facts = json.at("facts"),
+                                .redeliveries = json.at("redeliveries"),
+                                .stalls = json.at("stalls")};
+  for (const nlohmann::json& check : json.at("checks"))
+    application.checks.push_back(check_from(check));
+  for (const nlohmann::json& doubt : json.at("doubts"))
+    application.doubts.push_back(doubt_from(doubt));
+  return application;
+}
+
+Rows check_columns(const std::vector<const CellResult*>& cells) {
+  Rows rows(cells.size() + 1);
+  const auto add = [&](const char* title, const CheckFigure& figure,
+                       std::string (*text)(std::int64_t)) {
+    rows.front().emplace_back(title);
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      const std::optional<std::int64_t> value = largest_figure(*cells[i], figure);
+      rows[i + 1].push_back(value ? text(*value) : "-");
+    }
+  };
+  const auto has = [&cells](const CheckFigure& figure) {
+    return std::ranges::any_of(
+        cells, [&](const CellResult* cell) { return largest_figure(*cell, figure).has_value(); });
+  };
+  add("Keys", figure_of_checks(&CheckReport::examined, std::nullopt, false), count_text);
+  for (const auto& [kind, title] :
+       {std::pair(CheckKind::every, "Missing"), std::pair(CheckKind::only, "Unexpected"),
+        std::pair(CheckKind::in_order, "Out of order"), std::pair(CheckKind::once, "Repeated")}) {
+    if (has(figure_of_checks(&CheckReport::failed, kind, false)))
+      add(title, figure_of_checks(&CheckReport::failed, kind, true), count_text);
+  }
+  const CheckFigure again = figure_of_checks(&CheckReport::redeliveries, CheckKind::once, false);
+  if (has(again)) add("Redelivered", again, count_text);
+  if (has(longest_silence)) add("Longest pause", longest_silence, duration_text);
+  return rows;
+}
+
+std::vector<BriefNote> check_notes(const DrillResult& result,
+                                   const std::vector<const CellResult*>& cells) {
+  std::vector<BriefNote> notes;
+  for (const CellResult* const cell : cells) {
+    const auto run = std::ranges::find_if(cell->runs, fails_check);
+    if (run == cell->runs.end()) continue;
+    std::vector<std::string> faults;
+    for (const FaultFact& fault : run->faults) {
+      if (fault.began_ns >= 0)
+        faults.push_back(fmt::format("{} on {} at {}", fault.what(), fault.target,
+                                     duration_text(fault.began_ns)));
+    }
+    const std::string prefix = prefix_of_cell(result, text_of(cell->id));
+    if (faults.empty())
+      return {{"Faults", prefix + "a check fails without any fault. Solve that first."}};
+    if (notes.empty()) {
+      notes.push_back(
+          {"Faults", fmt::format("{}{} (seed {}).", prefix, in_a_list(faults), run->seed)});
+    }
+  }
+  return notes;
+}
+
+}  // namespace drydock::reports

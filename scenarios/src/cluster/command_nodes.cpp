@@ -1,0 +1,214 @@
+#include "scenarios/src/cluster/command_nodes.hpp"
+
+#include <fmt/format.h>
+
+#include "engine/wire/endpoint_text.hpp"
+#include "reports/record/numbers.hpp"
+#include "scenarios/src/cluster/cluster.hpp"
+#include "scenarios/src/drill/placeholders.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+constexpr std::size_t kLastLines = 4;
+constexpr std::size_t kShownLineBytes = 240;
+// The pause before a restart doubles with each crash, up to this time.
+constexpr Duration kRestartPauseMax = Duration::s(16);
+constexpr std::uint16_t kVipPortDistance = 2;  // MixAll.brokerVIPChannel
+
+// The frames of a stack trace would push its message out of the last lines.
+bool is_stack_frame(std::string_view line) {
+  return line.starts_with('\t') || line.find_first_not_of(' ') == std::string_view::npos;
+}
+
+DelayLevels delay_levels_of(const Cell& cell) {
+  return cell.brokers.empty() ? DelayLevels() : cell.brokers.front().store.delay_levels;
+}
+
+}  // namespace
+
+CommandNode::CommandNode(CommandNodes& all, const CommandSpec& its_spec, Node& its_node)
+    : spec(its_spec), node(its_node), summary{spec.name}, all_(all) {
+  node.program = [this] { return next_incarnation(); };
+  node.supervised = spec.restarts;
+  node.held = true;
+  if (!spec.ready_line.empty()) ready_pattern_.emplace(spec.ready_line);
+  for (const auto& [name, pattern] : spec.facts) {
+    patterns_.emplace_back(name, LinePattern(pattern));
+    all.facts[name].of_verifier = spec.role == CommandRole::verifier;
+  }
+}
+
+bool CommandNode::launch() {
+  if (node.alive() || !node.host.powered()) return false;
+  node.held = false;
+  all_.cluster_.supervisor.launch(node);
+  return true;
+}
+
+ProgramSpec CommandNode::next_incarnation() {
+  Cluster& cluster = all_.cluster_;
+  launched_ns = cluster.world.timeline().now_ns();
+  has_sign_ = spec.ready_port == 0 && !ready_pattern_;
+  status_.reset();
+  hint_.clear();
+  last_lines_.clear();
+  CommandProgram command{spec, {}, "127.0.0.1 localhost\n", *this};
+  command.values[kIncarnationPlaceholder] = std::to_string(++summary.starts);
+  std::string& servers = command.values[kNameServersPlaceholder];
+  for (const Endpoint server : cluster.name_servers)
+    servers += fmt::format("{}{}:{}", servers.empty() ? "" : ";", address_text(server.address),
+                           server.port);
+  for (const auto& [name, host] : hosts_by_name(cluster.drill)) {
+    const std::string address = address_text(cluster.world.host(host).address());
+    command.values[name + std::string(kAddressSuffix)] = address;
+    command.hosts += fmt::format("{} {}\n", address, name);
+  }
+  return {.command = std::make_shared<const CommandProgram>(std::move(command))};
+}
+
+bool CommandNode::is_ready() const {
+  if (spec.role != CommandRole::server) return has_sign_ && status_ == 0 && !node.alive();
+  return has_sign_ && node.alive() && !node.process->ending() && !node.process->terminating();
+}
+
+std::string CommandNode::last_lines() const {
+  if (last_lines_.empty()) return "It printed nothing";
+  return fmt::format("Its last lines were: \"{}\"", fmt::join(last_lines_, "\", \""));
+}
+
+std::string CommandNode::ending_text() const {
+  return fmt::format("it ended with status {}. {}{}", status_.value_or(0), hint_, last_lines());
+}
+
+std::string CommandNode::obstacle() const {
+  if (!node.host.powered()) return "its host is powered off";
+  if (status_.value_or(0) != 0 || (status_ && spec.role == CommandRole::server))
+    return ending_text();
+  if (!status_ && !node.alive()) return "it was killed. " + last_lines();
+  if (has_sign_) return "it has not exited. " + last_lines();
+  if (spec.ready_port != 0)
+    return fmt::format("it did not listen on port {}. {}", spec.ready_port, last_lines());
+  return fmt::format("no line matched '{}'. {}", spec.ready_line, last_lines());
+}
+
+bool CommandNode::printed(int stream, const std::string& line, const Secrets& secrets) {
+  const std::int64_t now_ns = all_.cluster_.world.timeline().now_ns();
+  std::string shown = secrets.hidden(line);
+  if (shown.size() > kShownLineBytes) shown.replace(kShownLineBytes, std::string::npos, "...");
+  if (all_.on_line) all_.on_line({now_ns, spec.name, shown});
+  if (!is_stack_frame(line)) last_lines_.push_back(std::move(shown));
+  if (last_lines_.size() > kLastLines) last_lines_.pop_front();
+  bool is_due = false;
+  try {
+    if (!has_sign_ && ready_pattern_ && ready_pattern_->find(line)) has_sign_ = true;
+    // A verifier's pattern often takes any line, so its warnings must not count.
+    if (spec.role == CommandRole::verifier && stream != 1) return false;
+    for (const auto& [name, pattern] : patterns_) {
+      const std::optional<LinePattern::Match> match = pattern.find(line);
+      if (!match) continue;
+      is_due |= all_.add_line(
+          name, {secrets.hidden(match->key), secrets.hidden(match->group), now_ns, spec.name});
+    }
+  } catch (const std::runtime_error&) {
+    all_.failure = fmt::format(
+        "a pattern of {} takes too many steps; remove its nested repetitions", spec.name);
+  }
+  return is_due;
+}
+
+void CommandNode::transferred(std::uint16_t port, Endpoint peer, bool sent,
+                              const SharedBytes& bytes) {
+  const Cluster& cluster = all_.cluster_;
+  for (const Node* const broker : cluster.nodes.brokers()) {
+    const Endpoint usual{peer.address, broker->conf().listen_port};
+    if ((peer.port != usual.port && peer.port + kVipPortDistance != usual.port) ||
+        !cluster.deployment->listens_at(*broker, usual))
+      continue;
+    return all_.messages.take({spec.name, node.incarnations, port, broker->group}, sent, bytes,
+                              cluster.world.timeline().now_ns());
+  }
+}
+
+void CommandNode::exited(int status, const std::string& hint) {
+  status_ = status;
+  hint_ = hint.empty() ? "" : hint + " ";
+}
+
+void CommandNode::child_failed(const std::string& what) {
+  ++summary.crashes;
+  summary.last_crash = what;
+}
+
+void CommandNode::ended() {
+  Cluster& cluster = all_.cluster_;
+  all_.messages.ended(spec.name, node.incarnations, cluster.world.timeline().now_ns());
+  if (spec.role == CommandRole::step && !is_ready())
+    all_.failed_steps.push_back(
+        fmt::format("the step {} did not succeed: {}", spec.name, obstacle()));
+  if (on_end_) std::exchange(on_end_, nullptr)();
+  if (spec.role == CommandRole::step || spec.role == CommandRole::verifier) return;
+  if (!status_ || node.process->terminating()) return;  // A fault or the end of the load did that.
+  if (spec.role != CommandRole::server && is_ready()) {
+    node.held = true;
+    return;
+  }
+  if (cluster.faults.latest_began_ns() < 0) {
+    const bool has_finished = spec.role == CommandRole::server && status_ == 0;
+    if (all_.failure.empty()) {
+      all_.failure = fmt::format(
+          "{} failed before any fault: {}{}", spec.name, obstacle(),
+          has_finished ? ". A program that is meant to end needs the role setup or client" : "");
+    }
+    return;
+  }
+  // A client may rightly report that some of its requests have failed.
+  if (spec.role == CommandRole::server) child_failed(ending_text());
+  const std::int64_t doublings = std::min<std::int64_t>(summary.starts - 1, 10);
+  cluster.supervisor.start_soon(
+      node, std::min(Duration::s(std::int64_t{1} << doublings), kRestartPauseMax));
+}
+
+CommandNodes::CommandNodes(Cluster& cluster)
+    : messages(delay_levels_of(cluster.cell), kWallOffsetNs / 1'000'000), cluster_(cluster) {
+  for (const CommandSpec& spec : cluster.drill.application.programs) {
+    nodes_.emplace_back(
+        *this, spec,
+        cluster.nodes.add(NodeKind::command, spec.name, "program", cluster.world.host(spec.host)));
+  }
+}
+
+const CommandNode& CommandNodes::named(const std::string& name) const {
+  return *std::ranges::find(nodes_, name, [](const CommandNode& each) { return each.spec.name; });
+}
+
+void CommandNodes::process_ended(const ProcessHandle& process) {
+  for (CommandNode& each : nodes_) {
+    if (each.node.process == &process) each.ended();
+  }
+}
+
+std::optional<faults::Undo> CommandNodes::apply(const faults::Hit& hit) {
+  if (hit.fault.kind != faults::FaultKind::operator_run) return std::nullopt;
+  for (CommandNode& each : nodes_) {
+    if (each.spec.name != hit.target || !each.launch()) continue;
+    each.on_end_ = hit.completed;
+    return faults::permanent(true);
+  }
+  return faults::permanent(false);
+}
+
+void CommandNodes::at_fact(const std::string& name, std::uint64_t lines, Wakeup& wakeup) {
+  triggers_.push_back({name, lines, &wakeup});
+}
+
+bool CommandNodes::add_line(const std::string& fact, reports::FactLine line) {
+  facts.at(fact).add(std::move(line));
+  for (FactTrigger& trigger : triggers_) {
+    if (trigger.fact == fact && --trigger.lines == 0)
+      cluster_.world.timeline().post_first(*trigger.wakeup);
+  }
+  return std::erase_if(triggers_, [](const FactTrigger& each) { return each.lines == 0; }) > 0;
+}
+
+}  // namespace drydock::scenarios

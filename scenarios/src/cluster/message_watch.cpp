@@ -1,0 +1,183 @@
+#include "scenarios/src/cluster/message_watch.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "engine/wire/heartbeat.hpp"
+#include "engine/wire/message_properties.hpp"
+#include "engine/wire/pull_message.hpp"
+#include "scenarios/src/audit/record_decoder.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+constexpr std::int32_t kPopMessage = 200'050;  // RequestCode.POP_MESSAGE
+constexpr std::int64_t kFirstRetryLevel = 3;   // AbstractSendMessageProcessor.consumerSendMsgBack
+// A consumer that dies sooner after a delivery has probably not processed the message. Its next
+// delivery then does not test whether the consumer is idempotent.
+constexpr Duration kProcessingTime = Duration::ms(100);
+constexpr std::int64_t kDelayMsMax = std::int64_t{365} * 86'400'000;
+
+std::string field_of(const RemotingCommand& command, std::string_view name) {
+  ExtFieldReader reader(command.ext_fields.span());
+  for (std::string_view key, value; reader.next(key, value);) {
+    if (key == name) return std::string(value);
+  }
+  return "";
+}
+
+std::int64_t number_or_zero(std::string_view text) {
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+std::int64_t number_of(const RemotingCommand& command, std::string_view name) {
+  return number_or_zero(field_of(command, name));
+}
+
+Duration bounded_ms(std::int64_t ms) {
+  return Duration::ms(std::clamp<std::int64_t>(ms, 0, kDelayMsMax));
+}
+
+bool is_pull(const RemotingCommand& request) {
+  return request.is(RequestCode::pull_message) || request.is(RequestCode::lite_pull_message);
+}
+
+}  // namespace
+
+void MessageWatch::take(const Link& link, bool sent, const SharedBytes& bytes,
+                        std::int64_t now_ns) {
+  now_ns_ = now_ns;
+  if (bytes.empty()) connections_.erase(link);
+  Connection& connection = connections_[link];
+  FrameDecoder& decoder = sent ? connection.requests : connection.responses;
+  if (decoder.fault() != FrameFault::none) return;
+  decoder.feed(ByteChain(bytes));
+  for (RemotingCommand command; decoder.next(command) == FrameDecoder::Step::command;) {
+    if (sent == command.is_response()) continue;  // A broker has asked.
+    if (sent) {
+      take_request(link, command);
+      command.body = {};
+      if (!command.is_one_way()) connection.unanswered[command.head.opaque] = command;
+    } else if (const auto request = connection.unanswered.extract(command.head.opaque)) {
+      take_response(link, request.mapped(), command);
+    }
+  }
+}
+
+void MessageWatch::ended(const std::string& program, int incarnation, std::int64_t now_ns) {
+  ended_ns_[{program, incarnation}] = now_ns;
+  std::erase_if(connections_, [&](const auto& each) { return each.first.program == program; });
+}
+
+bool MessageWatch::has_backlog() const {
+  return std::ranges::any_of(
+      queues_, [](const auto& each) { return each.second.committed < each.second.end; });
+}
+
+MessageWatch::Queue& MessageWatch::queue_of(const Link& link, const RemotingCommand& request) {
+  return queues_[{field_of(request, "consumerGroup"), link.broker_group, field_of(request, "topic"),
+                  number_of(request, "queueId")}];
+}
+
+void MessageWatch::commit(Queue& queue, std::int64_t offset) {
+  if (std::exchange(queue.committed, offset) != offset) expect_in(Duration());
+}
+
+void MessageWatch::expect_in(Duration delay) {
+  active_until_ns_ = std::max(active_until_ns_, now_ns_ + delay.count_ns());
+}
+
+Duration MessageWatch::delay_of_level(std::int64_t level) const {
+  const std::int32_t effective = levels_.effective(level);
+  return effective == 0 ? Duration() : bounded_ms(levels_.delay_ms(effective));
+}
+
+void MessageWatch::take_request(const Link& link, const RemotingCommand& request) {
+  if (is_pull(request)) {
+    // A broadcasting consumer keeps its offsets to itself.
+    Queue& queue = queue_of(link, request);
+    const std::int64_t next = number_of(request, "queueOffset");
+    if ((number_of(request, "sysFlag") & pull_flag::kCommitOffset) != 0) {
+      commit(queue, number_of(request, "commitOffset"));
+    } else if (queue.committed < 0 || next < queue.committed ||
+               broadcasting_.contains(field_of(request, "consumerGroup"))) {
+      commit(queue, next);
+    }
+  } else if (request.is(RequestCode::update_consumer_offset)) {
+    commit(queue_of(link, request), std::max<std::int64_t>(0, number_of(request, "commitOffset")));
+  } else if (request.is(RequestCode::consumer_send_msg_back)) {
+    const std::int64_t level = number_of(request, "delayLevel");
+    const std::int64_t earlier = retries_[{link.broker_group, number_of(request, "offset")}];
+    const bool is_dead = !field_of(request, "maxReconsumeTimes").empty() &&
+                         earlier >= number_of(request, "maxReconsumeTimes");
+    if (!is_dead) expect_in(delay_of_level(level == 0 ? kFirstRetryLevel + earlier : level));
+  } else if (request.is(RequestCode::heart_beat)) {
+    for (const ConsumerData& consumer :
+         decode_heartbeat(request.body.span()).value_or(Heartbeat()).consumers) {
+      if (consumer.model == MessageModel::broadcasting) broadcasting_.insert(consumer.group);
+    }
+  } else if (request.is(RequestCode::send_message) || request.is(RequestCode::send_message_v2)) {
+    take_send(request);
+  }
+}
+
+void MessageWatch::take_send(const RemotingCommand& request) {
+  const std::string properties =
+      field_of(request, request.is(RequestCode::send_message) ? "properties" : "i");
+  const auto number = [&properties](std::string_view name) {
+    return std::clamp<std::int64_t>(number_or_zero(find_property(properties, name)), 0,
+                                    INT64_MAX / 1000);
+  };
+  expect_in(delay_of_level(number(property::kDelay)));
+  const std::int64_t timer_ms =
+      std::max({number(property::kTimerDelaySeconds) * 1000, number(property::kTimerDelayMs),
+                number(property::kTimerDeliverMs) - epoch_ms_ - now_ns_ / 1'000'000});
+  has_timed_messages_ = has_timed_messages_ || timer_ms > 0;
+  expect_in(bounded_ms(timer_ms));
+}
+
+void MessageWatch::take_response(const Link& link, const RemotingCommand& request,
+                                 const RemotingCommand& response) {
+  if (response.is(ResponseCode::request_code_not_supported)) refused_.insert(request.head.code);
+  const bool pops = request.head.code == kPopMessage;
+  if (!pops && !is_pull(request)) return;
+  if (const auto place = decode_pull_message_response(response.ext_fields.span()); place && !pops)
+    queue_of(link, request).end = place->max.value();
+  if (!response.is(ResponseCode::success)) return;
+  // A popped message that is not acknowledged comes again after this time.
+  expect_in(bounded_ms(number_of(request, "invisibleTime")));
+  const std::string group = field_of(request, "consumerGroup");
+  for_each_record(response.body.span(),
+                  [&](std::span<const std::byte> bytes, const RecordView& record) {
+                    take_delivery(link, group, bytes, record);
+                  });
+}
+
+// A producer that repeats a send keeps the message's UNIQ_KEY, and so does a retry.
+void MessageWatch::take_delivery(const Link& link, const std::string& group,
+                                 std::span<const std::byte> bytes, const RecordView& record) {
+  if (const std::int32_t times = decode_record(bytes).reconsume_times; times > 0)
+    retries_[{link.broker_group, record.physical_offset}] = times;
+  std::string id(find_property(as_text(record.properties), property::kUniqueKey));
+  if (id.empty())
+    id = fmt::format("{} {} {}", link.broker_group, record.physical_offset, record.store_ms);
+  if (broadcasting_.contains(group)) id += " " + link.program;
+  GroupCounts& counts = groups_[group];
+  counts.programs.insert(link.program);
+  const Delivery delivery{{link.program, link.incarnation}, now_ns_};
+  const auto [entry, is_first] = deliveries_.try_emplace({group, id}, delivery);
+  if (is_first) return;
+  const auto ended = ended_ns_.find(entry->second.receiver);
+  if (ended == ended_ns_.end() ||
+      ended->second - entry->second.at_ns >= kProcessingTime.count_ns()) {
+    ++counts.redeliveries;
+  } else {
+    entry->second = delivery;
+  }
+}
+
+}  // namespace drydock::scenarios

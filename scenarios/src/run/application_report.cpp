@@ -1,0 +1,204 @@
+#include "scenarios/src/run/application_report.hpp"
+
+#include <fmt/format.h>
+
+#include "reports/facts/checks.hpp"
+#include "reports/record/numbers.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+using reports::CheckKind;
+using reports::DoubtKind;
+
+std::optional<reports::FaultSpan> span_of(const std::vector<faults::FaultStatus>& faults,
+                                          const PhaseTimes& times, bool load_ran) {
+  reports::FaultSpan span{INT64_MAX, 0, times.heal_ns, times.settle_ns, load_ran};
+  for (const faults::FaultStatus& fault : faults) {
+    if (fault.began_ns < 0) continue;
+    span.first_ns = std::min(span.first_ns, fault.began_ns);
+    span.over_ns = std::max({span.over_ns, fault.began_ns, fault.ended_ns});
+  }
+  return span.first_ns == INT64_MAX ? std::nullopt : std::optional(span);
+}
+
+class ApplicationJudge {
+ public:
+  ApplicationJudge(const Cluster& cluster, const ApplicationEnd& end)
+      : cluster_(cluster),
+        commands_(cluster.commands),
+        spec_(cluster.drill.application),
+        end_(end) {}
+
+  reports::ApplicationReport judge(const std::optional<reports::FaultSpan>& span) {
+    report_.has_own_load = cluster_.drill.has_own_load();
+    judge_programs();
+    for (const auto& [name, fact] : commands_.facts)
+      report_.facts.push_back(summary_of(name, fact, span));
+    for (const auto& [group, counts] : commands_.messages.groups())
+      report_.redeliveries[group] = counts.redeliveries;
+    if (span) judge_progress(*span);
+    for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
+    const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
+    if (!spec_.checks.empty() && report_.doubts.empty() &&
+        std::ranges::none_of(report_.checks, has_examined))
+      doubt(DoubtKind::incomplete, "any check", "no check has examined a key",
+            "Add one that does.");
+    if (!cluster_.experiment.world().rocketmq) doubt_model();
+    return std::move(report_);
+  }
+
+ private:
+  // The doubts of a cell's runs count as the same if they have the same kind and subject.
+  void doubt(DoubtKind kind, const std::string& subject, const std::string& text,
+             const std::string& remedy) {
+    report_.doubts.push_back(
+        {.kind = kind, .text = text, .remedy = remedy, .expectation = subject});
+  }
+
+  void judge_programs() {
+    for (const CommandNode& each : commands_.all()) {
+      report_.programs.push_back(each.summary);
+      const std::string& name = each.spec.name;
+      if (each.spec.role == CommandRole::step && each.node.alive()) {
+        doubt(DoubtKind::program, name,
+              fmt::format("the step {} did not succeed: {}", name, each.obstacle()),
+              "If it needs more time, lengthen phases/hold.");
+      }
+      if (each.spec.role != CommandRole::server || each.is_ready() || !each.spec.restarts ||
+          each.node.host.destroyed())
+        continue;
+      const std::string text = fmt::format("{} did not get ready again: {}", name, each.obstacle());
+      if (end_.is_idle || each.summary.crashes > 0) {
+        report_.stalls.push_back(text);
+      } else {
+        doubt(DoubtKind::program, name, text, "Lengthen phases/settle.");
+      }
+    }
+    for (const std::string& text : commands_.failed_steps)
+      doubt(DoubtKind::program, "a step", text, "");
+    for (const auto& [name, why] : end_.failed_verifiers)
+      doubt(DoubtKind::program, name, fmt::format("the verifier {} failed: {}", name, why), "");
+  }
+
+  void judge_progress(const reports::FaultSpan& span) {
+    const std::set<std::string> names = progress_facts_of(cluster_);
+    for (const std::string& name : names)
+      reports::judge_progress(name, commands_.facts.at(name), span, report_);
+    if (!names.empty() || spec_.checks.empty()) return;
+    doubt(DoubtKind::incomplete, "progress",
+          "nothing shows that the application works during and after the faults",
+          "Add a check with a fact of a client or a server.");
+  }
+
+  bool has_failed_verifier(const std::string& fact) const {
+    return std::ranges::any_of(spec_.sources_of(fact), [this](const CommandSpec* source) {
+      return end_.failed_verifiers.contains(source->name);
+    });
+  }
+
+  void judge_check(const reports::FactCheck& check) {
+    reports::CheckReport& report = report_.checks.emplace_back(run_check(check, commands_.facts));
+    if (check.kind == CheckKind::once) report.redeliveries = redeliveries_for(check).first;
+    // The keys that an application lacks because it is down are not lost.
+    const bool is_late = check.kind == CheckKind::every && report.failed > 0;
+    report.answered = false;
+    if (has_failed_verifier(check.fact) || has_failed_verifier(check.in) ||
+        (is_late && !report_.stalls.empty()))
+      return;
+    if (std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts))
+      return report_.doubts.push_back(with_last_lines(std::move(*found), check));
+    // More time can cure a missing key, and it can break each of the other checks.
+    if (!end_.is_idle && (check.kind == CheckKind::every ? is_late : report.failed == 0)) {
+      return doubt(
+          DoubtKind::incomplete, check.text(),
+          fmt::format("'{}' has no answer, because the application was still working, or "
+                      "a retried or delayed message was still to come{}",
+                      check.text(), is_late ? "; " + reports::failure_text(report) : ""),
+          "Lengthen phases/settle. A program that never stops sending needs the role client.");
+    }
+    report.answered = true;
+    if (check.kind == CheckKind::once && report.failed == 0 && check.at_least > 0)
+      doubt_once(report);
+  }
+
+  reports::Doubt with_last_lines(reports::Doubt found, const reports::FactCheck& check) const {
+    for (const std::string& name : {check.fact, check.in}) {
+      if (name.empty() || commands_.facts.at(name).keys() > 0) continue;
+      const CommandNode& source = commands_.named(spec_.sources_of(name).front()->name);
+      found.text +=
+          fmt::format(". {} should print {}. {}", source.spec.name, name, source.last_lines());
+      break;
+    }
+    return found;
+  }
+
+  // Returns the redeliveries that have tested the check. If several consumer groups could have
+  // caused a repeated key, it returns the lowest count, and that group.
+  std::pair<std::int64_t, std::string> redeliveries_for(const reports::FactCheck& check) const {
+    if (const auto fact = commands_.facts.find(check.deliveries); fact != commands_.facts.end())
+      return {std::ssize(fact->second.lines()) - fact->second.keys(), ""};
+    std::set<std::string> programs = {check.deliveries};
+    for (const CommandSpec* const source : spec_.sources_of(check.fact)) {
+      if (check.deliveries.empty()) programs.insert(source->name);
+    }
+    std::set<std::pair<std::int64_t, std::string>> all;
+    std::set<std::pair<std::int64_t, std::string>> own;
+    for (const auto& [group, counts] : commands_.messages.groups()) {
+      all.emplace(counts.redeliveries, group);
+      for (const std::string& program : counts.programs) {
+        if (programs.contains(program)) own.emplace(counts.redeliveries, group);
+      }
+    }
+    if (own.empty() && check.deliveries.empty()) own = all;
+    return own.empty() ? std::pair<std::int64_t, std::string>() : *own.begin();
+  }
+
+  // The run without faults is only the control of the others.
+  void doubt_once(const reports::CheckReport& report) {
+    const auto has_faults = [](const auto& set) { return !set.second.empty(); };
+    if (report.redeliveries > 0 || (cluster_.cell.faults.empty() &&
+                                    std::ranges::any_of(cluster_.drill.fault_sets, has_faults)))
+      return;
+    const std::string group = redeliveries_for(report.check).second;
+    const bool is_seen = !group.empty() || commands_.facts.contains(report.check.deliveries);
+    doubt(DoubtKind::untested, report.check.text(),
+          fmt::format("'{}' was not tested, because {}", report.check.text(),
+                      !is_seen        ? "no delivery was seen in RocketMQ's protocol"
+                      : group.empty() ? "no key of " + report.check.deliveries + " came twice"
+                                      : "the consumer group " + group + " got no message twice"),
+          is_seen ? "Kill the consumer while it works, or limit the check with 'cells'."
+                  : "Print each delivery as a fact, and name it with 'deliveries'.");
+  }
+
+  void doubt_model() {
+    std::string what;
+    if (!commands_.messages.refused_requests().empty())
+      what = fmt::format("the request {}", *commands_.messages.refused_requests().begin());
+    if (commands_.messages.has_timed_messages()) what = "timed messages";
+    if (what.empty()) return;
+    // What the application did then says nothing about RocketMQ.
+    report_.stalls.clear();
+    for (reports::CheckReport& report : report_.checks) report.answered = false;
+    report_.doubts.insert(report_.doubts.begin(),
+                          {.kind = DoubtKind::unsimulated,
+                           .text = "a program has used " + what + ", which the model lacks",
+                           .remedy = "Use --world sim-rocketmq."});
+  }
+
+  const Cluster& cluster_;
+  const CommandNodes& commands_;
+  const ApplicationSpec& spec_;
+  const ApplicationEnd& end_;
+  reports::ApplicationReport report_;
+};
+
+}  // namespace
+
+reports::ApplicationReport report_application(const Cluster& cluster, const ApplicationEnd& end,
+                                              const PhaseTimes& times) {
+  return ApplicationJudge(cluster, end)
+      .judge(span_of(cluster.faults.statuses(), times, end.load_ran));
+}
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,253 @@
+#include "scenarios/src/run/application_run.hpp"
+
+#include <fmt/format.h>
+
+#include "reports/facts/checks.hpp"
+#include "scenarios/src/drill/units.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+constexpr Duration kApplicationTick = Duration::ms(50);
+constexpr Duration kReadyLimit = Duration::s(120);
+constexpr Duration kClientGrace = Duration::s(10);  // From SIGTERM to SIGKILL.
+// A push consumer commits its offsets this often (persistConsumerOffsetInterval).
+constexpr Duration kQuietTime = Duration::s(5);
+constexpr Duration kRoundPause = Duration::s(15);
+// A verifier can fail because it meets a lock of the application.
+constexpr int kFailedRoundsMax = 3;
+
+}  // namespace
+
+std::vector<reports::FactCheck> checks_of(const Cluster& cluster) {
+  std::vector<reports::FactCheck> checks = cluster.drill.application.checks;
+  std::erase_if(checks, [&cluster](const reports::FactCheck& check) {
+    return !std::ranges::includes(cluster.cell.id, check.cells);
+  });
+  return checks;
+}
+
+std::set<std::string> progress_facts_of(const Cluster& cluster) {
+  std::set<std::string> names;
+  for (const reports::FactCheck& check : checks_of(cluster)) {
+    for (const std::string& name : {check.fact, check.in}) {
+      for (const CommandSpec* const source : cluster.drill.application.sources_of(name)) {
+        if (check.at_least > 0 &&
+            (source->role == CommandRole::server || source->role == CommandRole::client))
+          names.insert(name);
+      }
+    }
+  }
+  return names;
+}
+
+ApplicationRun::ApplicationRun(Cluster& cluster)
+    : Wakeup([](Wakeup& self) { static_cast<ApplicationRun&>(self).tick(); }, EventKind::host, 0),
+      cluster_(cluster),
+      commands_(cluster.commands),
+      checks_(checks_of(cluster)),
+      progress_facts_(progress_facts_of(cluster)) {}
+
+void ApplicationRun::check() const {
+  if (!commands_.failure.empty()) throw ProgramFailed(commands_.failure);
+}
+
+void ApplicationRun::start() { tick(); }
+
+void ApplicationRun::tick() {
+  if (stage_ == Stage::starting) start_due_programs();
+  if (stage_ == Stage::stopping && now_ns() > changed_ns_ + kClientGrace.count_ns()) {
+    for (CommandNode& each : commands_.all()) {
+      if (each.spec.role == CommandRole::client && each.node.alive()) each.node.process->kill();
+    }
+  }
+  if (stage_ == Stage::dark) {
+    set_power(true);
+    wait_from_now();
+  } else if (stage_ == Stage::waiting) {
+    if ((is_quiet() && now_ns() >= round_ns_) || now_ns() >= deadline_ns_) begin_round();
+  } else if (stage_ == Stage::verifying) {
+    const Duration limit = cluster_.drill.phases.judge.at_most;
+    if (!runs(CommandRole::verifier) || now_ns() > round_ns_ + limit.count_ns()) end_round();
+  }
+  if (stage_ != Stage::over) cluster_.world.timeline().after(*this, kApplicationTick);
+}
+
+void ApplicationRun::start_due_programs() {
+  const auto is_ready = [this](const std::string& name) {
+    return commands_.named(name).is_ready();
+  };
+  for (CommandNode& each : commands_.all()) {
+    if (!each.spec.precedes_load()) continue;
+    if (each.summary.starts == 0) {
+      if (std::ranges::all_of(each.spec.after, is_ready)) each.launch();
+    } else if (!each.is_ready() && now_ns() > each.launched_ns + kReadyLimit.count_ns() &&
+               commands_.failure.empty()) {
+      commands_.failure = fmt::format("{} was not ready after {}: {}", each.spec.name,
+                                      text_of(kReadyLimit), each.obstacle());
+    }
+  }
+}
+
+bool ApplicationRun::has_started() const {
+  return std::ranges::all_of(commands_.all(), [](const CommandNode& each) {
+    return !each.spec.precedes_load() || each.is_ready();
+  });
+}
+
+void ApplicationRun::start_clients() {
+  if (!has_started()) throw ProgramFailed("the programs did not get ready");
+  stage_ = Stage::load;
+  for (CommandNode& each : commands_.all()) {
+    if (each.spec.role == CommandRole::client) each.launch();
+  }
+}
+
+bool ApplicationRun::runs(CommandRole role) const {
+  return std::ranges::any_of(commands_.all(), [role](const CommandNode& each) {
+    const bool returns = each.spec.restarts && !each.node.held && !each.node.host.destroyed();
+    return each.spec.role == role && (each.node.alive() || returns);
+  });
+}
+
+// Nothing starts a server again that has no restarts, or that has lost its host.
+bool ApplicationRun::are_servers_ready() const {
+  return std::ranges::all_of(commands_.all(), [](const CommandNode& each) {
+    return each.spec.role != CommandRole::server || each.is_ready() || !each.spec.restarts ||
+           each.node.host.destroyed();
+  });
+}
+
+bool ApplicationRun::has_first_keys() const {
+  return std::ranges::all_of(progress_facts_, [this](const std::string& name) {
+    return commands_.facts.at(name).keys() > 0;
+  });
+}
+
+bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
+  if (!are_servers_ready() || runs(CommandRole::step)) return false;
+  if (cluster_.drill.application.has(CommandRole::client) && !runs(CommandRole::client))
+    return true;
+  return std::ranges::all_of(progress_facts_, [&](const std::string& name) {
+    const reports::Fact& fact = commands_.facts.at(name);
+    return fact.keys() == 0 || fact.last_new_ns() > since_ns;
+  });
+}
+
+void ApplicationRun::stop_clients() {
+  end_.load_ran = !cluster_.drill.application.has(CommandRole::client) || runs(CommandRole::client);
+  stage_ = Stage::stopping;
+  changed_ns_ = now_ns();
+  for (CommandNode& each : commands_.all()) {
+    if (each.spec.role != CommandRole::client) continue;
+    each.node.held = true;
+    if (each.node.alive()) each.node.process->terminate();
+  }
+}
+
+std::int64_t ApplicationRun::idle_since_ns() const {
+  std::int64_t since_ns = std::max(changed_ns_, commands_.messages.active_until_ns());
+  for (const CommandNode& each : commands_.all()) {
+    // A server that keeps crashing would never let the application come to rest.
+    if (each.spec.role == CommandRole::server && each.is_ready() && each.summary.crashes == 0)
+      since_ns = std::max(since_ns, each.launched_ns);
+  }
+  for (const reports::FactCheck& check : checks_) {
+    for (const std::string& name : {check.fact, check.in, check.deliveries}) {
+      const auto fact = commands_.facts.find(name);
+      if (fact != commands_.facts.end() && !fact->second.of_verifier)
+        since_ns = std::max(since_ns, fact->second.last_ns());
+    }
+  }
+  return since_ns;
+}
+
+bool ApplicationRun::is_quiet() const {
+  if (checks_.empty()) return true;
+  const bool has_work = commands_.messages.has_backlog() || !are_servers_ready();
+  return !runs(CommandRole::client) &&
+         now_ns() >= idle_since_ns() + (has_work ? kApplicationPatience : kQuietTime).count_ns();
+}
+
+void ApplicationRun::verify() {
+  if (checks_.empty()) return finish(true);
+  // If the phase settle has ended by its time, the application gets no further time.
+  deadline_ns_ = now_ns() + (is_quiet() ? cluster_.drill.phases.settle.at_most.count_ns() : 0);
+  begin_round();
+}
+
+void ApplicationRun::wait_from_now() {
+  stage_ = Stage::waiting;
+  changed_ns_ = now_ns();
+  missing_.reset();
+  deadline_ns_ = now_ns() + cluster_.drill.phases.settle.at_most.count_ns();
+}
+
+void ApplicationRun::begin_round() {
+  stage_ = Stage::verifying;
+  round_ns_ = now_ns();
+  end_.is_idle = is_quiet();
+  end_.failed_verifiers.clear();
+  for (auto& [name, fact] : commands_.facts) {
+    if (!fact.of_verifier) continue;
+    fact = {};
+    fact.of_verifier = true;
+  }
+  for (CommandNode& each : commands_.all()) {
+    if (each.spec.role == CommandRole::verifier && !each.launch())
+      end_.failed_verifiers[each.spec.name] = each.obstacle();
+  }
+}
+
+void ApplicationRun::end_round() {
+  bool has_hung = false;
+  for (CommandNode& each : commands_.all()) {
+    if (each.spec.role != CommandRole::verifier) continue;
+    if (!each.is_ready()) end_.failed_verifiers.try_emplace(each.spec.name, each.obstacle());
+    if (!each.node.alive()) continue;
+    has_hung = true;
+    each.node.process->kill();
+  }
+  stage_ = Stage::waiting;
+  const bool has_time = now_ns() < deadline_ns_;
+  if (!end_.failed_verifiers.empty()) {
+    if (has_hung || !has_time || ++failed_rounds_ == kFailedRoundsMax) return finish(end_.is_idle);
+    round_ns_ = now_ns() + Duration::s(1).count_ns();
+    return;
+  }
+  std::int64_t missing = 0;
+  for (const reports::FactCheck& check : checks_) {
+    if (check.kind == reports::CheckKind::every)
+      missing += reports::run_check(check, commands_.facts).failed;
+  }
+  if (std::exchange(missing_, missing).value_or(missing) != missing) changed_ns_ = round_ns_;
+  const bool is_final = missing == 0
+                            ? end_.is_idle && idle_since_ns() <= round_ns_
+                            : round_ns_ >= idle_since_ns() + kApplicationPatience.count_ns();
+  if (is_final || !has_time) return finish(is_final);
+  round_ns_ = now_ns() + (missing == 0 ? 0 : kRoundPause.count_ns());
+}
+
+void ApplicationRun::finish(bool is_idle) {
+  end_.is_idle = is_idle;
+  stage_ = Stage::over;
+  if (has_lost_power_ || !is_idle || !end_.failed_verifiers.empty() ||
+      std::ranges::none_of(cluster_.drill.application.programs, &CommandSpec::after_power_loss))
+    return;
+  has_lost_power_ = true;
+  stage_ = Stage::dark;
+  set_power(false);
+}
+
+void ApplicationRun::set_power(bool on) {
+  std::set<std::string> hosts;
+  for (const CommandSpec& spec : cluster_.drill.application.programs) {
+    if (spec.role == CommandRole::server || spec.after_power_loss) hosts.insert(spec.host);
+  }
+  for (const std::string& name : hosts) {
+    HostHandle& host = cluster_.world.host(name);
+    if (!host.destroyed()) host.set_power(on);
+  }
+}
+
+}  // namespace drydock::scenarios

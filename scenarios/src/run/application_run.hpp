@@ -1,0 +1,78 @@
+// Takes the user's own programs through the phases of a run.
+#pragma once
+
+#include "reports/facts/progress.hpp"
+#include "scenarios/src/cluster/cluster.hpp"
+
+namespace drydock::scenarios {
+
+// An application that does nothing for this long will not continue. It is longer than the pauses of
+// RocketMQ's clients, such as the 30 s of a pull that times out plus the 30 s between route polls.
+inline constexpr Duration kApplicationPatience = Duration::s(75);
+
+// How the run ended for the application, besides its facts.
+struct ApplicationEnd {
+  bool load_ran = true;  // See reports::FaultSpan.
+  bool is_idle = true;   // If it is false, the application was still working at the end.
+  std::map<std::string, std::string> failed_verifiers = {};  // The reason of each.
+};
+
+class ApplicationRun final : Wakeup {
+ public:
+  explicit ApplicationRun(Cluster& cluster);
+
+  // Throws ProgramFailed.
+  void check() const;
+  // Starts the servers and the setups, each when those that it waits for are ready.
+  void start();
+  bool has_started() const;
+  void start_clients();
+  // Returns true if each fact that must show progress has a key.
+  bool has_first_keys() const;
+  // Returns true if the servers are ready, the steps have ended, and each such fact has had a new
+  // key after that time, or can have none.
+  bool has_resumed(std::int64_t since_ns) const;
+  void stop_clients();
+  // Returns true if the clients have ended, and the application has no work left.
+  bool is_quiet() const;
+  // Runs the verifiers, and again as long as missing keys can still arrive.
+  void verify();
+  bool is_verified() const { return stage_ == Stage::over; }
+
+  const ApplicationEnd& end() const { return end_; }
+
+ private:
+  enum class Stage : std::uint8_t { starting, load, stopping, waiting, verifying, dark, over };
+
+  void tick();
+  void start_due_programs();
+  void wait_from_now();
+  void begin_round();
+  void end_round();
+  void finish(bool is_idle);
+  void set_power(bool on);
+  bool runs(CommandRole role) const;
+  bool are_servers_ready() const;
+  std::int64_t idle_since_ns() const;
+  std::int64_t now_ns() const { return cluster_.world.timeline().now_ns(); }
+
+  Cluster& cluster_;
+  CommandNodes& commands_;
+  std::vector<reports::FactCheck> checks_;
+  std::set<std::string> progress_facts_;
+  Stage stage_ = Stage::starting;
+  ApplicationEnd end_;
+  bool has_lost_power_ = false;
+  int failed_rounds_ = 0;
+  std::optional<std::int64_t> missing_;  // The keys that the previous round has missed.
+  std::int64_t changed_ns_ = 0;          // When the load, the power or that number last changed.
+  std::int64_t round_ns_ = 0;            // When the latest round began, or the next one may.
+  std::int64_t deadline_ns_ = 0;
+};
+
+// Returns the checks that apply in the cluster's cell.
+std::vector<reports::FactCheck> checks_of(const Cluster& cluster);
+// Returns the facts of servers and clients for which these checks demand keys.
+std::set<std::string> progress_facts_of(const Cluster& cluster);
+
+}  // namespace drydock::scenarios

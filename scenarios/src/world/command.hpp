@@ -1,0 +1,39 @@
+// One incarnation of a user's own program, between the cluster and the world that runs it.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "engine/runtime/network.hpp"
+#include "scenarios/src/drill/application_spec.hpp"
+#include "scenarios/src/drill/secrets.hpp"
+
+namespace drydock::scenarios {
+
+class CommandWatcher {
+ public:
+  // Gets a line of the standard output (1) or error (2). It must not keep any of the `secrets`.
+  // Returns true if a fault is now due, which the program must wait for.
+  virtual bool printed(int stream, const std::string& line, const Secrets& secrets) = 0;
+  virtual void listens(std::uint16_t port) = 0;
+  // See sim::traced::Supervisor::transferred.
+  virtual void transferred(std::uint16_t port, Endpoint peer, bool sent,
+                           const SharedBytes& bytes) = 0;
+  // The program has ended by itself, or after SIGTERM. `status` is as in a shell. `hint` is a
+  // sentence about a likely cause of a failure, or empty.
+  virtual void exited(int status, const std::string& hint) = 0;
+  // A process in its background has failed, and no parent has got its status.
+  virtual void child_failed(const std::string& what) = 0;
+
+ protected:
+  ~CommandWatcher() = default;
+};
+
+struct CommandProgram {
+  const CommandSpec& spec;
+  std::map<std::string, std::string> values;  // Those of the placeholders, by their names.
+  std::string hosts;                          // The text of /etc/hosts.
+  CommandWatcher& watcher;
+};
+
+}  // namespace drydock::scenarios

@@ -1,0 +1,162 @@
+// drydock explore for a drill with the user's own programs, in both simulated worlds.
+#include <fmt/format.h>
+
+#include <cstdlib>
+
+#include "faults/nemesis/program_episodes.hpp"
+#include "reports/record/numbers.hpp"
+#include "scenarios/src/drill/units.hpp"
+#include "scenarios/src/loader/loader.hpp"
+#include "scenarios/world_sim/testbed.hpp"
+#include "tools/search/traced_search.hpp"
+#include "tools/support/terminal.hpp"
+#include "tools/worlds/own_programs.hpp"
+#include "tools/worlds/world_functions.hpp"
+
+namespace drydock::cli {
+namespace {
+
+using scenarios::InputError;
+
+// An HA mode can refuse a fault, and the plan is then drawn again.
+constexpr int kDrawsMax = 100;
+
+faults::ProgramArena arena_of_programs(const scenarios::Drill& drill) {
+  faults::ProgramArena arena;
+  for (const scenarios::CommandSpec& spec : drill.application.programs) {
+    if (spec.restarts) arena.programs.push_back(spec.name);
+    if (spec.role != scenarios::CommandRole::server && spec.role != scenarios::CommandRole::client)
+      continue;
+    for (const auto& [name, pattern] : spec.facts) arena.facts.push_back(name);
+  }
+  for (const scenarios::BrokerSpec& each : drill.brokers) arena.brokers.push_back(each.name);
+  for (const scenarios::NameServerSpec& each : drill.name_servers)
+    arena.name_servers.push_back(each.name);
+  return arena;
+}
+
+class ProgramSearch final : public TracedSearch {
+ public:
+  ProgramSearch(const ExploreOptions& options, scenarios::Experiment experiment)
+      : TracedSearch(options), experiment_(std::move(experiment)) {
+    std::erase_if(experiment_.cells, [](const scenarios::Cell& cell) {
+      const auto set = cell.id.find(scenarios::kFaultAxis);
+      return set != cell.id.end() && set->second == scenarios::kNoFaults;
+    });
+    install_programs(options.real, "", experiment_);
+    prepare_world(experiment_, options.real);
+    if (experiment_.world().traced) install_jars(options.real, "", experiment_);
+    // A trial names these secrets as variables.
+    for (const auto& [name, value] : experiment_.drill.application.secrets)
+      ::setenv(name.c_str(), value.c_str(), 1);
+    facts = experiment_.facts;
+    subject = fmt::format("{}; {}; faults of the programs and the cluster that end by themselves",
+                          experiment_.drill.id, experiment_.world().words);
+    replay_flags_ += programs_flag(experiment_.drill);
+    for (const reports::FactCheck& check : experiment_.drill.application.checks) {
+      if (check.at_least > 0) tested_[check.text()] = 0;
+    }
+    draw(1);
+  }
+
+  std::string summary(const ExplorationReport& report,
+                      const Coverage& /*coverage*/) const override {
+    std::string text = report.summary("checked key") + time_line(report);
+    for (const auto& [check, runs] : tested_)
+      text += fmt::format("tested        '{}' in {}\n", printable(check),
+                          reports::counted(runs, "run"));
+    return text;
+  }
+
+  std::optional<reports::Judgement> judgement(const ExplorationReport& report) const override {
+    reports::Judgement judgement{
+        .status = report.status(),
+        .reason = fmt::format("of {}, {} passed, {} failed and {} gave no answer.",
+                              reports::counted(report.runs(), "run"), report.passed(),
+                              report.failed(), report.runs() - report.passed() - report.failed())};
+    for (const auto& [check, runs] : tested_) {
+      if (runs > 0 || judgement.status != reports::Status::pass) continue;
+      judgement.status = reports::Status::inconclusive;
+      judgement.reason += fmt::format(" No run has tested '{}'; raise --runs.", check);
+    }
+    if (judgement.status == reports::Status::pass && crashes_ > 0) {
+      judgement.risks.push_back({reports::RiskKind::program_crash, "a program crashed"});
+      judgement.reason +=
+          fmt::format(" A program crashed in {}.", reports::counted(crashes_, "run"));
+    }
+    print_plain("\n");
+    return judgement;
+  }
+
+ private:
+  scenarios::DrawnTrial draw(std::uint64_t seed) const override {
+    RandomStream random(seed, "program-plans");
+    const scenarios::Cell& cell = experiment_.cells[random.below(experiment_.cells.size())];
+    const scenarios::Drill& drill = drill_of(experiment_, cell);
+    scenarios::Trial trial = trial_of(experiment_, cell, seed);
+    trial.scenario.erase("/expectations");
+    trial.scenario.set("/phases/inject", scenarios::text_of(faults::kProgramInject));
+    trial.scenario.erase("/phases/heal");
+    for (int draws = 1;; ++draws) {
+      trial.plan = draw_program_faults(arena_of_programs(drill), random);
+      Duration longest;
+      for (const faults::Fault& fault : trial.plan.faults)
+        longest = std::max(longest, fault.lasts.value_or(Duration()));
+      trial.scenario.set("/phases/hold", scenarios::text_of(longest + Duration::s(1)));
+      try {
+        // The default of the phase heal depends on the faults.
+        const scenarios::ScenarioText whole(
+            scenarios::parse_drill("a generated plan", trial.drill().at("")).canonical);
+        trial.scenario.set_json("/phases/heal", whole.at("/phases/heal"));
+        return {std::move(trial), drill.id, cell.id, {}, {}};
+      } catch (const InputError&) {
+        if (draws == kDrawsMax) throw;
+      }
+    }
+  }
+
+  // A generated fault need not fire, and need not cause a redelivery. Other runs make up for that.
+  scenarios::Outcome run(const scenarios::Trial& trial) const override {
+    LogLines log;
+    scenarios::Outcome outcome =
+        run_on_jars(load_on_recorded_jars(facts.jars, "the search", options_.real.home, trial),
+                    trial.seed, nullptr, log);
+    if (std::ranges::count(outcome.features, scenarios::kOnlyLacksEvidence) > 0) {
+      outcome.verdict = reports::Verdict::pass;
+      outcome.signature.clear();
+    }
+    return outcome;
+  }
+
+  void note(const scenarios::Outcome& outcome) override {
+    for (auto& [check, runs] : tested_)
+      runs += std::ranges::count(outcome.features, scenarios::kTestedCheck + check) > 0 ? 1 : 0;
+    crashes_ += std::ranges::count(outcome.features, scenarios::kProgramCrashed);
+  }
+
+  scenarios::Experiment experiment_;
+  std::map<std::string, std::int64_t> tested_;  // The runs that have tested each check.
+  std::int64_t crashes_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<SearchWorld> search_programs(const ExploreOptions& options,
+                                             const scenarios::Experiment& experiment) {
+  const scenarios::Drill& drill = experiment.drill;
+  if (options.remote.wanted()) refuse_programs(drill, "--on");
+  if (options.preset || !options.bugs.empty() || options.plateau || options.unlimited ||
+      options.kinds || !options.excluded.empty()) {
+    throw InputError(
+        "--preset, --bug, --plateau, --unlimited, --kinds and --exclude do not apply to a drill "
+        "with programs; remove them");
+  }
+  const faults::ProgramArena arena = arena_of_programs(drill);
+  if (drill.application.checks.empty() || (arena.programs.empty() && arena.brokers.empty())) {
+    throw InputError(drill.source.at("/programs") +
+                     ": a search needs checks, and a broker or a program that restarts; add them");
+  }
+  return std::make_unique<ProgramSearch>(options, experiment);
+}
+
+}  // namespace drydock::cli

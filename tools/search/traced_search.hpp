@@ -1,0 +1,36 @@
+// What the searches with traced programs share. Their runs are so slow that each is reported when
+// it ends, and that no run depends on an earlier one.
+#pragma once
+
+#include "tools/search/recorded_jars.hpp"
+#include "tools/search/search_worlds.hpp"
+
+namespace drydock::cli {
+
+class TracedSearch : public SearchWorld {
+ public:
+  bool search(Seeds seeds, const StopRule& rule, Progress& progress, const Take& take) override;
+  std::optional<scenarios::Shrunk> shrink(const ExploredRun& run,
+                                          const std::string& folder) const override;
+  std::string how_to_see(const std::string& folder) const override;
+
+ protected:
+  explicit TracedSearch(const ExploreOptions& options);
+
+  // The run must depend only on the options and the seed.
+  virtual scenarios::DrawnTrial draw(std::uint64_t seed) const = 0;
+  // It is called in a worker.
+  virtual scenarios::Outcome run(const scenarios::Trial& trial) const = 0;
+  // It is called with the outcome of each finished run.
+  virtual void note(const scenarios::Outcome& /*outcome*/) {}
+  static std::string time_line(const ExplorationReport& report);
+
+  ExploreOptions options_;
+  std::string replay_flags_;  // They follow the file in the command that repeats a failure.
+
+ private:
+  Duration shrink_for_;
+  TrialPool pool_;
+};
+
+}  // namespace drydock::cli
