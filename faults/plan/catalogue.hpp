@@ -53,7 +53,8 @@ struct KindEntry {
   std::string_view does;
   std::string_view ends;  // Empty: nothing takes it back.
   // As in a scenario. It fits docs/examples/faults.json; of a volume,
-  // scenarios/fenced/pairing.json; of a node, scenarios/k8s/failover.json.
+  // scenarios/fenced/pairing.json; of a node, scenarios/k8s/failover.json. That of operator.run
+  // needs a step with its name.
   std::string_view example;
   std::string_view incidents;  // Public issues that involve such a fault; may be empty.
   // Returns the text that reports show in brackets after the name. May be null.

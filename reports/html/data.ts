@@ -51,6 +51,8 @@ export interface LostMessage {
 }
 
 export interface Run {
+  /** The keys of the drill's programs that have failed a check. */
+  keys?: [check: string, key: string, seen: string][];
   seed: string;
   verdict: string;
   note: string;
@@ -101,6 +103,8 @@ export interface Report {
   drydock: string;
   drill: string;
   world: string;
+  /** It is false if only the programs of the drill have sent, so that no send was measured. */
+  own_load?: boolean;
   status: number;
   /** The first words of the verdict, such as "PASS WITH RISKS". The default follows from `status`. */
   word?: string;

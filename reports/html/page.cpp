@@ -9,6 +9,7 @@
 #include "reports/latency/latency.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/conf_study.hpp"
+#include "reports/record/numbers.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/monitoring.hpp"
 
@@ -82,6 +83,19 @@ Json lost_json(const LostMessage& message) {
           {"copies", copies}};
 }
 
+Rows failed_key_rows(const ApplicationReport& application) {
+  Rows rows;
+  for (const CheckReport& report : application.checks) {
+    for (const FailedKey& key : report.answered ? report.keys : std::vector<FailedKey>()) {
+      std::vector<std::string> seen;
+      for (const KeySighting& each : key.seen)
+        seen.push_back(each.fact + " by " + each.program + " at " + duration_text(each.at_ns));
+      rows.push_back({report.check.text(), key.key, in_a_list(seen)});
+    }
+  }
+  return rows;
+}
+
 Json run_json(const RunResult& run, const CellSummary& summary, std::size_t lost_max) {
   Json json = {{"seed", std::to_string(run.seed)},
                {"verdict", name_of(run.verdict)},
@@ -96,6 +110,7 @@ Json run_json(const RunResult& run, const CellSummary& summary, std::size_t lost
     json["replicas"].push_back({{"broker", replica.broker}, {"group", replica.group}});
   for (std::size_t i = 0; i < std::min(lost_max, run.loss.lost.size()); ++i)
     json["messages"].push_back(lost_json(run.loss.lost[i]));
+  if (run.application) json["keys"] = failed_key_rows(*run.application);
   if (run.monitoring) {
     json["monitoring"] = {{"baseline_seconds", run.monitoring->baseline_seconds},
                           {"first_failure_ns", run.monitoring->first_failure_ns.value_or(-1)},
@@ -204,6 +219,7 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
                     {"drydock", facts.version},
                     {"drill", facts.id},
                     {"world", facts.world},
+                    {"own_load", facts.has_own_load},
                     {"status", exit_code(brief.judgement.status)},
                     {"word", brief.judgement.word()},
                     {"verdict", brief.judgement.reason},

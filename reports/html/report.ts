@@ -106,9 +106,14 @@ function cellSections(report: Report, cell: Cell): HTMLElement[] {
         : [timelineView(run, timeline), el("details", {}, el("summary", {}, "Events as a table"), events)]),
       hint("Command for this seed: ", el("code", {}, `${cell.replay} --seed ${run.seed}`)),
     ),
-    section("monitoring", "Monitoring metrics", ...monitoring(run)),
-    section("outage", "Stages of the outage", ...waterfall(cell, run)),
-    section("lost", "Lost messages", ...lostMessages(cell, run)),
+    ...(run.keys?.length ? [section("keys", "Keys that failed a check", table("Keys", [["Check", "Key", "Seen as"], ...run.keys]))] : []),
+    ...(report.own_load === false
+      ? []
+      : [
+          section("monitoring", "Monitoring metrics", ...monitoring(run)),
+          section("outage", "Stages of the outage", ...waterfall(cell, run)),
+          section("lost", "Lost messages", ...lostMessages(cell, run)),
+        ]),
     ...(cell.checks.length === 0 ? [] : [section("checks", "Expectations", checks)]),
   ];
 }
@@ -169,7 +174,8 @@ export function showReport(main: HTMLElement, report: Report): void {
     const radio = hasRow(report, i) ? radios[i] : undefined;
     return [radio === undefined ? name : el("label", {}, radio, name), ...others];
   });
-  const links = Object.entries({ timeline: "Timeline", monitoring: "Monitoring", outage: "Outage", lost: "Lost messages", seeds: "All seeds", configuration: "Configuration" });
+  const ofSends = report.own_load === false ? {} : { monitoring: "Monitoring", outage: "Outage", lost: "Lost messages", seeds: "All seeds" };
+  const links = Object.entries<string>({ timeline: "Timeline", ...ofSends, configuration: "Configuration" });
   const diagnoses = table("Symptoms", [["Row", "Seed", "Symptom and cause", "Remedy"], ...report.diagnoses]);
 
   main.replaceChildren(
@@ -199,7 +205,7 @@ export function showReport(main: HTMLElement, report: Report): void {
       ...links.map(([id, title]) => el("a", { href: `#${id}` }, title)),
     ),
     details,
-    seedsSection(report.cells),
+    ...(report.own_load === false ? [] : [seedsSection(report.cells)]),
     ...(report.diagnoses.length === 0 ? [] : [section("symptoms", "Other symptoms", diagnoses)]),
     configurationSection(report),
   );

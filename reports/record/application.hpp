@@ -62,9 +62,10 @@ struct CheckReport {
   std::int64_t examined = 0;  // Distinct keys.
   std::int64_t failed = 0;
   std::vector<FailedKey> keys = {};  // The first of those that have failed.
-  // For CheckKind::once, the redeliveries that have tested it.
+  // For CheckKind::once, the redeliveries that could have broken it.
   std::optional<std::int64_t> redeliveries = std::nullopt;
   bool answered = true;  // If it is false, a doubt or a stall says why.
+  bool tested = false;   // It has an answer, and the run could have broken it.
 
   friend bool operator==(const CheckReport&, const CheckReport&) = default;
 };

@@ -28,6 +28,7 @@ nlohmann::json check_json(const CheckReport& report) {
                          {"deliveries", check.deliveries},
                          {"cells", check.cells},
                          {"answered", report.answered},
+                         {"tested", report.tested},
                          {"examined", report.examined},
                          {"failed", report.failed},
                          {"keys", report.keys}};
@@ -45,7 +46,8 @@ CheckReport check_from(const nlohmann::json& json) {
       .examined = json.at("examined"),
       .failed = json.at("failed"),
       .keys = json.at("keys"),
-      .answered = json.at("answered")};
+      .answered = json.at("answered"),
+      .tested = json.at("tested")};
   if (json.contains("redeliveries")) report.redeliveries = json.at("redeliveries");
   return report;
 }
@@ -145,6 +147,29 @@ Rows check_columns(const std::vector<const CellResult*>& cells) {
   const CheckFigure again = figure_of_checks(&CheckReport::redeliveries, CheckKind::once, false);
   if (has(again)) add("Redelivered", again, count_text);
   if (has(longest_silence)) add("Longest pause", longest_silence, duration_text);
+  return rows;
+}
+
+Rows check_rows(const std::vector<const CellResult*>& cells) {
+  Rows rows = {
+      {"Cell", "Check", "Runs that tested it", "Runs that broke it", "Keys", "Failed keys"}};
+  for (const CellResult* const cell : cells) {
+    std::map<std::string, std::array<std::int64_t, 4>> figures;
+    for (const RunResult& run : cell->runs) {
+      if (!run.application) continue;
+      for (const CheckReport& report : run.application->checks) {
+        auto& [tested, broken, keys, failed] = figures[report.check.text()];
+        tested += report.tested ? 1 : 0;
+        broken += report.answered && report.failed > 0 ? 1 : 0;
+        keys = std::max(keys, report.examined);
+        failed = std::max(failed, report.answered ? report.failed : 0);
+      }
+    }
+    for (const auto& [check, counts] : figures) {
+      rows.push_back({cell->id.empty() ? "-" : text_of(cell->id), check});
+      for (const std::int64_t count : counts) rows.back().push_back(count_text(count));
+    }
+  }
   return rows;
 }
 

@@ -5,6 +5,7 @@
 #include "reports/expect/expect.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/advice_words.hpp"
+#include "reports/render/application.hpp"
 #include "reports/render/brief.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/groups.hpp"
@@ -180,8 +181,11 @@ std::string render_markdown(const DrillResult& result) {
                         facts.notes.in(NoteList::ignored_values));
   text += markdown_list("These settings are unknown or not simulated",
                         facts.notes.in(NoteList::unsimulated));
-  text += "\n## Details\n\n" + markdown_details(result, brief) + "\n" + markdown_cells(result) +
-          markdown_groups(result);
+  text += "\n## Details\n\n";
+  if (facts.has_checks) text += markdown_table(check_rows(brief.cells));
+  if (facts.has_own_load)
+    text +=
+        markdown_details(result, brief) + "\n" + markdown_cells(result) + markdown_groups(result);
   text += markdown_list("Metrics that moved before the first failed send, with the median lead",
                         early_warnings(result));
   text += markdown_expectations(result) + markdown_list("Notes", facts.notes.in(NoteList::notices));

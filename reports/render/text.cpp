@@ -8,6 +8,7 @@
 #include "reports/expect/expect.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
+#include "reports/render/application.hpp"
 #include "reports/render/brief.hpp"
 #include "reports/render/cell_words.hpp"
 #include "reports/render/deferred.hpp"
@@ -399,6 +400,20 @@ std::string groups_table(const DrillResult& result) {
   return rows.empty() ? "" : table_of(rows, "llrrlr");
 }
 
+// Returns the parts that are about Drydock's own producers and consumers.
+std::string sends_in_full(const DrillResult& result, std::size_t width) {
+  std::string out = first_screen(result, width);
+  out += "\n" + cells_table(result);
+  out += "\n" + counted_apart(result);
+  for (const std::string& part :
+       {groups_table(result), deliveries_of(result), orders_of(result), deferred_tables(result),
+        outage(result), takeovers(result), fencing_tables(result), failover_tables(result),
+        sends(result), waits(result), render_remedies(result, width)}) {
+    if (!part.empty()) out += "\n" + part;
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string first_screen(const DrillResult& result, std::size_t width) {
@@ -410,23 +425,12 @@ std::string first_screen(const DrillResult& result, std::size_t width) {
 
 std::string render_text(const DrillResult& result, std::size_t width) {
   const DrillFacts& facts = result.facts;
-  std::string out = first_screen(result, width);
-  out += "\n" + cells_table(result);
-  out += "\n" + counted_apart(result);
+  std::string out;
+  if (facts.has_own_load) out = sends_in_full(result, width);
+  if (facts.has_checks)
+    out += (out.empty() ? "" : "\n") + table_of(check_rows(by_interest(result)), "llrrrr");
   for (const std::string& part :
-       {groups_table(result),
-        deliveries_of(result),
-        orders_of(result),
-        deferred_tables(result),
-        outage(result),
-        takeovers(result),
-        fencing_tables(result),
-        failover_tables(result),
-        sends(result),
-        waits(result),
-        render_remedies(result, width),
-        expectations(result, width),
-        failed_runs(result, width),
+       {expectations(result, width), failed_runs(result, width),
         list("metrics that moved before the first failed send (median lead)",
              early_warnings(result), width),
         list("values that RocketMQ ignores", facts.notes.in(NoteList::ignored_values), width),

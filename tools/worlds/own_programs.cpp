@@ -73,17 +73,15 @@ void install_programs(const RealOptions& options, const std::string& logs,
       .cache = std::filesystem::absolute(cache_directory() / "programs")};
   use_commands(experiment, means, logs);
   experiment.facts.replay += programs_flag(experiment.drill);
-  experiment.facts.notes.put_first(
-      reports::NoteKind::notice,
+  std::string note =
       "Your programs run one thread at a time, and computation takes no virtual time. So most data "
-      "races stay hidden.");
+      "races stay hidden.";
   const scenarios::ApplicationSpec& application = experiment.drill.application;
   if (application.has(scenarios::CommandRole::verifier) &&
       std::ranges::none_of(application.programs, &scenarios::CommandSpec::after_power_loss)) {
-    experiment.facts.notes.add(reports::NoteKind::notice,
-                               "A verifier also sees data that is not on disk yet, unless it has "
-                               "\"after_power_loss\": true.");
+    note += " A verifier also sees data that is not on disk yet, unless it has after_power_loss.";
   }
+  experiment.facts.notes.put_first(reports::NoteKind::notice, note);
 }
 
 }  // namespace drydock::cli

@@ -171,10 +171,11 @@ void MessageWatch::take_delivery(const Link& link, const std::string& group,
   const Delivery delivery{{link.program, link.incarnation}, now_ns_};
   const auto [entry, is_first] = deliveries_.try_emplace({group, id}, delivery);
   if (is_first) return;
+  ++counts.redeliveries;
   const auto ended = ended_ns_.find(entry->second.receiver);
   if (ended == ended_ns_.end() ||
       ended->second - entry->second.at_ns >= kProcessingTime.count_ns()) {
-    ++counts.redeliveries;
+    ++counts.after_processing;
   } else {
     entry->second = delivery;
   }

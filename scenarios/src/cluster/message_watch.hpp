@@ -41,6 +41,8 @@ class MessageWatch {
   struct GroupCounts {
     std::set<std::string> programs;
     std::int64_t redeliveries = 0;
+    // Those of them after a delivery whose receiver has lived long enough to process it.
+    std::int64_t after_processing = 0;
   };
   // It has each consumer group that has received a message.
   const std::map<std::string, GroupCounts>& groups() const { return groups_; }

@@ -55,5 +55,4 @@ struct HostPlace {
 // Returns the file for RocketMQ's name server or controller. broker_settings.hpp has a broker's.
 std::string server_conf_of(const Drill& drill, const ProgramSpec& spec, const HostPlace& host);
 
-
 }  // namespace drydock::scenarios

@@ -22,6 +22,14 @@ std::optional<reports::FaultSpan> span_of(const std::vector<faults::FaultStatus>
   return span.first_ns == INT64_MAX ? std::nullopt : std::optional(span);
 }
 
+struct Redeliveries {
+  std::int64_t after_processing = 0;
+  std::int64_t all = 0;
+  std::string group;  // It is empty unless they were seen in RocketMQ's protocol.
+
+  friend auto operator<=>(const Redeliveries&, const Redeliveries&) = default;
+};
+
 class ApplicationJudge {
  public:
   ApplicationJudge(const Cluster& cluster, const ApplicationEnd& end)
@@ -99,7 +107,7 @@ class ApplicationJudge {
 
   void judge_check(const reports::FactCheck& check) {
     reports::CheckReport& report = report_.checks.emplace_back(run_check(check, commands_.facts));
-    if (check.kind == CheckKind::once) report.redeliveries = redeliveries_for(check).first;
+    if (check.kind == CheckKind::once) report.redeliveries = redeliveries_for(check).all;
     // The keys that an application lacks because it is down are not lost.
     const bool is_late = check.kind == CheckKind::every && report.failed > 0;
     report.answered = false;
@@ -118,8 +126,10 @@ class ApplicationJudge {
           "Lengthen phases/settle. A program that never stops sending needs the role client.");
     }
     report.answered = true;
-    if (check.kind == CheckKind::once && report.failed == 0 && check.at_least > 0)
-      doubt_once(report);
+    const bool lacks_redelivery = check.kind == CheckKind::once && report.failed == 0 &&
+                                  redeliveries_for(check).after_processing == 0;
+    report.tested = report.examined > 0 && !lacks_redelivery;
+    if (lacks_redelivery && check.at_least > 0) doubt_once(check);
   }
 
   reports::Doubt with_last_lines(reports::Doubt found, const reports::FactCheck& check) const {
@@ -133,42 +143,48 @@ class ApplicationJudge {
     return found;
   }
 
-  // Returns the redeliveries that have tested the check. If several consumer groups could have
-  // caused a repeated key, it returns the lowest count, and that group.
-  std::pair<std::int64_t, std::string> redeliveries_for(const reports::FactCheck& check) const {
-    if (const auto fact = commands_.facts.find(check.deliveries); fact != commands_.facts.end())
-      return {std::ssize(fact->second.lines()) - fact->second.keys(), ""};
+  // If several consumer groups could have repeated a key, it returns the one with the fewest.
+  Redeliveries redeliveries_for(const reports::FactCheck& check) const {
+    if (const auto fact = commands_.facts.find(check.deliveries); fact != commands_.facts.end()) {
+      const std::int64_t repeated = std::ssize(fact->second.lines()) - fact->second.keys();
+      return {repeated, repeated, ""};
+    }
     std::set<std::string> programs = {check.deliveries};
     for (const CommandSpec* const source : spec_.sources_of(check.fact)) {
       if (check.deliveries.empty()) programs.insert(source->name);
     }
-    std::set<std::pair<std::int64_t, std::string>> all;
-    std::set<std::pair<std::int64_t, std::string>> own;
+    std::set<Redeliveries> all;
+    std::set<Redeliveries> own;
     for (const auto& [group, counts] : commands_.messages.groups()) {
-      all.emplace(counts.redeliveries, group);
+      const Redeliveries each{counts.after_processing, counts.redeliveries, group};
+      all.insert(each);
       for (const std::string& program : counts.programs) {
-        if (programs.contains(program)) own.emplace(counts.redeliveries, group);
+        if (programs.contains(program)) own.insert(each);
       }
     }
     if (own.empty() && check.deliveries.empty()) own = all;
-    return own.empty() ? std::pair<std::int64_t, std::string>() : *own.begin();
+    return own.empty() ? Redeliveries() : *own.begin();
   }
 
   // The run without faults is only the control of the others.
-  void doubt_once(const reports::CheckReport& report) {
+  void doubt_once(const reports::FactCheck& check) {
     const auto has_faults = [](const auto& set) { return !set.second.empty(); };
-    if (report.redeliveries > 0 || (cluster_.cell.faults.empty() &&
-                                    std::ranges::any_of(cluster_.drill.fault_sets, has_faults)))
+    if (cluster_.cell.faults.empty() && std::ranges::any_of(cluster_.drill.fault_sets, has_faults))
       return;
-    const std::string group = redeliveries_for(report.check).second;
-    const bool is_seen = !group.empty() || commands_.facts.contains(report.check.deliveries);
-    doubt(DoubtKind::untested, report.check.text(),
-          fmt::format("'{}' was not tested, because {}", report.check.text(),
-                      !is_seen        ? "no delivery was seen in RocketMQ's protocol"
-                      : group.empty() ? "no key of " + report.check.deliveries + " came twice"
-                                      : "the consumer group " + group + " got no message twice"),
-          is_seen ? "Kill the consumer while it works, or limit the check with 'cells'."
-                  : "Print each delivery as a fact, and name it with 'deliveries'.");
+    const Redeliveries found = redeliveries_for(check);
+    std::string why = "the consumer group " + found.group + " got no message twice";
+    std::string remedy = "Kill the consumer while it works, or limit the check with 'cells'.";
+    if (commands_.facts.contains(check.deliveries)) {
+      why = "no key of " + check.deliveries + " came twice";
+    } else if (found.group.empty() || found.all > 0) {
+      why = found.all > 0 ? "the redelivered messages had arrived only just before the fault"
+                          : "no delivery was seen in RocketMQ's protocol";
+      remedy = "Print a fact after each delivery is processed, and name it with 'deliveries'.";
+    } else if (commands_.messages.groups().size() > 1 && check.deliveries.empty()) {
+      remedy += " If that group does not matter, name the consumer with 'deliveries'.";
+    }
+    doubt(DoubtKind::untested, check.text(),
+          fmt::format("'{}' was not tested, because {}", check.text(), why), remedy);
   }
 
   void doubt_model() {

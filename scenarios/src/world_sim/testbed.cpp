@@ -87,8 +87,7 @@ void add_application(const reports::RunResult& result,
   std::int64_t keys = 0;
   for (const reports::CheckReport& report : application.checks) {
     keys = std::max(keys, report.examined);
-    const bool is_tested = report.failed > 0 || report.redeliveries.value_or(report.examined) > 0;
-    if (report.answered && is_tested && result.fault_took_effect())
+    if (report.tested && result.fault_took_effect())
       outcome.features.push_back(kTestedCheck + report.check.text());
   }
   outcome.acked += keys;

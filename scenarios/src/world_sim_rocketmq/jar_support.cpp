@@ -62,9 +62,11 @@ void describe_jdks(const std::map<reports::CellId, RocketMqInstall>& installs,
   }
   experiment.facts.notes.put_first(
       NoteKind::notice,
-      fmt::format("RocketMQ's own servers run on JDK {}, with {} clients. Computation takes "
-                  "no virtual time here, so latencies and throughput mean little.",
-                  fmt::join(versions, " and "), fmt::join(clients, " and ")));
+      fmt::format(
+          "RocketMQ's own servers run on JDK {}{}. Computation takes "
+          "no virtual time here, so latencies and throughput mean little.",
+          fmt::join(versions, " and "),
+          clients.empty() ? "" : fmt::format(", with {} clients", fmt::join(clients, " and "))));
 }
 
 }  // namespace drydock::scenarios

@@ -1,0 +1,124 @@
+"""A light order service that speaks RocketMQ's protocol. Its options add the mistakes that tests need."""
+
+import argparse
+import itertools
+import json
+import os
+import socket
+import struct
+import time
+from pathlib import Path
+
+SEND, PULL, QUERY_OFFSET, UPDATE_OFFSET, SEND_BACK = 10, 11, 14, 15, 36
+SUBSCRIPTION_FLAG = 4
+COMMIT_INTERVAL_S = 5
+
+
+class Broker:
+    def __init__(self, address, reconnects=True):
+        self.address = address
+        self.reconnects = reconnects
+        self.stream = None
+        self.numbers = itertools.count()
+
+    def ask(self, code, fields, body=b""):
+        """Returns the header and the body of the answer. The code is -1 after an error."""
+        fields = {key: str(value) for key, value in fields.items()}
+        number = next(self.numbers)
+        head = {"code": code, "language": "JAVA", "version": 401, "opaque": number, "flag": 0}
+        header = json.dumps(head | {"extFields": fields}).encode()
+        try:
+            if self.stream is None:
+                self.stream = socket.create_connection((self.address, 10911), 3).makefile("rwb")
+            self.stream.write(struct.pack(">II", 4 + len(header) + len(body), len(header)) + header + body)
+            self.stream.flush()
+            size, header_size = struct.unpack(">II", self.stream.read(8))
+            frame = self.stream.read(size - 4)
+            return json.loads(frame[:header_size]), frame[header_size:]
+        except (OSError, ValueError, struct.error):
+            if self.reconnects:
+                self.stream = None
+            return {"code": -1}, b""
+
+
+def send(options):
+    broker = Broker(options.broker, not options.never_reconnects)
+    for order in itertools.islice(itertools.count(1), options.count):
+        properties = f"UNIQ_KEY\1{order}\2KEYS\1{order}\2"
+        if options.property and order % 10 == 0:
+            properties += options.property.replace("=", "\1") + "\2"
+        fields = {"producerGroup": "shop", "topic": "orders", "defaultTopic": "TBW102", "queueId": 0}
+        fields |= {"defaultTopicQueueNums": 1, "sysFlag": 0, "bornTimestamp": 0, "flag": 0}
+        header, _ = broker.ask(SEND, fields | {"properties": properties}, str(order).encode())
+        print("accepted" if header["code"] == 0 else "refused", order)
+        time.sleep(0.5)
+    time.sleep(options.idles)
+
+
+def records(body):
+    """Yields the physical offset, the reconsume times and the text of each message."""
+    while body:
+        size, offset, times, length = struct.unpack(">I24xq36xi8xi", body[:88])
+        yield offset, times, body[88 : 88 + length].decode()
+        body = body[size:]
+
+
+def charge(order, options):
+    charges = Path("charges")
+    time.sleep(options.work)
+    if not (options.idempotent and charges.exists() and order in charges.read_text().split()):
+        with charges.open("a") as file:
+            print(order, file=file, flush=True)
+            if not options.unsynced:
+                os.fsync(file.fileno())
+    print("billed", order)
+
+
+def consume(options):
+    broker = Broker(options.broker)
+    offsets = {}
+    committed = time.monotonic()
+    print("listening")
+    while True:
+        for topic in ["orders"] + ["%RETRY%" + options.group] * bool(options.retries):
+            queue = {"consumerGroup": options.group, "topic": topic, "queueId": 0}
+            if topic not in offsets:
+                header, _ = broker.ask(QUERY_OFFSET, queue)
+                if header["code"] == -1:
+                    continue
+                offsets[topic] = int(header.get("extFields", {}).get("offset", 0))
+            pull = {"queueOffset": offsets[topic], "maxMsgNums": 32, "sysFlag": SUBSCRIPTION_FLAG}
+            pull |= {"commitOffset": 0, "suspendTimeoutMillis": 0, "subscription": "*", "subVersion": 0}
+            header, body = broker.ask(PULL, queue | pull)
+            for offset, times, order in records(body):
+                charge(order, options)
+                if order == options.retries and times == 0:
+                    back = {"offset": offset, "group": options.group, "delayLevel": 6, "unitMode": "false"}
+                    broker.ask(SEND_BACK, back | {"maxReconsumeTimes": 16})
+            offsets[topic] = int(header.get("extFields", {}).get("nextBeginOffset", offsets[topic]))
+        if time.monotonic() > committed + COMMIT_INTERVAL_S:
+            committed = time.monotonic()
+            for topic, offset in offsets.items():
+                queue = {"consumerGroup": options.group, "topic": topic, "queueId": 0}
+                broker.ask(UPDATE_OFFSET, queue | {"commitOffset": offset})
+        time.sleep(0.25)
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("action", choices=["send", "consume"])
+    parser.add_argument("broker")
+    parser.add_argument("--count", type=int)
+    parser.add_argument("--idles", type=int, default=0)
+    parser.add_argument("--never-reconnects", action="store_true")
+    parser.add_argument("--property", help="each tenth message has this NAME=VALUE")
+    parser.add_argument("--group", default="billing")
+    parser.add_argument("--idempotent", action="store_true")
+    parser.add_argument("--unsynced", action="store_true")
+    parser.add_argument("--work", type=float, default=0)
+    parser.add_argument("--retries", help="it charges this order, and then sends it back for two minutes")
+    options = parser.parse_args()
+    (send if options.action == "send" else consume)(options)
+
+
+main()
