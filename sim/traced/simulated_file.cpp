@@ -112,7 +112,8 @@ Task<std::vector<DirectoryEntry>> SimulatedDirectory::list(Call& call) {
   }
   for (const auto& [child, is_directory] : paths_.given_names_in(name)) {
     if (std::ranges::count(entries, child, &DirectoryEntry::name) == 0)
-      entries.push_back({child, plain_status(is_directory ? S_IFDIR : S_IFREG, 0)});
+      entries.push_back(  // readdir(3) skips an entry whose inode number is 0.
+          {child, numbered_status(is_directory ? S_IFDIR : S_IFREG, FileDevice::real, 1, 0)});
   }
   // Linux lists names in the order of a hash, so a program must not rely on any order.
   call.process.random.shuffle(std::span(entries));

@@ -200,7 +200,7 @@ SCENARIO("every example fires, and has an effect that is absent without it", "[c
   for (const faults::KindEntry& entry : faults::catalogue()) {
     if (entry.subject == faults::Subject::volume) continue;  // See fenced.py.
     if (entry.subject == faults::Subject::node) continue;    // See kubernetes.py.
-    if (entry.kind == FaultKind::operator_run) continue;  // See tests/programs.
+    if (entry.kind == FaultKind::operator_run) continue;     // See tests/programs.
     const std::string name(entry.name);
     DYNAMIC_SECTION(name) {
       const Change prepare = [&entry](Json& json) { prepare_for(entry.kind, json); };
@@ -298,7 +298,7 @@ SCENARIO("faults of any kinds may overlap in any order", "[catalogue]") {
   for (const faults::KindEntry& entry : faults::catalogue()) {
     if (entry.subject == faults::Subject::volume) continue;  // See fenced.py.
     if (entry.subject == faults::Subject::node) continue;    // See kubernetes.py.
-    if (entry.kind == FaultKind::operator_run) continue;  // See tests/programs.
+    if (entry.kind == FaultKind::operator_run) continue;     // See tests/programs.
     const Faults set{timed(entry.kind, 0, 0), example(FaultKind::host_power_loss)};
     kinds.push_back(cluster_with(set).cells.at(0).faults.at(0));
   }

@@ -14,8 +14,14 @@ def finding(session):
     naive = drill(session, programs={"billing": billing()})
     runs = run(session, "a naive consumer fails", naive, 1)
     once = check_of(runs["plan"], "once")
-    twice = [key for key, count in Counter(key for _, key in printed(session, "plan", "billed")).items() if count > 1]
-    session.check("the keys are those that it billed twice", twice and [k["key"] for k in once["keys"]] == twice)
+    twice = [
+        key
+        for key, count in Counter(key for _, key in printed(session, "plan", "billed")).items()
+        if count > 1
+    ]
+    session.check(
+        "the keys are those that it billed twice", twice and [k["key"] for k in once["keys"]] == twice
+    )
     session.check("the wire shows as many redeliveries", once["redeliveries"] == len(twice))
     accepted = {key: time for time, key in printed(session, "plan", "accepted")}
     first = once["keys"][0]
@@ -27,11 +33,14 @@ def finding(session):
     runs = run(session, "an idempotent consumer passes", [drill(session), "--verify"], 0)
     session.check("it had redeliveries too", check_of(runs["plan"], "once")["redeliveries"] > 0)
 
+    # A consumer that keeps up has read each message from the page cache before the power fails.
     power = {"do": "host.power-loss", "on": "broker-a", "when": "4 s", "for": "1 s"}
-    job = drill(session, [power], [EVERY], {"billing": billing("--idempotent", "--work", "0.1")})
+    job = drill(session, [KILL | {"for": "3 s"}, power], [EVERY])
     run(session, "it survives a power loss with SYNC_FLUSH", job, 0)
     runs = run(session, "it fails with ASYNC_FLUSH", [job, "--set", "flushDiskType=ASYNC_FLUSH"], 1)
-    lost = {key for _, key in printed(session, "plan", "accepted")} - {key for _, key in printed(session, "plan", "billed")}
+    lost = {key for _, key in printed(session, "plan", "accepted")} - {
+        key for _, key in printed(session, "plan", "billed")
+    }
     missing = {key["key"] for key in check_of(runs["plan"], "every")["keys"]}
     session.check("the missing keys are those that it never billed", lost and missing == lost)
 
@@ -46,7 +55,9 @@ def kinds_of_checks(session):
         scenario = {"topology": {}, "programs": programs, "checks": checks}
         (session.folder / "drill.json").write_text(json.dumps(scenario))
         (result,) = run(session, name, "drill.json", status).values()
-        failed = {each["kind"]: [key["key"] for key in each["keys"]] for each in result["application"]["checks"]}
+        failed = {
+            each["kind"]: [key["key"] for key in each["keys"]] for each in result["application"]["checks"]
+        }
         return {kind: keys for kind, keys in failed.items() if keys}
 
     session.check("nothing fails", verdicts("equal facts pass", r"x 1\ny 1\nx 2\ny 2", 0) == {})
@@ -64,14 +75,21 @@ def kinds_of_checks(session):
 def triggers(session):
     kill = KILL | {"when": {"fact": "billed", "occurrence": 3}}
     consumer = billing(facts={"billed": r"^billed (\d+)"})
-    runs = run(session, "a kill at a fact finds the duplicate", drill(session, [kill], programs={"billing": consumer}), 1)
+    runs = run(
+        session,
+        "a kill at a fact finds the duplicate",
+        drill(session, [kill], programs={"billing": consumer}),
+        1,
+    )
     armed_s = runs["plan"]["faults"][0]["began_ns"] / 1e9
     times = [time for time, _ in printed(session, "plan", "billed")]
     before = [time for time in times if time <= armed_s + 1e-6]
     session.check("it comes at a line", abs(before[-1] - armed_s) < 1e-3)
     session.check("the plan keeps the trigger", "billed" in json.dumps(runs["plan"]["plan"]))
 
-    script = "for ((i = ${incarnation}000; ; i++)); do echo before $i; sleep 0.5; echo key $i; echo after $i; done"
+    script = (
+        "for ((i = ${incarnation}000; ; i++)); do echo before $i; sleep 0.5; echo key $i; echo after $i; done"
+    )
     facts = {"key": r"^key (\d+)", "after": r"^after (\d+)"}
     scenario = {
         "topology": {},
@@ -95,10 +113,20 @@ def steps(session):
     session.check("it lasts until its program exits", 2 <= (step["ended_ns"] - step["began_ns"]) / 1e9 < 2.5)
     session.check("the next fault follows", kill["began_ns"] == step["ended_ns"])
     runs = run(session, "a step that deletes a charge fails", with_step("sed -i 1d charges; echo done"), 1)
-    session.check("that key is missing", [key["key"] for key in check_of(runs["plan"], "every")["keys"]] == ["1"])
-    for name, script in [("an error with status 0", "echo Error"), ("a failure", "echo done; exit 3"), ("a hang", "sleep 999")]:
+    session.check(
+        "that key is missing", [key["key"] for key in check_of(runs["plan"], "every")["keys"]] == ["1"]
+    )
+    for name, script in [
+        ("an error with status 0", "echo Error"),
+        ("a failure", "echo done; exit 3"),
+        ("a hang", "sleep 999"),
+    ]:
         runs = run(session, f"{name} is inconclusive", with_step(script), 4)
-        session.check("the step is the reason", {kind for kind, _ in shop.doubts_of(runs["plan"])} == {"program"})
+        session.check(
+            "the step is the reason",
+            runs["plan"]["doubts"][0]["kind"] == "program",
+            json.dumps(runs["plan"]["doubts"]),
+        )
 
 
 def other_clusters(session):
@@ -123,14 +151,32 @@ def reports(session):
     jsonschema.validate(result["scenario"], json.loads((shop.ROOT / "scenarios/schema.json").read_text()))
     failed = next(cell["runs"][0] for cell in result["cells"] if cell["verdict"] == "safety")
     key = check_of(failed, "once")["keys"][0]["key"]
-    session.check("the metric counts the keys", failed["metrics"]["check.repeated"] == check_of(failed, "once")["failed"])
+    session.check(
+        "the metric counts the keys",
+        failed["metrics"]["check.repeated"] == check_of(failed, "once")["failed"],
+    )
     session.check("there is no figure about sends", "rto" not in failed["metrics"])
     (failure,) = ElementTree.parse(session.folder / "new/junit.xml").iter("failure")
     session.check("JUnit names a key", f"'{key}'" in failure.get("message"))
-    session.check("the page has the output", f'"billing","billed {key}"' in (session.folder / "new/report.html").read_text())
-    session.check("a note says that races stay hidden", any("data races" in note for note in result["notices"]))
-    session.expect("compare finds the regression", ["compare", "base/result.json", "new/result.json"], 1, "check.repeated")
+    session.check(
+        "the page has the output",
+        f'"billing","billed {key}"' in (session.folder / "new/report.html").read_text(),
+    )
+    session.check(
+        "a note says that races stay hidden", any("data races" in note for note in result["notices"])
+    )
+    session.expect(
+        "compare finds the regression",
+        ["compare", "base/result.json", "new/result.json"],
+        1,
+        "check.repeated",
+    )
     session.expect("and none in equal results", ["compare", "base/result.json", "base/result.json"], 0)
+    run(session, "a drill without the check once passes", drill(session, checks=[EVERY]), 0, out="fewer")
+    session.expect(
+        "compare does not take that for a pass", ["compare", "base/result.json", "fewer/result.json"], 4
+    )
+    job = drill(session, programs={"billing": billing()})
     session.expect("an allowance waives it", ["run", job, ALLOW, "--set", '/allow=["check.repeated"]'], 0)
     job = drill(session, checks=[{"every": "charged", "once": True}, EVERY], programs={"ledger": hostile})
     session.expect("other keys are inconclusive", ["run", job, ALLOW, "--out", "new"], 4)

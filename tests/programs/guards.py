@@ -4,7 +4,20 @@ import json
 import sys
 
 import shop
-from shop import BROKER_KILL, EVERY, EXACTLY_ONCE, KILL, billing, check_of, customers, doubts_of, drill, ledger, run, shell
+from shop import (
+    BROKER_KILL,
+    EVERY,
+    EXACTLY_ONCE,
+    KILL,
+    billing,
+    check_of,
+    customers,
+    doubts_of,
+    drill,
+    ledger,
+    run,
+    shell,
+)
 
 OPEN_EVERY = ("incomplete", "every accepted in charged")
 NO_PROGRESS = ("incomplete", "the progress of accepted")
@@ -21,12 +34,24 @@ def wrong_patterns(session):
         session.check("no cell has an answer", all(OPEN_EVERY in doubts_of(each) for each in runs.values()))
     runs = run(session, "too few keys", drill(session, checks=[EVERY | {"at_least": 10000}]), 4)
     session.check("the check says so", doubts_of(runs["plan"]) == {OPEN_EVERY})
-    last_digit = {"customers": customers(facts={"accepted": r"^accepted \d*(\d)$"}), "ledger": ledger(facts={"charged": r"(\d)$"})}
-    runs = run(session, "a pattern captures a part of the key", drill(session, checks=[EVERY], programs=last_digit), 4)
+    last_digit = {
+        "customers": customers(facts={"accepted": r"^accepted \d*(\d)$"}),
+        "ledger": ledger(facts={"charged": r"(\d)$"}),
+    }
+    runs = run(
+        session,
+        "a pattern captures a part of the key",
+        drill(session, checks=[EVERY], programs=last_digit),
+        4,
+    )
     session.check("no new key came after the fault", doubts_of(runs["plan"]) == {NO_PROGRESS})
-    runs = run(session, "a verifier omits a key", drill(session, programs={"ledger": ledger("sed 1d charges")}), 1)
+    runs = run(
+        session, "a verifier omits a key", drill(session, programs={"ledger": ledger("sed 1d charges")}), 1
+    )
     session.check("the run without faults shows it too", runs["no-faults"]["verdict"] == "safety")
-    runs = run(session, "a verifier fails", drill(session, programs={"ledger": ledger("head -3 charges; exit 1")}), 4)
+    runs = run(
+        session, "a verifier fails", drill(session, programs={"ledger": ledger("head -3 charges; exit 1")}), 4
+    )
     session.check("that is no loss", doubts_of(runs["plan"]) == {("program", "ledger")})
 
 
@@ -47,7 +72,10 @@ def no_recovery(session):
     }.items():
         session.check("for want of progress", doubts_of(with_client(name, 4, *options)) == {NO_PROGRESS})
     job = drill(session, [BROKER_KILL | {"when": "0 s"}], [EVERY], phases={"warm": "1 ms"})
-    session.check("nothing was at stake", doubts_of(run(session, "a fault before the first key", job, 4)["plan"]) == {NO_PROGRESS})
+    session.check(
+        "nothing was at stake",
+        doubts_of(run(session, "a fault before the first key", job, 4)["plan"]) == {NO_PROGRESS},
+    )
     job = drill(session, checks=[{"every": "charged", "once": True}])
     result = run(session, "only a verifier has facts", job, 4)["plan"]
     session.check("nothing shows a recovery", doubts_of(result) == {("incomplete", "progress")})
@@ -55,18 +83,32 @@ def no_recovery(session):
 
 def no_redelivery(session):
     naive = {"billing": billing()}
-    result = run(session, "a naive consumer gets nothing twice", drill(session, [BROKER_KILL], programs=naive), 4)["plan"]
-    session.check("once is untested", doubts_of(result) == {UNTESTED} and check_of(result, "once")["redeliveries"] == 0)
+    result = run(
+        session, "a naive consumer gets nothing twice", drill(session, [BROKER_KILL], programs=naive), 4
+    )["plan"]
+    session.check(
+        "once is untested", doubts_of(result) == {UNTESTED} and check_of(result, "once")["redeliveries"] == 0
+    )
     (result,) = run(session, "a drill has no faults", drill(session, [], programs=naive), 4).values()
     session.check("once is untested", doubts_of(result) == {UNTESTED})
 
     two = naive | {"audit": billing("--group", "audit")}
     kill_audit = [KILL | {"on": "audit"}]
-    result = run(session, "another group gets the redeliveries", drill(session, kill_audit, programs=two), 4)["plan"]
-    session.check("they do not count", doubts_of(result) == {UNTESTED} and result["application"]["redeliveries"]["audit"] > 0)
+    result = run(session, "another group gets the redeliveries", drill(session, kill_audit, programs=two), 4)[
+        "plan"
+    ]
+    session.check(
+        "they do not count",
+        doubts_of(result) == {UNTESTED} and result["application"]["redeliveries"]["audit"] > 0,
+    )
     named = [EXACTLY_ONCE | {"deliveries": "billing"}]
     run(session, "nor with the consumer named", drill(session, kill_audit, named, two), 4)
-    run(session, "the named consumer's own count", drill(session, [KILL], named, two | {"billing": billing("--idempotent")}), 0)
+    run(
+        session,
+        "the named consumer's own count",
+        drill(session, [KILL], named, two | {"billing": billing("--idempotent")}),
+        0,
+    )
 
     printing = {"billing": billing("--idempotent", facts={"billed": r"^billed (\d+)"})}
     by_fact = [EXACTLY_ONCE | {"deliveries": "billed"}]
@@ -78,25 +120,39 @@ def early_verifier(session):
     slow = {"billing": billing("--idempotent", "--work", "1")}
     result = run(session, "a slow consumer gets its time", drill(session, programs=slow), 0)["plan"]
     session.check("it has charged everything", check_of(result, "every")["tested"])
-    result = run(session, "a short settle is no loss", drill(session, programs=slow, phases={"settle": "2 s"}), 4)["plan"]
+    result = run(
+        session, "a short settle is no loss", drill(session, programs=slow, phases={"settle": "2 s"}), 4
+    )["plan"]
     session.check("the check is open", OPEN_EVERY in doubts_of(result))
 
     outbox = shell("while sleep 40; do cp charges posted; done", host="billing")
     job = drill(session, programs={"outbox": outbox, "ledger": ledger("cat posted || true")})
     run(session, "so does work that the protocol does not show", job, 0)
-    run(session, "and a delayed message", drill(session, programs={"customers": customers("--property", "DELAY=6")}), 0)
+    run(
+        session,
+        "and a delayed message",
+        drill(session, programs={"customers": customers("--property", "DELAY=6")}),
+        0,
+    )
 
     job = drill(session, [BROKER_KILL], programs={"billing": billing("--retries", "3")})
     result = run(session, "a retry after the load charges twice", job, 1)["plan"]
     session.check("it is the retried key", [key["key"] for key in check_of(result, "once")["keys"]] == ["3"])
-    job = drill(session, programs={"billing": billing("--idempotent", "--retries", "3")}, phases={"settle": "20 s"})
+    job = drill(
+        session, programs={"billing": billing("--idempotent", "--retries", "3")}, phases={"settle": "20 s"}
+    )
     result = run(session, "a retry that is still due leaves once open", job, 4)["plan"]
     session.check("the check is open", doubts_of(result) == {("incomplete", "every charged once")})
 
 
 def page_cache(session):
     def with_billing(name, status, option, **keys):
-        run(session, name, drill(session, programs={"billing": billing("--idempotent", *option), "ledger": ledger(**keys)}), status)
+        run(
+            session,
+            name,
+            drill(session, programs={"billing": billing("--idempotent", *option), "ledger": ledger(**keys)}),
+            status,
+        )
 
     with_billing("a verifier reads unsynced charges", 0, ["--unsynced"])
     notes = json.loads((session.folder / "out/result.json").read_text())["notices"]
@@ -113,16 +169,27 @@ def failed_starts(session):
         "a client crashes": shell("sleep 1; echo no licence >&2; exit 1", role="client"),
     }.items():
         result = run(session, name, drill(session, programs={"extra": program}), 4)["plan"]
-        session.check("it is no loss, and has its last line", result["signature"] == "inconclusive/program-failed" and "no licence" in result["note"])
+        session.check(
+            "it is no loss, and has its last line",
+            result["signature"] == "inconclusive/program-failed" and "no licence" in result["note"],
+        )
 
     once = "test -e started && { echo stale lock; exit 1; }; touch started; exec python3 orders.py consume ${broker-a.ip}"
     job = drill(session, programs={"billing": shell(once, files=["orders.py"], ready={"line": "listening"})})
     result = run(session, "a server cannot start again", job, 1)["plan"]
-    session.check("it is a stall with its last line", result["signature"] == "liveness/application-stalled" and "stale lock" in result["note"])
+    session.check(
+        "it is a stall with its last line",
+        result["signature"] == "liveness/application-stalled" and "stale lock" in result["note"],
+    )
     session.check("its missing keys are not called lost", "check.missing" not in result["metrics"])
 
     flaky = "test ${incarnation} = 2 && exit 9; exec python3 orders.py consume ${broker-a.ip} --idempotent"
-    run(session, "a server that crashes once is restarted", drill(session, programs={"billing": shell(flaky, files=["orders.py"])}), 0)
+    run(
+        session,
+        "a server that crashes once is restarted",
+        drill(session, programs={"billing": shell(flaky, files=["orders.py"])}),
+        0,
+    )
     risks = json.loads((session.folder / "out/result.json").read_text())["judgement"]["risks"]
     session.check("the crash is a risk", [risk["kind"] for risk in risks] == ["program-crash"])
 
@@ -134,4 +201,14 @@ def beyond_model(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(wrong_patterns, no_recovery, no_redelivery, early_verifier, page_cache, failed_starts, beyond_model))
+    sys.exit(
+        shop.main(
+            wrong_patterns,
+            no_recovery,
+            no_redelivery,
+            early_verifier,
+            page_cache,
+            failed_starts,
+            beyond_model,
+        )
+    )

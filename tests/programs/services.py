@@ -21,7 +21,9 @@ def build(session, folder, *commands):
 
 def spring(session, world):
     def repeats():
-        session.expect("it repeats its fingerprint", ["replay", "out/repro.json", ALLOW, "--run", 1], 1, "bit for bit")
+        session.expect(
+            "it repeats its fingerprint", ["replay", "out/repro.json", ALLOW, "--run", 1], 1, "bit for bit"
+        )
 
     build(session, ROOT / "docs/examples/application", "mvn -q -B package")
     runs = run(session, "the naive consumer fails", ["drill.json", *world], 1)
@@ -31,8 +33,16 @@ def spring(session, world):
     passed = run(session, "the idempotent one passes", ["drill.json", *world, *IDEMPOTENT], 0)
     session.check("with redeliveries", check_of(passed["billing-killed"], "once")["redeliveries"] > 0)
     again = run(session, "it passes again", ["drill.json", *world, *IDEMPOTENT], 0)
-    session.check("with equal fingerprints", all(again[cell]["fingerprint"] == each["fingerprint"] for cell, each in passed.items()))
-    runs = run(session, "it fails with ASYNC_FLUSH", ["drill.json", *world, *IDEMPOTENT, "--set", "flushDiskType=ASYNC_FLUSH"], 1)
+    session.check(
+        "with equal fingerprints",
+        all(again[cell]["fingerprint"] == each["fingerprint"] for cell, each in passed.items()),
+    )
+    runs = run(
+        session,
+        "it fails with ASYNC_FLUSH",
+        ["drill.json", *world, *IDEMPOTENT, "--set", "flushDiskType=ASYNC_FLUSH"],
+        1,
+    )
     failed = {cell: each["signature"] for cell, each in runs.items() if each["verdict"] != "pass"}
     session.check("only the power loss loses orders", failed == {"and-power-loss": "safety/every-accepted"})
     repeats()
@@ -57,17 +67,36 @@ def spring_with_postgres(session):
 
 def go_client(session):
     module = "go get github.com/apache/rocketmq-client-go/v2@v2.1.2"
-    build(session, Path(__file__).with_name("goclient"), "go mod init orders", module, "go build -mod=mod -o client")
+    build(
+        session,
+        Path(__file__).with_name("goclient"),
+        "go mod init orders",
+        module,
+        "go build -mod=mod -o client",
+    )
     programs = {
-        "customers": {"run": ["./client", "send"], "role": "client", "facts": {"accepted": r"^accepted (\d+)"}},
-        "billing": {"run": ["./client", "consume"], "ready": {"line": "listening"}, "facts": {"charged": r"^billed (\d+)"}},
+        "customers": {
+            "run": ["./client", "send"],
+            "role": "client",
+            "facts": {"accepted": r"^accepted (\d+)"},
+        },
+        "billing": {
+            "run": ["./client", "consume"],
+            "ready": {"line": "listening"},
+            "facts": {"charged": r"^billed (\d+)"},
+        },
         "ledger": None,
     }
     for world in [[], JARS]:
-        runs = run(session, "the Go client bills twice after a kill", [drill(session, programs=programs), *world], 1)
+        runs = run(
+            session, "the Go client bills twice after a kill", [drill(session, programs=programs), *world], 1
+        )
         once = check_of(runs["plan"], "once")
         session.check("the wire shows the same redeliveries", once["redeliveries"] == once["failed"] > 0)
-        session.check("no order is missing", check_of(runs["plan"], "every")["tested"] and runs["plan"]["metrics"]["check.missing"] == 0)
+        session.check(
+            "no order is missing",
+            check_of(runs["plan"], "every")["tested"] and runs["plan"]["metrics"]["check.missing"] == 0,
+        )
         session.expect("it repeats", ["replay", "out/repro.json", ALLOW], 1, "bit for bit")
 
 
@@ -76,13 +105,26 @@ def mqadmin(session):
         words = ["mqadmin", "resetOffsetByTime", "-t", "orders", "-g", group, "-s", time]
         reset = {"run": words, "role": "step", "ready": {"line": r"^broker-a +0 +\d+"}}
         plan = [KILL | {"for": "12 s"}, {"do": "operator.run", "on": "reset", "when": "8 s"}]
-        return [drill(session, plan, [EVERY], {"reset": reset, "billing": billing("--idempotent")}, conf={"broker-a": {"brokerName": "broker-a"}}), *JARS]
+        return [
+            drill(
+                session,
+                plan,
+                [EVERY],
+                {"reset": reset, "billing": billing("--idempotent")},
+                conf={"broker-a": {"brokerName": "broker-a"}},
+            ),
+            *JARS,
+        ]
 
     run(session, "a reset to the beginning loses nothing", with_reset("billing", "0"), 0)
     runs = run(session, "a reset to now skips orders", with_reset("billing", "now"), 1)
     session.check("they are missing", runs["plan"]["signature"] == "safety/every-accepted")
     runs = run(session, "mqadmin exits with 0 after an error", with_reset("billing", "yesterday"), 4)
-    session.check("the step is the reason", shop.doubts_of(runs["plan"]) == {("program", "a step")}, json.dumps(runs["plan"]["doubts"]))
+    session.check(
+        "the step is the reason",
+        shop.doubts_of(runs["plan"]) == {("program", "a step")},
+        json.dumps(runs["plan"]["doubts"]),
+    )
 
 
 if __name__ == "__main__":

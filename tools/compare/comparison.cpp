@@ -75,6 +75,11 @@ std::vector<CommonCell> common_cells(const StoredResult& base, const StoredResul
 }
 
 // Returns nothing if the gate does not concern the cell.
+// These gates are shown even if neither result has any damage.
+bool is_main_damage(const Gate& gate) {
+  return gate.metric == "acked_loss" || (gate.is_damage && gate.metric.starts_with("check."));
+}
+
 std::optional<GateResult> measure(const CommonCell& cell, const Gate& gate) {
   GateResult result{.cell = cell.pair->label, .gate = gate};
   std::vector<double> base;
@@ -109,7 +114,7 @@ std::optional<GateResult> measure(const CommonCell& cell, const Gate& gate) {
     result.worst_seed = seed;
   }
   const bool only_if_found =
-      gate.is_secondary || (gate.is_default && gate.is_damage && gate.metric != "acked_loss");
+      gate.is_secondary || (gate.is_default && gate.is_damage && !is_main_damage(gate));
   if (!recorded || (only_if_found && !above_zero)) return std::nullopt;
   result.seeds = std::ssize(pairs);
   if (pairs.empty()) return result;
@@ -126,7 +131,7 @@ Outcome outcome_of(const GateResult& result, double risk) {
   const bool exceeded = result.gate.exceeded(result.base, result.next);
   if (result.is_new_damage() || (exceeded && result.test.p <= risk)) return Outcome::regression;
   // A store that NEW could not read may hide a loss.
-  if (result.gate.metric == "acked_loss" && result.unmeasured > 0) return Outcome::not_measured;
+  if (is_main_damage(result.gate) && result.unmeasured > 0) return Outcome::not_measured;
   if (result.worse + result.better == 0 || (result.gate.is_secondary && !exceeded))
     return Outcome::ok;
   if (std::exp2(-static_cast<double>(result.seeds)) > risk) return Outcome::too_few_seeds;

@@ -114,7 +114,8 @@ class ApplicationJudge {
     if (has_failed_verifier(check.fact) || has_failed_verifier(check.in) ||
         (is_late && !report_.stalls.empty()))
       return;
-    if (std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts))
+    if (std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts);
+        found && !(is_late && end_.fitting_checks.contains(check.text())))
       return report_.doubts.push_back(with_last_lines(std::move(*found), check));
     // More time can cure a missing key, and it can break each of the other checks.
     if (!end_.is_idle && (check.kind == CheckKind::every ? is_late : report.failed == 0)) {

@@ -234,6 +234,10 @@ void ApplicationRun::finish(bool is_idle) {
   if (has_lost_power_ || !is_idle || !end_.failed_verifiers.empty() ||
       std::ranges::none_of(cluster_.drill.application.programs, &CommandSpec::after_power_loss))
     return;
+  for (const reports::FactCheck& check : checks_) {
+    if (!doubt_of_keys(run_check(check, commands_.facts), commands_.facts))
+      end_.fitting_checks.insert(check.text());
+  }
   has_lost_power_ = true;
   stage_ = Stage::dark;
   set_power(false);

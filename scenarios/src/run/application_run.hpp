@@ -15,6 +15,8 @@ struct ApplicationEnd {
   bool load_ran = true;  // See reports::FaultSpan.
   bool is_idle = true;   // If it is false, the application was still working at the end.
   std::map<std::string, std::string> failed_verifiers = {};  // The reason of each.
+  // The texts of the checks whose patterns were shown to fit before the final power loss.
+  std::set<std::string> fitting_checks = {};
 };
 
 class ApplicationRun final : Wakeup {
