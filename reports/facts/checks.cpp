@@ -62,6 +62,10 @@ std::string text_of_key(const FailedKey& key, const FactCheck& check) {
   if (!key.after.empty()) parts.push_back("after " + quoted_key(key.after));
   const KeySighting& first = key.seen.front();
   parts.push_back(fmt::format("{} at {}", first.fact, duration_text(first.at_ns)));
+  const auto again =
+      std::ranges::find(key.seen.begin() + 1, key.seen.end(), first.fact, &KeySighting::fact);
+  if (again != key.seen.end() && again->at_ns != first.at_ns)
+    parts.back() += " and " + duration_text(again->at_ns);
   if (check.kind == CheckKind::once) {
     const auto times = std::ranges::count(key.seen, check.fact, &KeySighting::fact);
     const bool is_cut = std::cmp_equal(times, kSightingsOfFactMax);
@@ -117,13 +121,37 @@ std::optional<Doubt> doubt_of_keys(const CheckReport& report, const Facts& facts
     return doubt(fmt::format("the two facts have no key in common: {}, and {}",
                              example_of(check.fact, facts.at(check.fact)),
                              example_of(check.in, facts.at(check.in))),
-                 "Either a pattern is wrong, or nothing has arrived; --out keeps the output.");
+                 "If the check holds without faults, they have removed or stopped every key. "
+                 "Otherwise compare the patterns with the output, which --out keeps.");
   }
   if (report.failed > 0 || report.examined >= check.at_least) return std::nullopt;
   return doubt(fmt::format("it has examined {}, and at_least is {}",
                            counted(report.examined, "key"), check.at_least),
                check.kind == CheckKind::in_order ? "It needs several keys in the same group."
                                                  : "Let the load run longer, or faster.");
+}
+
+std::optional<Doubt> doubt_of_reused_keys(const FactCheck& check, const Facts& facts,
+                                          std::int64_t redeliveries) {
+  const Fact& fact = facts.at(check.fact);
+  if (fact.of_verifier || std::ssize(fact.lines()) - fact.keys() <= redeliveries)
+    return std::nullopt;
+  const auto is_reused = [&fact](std::size_t index) {
+    return fact.find(fact.lines()[index].key).size() > 1;
+  };
+  const FactLine& first = fact.lines()[*std::ranges::find_if(fact.firsts(), is_reused)];
+  return Doubt{
+      .kind = DoubtKind::incomplete,
+      .text = fmt::format("'{}' has no answer, because {} has {} more than once, such as {} at {} "
+                          "and {}, so a later use can hide the loss of an earlier one",
+                          check.text(), check.fact,
+                          counted(std::ranges::count_if(fact.firsts(), is_reused), "key"),
+                          quoted_key(first.key), duration_text(first.at_ns),
+                          duration_text(fact.lines()[fact.find(first.key)[1]].at_ns)),
+      .remedy =
+          "Print each key once, and capture all of it. A program that restarts can put "
+          "${incarnation} into its keys.",
+      .expectation = check.text()};
 }
 
 std::string failure_text(const CheckReport& report) {
@@ -133,9 +161,12 @@ std::string failure_text(const CheckReport& report) {
   }
   if (report.failed > std::ssize(keys))
     keys.push_back(count_text(report.failed - std::ssize(keys)) + " more");
-  return fmt::format("{}: {} of {} {} {}: {}", report.check.text(), count_text(report.failed),
-                     counted(report.examined, "key"), report.failed == 1 ? "is" : "are",
-                     failure_words(report.check.kind), in_a_list(keys));
+  return fmt::format(
+      "{}: {} of {} {} {}{}: {}", report.check.text(), count_text(report.failed),
+      counted(report.examined, "key"), report.failed == 1 ? "is" : "are",
+      failure_words(report.check.kind),
+      report.broken_by_final_power_loss ? ", but only after the final power loss" : "",
+      in_a_list(keys));
 }
 
 }  // namespace drydock::reports

@@ -14,6 +14,10 @@ CheckReport run_check(const FactCheck& check, const Facts& facts);
 // Returns why the keys of a report prove neither a failure nor a pass, or nothing.
 std::optional<Doubt> doubt_of_keys(const CheckReport& report, const Facts& facts);
 
+// Returns a doubt if the fact of a check `every` has more repeated keys than redeliveries explain.
+std::optional<Doubt> doubt_of_reused_keys(const FactCheck& check, const Facts& facts,
+                                          std::int64_t redeliveries);
+
 // Returns a sentence with the first keys that have failed, and their times.
 std::string failure_text(const CheckReport& report);
 

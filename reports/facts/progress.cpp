@@ -51,7 +51,8 @@ void judge_progress(const std::string& name, const Fact& fact, const FaultSpan& 
   const std::int64_t usual_ns = std::max(kLateLineNs, 2 * longest_gap(fact, 0, last_ns));
   if (!span.load_ran) {
     doubt("no client ran long enough to show a recovery: " + silence,
-          "Let a client run until it gets SIGTERM, and let it continue after errors.");
+          "Let a client run until it gets SIGTERM, and let it continue after errors. If a fault "
+          "ends it, give it \"restart\": true, and put ${incarnation} into its keys.");
   } else if (fact.last_ns() > span.recovered_ns()) {
     doubt(fmt::format("{} has only repeated its earlier keys: {}", name, silence),
           "Give each request a key of its own, and capture the whole key.");
@@ -65,6 +66,30 @@ void judge_progress(const std::string& name, const Fact& fact, const FaultSpan& 
     report.stalls.push_back(fmt::format("the application did not recover within {}: {}",
                                         duration_text(span.load_end_ns - span.over_ns), silence));
   }
+}
+
+std::optional<Doubt> doubt_of_late_keys(const FactCheck& check, const Facts& facts,
+                                        const FaultSpan& span) {
+  const Fact& one = facts.at(check.fact);
+  const Fact& other = facts.at(check.in);
+  if (one.of_verifier && other.of_verifier) return std::nullopt;
+  const auto is_late = [&span](const Fact& fact, std::size_t index) {
+    return !fact.of_verifier && fact.lines()[index].at_ns > span.recovered_ns();
+  };
+  for (const std::size_t index : one.firsts()) {
+    const std::span<const std::size_t> found = other.find(one.lines()[index].key);
+    if (!found.empty() && (is_late(one, index) || is_late(other, found.front())))
+      return std::nullopt;
+  }
+  return Doubt{
+      .kind = DoubtKind::incomplete,
+      .text = fmt::format(
+          "'{}' has no answer, because the two facts have no common key from after the faults",
+          check.text()),
+      .remedy =
+          "The application may not have recovered. Add a check that every accepted key arrives, or "
+          "lengthen phases/heal.",
+      .expectation = check.text()};
 }
 
 FactSummary summary_of(const std::string& name, const Fact& fact,

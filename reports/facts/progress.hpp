@@ -25,6 +25,11 @@ inline constexpr std::int64_t kRecoveryPatienceNs = 60'000'000'000;
 void judge_progress(const std::string& name, const Fact& fact, const FaultSpan& span,
                     ApplicationReport& report);
 
+// Returns a doubt unless the two facts of a check share a key from after the faults. A client's
+// attempts can continue although the application is dead.
+std::optional<Doubt> doubt_of_late_keys(const FactCheck& check, const Facts& facts,
+                                        const FaultSpan& span);
+
 FactSummary summary_of(const std::string& name, const Fact& fact,
                        const std::optional<FaultSpan>& span);
 

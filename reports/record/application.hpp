@@ -66,6 +66,7 @@ struct CheckReport {
   std::optional<std::int64_t> redeliveries = std::nullopt;
   bool answered = true;  // If it is false, a doubt or a stall says why.
   bool tested = false;   // It has an answer, and the run could have broken it.
+  bool broken_by_final_power_loss = false;
 
   friend bool operator==(const CheckReport&, const CheckReport&) = default;
 };

@@ -29,6 +29,7 @@ nlohmann::json check_json(const CheckReport& report) {
                          {"cells", check.cells},
                          {"answered", report.answered},
                          {"tested", report.tested},
+                         {"broken_by_final_power_loss", report.broken_by_final_power_loss},
                          {"examined", report.examined},
                          {"failed", report.failed},
                          {"keys", report.keys}};
@@ -47,7 +48,8 @@ CheckReport check_from(const nlohmann::json& json) {
       .failed = json.at("failed"),
       .keys = json.at("keys"),
       .answered = json.at("answered"),
-      .tested = json.at("tested")};
+      .tested = json.at("tested"),
+      .broken_by_final_power_loss = json.at("broken_by_final_power_loss")};
   if (json.contains("redeliveries")) report.redeliveries = json.at("redeliveries");
   return report;
 }

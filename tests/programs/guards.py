@@ -44,7 +44,7 @@ def wrong_patterns(session):
         drill(session, checks=[EVERY], programs=last_digit),
         4,
     )
-    session.check("no new key came after the fault", doubts_of(runs["plan"]) == {NO_PROGRESS})
+    session.check("no new key came after the fault", doubts_of(runs["plan"]) == {NO_PROGRESS, OPEN_EVERY})
     runs = run(
         session, "a verifier omits a key", drill(session, programs={"ledger": ledger("sed 1d charges")}), 1
     )
@@ -53,6 +53,38 @@ def wrong_patterns(session):
         session, "a verifier fails", drill(session, programs={"ledger": ledger("head -3 charges; exit 1")}), 4
     )
     session.check("that is no loss", doubts_of(runs["plan"]) == {("program", "ledger")})
+
+
+def hidden_keys(session):
+    def with_writer(name, status, first_key, fault="host.power-loss"):
+        script = f"for ((i = {first_key}; ; i++)); do echo $i >>keys; echo accepted $i; sleep 0.5; done"
+        writer = shell(script, role="client", restart=True, facts={"accepted": r"^accepted (\d+)"})
+        programs = {"customers": writer, "billing": None, "ledger": ledger("cat keys", host="customers")}
+        return run(
+            session,
+            name,
+            drill(session, [KILL | {"do": fault, "on": "customers"}], [EVERY], programs),
+            status,
+        )
+
+    with_writer("unsynced keys are lost", 1, "${incarnation}000")
+    runs = with_writer("a client that counts from 1 again would hide that", 4, "1")
+    session.check("the check is open", doubts_of(runs["plan"]) == {OPEN_EVERY})
+    runs = run(session, "two clients share keys", drill(session, programs={"guests": customers()}), 4)
+    session.check("the check is open", doubts_of(runs["plan"]) == {OPEN_EVERY})
+    printing = {"billing": billing("--idempotent", facts={"billed": r"^billed (\d+)"})}
+    job = drill(session, checks=[{"every": "billed", "in": "charged"}], programs=printing)
+    run(session, "a redelivery may repeat a key", job, 0)
+
+    for name, script, pattern in [
+        ("a verifier prints one line", "echo $(cat charges) 1", r"(\d+)"),
+        ("a pattern also takes a second column", "sed 's/$/|100/' charges", r"(\d+)"),
+        ("a list of words", "sed 's/^/k/' charges | paste -sd,", r"k(\d+)"),
+    ]:
+        checks = [{"only": "accepted", "in": "charged", "once": True}]
+        job = drill(session, checks=checks, programs={"ledger": ledger(script, facts={"charged": pattern})})
+        result = run(session, name, job, 4)["plan"]
+        session.check("nothing is judged", result["signature"] == "inconclusive/program-failed")
 
 
 def no_recovery(session):
@@ -79,6 +111,13 @@ def no_recovery(session):
     job = drill(session, checks=[{"every": "charged", "once": True}])
     result = run(session, "only a verifier has facts", job, 4)["plan"]
     session.check("nothing shows a recovery", doubts_of(result) == {("incomplete", "progress")})
+
+    attempts = {"customers": customers("--never-reconnects", facts={"sent": r"^(?:accepted|refused) (\d+)"})}
+    job = drill(session, [BROKER_KILL], [{"only": "sent", "in": "charged"}], attempts)
+    result = run(session, "only the attempts continue", job, 4)["plan"]
+    session.check("the check is open", doubts_of(result) == {("incomplete", "only sent in charged")})
+    notes = json.loads((session.folder / "out/result.json").read_text())["notices"]
+    session.check("a note says that no check finds a loss", any("lost key" in note for note in notes))
 
 
 def no_redelivery(session):
@@ -113,6 +152,13 @@ def no_redelivery(session):
     printing = {"billing": billing("--idempotent", facts={"billed": r"^billed (\d+)"})}
     by_fact = [EXACTLY_ONCE | {"deliveries": "billed"}]
     run(session, "a fact can show the redeliveries", drill(session, [KILL], by_fact, printing), 0)
+    limited = [EXACTLY_ONCE | {"cells": {"fault": "plan"}}]
+    run(session, "the control gets the checks of the other cells", drill(session, [KILL], limited), 0)
+    sets = json.dumps({"plan": [KILL], "other": [BROKER_KILL]})
+    runs = run(
+        session, "a cell has no check", [drill(session, [KILL], limited), "--set", f"/faults={sets}"], 4
+    )
+    session.check("that is the reason", doubts_of(runs["other"]) == {("incomplete", "any check")})
     run(session, "and their absence", drill(session, [BROKER_KILL], by_fact, printing), 4)
 
 
@@ -134,6 +180,13 @@ def early_verifier(session):
         drill(session, programs={"customers": customers("--property", "DELAY=6")}),
         0,
     )
+
+    for name, change in [
+        ("repeats a charge", "head -1 charges >>charges"),
+        ("removes one", "sed -i 1d charges"),
+    ]:
+        sweeper = shell(f"sleep 60; {change}; sleep 999", host="billing")
+        run(session, f"a job {name} after the load", drill(session, programs={"sweeper": sweeper}), 1)
 
     job = drill(session, [BROKER_KILL], programs={"billing": billing("--retries", "3")})
     result = run(session, "a retry after the load charges twice", job, 1)["plan"]
@@ -158,6 +211,9 @@ def page_cache(session):
     notes = json.loads((session.folder / "out/result.json").read_text())["notices"]
     session.check("a note offers the power loss", any("after_power_loss" in note for note in notes))
     with_billing("after a power loss, they are missing", 1, ["--unsynced"], after_power_loss=True)
+    cells = json.loads((session.folder / "out/result.json").read_text())["cells"]
+    checks = [check_of(cell["runs"][0], "every") for cell in cells]
+    session.check("it is the cause", any(check["broken_by_final_power_loss"] for check in checks))
     with_billing("synced ones survive it", 0, [], after_power_loss=True)
 
 
@@ -204,6 +260,7 @@ if __name__ == "__main__":
     sys.exit(
         shop.main(
             wrong_patterns,
+            hidden_keys,
             no_recovery,
             no_redelivery,
             early_verifier,

@@ -5,7 +5,7 @@ endif
 
 program_tests = {
   'checks.py': ['finding', 'kinds_of_checks', 'triggers', 'steps', 'other_clusters', 'reports'],
-  'guards.py': ['wrong_patterns', 'no_recovery', 'no_redelivery', 'early_verifier', 'page_cache',
+  'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier', 'page_cache',
     'failed_starts', 'beyond_model'],
   'inputs.py': ['permission', 'secrets', 'refusals', 'real_files'],
   'searches.py': ['search'],

@@ -246,8 +246,10 @@ std::vector<std::string> notes_about(const StoredResult& base, const StoredResul
       in_base.emplace(cell.pair->base.id, runs.seed);
       in_next.emplace(cell.pair->next->id, runs.seed);
     }
-    unread += std::ranges::count_if(
-        cell.runs, [](const CommonCell::Runs& runs) { return !runs.base->contains("acked_loss"); });
+    unread += std::ranges::count_if(cell.runs, [](const CommonCell::Runs& runs) {
+      // Only a drill with programs has the second metric, and it need not have a load of Drydock's.
+      return !runs.base->contains("acked_loss") && !runs.base->contains("check.stalls");
+    });
   }
   if (std::ranges::any_of(
           cells, [](const CommonCell& cell) { return cell.pair->base.id != cell.pair->next->id; }))

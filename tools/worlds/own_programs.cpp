@@ -54,8 +54,7 @@ void require_permission(const scenarios::Experiment& experiment) {
   }
   throw scenarios::InputError(fmt::format(
       "{} would run these commands, with the files in {}:\n  {}\nThe simulator is no sandbox. If "
-      "you "
-      "trust them, add {}",
+      "you trust them, add {}",
       printable(experiment.drill.source.file), path_word(experiment.drill.application.directory),
       fmt::join(commands, "\n  "), kAllowPrograms));
 }
@@ -81,6 +80,13 @@ void install_programs(const RealOptions& options, const std::string& logs,
       std::ranges::none_of(application.programs, &scenarios::CommandSpec::after_power_loss)) {
     note += " A verifier also sees data that is not on disk yet, unless it has after_power_loss.";
   }
+  const auto finds_losses = [&application](const reports::FactCheck& check) {
+    return check.kind == reports::CheckKind::every &&
+           (application.sources_of(check.fact).front()->role != scenarios::CommandRole::verifier ||
+            application.sources_of(check.in).front()->role == scenarios::CommandRole::verifier);
+  };
+  if (!application.checks.empty() && std::ranges::none_of(application.checks, finds_losses))
+    note += " No check says that every accepted key must arrive, so a lost key fails nothing.";
   experiment.facts.notes.put_first(reports::NoteKind::notice, note);
 }
 

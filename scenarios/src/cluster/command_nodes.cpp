@@ -107,6 +107,12 @@ bool CommandNode::printed(int stream, const std::string& line, const Secrets& se
     for (const auto& [name, pattern] : patterns_) {
       const std::optional<LinePattern::Match> match = pattern.find(line);
       if (!match) continue;
+      if (match->has_another && all_.failure.empty()) {
+        all_.failure = fmt::format(
+            "the pattern of {} matches several times in a line of {}; print one key in each line, "
+            "or add the text around the key to the pattern. {}",
+            name, spec.name, last_lines());
+      }
       is_due |= all_.add_line(
           name, {secrets.hidden(match->key), secrets.hidden(match->group), now_ns, spec.name});
     }

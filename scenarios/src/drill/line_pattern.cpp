@@ -26,6 +26,9 @@ std::optional<LinePattern::Match> LinePattern::find(const std::string& line) con
     if (&found[i] != &group && found[i].matched)
       match.key += (match.key.empty() ? "" : " ") + found.str(i);
   }
+  const auto rest = boost::match_not_null | boost::match_prev_avail | boost::match_not_bol;
+  match.has_another = found.length() > 0 &&
+                      boost::regex_search(found[0].second, line.end(), compiled_->expression, rest);
   return match;
 }
 

@@ -17,6 +17,7 @@ class LinePattern {
   struct Match {
     std::string key;
     std::string group;
+    bool has_another = false;  // The rest of the line has a further match that is not empty.
   };
   // Throws std::runtime_error if the search takes too many steps.
   std::optional<Match> find(const std::string& line) const;

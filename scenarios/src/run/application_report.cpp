@@ -32,26 +32,31 @@ struct Redeliveries {
 
 class ApplicationJudge {
  public:
-  ApplicationJudge(const Cluster& cluster, const ApplicationEnd& end)
+  ApplicationJudge(const Cluster& cluster, const ApplicationEnd& end,
+                   std::optional<reports::FaultSpan> span)
       : cluster_(cluster),
         commands_(cluster.commands),
         spec_(cluster.drill.application),
-        end_(end) {}
+        end_(end),
+        span_(span) {}
 
-  reports::ApplicationReport judge(const std::optional<reports::FaultSpan>& span) {
+  reports::ApplicationReport judge() {
     report_.has_own_load = cluster_.drill.has_own_load();
     judge_programs();
     for (const auto& [name, fact] : commands_.facts)
-      report_.facts.push_back(summary_of(name, fact, span));
+      report_.facts.push_back(summary_of(name, fact, span_));
     for (const auto& [group, counts] : commands_.messages.groups())
       report_.redeliveries[group] = counts.redeliveries;
-    if (span) judge_progress(*span);
+    if (span_) judge_progress(*span_);
+    has_progress_ = report_.doubts.empty() && report_.stalls.empty();
     for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
     const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
     if (!spec_.checks.empty() && report_.doubts.empty() &&
         std::ranges::none_of(report_.checks, has_examined))
-      doubt(DoubtKind::incomplete, "any check", "no check has examined a key",
-            "Add one that does.");
+      doubt(
+          DoubtKind::incomplete, "any check",
+          report_.checks.empty() ? "no check applies to this cell" : "no check has examined a key",
+          "Add one that does.");
     if (!cluster_.experiment.world().rocketmq) doubt_model();
     return std::move(report_);
   }
@@ -93,7 +98,13 @@ class ApplicationJudge {
     const std::set<std::string> names = progress_facts_of(cluster_);
     for (const std::string& name : names)
       reports::judge_progress(name, commands_.facts.at(name), span, report_);
-    if (!names.empty() || spec_.checks.empty()) return;
+    for (const CommandNode& each : commands_.all()) {
+      if (each.spec.role != CommandRole::server || each.spec.restarts || each.node.alive())
+        continue;
+      for (std::string& stall : report_.stalls)
+        stall += fmt::format("; {} has ended, and has \"restart\": false", each.spec.name);
+    }
+    if (!names.empty() || checks_of(cluster_).empty()) return;
     doubt(DoubtKind::incomplete, "progress",
           "nothing shows that the application works during and after the faults",
           "Add a check with a fact of a client or a server.");
@@ -114,8 +125,10 @@ class ApplicationJudge {
     if (has_failed_verifier(check.fact) || has_failed_verifier(check.in) ||
         (is_late && !report_.stalls.empty()))
       return;
+    report.broken_by_final_power_loss =
+        report.failed > 0 && end_.held_before_power_loss.contains(check.text());
     if (std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts);
-        found && !(is_late && end_.fitting_checks.contains(check.text())))
+        found && !report.broken_by_final_power_loss)
       return report_.doubts.push_back(with_last_lines(std::move(*found), check));
     // More time can cure a missing key, and it can break each of the other checks.
     if (!end_.is_idle && (check.kind == CheckKind::every ? is_late : report.failed == 0)) {
@@ -126,11 +139,40 @@ class ApplicationJudge {
                       check.text(), is_late ? "; " + reports::failure_text(report) : ""),
           "Lengthen phases/settle. A program that never stops sending needs the role client.");
     }
+    if (report.failed == 0 && check.at_least > 0 && lacks_evidence(check)) return;
     report.answered = true;
     const bool lacks_redelivery = check.kind == CheckKind::once && report.failed == 0 &&
                                   redeliveries_for(check).after_processing == 0;
     report.tested = report.examined > 0 && !lacks_redelivery;
     if (lacks_redelivery && check.at_least > 0) doubt_once(check);
+  }
+
+  // Adds a doubt, and returns true, if a check that holds would also hold after a loss or a stall.
+  bool lacks_evidence(const reports::FactCheck& check) {
+    std::optional<reports::Doubt> found;
+    if (check.kind == CheckKind::every && !is_named_as_deliveries(check.fact))
+      found = doubt_of_reused_keys(check, commands_.facts, deliveries_repeated_to(check.fact));
+    // Another doubt or a stall about the progress says more.
+    if (!found && span_ && !check.in.empty() && has_progress_)
+      found = doubt_of_late_keys(check, commands_.facts, *span_);
+    if (found) report_.doubts.push_back(*found);
+    return found.has_value();
+  }
+
+  bool is_named_as_deliveries(const std::string& fact) const {
+    return std::ranges::count(spec_.checks, fact, &reports::FactCheck::deliveries) > 0;
+  }
+
+  // Returns the redeliveries to the programs that print this fact.
+  std::int64_t deliveries_repeated_to(const std::string& fact) const {
+    std::int64_t sum = 0;
+    for (const auto& entry : commands_.messages.groups()) {
+      const auto consumes = [&entry](const CommandSpec* source) {
+        return entry.second.programs.contains(source->name);
+      };
+      sum += std::ranges::any_of(spec_.sources_of(fact), consumes) ? entry.second.redeliveries : 0;
+    }
+    return sum;
   }
 
   reports::Doubt with_last_lines(reports::Doubt found, const reports::FactCheck& check) const {
@@ -174,7 +216,9 @@ class ApplicationJudge {
       return;
     const Redeliveries found = redeliveries_for(check);
     std::string why = "the consumer group " + found.group + " got no message twice";
-    std::string remedy = "Kill the consumer while it works, or limit the check with 'cells'.";
+    std::string remedy =
+        "Kill the consumer while it works. Or put once into a check of its own, and limit that "
+        "with 'cells'.";
     if (commands_.facts.contains(check.deliveries)) {
       why = "no key of " + check.deliveries + " came twice";
     } else if (found.group.empty() || found.all > 0) {
@@ -207,6 +251,8 @@ class ApplicationJudge {
   const CommandNodes& commands_;
   const ApplicationSpec& spec_;
   const ApplicationEnd& end_;
+  std::optional<reports::FaultSpan> span_;  // It is empty if no fault took effect.
+  bool has_progress_ = false;
   reports::ApplicationReport report_;
 };
 
@@ -214,8 +260,8 @@ class ApplicationJudge {
 
 reports::ApplicationReport report_application(const Cluster& cluster, const ApplicationEnd& end,
                                               const PhaseTimes& times) {
-  return ApplicationJudge(cluster, end)
-      .judge(span_of(cluster.faults.statuses(), times, end.load_ran));
+  return ApplicationJudge(cluster, end, span_of(cluster.faults.statuses(), times, end.load_ran))
+      .judge();
 }
 
 }  // namespace drydock::scenarios

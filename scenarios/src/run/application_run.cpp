@@ -20,10 +20,17 @@ constexpr int kFailedRoundsMax = 3;
 }  // namespace
 
 std::vector<reports::FactCheck> checks_of(const Cluster& cluster) {
-  std::vector<reports::FactCheck> checks = cluster.drill.application.checks;
-  std::erase_if(checks, [&cluster](const reports::FactCheck& check) {
-    return !std::ranges::includes(cluster.cell.id, check.cells);
-  });
+  const auto applying = [&cluster](bool with_any_fault) {
+    std::vector<reports::FactCheck> checks = cluster.drill.application.checks;
+    std::erase_if(checks, [&](reports::FactCheck check) {
+      if (with_any_fault) check.cells.erase(kFaultAxis);
+      return !std::ranges::includes(cluster.cell.id, check.cells);
+    });
+    return checks;
+  };
+  std::vector<reports::FactCheck> checks = applying(false);
+  // The run without faults is the control of the others, so it needs their checks.
+  if (checks.empty() && cluster.cell.faults.empty()) checks = applying(true);
   return checks;
 }
 
@@ -137,7 +144,7 @@ bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
 void ApplicationRun::stop_clients() {
   end_.load_ran = !cluster_.drill.application.has(CommandRole::client) || runs(CommandRole::client);
   stage_ = Stage::stopping;
-  changed_ns_ = now_ns();
+  changed_ns_ = load_end_ns_ = now_ns();
   for (CommandNode& each : commands_.all()) {
     if (each.spec.role != CommandRole::client) continue;
     each.node.held = true;
@@ -163,7 +170,7 @@ std::int64_t ApplicationRun::idle_since_ns() const {
 }
 
 bool ApplicationRun::is_quiet() const {
-  if (checks_.empty()) return true;
+  if (checks_.empty()) return !runs(CommandRole::client);
   const bool has_work = commands_.messages.has_backlog() || !are_servers_ready();
   return !runs(CommandRole::client) &&
          now_ns() >= idle_since_ns() + (has_work ? kApplicationPatience : kQuietTime).count_ns();
@@ -224,19 +231,30 @@ void ApplicationRun::end_round() {
   const bool is_final = missing == 0
                             ? end_.is_idle && idle_since_ns() <= round_ns_
                             : round_ns_ >= idle_since_ns() + kApplicationPatience.count_ns();
+  // A periodic job can still repeat or remove a key. But the page cache would not keep unsynced
+  // data for that long, so the final power loss does not wait.
+  const std::int64_t last_round_ns = load_end_ns_ + kApplicationPatience.count_ns();
+  if (is_final && has_time && round_ns_ < last_round_ns && !is_power_loss_due()) {
+    round_ns_ = last_round_ns;
+    return;
+  }
   if (is_final || !has_time) return finish(is_final);
   round_ns_ = now_ns() + (missing == 0 ? 0 : kRoundPause.count_ns());
+}
+
+bool ApplicationRun::is_power_loss_due() const {
+  return !has_lost_power_ &&
+         std::ranges::any_of(cluster_.drill.application.programs, &CommandSpec::after_power_loss);
 }
 
 void ApplicationRun::finish(bool is_idle) {
   end_.is_idle = is_idle;
   stage_ = Stage::over;
-  if (has_lost_power_ || !is_idle || !end_.failed_verifiers.empty() ||
-      std::ranges::none_of(cluster_.drill.application.programs, &CommandSpec::after_power_loss))
-    return;
+  if (!is_idle || !end_.failed_verifiers.empty() || !is_power_loss_due()) return;
   for (const reports::FactCheck& check : checks_) {
-    if (!doubt_of_keys(run_check(check, commands_.facts), commands_.facts))
-      end_.fitting_checks.insert(check.text());
+    const reports::CheckReport report = run_check(check, commands_.facts);
+    if (report.failed == 0 && !doubt_of_keys(report, commands_.facts))
+      end_.held_before_power_loss.insert(check.text());
   }
   has_lost_power_ = true;
   stage_ = Stage::dark;

@@ -15,8 +15,8 @@ struct ApplicationEnd {
   bool load_ran = true;  // See reports::FaultSpan.
   bool is_idle = true;   // If it is false, the application was still working at the end.
   std::map<std::string, std::string> failed_verifiers = {};  // The reason of each.
-  // The texts of the checks whose patterns were shown to fit before the final power loss.
-  std::set<std::string> fitting_checks = {};
+  // The texts of the checks that held, with evidence, before the final power loss.
+  std::set<std::string> held_before_power_loss = {};
 };
 
 class ApplicationRun final : Wakeup {
@@ -55,6 +55,7 @@ class ApplicationRun final : Wakeup {
   void set_power(bool on);
   bool runs(CommandRole role) const;
   bool are_servers_ready() const;
+  bool is_power_loss_due() const;
   std::int64_t idle_since_ns() const;
   std::int64_t now_ns() const { return cluster_.world.timeline().now_ns(); }
 
@@ -70,6 +71,7 @@ class ApplicationRun final : Wakeup {
   std::int64_t changed_ns_ = 0;          // When the load, the power or that number last changed.
   std::int64_t round_ns_ = 0;            // When the latest round began, or the next one may.
   std::int64_t deadline_ns_ = 0;
+  std::int64_t load_end_ns_ = 0;
 };
 
 // Returns the checks that apply in the cluster's cell.
