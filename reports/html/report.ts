@@ -174,8 +174,8 @@ export function showReport(main: HTMLElement, report: Report): void {
     const radio = hasRow(report, i) ? radios[i] : undefined;
     return [radio === undefined ? name : el("label", {}, radio, name), ...others];
   });
-  const ofSends = report.own_load === false ? {} : { monitoring: "Monitoring", outage: "Outage", lost: "Lost messages", seeds: "All seeds" };
-  const links = Object.entries<string>({ timeline: "Timeline", ...ofSends, configuration: "Configuration" });
+  const ofSends: Record<string, string> = report.own_load === false ? {} : { monitoring: "Monitoring", outage: "Outage", lost: "Lost messages", seeds: "All seeds" };
+  const links = Object.entries({ timeline: "Timeline", ...ofSends, configuration: "Configuration" });
   const diagnoses = table("Symptoms", [["Row", "Seed", "Symptom and cause", "Remedy"], ...report.diagnoses]);
 
   main.replaceChildren(

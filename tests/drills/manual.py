@@ -36,7 +36,8 @@ def drills(session):
         outputs.append(session.expect(json.loads(text)["title"], ["run", "drill.json"], 0).stdout)
     session.check("the guide shows the first drill's output", shows(page, outputs[0]), outputs[0])
     example = (ROOT / "docs/examples/application/drill.json").read_text()
-    session.check("the guide shows the application's drill", blocks("docs/guide/application.md", "json") == [example])
+    shown = blocks("docs/guide/application.md", "json")
+    session.check("the guide shows the application's drill", shown == [example])
 
 
 def fragments(session):

@@ -21,7 +21,8 @@ RULES = {
 
 _TODO, _FIXME = "TO" + "DO", "FIX" + "ME"
 _FOLDERS = ("work", "root", "home", "Users")
-_NOT_IMAGE = r"(?!(?<=home/)rocketmq\b)"  # The home directory in RocketMQ's container image.
+# The home directory in RocketMQ's container image, and the simulated one of a drill's programs.
+_NOT_IMAGE = r"(?!(?<=home/)(?:rocketmq|app)\b)"
 _PATTERNS = (
     ("machine-path", re.compile(rf"(?<![\w.\-~$}})>/])/(?:{'|'.join(_FOLDERS)})/{_NOT_IMAGE}[\w.]"),
      "write a path from the root of the repository"),

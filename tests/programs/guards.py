@@ -230,7 +230,8 @@ def failed_starts(session):
             result["signature"] == "inconclusive/program-failed" and "no licence" in result["note"],
         )
 
-    once = "test -e started && { echo stale lock; exit 1; }; touch started; exec python3 orders.py consume ${broker-a.ip}"
+    once = "test -e started && { echo stale lock; exit 1; }; touch started; "
+    once += "exec python3 orders.py consume ${broker-a.ip}"
     job = drill(session, programs={"billing": shell(once, files=["orders.py"], ready={"line": "listening"})})
     result = run(session, "a server cannot start again", job, 1)["plan"]
     session.check(

@@ -45,7 +45,9 @@ def permission(session):
 def secrets(session):
     values = [f"s3cr3t{letter}" for letter in "ABCDEFGHIJK"]
     a, b, c, d, e, f, g, h, i, j, k = values
-    script = f'echo "$@" $DB_PASSWORD $URL $OTHER $API_TOKEN; PGPASSWORD={g} true; : --requirepass {h} "Authorization: Bearer {i}"; test $DB_PASSWORD = s3cr3"tA" && echo right'
+    script = f'echo "$@" $DB_PASSWORD $URL $OTHER $API_TOKEN; PGPASSWORD={g} true; '
+    script += f': --requirepass {h} "Authorization: Bearer {i}"; '
+    script += 'test $DB_PASSWORD = s3cr3"tA" && echo right'
     environment = {"DB_PASSWORD": a, "URL": f"postgres://me:{b}@db/x?password={c}", "OTHER": "${env:MINE}"}
     talker = shell(script, role="setup", ready={"line": "right"}, environment=environment)
     talker["run"] += [
