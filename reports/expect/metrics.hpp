@@ -109,6 +109,11 @@ std::vector<RunProperty> broken_properties(const RunResult& run);
 // Returns the metrics that fail a run if they are not 0, unless the drill allows them.
 std::span<const Metric> damage_metrics();
 
+// Without Drydock's producers, the other metrics are about no message.
+constexpr bool applies_without_load(Metric metric) {
+  return metric >= Metric::check_missing || metric == Metric::corruption;
+}
+
 // Shorthands for columns of the table.
 bool is_time(Metric metric);
 bool is_outage(Metric metric);

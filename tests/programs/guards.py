@@ -131,6 +131,12 @@ def no_redelivery(session):
     (result,) = run(session, "a drill has no faults", drill(session, [], programs=naive), 4).values()
     session.check("once is untested", doubts_of(result) == {UNTESTED})
 
+    job = drill(session, [BROKER_KILL], programs={"billing": billing("--refuses", "3")})
+    result = run(session, "it gets a message again that it has refused", job, 4)["plan"]
+    session.check(
+        "once is untested", doubts_of(result) == {UNTESTED} and check_of(result, "once")["redeliveries"] == 1
+    )
+
     two = naive | {"audit": billing("--group", "audit")}
     kill_audit = [KILL | {"on": "audit"}]
     result = run(session, "another group gets the redeliveries", drill(session, kill_audit, programs=two), 4)[
@@ -196,6 +202,22 @@ def early_verifier(session):
     )
     result = run(session, "a retry that is still due leaves once open", job, 4)["plan"]
     session.check("the check is open", doubts_of(result) == {("incomplete", "every charged once")})
+
+
+def transactions(session):
+    def with_checker(name, status, checker, check=EVERY):
+        programs = {"customers": customers("--transactions"), "checker": checker}
+        return run(session, name, drill(session, checks=[check], programs=programs), status)["plan"]
+
+    for check in [EVERY, {"only": "accepted", "in": "charged"}]:
+        result = with_checker("no producer is left for the broker's checks", 4, None, check)
+        session.check("that is the reason", doubts_of(result) == {("incomplete", "transactions")})
+    with_checker("a server commits the transactions", 0, shop.service("answer"))
+    result = with_checker("one that rolls them back fails", 1, shop.service("answer", "--forgets"))
+    keys = [int(key["key"]) for key in check_of(result, "every")["keys"]]
+    session.check(
+        "each tenth key is missing", keys == list(range(10, check_of(result, "every")["examined"] + 1, 10))
+    )
 
 
 def page_cache(session):
@@ -265,6 +287,7 @@ if __name__ == "__main__":
             no_recovery,
             no_redelivery,
             early_verifier,
+            transactions,
             page_cache,
             failed_starts,
             beyond_model,

@@ -5,8 +5,8 @@ endif
 
 program_tests = {
   'checks.py': ['finding', 'kinds_of_checks', 'triggers', 'steps', 'other_clusters', 'reports'],
-  'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier', 'page_cache',
-    'failed_starts', 'beyond_model'],
+  'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier',
+    'transactions', 'page_cache', 'failed_starts', 'beyond_model'],
   'inputs.py': ['permission', 'secrets', 'refusals', 'real_files'],
   'searches.py': ['search'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'mqadmin'],

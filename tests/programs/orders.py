@@ -10,31 +10,39 @@ import time
 from pathlib import Path
 
 SEND, PULL, QUERY_OFFSET, UPDATE_OFFSET, SEND_BACK = 10, 11, 14, 15, 36
+HEARTBEAT, END_TRANSACTION, CHECK_TRANSACTION = 34, 37, 39
+PREPARED, COMMIT, ROLLBACK = 4, 8, 12
 SUBSCRIPTION_FLAG = 4
 COMMIT_INTERVAL_S = 5
 
 
 class Broker:
-    def __init__(self, address, reconnects=True):
+    def __init__(self, address, reconnects=True, timeout=3):
+        self.timeout = timeout
         self.address = address
         self.reconnects = reconnects
         self.stream = None
         self.numbers = itertools.count()
 
+    def write(self, code, fields, body=b"", flag=0):
+        fields = {key: str(value) for key, value in fields.items()}
+        head = {"code": code, "language": "JAVA", "version": 401, "opaque": next(self.numbers), "flag": flag}
+        header = json.dumps(head | {"extFields": fields}).encode()
+        if self.stream is None:
+            self.stream = socket.create_connection((self.address, 10911), self.timeout).makefile("rwb")
+        self.stream.write(struct.pack(">II", 4 + len(header) + len(body), len(header)) + header + body)
+        self.stream.flush()
+
+    def read(self):
+        size, header_size = struct.unpack(">II", self.stream.read(8))
+        frame = self.stream.read(size - 4)
+        return json.loads(frame[:header_size]), frame[header_size:]
+
     def ask(self, code, fields, body=b""):
         """Returns the header and the body of the answer. The code is -1 after an error."""
-        fields = {key: str(value) for key, value in fields.items()}
-        number = next(self.numbers)
-        head = {"code": code, "language": "JAVA", "version": 401, "opaque": number, "flag": 0}
-        header = json.dumps(head | {"extFields": fields}).encode()
         try:
-            if self.stream is None:
-                self.stream = socket.create_connection((self.address, 10911), 3).makefile("rwb")
-            self.stream.write(struct.pack(">II", 4 + len(header) + len(body), len(header)) + header + body)
-            self.stream.flush()
-            size, header_size = struct.unpack(">II", self.stream.read(8))
-            frame = self.stream.read(size - 4)
-            return json.loads(frame[:header_size]), frame[header_size:]
+            self.write(code, fields, body)
+            return self.read()
         except (OSError, ValueError, struct.error):
             if self.reconnects:
                 self.stream = None
@@ -49,10 +57,28 @@ def send(options):
             properties += options.property.replace("=", "\1") + "\2"
         fields = {"producerGroup": "shop", "topic": "orders", "defaultTopic": "TBW102", "queueId": 0}
         fields |= {"defaultTopicQueueNums": 1, "sysFlag": 0, "bornTimestamp": 0, "flag": 0}
+        if options.transactions and order % 10 == 0:
+            properties += "TRAN_MSG\1true\2PGROUP\1shop\2"
+            fields |= {"sysFlag": PREPARED, "bornTimestamp": time.time_ns() // 1_000_000}
         header, _ = broker.ask(SEND, fields | {"properties": properties}, str(order).encode())
         print("accepted" if header["code"] == 0 else "refused", order)
         time.sleep(0.5)
     time.sleep(options.idles)
+
+
+def answer(options):
+    """Gives the outcome of each transaction about which the broker asks."""
+    broker = Broker(options.broker, timeout=None)
+    heartbeat = {"clientID": "checker", "producerDataSet": [{"groupName": "shop"}], "consumerDataSet": []}
+    while True:
+        broker.write(HEARTBEAT, {}, json.dumps(heartbeat).encode())
+        while (header := broker.read()[0])["code"] != CHECK_TRANSACTION:
+            pass
+        outcome = {
+            "commitOrRollback": ROLLBACK if options.forgets else COMMIT,
+            "fromTransactionCheck": "true",
+        }
+        broker.write(END_TRANSACTION, header["extFields"] | outcome | {"producerGroup": "shop"}, flag=2)
 
 
 def records(body):
@@ -80,7 +106,7 @@ def consume(options):
     committed = time.monotonic()
     print("listening")
     while True:
-        for topic in ["orders"] + ["%RETRY%" + options.group] * bool(options.retries):
+        for topic in ["orders"] + ["%RETRY%" + options.group] * bool(options.retries or options.refuses):
             queue = {"consumerGroup": options.group, "topic": topic, "queueId": 0}
             if topic not in offsets:
                 header, _ = broker.ask(QUERY_OFFSET, queue)
@@ -91,8 +117,9 @@ def consume(options):
             pull |= {"commitOffset": 0, "suspendTimeoutMillis": 0, "subscription": "*", "subVersion": 0}
             header, body = broker.ask(PULL, queue | pull)
             for offset, times, order in records(body):
-                charge(order, options)
-                if order == options.retries and times == 0:
+                if order != options.refuses or times > 0:
+                    charge(order, options)
+                if order in (options.retries, options.refuses) and times == 0:
                     back = {"offset": offset, "group": options.group, "delayLevel": 6, "unitMode": "false"}
                     broker.ask(SEND_BACK, back | {"maxReconsumeTimes": 16})
             offsets[topic] = int(header.get("extFields", {}).get("nextBeginOffset", offsets[topic]))
@@ -106,19 +133,22 @@ def consume(options):
 
 def main():
     parser = argparse.ArgumentParser()
-    parser.add_argument("action", choices=["send", "consume"])
+    parser.add_argument("action", choices=["send", "answer", "consume"])
     parser.add_argument("broker")
     parser.add_argument("--count", type=int)
     parser.add_argument("--idles", type=int, default=0)
     parser.add_argument("--never-reconnects", action="store_true")
     parser.add_argument("--property", help="each tenth message has this NAME=VALUE")
+    parser.add_argument("--transactions", action="store_true", help="each tenth message stays a half message")
+    parser.add_argument("--forgets", action="store_true", help="it rolls each transaction back")
+    parser.add_argument("--refuses", help="its first attempt at this order fails")
     parser.add_argument("--group", default="billing")
     parser.add_argument("--idempotent", action="store_true")
     parser.add_argument("--unsynced", action="store_true")
     parser.add_argument("--work", type=float, default=0)
     parser.add_argument("--retries", help="it charges this order, and then sends it back for two minutes")
     options = parser.parse_args()
-    (send if options.action == "send" else consume)(options)
+    {"send": send, "answer": answer, "consume": consume}[options.action](options)
 
 
 main()

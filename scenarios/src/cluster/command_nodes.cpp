@@ -21,8 +21,8 @@ bool is_stack_frame(std::string_view line) {
   return line.starts_with('\t') || line.find_first_not_of(' ') == std::string_view::npos;
 }
 
-DelayLevels delay_levels_of(const Cell& cell) {
-  return cell.brokers.empty() ? DelayLevels() : cell.brokers.front().store.delay_levels;
+BrokerConfiguration first_broker_of(const Cell& cell) {
+  return cell.brokers.empty() ? BrokerConfiguration() : cell.brokers.front();
 }
 
 }  // namespace
@@ -176,7 +176,7 @@ void CommandNode::ended() {
 }
 
 CommandNodes::CommandNodes(Cluster& cluster)
-    : messages(delay_levels_of(cluster.cell), kWallOffsetNs / 1'000'000), cluster_(cluster) {
+    : messages(first_broker_of(cluster.cell), kWallOffsetNs / 1'000'000), cluster_(cluster) {
   for (const CommandSpec& spec : cluster.drill.application.programs) {
     nodes_.emplace_back(
         *this, spec,

@@ -78,6 +78,15 @@ bool MessageWatch::has_backlog() const {
       queues_, [](const auto& each) { return each.second.committed < each.second.end; });
 }
 
+std::optional<std::string> MessageWatch::group_without_checker() const {
+  const auto runs = [this](const Incarnation& each) { return !ended_ns_.contains(each); };
+  for (const std::string& group : transactional_groups_) {
+    if (!producers_.contains(group) || std::ranges::none_of(producers_.at(group), runs))
+      return group;
+  }
+  return std::nullopt;
+}
+
 MessageWatch::Queue& MessageWatch::queue_of(const Link& link, const RemotingCommand& request) {
   return queues_[{field_of(request, "consumerGroup"), link.broker_group, field_of(request, "topic"),
                   number_of(request, "queueId")}];
@@ -92,8 +101,8 @@ void MessageWatch::expect_in(Duration delay) {
 }
 
 Duration MessageWatch::delay_of_level(std::int64_t level) const {
-  const std::int32_t effective = levels_.effective(level);
-  return effective == 0 ? Duration() : bounded_ms(levels_.delay_ms(effective));
+  const std::int32_t effective = conf_.store.delay_levels.effective(level);
+  return effective == 0 ? Duration() : bounded_ms(conf_.store.delay_levels.delay_ms(effective));
 }
 
 void MessageWatch::take_request(const Link& link, const RemotingCommand& request) {
@@ -115,9 +124,14 @@ void MessageWatch::take_request(const Link& link, const RemotingCommand& request
     const bool is_dead = !field_of(request, "maxReconsumeTimes").empty() &&
                          earlier >= number_of(request, "maxReconsumeTimes");
     if (!is_dead) expect_in(delay_of_level(level == 0 ? kFirstRetryLevel + earlier : level));
+  } else if (request.is(RequestCode::end_transaction)) {
+    // The broker checks again if the outcome is unknown, or if this one-way request is lost.
+    expect_in(conf_.transaction_check_interval);
   } else if (request.is(RequestCode::heart_beat)) {
-    for (const ConsumerData& consumer :
-         decode_heartbeat(request.body.span()).value_or(Heartbeat()).consumers) {
+    const Heartbeat heartbeat = decode_heartbeat(request.body.span()).value_or(Heartbeat());
+    for (const std::string& group : heartbeat.producer_groups)
+      producers_[group].emplace(link.program, link.incarnation);
+    for (const ConsumerData& consumer : heartbeat.consumers) {
       if (consumer.model == MessageModel::broadcasting) broadcasting_.insert(consumer.group);
     }
   } else if (request.is(RequestCode::send_message) || request.is(RequestCode::send_message_v2)) {
@@ -138,11 +152,16 @@ void MessageWatch::take_send(const RemotingCommand& request) {
                 number(property::kTimerDeliverMs) - epoch_ms_ - now_ns_ / 1'000'000});
   has_timed_messages_ = has_timed_messages_ || timer_ms > 0;
   expect_in(bounded_ms(timer_ms));
+  if (find_property(properties, property::kTransactionPrepared) != "true") return;
+  transactional_groups_.emplace(find_property(properties, property::kProducerGroup));
+  const Duration immunity = bounded_ms(number(property::kCheckImmunitySeconds) * 1000);
+  expect_in(std::max(immunity, conf_.transaction_timeout) + conf_.transaction_check_interval);
 }
 
 void MessageWatch::take_response(const Link& link, const RemotingCommand& request,
                                  const RemotingCommand& response) {
-  if (response.is(ResponseCode::request_code_not_supported)) refused_.insert(request.head.code);
+  if (response.is(ResponseCode::request_code_not_supported))
+    refused_.emplace(request.head.code, link.program);
   const bool pops = request.head.code == kPopMessage;
   if (!pops && !is_pull(request)) return;
   if (const auto place = decode_pull_message_response(response.ext_fields.span()); place && !pops)
@@ -150,31 +169,34 @@ void MessageWatch::take_response(const Link& link, const RemotingCommand& reques
   if (!response.is(ResponseCode::success)) return;
   // A popped message that is not acknowledged comes again after this time.
   expect_in(bounded_ms(number_of(request, "invisibleTime")));
-  const std::string group = field_of(request, "consumerGroup");
   for_each_record(response.body.span(),
                   [&](std::span<const std::byte> bytes, const RecordView& record) {
-                    take_delivery(link, group, bytes, record);
+                    take_delivery(link, request, bytes, record);
                   });
 }
 
 // A producer that repeats a send keeps the message's UNIQ_KEY, and so does a retry.
-void MessageWatch::take_delivery(const Link& link, const std::string& group,
+void MessageWatch::take_delivery(const Link& link, const RemotingCommand& request,
                                  std::span<const std::byte> bytes, const RecordView& record) {
-  if (const std::int32_t times = decode_record(bytes).reconsume_times; times > 0)
-    retries_[{link.broker_group, record.physical_offset}] = times;
+  const std::string group = field_of(request, "consumerGroup");
+  const std::int32_t times = decode_record(bytes).reconsume_times;
+  if (times > 0) retries_[{link.broker_group, record.physical_offset}] = times;
   std::string id(find_property(as_text(record.properties), property::kUniqueKey));
   if (id.empty())
     id = fmt::format("{} {} {}", link.broker_group, record.physical_offset, record.store_ms);
   if (broadcasting_.contains(group)) id += " " + link.program;
   GroupCounts& counts = groups_[group];
   counts.programs.insert(link.program);
-  const Delivery delivery{{link.program, link.incarnation}, now_ns_};
+  const Delivery delivery{{link.program, link.incarnation}, now_ns_, times};
   const auto [entry, is_first] = deliveries_.try_emplace({group, id}, delivery);
   if (is_first) return;
   ++counts.redeliveries;
   const auto ended = ended_ns_.find(entry->second.receiver);
-  if (ended == ended_ns_.end() ||
-      ended->second - entry->second.at_ns >= kProcessingTime.count_ns()) {
+  const bool has_ended = ended != ended_ns_.end();
+  // A retry follows an attempt that has failed. But pop also counts the death of a consumer as one.
+  const bool is_retry = times > entry->second.reconsume_times && (is_pull(request) || !has_ended);
+  if (!is_retry &&
+      (!has_ended || ended->second - entry->second.at_ns >= kProcessingTime.count_ns())) {
     ++counts.after_processing;
   } else {
     entry->second = delivery;

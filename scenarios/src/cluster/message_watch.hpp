@@ -3,11 +3,12 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <tuple>
 
-#include "engine/store/delay_levels.hpp"
+#include "engine/config/configuration.hpp"
 #include "engine/wire/message_record.hpp"
 #include "engine/wire/remoting_frame.hpp"
 
@@ -16,8 +17,8 @@ namespace drydock::scenarios {
 class MessageWatch {
  public:
   // `epoch_ms` is the wall time at which the run has begun.
-  MessageWatch(DelayLevels levels, std::int64_t epoch_ms)
-      : levels_(std::move(levels)), epoch_ms_(epoch_ms) {}
+  MessageWatch(BrokerConfiguration conf, std::int64_t epoch_ms)
+      : conf_(std::move(conf)), epoch_ms_(epoch_ms) {}
 
   // A connection of one incarnation to a broker.
   struct Link {
@@ -34,20 +35,23 @@ class MessageWatch {
 
   // Returns true if a queue has messages beyond the offset that its consumer has committed.
   bool has_backlog() const;
-  // Returns when a consumer last received or committed something, or when the last delayed or
-  // retried message is due. It can lie in the future.
+  // Returns when a consumer last received or committed something, or when the last delayed message,
+  // retry or check of a transaction is due. It can lie in the future.
   std::int64_t active_until_ns() const { return active_until_ns_; }
 
   struct GroupCounts {
     std::set<std::string> programs;
     std::int64_t redeliveries = 0;
-    // Those of them after a delivery whose receiver has lived long enough to process it.
+    // Those of them after a delivery that its receiver had time to process, and did not send back.
     std::int64_t after_processing = 0;
   };
   // It has each consumer group that has received a message.
   const std::map<std::string, GroupCounts>& groups() const { return groups_; }
-  // Returns the codes of the requests that a broker has answered with "not supported".
-  const std::set<std::int32_t>& refused_requests() const { return refused_; }
+  // Returns the code of each request that a broker has answered with "not supported", and its
+  // sender.
+  const std::map<std::int32_t, std::string>& refused_requests() const { return refused_; }
+  // Returns a producer group that has sent a half message, and of which no member runs any more.
+  std::optional<std::string> group_without_checker() const;
   bool has_timed_messages() const { return has_timed_messages_; }
 
  private:
@@ -60,28 +64,30 @@ class MessageWatch {
     std::int64_t committed = -1;
     std::int64_t end = 0;
   };
+  using Incarnation = std::pair<std::string, int>;  // With the name of its program.
   struct Delivery {
-    std::pair<std::string, int> receiver;  // Its program and its incarnation.
+    Incarnation receiver;
     std::int64_t at_ns = 0;
+    std::int32_t reconsume_times = 0;
   };
 
   void take_request(const Link& link, const RemotingCommand& request);
   void take_send(const RemotingCommand& request);
   void take_response(const Link& link, const RemotingCommand& request,
                      const RemotingCommand& response);
-  void take_delivery(const Link& link, const std::string& group, std::span<const std::byte> bytes,
-                     const RecordView& record);
+  void take_delivery(const Link& link, const RemotingCommand& request,
+                     std::span<const std::byte> bytes, const RecordView& record);
   Queue& queue_of(const Link& link, const RemotingCommand& request);
   void commit(Queue& queue, std::int64_t offset);
   void expect_in(Duration delay);
   Duration delay_of_level(std::int64_t level) const;
 
-  DelayLevels levels_;
+  BrokerConfiguration conf_;
   std::int64_t epoch_ms_;
   std::int64_t now_ns_ = 0;
   std::int64_t active_until_ns_ = 0;
   std::map<Link, Connection> connections_;
-  std::map<std::pair<std::string, int>, std::int64_t> ended_ns_;
+  std::map<Incarnation, std::int64_t> ended_ns_;
   // By consumer group, broker group, topic and queue.
   std::map<std::tuple<std::string, std::int32_t, std::string, std::int64_t>, Queue> queues_;
   std::set<std::string> broadcasting_;  // Consumer groups.
@@ -90,7 +96,9 @@ class MessageWatch {
   // The reconsumeTimes of each delivered retry, by broker group and physical offset.
   std::map<std::pair<std::int32_t, std::int64_t>, std::int64_t> retries_;
   std::map<std::string, GroupCounts> groups_;
-  std::set<std::int32_t> refused_;
+  std::set<std::string> transactional_groups_;
+  std::map<std::string, std::set<Incarnation>> producers_;  // By group, from their heartbeats.
+  std::map<std::int32_t, std::string> refused_;
   bool has_timed_messages_ = false;
 };
 

@@ -203,6 +203,12 @@ void read_measurable(const JsonAt& json, const Drill& drill, reports::Expectatio
   if (expectation.over == reports::Over::total && reports::is_time(expectation.metric)) {
     json.report("times have no total; use every_run, p50, p90 or p99");
   }
+  if (!drill.has_own_load() && !reports::applies_without_load(expectation.metric)) {
+    json.report(
+        "this metric needs Drydock's own producers; add a load, or use a metric such as "
+        "check.missing",
+        {"/load"});
+  }
   for (const HaMode* const mode : ha_modes()) {
     if (mode == drill.platform || drill.ha->owns_metric(expectation.metric) ||
         !mode->owns_metric(expectation.metric))

@@ -127,18 +127,30 @@ class ApplicationJudge {
       return;
     report.broken_by_final_power_loss =
         report.failed > 0 && end_.held_before_power_loss.contains(check.text());
-    if (std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts);
-        found && !report.broken_by_final_power_loss)
-      return report_.doubts.push_back(with_last_lines(std::move(*found), check));
+    std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts);
+    if (report.broken_by_final_power_loss) found.reset();
     // More time can cure a missing key, and it can break each of the other checks.
-    if (!end_.is_idle && (check.kind == CheckKind::every ? is_late : report.failed == 0)) {
+    if (!end_.is_idle &&
+        (found || (check.kind == CheckKind::every ? is_late : report.failed == 0))) {
       return doubt(
           DoubtKind::incomplete, check.text(),
           fmt::format("'{}' has no answer, because the application was still working, or "
-                      "a retried or delayed message was still to come{}",
+                      "a delayed message, a retry or a transaction's check was still to come{}",
                       check.text(), is_late ? "; " + reports::failure_text(report) : ""),
           "Lengthen phases/settle. A program that never stops sending needs the role client.");
     }
+    // So can the outcome of a transaction.
+    if (const std::optional<std::string> group = commands_.messages.group_without_checker();
+        group && (is_late || report.failed == 0)) {
+      return doubt(
+          DoubtKind::incomplete, "transactions",
+          fmt::format(
+              "the producer group {} has sent transactional messages, and none of its members "
+              "runs at the end to answer the broker's checks",
+              *group),
+          "Run a producer of that group as a server too, without a load of its own.");
+    }
+    if (found) return report_.doubts.push_back(with_last_lines(std::move(*found), check));
     if (report.failed == 0 && check.at_least > 0 && lacks_evidence(check)) return;
     report.answered = true;
     const bool lacks_redelivery = check.kind == CheckKind::once && report.failed == 0 &&
@@ -222,9 +234,12 @@ class ApplicationJudge {
     if (commands_.facts.contains(check.deliveries)) {
       why = "no key of " + check.deliveries + " came twice";
     } else if (found.group.empty() || found.all > 0) {
-      why = found.all > 0 ? "the redelivered messages had arrived only just before the fault"
+      why = found.all > 0 ? "each redelivery was a retry after a failed attempt, or had first "
+                            "arrived just before the fault"
                           : "no delivery was seen in RocketMQ's protocol";
-      remedy = "Print a fact after each delivery is processed, and name it with 'deliveries'.";
+      remedy =
+          "Kill the consumer while it works. Or print a fact after each delivery is processed, and "
+          "name it with 'deliveries'.";
     } else if (commands_.messages.groups().size() > 1 && check.deliveries.empty()) {
       remedy += " If that group does not matter, name the consumer with 'deliveries'.";
     }
@@ -234,17 +249,17 @@ class ApplicationJudge {
 
   void doubt_model() {
     std::string what;
-    if (!commands_.messages.refused_requests().empty())
-      what = fmt::format("the request {}", *commands_.messages.refused_requests().begin());
-    if (commands_.messages.has_timed_messages()) what = "timed messages";
+    if (commands_.messages.has_timed_messages()) what = "a program has used timed messages";
+    if (const auto& refused = commands_.messages.refused_requests(); !refused.empty())
+      what = fmt::format("{} has used the request {}", refused.begin()->second,
+                         refused.begin()->first);
     if (what.empty()) return;
     // What the application did then says nothing about RocketMQ.
     report_.stalls.clear();
     for (reports::CheckReport& report : report_.checks) report.answered = false;
-    report_.doubts.insert(report_.doubts.begin(),
-                          {.kind = DoubtKind::unsimulated,
-                           .text = "a program has used " + what + ", which the model lacks",
-                           .remedy = "Use --world sim-rocketmq."});
+    report_.doubts = {{.kind = DoubtKind::unsimulated,
+                       .text = what + ", which the model lacks",
+                       .remedy = "Use --world sim-rocketmq."}};
   }
 
   const Cluster& cluster_;
