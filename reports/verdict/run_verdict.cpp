@@ -90,7 +90,7 @@ class RunJudge {
           {DoubtKind::store_unread, "the store could not be read back",
            failed_start ? "A broker failed to start; if the drill means that, expect failed_starts."
                         : "Lengthen phases/heal until every group has a master that serves.",
-           !expects_failed_start()});
+           !expects_failed_start() && run_.has_own_load()});
     if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
   }
 

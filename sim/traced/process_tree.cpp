@@ -118,7 +118,11 @@ Task<void> ProcessTree::run_rest() {
   flush_records();
 }
 
-int ProcessTree::next_id() { return owner.host().traced().next_task_id++; }
+int ProcessTree::next_id() {
+  int& next = owner.host().traced().next_task_id;
+  next = std::max(next, options.least_id);
+  return next++;
+}
 
 void ProcessTree::count_start(const Process& process, bool adds_process) {
   const char* const remedy = "look for a loop that starts processes without end";

@@ -66,6 +66,7 @@ struct Options {
   std::map<std::string, std::string> texts = {};  // The contents of further read-only files.
   bool pins_processor = false;                    // See processor.hpp.
 
+  int least_id = 0;          // No process or thread of the program gets a lower id.
   bool interactive = false;  // Standard input is a pipe that never ends; see Program::add_input.
 };
 

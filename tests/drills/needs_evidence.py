@@ -68,6 +68,8 @@ STARVED = {
     "milliseconds of `hold`": NO_HOLD,
     "read commands": NO_HOLD,
     "pages read": NO_HOLD,
+    "keys": DIRECT,
+    "programs": DIRECT,
 }
 # The parts of the column "Needs" that DIRECT has. It lacks all others.
 PARTS_OF_DIRECT = {"a readable store", "a fault", "a broker", "an expectation that names it"}
@@ -152,7 +154,7 @@ def metrics_with_their_source(session):
         if {need for need in needs.split(", ") if need and not need.startswith("probe")} <= has
         and "PLACE" not in name
         and owner != "broker group (optional)"
-        and source not in ("backlogs", "read commands", "pages read")
+        and source not in ("backlogs", "read commands", "pages read", "keys", "programs")
     ]
     judged = Judged(session, fed)
     session.check(
@@ -201,6 +203,8 @@ def faults_without_their_source(session):
     ]
     session.check("the table of faults was read", len(examples) >= 49)
     for example in examples:
+        if example["do"] == "operator.run":  # See tests/programs.
+            continue
         scenario = host_drill(session, example)
         silent = copy.deepcopy(scenario)
         silent["load"]["producers"]["producer"]["messages"] = 10

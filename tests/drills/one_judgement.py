@@ -62,7 +62,7 @@ SELECTIONS = [
     ("unreached", True, ["--faults", "new-log-file", "--set", "mappedFileSizeCommitLog=1073741824"]),
     ("not-applicable", False, ["--faults", "process-kill,lagging-slave"]),
 ]
-OTHERS = {"no-takeover", "unfinished"}
+OTHERS = {"no-takeover", "unfinished", "program", "untested"}  # The last two are in tests/programs.
 
 
 def flat(text):

@@ -140,6 +140,19 @@ def other_clusters(session):
     session.check("their keys do not mix", loss["acked"] > 0 and loss["phantoms"] == loss["duplicates"] == 0)
 
 
+def doubts(session):
+    """Every output has the doubts that only programs can cause."""
+    step = shell("echo done", role="step", ready={"line": "done"})
+    never = {"do": "operator.run", "on": "step", "when": {"fact": "accepted", "occurrence": 9999}}
+    for kind, faults, programs in [
+        ("untested", [shop.BROKER_KILL], {}),
+        ("program", [KILL], {"ledger": ledger("false")}),
+        ("fault-missed", [KILL, never], {"step": step}),
+    ]:
+        done = session.run("run", drill(session, faults, programs=programs), ALLOW, "--out", "out")
+        shop.check_outputs(session, kind, kind, True, done, session.folder / "out")
+
+
 def reports(session):
     run(session, "the base passes", drill(session), 0, out="base")
     hostile = ledger("sed 's|^|</script>|' charges")
@@ -184,4 +197,4 @@ def reports(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(finding, kinds_of_checks, triggers, steps, other_clusters, reports))
+    sys.exit(shop.main(finding, kinds_of_checks, triggers, steps, other_clusters, doubts, reports))

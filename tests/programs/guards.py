@@ -137,6 +137,14 @@ def no_redelivery(session):
         "once is untested", doubts_of(result) == {UNTESTED} and check_of(result, "once")["redeliveries"] == 1
     )
 
+    job = drill(
+        session, [BROKER_KILL], programs=naive | {"customers": customers("--property", "UNIQ_KEY=batch")}
+    )
+    result = run(session, "messages share their UNIQ_KEY, as in a batch", job, 4)["plan"]
+    session.check(
+        "once is untested", doubts_of(result) == {UNTESTED} and check_of(result, "once")["redeliveries"] == 0
+    )
+
     two = naive | {"audit": billing("--group", "audit")}
     kill_audit = [KILL | {"on": "audit"}]
     result = run(session, "another group gets the redeliveries", drill(session, kill_audit, programs=two), 4)[

@@ -65,15 +65,14 @@ def spring_with_postgres(session):
     session.check("after a power loss", runs["power-loss"]["signature"] == "safety/every-accepted")
 
 
-def go_client(session):
+def build_go_client(session):
     module = "go get github.com/apache/rocketmq-client-go/v2@v2.1.2"
-    build(
-        session,
-        Path(__file__).with_name("goclient"),
-        "go mod init orders",
-        module,
-        "go build -mod=mod -o client",
-    )
+    folder = Path(__file__).with_name("goclient")
+    build(session, folder, "go mod init orders", module, "go build -mod=mod -o client")
+
+
+def go_client(session):
+    build_go_client(session)
     programs = {
         "customers": {
             "run": ["./client", "send"],
@@ -98,6 +97,22 @@ def go_client(session):
             check_of(runs["plan"], "every")["tested"] and runs["plan"]["metrics"]["check.missing"] == 0,
         )
         session.expect("it repeats", ["replay", "out/repro.json", ALLOW], 1, "bit for bit")
+
+
+def go_consumers(session):
+    build_go_client(session)
+    consumer = {
+        "run": ["./client", "consume"],
+        "ready": {"line": "listening"},
+        "facts": {"charged": r"^billed (\d+)"},
+    }
+    source = {"run": ["./client", "send"], "role": "client", "facts": {"accepted": r"^accepted (\d+)"}}
+    programs = {"customers": source, "billing": consumer, "second": consumer, "ledger": None}
+    destroy = {"do": "host.destroy", "on": "second", "when": "2 s"}
+    job = drill(session, [destroy], [EVERY], programs, topics={"orders": {"queues": 4}})
+    run(session, "a survivor gets the time to take over the queues of a destroyed host", job, 0)
+    times = [time for time, _ in shop.printed(session, "plan", "billed")]
+    session.check("the broker needs two minutes for that", max(times) > 120)
 
 
 def mqadmin(session):
@@ -128,4 +143,6 @@ def mqadmin(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(spring_on_model, spring_on_jars, spring_with_postgres, go_client, mqadmin))
+    sys.exit(
+        shop.main(spring_on_model, spring_on_jars, spring_with_postgres, go_client, go_consumers, mqadmin)
+    )

@@ -8,8 +8,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "drills"))
 import command_test
 from command_test import ROOT, main
+from one_judgement import check_outputs
 
-__all__ = ["ROOT", "main"]
+__all__ = ["ROOT", "check_outputs", "main"]
 
 command_test.HANG_LIMIT_S = 2500
 ALLOW = "--allow-programs"

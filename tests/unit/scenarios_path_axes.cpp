@@ -63,7 +63,7 @@ TEST(PathAxes, AreRefusedWhereTheyCannotBe) {
             "/matrix/drill/x: this path cannot be varied; the matrix can vary paths in "
             "topology/hosts, topology/disks, topology/controllers, topology/kubernetes, a broker's "
             "jvm or "
-            "fencing or pod or shared_fs, behaviour/set, topics, load, phases and "
+            "fencing or pod or shared_fs, behaviour/set, topics, load, programs, phases and "
             "faults, and also behaviour/bugs and behaviour/preset");
   EXPECT_EQ(refusal([](Json& j) { j["matrix"] = {{"load/writers/w/rate", {"10 MB/s", "fast"}}}; }),
             "/matrix: with load/writers/w/rate=fast: load/writers/w/rate: must be a rate in bytes: "

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "engine/types/json_input.hpp"
+#include "engine/types/release.hpp"
 #include "reports/record/detailed_stage.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/drill/drill.hpp"

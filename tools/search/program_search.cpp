@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <set>
 
 #include "faults/nemesis/program_episodes.hpp"
 #include "reports/record/numbers.hpp"
@@ -79,10 +80,11 @@ class ProgramSearch final : public TracedSearch {
       judgement.status = reports::Status::inconclusive;
       judgement.reason += fmt::format(" No run has tested '{}'; raise --runs.", check);
     }
-    if (judgement.status == reports::Status::pass && crashes_ > 0) {
+    if (judgement.status == reports::Status::pass && !crashes_.empty()) {
       judgement.risks.push_back({reports::RiskKind::program_crash, "a program crashed"});
       judgement.reason +=
-          fmt::format(" A program crashed in {}.", reports::counted(crashes_, "run"));
+          fmt::format(" A program crashed in {}, such as seed {}.",
+                      reports::counted(std::ssize(crashes_), "run"), *crashes_.begin());
     }
     print_plain("\n");
     return judgement;
@@ -128,15 +130,15 @@ class ProgramSearch final : public TracedSearch {
     return outcome;
   }
 
-  void note(const scenarios::Outcome& outcome) override {
+  void note(std::uint64_t seed, const scenarios::Outcome& outcome) override {
     for (auto& [check, runs] : tested_)
       runs += std::ranges::count(outcome.features, scenarios::kTestedCheck + check) > 0 ? 1 : 0;
-    crashes_ += std::ranges::count(outcome.features, scenarios::kProgramCrashed);
+    if (std::ranges::count(outcome.features, scenarios::kProgramCrashed) > 0) crashes_.insert(seed);
   }
 
   scenarios::Experiment experiment_;
   std::map<std::string, std::int64_t> tested_;  // The runs that have tested each check.
-  std::int64_t crashes_ = 0;
+  std::set<std::uint64_t> crashes_;             // The seeds in which a program has crashed.
 };
 
 }  // namespace

@@ -45,7 +45,7 @@ bool TracedSearch::search(Seeds seeds, const StopRule& rule, Progress& progress,
       ExploredRun finished = wanted(i);
       finished.outcome = outcome;
       finished.outcome.jars = facts.jars;  // A worker that has crashed returns none.
-      note(outcome);
+      note(finished.drawn.trial.seed, outcome);
       take({finished}, {});
       progress.remark(fmt::format("seed {}, {}: {}", finished.drawn.trial.seed,
                                   printable(finished.drawn.drill),

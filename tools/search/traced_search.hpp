@@ -22,7 +22,7 @@ class TracedSearch : public SearchWorld {
   // It is called in a worker.
   virtual scenarios::Outcome run(const scenarios::Trial& trial) const = 0;
   // It is called with the outcome of each finished run.
-  virtual void note(const scenarios::Outcome& /*outcome*/) {}
+  virtual void note(std::uint64_t /*seed*/, const scenarios::Outcome& /*outcome*/) {}
   static std::string time_line(const ExplorationReport& report);
 
   ExploreOptions options_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/wire/endpoint_text.hpp"
+#include "faults/plan/catalogue.hpp"
 #include "reports/record/numbers.hpp"
 #include "scenarios/src/cluster/cluster.hpp"
 #include "scenarios/src/drill/placeholders.hpp"
@@ -148,7 +149,15 @@ void CommandNode::child_failed(const std::string& what) {
 
 void CommandNode::ended() {
   Cluster& cluster = all_.cluster_;
-  all_.messages.ended(spec.name, node.incarnations, cluster.world.timeline().now_ns());
+  // Only a kill on a working host and network surely closes the connections.
+  const bool may_be_unnoticed =
+      std::ranges::any_of(cluster.cell.faults, [](const FaultSpec& fault) {
+        const faults::Subject subject = entry_of(fault.kind).subject;
+        return subject == faults::Subject::host || subject == faults::Subject::links ||
+               subject == faults::Subject::node;
+      });
+  all_.messages.ended(spec.name, node.incarnations, may_be_unnoticed,
+                      cluster.world.timeline().now_ns());
   if (spec.role == CommandRole::step && !is_ready())
     all_.failed_steps.push_back(
         fmt::format("the step {} did not succeed: {}", spec.name, obstacle()));

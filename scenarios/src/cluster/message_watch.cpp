@@ -13,8 +13,11 @@
 namespace drydock::scenarios {
 namespace {
 
-constexpr std::int32_t kPopMessage = 200'050;  // RequestCode.POP_MESSAGE
-constexpr std::int64_t kFirstRetryLevel = 3;   // AbstractSendMessageProcessor.consumerSendMsgBack
+constexpr std::int32_t kPopMessage = 200'050;           // RequestCode.POP_MESSAGE
+constexpr std::int32_t kChangeInvisibleTime = 200'053;  // RequestCode.CHANGE_MESSAGE_INVISIBLETIME
+// A broker drops a silent consumer after channelExpiredTimeout, which it checks every 10 s.
+constexpr Duration kConsumerExpiry = Duration::s(130);
+constexpr std::int64_t kFirstRetryLevel = 3;  // AbstractSendMessageProcessor.consumerSendMsgBack
 // A consumer that dies sooner after a delivery has probably not processed the message. Its next
 // delivery then does not test whether the consumer is idempotent.
 constexpr Duration kProcessingTime = Duration::ms(100);
@@ -68,8 +71,11 @@ void MessageWatch::take(const Link& link, bool sent, const SharedBytes& bytes,
   }
 }
 
-void MessageWatch::ended(const std::string& program, int incarnation, std::int64_t now_ns) {
-  ended_ns_[{program, incarnation}] = now_ns;
+void MessageWatch::ended(const std::string& program, int incarnation, bool may_be_unnoticed,
+                         std::int64_t now_ns) {
+  ended_ns_[{program, incarnation}] = now_ns_ = now_ns;
+  // Its queues wait until the broker has dropped it.
+  if (may_be_unnoticed && consumers_.contains({program, incarnation})) expect_in(kConsumerExpiry);
   std::erase_if(connections_, [&](const auto& each) { return each.first.program == program; });
 }
 
@@ -124,6 +130,8 @@ void MessageWatch::take_request(const Link& link, const RemotingCommand& request
     const bool is_dead = !field_of(request, "maxReconsumeTimes").empty() &&
                          earlier >= number_of(request, "maxReconsumeTimes");
     if (!is_dead) expect_in(delay_of_level(level == 0 ? kFirstRetryLevel + earlier : level));
+  } else if (request.head.code == kChangeInvisibleTime) {
+    expect_in(bounded_ms(number_of(request, "invisibleTime")));
   } else if (request.is(RequestCode::end_transaction)) {
     // The broker checks again if the outcome is unknown, or if this one-way request is lost.
     expect_in(conf_.transaction_check_interval);
@@ -132,6 +140,7 @@ void MessageWatch::take_request(const Link& link, const RemotingCommand& request
     for (const std::string& group : heartbeat.producer_groups)
       producers_[group].emplace(link.program, link.incarnation);
     for (const ConsumerData& consumer : heartbeat.consumers) {
+      consumers_.emplace(link.program, link.incarnation);
       if (consumer.model == MessageModel::broadcasting) broadcasting_.insert(consumer.group);
     }
   } else if (request.is(RequestCode::send_message) || request.is(RequestCode::send_message_v2)) {
@@ -175,7 +184,8 @@ void MessageWatch::take_response(const Link& link, const RemotingCommand& reques
                   });
 }
 
-// A producer that repeats a send keeps the message's UNIQ_KEY, and so does a retry.
+// A producer that repeats a send keeps the message's UNIQ_KEY, and so does a retry. The messages
+// of a batch share that key, and differ in their bodies.
 void MessageWatch::take_delivery(const Link& link, const RemotingCommand& request,
                                  std::span<const std::byte> bytes, const RecordView& record) {
   const std::string group = field_of(request, "consumerGroup");
@@ -184,6 +194,7 @@ void MessageWatch::take_delivery(const Link& link, const RemotingCommand& reques
   std::string id(find_property(as_text(record.properties), property::kUniqueKey));
   if (id.empty())
     id = fmt::format("{} {} {}", link.broker_group, record.physical_offset, record.store_ms);
+  id += fmt::format(" {}", std::hash<std::string_view>()(as_text(record.body)));
   if (broadcasting_.contains(group)) id += " " + link.program;
   GroupCounts& counts = groups_[group];
   counts.programs.insert(link.program);

@@ -31,12 +31,14 @@ class MessageWatch {
   };
   // `bytes` is empty when a new connection begins.
   void take(const Link& link, bool sent, const SharedBytes& bytes, std::int64_t now_ns);
-  void ended(const std::string& program, int incarnation, std::int64_t now_ns);
+  // `may_be_unnoticed` is true unless the brokers surely see its connections close.
+  void ended(const std::string& program, int incarnation, bool may_be_unnoticed,
+             std::int64_t now_ns);
 
   // Returns true if a queue has messages beyond the offset that its consumer has committed.
   bool has_backlog() const;
   // Returns when a consumer last received or committed something, or when the last delayed message,
-  // retry or check of a transaction is due. It can lie in the future.
+  // retry, check of a transaction or expiry of a consumer is due. It can lie in the future.
   std::int64_t active_until_ns() const { return active_until_ns_; }
 
   struct GroupCounts {
@@ -96,6 +98,7 @@ class MessageWatch {
   // The reconsumeTimes of each delivered retry, by broker group and physical offset.
   std::map<std::pair<std::int32_t, std::int64_t>, std::int64_t> retries_;
   std::map<std::string, GroupCounts> groups_;
+  std::set<Incarnation> consumers_;  // Those that have joined a consumer group.
   std::set<std::string> transactional_groups_;
   std::map<std::string, std::set<Incarnation>> producers_;  // By group, from their heartbeats.
   std::map<std::int32_t, std::string> refused_;

@@ -16,6 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kSystemPath = "/usr/local/bin:/usr/bin:/bin";
+constexpr int kIdsOfHost = 10'000;
 constexpr std::uintmax_t kTemplateBytesMax = 1 << 20;
 // A JVM that a script starts gets these through JAVA_TOOL_OPTIONS. They fit every JDK and
 // collector.
@@ -255,6 +256,9 @@ sim::traced::Options options_of(const CommandLine& line, const CommandProgram& c
       options.texts[name] = std::move(filled);
   }
   options.texts["/etc/hosts"] = command.hosts;
+  // RocketMQ's Go client names itself IP@PID, but it cannot find its address without netlink.
+  const std::string& address = command.values.at(command.spec.name + std::string(kAddressSuffix));
+  options.least_id = kIdsOfHost * std::stoi(address.substr(address.rfind('.') + 1));
   std::map<std::string, std::string> environment = {
       {"PATH", kSystemPath}, {"HOME", "/"}, {"TZ", "UTC0"}, {"PYTHONUNBUFFERED", "1"}};
   if (const std::string& servers = command.values.at(kNameServersPlaceholder); !servers.empty())

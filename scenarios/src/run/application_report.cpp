@@ -242,6 +242,10 @@ class ApplicationJudge {
           "name it with 'deliveries'.";
     } else if (commands_.messages.groups().size() > 1 && check.deliveries.empty()) {
       remedy += " If that group does not matter, name the consumer with 'deliveries'.";
+    } else {
+      remedy +=
+          " If a producer repeats its work in new messages, print a fact for each delivery, and "
+          "name it with 'deliveries'.";
     }
     doubt(DoubtKind::untested, check.text(),
           fmt::format("'{}' was not tested, because {}", check.text(), why), remedy);

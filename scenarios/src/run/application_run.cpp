@@ -144,7 +144,7 @@ bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
 void ApplicationRun::stop_clients() {
   end_.load_ran = !cluster_.drill.application.has(CommandRole::client) || runs(CommandRole::client);
   stage_ = Stage::stopping;
-  changed_ns_ = load_end_ns_ = now_ns();
+  changed_ns_ = now_ns();
   for (CommandNode& each : commands_.all()) {
     if (each.spec.role != CommandRole::client) continue;
     each.node.held = true;
@@ -228,18 +228,13 @@ void ApplicationRun::end_round() {
       missing += reports::run_check(check, commands_.facts).failed;
   }
   if (std::exchange(missing_, missing).value_or(missing) != missing) changed_ns_ = round_ns_;
-  const bool is_final = missing == 0
-                            ? end_.is_idle && idle_since_ns() <= round_ns_
-                            : round_ns_ >= idle_since_ns() + kApplicationPatience.count_ns();
-  // A periodic job can still repeat or remove a key. But the page cache would not keep unsynced
-  // data for that long, so the final power loss does not wait.
-  const std::int64_t last_round_ns = load_end_ns_ + kApplicationPatience.count_ns();
-  if (is_final && has_time && round_ns_ < last_round_ns && !is_power_loss_due()) {
-    round_ns_ = last_round_ns;
-    return;
-  }
-  if (is_final || !has_time) return finish(is_final);
-  round_ns_ = now_ns() + (missing == 0 ? 0 : kRoundPause.count_ns());
+  // A periodic job or a retry can still add, repeat or remove a key. But the page cache would not
+  // keep unsynced data for that long, so the final power loss does not wait.
+  const std::int64_t last_round_ns =
+      idle_since_ns() + (missing == 0 && is_power_loss_due() ? 0 : kApplicationPatience.count_ns());
+  if (end_.is_idle && round_ns_ >= last_round_ns) return finish(true);
+  if (!has_time) return finish(missing == 0 && end_.is_idle && idle_since_ns() <= round_ns_);
+  round_ns_ = missing == 0 ? last_round_ns : now_ns() + kRoundPause.count_ns();
 }
 
 bool ApplicationRun::is_power_loss_due() const {

@@ -71,7 +71,6 @@ class ApplicationRun final : Wakeup {
   std::int64_t changed_ns_ = 0;          // When the load, the power or that number last changed.
   std::int64_t round_ns_ = 0;            // When the latest round began, or the next one may.
   std::int64_t deadline_ns_ = 0;
-  std::int64_t load_end_ns_ = 0;
 };
 
 // Returns the checks that apply in the cluster's cell.
