@@ -61,12 +61,10 @@ std::string example_of(const std::string& name, const Fact& fact) {
 std::string text_of_key(const FailedKey& key, const FactCheck& check) {
   std::vector<std::string> parts;
   if (!key.after.empty()) parts.push_back("after " + quoted_key(key.after));
-  const auto own = check.kind == CheckKind::every
-                       ? std::ranges::find(key.seen, check.fact, &KeySighting::fact)
-                       : key.seen.begin();
-  const KeySighting& first = *own;
+  const KeySighting& first = key.seen.front();
   parts.push_back(fmt::format("{} at {}", first.fact, duration_text(first.at_ns)));
-  const auto again = std::ranges::find(own + 1, key.seen.end(), first.fact, &KeySighting::fact);
+  const auto again =
+      std::ranges::find(key.seen.begin() + 1, key.seen.end(), first.fact, &KeySighting::fact);
   if (again != key.seen.end() && again->at_ns != first.at_ns)
     parts.back() += " and " + duration_text(again->at_ns);
   if (check.kind == CheckKind::once) {

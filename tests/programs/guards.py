@@ -244,6 +244,10 @@ def page_cache(session):
     cells = json.loads((session.folder / "out/result.json").read_text())["cells"]
     checks = [check_of(cell["runs"][0], "every") for cell in cells]
     session.check("it is the cause", any(check["broken_by_final_power_loss"] for check in checks))
+    fragile = shell("test -e dirty && exit 1; touch dirty; sync; sleep 999")
+    job = drill(session, programs={"fragile": fragile, "ledger": ledger(after_power_loss=True)})
+    for cell, result in run(session, "a server does not survive that power loss", job, 1).items():
+        session.check(f"it is the cause in {cell}", "after_power_loss" in result["application"]["stalls"][0])
     with_billing("synced ones survive it", 0, [], after_power_loss=True)
 
 

@@ -114,6 +114,16 @@ def go_consumers(session):
     times = [time for time, _ in shop.printed(session, "plan", "billed")]
     session.check("the broker needs two minutes for that", max(times) > 120)
 
+    job = drill(
+        session,
+        [KILL | {"do": "process.pause"}],
+        programs=programs,
+        topics={"orders": {"queues": 4}},
+        timing=None,
+    )
+    result = run(session, "an answer that a rebalance discards does not test once", job, 4)["plan"]
+    session.check("it has counted as a redelivery", check_of(result, "once")["redeliveries"] > 0)
+
 
 def mqadmin(session):
     def with_reset(group, time):

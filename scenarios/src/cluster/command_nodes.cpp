@@ -168,7 +168,7 @@ void CommandNode::ended() {
     node.held = true;
     return;
   }
-  if (cluster.faults.latest_began_ns() < 0) {
+  if (cluster.faults.latest_began_ns() < 0 && !all_.has_lost_power) {
     const bool has_finished = spec.role == CommandRole::server && status_ == 0;
     if (all_.failure.empty()) {
       all_.failure = fmt::format(

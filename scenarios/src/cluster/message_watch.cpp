@@ -116,6 +116,10 @@ void MessageWatch::take_request(const Link& link, const RemotingCommand& request
     // A broadcasting consumer keeps its offsets to itself.
     Queue& queue = queue_of(link, request);
     const std::int64_t next = number_of(request, "queueOffset");
+    if (const auto answer = queue.answers.extract({link.program, link.incarnation});
+        answer && answer.mapped().next_offset == next) {
+      for (const Delivery& delivery : answer.mapped().deliveries) count_as_taken(delivery);
+    }
     if ((number_of(request, "sysFlag") & pull_flag::kCommitOffset) != 0) {
       commit(queue, number_of(request, "commitOffset"));
     } else if (queue.committed < 0 || next < queue.committed ||
@@ -178,16 +182,24 @@ void MessageWatch::take_response(const Link& link, const RemotingCommand& reques
   if (!response.is(ResponseCode::success)) return;
   // A popped message that is not acknowledged comes again after this time.
   expect_in(bounded_ms(number_of(request, "invisibleTime")));
+  Answer answer{number_of(response, "nextBeginOffset"), {}};
   for_each_record(response.body.span(),
                   [&](std::span<const std::byte> bytes, const RecordView& record) {
-                    take_delivery(link, request, bytes, record);
+                    answer.deliveries.push_back(count_delivery(link, request, bytes, record));
                   });
+  if (pops) {
+    for (const Delivery& delivery : answer.deliveries) count_as_taken(delivery);
+  } else {
+    queue_of(link, request).answers[{link.program, link.incarnation}] = std::move(answer);
+  }
 }
 
 // A producer that repeats a send keeps the message's UNIQ_KEY, and so does a retry. The messages
 // of a batch share that key, and differ in their bodies.
-void MessageWatch::take_delivery(const Link& link, const RemotingCommand& request,
-                                 std::span<const std::byte> bytes, const RecordView& record) {
+MessageWatch::Delivery MessageWatch::count_delivery(const Link& link,
+                                                    const RemotingCommand& request,
+                                                    std::span<const std::byte> bytes,
+                                                    const RecordView& record) {
   const std::string group = field_of(request, "consumerGroup");
   const std::int32_t times = decode_record(bytes).reconsume_times;
   if (times > 0) retries_[{link.broker_group, record.physical_offset}] = times;
@@ -198,17 +210,21 @@ void MessageWatch::take_delivery(const Link& link, const RemotingCommand& reques
   if (broadcasting_.contains(group)) id += " " + link.program;
   GroupCounts& counts = groups_[group];
   counts.programs.insert(link.program);
-  const Delivery delivery{{link.program, link.incarnation}, now_ns_, times};
-  const auto [entry, is_first] = deliveries_.try_emplace({group, id}, delivery);
+  counts.redeliveries += delivered_.emplace(group, id).second ? 0 : 1;
+  return {{group, id}, {link.program, link.incarnation}, now_ns_, times, !is_pull(request)};
+}
+
+void MessageWatch::count_as_taken(const Delivery& delivery) {
+  const auto [entry, is_first] = taken_.try_emplace(delivery.message, delivery);
   if (is_first) return;
-  ++counts.redeliveries;
-  const auto ended = ended_ns_.find(entry->second.receiver);
+  const Delivery& earlier = entry->second;
+  const auto ended = ended_ns_.find(earlier.receiver);
   const bool has_ended = ended != ended_ns_.end();
   // A retry follows an attempt that has failed. But pop also counts the death of a consumer as one.
-  const bool is_retry = times > entry->second.reconsume_times && (is_pull(request) || !has_ended);
-  if (!is_retry &&
-      (!has_ended || ended->second - entry->second.at_ns >= kProcessingTime.count_ns())) {
-    ++counts.after_processing;
+  const bool is_retry =
+      delivery.reconsume_times > earlier.reconsume_times && !(delivery.is_popped && has_ended);
+  if (!is_retry && (!has_ended || ended->second - earlier.at_ns >= kProcessingTime.count_ns())) {
+    ++groups_[delivery.message.first].after_processing;
   } else {
     entry->second = delivery;
   }

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <vector>
 
 #include "engine/config/configuration.hpp"
 #include "engine/wire/message_record.hpp"
@@ -62,23 +63,34 @@ class MessageWatch {
     FrameDecoder responses;
     std::map<std::int32_t, RemotingCommand> unanswered;  // By their opaque.
   };
-  struct Queue {
-    std::int64_t committed = -1;
-    std::int64_t end = 0;
-  };
-  using Incarnation = std::pair<std::string, int>;  // With the name of its program.
+  using Incarnation = std::pair<std::string, int>;      // With the name of its program.
+  using Message = std::pair<std::string, std::string>;  // A consumer group and a message's id.
   struct Delivery {
+    Message message;
     Incarnation receiver;
     std::int64_t at_ns = 0;
     std::int32_t reconsume_times = 0;
+    bool is_popped = false;
+  };
+  // A consumer that has given up a queue discards the answer to its last pull. So the deliveries
+  // of an answer count as taken only when the consumer continues after them.
+  struct Answer {
+    std::int64_t next_offset = 0;
+    std::vector<Delivery> deliveries;
+  };
+  struct Queue {
+    std::int64_t committed = -1;
+    std::int64_t end = 0;
+    std::map<Incarnation, Answer> answers;  // The latest one to each consumer.
   };
 
   void take_request(const Link& link, const RemotingCommand& request);
   void take_send(const RemotingCommand& request);
   void take_response(const Link& link, const RemotingCommand& request,
                      const RemotingCommand& response);
-  void take_delivery(const Link& link, const RemotingCommand& request,
-                     std::span<const std::byte> bytes, const RecordView& record);
+  Delivery count_delivery(const Link& link, const RemotingCommand& request,
+                          std::span<const std::byte> bytes, const RecordView& record);
+  void count_as_taken(const Delivery& delivery);
   Queue& queue_of(const Link& link, const RemotingCommand& request);
   void commit(Queue& queue, std::int64_t offset);
   void expect_in(Duration delay);
@@ -93,8 +105,8 @@ class MessageWatch {
   // By consumer group, broker group, topic and queue.
   std::map<std::tuple<std::string, std::int32_t, std::string, std::int64_t>, Queue> queues_;
   std::set<std::string> broadcasting_;  // Consumer groups.
-  // The first delivery that may have been processed, by consumer group and message id.
-  std::map<std::pair<std::string, std::string>, Delivery> deliveries_;
+  std::set<Message> delivered_;
+  std::map<Message, Delivery> taken_;  // The first delivery that may have been processed.
   // The reconsumeTimes of each delivered retry, by broker group and physical offset.
   std::map<std::pair<std::int32_t, std::int64_t>, std::int64_t> retries_;
   std::map<std::string, GroupCounts> groups_;

@@ -69,6 +69,10 @@ class ApplicationJudge {
         {.kind = kind, .text = text, .remedy = remedy, .expectation = subject});
   }
 
+  const char* final_power_loss_text() const {
+    return commands_.has_lost_power ? " after the final power loss (after_power_loss)" : "";
+  }
+
   void judge_programs() {
     for (const CommandNode& each : commands_.all()) {
       report_.programs.push_back(each.summary);
@@ -81,7 +85,8 @@ class ApplicationJudge {
       if (each.spec.role != CommandRole::server || each.is_ready() || !each.spec.restarts ||
           each.node.host.destroyed())
         continue;
-      const std::string text = fmt::format("{} did not get ready again: {}", name, each.obstacle());
+      const std::string text = fmt::format("{} did not get ready again{}: {}", name,
+                                           final_power_loss_text(), each.obstacle());
       if (end_.is_idle || each.summary.crashes > 0) {
         report_.stalls.push_back(text);
       } else {
@@ -91,7 +96,8 @@ class ApplicationJudge {
     for (const std::string& text : commands_.failed_steps)
       doubt(DoubtKind::program, "a step", text, "");
     for (const auto& [name, why] : end_.failed_verifiers)
-      doubt(DoubtKind::program, name, fmt::format("the verifier {} failed: {}", name, why), "");
+      doubt(DoubtKind::program, name,
+            fmt::format("the verifier {} failed{}: {}", name, final_power_loss_text(), why), "");
   }
 
   void judge_progress(const reports::FaultSpan& span) {
@@ -234,8 +240,8 @@ class ApplicationJudge {
     if (commands_.facts.contains(check.deliveries)) {
       why = "no key of " + check.deliveries + " came twice";
     } else if (found.group.empty() || found.all > 0) {
-      why = found.all > 0 ? "each redelivery was a retry after a failed attempt, or had first "
-                            "arrived just before the fault"
+      why = found.all > 0 ? "each redelivery followed a delivery that had failed, was discarded in "
+                            "a rebalance, or came just before the fault"
                           : "no delivery was seen in RocketMQ's protocol";
       remedy =
           "Kill the consumer while it works. Or print a fact after each delivery is processed, and "

@@ -238,7 +238,7 @@ void ApplicationRun::end_round() {
 }
 
 bool ApplicationRun::is_power_loss_due() const {
-  return !has_lost_power_ &&
+  return !commands_.has_lost_power &&
          std::ranges::any_of(cluster_.drill.application.programs, &CommandSpec::after_power_loss);
 }
 
@@ -251,7 +251,7 @@ void ApplicationRun::finish(bool is_idle) {
     if (report.failed == 0 && !doubt_of_keys(report, commands_.facts))
       end_.held_before_power_loss.insert(check.text());
   }
-  has_lost_power_ = true;
+  commands_.has_lost_power = true;
   stage_ = Stage::dark;
   set_power(false);
 }

@@ -65,7 +65,6 @@ class ApplicationRun final : Wakeup {
   std::set<std::string> progress_facts_;
   Stage stage_ = Stage::starting;
   ApplicationEnd end_;
-  bool has_lost_power_ = false;
   int failed_rounds_ = 0;
   std::optional<std::int64_t> missing_;  // The keys that the previous round has missed.
   std::int64_t changed_ns_ = 0;          // When the load, the power or that number last changed.
