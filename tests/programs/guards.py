@@ -244,6 +244,25 @@ def page_cache(session):
     cells = json.loads((session.folder / "out/result.json").read_text())["cells"]
     checks = [check_of(cell["runs"][0], "every") for cell in cells]
     session.check("it is the cause", any(check["broken_by_final_power_loss"] for check in checks))
+    for name, script, reading, check in [
+        ("it erases a duplicate", "head -1 charges >extra", "cat charges extra || true", EXACTLY_ONCE),
+        (
+            "it erases an invented key",
+            "echo 9999 >extra",
+            "cat charges extra || true",
+            {"only": "accepted", "in": "charged"},
+        ),
+        (
+            "it ends a hang",
+            "touch /dev/shm/hung",
+            "test -e /dev/shm/hung && sed 1d charges || cat charges",
+            EVERY,
+        ),
+    ]:
+        step = shell(script + "; echo done", role="step", host="billing", ready={"line": "done"})
+        plan = [KILL, {"do": "operator.run", "on": "step", "when": "4 s"}]
+        job = drill(session, plan, [check], {"step": step, "ledger": ledger(reading, after_power_loss=True)})
+        run(session, f"the first reading counts although {name}", job, 1)
     fragile = shell("test -e dirty && exit 1; touch dirty; sync; sleep 999")
     job = drill(session, programs={"fragile": fragile, "ledger": ledger(after_power_loss=True)})
     for cell, result in run(session, "a server does not survive that power loss", job, 1).items():

@@ -81,7 +81,7 @@ void install_programs(const RealOptions& options, const std::string& logs,
     note += " A verifier also sees data that is not on disk yet, unless it has after_power_loss.";
   } else if (application.has(scenarios::CommandRole::verifier)) {
     note +=
-        " The final power loss comes when the application is idle, so it shows a late sync less "
+        " The final power loss comes when the application is idle, so it shows a missing sync less "
         "surely than the fault host.power-loss.";
   }
   const auto finds_losses = [&application](const reports::FactCheck& check) {

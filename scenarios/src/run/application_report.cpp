@@ -124,15 +124,23 @@ class ApplicationJudge {
 
   void judge_check(const reports::FactCheck& check) {
     reports::CheckReport& report = report_.checks.emplace_back(run_check(check, commands_.facts));
+    // The final power loss can erase a wrong key, and its restarts can deliver a missing one.
+    const auto before = end_.before_power_loss.find(check.text());
+    const bool has_earlier_answer = before != end_.before_power_loss.end();
+    const bool had_failed = has_earlier_answer && before->second.failed > 0;
+    if (had_failed) report = before->second;
     if (check.kind == CheckKind::once) report.redeliveries = redeliveries_for(check).all;
+    if (had_failed && !commands_.messages.group_without_checker()) {
+      report.tested = true;
+      return;
+    }
     // The keys that an application lacks because it is down are not lost.
     const bool is_late = check.kind == CheckKind::every && report.failed > 0;
     report.answered = false;
     if (has_failed_verifier(check.fact) || has_failed_verifier(check.in) ||
         (is_late && !report_.stalls.empty()))
       return;
-    report.broken_by_final_power_loss =
-        report.failed > 0 && end_.held_before_power_loss.contains(check.text());
+    report.broken_by_final_power_loss = report.failed > 0 && has_earlier_answer && !had_failed;
     std::optional<reports::Doubt> found = doubt_of_keys(report, commands_.facts);
     if (report.broken_by_final_power_loss) found.reset();
     // More time can cure a missing key, and it can break each of the other checks.
@@ -237,7 +245,10 @@ class ApplicationJudge {
     std::string remedy =
         "Kill the consumer while it works. Or put once into a check of its own, and limit that "
         "with 'cells'.";
-    if (commands_.facts.contains(check.deliveries)) {
+    if (!span_ && !cluster_.cell.faults.empty()) {
+      why = "no fault took effect";
+      remedy = "Check when the faults fire.";
+    } else if (commands_.facts.contains(check.deliveries)) {
       why = "no key of " + check.deliveries + " came twice";
     } else if (found.group.empty() || found.all > 0) {
       why = found.all > 0 ? "each redelivery followed a delivery that had failed, was discarded in "

@@ -248,8 +248,8 @@ void ApplicationRun::finish(bool is_idle) {
   if (!is_idle || !end_.failed_verifiers.empty() || !is_power_loss_due()) return;
   for (const reports::FactCheck& check : checks_) {
     const reports::CheckReport report = run_check(check, commands_.facts);
-    if (report.failed == 0 && !doubt_of_keys(report, commands_.facts))
-      end_.held_before_power_loss.insert(check.text());
+    if (!doubt_of_keys(report, commands_.facts))
+      end_.before_power_loss.emplace(check.text(), report);
   }
   commands_.has_lost_power = true;
   stage_ = Stage::dark;

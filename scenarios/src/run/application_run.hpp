@@ -15,8 +15,8 @@ struct ApplicationEnd {
   bool load_ran = true;  // See reports::FaultSpan.
   bool is_idle = true;   // If it is false, the application was still working at the end.
   std::map<std::string, std::string> failed_verifiers = {};  // The reason of each.
-  // The texts of the checks that held, with evidence, before the final power loss.
-  std::set<std::string> held_before_power_loss = {};
+  // The checks that had enough keys before the final power loss, by their texts.
+  std::map<std::string, reports::CheckReport> before_power_loss = {};
 };
 
 class ApplicationRun final : Wakeup {
