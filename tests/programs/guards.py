@@ -112,6 +112,15 @@ def no_recovery(session):
     result = run(session, "only a verifier has facts", job, 4)["plan"]
     session.check("nothing shows a recovery", doubts_of(result) == {("incomplete", "progress")})
 
+    job = drill(
+        session,
+        checks=[EVERY],
+        programs={
+            "billing": shell("sleep 15; exec python3 orders.py consume ${broker-a.ip}", files=["orders.py"])
+        },
+    )
+    result = run(session, "a fault before the first delivery", job, 4)["plan"]
+    session.check("nothing was at stake", doubts_of(result) == {("incomplete", "the first delivery")})
     attempts = {"customers": customers("--never-reconnects", facts={"sent": r"^(?:accepted|refused) (\d+)"})}
     job = drill(session, [BROKER_KILL], [{"only": "sent", "in": "charged"}], attempts)
     result = run(session, "only the attempts continue", job, 4)["plan"]
@@ -166,6 +175,22 @@ def no_redelivery(session):
     printing = {"billing": billing("--idempotent", facts={"billed": r"^billed (\d+)"})}
     by_fact = [EXACTLY_ONCE | {"deliveries": "billed"}]
     run(session, "a fact can show the redeliveries", drill(session, [KILL], by_fact, printing), 0)
+    audit = {"audit": billing("--group", "audit", "--idempotent", facts={"billed": r"^billed (\d+)"})}
+    run(
+        session,
+        "the lines of another group are none",
+        drill(session, [BROKER_KILL], by_fact, printing | audit),
+        4,
+    )
+    run(session, "nor are that group's repetitions", drill(session, kill_audit, by_fact, printing | audit), 4)
+    job = drill(
+        session,
+        [KILL],
+        [{"every": "charged", "once": True, "deliveries": "billed"}, {"only": "accepted", "in": "charged"}],
+        printing | {"ledger": ledger("sed 1,20d charges")},
+    )
+    result = run(session, "nor are repetitions of keys outside the check", job, 4)["plan"]
+    session.check("once is untested", doubts_of(result) == {UNTESTED})
     limited = [EXACTLY_ONCE | {"cells": {"fault": "plan"}}]
     run(session, "the control gets the checks of the other cells", drill(session, [KILL], limited), 0)
     sets = json.dumps({"plan": [KILL], "other": [BROKER_KILL]})

@@ -210,6 +210,7 @@ MessageWatch::Delivery MessageWatch::count_delivery(const Link& link,
   if (broadcasting_.contains(group)) id += " " + link.program;
   GroupCounts& counts = groups_[group];
   counts.programs.insert(link.program);
+  if (delivered_.empty()) first_delivery_ns_ = now_ns_;
   counts.redeliveries += delivered_.emplace(group, id).second ? 0 : 1;
   return {{group, id}, {link.program, link.incarnation}, now_ns_, times, !is_pull(request)};
 }

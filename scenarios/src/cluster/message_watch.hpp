@@ -42,6 +42,9 @@ class MessageWatch {
   // retry, check of a transaction or expiry of a consumer is due. It can lie in the future.
   std::int64_t active_until_ns() const { return active_until_ns_; }
 
+  // It is -1 if no consumer has received a message.
+  std::int64_t first_delivery_ns() const { return first_delivery_ns_; }
+
   struct GroupCounts {
     std::set<std::string> programs;
     std::int64_t redeliveries = 0;
@@ -100,6 +103,7 @@ class MessageWatch {
   std::int64_t epoch_ms_;
   std::int64_t now_ns_ = 0;
   std::int64_t active_until_ns_ = 0;
+  std::int64_t first_delivery_ns_ = -1;
   std::map<Link, Connection> connections_;
   std::map<Incarnation, std::int64_t> ended_ns_;
   // By consumer group, broker group, topic and queue.

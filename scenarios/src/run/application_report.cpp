@@ -1,6 +1,7 @@
 #include "scenarios/src/run/application_report.hpp"
 
 #include <fmt/format.h>
+#include <ranges>
 
 #include "reports/facts/checks.hpp"
 #include "reports/record/numbers.hpp"
@@ -110,6 +111,13 @@ class ApplicationJudge {
       for (std::string& stall : report_.stalls)
         stall += fmt::format("; {} has ended, and has \"restart\": false", each.spec.name);
     }
+    if (const std::int64_t first_ns = commands_.messages.first_delivery_ns();
+        first_ns > span.first_ns && !names.empty() && report_.doubts.empty()) {
+      doubt(DoubtKind::incomplete, "the first delivery",
+            "the first fault came before the first delivery to a consumer, which was at " +
+                reports::duration_text(first_ns),
+            "Lengthen phases/warm beyond that time.");
+    }
     if (!names.empty() || checks_of(cluster_).empty()) return;
     doubt(DoubtKind::incomplete, "progress",
           "nothing shows that the application works during and after the faults",
@@ -212,12 +220,32 @@ class ApplicationJudge {
     return found;
   }
 
+  // Returns the consumer groups of a program, or its name if it has none.
+  std::string audience_of(const std::string& program) const {
+    std::string groups;
+    for (const auto& [group, counts] : commands_.messages.groups())
+      groups += counts.programs.contains(program) ? " " + group : "";
+    return groups.empty() ? program : groups;
+  }
+
+  // Only the checked keys count. Each consumer group rightly gets a message once, so it returns the
+  // repetitions within the group that has the fewest.
+  Redeliveries redeliveries_in_fact(const reports::FactCheck& check) const {
+    std::set<std::pair<std::string, std::string>> seen;
+    std::map<std::string, std::int64_t> repeated;
+    for (const reports::FactLine& line : commands_.facts.at(check.deliveries).lines()) {
+      if (commands_.facts.at(check.fact).find(line.key).empty()) continue;
+      const std::string audience = audience_of(line.program);
+      repeated[audience] += seen.emplace(audience, line.key).second ? 0 : 1;
+    }
+    const std::int64_t fewest =
+        repeated.empty() ? 0 : std::ranges::min(repeated | std::views::values);
+    return {fewest, fewest, ""};
+  }
+
   // If several consumer groups could have repeated a key, it returns the one with the fewest.
   Redeliveries redeliveries_for(const reports::FactCheck& check) const {
-    if (const auto fact = commands_.facts.find(check.deliveries); fact != commands_.facts.end()) {
-      const std::int64_t repeated = std::ssize(fact->second.lines()) - fact->second.keys();
-      return {repeated, repeated, ""};
-    }
+    if (commands_.facts.contains(check.deliveries)) return redeliveries_in_fact(check);
     std::set<std::string> programs = {check.deliveries};
     for (const CommandSpec* const source : spec_.sources_of(check.fact)) {
       if (check.deliveries.empty()) programs.insert(source->name);
@@ -249,7 +277,8 @@ class ApplicationJudge {
       why = "no fault took effect";
       remedy = "Check when the faults fire.";
     } else if (commands_.facts.contains(check.deliveries)) {
-      why = "no key of " + check.deliveries + " came twice";
+      why = fmt::format("{} does not show a key of {} twice for each of its consumers",
+                        check.deliveries, check.fact);
     } else if (found.group.empty() || found.all > 0) {
       why = found.all > 0 ? "each redelivery followed a delivery that had failed, was discarded in "
                             "a rebalance, or came just before the fault"
