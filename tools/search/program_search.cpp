@@ -20,7 +20,7 @@ namespace {
 using scenarios::InputError;
 
 // An HA mode can refuse a fault, and the plan is then drawn again.
-constexpr int kDrawsMax = 100;
+constexpr int kProgramDrawsMax = 100;
 
 faults::ProgramArena arena_of_programs(const scenarios::Drill& drill) {
   faults::ProgramArena arena;
@@ -112,7 +112,7 @@ class ProgramSearch final : public TracedSearch {
         trial.scenario.set_json("/phases/heal", whole.at("/phases/heal"));
         return {std::move(trial), drill.id, cell.id, {}, {}};
       } catch (const InputError&) {
-        if (draws == kDrawsMax) throw;
+        if (draws == kProgramDrawsMax) throw;
       }
     }
   }
