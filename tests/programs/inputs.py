@@ -153,6 +153,27 @@ def refusals(session):
     refused("/faults/plan/0/on", faults=[KILL | {"on": "ledger"}])
     refused("/faults/plan/0/when/fact", faults=[KILL | {"when": {"fact": "charged"}}])
 
+    def with_faults(faults, **keys):
+        path = session.folder / drill(session, **keys)
+        path.write_text(json.dumps(json.loads(path.read_text()) | {"faults": faults}))
+        return ["run", path.name, ALLOW]
+
+    misnamed = with_faults({"plan": [KILL], "no-faults": [KILL]})
+    session.expect("faults under the control's name are refused", misnamed, 2, "/faults/no-faults:")
+    false = {"load": {"producers": {"p": {}}}, "expectations": ["acked_loss >= 1"]}
+    alone = with_faults({"no-faults": []}, checks=[EVERY], **false)
+    session.expect("a drill's only cell keeps its expectations under that name", alone, 1)
+    false["expectations"] = ["rto < 1 ms"]
+    unchecked = with_faults(
+        {"plan": [KILL], "no-faults": [KILL | {"on": "broker-a"}]},
+        checks=None,
+        programs={"customers": None, "ledger": None},
+        **false,
+    )
+    session.expect("so does a cell of a drill without checks", [*unchecked, "--out", "unchecked"], 1)
+    cells = json.loads((session.folder / "unchecked/result.json").read_text())["cells"]
+    session.check("each has the expectation", [len(cell["expectations"]) for cell in cells] == [1, 1])
+
 
 def real_files(session):
     (session.folder / "app").mkdir()

@@ -40,10 +40,11 @@ class ProgramSearch final : public TracedSearch {
  public:
   ProgramSearch(const ExploreOptions& options, scenarios::Experiment experiment)
       : TracedSearch(options), experiment_(std::move(experiment)) {
-    std::erase_if(experiment_.cells, [](const scenarios::Cell& cell) {
-      const auto set = cell.id.find(scenarios::kFaultAxis);
-      return set != cell.id.end() && set->second == scenarios::kNoFaults;
-    });
+    const auto is_control = [this](const scenarios::Cell& cell) {
+      return scenarios::is_control(experiment_.drill, cell);
+    };
+    if (!std::ranges::all_of(experiment_.cells, is_control))
+      std::erase_if(experiment_.cells, is_control);
     install_programs(options.real, "", experiment_);
     prepare_world(experiment_, options.real);
     if (experiment_.world().traced) install_jars(options.real, "", experiment_);

@@ -501,11 +501,16 @@ std::string set_options(const Drill& drill, const Settings& settings) {
   return command;
 }
 
-bool applies_in(const Drill& drill, const reports::Expectation& expectation, const Cell& cell) {
+bool is_control(const Drill& drill, const Cell& cell) {
   const auto set = cell.id.find(kFaultAxis);
-  const bool is_control = drill.has_programs() && set != cell.id.end() && set->second == kNoFaults;
+  return !drill.application.checks.empty() && drill.fault_sets.size() > 1 && set != cell.id.end() &&
+         set->second == kNoFaults;
+}
+
+bool applies_in(const Drill& drill, const reports::Expectation& expectation, const Cell& cell) {
   return reports::applies_to(expectation, cell.id) &&
-         (!is_control || expectation.allowance || expectation.cells.contains(kFaultAxis));
+         (!is_control(drill, cell) || expectation.allowance ||
+          expectation.cells.contains(kFaultAxis));
 }
 
 Behaviour behaviour_in(const Drill& drill) {

@@ -86,8 +86,10 @@ inline const Drill& drill_of(const Experiment& experiment, const Cell& cell) {
   return cell.variant == nullptr ? experiment.drill : *cell.variant;
 }
 
-// Returns true if the expectation holds in the cell. One that names no set of faults says nothing
-// about the cell kNoFaults.
+// Returns true for the cell kNoFaults of a drill that has checks and other sets of faults.
+bool is_control(const Drill& drill, const Cell& cell);
+// Returns true if the expectation applies in the cell. One that names no set of faults says nothing
+// about the control.
 bool applies_in(const Drill& drill, const reports::Expectation& expectation, const Cell& cell);
 
 // The preset with what is set on top of it.

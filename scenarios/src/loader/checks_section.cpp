@@ -83,6 +83,10 @@ void read_checks(const JsonAt& root, Drill& drill) {
     if (!drill.has_programs()) checks.refuse("needs programs with facts", {"/programs"});
     checks.each_item([&drill](const JsonAt& json) { read_check(json, drill); });
   });
+  if (!root.has("checks") || !root.has("faults")) return;
+  const JsonAt faults = root.at("faults");
+  if (faults.is_object() && faults.has(kNoFaults) && !faults.at(kNoFaults).json().empty())
+    faults.at(kNoFaults).report("this name is kept for the run without faults; choose another one");
 }
 
 }  // namespace drydock::scenarios
