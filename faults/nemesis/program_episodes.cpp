@@ -1,6 +1,6 @@
 #include "faults/nemesis/program_episodes.hpp"
 
-#include "faults/plan/file_points.hpp"
+#include "faults/plan/program_points.hpp"
 
 namespace drydock::faults {
 namespace {
@@ -31,7 +31,7 @@ Fault draw_program_fault(const ProgramArena& arena, RandomStream& random) {
   if (!arena.facts.empty() && random.chance(1, 3)) {
     fault.when = AtCrashPoint{
         .occurrence = static_cast<std::uint64_t>(random.between(1, kFactOccurrenceMax)),
-        .own_name = PointName(std::string(kFactPoint) + one_of(arena.facts, random))};
+        .own_name = ProgramPoint{ProgramPoint::Kind::fact, one_of(arena.facts, random)}.stored()};
   }
   // The long ones outlast the usual time-outs of requests, and the 20 s between two rebalances.
   fault.lasts = Duration::s(random.chance(2, 3) ? random.between(1, 5) : random.between(6, 40));

@@ -21,18 +21,6 @@ inline bool is_at_call(std::string_view name, std::string_view call, std::string
   return name.starts_with(call) && (name == call || path.contains(name.substr(call.size() + 1)));
 }
 
-// A trigger with the key "fact" is stored as a point with this prefix and the name of the fact.
-// Unlike other points, it counts the lines of all programs and incarnations. No user's own point
-// begins with a control character.
-inline constexpr std::string_view kFactPoint = "\1";
-
-// Returns the fact at which the trigger aims, or an empty string.
-inline std::string fact_of(const Trigger& trigger) {
-  const auto* const at = std::get_if<AtCrashPoint>(&trigger);
-  const std::string name = at == nullptr ? "" : at->own_name.text();
-  return name.starts_with(kFactPoint) ? name.substr(kFactPoint.size()) : "";
-}
-
 // Returns the name of any kind of crash point.
 inline std::string point_name(const AtCrashPoint& at) {
   return at.own_name.empty() ? std::string(drydock::name_of(at.point)) : at.own_name.text();

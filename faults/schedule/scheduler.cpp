@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "faults/plan/catalogue.hpp"
-#include "faults/plan/file_points.hpp"
 
 namespace drydock::faults {
 namespace {
@@ -103,11 +102,12 @@ void Scheduler::arm_trigger(std::size_t index) {
     timeline_.at_event(event->name, before + event->occurrence, moment);
   } else if (std::holds_alternative<AtLevel>(fault.when)) {
     timeline_.post(armed_[index]->look);
-  } else if (const std::string fact = fact_of(fault.when); !fact.empty()) {
+  } else if (const std::optional<ProgramPoint> aimed = program_point_of(fault.when)) {
     const auto& point = std::get<AtCrashPoint>(fault.when);
     RandomStream random(point.seed, "fact");
-    targets_.at_fact(
-        fact, point.one_in > 0 ? draw_occurrence(random, point.one_in) : point.occurrence, moment);
+    targets_.aim(*aimed, targets_.process_meant(fault.on),
+                 point.one_in > 0 ? draw_occurrence(random, point.one_in) : point.occurrence,
+                 moment);
   } else if (std::holds_alternative<AtCrashPoint>(fault.when)) {
     for (const std::string& name : processes_meant(fault.on)) {
       if (ProcessHandle* const process = targets_.process(name)) arm_crash_point(index, *process);
@@ -145,7 +145,7 @@ void Scheduler::process_starting(const std::string& name, ProcessHandle& process
   if (disarmed_) return;
   for (std::size_t i = 0; i < armed_.size(); ++i) {
     const Fault& fault = plan_.faults[i];
-    if (!std::holds_alternative<AtCrashPoint>(fault.when) || !fact_of(fault.when).empty()) continue;
+    if (!std::holds_alternative<AtCrashPoint>(fault.when) || program_point_of(fault.when)) continue;
     if (std::ranges::count(processes_meant(fault.on), name) > 0) arm_crash_point(i, process);
   }
 }

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "faults/plan/fault.hpp"
+#include "faults/plan/program_points.hpp"
 #include "faults/schedule/process_handle.hpp"
 
 namespace drydock::faults {
@@ -83,9 +83,10 @@ class Targets {
   virtual void arm(ProcessHandle& process, const AtCrashPoint& at, Wakeup& wakeup) {
     process.arm(at, wakeup);
   }
-  // Runs `wakeup` when programs have printed this many further lines of the fact, before the
-  // program of the last one continues.
-  virtual void at_fact(const std::string& /*name*/, std::uint64_t /*lines*/, Wakeup& /*wakeup*/) {}
+  // Runs `wakeup` when the user's programs have reached the point this many further times, before
+  // the program continues. `target` is the process that the fault names, or empty.
+  virtual void aim(const ProgramPoint& /*point*/, const std::string& /*target*/,
+                   std::uint64_t /*times*/, Wakeup& /*wakeup*/) {}
   // Starts a process again, as its supervisor would. A process that is shutting down starts when it
   // has ended. The call has no effect if the process is running or its host is powered off.
   virtual void restart(const std::string& name) = 0;

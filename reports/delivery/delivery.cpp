@@ -57,6 +57,7 @@ bool DeliveryChecker::received(std::uint32_t consumer, std::uint64_t key) const 
 
 bool DeliveryChecker::started_after(std::uint32_t consumer, QueueKey queue,
                                     const SendRecord& send) const {
+  if (unwanted_.contains({consumer, send.key})) return true;
   const auto start = starts_.find({consumer, queue});
   return start != starts_.end() && start->second.queue_offset > 0 &&
          send.invoked_ns <= start->second.backlog_until_ns;
@@ -142,6 +143,7 @@ std::int64_t DeliveryChecker::count_expired_unread(const History& history,
     const auto start = starts_.find({consumer, queue});
     const auto its_own = [consumer](const Sighting& seen) { return seen.consumer == consumer; };
     return history.first_member(consumer) == consumer &&
+           !unwanted_.contains({consumer, send.key}) &&
            history.consumers[consumer].reads(history.producers.at(send.producer).topic, queue) &&
            (start == starts_.end() || send.invoked_ns > start->second.backlog_until_ns) &&
            find(send.key, its_own) == kNone;
@@ -238,7 +240,8 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy,
   const StoredQueue& stored = store.queues.at(static_cast<std::size_t>(copy.queue));
   const QueueKey queue{copy.group, stored.queue_id};
   for (const std::uint32_t consumer : readers) {
-    if (!history.consumers[consumer].reaches(queue)) continue;
+    if (!history.consumers[consumer].reaches(queue) || unwanted_.contains({consumer, copy.key}))
+      continue;
     if (got_from(consumer, queue, copy.key) || is_backlog(copy, {consumer, queue}, history))
       continue;
     ++report.undelivered;

@@ -48,6 +48,8 @@ class DeliveryChecker {
   // Excuses the backlog before the start. Only the group's first start in a queue counts: a later
   // one must resume where the group was.
   void take(const Start& start);
+  // Records that the group does not want this message.
+  void excuse(std::uint32_t consumer, std::uint64_t key) { unwanted_.emplace(consumer, key); }
   // Returns true if the configuration permits the loss of a record that was delivered.
   using MayBeLost = std::function<bool(const SendRecord&, const DeliveryRecord&)>;
   // The messages that a consumer group has passed over, as its first member and their key.
@@ -61,7 +63,8 @@ class DeliveryChecker {
   // Returns DeliveryReport::again as it is now.
   std::int64_t repeated() const { return counts_.again; }
   bool received(std::uint32_t consumer, std::uint64_t key) const;
-  // Returns true if the send belongs to the backlog that the group chose to leave out of a queue.
+  // Returns true if the send belongs to the backlog that the group chose to leave out of a queue,
+  // or if the group does not want it.
   bool started_after(std::uint32_t consumer, QueueKey queue, const SendRecord& send) const;
   // Returns the first and the last delivery of each record of a message to each consumer group.
   std::vector<DeliveryRecord> deliveries_of(std::uint64_t key) const;
@@ -120,6 +123,7 @@ class DeliveryChecker {
   std::deque<std::uint32_t> latest_;                // By key: an index of `sightings_`.
   std::map<ConsumerQueue, std::int64_t> furthest_;  // The highest offset that was delivered.
   std::map<ConsumerQueue, Start> starts_;
+  std::set<std::pair<std::uint32_t, std::uint64_t>> unwanted_;
 };
 
 }  // namespace drydock::reports

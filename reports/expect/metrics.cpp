@@ -1147,7 +1147,7 @@ std::map<Metric, MetricValue> cluster_metrics(const RunResult& run) {
   for (const MetricDef* const row : kDefinitions) {
     if (row->needs_owner() || row->owner == Owner::waiter || row->metric == Metric::stage) continue;
     if (row->metric == Metric::status) continue;
-    if (!run.has_own_load() && !applies_without_load(row->metric)) continue;
+    if (!run.has_own_load() && !applies_to_programs(row->metric, run.has_sends())) continue;
     // The run alone does not say whether these two needs were met.
     if (row->has(kExpectation) || row->has(kInventory)) continue;
     if (row->owner == Owner::group && run.groups.empty()) continue;

@@ -109,9 +109,15 @@ std::vector<RunProperty> broken_properties(const RunResult& run);
 // Returns the metrics that fail a run if they are not 0, unless the drill allows them.
 std::span<const Metric> damage_metrics();
 
-// Without Drydock's producers, the other metrics are about no message.
-constexpr bool applies_without_load(Metric metric) {
-  return metric >= Metric::check_missing || metric == Metric::corruption;
+// Returns true if the metric can describe the user's programs without Drydock's own load. The
+// network shows neither a send that found no route or connection, nor what a client keeps to
+// itself.
+constexpr bool applies_to_programs(Metric metric, bool has_sends) {
+  using enum Metric;
+  constexpr std::array kUnseen = {send_failed, status,        send_error_peak,  unknown_absent,
+                                  phantoms,    route_changes, route_unwritable, retry_failures};
+  return metric >= check_missing || metric == corruption ||
+         (has_sends && std::ranges::count(kUnseen, metric) == 0);
 }
 
 // Shorthands for columns of the table.

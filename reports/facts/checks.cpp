@@ -5,18 +5,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/facts/message_fate.hpp"
 #include "reports/record/numbers.hpp"
 
 namespace drydock::reports {
 namespace {
 
 constexpr std::size_t kSightingsOfFactMax = 10;
-constexpr std::size_t kKeysInText = 3;
+constexpr std::size_t kKeysInText = 2;
 
 void add_failed_key(const std::string& key, const Facts& facts, CheckReport& report,
                     const std::string& after = {}) {
   ++report.failed;
-  if (report.keys.size() == kFailedKeysListed) return;
   FailedKey& failed = report.keys.emplace_back(FailedKey{.key = key, .after = after});
   for (const auto& [name, fact] : facts) {
     const std::span<const std::size_t> lines = fact.find(key);
@@ -72,6 +72,7 @@ std::string text_of_key(const FailedKey& key, const FactCheck& check) {
     const bool is_cut = std::cmp_equal(times, kSightingsOfFactMax);
     parts.insert(parts.begin(), fmt::format("{} times{}", times, is_cut ? " or more" : ""));
   }
+  if (!key.where.empty()) parts.push_back(key.where);
   return fmt::format("{} ({})", quoted_key(key.key), fmt::join(parts, "; "));
 }
 
@@ -155,6 +156,17 @@ std::optional<Doubt> doubt_of_reused_keys(const FactCheck& check, const Facts& f
       .expectation = check.text()};
 }
 
+std::string stages_text(const CheckReport& report) {
+  std::vector<std::pair<std::string, std::int64_t>> stages(report.stages.begin(),
+                                                           report.stages.end());
+  std::ranges::stable_sort(stages, std::greater<>(), [](const auto& each) { return each.second; });
+  if (stages.size() == 1) return std::string(words_of_stage(stages.front().first));
+  std::vector<std::string> parts;
+  for (const auto& [stage, count] : stages)
+    parts.push_back(fmt::format("{} {}", count_text(count), words_of_stage(stage)));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
 std::string failure_text(const CheckReport& report) {
   std::vector<std::string> keys;
   for (const FailedKey& key : report.keys) {
@@ -163,11 +175,11 @@ std::string failure_text(const CheckReport& report) {
   if (report.failed > std::ssize(keys))
     keys.push_back(count_text(report.failed - std::ssize(keys)) + " more");
   return fmt::format(
-      "{}: {} of {} {} {}{}: {}", report.check.text(), count_text(report.failed),
+      "{}: {} of {} {} {}{}{}: {}", report.check.text(), count_text(report.failed),
       counted(report.examined, "key"), report.failed == 1 ? "is" : "are",
       failure_words(report.check.kind),
       report.broken_by_final_power_loss ? ", but only after the final power loss" : "",
-      in_a_list(keys));
+      report.stages.empty() ? "" : " (" + stages_text(report) + ")", in_a_list(keys));
 }
 
 }  // namespace drydock::reports

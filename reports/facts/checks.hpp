@@ -21,4 +21,7 @@ std::optional<Doubt> doubt_of_reused_keys(const FactCheck& check, const Facts& f
 // Returns a sentence with the first keys that have failed, and their times.
 std::string failure_text(const CheckReport& report);
 
+// Returns a text such as "3 lost by the broker; 1 never sent".
+std::string stages_text(const CheckReport& report);
+
 }  // namespace drydock::reports

@@ -3,6 +3,7 @@
 //   facts     the keys of a run (this file)
 //   checks    every, only, once and in order
 //   progress  whether the application has worked before and after the faults
+//   key_stages  what became of the keys that fail; key_index and message_fate are its parts
 #pragma once
 
 #include <map>

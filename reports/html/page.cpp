@@ -6,6 +6,7 @@
 
 #include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/metrics.hpp"
+#include "reports/facts/message_fate.hpp"
 #include "reports/latency/latency.hpp"
 #include "reports/loss/explain.hpp"
 #include "reports/record/conf_study.hpp"
@@ -90,7 +91,9 @@ Rows failed_key_rows(const ApplicationReport& application) {
       std::vector<std::string> seen;
       for (const KeySighting& each : key.seen)
         seen.push_back(each.fact + " by " + each.program + " at " + duration_text(each.at_ns));
-      rows.push_back({report.check.text(), key.key, in_a_list(seen)});
+      rows.push_back(
+          {report.check.text(), key.key, in_a_list(seen),
+           key.stage.empty() ? "" : std::string(words_of_stage(key.stage)) + ": " + key.where});
     }
   }
   return rows;
@@ -219,7 +222,7 @@ std::string render_html(const DrillResult& result, const Brief& brief, const Tim
                     {"drydock", facts.version},
                     {"drill", facts.id},
                     {"world", facts.world},
-                    {"own_load", facts.has_own_load},
+                    {"own_load", facts.has_sends},
                     {"status", exit_code(brief.judgement.status)},
                     {"word", brief.judgement.word()},
                     {"verdict", brief.judgement.reason},

@@ -106,7 +106,7 @@ function cellSections(report: Report, cell: Cell): HTMLElement[] {
         : [timelineView(run, timeline), el("details", {}, el("summary", {}, "Events as a table"), events)]),
       hint("Command for this seed: ", el("code", {}, `${cell.replay} --seed ${run.seed}`)),
     ),
-    ...(run.keys?.length ? [section("keys", "Keys that failed a check", table("Keys", [["Check", "Key", "Seen as"], ...run.keys]))] : []),
+    ...(run.keys?.length ? [section("keys", "Keys that failed a check", table("Keys", [["Check", "Key", "Seen as", "What became of it"], ...run.keys]))] : []),
     ...(report.own_load === false
       ? []
       : [

@@ -26,15 +26,20 @@ void add(const SendRecord& send, std::int64_t took_ns, Sample& sample) {
 std::vector<SendsReport> measure_sends(const History& history, std::int64_t begin_ns,
                                        std::int64_t end_ns) {
   if (history.producers.empty()) return {};
-  std::vector<Sample> samples(1 + history.producers.size());
-  for (std::size_t i = 0; i < history.producers.size(); ++i) {
-    samples[1 + i].report.producer = history.producers[i].name;
+  // A program of the user has a record for each topic and kind of message.
+  std::vector<Sample> samples(1);
+  std::vector<std::size_t> sample_of;
+  for (const ProducerRecord& producer : history.producers) {
+    const auto own = std::ranges::find(samples.begin() + 1, samples.end(), producer.name,
+                                       [](const Sample& each) { return each.report.producer; });
+    sample_of.push_back(static_cast<std::size_t>(own - samples.begin()));
+    if (own == samples.end()) samples.emplace_back().report.producer = producer.name;
   }
   for (const SendRecord& send : history.sends.unsettled_at(begin_ns)) {
     if (send.invoked_ns < begin_ns || send.invoked_ns >= end_ns) continue;
     const std::int64_t ended_ns = send.ended_ns(end_ns);
     add(send, ended_ns - send.invoked_ns, samples.front());
-    add(send, ended_ns - send.invoked_ns, samples.at(1 + send.producer));
+    add(send, ended_ns - send.invoked_ns, samples[sample_of.at(send.producer)]);
   }
   std::vector<SendsReport> reports;
   for (Sample& sample : samples) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,9 @@ struct FailedKey {
   std::string key;
   std::vector<KeySighting> seen;  // Where any fact has the key, in the order of time.
   std::string after = {};         // For CheckKind::in_order, the later key that has overtaken it.
+  std::string stage = {};         // One of the names in reports/facts/message_fate.cpp.
+  std::string where = {};         // A clause that says what the ledger has about the key.
+  std::vector<std::uint64_t> messages = {};  // The numbers of those that carried it.
 
   friend bool operator==(const FailedKey&, const FailedKey&) = default;
 };
@@ -67,6 +71,9 @@ struct CheckReport {
   bool answered = true;  // If it is false, a doubt or a stall says why.
   bool tested = false;   // It has an answer, and the run could have broken it.
   bool broken_by_final_power_loss = false;
+  std::map<std::string, std::int64_t> stages = {};  // The number of failed keys with each.
+  // For CheckKind::every, the keys that have arrived although no send of them was acknowledged.
+  std::int64_t unconfirmed = 0;
 
   friend bool operator==(const CheckReport&, const CheckReport&) = default;
 };
@@ -89,8 +96,28 @@ struct ProgramSummary {
   std::int64_t starts = 0;
   std::int64_t crashes = 0;  // It has failed by itself, and not by a fault's signal.
   std::string last_crash = {};
+  // The messages that it has sent, the half messages among them, and those that it has committed.
+  std::int64_t sent = 0;
+  std::int64_t half_messages = 0;
+  std::int64_t committed = 0;
+  std::set<std::string> calls = {};  // The other programs to which it has sent something.
 
   friend bool operator==(const ProgramSummary&, const ProgramSummary&) = default;
+};
+
+// The numbers of messages in the ledger that have reached each stage.
+struct MessageCounts {
+  std::int64_t sent = 0;
+  std::int64_t acknowledged = 0;
+  std::int64_t one_way = 0;
+  std::int64_t stored = 0;  // A queue of the final store leads to it.
+  std::int64_t delivered = 0;
+  std::int64_t committed = 0;
+  std::int64_t retried = 0;
+  std::int64_t dead = 0;
+  std::map<std::string, std::string> undecoded = {};  // See MessageLedger::undecoded.
+
+  friend bool operator==(const MessageCounts&, const MessageCounts&) = default;
 };
 
 struct ApplicationReport {
@@ -102,6 +129,9 @@ struct ApplicationReport {
   // A sentence for each program or fact that has not recovered after the faults.
   std::vector<std::string> stalls = {};
   std::vector<Doubt> doubts = {};
+  MessageCounts messages = {};
+  // The cluster took no writes at the end, and the drill does not demand that it recovers.
+  bool cluster_is_down = false;
 
   friend bool operator==(const ApplicationReport&, const ApplicationReport&) = default;
 };

@@ -277,6 +277,7 @@ struct DrillFacts : ReleasedNoteLists {
   GroupPlans group_plans = {};
   bool has_checks = false;   // The drill checks the facts of the user's own programs.
   bool has_own_load = true;  // If it is false, only those programs send.
+  bool has_sends = true;     // It is false for programs without a broker.
 
   const WorldRow& world_row() const { return world_named(world); }
   // Adds a note about Drydock's own broker, unless RocketMQ's servers run in its place.

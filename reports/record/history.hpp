@@ -136,6 +136,7 @@ struct ProducerRecord {
   bool transactional = false;
   std::int64_t sends = 0;     // Counted over all its incarnations.
   std::int64_t delay_ms = 0;  // It is above zero for timed messages.
+  bool one_way = false;       // Its sends get no answer, so their outcome is unknown.
 
   // Returns true if a broker copies its messages to their queues some time after the send.
   bool defers() const { return delay_level > 0 || delay_ms > 0 || transactional; }
@@ -227,13 +228,14 @@ struct History {
   std::int64_t timeout_ns(const SendTimes& send) const {
     return producers.at(send.producer).timeout_ns;
   }
-  // Returns the index of the first consumer of the same consumer group. The checkers use it to
-  // identify the group.
+  // Returns the index of the first consumer of the same consumer group and topic. The checkers use
+  // it to identify the group.
   std::uint32_t first_member(std::uint32_t consumer) const {
     const std::string& group = consumers.at(consumer).group;
     if (group.empty()) return consumer;
     std::uint32_t first = 0;
-    while (consumers[first].group != group) ++first;
+    while (consumers[first].group != group || consumers[first].topic != consumers[consumer].topic)
+      ++first;
     return first;
   }
   // Returns the first members of the consumer groups that read a topic.

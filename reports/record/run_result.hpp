@@ -610,8 +610,12 @@ struct RunResult {
   std::set<std::string> unconsulted_keys = {};
   std::optional<ApplicationReport> application = std::nullopt;  // Set if the drill has programs.
 
-  // Returns false if only the user's programs have sent, so that there are no sends to measure.
+  // Returns false if only the user's programs have sent.
   bool has_own_load() const { return !application || application->has_own_load; }
+  // Returns false if there are no sends to measure.
+  bool has_sends() const { return has_own_load() || application->messages.sent > 0; }
+  // Returns false if the checks of an application say whether it has worked.
+  bool is_judged_by_sends() const { return has_own_load() || application->checks.empty(); }
 
   // Of the faults that broke something the one with the longest outage, to which `rto` and the
   // explanation of a loss refer; among equals the first. Null if there was none.

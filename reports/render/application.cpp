@@ -11,10 +11,13 @@
 namespace drydock::reports {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KeySighting, fact, program, at_ns)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailedKey, key, seen, after)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailedKey, key, seen, after, stage, where, messages)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FactSummary, name, lines, keys, first_ns, last_ns,
                                    longest_gap_ns)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProgramSummary, name, starts, crashes, last_crash)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProgramSummary, name, starts, crashes, last_crash, sent,
+                                   half_messages, committed, calls)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageCounts, sent, acknowledged, one_way, stored, delivered,
+                                   committed, retried, dead, undecoded)
 
 namespace {
 
@@ -32,6 +35,8 @@ nlohmann::json check_json(const CheckReport& report) {
                          {"broken_by_final_power_loss", report.broken_by_final_power_loss},
                          {"examined", report.examined},
                          {"failed", report.failed},
+                         {"stages", report.stages},
+                         {"unconfirmed", report.unconfirmed},
                          {"keys", report.keys}};
   if (report.redeliveries) json["redeliveries"] = *report.redeliveries;
   return json;
@@ -49,7 +54,9 @@ CheckReport check_from(const nlohmann::json& json) {
       .keys = json.at("keys"),
       .answered = json.at("answered"),
       .tested = json.at("tested"),
-      .broken_by_final_power_loss = json.at("broken_by_final_power_loss")};
+      .broken_by_final_power_loss = json.at("broken_by_final_power_loss"),
+      .stages = json.at("stages"),
+      .unconfirmed = json.at("unconfirmed")};
   if (json.contains("redeliveries")) report.redeliveries = json.at("redeliveries");
   return report;
 }
@@ -108,6 +115,8 @@ nlohmann::json application_json(const ApplicationReport& application) {
           {"facts", application.facts},
           {"checks", checks},
           {"redeliveries", application.redeliveries},
+          {"messages", application.messages},
+          {"cluster_is_down", application.cluster_is_down},
           {"stalls", application.stalls},
           {"doubts", doubts_json(application.doubts)}};
 }
@@ -117,7 +126,9 @@ ApplicationReport application_from(const nlohmann::json& json) {
                                 .programs = json.at("programs"),
                                 .facts = json.at("facts"),
                                 .redeliveries = json.at("redeliveries"),
-                                .stalls = json.at("stalls")};
+                                .stalls = json.at("stalls"),
+                                .messages = json.at("messages"),
+                                .cluster_is_down = json.at("cluster_is_down")};
   for (const nlohmann::json& check : json.at("checks"))
     application.checks.push_back(check_from(check));
   for (const nlohmann::json& doubt : json.at("doubts"))

@@ -215,13 +215,14 @@ void add_refusals(const std::vector<const CellResult*>& cells, Brief& brief) {
   }
 }
 
-// Without Drydock's producers, the columns of the checks replace those of the sends.
+// Without Drydock's producers, the longest pause of the checks replaces the outage of the sends.
 void add_checks(const DrillResult& result, const std::vector<const CellResult*>& cells,
                 Brief& brief) {
   const Rows columns = check_columns(cells);
   for (std::size_t i = 0; i < columns.size(); ++i) {
     std::vector<std::string>& row = brief.table[i];
-    if (!result.facts.has_own_load) row.erase(row.begin() + 1, row.end() - 1);
+    if (!result.facts.has_own_load)
+      row.erase(row.begin() + (result.facts.has_sends ? 2 : 1), row.end() - 1);
     row.insert(row.end() - 1, columns[i].begin(), columns[i].end());
   }
   std::ranges::move(check_notes(result, cells), std::back_inserter(brief.notes));
@@ -258,7 +259,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
          outage_in_words(summary), verdict_in_words(cell->verdict)});
   }
   if (facts.has_checks) add_checks(result, cells, brief);
-  if (!facts.has_own_load) return;
+  if (!facts.has_own_load && facts.has_checks) return add_explanations(result, brief);
   add_groups(cells, brief);
   add_failovers(cells, brief);
   add_consumers(cells, brief);
@@ -301,7 +302,11 @@ Brief brief_of(const DrillResult& result) {
   Brief brief;
   brief.judgement = judge(result);
   brief.hint = "Details: --verbose, or --out DIR.";
-  if (result.facts.has_own_load) brief.explanations = explanations_of(result);
+  if (result.facts.has_sends) brief.explanations = explanations_of(result);
+  // The network does not show every failed send of a program, so it explains only losses.
+  if (!result.facts.has_own_load)
+    std::erase_if(brief.explanations,
+                  [](const Explanation& each) { return each.symptom.has_value(); });
   brief.warnings = warning_notes(result.facts.notes);
   if (result.study) {
     describe_study(result, brief);

@@ -183,7 +183,7 @@ std::string render_markdown(const DrillResult& result) {
                         facts.notes.in(NoteList::unsimulated));
   text += "\n## Details\n\n";
   if (facts.has_checks) text += markdown_table(check_rows(brief.cells));
-  if (facts.has_own_load)
+  if (facts.has_sends)
     text +=
         markdown_details(result, brief) + "\n" + markdown_cells(result) + markdown_groups(result);
   text += markdown_list("Metrics that moved before the first failed send, with the median lead",

@@ -426,7 +426,7 @@ std::string first_screen(const DrillResult& result, std::size_t width) {
 std::string render_text(const DrillResult& result, std::size_t width) {
   const DrillFacts& facts = result.facts;
   std::string out;
-  if (facts.has_own_load) out = sends_in_full(result, width);
+  if (facts.has_sends) out = sends_in_full(result, width);
   if (facts.has_checks)
     out += (out.empty() ? "" : "\n") + table_of(check_rows(by_interest(result)), "llrrrr");
   for (const std::string& part :

@@ -5,6 +5,7 @@ checker_sources += files(
   'outage_timeline.cpp',
   'recovery.cpp',
   'rto.cpp',
+  'silences.cpp',
   'stages.cpp',
   'steady.cpp',
   'unstorable.cpp',

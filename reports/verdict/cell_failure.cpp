@@ -26,7 +26,8 @@ Breach breach_of(const CellResult& cell, const RunResult& run) {
     return Breach::loss;
   if (run.deliveries.expired_unread > 0 && breaks(cell, run, Metric::expired_unread))
     return Breach::unread;
-  if (run.verdict == Verdict::safety || !run.has_own_load()) return Breach::other;
+  if (run.verdict == Verdict::safety || !run.is_judged_by_sends() || !run.has_sends())
+    return Breach::other;
   if (std::ranges::count(run.faults, "disk.fill", &FaultFact::kind) > 0 &&
       run.health.first(TroubleKind::disk_full) == nullptr &&
       (breaks(cell, run, Metric::status, /*from_below=*/true) ||
@@ -37,7 +38,7 @@ Breach breach_of(const CellResult& cell, const RunResult& run) {
 }
 
 TypedCause cause_of_failure(const CellResult& cell, const RunResult& run, Breach breach) {
-  if (!run.has_own_load()) return {};
+  if (!run.has_sends()) return {};
   if (breach == Breach::loss) return cause_in(run, std::nullopt);
   for (const auto& [metric, symptom] :
        {std::pair(Metric::expired_unread, Symptom::unread),
@@ -50,7 +51,7 @@ TypedCause cause_of_failure(const CellResult& cell, const RunResult& run, Breach
         std::pair(Metric::rto_client, Symptom::outage)}) {
     if (breaks(cell, run, metric)) return cause_in(run, symptom);
   }
-  return run.verdict == Verdict::liveness && writes_stayed_down(run)
+  return run.verdict == Verdict::liveness && run.has_own_load() && writes_stayed_down(run)
              ? cause_in(run, Symptom::outage)
              : TypedCause();
 }

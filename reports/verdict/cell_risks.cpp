@@ -19,7 +19,7 @@ class RiskFinder {
   std::vector<RiskNote> find() {
     for (const Account& account : run_.accounts) find_in(account);
     find_outages();
-    if (run_.application) find_crashes(*run_.application);
+    if (run_.application) find_in(*run_.application);
     for (const CopyAudit& copy : run_.copies) find_in(copy);
     for (const Trouble& trouble : run_.health.troubles) find_in(trouble);
     for (const FaultFact& fault : run_.faults) find_unread_damage(fault);
@@ -84,7 +84,19 @@ class RiskFinder {
     }
   }
 
-  void find_crashes(const ApplicationReport& application) {
+  void find_in(const ApplicationReport& application) {
+    if (!application.has_own_load && !run_.loss.lost.empty())
+      add(RiskKind::loss,
+          "the brokers lost " + counted(std::ssize(run_.loss.lost), "acked message"));
+    if (!application.has_own_load && run_.deliveries.skipped > 0)
+      add(RiskKind::skipped, "a consumer skipped " + counted(run_.deliveries.skipped, "message"));
+    if (application.cluster_is_down) add(RiskKind::stays_down, "the cluster took no writes again");
+    for (const CheckReport& report : application.checks) {
+      if (report.unconfirmed == 0) continue;
+      add(RiskKind::unconfirmed,
+          fmt::format("{} has {} without SEND_OK, which RocketMQ may lose", report.check.fact,
+                      counted(report.unconfirmed, "key")));
+    }
     for (const ProgramSummary& program : application.programs) {
       if (program.crashes == 0) continue;
       add(RiskKind::program_crash,
@@ -95,7 +107,7 @@ class RiskFinder {
 
   void find_outages() {
     using enum Metric;
-    if (!run_.fault_took_effect() || run_.all_sent || !run_.has_own_load() ||
+    if (!run_.fault_took_effect() || run_.all_sent || !run_.has_sends() ||
         predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
       return;
     if (!run_.rto.fault_ns || !run_.rto.client_ns)

@@ -30,6 +30,7 @@ class RunJudge {
       fail(Verdict::harness, "nondeterminism",
            "nondeterminism: " + run_.divergence.substr(0, run_.divergence.find('\n')));
     }
+    if (run_.application) judge_checks(*run_.application);
     for (const Damage& damage : damage_of(run_, expectations_))
       fail(Verdict::safety, damage.checker, damage.text);
     find_failed_first_starts();
@@ -42,7 +43,8 @@ class RunJudge {
     }
     const LossReport& loss = run_.loss;
     if (loss.acked == 0 && loss.failed + loss.unknown_stored + loss.unknown_absent > 0 &&
-        !expects_failed_start() && !expects(Metric::send_acked, 0))
+        !expects_failed_start() && !expects(Metric::send_acked, 0) &&
+        (run_.has_own_load() || run_.health.sends_failed() > 0))
       fail(Verdict::liveness, "no-ack", "no send succeeded");
     if (!loss.read) doubt_unread_store();
     // A signature that names one expectation means that the run answers the others.
@@ -90,7 +92,7 @@ class RunJudge {
           {DoubtKind::store_unread, "the store could not be read back",
            failed_start ? "A broker failed to start; if the drill means that, expect failed_starts."
                         : "Lengthen phases/heal until every group has a master that serves.",
-           !expects_failed_start() && run_.has_own_load()});
+           !expects_failed_start() && run_.is_judged_by_sends()});
     if (!run_.note.empty()) run_.doubts.back().text += " (" + run_.note + ")";
   }
 
@@ -108,7 +110,7 @@ class RunJudge {
     }
   }
 
-  void judge_application(const ApplicationReport& application) {
+  void judge_checks(const ApplicationReport& application) {
     for (const CheckReport& report : application.checks) {
       const FactCheck& check = report.check;
       if (!report.answered || report.failed == 0 || allow(expectations_, metric_of(check.kind)))
@@ -116,6 +118,9 @@ class RunJudge {
       const std::string_view kind = kCheckKindNames.at(static_cast<std::size_t>(check.kind));
       fail(Verdict::safety, std::string(kind) + "-" + check.fact, failure_text(report));
     }
+  }
+
+  void judge_application(const ApplicationReport& application) {
     for (const std::string& stall : application.stalls) {
       if (!allow(expectations_, Metric::check_stalls))
         fail(Verdict::liveness, "application-stalled", stall);
@@ -182,7 +187,9 @@ class RunJudge {
 
   void find_stalls(const std::optional<Stall>& stall) {
     // A drill with the phase `repair` foresees this outage, so it is a risk.
-    if (run_.health.first(TroubleKind::repair) != nullptr || !run_.has_own_load()) return;
+    if (run_.health.first(TroubleKind::repair) != nullptr || !run_.is_judged_by_sends() ||
+        !run_.has_sends())
+      return;
     if (demands_ == Demands::safety || run_.all_sent || expects_failed_start() ||
         expects(Metric::rto, std::nullopt) || expects(Metric::rto_fault, std::nullopt))
       return;

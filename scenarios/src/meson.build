@@ -1,6 +1,7 @@
 subdir('drill')
 subdir('workload')
 subdir('audit')
+subdir('ledger')
 subdir('cluster')
 subdir('ha')
 subdir('loader')

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 
+#include "engine/runtime/network_tap.hpp"
 #include "sim/kernel/kernel.hpp"
 #include "sim/net/link.hpp"
 #include "sim/net/segment.hpp"
@@ -50,6 +51,7 @@ struct NetworkCore {
   SegmentPool segments;
   IntrusiveList connections;  // By id.
   std::uint32_t connections_made = 0;
+  NetworkTap* tap = nullptr;
   std::uint32_t held_by_processes = 0;  // Streams and listeners.
 };
 

@@ -11,4 +11,5 @@ sim_sources += files(
   'sender.cpp',
   'socket.cpp',
   'stream.cpp',
+  'tapping.cpp',
 )

@@ -58,6 +58,8 @@ class SimNetwork : public HostListener {
   // Latencies and losses of all links are others from now on: see RandomStream::reseed.
   void reseed(std::uint64_t branch);
 
+  // `tap` may be null.
+  void set_tap(NetworkTap* tap) { core_.tap = tap; }
   const NetworkCounters& counters() const { return core_.counters; }
   // Segments that wait, travel or are unread: 0 in a network at rest.
   std::size_t segments_in_use() const { return core_.segments.in_use(); }

@@ -20,7 +20,7 @@ void Socket::wake_poller_if_writable() {
 std::size_t Socket::write_some(const SharedBytes& bytes) {
   sender_.absorb();
   const std::size_t count = std::clamp<std::int64_t>(sender_.space(), 0, std::ssize(bytes));
-  if (count > 0) sender_.queue(bytes.slice(0, count));
+  if (count > 0) queue(bytes.slice(0, count));
   if (count < bytes.size()) poll_writable();
   return count;
 }

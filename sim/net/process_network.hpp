@@ -22,6 +22,7 @@ class ProcessNetwork final : public Network {
   std::unique_ptr<SimStream> start_connect(Endpoint to, const KeepAlive& keep_alive,
                                            std::uint16_t port = 0);
   SimNetwork& whole() const { return network_; }
+  SimProcess& process() const { return process_; }
   HostStack& stack() const { return host_; }
 
   // Descriptors of its sockets.

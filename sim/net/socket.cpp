@@ -16,7 +16,8 @@ Socket::Socket(Connection& connection, HostStack& host, Link& out, Socket& peer)
       receiver_(core_.segments, core_.options.receive_window_bytes),
       sender_(*this, core_, connection.id()),
       handshake_timer_(*this, connection.id(), &Socket::on_handshake_timer),
-      keep_alive_timer_(*this, connection.id(), &Socket::on_keep_alive) {}
+      keep_alive_timer_(*this, connection.id(), &Socket::on_keep_alive),
+      delay_timer_(*this, connection.id(), &Socket::on_delay_over) {}
 
 // ---- The process that holds it ----
 
@@ -28,6 +29,8 @@ void Socket::hold(SimStream& stream) {
 bool Socket::try_read(std::size_t max_bytes, Result<ByteChain>& result) {
   if (receiver_.has_unread()) {
     result = receiver_.take(max_bytes);
+    if (core_.tap != nullptr) [[unlikely]]
+      core_.tap->was_read(transfer_of(result->flatten()));
     const bool alive = state_ == State::established;
     if (alive && receiver_.wants_update()) acknowledge(core_.kernel.now());
     return true;
@@ -57,7 +60,7 @@ bool Socket::start_write(Stream::WriteAwaiter& writer) {
   sender_.absorb();
   SharedBytes& bytes = writer.bytes();
   if (static_cast<std::int64_t>(bytes.size()) <= sender_.space()) [[likely]] {
-    if (!bytes.empty()) sender_.queue(std::move(bytes));
+    if (!bytes.empty()) queue(std::move(bytes));
     return true;
   }
   write_cut_short_ = true;
@@ -79,17 +82,18 @@ Stream::WriteAwaiter* Socket::feed_writer() {
   SharedBytes& bytes = writer.bytes();
   const auto room = static_cast<std::size_t>(std::max<std::int64_t>(sender_.space(), 0));
   if (room >= bytes.size()) {
-    sender_.queue(std::move(bytes));
+    queue(std::move(bytes));
     write_cut_short_ = false;
     return &writer;
   }
   if (room == 0) return nullptr;
-  sender_.queue(bytes.slice(0, room));
+  queue(bytes.slice(0, room));
   bytes = bytes.slice(room, bytes.size() - room);
   return nullptr;
 }
 
 void Socket::finish_writing() {
+  if (has_delayed_writes()) send_delayed();
   if (state_ == State::established && !sender_.finished()) sender_.queue_fin();
 }
 
@@ -99,6 +103,9 @@ void Socket::reset() {
 }
 
 void Socket::close() {
+  if (has_delayed_writes()) send_delayed();
+  if (core_.tap != nullptr && this == &connection_.client())
+    core_.tap->closed(connection_.id(), error_ || receiver_.finished());
   stream_ = nullptr;
   if (state_ == State::established && receiver_.has_unread()) {
     send_reset();

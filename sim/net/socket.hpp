@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "engine/runtime/network.hpp"
+#include "sim/net/core.hpp"
 #include "sim/net/receiver.hpp"
 #include "sim/net/sender.hpp"
 
@@ -103,6 +104,18 @@ class Socket {
     Action action_;
   };
 
+  void queue(SharedBytes bytes) {
+    if (core_.tap == nullptr) [[likely]]
+      return sender_.queue(std::move(bytes));
+    queue_tapped(std::move(bytes));
+  }
+  // The tap (tapping.cpp).
+  TappedTransfer transfer_of(const SharedBytes& bytes) const;
+  void queue_tapped(SharedBytes bytes);
+  bool has_delayed_writes() const { return !delayed_.empty(); }
+  void on_delay_over();
+  void send_delayed();
+
   void send(SegmentKind kind);
   void send_reset();
   void acknowledge(std::int64_t sent_at);
@@ -145,6 +158,8 @@ class Socket {
   KeepAlive keep_alive_;
   Timer handshake_timer_;
   Timer keep_alive_timer_;
+  std::vector<SharedBytes> delayed_;  // The writes that the tap has delayed.
+  Timer delay_timer_;
 };
 
 }  // namespace drydock::sim

@@ -15,6 +15,8 @@ SimStream::~SimStream() {
   socket_.close();
 }
 
+SimProcess& SimStream::process() const { return owner_.process(); }
+
 Endpoint SimStream::local() const { return socket_.connection().end_of(socket_); }
 Endpoint SimStream::peer() const { return socket_.connection().end_of(socket_.peer()); }
 

@@ -7,6 +7,7 @@
 namespace drydock::sim {
 
 class ProcessNetwork;
+class SimProcess;
 
 class SimStream final : public Stream {
  public:
@@ -14,6 +15,7 @@ class SimStream final : public Stream {
   SimStream(ProcessNetwork& owner, Socket& socket);
   ~SimStream() override;
 
+  SimProcess& process() const;
   Socket& socket() const { return socket_; }
   void finish_writing() override { socket_.finish_writing(); }
   void reset() override { socket_.reset(); }

@@ -130,6 +130,8 @@ class Supervisor {
   // none when it begins a new connection.
   virtual void transferred(std::uint16_t /*port*/, Endpoint /*peer*/, bool /*sent*/,
                            const SharedBytes& /*bytes*/) {}
+  // The program continues after a write or a read of a connection when this has completed.
+  virtual Task<void> after_transfer() { co_return; }
   // The program has opened a real file, which it knows as `name`.
   virtual void uses_real_file(const std::string& /*name*/, const std::string& /*real*/) {}
   // The program has listed a real directory. `digest` covers the names and types of its entries.

@@ -184,6 +184,7 @@ Task<SharedBytes> SocketFile::read(Call& call, Word /*offset*/, Word length) {
   socket.try_read(length, taken);
   SharedBytes bytes = taken->flatten();
   report(call, false, bytes);
+  co_await call.process.supervisor.after_transfer();
   co_return bytes;
 }
 
@@ -198,6 +199,7 @@ Task<Word> SocketFile::write(Call& call, Word& /*offset*/, SharedBytes bytes) {
             stream_->socket().write_some(bytes.slice(written, bytes.size() - written));
         if (count > 0) report(call, true, bytes.slice(written, count));
         written += count;
+        co_await call.process.supervisor.after_transfer();
       }
       if (written == bytes.size()) co_return std::ssize(bytes);
       co_await call.await_change(*this, timeout);

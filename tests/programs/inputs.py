@@ -145,7 +145,7 @@ def refusals(session):
         refused("/programs/extra" + place, programs={"extra": program})
     refused("/programs", checks=None)
     refused("/programs", checks=[])
-    refused("/expectations/0/every_run", expectations=["rto < 5 s"])
+    refused("/expectations/0/every_run", expectations=["send.failed = 0"])
     refused("/checks/0", checks=[{"every": "accepted"}])
     refused("/checks/0/in", checks=[{"every": "accepted", "in": "accepted"}])
     refused("/checks/0/every", checks=[EVERY | {"every": "acepted"}])

@@ -163,7 +163,7 @@ class Audit {
     if (store_.damaged.size() > damaged_before) {
       store_.damaged.back().bytes = at + present - store_.damaged.back().physical_offset;
     } else {
-      walk_log_file(at + walked, window_, names_, store_);
+      walk_log_file(at + walked, window_, names_, store_, request_.key_of);
     }
     co_return true;
   }
@@ -178,7 +178,7 @@ class Audit {
       window_.insert(window_.end(), piece.span().begin(), piece.span().end());
       const WholeMessages whole = whole_messages(window_);
       walk_log_file(at + static_cast<std::int64_t>(all.bytes),
-                    std::span(window_).first(whole.bytes), names_, store_);
+                    std::span(window_).first(whole.bytes), names_, store_, request_.key_of);
       if (store_.damaged.size() > damaged_before) break;
       window_.erase(window_.begin(), window_.begin() + static_cast<std::ptrdiff_t>(whole.bytes));
       all = {all.bytes + whole.bytes, whole.blank_bytes};
@@ -225,7 +225,7 @@ class Audit {
         std::min<std::int64_t>(entry.record_bytes, end_of(file) - entry.physical_offset);
     Result<ByteChain> bytes = co_await read(file, at, length);
     if (!bytes) co_return failed("read", file.path, bytes.error());
-    add_message_at(entry.physical_offset, bytes->flatten().span(), names_, store_);
+    add_message_at(entry.physical_offset, bytes->flatten().span(), names_, store_, request_.key_of);
     co_return true;
   }
 

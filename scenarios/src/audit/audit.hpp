@@ -10,6 +10,7 @@
 #include "engine/runtime/context.hpp"
 #include "reports/record/final_store.hpp"
 #include "scenarios/src/audit/index_check.hpp"
+#include "scenarios/src/audit/log_walk.hpp"
 
 namespace drydock::scenarios {
 
@@ -31,6 +32,7 @@ struct AuditRequest {
   // empty, and its answer replaces `end_offset`.
   std::optional<Endpoint> pool_owner = {};
   bool bypasses_pool = false;  // True if that broker's log is not written through its pool.
+  KeyOfRecord key_of = {};
 };
 
 // Lets a second pass, in which the broker dispatches the end of its log, and waits for as long as

@@ -16,7 +16,8 @@ bool read_number(std::string_view text, std::uint64_t& number) {
   return !text.empty() && error == std::errc() && end == text.data() + text.size();
 }
 
-reports::StoredCopy copy_of(const DecodedRecord& record, std::int64_t at, QueueNames& names) {
+reports::StoredCopy copy_of(const DecodedRecord& record, std::int64_t at, QueueNames& names,
+                            const KeyOfRecord& key_of) {
   reports::StoredCopy copy;
   copy.physical_offset = at;
   copy.record_bytes = record.total_bytes;
@@ -29,13 +30,19 @@ reports::StoredCopy copy_of(const DecodedRecord& record, std::int64_t at, QueueN
   copy.torn_properties = other || record.properties.find('\0') != std::string_view::npos;
   copy.intact =
       copy.key_known && record.body_checksum_right && !other && is_body_of(copy.key, record.body);
+  if (const std::optional<std::uint64_t> key = key_of ? key_of(record) : std::nullopt) {
+    copy.key = *key;
+    copy.key_known = true;
+    copy.attempt = 0;
+    copy.intact = record.body_checksum_right && !other;
+  }
   if (record.has_queue_entry) copy.queue = names.index_of(record.topic, record.queue_id);
   return copy;
 }
 
 void add_message(const DecodedRecord& record, std::int64_t at, QueueNames& names,
-                 reports::FinalStore& store) {
-  store.copies.push_back(copy_of(record, at, names));
+                 reports::FinalStore& store, const KeyOfRecord& key_of) {
+  store.copies.push_back(copy_of(record, at, names, key_of));
   if (auto deferred = deferred_record_of(record, store.read_at_ms))
     store.deferred.push_back(std::move(*deferred));
 }
@@ -51,7 +58,7 @@ std::string fault_of(const DecodedRecord& record, std::int64_t offset) {
 }  // namespace
 
 void walk_log_file(std::int64_t begin, std::span<const std::byte> bytes, QueueNames& names,
-                   reports::FinalStore& store) {
+                   reports::FinalStore& store, const KeyOfRecord& key_of) {
   std::size_t at = 0;
   while (at < bytes.size()) {
     const std::optional<EntryHead> entry = entry_head(bytes.subspan(at));
@@ -68,16 +75,17 @@ void walk_log_file(std::int64_t begin, std::span<const std::byte> bytes, QueueNa
       store.damaged.push_back({offset, rest, why});
       return;
     }
-    if (record.kind == DecodedRecord::Kind::message) add_message(record, offset, names, store);
+    if (record.kind == DecodedRecord::Kind::message)
+      add_message(record, offset, names, store, key_of);
     at += static_cast<std::size_t>(record.total_bytes);
   }
 }
 
 void add_message_at(std::int64_t offset, std::span<const std::byte> bytes, QueueNames& names,
-                    reports::FinalStore& store) {
+                    reports::FinalStore& store, const KeyOfRecord& key_of) {
   const DecodedRecord record = decode_record(bytes);
   if (record.kind != DecodedRecord::Kind::message || !fault_of(record, offset).empty()) return;
-  add_message(record, offset, names, store);
+  add_message(record, offset, names, store, key_of);
 }
 
 }  // namespace drydock::scenarios

@@ -121,7 +121,7 @@ DecodedRecord decode_message(std::span<const std::byte> bytes, std::uint32_t mag
   const std::uint32_t transaction = flags & kTransactionMask;
   record.has_queue_entry =
       transaction != kTransactionPrepared && transaction != kTransactionRolledBack;
-  cursor.take(8);  // bornTimestamp
+  record.born_ms = static_cast<std::int64_t>(cursor.integer(8));
   cursor.take((flags & kBornHostV6) != 0 ? 20 : 8);
   record.store_ms = static_cast<std::int64_t>(cursor.integer(8));
   cursor.take((flags & kStoreHostV6) != 0 ? 20 : 8);

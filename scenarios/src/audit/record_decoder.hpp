@@ -37,6 +37,7 @@ struct DecodedRecord {
   std::int32_t queue_id = 0;
   std::int64_t queue_offset = 0;
   std::int64_t store_ms = 0;  // storeTimestamp: ms since the Unix epoch.
+  std::int64_t born_ms = 0;
   std::int32_t reconsume_times = 0;
   // False for the half and the rolled back messages of a transaction.
   bool has_queue_entry = false;

@@ -1,7 +1,8 @@
 // scenarios/src/cluster is a drill's cluster in any world and any HA mode.
 //
 //   nodes, programs  the node table, and the program of each kind of node
-//   command_nodes    the user's own programs; message_watch follows their messages
+//   command_nodes    the user's own programs
+//   wire_watch, aims their connections, and the faults that wait for a point in them
 //   supervisor       when nodes start and stop
 //   deployment       what the HA mode adds
 //   event_log        what the brokers reported about their stores
@@ -22,6 +23,7 @@
 #include "scenarios/src/cluster/selectors.hpp"
 #include "scenarios/src/cluster/supervisor.hpp"
 #include "scenarios/src/cluster/upgrades.hpp"
+#include "scenarios/src/cluster/wire_watch.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/workload/recorder.hpp"
 
@@ -75,6 +77,7 @@ class Cluster final : private WorldListener {
   EventLog events;
   Actions actions{*this};
   Upgrades upgrades{*this};
+  WireWatch wire{*this};
   CommandNodes commands{*this};
   std::unique_ptr<Deployment> deployment;
   std::vector<Endpoint> name_servers;

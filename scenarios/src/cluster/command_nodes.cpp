@@ -15,15 +15,10 @@ constexpr std::size_t kLastLines = 4;
 constexpr std::size_t kShownLineBytes = 240;
 // The pause before a restart doubles with each crash, up to this time.
 constexpr Duration kRestartPauseMax = Duration::s(16);
-constexpr std::uint16_t kVipPortDistance = 2;  // MixAll.brokerVIPChannel
 
 // The frames of a stack trace would push its message out of the last lines.
 bool is_stack_frame(std::string_view line) {
   return line.starts_with('\t') || line.find_first_not_of(' ') == std::string_view::npos;
-}
-
-BrokerConfiguration first_broker_of(const Cell& cell) {
-  return cell.brokers.empty() ? BrokerConfiguration() : cell.brokers.front();
 }
 
 }  // namespace
@@ -93,18 +88,17 @@ std::string CommandNode::obstacle() const {
   return fmt::format("no line matched '{}'. {}", spec.ready_line, last_lines());
 }
 
-bool CommandNode::printed(int stream, const std::string& line, const Secrets& secrets) {
+void CommandNode::printed(int stream, const std::string& line, const Secrets& secrets) {
   const std::int64_t now_ns = all_.cluster_.world.timeline().now_ns();
   std::string shown = secrets.hidden(line);
   if (shown.size() > kShownLineBytes) shown.replace(kShownLineBytes, std::string::npos, "...");
   if (all_.on_line) all_.on_line({now_ns, spec.name, shown});
   if (!is_stack_frame(line)) last_lines_.push_back(std::move(shown));
   if (last_lines_.size() > kLastLines) last_lines_.pop_front();
-  bool is_due = false;
   try {
     if (!has_sign_ && ready_pattern_ && ready_pattern_->find(line)) has_sign_ = true;
     // A verifier's pattern often takes any line, so its warnings must not count.
-    if (spec.role == CommandRole::verifier && stream != 1) return false;
+    if (spec.role == CommandRole::verifier && stream != 1) return;
     for (const auto& [name, pattern] : patterns_) {
       const std::optional<LinePattern::Match> match = pattern.find(line);
       if (!match) continue;
@@ -114,28 +108,19 @@ bool CommandNode::printed(int stream, const std::string& line, const Secrets& se
             "or add the text around the key to the pattern. {}",
             name, spec.name, last_lines());
       }
-      is_due |= all_.add_line(
-          name, {secrets.hidden(match->key), secrets.hidden(match->group), now_ns, spec.name});
+      all_.facts.at(name).add(
+          {secrets.hidden(match->key), secrets.hidden(match->group), now_ns, spec.name});
+      all_.cluster_.wire.aims.reach({faults::ProgramPoint::Kind::fact, name}, spec.name);
     }
   } catch (const std::runtime_error&) {
     all_.failure = fmt::format(
         "a pattern of {} takes too many steps; remove its nested repetitions", spec.name);
   }
-  return is_due;
 }
 
-void CommandNode::transferred(std::uint16_t port, Endpoint peer, bool sent,
-                              const SharedBytes& bytes) {
-  const Cluster& cluster = all_.cluster_;
-  for (const Node* const broker : cluster.nodes.brokers()) {
-    const Endpoint usual{peer.address, broker->conf().listen_port};
-    if ((peer.port != usual.port && peer.port + kVipPortDistance != usual.port) ||
-        !cluster.deployment->listens_at(*broker, usual))
-      continue;
-    return all_.messages.take({spec.name, node.incarnations, port, broker->group}, sent, bytes,
-                              cluster.world.timeline().now_ns());
-  }
-}
+void CommandNode::will_sync() { all_.cluster_.wire.aims.reach_effect(spec.name); }
+
+bool CommandNode::take_due_fault() { return all_.cluster_.wire.aims.take_due(); }
 
 void CommandNode::exited(int status, const std::string& hint) {
   status_ = status;
@@ -156,8 +141,8 @@ void CommandNode::ended() {
         return subject == faults::Subject::host || subject == faults::Subject::links ||
                subject == faults::Subject::node;
       });
-  all_.messages.ended(spec.name, node.incarnations, may_be_unnoticed,
-                      cluster.world.timeline().now_ns());
+  cluster.wire.work.ended(spec.name, node.incarnations, may_be_unnoticed,
+                          cluster.world.timeline().now_ns());
   if (spec.role == CommandRole::step && !is_ready())
     all_.failed_steps.push_back(
         fmt::format("the step {} did not succeed: {}", spec.name, obstacle()));
@@ -184,8 +169,7 @@ void CommandNode::ended() {
       node, std::min(Duration::s(std::int64_t{1} << doublings), kRestartPauseMax));
 }
 
-CommandNodes::CommandNodes(Cluster& cluster)
-    : messages(first_broker_of(cluster.cell), kWallOffsetNs / 1'000'000), cluster_(cluster) {
+CommandNodes::CommandNodes(Cluster& cluster) : cluster_(cluster) {
   for (const CommandSpec& spec : cluster.drill.application.programs) {
     nodes_.emplace_back(
         *this, spec,
@@ -211,19 +195,6 @@ std::optional<faults::Undo> CommandNodes::apply(const faults::Hit& hit) {
     return faults::permanent(true);
   }
   return faults::permanent(false);
-}
-
-void CommandNodes::at_fact(const std::string& name, std::uint64_t lines, Wakeup& wakeup) {
-  triggers_.push_back({name, lines, &wakeup});
-}
-
-bool CommandNodes::add_line(const std::string& fact, reports::FactLine line) {
-  facts.at(fact).add(std::move(line));
-  for (FactTrigger& trigger : triggers_) {
-    if (trigger.fact == fact && --trigger.lines == 0)
-      cluster_.world.timeline().post_first(*trigger.wakeup);
-  }
-  return std::erase_if(triggers_, [](const FactTrigger& each) { return each.lines == 0; }) > 0;
 }
 
 }  // namespace drydock::scenarios

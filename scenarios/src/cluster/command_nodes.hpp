@@ -6,7 +6,6 @@
 
 #include "reports/facts/facts.hpp"
 #include "reports/record/run_timeline.hpp"
-#include "scenarios/src/cluster/message_watch.hpp"
 #include "scenarios/src/cluster/nodes.hpp"
 #include "scenarios/src/drill/line_pattern.hpp"
 #include "scenarios/src/world/command.hpp"
@@ -41,9 +40,10 @@ class CommandNode final : CommandWatcher {
   ProgramSpec next_incarnation();
   void ended();
   std::string ending_text() const;
-  bool printed(int stream, const std::string& line, const Secrets& secrets) override;
+  void printed(int stream, const std::string& line, const Secrets& secrets) override;
   void listens(std::uint16_t port) override { has_sign_ = has_sign_ || port == spec.ready_port; }
-  void transferred(std::uint16_t port, Endpoint peer, bool sent, const SharedBytes& bytes) override;
+  void will_sync() override;
+  bool take_due_fault() override;
   void exited(int status, const std::string& hint) override;
   void child_failed(const std::string& what) override;
 
@@ -69,11 +69,8 @@ class CommandNodes {
   void process_ended(const ProcessHandle& process);
   // Applies operator.run, and returns nothing for other faults.
   std::optional<faults::Undo> apply(const faults::Hit& hit);
-  // See faults::Targets::at_fact.
-  void at_fact(const std::string& name, std::uint64_t lines, Wakeup& wakeup);
 
   reports::Facts facts;
-  MessageWatch messages;
   // If it is not empty, it says which program has failed before any fault.
   std::string failure;
   std::vector<std::string> failed_steps;
@@ -83,18 +80,9 @@ class CommandNodes {
 
  private:
   friend class CommandNode;
-  struct FactTrigger {
-    std::string fact;
-    std::uint64_t lines = 0;
-    Wakeup* wakeup = nullptr;
-  };
-
-  // Returns true if that has triggered a fault.
-  bool add_line(const std::string& fact, reports::FactLine line);
 
   Cluster& cluster_;
   std::deque<CommandNode> nodes_;
-  std::vector<FactTrigger> triggers_;
 };
 
 }  // namespace drydock::scenarios

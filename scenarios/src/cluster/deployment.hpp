@@ -22,6 +22,8 @@ struct PhaseTimes {
   std::int64_t heal_ns = 0;
   std::int64_t settle_ns = 0;  // The end of the load.
   std::int64_t judge_ns = 0;
+  bool load_ended_early =
+      false;  // The clients of the user's application have exited by themselves.
 };
 
 class Deployment {

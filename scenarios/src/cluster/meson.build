@@ -1,10 +1,10 @@
 run_sources += files(
   'actions.cpp',
+  'aims.cpp',
   'cluster.cpp',
   'command_nodes.cpp',
   'elected_deployment.cpp',
   'event_log.cpp',
-  'message_watch.cpp',
   'nodes.cpp',
   'preparation.cpp',
   'programs.cpp',
@@ -13,4 +13,5 @@ run_sources += files(
   'supervisor.cpp',
   'upgrades.cpp',
   'vitals.cpp',
+  'wire_watch.cpp',
 )

@@ -97,8 +97,12 @@ faults::ProcessHandle* Selectors::process(const std::string& name) {
 
 void Selectors::terminate(const std::string& name) { cluster_.nodes.named(name)->terminate(); }
 
-void Selectors::at_fact(const std::string& name, std::uint64_t lines, Wakeup& wakeup) {
-  cluster_.commands.at_fact(name, lines, wakeup);
+// A fault of a program waits for that program's own messages.
+void Selectors::aim(const faults::ProgramPoint& point, const std::string& target,
+                    std::uint64_t times, Wakeup& wakeup) {
+  const bool is_own = point.kind != faults::ProgramPoint::Kind::fact &&
+                      cluster_.drill.application.program(target) != nullptr;
+  cluster_.wire.aims.add(point, is_own ? target : "", times, wakeup);
 }
 
 void Selectors::restart(const std::string& name) {

@@ -23,7 +23,8 @@ class Selectors final : public faults::Targets {
   std::int64_t level_of(faults::Gauge gauge) override;
   faults::ProcessHandle* process(const std::string& name) override;
   void terminate(const std::string& name) override;
-  void at_fact(const std::string& name, std::uint64_t lines, Wakeup& wakeup) override;
+  void aim(const faults::ProgramPoint& point, const std::string& target, std::uint64_t times,
+           Wakeup& wakeup) override;
   void restart(const std::string& name) override;
   std::optional<faults::Undo> apply(const faults::Hit& hit) override;
 

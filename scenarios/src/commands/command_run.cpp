@@ -39,15 +39,28 @@ class TracedCommand final : DrillNode {
       co_return give_up(
           fmt::format("it prints more than {} MiB; let it print less", kOutputBytesMax >> 20));
     co_await DrillNode::printed(stream, text);
-    if (!std::exchange(is_fault_due_, false)) co_return;
-    note("this line triggers a fault");
+    co_await meet_due_fault();
+  }
+
+  Task<void> after_transfer() override { return meet_due_fault(); }
+
+  Task<void> enter_file_call(const char* point, std::string_view path) override {
+    co_await DrillNode::enter_file_call(point, path);
+    if (point == nullptr || std::string_view(point) != "file.sync") co_return;
+    command_.watcher.will_sync();
+    co_await meet_due_fault();
+  }
+
+  Task<void> meet_due_fault() {
+    if (!command_.watcher.take_due_fault()) co_return;
+    note("a fault is due");
     co_await yield_to_fault();
   }
 
   void take_line(int stream, const std::string& line) override {
     const std::string text = line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0));
     write_log(run_.secrets.hidden(text));
-    is_fault_due_ |= command_.watcher.printed(stream, text, run_.secrets);
+    command_.watcher.printed(stream, text, run_.secrets);
   }
 
   void note(const std::string& text) override { DrillNode::note(run_.secrets.hidden(text)); }
@@ -60,15 +73,10 @@ class TracedCommand final : DrillNode {
         "{} ended in the background with status {}", child.process, status_of(child.ending))));
   }
   void listens(std::uint16_t port) override { command_.watcher.listens(port); }
-  void transferred(std::uint16_t port, Endpoint peer, bool sent,
-                   const SharedBytes& bytes) override {
-    command_.watcher.transferred(port, peer, sent, bytes);
-  }
 
   CommandsOfRun& run_;
   const CommandProgram& command_;
   std::size_t output_bytes_ = 0;
-  bool is_fault_due_ = false;
   bool is_ending_ = false;
 };
 

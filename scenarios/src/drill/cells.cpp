@@ -503,8 +503,8 @@ std::string set_options(const Drill& drill, const Settings& settings) {
 
 bool is_control(const Drill& drill, const Cell& cell) {
   const auto set = cell.id.find(kFaultAxis);
-  return !drill.application.checks.empty() && drill.fault_sets.size() > 1 && set != cell.id.end() &&
-         set->second == kNoFaults;
+  return (!drill.application.checks.empty() || !drill.has_own_load()) &&
+         drill.fault_sets.size() > 1 && set != cell.id.end() && set->second == kNoFaults;
 }
 
 bool applies_in(const Drill& drill, const reports::Expectation& expectation, const Cell& cell) {
@@ -568,6 +568,7 @@ Experiment make_experiment(Drill drill, const UserConfigurations& users, const S
   facts.id = drill.id;
   facts.title = drill.title;
   facts.has_checks = !drill.application.checks.empty();
+  facts.has_sends = drill.has_own_load() || drill.measures_programs();
   facts.has_own_load = drill.has_own_load();
   facts.scenario_file = drill.source.file;
   experiment.effective = effective_scenario(drill, expansion.files(), settings);

@@ -550,6 +550,8 @@ struct Drill {
   bool has_programs() const { return !application.programs.empty(); }
   // Returns false if only the user's programs send.
   bool has_own_load() const { return !has_programs() || !producers.empty(); }
+  // Returns true if the history has the messages of the user's programs.
+  bool measures_programs() const { return !has_own_load() && !brokers.empty(); }
 };
 
 // Returns the number of the broker's group.

@@ -20,6 +20,11 @@ bool has_part(reports::DrillPart part, const Drill& drill, const Cell& cell) {
         list, [&member](const auto& each) { return static_cast<bool>(std::invoke(member, each)); });
   };
   using enum reports::DrillPart;
+  // Only a run shows what the user's programs do.
+  if (drill.measures_programs() &&
+      (part == routed_producer || part == consumer || part == failing_consumer ||
+       part == delayed_producer || part == transactional_producer))
+    return true;
   switch (part) {
     case broker: return !drill.brokers.empty();
     case slave: return !drill.brokers.empty() && drill.brokers.size() > drill.groups.size();

@@ -4,6 +4,7 @@
 #include "engine/types/random_stream.hpp"
 #include "faults/plan/catalogue.hpp"
 #include "faults/plan/file_points.hpp"
+#include "faults/plan/program_points.hpp"
 #include "scenarios/src/drill/cells.hpp"
 #include "scenarios/src/drill/fault_members.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -57,9 +58,10 @@ nlohmann::json json_of(const faults::Trigger& trigger) {
     return {{key, after->index}, {"delay", text_of(after->delay)}};
   }
   const auto& point = std::get<faults::AtCrashPoint>(trigger);
-  const std::string fact = fact_of(trigger);
-  const char* const key = fact.empty() ? "crash_point" : "fact";
-  const std::string name = fact.empty() ? point_name(point) : fact;
+  const std::optional<faults::ProgramPoint> aimed = program_point_of(trigger);
+  const char* const key = aimed ? aimed->key() : "crash_point";
+  const std::string name = aimed ? aimed->name : point_name(point);
+  if (aimed && aimed->kind == faults::ProgramPoint::Kind::effect) return {{key, point.occurrence}};
   if (point.one_in > 0) return {{key, name}, {"one_in", point.one_in}};
   return {{key, name}, {"occurrence", point.occurrence}};
 }

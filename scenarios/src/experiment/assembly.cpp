@@ -11,6 +11,7 @@
 #include "scenarios/src/bind/bind.hpp"
 #include "scenarios/src/drill/conf_findings.hpp"
 #include "scenarios/src/experiment/catalogue.hpp"
+#include "scenarios/src/loader/defaults.hpp"
 #include "scenarios/src/loader/loader.hpp"
 #include "scenarios/src/loader/versions.hpp"
 #include "scenarios/src/readers/input_file.hpp"
@@ -105,9 +106,9 @@ BoundDrill bound_or_refused(const ClusterSpec& cluster, const Source& drill,
 }
 
 // A check that fails without any fault says nothing about the faults, and a wrong pattern shows
-// there first. So a drill with checks gets one more set of faults, which is empty.
+// there first. So an application gets one more set of faults, which is empty.
 void add_run_without_faults(Json& scenario) {
-  if (!scenario.contains("checks") || !scenario.contains("faults") ||
+  if (!is_application(scenario) || !scenario.contains("faults") ||
       !scenario["faults"].is_object() || scenario["faults"].empty() ||
       std::ranges::any_of(scenario["faults"], &Json::empty) ||
       scenario["faults"].contains(kNoFaults))

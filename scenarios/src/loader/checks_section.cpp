@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "scenarios/src/drill/did_you_mean.hpp"
+#include "scenarios/src/loader/defaults.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
 namespace drydock::scenarios {
@@ -71,8 +72,9 @@ std::string read_fact_name(const JsonAt& json, const Drill& drill) {
 
 void read_checks(const JsonAt& root, Drill& drill) {
   const ApplicationSpec& application = drill.application;
-  const bool needs_checks = !drill.has_own_load() || application.has(CommandRole::client) ||
-                            application.has(CommandRole::verifier);
+  const bool needs_checks =
+      application.has(CommandRole::verifier) ||
+      (drill.has_own_load() ? application.has(CommandRole::client) : drill.brokers.empty());
   if (needs_checks && (!root.has("checks") || root.at("checks").json().empty())) {
     root.at("programs")
         .report(
@@ -83,7 +85,7 @@ void read_checks(const JsonAt& root, Drill& drill) {
     if (!drill.has_programs()) checks.refuse("needs programs with facts", {"/programs"});
     checks.each_item([&drill](const JsonAt& json) { read_check(json, drill); });
   });
-  if (!root.has("checks") || !root.has("faults")) return;
+  if (!is_application(root.json()) || !root.has("faults")) return;
   const JsonAt faults = root.at("faults");
   if (faults.is_object() && faults.has(kNoFaults) && !faults.at(kNoFaults).json().empty())
     faults.at(kNoFaults).report("this name is kept for the run without faults; choose another one");

@@ -292,8 +292,8 @@ Duration schedule_length(Json* set, Json* timing) {
 }
 
 // The faults wait for the first keys of the application, and the verifiers wait until it is idle.
-void fill_phases_of_checks(Json* phases, const ClusterShape& shape, bool has_faults,
-                           Duration wait_max) {
+void fill_phases_of_application(Json* phases, const ClusterShape& shape, bool has_faults,
+                                Duration wait_max) {
   const auto until_keys = [](Duration at_most, Duration then) -> Json {
     return {
         {"at_most", text_of(at_most + then)}, {"until", "writes-resume"}, {"then", text_of(then)}};
@@ -328,6 +328,15 @@ void fill_phases(Json* phases, const ClusterShape& shape, bool has_faults, Durat
 
 }  // namespace
 
+bool is_application(const Json& scenario) {
+  if (!scenario.contains("programs")) return false;
+  const auto is_client = [](const Json& each) {
+    return each.contains("role") && each["role"] == "client";
+  };
+  return scenario.contains("checks") || std::ranges::any_of(scenario["programs"], is_client) ||
+         scenario.value("load", Json()) == Json::object();
+}
+
 void fill_dirty_defaults(Json* host) {
   set_default(find_member(host, "dirty"), "expire", "30 s");
   set_default(find_member(host, "dirty"), "writeback", "5 s");
@@ -344,7 +353,7 @@ void fill_defaults(const std::string& file, Json& scenario) {
   fill_timing(scenario);
   const bool has_writers = find_member(find_member(&scenario, "load"), "writers") != nullptr;
   const bool has_programs = scenario.contains("programs");
-  const bool has_checks = has_programs && scenario.contains("checks");
+  const bool has_application = is_application(scenario);
   const std::size_t slash = file.rfind('/');
   if (has_programs)
     set_default(&scenario, "program_directory",
@@ -361,7 +370,8 @@ void fill_defaults(const std::string& file, Json& scenario) {
                                            aged_log_bytes(find_member(&scenario, "store")));
   set_default(
       &scenario, "load",
-      Json::parse(shape.has_brokers && !has_checks ? R"({"producers": {"producer": {}}})" : "{}"));
+      Json::parse(shape.has_brokers && !has_application ? R"({"producers": {"producer": {}}})"
+                                                        : "{}"));
   fill_load(find_member(&scenario, "load"), find_member(&scenario, "topology"), shape);
 
   Json set_names = Json::array();
@@ -391,8 +401,8 @@ void fill_defaults(const std::string& file, Json& scenario) {
   const Duration wait_max =
       recovery_limit(find_member(&scenario, "timing"), find_member(&scenario, "faults")) +
       aged_recovery_limit(find_member(&scenario, "store"));
-  if (has_checks)
-    fill_phases_of_checks(find_member(&scenario, "phases"), shape, has_faults, wait_max);
+  if (has_application)
+    fill_phases_of_application(find_member(&scenario, "phases"), shape, has_faults, wait_max);
   fill_phases(find_member(&scenario, "phases"), shape, has_faults, schedule, wait_max);
   for (const auto& [index, expectation] : children_of(find_member(&scenario, "expectations"))) {
     expand_string(expectation, "every_run");

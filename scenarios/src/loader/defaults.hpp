@@ -17,4 +17,7 @@ void fill_fault_defaults(Json& list);
 // Adds the defaults to the member `dirty` of a host, if it has that.
 void fill_dirty_defaults(Json* host);
 
+// Returns true if the scenario's programs are its subject, so that it needs no load of Drydock's.
+bool is_application(const Json& scenario);
+
 }  // namespace drydock::scenarios

@@ -153,12 +153,14 @@ void read_seeds_at_least(const JsonAt& json, const Drill& drill,
 Names names_of_owners(MetricDef::Owner owner, const Drill& drill) {
   using Owner = MetricDef::Owner;
   Names names;
+  const Names programs = drill.measures_programs() ? names_of(drill.application.programs) : Names();
   switch (owner) {
     case Owner::none: break;
     case Owner::sender:
     case Owner::sender_or_broker:
       names = names_of(drill.producers);
       append(names, names_of(drill.writers));
+      append(names, programs);
       if (owner == Owner::sender_or_broker) append(names, names_of(drill.brokers));
       break;
     case Owner::waiter:
@@ -168,7 +170,7 @@ Names names_of_owners(MetricDef::Owner owner, const Drill& drill) {
       append(names, names_of(drill.standbys));
       break;
     case Owner::broker: return names_of(drill.brokers);
-    case Owner::consumer: return names_of(drill.consumers);
+    case Owner::consumer: return programs.empty() ? names_of(drill.consumers) : programs;
     case Owner::group: return Names(drill.groups.begin(), drill.groups.end());
     case Owner::disk_host:
       for (const HostSpec& host : drill.hosts) {
@@ -203,11 +205,13 @@ void read_measurable(const JsonAt& json, const Drill& drill, reports::Expectatio
   if (expectation.over == reports::Over::total && reports::is_time(expectation.metric)) {
     json.report("times have no total; use every_run, p50, p90 or p99");
   }
-  if (!drill.has_own_load() && !reports::applies_without_load(expectation.metric)) {
-    json.report(
-        "this metric needs Drydock's own producers; add a load, or use a metric such as "
-        "check.missing",
-        {"/load"});
+  if (!drill.has_own_load() &&
+      !reports::applies_to_programs(expectation.metric, !drill.brokers.empty())) {
+    json.report(drill.brokers.empty()
+                    ? "this metric needs a broker; use a metric such as check.missing"
+                    : "the network does not show this of your programs; use a metric such as rto, "
+                      "or add a load of Drydock's own clients",
+                {"/load"});
   }
   for (const HaMode* const mode : ha_modes()) {
     if (mode == drill.platform || drill.ha->owns_metric(expectation.metric) ||

@@ -8,6 +8,7 @@
 #include "scenarios/src/drill/fault_members.hpp"
 #include "scenarios/src/drill/word.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/loader/program_triggers.hpp"
 #include "scenarios/src/loader/sections.hpp"
 
 namespace drydock::scenarios {
@@ -161,14 +162,6 @@ faults::AtCrashPoint read_crash_point(const JsonAt& json, const Drill& drill) {
   json.refuse("unknown crash point; see 'drydock list'" + did_you_mean<CrashPoint>(json.text()));
 }
 
-faults::PointName read_fact_point(const JsonAt& json, const Drill& drill) {
-  const std::string name = std::string(faults::kFactPoint) + read_fact_name(json, drill);
-  const CommandRole role = drill.application.sources_of(json.text()).front()->role;
-  if (role == CommandRole::verifier || name.size() > faults::PointName::kLengthMax)
-    json.refuse("a verifier runs after the faults; choose another fact", {"/programs"});
-  return faults::PointName(name);
-}
-
 // Only operator.run starts a step, and the other faults of processes need one that keeps running.
 void check_role_of_target(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
   const CommandSpec* const program = drill.application.program(fault.on.value);
@@ -216,11 +209,13 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
     point.occurrence = occurrence;
     point.one_in = read_one_in(when);
     fault.when = point;
-  } else if (when.has("fact")) {
-    when.allow_only({"fact", "occurrence", "one_in"});
+  } else if (when.has("fact") || when.has("message")) {
+    when.allow_only({when.has("fact") ? "fact" : "message", "occurrence", "one_in"});
     fault.when = faults::AtCrashPoint{.occurrence = read_occurrence(when),
                                       .one_in = read_one_in(when),
-                                      .own_name = read_fact_point(when.at("fact"), drill)};
+                                      .own_name = read_program_point(when, drill).stored()};
+  } else if (when.has("effect")) {
+    fault.when = read_effect_point(when, fault.on, drill);
   } else if (when.has("gauge")) {
     fault.when = read_level(when, drill);
   } else if (when.has("after") || when.has("after_end_of")) {
@@ -232,7 +227,8 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
     fault.when = after;
   } else {
     when.refuse(
-        "must have one of at, between, event, crash_point, fact, gauge, after, after_end_of");
+        "must have one of at, between, event, crash_point, fact, message, effect, gauge, after, "
+        "after_end_of");
   }
 }
 

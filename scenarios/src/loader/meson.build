@@ -15,6 +15,7 @@ drill_sources += files(
   'mount_section.cpp',
   'path_settings.cpp',
   'phases_section.cpp',
+  'program_triggers.cpp',
   'programs_section.cpp',
   'storage_sections.cpp',
   'store_section.cpp',

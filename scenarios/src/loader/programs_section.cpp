@@ -3,7 +3,7 @@
 
 #include <set>
 
-#include "faults/plan/file_points.hpp"
+#include "faults/plan/program_points.hpp"
 #include "scenarios/src/drill/line_pattern.hpp"
 #include "scenarios/src/drill/placeholders.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -22,7 +22,7 @@ bool is_plain_name(std::string_view name) {
   constexpr std::string_view kAllowed =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
   return !name.empty() && name.find_first_not_of(kAllowed) == std::string_view::npos &&
-         name.size() + faults::kFactPoint.size() <= faults::PointName::kLengthMax;
+         name.size() <= faults::ProgramPoint::kNameLengthMax;
 }
 
 void refuse_odd_name(const std::string& name, const JsonAt& json) {

@@ -7,6 +7,7 @@
 #include "engine/types/present.hpp"
 #include "engine/wire/pull_message.hpp"
 #include "engine/wire/request_connection.hpp"
+#include "scenarios/src/ledger/conversation.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -70,6 +71,7 @@ Task<std::string> pull_queue(Context& context, RequestConnection& connection, st
 
 bool is_of_load(const Drill& drill, const reports::StoredQueue& queue) {
   return queue.topic == "SCHEDULE_TOPIC_XXXX" ||
+         (drill.has_programs() && !is_internal_topic(queue.topic)) ||
          std::ranges::count(drill.producers, queue.topic, &ProducerSpec::topic) > 0;
 }
 

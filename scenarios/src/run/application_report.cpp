@@ -23,6 +23,15 @@ std::optional<reports::FaultSpan> span_of(const std::vector<faults::FaultStatus>
   return span.first_ns == INT64_MAX ? std::nullopt : std::optional(span);
 }
 
+bool aims_at_redelivery(const std::vector<FaultSpec>& set) {
+  return std::ranges::any_of(set, [](const FaultSpec& fault) {
+    const auto* const at = std::get_if<faults::AtCrashPoint>(&fault.when);
+    return at != nullptr && faults::program_point_of(*at) ==
+                                faults::ProgramPoint{faults::ProgramPoint::Kind::message,
+                                                     std::string(faults::kBeforeOffsetCommit)};
+  });
+}
+
 struct Redeliveries {
   std::int64_t after_processing = 0;
   std::int64_t all = 0;
@@ -46,10 +55,13 @@ class ApplicationJudge {
     judge_programs();
     for (const auto& [name, fact] : commands_.facts)
       report_.facts.push_back(summary_of(name, fact, span_));
-    for (const auto& [group, counts] : commands_.messages.groups())
+    for (const auto& [group, counts] : cluster_.wire.work.groups())
       report_.redeliveries[group] = counts.redeliveries;
-    if (span_) judge_progress(*span_);
-    has_progress_ = report_.doubts.empty() && report_.stalls.empty();
+    report_.cluster_is_down =
+        span_ && cluster_.drill.demands == reports::Demands::safety && refuses_writes();
+    if (span_ && !report_.cluster_is_down) judge_progress(*span_);
+    has_progress_ = report_.doubts.empty() && report_.stalls.empty() && !report_.cluster_is_down;
+    if (spec_.checks.empty() && cluster_.drill.measures_programs()) judge_without_checks();
     for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
     const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
     if (!spec_.checks.empty() && report_.doubts.empty() &&
@@ -72,6 +84,43 @@ class ApplicationJudge {
 
   const char* final_power_loss_text() const {
     return commands_.has_lost_power ? " after the final power loss (after_power_loss)" : "";
+  }
+
+  // Returns true if no broker takes writes, or if the brokers have refused the last send.
+  bool refuses_writes() const {
+    if (cluster_.drill.brokers.empty()) return false;
+    bool has_master = false;
+    for (std::int32_t group = 0; group < std::ssize(cluster_.drill.groups); ++group)
+      has_master = has_master || !cluster_.writable(group).empty();
+    const LedgerKeeper& keeper = cluster_.wire.keeper;
+    if (!has_master ||
+        keeper.latest_send_ns() > span_.value_or(reports::FaultSpan()).recovered_ns())
+      return !has_master;
+    const std::vector<reports::FollowedMessage>& messages = keeper.ledger().messages;
+    return !messages.empty() && messages.back().attempts.back().code > 0;
+  }
+
+  // The ledger then is the only evidence.
+  void judge_without_checks() {
+    const LedgerKeeper& keeper = cluster_.wire.keeper;
+    if (!end_.is_idle) {
+      doubt(DoubtKind::incomplete, "the messages", "the application was still working at the end",
+            "Lengthen phases/settle. A program that never stops sending needs the role client.");
+    }
+    if (!span_ || report_.cluster_is_down || keeper.ledger().messages.empty()) return;
+    const std::int64_t first_ns = cluster_.wire.work.first_delivery_ns();
+    if (keeper.ledger().messages.front().attempts.front().sent_ns > span_->first_ns) {
+      doubt(DoubtKind::incomplete, "the messages", "the first fault came before the first send",
+            "Lengthen phases/warm.");
+    } else if (!span_->load_ran && keeper.latest_send_ns() <= span_->recovered_ns()) {
+      doubt(DoubtKind::incomplete, "the messages", "no client ran long enough to show a recovery",
+            "Let a client run until it gets SIGTERM, and let it continue after errors.");
+    } else if (keeper.latest_send_ns() <= span_->over_ns) {
+      report_.stalls.push_back("no send was acknowledged after the faults");
+    } else if (first_ns >= 0 && first_ns < span_->first_ns &&
+               keeper.latest_delivery_ns() <= span_->over_ns) {
+      report_.stalls.push_back("no new message was delivered after the faults");
+    }
   }
 
   void judge_programs() {
@@ -111,7 +160,7 @@ class ApplicationJudge {
       for (std::string& stall : report_.stalls)
         stall += fmt::format("; {} has ended, and has \"restart\": false", each.spec.name);
     }
-    if (const std::int64_t first_ns = commands_.messages.first_delivery_ns();
+    if (const std::int64_t first_ns = cluster_.wire.work.first_delivery_ns();
         first_ns > span.first_ns && !names.empty() && report_.doubts.empty()) {
       doubt(DoubtKind::incomplete, "the first delivery",
             "the first fault came before the first delivery to a consumer, which was at " +
@@ -138,7 +187,7 @@ class ApplicationJudge {
     const bool had_failed = has_earlier_answer && before->second.failed > 0;
     if (had_failed) report = before->second;
     if (check.kind == CheckKind::once) report.redeliveries = redeliveries_for(check).all;
-    if (had_failed && !commands_.messages.group_without_checker()) {
+    if (had_failed && !cluster_.wire.work.group_without_checker()) {
       report.tested = true;
       return;
     }
@@ -162,7 +211,7 @@ class ApplicationJudge {
           "Lengthen phases/settle. A program that never stops sending needs the role client.");
     }
     // So can the outcome of a transaction.
-    if (const std::optional<std::string> group = commands_.messages.group_without_checker();
+    if (const std::optional<std::string> group = cluster_.wire.work.group_without_checker();
         group && (is_late || report.failed == 0)) {
       return doubt(
           DoubtKind::incomplete, "transactions",
@@ -200,7 +249,7 @@ class ApplicationJudge {
   // Returns the redeliveries to the programs that print this fact.
   std::int64_t deliveries_repeated_to(const std::string& fact) const {
     std::int64_t sum = 0;
-    for (const auto& entry : commands_.messages.groups()) {
+    for (const auto& entry : cluster_.wire.work.groups()) {
       const auto consumes = [&entry](const CommandSpec* source) {
         return entry.second.programs.contains(source->name);
       };
@@ -223,7 +272,7 @@ class ApplicationJudge {
   // Returns the consumer groups of a program, or its name if it has none.
   std::string audience_of(const std::string& program) const {
     std::string groups;
-    for (const auto& [group, counts] : commands_.messages.groups())
+    for (const auto& [group, counts] : cluster_.wire.work.groups())
       groups += counts.programs.contains(program) ? " " + group : "";
     return groups.empty() ? program : groups;
   }
@@ -252,7 +301,7 @@ class ApplicationJudge {
     }
     std::set<Redeliveries> all;
     std::set<Redeliveries> own;
-    for (const auto& [group, counts] : commands_.messages.groups()) {
+    for (const auto& [group, counts] : cluster_.wire.work.groups()) {
       const Redeliveries each{counts.after_processing, counts.redeliveries, group};
       all.insert(each);
       for (const std::string& program : counts.programs) {
@@ -263,10 +312,15 @@ class ApplicationJudge {
     return own.empty() ? Redeliveries() : *own.begin();
   }
 
-  // The run without faults is only the control of the others.
+  // The run without faults is only the control of the others. And if some faults aim at a
+  // redelivery, the others need none.
   void doubt_once(const reports::FactCheck& check) {
     const auto has_faults = [](const auto& set) { return !set.second.empty(); };
     if (cluster_.cell.faults.empty() && std::ranges::any_of(cluster_.drill.fault_sets, has_faults))
+      return;
+    const auto aims = [](const auto& set) { return aims_at_redelivery(set.second); };
+    if (!aims_at_redelivery(cluster_.cell.faults) &&
+        std::ranges::any_of(cluster_.drill.fault_sets, aims))
       return;
     const Redeliveries found = redeliveries_for(check);
     std::string why = "the consumer group " + found.group + " got no message twice";
@@ -286,7 +340,7 @@ class ApplicationJudge {
       remedy =
           "Kill the consumer while it works. Or print a fact after each delivery is processed, and "
           "name it with 'deliveries'.";
-    } else if (commands_.messages.groups().size() > 1 && check.deliveries.empty()) {
+    } else if (cluster_.wire.work.groups().size() > 1 && check.deliveries.empty()) {
       remedy += " If that group does not matter, name the consumer with 'deliveries'.";
     } else {
       remedy +=
@@ -299,8 +353,8 @@ class ApplicationJudge {
 
   void doubt_model() {
     std::string what;
-    if (commands_.messages.has_timed_messages()) what = "a program has used timed messages";
-    if (const auto& refused = commands_.messages.refused_requests(); !refused.empty())
+    if (cluster_.wire.work.has_timed_messages()) what = "a program has used timed messages";
+    if (const auto& refused = cluster_.wire.work.refused_requests(); !refused.empty())
       what = fmt::format("{} has used the request {}", refused.begin()->second,
                          refused.begin()->first);
     if (what.empty()) return;

@@ -62,6 +62,10 @@ void ApplicationRun::check() const {
 void ApplicationRun::start() { tick(); }
 
 void ApplicationRun::tick() {
+  for (const CommandNode& each : commands_.all()) {
+    const bool works = each.spec.role == CommandRole::client ? each.node.alive() : each.is_ready();
+    cluster_.wire.aims.follow(each.spec.name, each.node.incarnations, works);
+  }
   if (stage_ == Stage::starting) start_due_programs();
   if (stage_ == Stage::stopping && now_ns() > changed_ns_ + kClientGrace.count_ns()) {
     for (CommandNode& each : commands_.all()) {
@@ -125,7 +129,17 @@ bool ApplicationRun::are_servers_ready() const {
   });
 }
 
+bool ApplicationRun::has_new_messages(std::int64_t since_ns) const {
+  if (!is_judged_by_messages()) return true;
+  const LedgerKeeper& keeper = cluster_.wire.keeper;
+  const bool may_deliver =
+      since_ns < 0 ? !keeper.ledger().readers.empty() : keeper.latest_delivery_ns() >= 0;
+  return keeper.latest_send_ns() > since_ns &&
+         (!may_deliver || keeper.latest_delivery_ns() > since_ns);
+}
+
 bool ApplicationRun::has_first_keys() const {
+  if (!has_new_messages(-1)) return false;
   return std::ranges::all_of(progress_facts_, [this](const std::string& name) {
     return commands_.facts.at(name).keys() > 0;
   });
@@ -135,10 +149,11 @@ bool ApplicationRun::has_resumed(std::int64_t since_ns) const {
   if (!are_servers_ready() || runs(CommandRole::step)) return false;
   if (cluster_.drill.application.has(CommandRole::client) && !runs(CommandRole::client))
     return true;
-  return std::ranges::all_of(progress_facts_, [&](const std::string& name) {
-    const reports::Fact& fact = commands_.facts.at(name);
-    return fact.keys() == 0 || fact.last_new_ns() > since_ns;
-  });
+  return has_new_messages(since_ns) &&
+         std::ranges::all_of(progress_facts_, [&](const std::string& name) {
+           const reports::Fact& fact = commands_.facts.at(name);
+           return fact.keys() == 0 || fact.last_new_ns() > since_ns;
+         });
 }
 
 void ApplicationRun::stop_clients() {
@@ -153,7 +168,7 @@ void ApplicationRun::stop_clients() {
 }
 
 std::int64_t ApplicationRun::idle_since_ns() const {
-  std::int64_t since_ns = std::max(changed_ns_, commands_.messages.active_until_ns());
+  std::int64_t since_ns = std::max(changed_ns_, cluster_.wire.work.active_until_ns());
   for (const CommandNode& each : commands_.all()) {
     // A server that keeps crashing would never let the application come to rest.
     if (each.spec.role == CommandRole::server && each.is_ready() && each.summary.crashes == 0)
@@ -170,14 +185,14 @@ std::int64_t ApplicationRun::idle_since_ns() const {
 }
 
 bool ApplicationRun::is_quiet() const {
-  if (checks_.empty()) return !runs(CommandRole::client);
-  const bool has_work = commands_.messages.has_backlog() || !are_servers_ready();
+  if (checks_.empty() && !is_judged_by_messages()) return !runs(CommandRole::client);
+  const bool has_work = cluster_.wire.work.has_backlog() || !are_servers_ready();
   return !runs(CommandRole::client) &&
          now_ns() >= idle_since_ns() + (has_work ? kApplicationPatience : kQuietTime).count_ns();
 }
 
 void ApplicationRun::verify() {
-  if (checks_.empty()) return finish(true);
+  if (checks_.empty()) return finish(!is_judged_by_messages() || is_quiet());
   // If the phase settle has ended by its time, the application gets no further time.
   deadline_ns_ = now_ns() + (is_quiet() ? cluster_.drill.phases.settle.at_most.count_ns() : 0);
   begin_round();

@@ -53,6 +53,11 @@ class ApplicationRun final : Wakeup {
   void end_round();
   void finish(bool is_idle);
   void set_power(bool on);
+  bool is_judged_by_messages() const {
+    return checks_.empty() && cluster_.drill.measures_programs();
+  }
+  // Returns true if there are checks, or if a message was sent and delivered after that time.
+  bool has_new_messages(std::int64_t since_ns) const;
   bool runs(CommandRole role) const;
   bool are_servers_ready() const;
   bool is_power_loss_due() const;

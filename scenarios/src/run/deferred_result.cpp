@@ -112,8 +112,12 @@ std::vector<std::int64_t> holding_times_ns(const Cluster& cluster, const PhaseTi
 
 void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,
                    reports::RunResult& run) {
-  run.all_sent = all_messages_sent(cluster);
-  if (run.all_sent && run.fault_took_effect() && !run.rto.fault_ns)
+  const std::vector<reports::ProducerRecord>& producers = cluster.recorder.history().producers;
+  run.all_sent = cluster.drill.measures_programs()
+                     ? times.load_ended_early ||
+                           std::ranges::all_of(producers, &reports::ProducerRecord::one_way)
+                     : all_messages_sent(cluster);
+  if (run.all_sent && cluster.drill.has_own_load() && run.fault_took_effect() && !run.rto.fault_ns)
     add_to_note(run, "the producers ran out of messages, so the end of the outage was not seen");
   const reports::DeferredReport report = cluster.recorder.deferred().check(
       cluster.recorder.history(), store, deferred_rules(cluster.cell, times, run));

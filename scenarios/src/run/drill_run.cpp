@@ -5,9 +5,11 @@
 #include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/drill/units.hpp"
 #include "scenarios/src/ha/registry.hpp"
+#include "scenarios/src/ledger/replay.hpp"
 #include "scenarios/src/run/application_report.hpp"
 #include "scenarios/src/run/copy_audit.hpp"
 #include "scenarios/src/run/deferred_result.hpp"
+#include "scenarios/src/run/ledger_report.hpp"
 #include "scenarios/src/run/result.hpp"
 
 namespace drydock::scenarios {
@@ -134,8 +136,10 @@ bool DrillRun::wait_for_restarts() {
 bool DrillRun::application_resumed() const {
   if (phase_ == Phase::warm) return application_->has_first_keys();
   reports::FaultSpan span{.heal_ns = phase_ == Phase::heal ? times_.heal_ns : 0};
-  for (const faults::FaultStatus& status : cluster_.faults.statuses()) {
-    if (phase_ != Phase::heal && status.state == faults::FaultStatus::State::armed) return false;
+  for (std::size_t i = 0; const faults::FaultStatus& status : cluster_.faults.statuses()) {
+    using State = faults::FaultStatus::State;
+    const bool will_end = plan_.faults[i++].lasts && status.state == State::active;
+    if (phase_ != Phase::heal && (status.state == State::armed || will_end)) return false;
     span.over_ns = std::max({span.over_ns, status.began_ns, status.ended_ns});
   }
   return application_->has_resumed(span.recovered_ns());
@@ -255,8 +259,7 @@ void DrillRun::enter(Phase phase) {
       return;
     case Phase::judge:
       times_.judge_ns = now;
-      if (application_)
-        application_report_ = report_application(cluster_, application_->end(), times_);
+      if (application_) close_application();
       cluster_.supervisor.stop_reading();
       read_back_.emplace(cluster_);
       return;
@@ -264,11 +267,23 @@ void DrillRun::enter(Phase phase) {
   }
 }
 
+// The programs keep running while the stores are read, but nothing that they do counts.
+void DrillRun::close_application() {
+  const ApplicationEnd& end = present(application_).end();
+  times_.load_ended_early = !end.load_ran;
+  cluster_.wire.stop();
+  if (cluster_.drill.measures_programs())
+    replay_ledger(cluster_.wire.keeper.ledger(), cluster_.recorder);
+  judged_facts_ = cluster_.commands.facts;
+  application_report_ = report_application(cluster_, end, times_);
+}
+
 reports::RunResult DrillRun::result() {
   ENSURE(phase_ == Phase::over);
   reports::RunResult run = assemble_result(cluster_, plan_, times_, *read_back_, preparation_note_);
   run.disks = disks_.in_hold();
   run.application = application_report_;
+  if (run.application) add_ledger(cluster_, judged_facts_, *run.application);
   // A fault can replace a disk, and with it the counters.
   if (const auto total = run.faults.empty() ? world_.traffic() : std::nullopt;
       total && traffic_before_load_) {

@@ -3,7 +3,7 @@
 //   drill_run   the phases
 //   heal_watch  whether the cluster has recovered
 //   disk_meter  disk use during the phases
-//   application_run  the user's own programs; application_report judges them
+//   application_run  the user's own programs; application_report and ledger_report judge them
 //   repair      brokers that do not start
 //   read_back   what the stores hold at the end
 //   result      the checkers and measurements
@@ -79,6 +79,7 @@ class DrillRun {
   // it did.
   bool wait_for_restarts();
   void enter(Phase phase);
+  void close_application();
 
   World& world_;
   faults::Timeline& timeline_;
@@ -89,6 +90,7 @@ class DrillRun {
   std::optional<Preparation> preparation_;
   std::optional<ApplicationRun> application_;
   std::optional<reports::ApplicationReport> application_report_;
+  reports::Facts judged_facts_;
   std::optional<HealWatch> healing_;
   Repair repair_{cluster_};
   std::optional<ReadBack> read_back_;

@@ -7,6 +7,7 @@ run_sources += files(
   'drill_run.cpp',
   'fault_reach.cpp',
   'heal_watch.cpp',
+  'ledger_report.cpp',
   'read_back.cpp',
   'repair.cpp',
   'result.cpp',

@@ -36,16 +36,27 @@ void label(reports::FinalStore& store, std::int32_t group, const std::string& br
   for (reports::StoredQueue& queue : store.queues) queue.broker = broker;
 }
 
-// The checks of the drill judge the messages of the user's programs. Their KEYS can look like ours.
-void leave_out_messages_of_programs(const Drill& drill, reports::FinalStore& store) {
+// Beside Drydock's own load, the history does not have the messages of the programs. No checker
+// expects a key from kFirstProbeKey on.
+std::uint64_t first_key_of_programs(const Drill& drill) {
+  return drill.has_own_load() ? reports::kFirstProbeKey : 0;
+}
+
+// Removes the records that the history does not explain, such as traces and undecoded sends.
+void leave_out_foreign_messages(const Drill& drill, reports::FinalStore& store) {
+  std::set<std::int64_t> transaction_ends;
+  for (const reports::DeferredRecord& record : store.deferred) {
+    if (!record.ended_halves.empty()) transaction_ends.insert(record.physical_offset);
+  }
   reports::PackedTable<reports::StoredCopy> own;
   for (const reports::StoredCopy& copy : store.copies) {
     const std::string topic = copy.queue < 0 ? "" : store.queues.at(copy.queue).topic;
-    if (copy.intact || std::ranges::count(drill.producers, topic, &ProducerSpec::topic) > 0)
+    if (copy.intact ? copy.key < reports::kFirstProbeKey
+                    : transaction_ends.contains(copy.physical_offset) ||
+                          std::ranges::count(drill.producers, topic, &ProducerSpec::topic) > 0)
       own.push_back(copy);
   }
   store.copies = std::move(own);
-  if (drill.producers.empty()) store.deferred.clear();
 }
 
 }  // namespace
@@ -78,6 +89,13 @@ AuditRequest request_to_read(const Cluster& cluster, const Node& node) {
   request.consume_queue_path = store.consume_queue_path();
   request.queue_file_bytes = store.mapped_file_size_consume_queue;
   request.begin_offset = [&cluster, broker] { return cluster.events.begin_of_log(broker); };
+  if (cluster.drill.has_programs()) {
+    request.key_of = [&cluster](const DecodedRecord& record) -> std::optional<std::uint64_t> {
+      const std::optional<std::size_t> index = cluster.wire.keeper.find(record);
+      if (!index) return std::nullopt;
+      return first_key_of_programs(cluster.drill) + *index + 1;
+    };
+  }
   // Messages in the transient pool are not in the files before the next commit. The wait for
   // that is limited because commits can fail, and it starts again after each slow one.
   const Duration commit_time =
@@ -279,8 +297,10 @@ reports::FinalStore ReadBack::take_store() {
     count_tail_as_queued(cluster_, *survivor, stores_[static_cast<std::size_t>(survivor->group)]);
   }
   if (cluster_.drill.has_programs()) {
-    for (reports::FinalStore& store : stores_)
-      leave_out_messages_of_programs(cluster_.drill, store);
+    for (std::int32_t group = 0; reports::FinalStore & store : stores_) {
+      cluster_.wire.keeper.take_store(group++, store, first_key_of_programs(cluster_.drill));
+      leave_out_foreign_messages(cluster_.drill, store);
+    }
   }
   for (const reports::FinalStore& store : stores_)
     served_.push_back(reports::served_keys(cluster_.recorder.history(), store));

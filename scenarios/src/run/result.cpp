@@ -22,6 +22,7 @@
 #include "reports/rto/outage_timeline.hpp"
 #include "reports/rto/recovery.hpp"
 #include "reports/rto/rto.hpp"
+#include "reports/rto/silences.hpp"
 #include "reports/rto/stages.hpp"
 #include "reports/rto/steady.hpp"
 #include "reports/rto/unstorable.hpp"
@@ -169,7 +170,9 @@ bool clients_were_hit(const Drill& drill, const std::vector<reports::FaultFact>&
     });
   };
   // A writer of a file runs on the host whose disk the drill tests.
-  return !drill.writers.empty() || std::ranges::any_of(drill.producers, hit);
+  // The silences of the user's programs always count.
+  return !drill.writers.empty() || drill.measures_programs() ||
+         std::ranges::any_of(drill.producers, hit);
 }
 
 // Each fault's own outage, and that of the one that counts.
@@ -463,7 +466,15 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.virtual_ns = cluster.world.timeline().now_ns();
   const reports::UnstorableSends unstorable = reports::find_unstorable_sends(
       history, cluster.events.way_back().lives, run.stopped_file_systems);
-  const reports::History& served = unstorable.history ? *unstorable.history : history;
+  run.faults = fault_facts(cluster, plan);
+  const std::int64_t calm_until_ns = calm_until(run.faults, times.settle_ns);
+  std::optional<reports::History> timed = unstorable.history;
+  if (cluster.drill.measures_programs()) {
+    timed = reports::with_silences(
+        timed.value_or(history),
+        {times.warm_ns, calm_until_ns, times.load_ended_early ? -1 : times.settle_ns});
+  }
+  const reports::History& served = timed ? *timed : history;
   for (const std::size_t broker : unstorable.brokers) read_back.discard_cached_store(broker);
   const bool read = read_back.complete();
   const std::vector<bool> groups_read = read_back.groups_read();
@@ -478,12 +489,10 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.plan = text_of(plan);
   run.statuses = cluster.recorder.statuses();
   run.health = health_of(cluster, times.settle_ns);
-  run.faults = fault_facts(cluster, plan);
   run.scope = {parts_lacking(cluster.drill, cluster.cell), differences.compared,
                differences.empty_slaves};
   for (std::size_t broker = 0; broker < cluster.cell.brokers.size(); ++broker)
     run.scope.recoveries += cluster.events.earliest_scan(broker) ? 1 : 0;
-  const std::int64_t calm_until_ns = calm_until(run.faults, times.settle_ns);
   run.needless_scan_bytes = needless_scan_bytes(cluster, calm_until_ns);
   run.baseline = reports::measure_baseline(history, times.warm_ns, times.inject_ns);
   cluster.deployment->record(times, run);
@@ -543,6 +552,10 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     facts.groups.push_back({consumer.topic, consumer.rebalances ? consumer.group : consumer.name});
   facts.held_ns = holding_times_ns(cluster, times, run);
   facts.ended_ns = times.judge_ns;
+  if (cluster.drill.measures_programs())
+    facts.selects = [&history](const reports::SendRecord& send) {
+      return !history.producers[send.producer].one_way;
+    };
   run.accounts = reports::account_for_messages(facts);
   run.steps = cluster.upgrades.steps(plan);
   reports::account_for_steps(facts, run);

@@ -60,6 +60,7 @@ class DrillNode : public TracedNode {
 
   void note(const std::string& text) override { write_log("drydock: " + text); }
   void give_up(const std::string& reason) override;
+  Task<void> enter_file_call(const char* point, std::string_view path) override;
   Task<void> printed(int stream, std::string_view text) override;
   Task<Result<void>> write(sim::KernelFile& file, Worker& worker, std::int64_t offset,
                            SharedBytes bytes) override;
@@ -68,7 +69,6 @@ class DrillNode : public TracedNode {
 
  private:
   void record(std::span<const std::byte> bytes) override;
-  Task<void> enter_file_call(const char* point, std::string_view path) override;
   void uses_real_file(const std::string& name, const std::string& real) override {
     used_.files[name] = real;
   }

@@ -32,13 +32,29 @@ bool was_written(const reports::History& history, const std::string& topic, repo
 
 }  // namespace
 
+void Recorder::at_time(std::int64_t time_ns, const std::function<void()>& action) {
+  std::function<std::int64_t()> clock = std::exchange(now_, [time_ns] { return time_ns; });
+  action();
+  now_ = std::move(clock);
+}
+
+std::uint32_t Recorder::add_producer(reports::ProducerRecord producer) {
+  history_.producers.push_back(std::move(producer));
+  return static_cast<std::uint32_t>(history_.producers.size() - 1);
+}
+
+std::uint32_t Recorder::add_consumer(reports::ConsumerRecord consumer) {
+  consumer.started_ns = now_();
+  history_.consumers.push_back(std::move(consumer));
+  return static_cast<std::uint32_t>(history_.consumers.size() - 1);
+}
+
 std::uint32_t Recorder::producer(const std::string& name, Duration timeout,
                                  const std::string& topic) {
   std::vector<reports::ProducerRecord>& known = history_.producers;
   const auto found = std::ranges::find(known, name, &reports::ProducerRecord::name);
-  const auto index = static_cast<std::uint32_t>(found - known.begin());
-  if (found == known.end()) known.push_back({name, timeout.count_ns(), topic});
-  return index;
+  if (found != known.end()) return static_cast<std::uint32_t>(found - known.begin());
+  return add_producer({name, timeout.count_ns(), topic});
 }
 
 void Recorder::defers(std::uint32_t producer, std::int32_t delay_level, bool transactional,
@@ -52,15 +68,11 @@ std::uint32_t Recorder::consumer(const std::string& name, const std::string& top
                                  const std::string& group, std::optional<Endpoint> broker) {
   std::vector<reports::ConsumerRecord>& known = history_.consumers;
   const auto found = std::ranges::find(known, name, &reports::ConsumerRecord::name);
-  const auto index = static_cast<std::uint32_t>(found - known.begin());
-  if (found == known.end()) {
-    known.push_back({.name = name,
-                     .topic = topic,
-                     .started_ns = now_(),
-                     .group = group,
-                     .broker_group = broker ? broker_group_at(*broker) : -1});
-  }
-  return index;
+  if (found != known.end()) return static_cast<std::uint32_t>(found - known.begin());
+  return add_consumer({.name = name,
+                       .topic = topic,
+                       .group = group,
+                       .broker_group = broker ? broker_group_at(*broker) : -1});
 }
 
 void Recorder::delivered(reports::DeliveryRecord delivery) {
@@ -129,25 +141,32 @@ std::uint64_t Recorder::invoked(std::uint32_t producer, std::int64_t body_bytes)
   return send.key;
 }
 
-void Recorder::completed(std::uint64_t key, const SendOutcome& outcome) {
-  history_.sends.update(key - 1, [&](reports::SendRecord& send) { complete(send, outcome); });
+void Recorder::completed(std::uint64_t key, const SendOutcome& outcome,
+                         std::span<const std::int32_t> brokers) {
+  history_.sends.update(key - 1,
+                        [&](reports::SendRecord& send) { complete(send, outcome, brokers); });
 }
 
-void Recorder::complete(reports::SendRecord& send, const SendOutcome& outcome) {
+void Recorder::complete(reports::SendRecord& send, const SendOutcome& outcome,
+                        std::span<const std::int32_t> brokers) {
   send.attempts.reserve(outcome.attempts.size());
   for (const SendAttempt& attempt : outcome.attempts) {
+    const std::int32_t broker = !brokers.empty() ? brokers[send.attempts.size()]
+                                : broker_at_     ? broker_at_(attempt.broker)
+                                                 : -1;
     send.attempts.push_back(
         {attempt.id, attempt.queue_id, outcome_of(attempt.status),
-         attempt.detail == SendDetail::system_busy, broker_at_ ? broker_at_(attempt.broker) : -1,
-         attempt.broker.address, (attempt.invoked - outcome.attempts.front().invoked).count_ns(),
+         attempt.detail == SendDetail::system_busy, broker, attempt.broker.address,
+         (attempt.invoked - outcome.attempts.front().invoked).count_ns(),
          attempt.detail == SendDetail::timed_out, attempt.detail == SendDetail::connection_lost});
   }
   ++completed_;
-  ++sends_by_detail_[outcome.detail];
   send.completed_ns = now_();
   send.invoked_by_completion = history_.sends.size();
   send.outcome = outcome_of(outcome.status);
   if (outcome.physical_offset) send.physical_offset = outcome.physical_offset->value();
+  if (history_.producers.at(send.producer).one_way) return;
+  ++sends_by_detail_[outcome.detail];
   if (send.outcome != reports::SendOutcome::acked) {
     failures_.add(outcome, now_());
     return;
@@ -165,7 +184,7 @@ void Recorder::sender_ended(const std::string& name) {
   while (first_open_ < sends.size() && !is_open(first_open_)) ++first_open_;
   for (std::size_t i = first_open_; i < sends.size(); ++i) {
     if (is_open(i) && history_.producers.at(sends.get(i, buffer).producer).name == name)
-      sends.update(i, [this](reports::SendRecord& send) { send.abandoned_ns = now_(); });
+      abandoned(i + 1);
   }
 }
 

@@ -4,7 +4,6 @@
 #include <map>
 #include <string>
 
-#include "engine/runtime/network.hpp"
 #include "scenarios/src/drill/application_spec.hpp"
 #include "scenarios/src/drill/secrets.hpp"
 
@@ -13,12 +12,11 @@ namespace drydock::scenarios {
 class CommandWatcher {
  public:
   // Gets a line of the standard output (1) or error (2). It must not keep any of the `secrets`.
-  // Returns true if a fault is now due, which the program must wait for.
-  virtual bool printed(int stream, const std::string& line, const Secrets& secrets) = 0;
+  virtual void printed(int stream, const std::string& line, const Secrets& secrets) = 0;
   virtual void listens(std::uint16_t port) = 0;
-  // See sim::traced::Supervisor::transferred.
-  virtual void transferred(std::uint16_t port, Endpoint peer, bool sent,
-                           const SharedBytes& bytes) = 0;
+  virtual void will_sync() = 0;
+  // Returns true, once, if a fault has become due that the program must wait for.
+  virtual bool take_due_fault() = 0;
   // The program has ended by itself, or after SIGTERM. `status` is as in a shell. `hint` is a
   // sentence about a likely cause of a failure, or empty.
   virtual void exited(int status, const std::string& hint) = 0;

@@ -14,6 +14,7 @@
 #include "engine/controller/controller_configuration.hpp"
 #include "engine/nameserver/name_server.hpp"
 #include "engine/runtime/context.hpp"
+#include "engine/runtime/network_tap.hpp"
 #include "engine/store/store_stats.hpp"
 #include "engine/wire/endpoint_text.hpp"
 #include "faults/schedule/scheduler.hpp"
@@ -150,6 +151,8 @@ class World {
   // Makes new connections to a further address reach this host, or no host if it is null. A world
   // that cannot do that refuses the drills that need it; see HaMode::only_simulated.
   virtual void route(std::uint32_t /*address*/, const HostHandle* /*host*/) {}
+  // Shows the traffic of all processes to `tap`, until `shut_down`. Only a simulated world can.
+  virtual void tap_network(NetworkTap& /*tap*/) {}
   // Returns a client that reads a master's queues after the audit of its files, and corrects the
   // findings. It returns false if the store could not be read. Only real RocketMQ has one.
   using FinalConsumer = std::function<Task<bool>(Context&, reports::FinalStore&)>;

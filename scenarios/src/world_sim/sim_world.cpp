@@ -56,6 +56,7 @@ faults::Scheduler& SimWorld::attach(faults::Targets& targets, WorldListener& lis
 }
 
 void SimWorld::shut_down() {
+  hardware_.network().set_tap(nullptr);
   // Frames go while everything that they refer to is still there. The power goes, not the processes
   // one by one, because a process in a device wait would outlive its kill.
   for (const auto& machine : hardware_.machines()) machine->host->lose_power();

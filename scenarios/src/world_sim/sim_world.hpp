@@ -42,6 +42,7 @@ class SimWorld final : public World, private sim::HostListener {
   HostHandle& host(const std::string& name) override { return hardware_.machine(name); }
   ProcessHandle& spawn(HostHandle& host, ProgramSpec spec) override;
   void route(std::uint32_t address, const HostHandle* host) override;
+  void tap_network(NetworkTap& tap) override { hardware_.network().set_tap(&tap); }
   FinalConsumer final_consumer(const HostHandle& /*host*/, Endpoint broker) override {
     return servers_ == nullptr ? nullptr : servers_->final_consumer(broker);
   }

@@ -1,9 +1,8 @@
-#include "scenarios/src/cluster/message_watch.hpp"
+#include "scenarios/src/ledger/message_watch.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "engine/wire/heartbeat.hpp"
 #include "engine/wire/message_properties.hpp"
@@ -13,7 +12,6 @@
 namespace drydock::scenarios {
 namespace {
 
-constexpr std::int32_t kPopMessage = 200'050;           // RequestCode.POP_MESSAGE
 constexpr std::int32_t kChangeInvisibleTime = 200'053;  // RequestCode.CHANGE_MESSAGE_INVISIBLETIME
 // A broker drops a silent consumer after channelExpiredTimeout, which it checks every 10 s.
 constexpr Duration kConsumerExpiry = Duration::s(130);
@@ -23,60 +21,17 @@ constexpr std::int64_t kFirstRetryLevel = 3;  // AbstractSendMessageProcessor.co
 constexpr Duration kProcessingTime = Duration::ms(100);
 constexpr std::int64_t kDelayMsMax = std::int64_t{365} * 86'400'000;
 
-std::string field_of(const RemotingCommand& command, std::string_view name) {
-  ExtFieldReader reader(command.ext_fields.span());
-  for (std::string_view key, value; reader.next(key, value);) {
-    if (key == name) return std::string(value);
-  }
-  return "";
-}
-
-std::int64_t number_or_zero(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
-std::int64_t number_of(const RemotingCommand& command, std::string_view name) {
-  return number_or_zero(field_of(command, name));
-}
-
 Duration bounded_ms(std::int64_t ms) {
   return Duration::ms(std::clamp<std::int64_t>(ms, 0, kDelayMsMax));
 }
 
-bool is_pull(const RemotingCommand& request) {
-  return request.is(RequestCode::pull_message) || request.is(RequestCode::lite_pull_message);
-}
-
 }  // namespace
-
-void MessageWatch::take(const Link& link, bool sent, const SharedBytes& bytes,
-                        std::int64_t now_ns) {
-  now_ns_ = now_ns;
-  if (bytes.empty()) connections_.erase(link);
-  Connection& connection = connections_[link];
-  FrameDecoder& decoder = sent ? connection.requests : connection.responses;
-  if (decoder.fault() != FrameFault::none) return;
-  decoder.feed(ByteChain(bytes));
-  for (RemotingCommand command; decoder.next(command) == FrameDecoder::Step::command;) {
-    if (sent == command.is_response()) continue;  // A broker has asked.
-    if (sent) {
-      take_request(link, command);
-      command.body = {};
-      if (!command.is_one_way()) connection.unanswered[command.head.opaque] = command;
-    } else if (const auto request = connection.unanswered.extract(command.head.opaque)) {
-      take_response(link, request.mapped(), command);
-    }
-  }
-}
 
 void MessageWatch::ended(const std::string& program, int incarnation, bool may_be_unnoticed,
                          std::int64_t now_ns) {
   ended_ns_[{program, incarnation}] = now_ns_ = now_ns;
   // Its queues wait until the broker has dropped it.
   if (may_be_unnoticed && consumers_.contains({program, incarnation})) expect_in(kConsumerExpiry);
-  std::erase_if(connections_, [&](const auto& each) { return each.first.program == program; });
 }
 
 bool MessageWatch::has_backlog() const {
@@ -93,9 +48,10 @@ std::optional<std::string> MessageWatch::group_without_checker() const {
   return std::nullopt;
 }
 
-MessageWatch::Queue& MessageWatch::queue_of(const Link& link, const RemotingCommand& request) {
-  return queues_[{field_of(request, "consumerGroup"), link.broker_group, field_of(request, "topic"),
-                  number_of(request, "queueId")}];
+MessageWatch::Queue& MessageWatch::queue_of(const BrokerLink& link,
+                                            const RemotingCommand& request) {
+  return queues_[{header_field(request, "consumerGroup"), link.broker_group,
+                  header_field(request, "topic"), header_number(request, "queueId")}];
 }
 
 void MessageWatch::commit(Queue& queue, std::int64_t offset) {
@@ -111,31 +67,34 @@ Duration MessageWatch::delay_of_level(std::int64_t level) const {
   return effective == 0 ? Duration() : bounded_ms(conf_.store.delay_levels.delay_ms(effective));
 }
 
-void MessageWatch::take_request(const Link& link, const RemotingCommand& request) {
-  if (is_pull(request)) {
+void MessageWatch::take_request(const BrokerLink& link, const RemotingCommand& request,
+                                std::int64_t now_ns) {
+  now_ns_ = now_ns;
+  if (is_pull_request(request)) {
     // A broadcasting consumer keeps its offsets to itself.
     Queue& queue = queue_of(link, request);
-    const std::int64_t next = number_of(request, "queueOffset");
+    const std::int64_t next = header_number(request, "queueOffset");
     if (const auto answer = queue.answers.extract({link.program, link.incarnation});
         answer && answer.mapped().next_offset == next) {
       for (const Delivery& delivery : answer.mapped().deliveries) count_as_taken(delivery);
     }
-    if ((number_of(request, "sysFlag") & pull_flag::kCommitOffset) != 0) {
-      commit(queue, number_of(request, "commitOffset"));
+    if ((header_number(request, "sysFlag") & pull_flag::kCommitOffset) != 0) {
+      commit(queue, header_number(request, "commitOffset"));
     } else if (queue.committed < 0 || next < queue.committed ||
-               broadcasting_.contains(field_of(request, "consumerGroup"))) {
+               broadcasting_.contains(header_field(request, "consumerGroup"))) {
       commit(queue, next);
     }
   } else if (request.is(RequestCode::update_consumer_offset)) {
-    commit(queue_of(link, request), std::max<std::int64_t>(0, number_of(request, "commitOffset")));
+    commit(queue_of(link, request),
+           std::max<std::int64_t>(0, header_number(request, "commitOffset")));
   } else if (request.is(RequestCode::consumer_send_msg_back)) {
-    const std::int64_t level = number_of(request, "delayLevel");
-    const std::int64_t earlier = retries_[{link.broker_group, number_of(request, "offset")}];
-    const bool is_dead = !field_of(request, "maxReconsumeTimes").empty() &&
-                         earlier >= number_of(request, "maxReconsumeTimes");
+    const std::int64_t level = header_number(request, "delayLevel");
+    const std::int64_t earlier = retries_[{link.broker_group, header_number(request, "offset")}];
+    const bool is_dead = !header_field(request, "maxReconsumeTimes").empty() &&
+                         earlier >= header_number(request, "maxReconsumeTimes");
     if (!is_dead) expect_in(delay_of_level(level == 0 ? kFirstRetryLevel + earlier : level));
   } else if (request.head.code == kChangeInvisibleTime) {
-    expect_in(bounded_ms(number_of(request, "invisibleTime")));
+    expect_in(bounded_ms(header_number(request, "invisibleTime")));
   } else if (request.is(RequestCode::end_transaction)) {
     // The broker checks again if the outcome is unknown, or if this one-way request is lost.
     expect_in(conf_.transaction_check_interval);
@@ -154,7 +113,7 @@ void MessageWatch::take_request(const Link& link, const RemotingCommand& request
 
 void MessageWatch::take_send(const RemotingCommand& request) {
   const std::string properties =
-      field_of(request, request.is(RequestCode::send_message) ? "properties" : "i");
+      header_field(request, request.is(RequestCode::send_message) ? "properties" : "i");
   const auto number = [&properties](std::string_view name) {
     return std::clamp<std::int64_t>(number_or_zero(find_property(properties, name)), 0,
                                     INT64_MAX / 1000);
@@ -171,18 +130,19 @@ void MessageWatch::take_send(const RemotingCommand& request) {
   expect_in(std::max(immunity, conf_.transaction_timeout) + conf_.transaction_check_interval);
 }
 
-void MessageWatch::take_response(const Link& link, const RemotingCommand& request,
-                                 const RemotingCommand& response) {
+void MessageWatch::take_response(const BrokerLink& link, const RemotingCommand& request,
+                                 const RemotingCommand& response, std::int64_t now_ns) {
+  now_ns_ = now_ns;
   if (response.is(ResponseCode::request_code_not_supported))
     refused_.emplace(request.head.code, link.program);
-  const bool pops = request.head.code == kPopMessage;
-  if (!pops && !is_pull(request)) return;
+  const bool pops = request.head.code == kPopMessageCode;
+  if (!pops && !is_pull_request(request)) return;
   if (const auto place = decode_pull_message_response(response.ext_fields.span()); place && !pops)
     queue_of(link, request).end = place->max.value();
   if (!response.is(ResponseCode::success)) return;
   // A popped message that is not acknowledged comes again after this time.
-  expect_in(bounded_ms(number_of(request, "invisibleTime")));
-  Answer answer{number_of(response, "nextBeginOffset"), {}};
+  expect_in(bounded_ms(header_number(request, "invisibleTime")));
+  Answer answer{header_number(response, "nextBeginOffset"), {}};
   for_each_record(response.body.span(),
                   [&](std::span<const std::byte> bytes, const RecordView& record) {
                     answer.deliveries.push_back(count_delivery(link, request, bytes, record));
@@ -196,11 +156,11 @@ void MessageWatch::take_response(const Link& link, const RemotingCommand& reques
 
 // A producer that repeats a send keeps the message's UNIQ_KEY, and so does a retry. The messages
 // of a batch share that key, and differ in their bodies.
-MessageWatch::Delivery MessageWatch::count_delivery(const Link& link,
+MessageWatch::Delivery MessageWatch::count_delivery(const BrokerLink& link,
                                                     const RemotingCommand& request,
                                                     std::span<const std::byte> bytes,
                                                     const RecordView& record) {
-  const std::string group = field_of(request, "consumerGroup");
+  const std::string group = header_field(request, "consumerGroup");
   const std::int32_t times = decode_record(bytes).reconsume_times;
   if (times > 0) retries_[{link.broker_group, record.physical_offset}] = times;
   std::string id(find_property(as_text(record.properties), property::kUniqueKey));
@@ -212,7 +172,7 @@ MessageWatch::Delivery MessageWatch::count_delivery(const Link& link,
   counts.programs.insert(link.program);
   if (delivered_.empty()) first_delivery_ns_ = now_ns_;
   counts.redeliveries += delivered_.emplace(group, id).second ? 0 : 1;
-  return {{group, id}, {link.program, link.incarnation}, now_ns_, times, !is_pull(request)};
+  return {{group, id}, {link.program, link.incarnation}, now_ns_, times, !is_pull_request(request)};
 }
 
 void MessageWatch::count_as_taken(const Delivery& delivery) {
@@ -221,10 +181,12 @@ void MessageWatch::count_as_taken(const Delivery& delivery) {
   const Delivery& earlier = entry->second;
   const auto ended = ended_ns_.find(earlier.receiver);
   const bool has_ended = ended != ended_ns_.end();
+  const bool had_time = !has_ended || committing_.contains(earlier.receiver) ||
+                        ended->second - earlier.at_ns >= kProcessingTime.count_ns();
   // A retry follows an attempt that has failed. But pop also counts the death of a consumer as one.
   const bool is_retry =
       delivery.reconsume_times > earlier.reconsume_times && !(delivery.is_popped && has_ended);
-  if (!is_retry && (!has_ended || ended->second - earlier.at_ns >= kProcessingTime.count_ns())) {
+  if (!is_retry && had_time) {
     ++groups_[delivery.message.first].after_processing;
   } else {
     entry->second = delivery;

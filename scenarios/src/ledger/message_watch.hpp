@@ -1,5 +1,5 @@
-// Follows RocketMQ's protocol on the connections of the user's programs. It counts redeliveries,
-// and knows whether the consumers still have work.
+// Counts the redeliveries to the user's programs, and knows whether their consumers still have
+// work.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 #include "engine/config/configuration.hpp"
 #include "engine/wire/message_record.hpp"
-#include "engine/wire/remoting_frame.hpp"
+#include "scenarios/src/ledger/conversation.hpp"
 
 namespace drydock::scenarios {
 
@@ -21,17 +21,13 @@ class MessageWatch {
   MessageWatch(BrokerConfiguration conf, std::int64_t epoch_ms)
       : conf_(std::move(conf)), epoch_ms_(epoch_ms) {}
 
-  // A connection of one incarnation to a broker.
-  struct Link {
-    std::string program;
-    int incarnation = 0;
-    std::uint16_t port = 0;  // The local one.
-    std::int32_t broker_group = 0;
-
-    friend auto operator<=>(const Link&, const Link&) = default;
-  };
-  // `bytes` is empty when a new connection begins.
-  void take(const Link& link, bool sent, const SharedBytes& bytes, std::int64_t now_ns);
+  void take_request(const BrokerLink& link, const RemotingCommand& request, std::int64_t now_ns);
+  void take_response(const BrokerLink& link, const RemotingCommand& request,
+                     const RemotingCommand& response, std::int64_t now_ns);
+  // Records that a fault interrupts a commit of offsets, which proves that the work was done.
+  void was_committing(const BrokerLink& link) {
+    committing_.emplace(link.program, link.incarnation);
+  }
   // `may_be_unnoticed` is true unless the brokers surely see its connections close.
   void ended(const std::string& program, int incarnation, bool may_be_unnoticed,
              std::int64_t now_ns);
@@ -61,11 +57,6 @@ class MessageWatch {
   bool has_timed_messages() const { return has_timed_messages_; }
 
  private:
-  struct Connection {
-    FrameDecoder requests;
-    FrameDecoder responses;
-    std::map<std::int32_t, RemotingCommand> unanswered;  // By their opaque.
-  };
   using Incarnation = std::pair<std::string, int>;      // With the name of its program.
   using Message = std::pair<std::string, std::string>;  // A consumer group and a message's id.
   struct Delivery {
@@ -87,14 +78,11 @@ class MessageWatch {
     std::map<Incarnation, Answer> answers;  // The latest one to each consumer.
   };
 
-  void take_request(const Link& link, const RemotingCommand& request);
   void take_send(const RemotingCommand& request);
-  void take_response(const Link& link, const RemotingCommand& request,
-                     const RemotingCommand& response);
-  Delivery count_delivery(const Link& link, const RemotingCommand& request,
+  Delivery count_delivery(const BrokerLink& link, const RemotingCommand& request,
                           std::span<const std::byte> bytes, const RecordView& record);
   void count_as_taken(const Delivery& delivery);
-  Queue& queue_of(const Link& link, const RemotingCommand& request);
+  Queue& queue_of(const BrokerLink& link, const RemotingCommand& request);
   void commit(Queue& queue, std::int64_t offset);
   void expect_in(Duration delay);
   Duration delay_of_level(std::int64_t level) const;
@@ -104,7 +92,7 @@ class MessageWatch {
   std::int64_t now_ns_ = 0;
   std::int64_t active_until_ns_ = 0;
   std::int64_t first_delivery_ns_ = -1;
-  std::map<Link, Connection> connections_;
+  std::set<Incarnation> committing_;
   std::map<Incarnation, std::int64_t> ended_ns_;
   // By consumer group, broker group, topic and queue.
   std::map<std::tuple<std::string, std::int32_t, std::string, std::int64_t>, Queue> queues_;

@@ -1,0 +1,122 @@
+#include "reports/facts/key_index.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace drydock::reports {
+namespace {
+
+constexpr std::size_t kLearnedKeysMax = 200;
+// Fewer keys could match by chance.
+constexpr std::size_t kLearnedKeysMin = 3;
+constexpr std::size_t kCoveragePercentMin = 90;
+
+bool is_digit_of_word(char c) { return c >= '0' && c <= '9'; }
+bool is_in_word(char c) {
+  return is_digit_of_word(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+std::vector<std::string_view> words_in(std::string_view text) {
+  std::vector<std::string_view> words;
+  for (const auto* at = text.begin();
+       (at = std::find_if(at, text.end(), is_in_word)) != text.end();) {
+    const auto* const end = std::find_if_not(at, text.end(), is_in_word);
+    words.emplace_back(std::exchange(at, end), end);
+  }
+  return words;
+}
+
+// Returns the word before a position with the characters after it, such as `order":`. It leaves out
+// digits, because they change from message to message.
+std::string label_before(std::string_view text, std::size_t at) {
+  std::size_t begin = at;
+  while (begin > 0 && !is_in_word(text[begin - 1])) --begin;
+  while (begin > 0 && is_in_word(text[begin - 1])) --begin;
+  std::string label(text.substr(begin, at - begin));
+  std::erase_if(label, is_digit_of_word);
+  return label;
+}
+
+// A place is named by its label, and a place in a body also by the number of words before it.
+std::vector<std::string> slots_in(std::string_view text, bool is_body, const std::string& key) {
+  std::vector<std::string> slots;
+  for (std::size_t at = text.find(key); at != std::string::npos; at = text.find(key, at + 1)) {
+    const std::string_view next = text.substr(at + key.size(), 1);
+    if ((at > 0 && is_in_word(text[at - 1])) || (!next.empty() && is_in_word(next[0]))) continue;
+    slots.push_back(fmt::format("{} {} {}", is_body, label_before(text, at), next));
+    if (is_body) slots.push_back(fmt::format("word {}", words_in(text.substr(0, at)).size()));
+  }
+  return slots;
+}
+
+}  // namespace
+
+KeyIndex::KeyIndex(const MessageLedger& ledger, std::span<const std::string> known_keys)
+    : ledger_(ledger) {
+  for (std::size_t index = 0; index < ledger.messages.size(); ++index) {
+    for (const std::string* text :
+         {&ledger.messages[index].properties, &ledger.messages[index].body}) {
+      for (const std::string_view word : words_in(*text)) {
+        std::vector<std::size_t>& list = by_word_[word];
+        if (list.empty() || list.back() != index) list.push_back(index);
+      }
+    }
+  }
+  const std::size_t learned = std::min(known_keys.size(), kLearnedKeysMax);
+  if (learned < kLearnedKeysMin) return;
+  std::map<Slot, std::vector<std::size_t>> counts;  // Of the messages, for each key that has any.
+  std::map<std::string, std::set<std::string>> senders;
+  for (std::size_t i = 0; i < learned; ++i) {
+    for (const auto& [slot, found] : occurrences_of(known_keys[i * known_keys.size() / learned])) {
+      counts[slot].push_back(found.size());
+      for (const std::size_t index : found)
+        senders[slot.first].insert(ledger.messages[index].program);
+    }
+  }
+  // The best slot has the most keys, and then the fewest messages.
+  std::map<std::string, std::pair<std::int64_t, std::int64_t>> best;
+  for (auto& [slot, of_keys] : counts) {
+    if (100 * of_keys.size() < kCoveragePercentMin * learned) continue;
+    std::pair<std::int64_t, std::int64_t> score(std::ssize(of_keys), 0);
+    for (const std::size_t count : of_keys) score.second -= static_cast<std::int64_t>(count);
+    std::ranges::sort(of_keys);
+    if (score > best[slot.first]) {
+      best[slot.first] = score;
+      carriers_[slot.first] = {{}, of_keys[of_keys.size() / 2], senders[slot.first]};
+    }
+    if (score == best[slot.first]) carriers_[slot.first].slots.push_back(slot.second);
+  }
+}
+
+std::map<KeyIndex::Slot, std::set<std::size_t>> KeyIndex::occurrences_of(
+    const std::string& key) const {
+  const std::vector<std::size_t>* candidates = nullptr;
+  for (const std::string_view word : words_in(key)) {
+    const auto list = by_word_.find(word);
+    if (list == by_word_.end()) return {};
+    if (candidates == nullptr || list->second.size() < candidates->size())
+      candidates = &list->second;
+  }
+  std::map<Slot, std::set<std::size_t>> found;
+  if (candidates == nullptr) return found;
+  for (const std::size_t index : *candidates) {
+    const FollowedMessage& message = ledger_.messages[index];
+    for (const bool is_body : {false, true}) {
+      for (std::string& slot : slots_in(is_body ? message.body : message.properties, is_body, key))
+        found[{message.topic, std::move(slot)}].insert(index);
+    }
+  }
+  return found;
+}
+
+std::optional<std::set<std::size_t>> KeyIndex::find(const std::string& topic,
+                                                    const std::string& key) const {
+  std::map<Slot, std::set<std::size_t>> found = occurrences_of(key);
+  const std::vector<std::string>& slots = carriers_.at(topic).slots;
+  const std::set<std::size_t> first = found[{topic, slots.front()}];
+  const auto agrees = [&](const std::string& slot) { return found[{topic, slot}] == first; };
+  return std::ranges::all_of(slots, agrees) ? std::optional(first) : std::nullopt;
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,217 @@
+#include "reports/facts/key_stages.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
+#include "reports/facts/checks.hpp"
+#include "reports/facts/key_index.hpp"
+#include "reports/facts/message_fate.hpp"
+
+namespace drydock::reports {
+namespace {
+
+using KeyMessages = std::vector<const FollowedMessage*>;
+
+// Returns the keys that have come all the way, so that their messages show where a key stands.
+std::vector<std::string> arrived_keys(const FactCheck& check, const Facts& facts) {
+  std::vector<std::string> keys;
+  const Fact& fact = facts.at(check.fact);
+  for (const std::size_t index : fact.firsts()) {
+    const std::string& key = fact.lines()[index].key;
+    if (check.in.empty() || !facts.at(check.in).find(key).empty()) keys.push_back(key);
+  }
+  return keys;
+}
+
+bool has_any_of(const FollowedReader& reader, const std::set<std::string>& programs) {
+  return std::ranges::any_of(
+      programs, [&](const std::string& name) { return reader.programs.contains(name); });
+}
+
+class KeyTracer {
+ public:
+  KeyTracer(const StageSources& sources, const FactCheck& check)
+      : sources_(sources),
+        check_(check),
+        arrived_(arrived_keys(check, sources.facts)),
+        index_(sources.ledger, arrived_) {
+    for (const FollowedReader& reader : sources.ledger.readers) {
+      if (index_.carriers().contains(reader.topic)) readers_.push_back(&reader);
+    }
+    targets_ = readers_;
+    narrow([&](const FollowedReader* reader) { return has_any_of(*reader, sources.workers); });
+    narrow([this](const FollowedReader* reader) { return !passes_keys_on(*reader); });
+  }
+
+  KeyFate trace(FailedKey& failed) const {
+    for (const auto& [topic, carrier] : index_.carriers()) {
+      for (const std::size_t index :
+           index_.find(topic, failed.key).value_or(std::set<std::size_t>()))
+        failed.messages.push_back(index + 1);
+    }
+    if (targets_.empty()) return {KeyStage::unknown, why_untraced()};
+    std::vector<KeyFate> fates;
+    for (const FollowedReader* const reader : targets_)
+      fates.push_back(fate_at(*reader, failed, 0));
+    return agreed(fates);
+  }
+
+  // A key that a consumer prints has arrived already, so only the other programs rely on a send.
+  std::int64_t count_unconfirmed() const {
+    const std::span<const FactLine> lines = sources_.facts.at(check_.fact).lines();
+    const auto prints_it = [&lines](const FollowedReader* reader) {
+      return reader->programs.contains(lines.front().program);
+    };
+    if (lines.empty() || std::ranges::any_of(readers_, prints_it)) return 0;
+    const auto is_safe = [](const FollowedMessage* message) {
+      return message->is_acked() || message->is_committed();
+    };
+    return std::ranges::count_if(arrived_, [&](const std::string& key) {
+      return std::ranges::any_of(targets_, [&](const FollowedReader* reader) {
+        const KeyMessages messages = messages_of(reader->topic, key).value_or(KeyMessages());
+        return !messages.empty() && std::ranges::none_of(messages, is_safe);
+      });
+    });
+  }
+
+ private:
+  void narrow(const auto& is_wanted) {
+    if (std::ranges::any_of(targets_, is_wanted)) std::erase_if(targets_, std::not_fn(is_wanted));
+  }
+
+  bool passes_keys_on(const FollowedReader& reader) const {
+    return std::ranges::any_of(index_.carriers(), [&reader](const auto& each) {
+      return each.first != reader.topic && has_any_of(reader, each.second.senders);
+    });
+  }
+
+  std::string why_untraced() const {
+    if (!sources_.ledger.undecoded.empty()) return "some traffic could not be decoded";
+    return sources_.ledger.messages.empty()
+               ? "no message was seen"
+               : "no consumed topic has the check's keys as text in its messages";
+  }
+
+  std::optional<KeyMessages> messages_of(const std::string& topic, const std::string& key) const {
+    const std::optional<std::set<std::size_t>> found = index_.find(topic, key);
+    if (!found) return std::nullopt;
+    KeyMessages messages;
+    for (const std::size_t index : *found) messages.push_back(&sources_.ledger.messages[index]);
+    return messages;
+  }
+
+  static KeyFate agreed(const std::vector<KeyFate>& fates) {
+    if (std::ranges::count(fates, fates.front().stage, &KeyFate::stage) == std::ssize(fates))
+      return fates.front();
+    std::vector<std::string> all;
+    for (const KeyFate& fate : fates)
+      all.push_back(fmt::format("{}: {}", words_of_stage(name_of(fate.stage)), fate.where));
+    return {KeyStage::unknown, fmt::format("its messages differ ({})", fmt::join(all, "; "))};
+  }
+
+  KeyFate fate_at(const FollowedReader& reader, const FailedKey& failed, std::size_t depth) const {
+    const std::optional<KeyMessages> messages = messages_of(reader.topic, failed.key);
+    if (!messages) return {KeyStage::unknown, "several parts of a message can be its key"};
+    const KeyIndex::Carrier& carrier = index_.carriers().at(reader.topic);
+    if (check_.kind == CheckKind::once)
+      return repetition_of(*messages, reader, carrier.usual_messages);
+    if (messages->empty()) return fate_before(reader.topic, failed, depth);
+    if (check_.kind == CheckKind::in_order)
+      return fate_of_late_key(*messages->front(), reader, failed);
+    if (check_.kind == CheckKind::only) return fate_of_unexpected_key(*messages->front(), reader);
+    std::vector<KeyFate> fates;
+    for (const FollowedMessage* const message : *messages)
+      fates.push_back(stop_of(*message, reader, sources_.ledger, sources_.brokers));
+    // If one message is enough, the others repeat it. Otherwise any of them can be the needed one.
+    if (carrier.usual_messages == 1) return std::ranges::max(fates, {}, &KeyFate::stage);
+    if (fates.size() < carrier.usual_messages)
+      fates.push_back({KeyStage::never_sent, "it has fewer messages than other keys"});
+    return agreed(fates);
+  }
+
+  // The program that should have sent the key may itself get it from another topic.
+  KeyFate fate_before(const std::string& topic, const FailedKey& failed, std::size_t depth) const {
+    if (!sources_.ledger.undecoded.empty()) return {KeyStage::unknown, why_untraced()};
+    std::vector<KeyFate> fates;
+    for (const FollowedReader* const earlier : readers_) {
+      if (check_.kind == CheckKind::every && earlier->topic != topic && depth < readers_.size() &&
+          has_any_of(*earlier, index_.carriers().at(topic).senders))
+        fates.push_back(fate_at(*earlier, failed, depth + 1));
+    }
+    if (!fates.empty()) return agreed(fates);
+    return {KeyStage::never_sent, fmt::format("no message to {} had it", topic)};
+  }
+
+  static KeyFate fate_of_unexpected_key(const FollowedMessage& message,
+                                        const FollowedReader& reader) {
+    if (deliveries_to(reader, message).empty())
+      return {KeyStage::unknown, "no delivery to " + reader.group + " was seen"};
+    return {KeyStage::delivered, fmt::format("{} sent it, and got {}SEND_OK", message.program,
+                                             message.is_acked() ? "" : "no ")};
+  }
+
+  KeyFate fate_of_late_key(const FollowedMessage& message, const FollowedReader& reader,
+                           const FailedKey& failed) const {
+    const KeyMessages later = messages_of(reader.topic, failed.after).value_or(KeyMessages());
+    const std::vector<MessageEvent> own = deliveries_to(reader, message);
+    const std::vector<MessageEvent> other =
+        later.empty() ? std::vector<MessageEvent>() : deliveries_to(reader, *later.front());
+    if (own.empty() || other.empty())
+      return {KeyStage::unknown, "no delivery to " + reader.group + " was seen"};
+    if (own.size() > 1) return repetition_of(std::array{&message}, reader, 1);
+    if (own.front().queue != other.front().queue)
+      return {KeyStage::other_queue, "RocketMQ keeps the order only within a queue"};
+    return {KeyStage::delivered, fmt::format("it has the offset {}, and the later key has {}",
+                                             own.front().queue_offset, other.front().queue_offset)};
+  }
+
+  const StageSources& sources_;
+  const FactCheck& check_;
+  std::vector<std::string> arrived_;
+  KeyIndex index_;
+  std::vector<const FollowedReader*> readers_;  // Those of the topics that carry the keys.
+  std::vector<const FollowedReader*> targets_;  // Those of them that the check is about.
+};
+
+}  // namespace
+
+void add_stages(const StageSources& sources, CheckReport& report) {
+  const bool is_every = report.check.kind == CheckKind::every;
+  if (!sources.brokers.empty() && (report.failed > 0 || is_every)) {
+    const KeyTracer tracer(sources, report.check);
+    for (FailedKey& failed : report.keys) {
+      const KeyFate fate = tracer.trace(failed);
+      ++report.stages[failed.stage = name_of(fate.stage)];
+      failed.where = fate.where;
+    }
+    if (is_every) report.unconfirmed = tracer.count_unconfirmed();
+  }
+  report.keys.resize(std::min(report.keys.size(), kFailedKeysListed));
+}
+
+MessageCounts counts_of(const MessageLedger& ledger) {
+  const auto count = [&ledger](const auto& holds) -> std::int64_t {
+    return std::ranges::count_if(ledger.messages, holds);
+  };
+  const auto count_with = [&count](MessageEvent::Kind kind) {
+    return count([kind](const FollowedMessage& message) { return message.has(kind); });
+  };
+  const auto is_dead_letter = [](const FinalPlace& place) {
+    return place.topic.starts_with("%DLQ%");
+  };
+  return {.sent = std::ssize(ledger.messages),
+          .acknowledged = count(&FollowedMessage::is_acked),
+          .one_way = count(&FollowedMessage::is_one_way),
+          .stored = count([](const FollowedMessage& each) { return !each.places.empty(); }),
+          .delivered = count_with(MessageEvent::Kind::delivered),
+          .committed = count_with(MessageEvent::Kind::committed),
+          .retried = count_with(MessageEvent::Kind::sent_back),
+          .dead = count([&](const FollowedMessage& each) {
+            return std::ranges::any_of(each.places, is_dead_letter);
+          }),
+          .undecoded = ledger.undecoded};
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,178 @@
+#include "reports/facts/message_fate.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "reports/record/numbers.hpp"
+
+namespace drydock::reports {
+namespace {
+
+using FateEvent = MessageEvent::Kind;
+
+constexpr auto kKeyStages = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"never-sent", "never sent"},
+    {"unconfirmed", "sent without SEND_OK, and not stored"},
+    {"rolled-back", "in a transaction that was not committed"},
+    {"lost", "lost by the broker"},
+    {"waiting", "stored, but not delivered"},
+    {"filtered", "excluded by the consumer's filter"},
+    {"skipped", "skipped by the consumer's offset"},
+    {"retrying", "sent back for a retry that did not come"},
+    {"dead", "moved to the dead-letter topic"},
+    {"not-applied", "delivered but not applied"},
+    {"sent-twice", "sent again with a new message id"},
+    {"stored-twice", "stored twice with the same message id"},
+    {"retried", "sent back by the consumer, and retried"},
+    {"redelivered", "delivered again"},
+    {"delivered-once", "delivered only once"},
+    {"delivered", "delivered as sent"},
+    {"other-queue", "in another queue than a later key"},
+    {"unknown", "not traced"},
+});
+static_assert(kKeyStages.size() == static_cast<std::size_t>(KeyStage::unknown) + 1);
+
+const char* answer_words(const WireAttempt& attempt) {
+  constexpr std::int32_t kFirstUnsafeCode = 10;
+  constexpr std::array kUnsafe = {"got FLUSH_DISK_TIMEOUT", "got SLAVE_NOT_AVAILABLE",
+                                  "got FLUSH_SLAVE_TIMEOUT"};
+  if (attempt.end == WireAttempt::End::one_way) return "was one-way";
+  if (attempt.end != WireAttempt::End::answered) return "got no answer";
+  const auto index = static_cast<std::size_t>(attempt.code - kFirstUnsafeCode);
+  return index < kUnsafe.size() ? kUnsafe.at(index) : "was refused";
+}
+
+// Returns the fate if the consumer has ended its work on the message, or has given it back.
+std::optional<KeyFate> stop_in_consumer(const FollowedMessage& message,
+                                        const FollowedReader& reader) {
+  std::set<std::int32_t> sent_back;  // Their reconsume times.
+  const MessageEvent* last = nullptr;
+  for (const MessageEvent& event : message.events) {
+    if (!reader.has(event)) continue;
+    if (event.kind == FateEvent::sent_back) sent_back.insert(event.reconsume_times);
+    if (event.kind == FateEvent::committed && !sent_back.contains(event.reconsume_times)) {
+      return KeyFate{KeyStage::not_applied, fmt::format("{} committed its offset at {}",
+                                                        event.program, duration_text(event.at_ns))};
+    }
+    if (event.kind != FateEvent::committed) last = &event;
+  }
+  if (std::ranges::count(message.places, "%DLQ%" + reader.group, &FinalPlace::topic) > 0)
+    return KeyFate{KeyStage::dead, "it is in %DLQ%" + reader.group};
+  if (last == nullptr || (last->kind != FateEvent::sent_back && !last->is_retry))
+    return std::nullopt;
+  if (last->kind == FateEvent::delivered) {
+    return KeyFate{KeyStage::not_applied, fmt::format("{} got its retry at {}", last->program,
+                                                      duration_text(last->at_ns))};
+  }
+  return KeyFate{KeyStage::retrying,
+                 fmt::format("{} sent it back at {}", last->program, duration_text(last->at_ns))};
+}
+
+KeyFate stop_in_queue(const FollowedMessage& message, const FollowedReader& reader,
+                      const FinalPlace& place) {
+  const std::vector<MessageEvent> deliveries = deliveries_to(reader, message);
+  if (!deliveries.empty()) {
+    return {KeyStage::not_applied,
+            fmt::format("{} got it at {}, and committed no offset after it",
+                        deliveries.back().program, duration_text(deliveries.back().at_ns))};
+  }
+  const std::string at = fmt::format("it is in queue {} of {} at offset {}", place.queue.queue_id,
+                                     place.topic, place.queue_offset);
+  if (!reader.surely_wants(message)) {
+    return {reader.has_unknown_filter ? KeyStage::unknown : KeyStage::filtered,
+            fmt::format("{}, and the group {} has a filter", at, reader.group)};
+  }
+  const auto position = reader.positions.find(place.queue);
+  if (position == reader.positions.end() || position->second <= place.queue_offset)
+    return {KeyStage::waiting,
+            fmt::format("{}, which the group {} has not reached", at, reader.group)};
+  return {KeyStage::skipped,
+          fmt::format("{}, and the group {} is at {}", at, reader.group, position->second)};
+}
+
+bool is_held_back(const FollowedMessage& message) {
+  return !message.places.empty() &&
+         (message.delay_level > 0 || message.delay_ms > 0 || message.is_transactional);
+}
+
+}  // namespace
+
+std::string_view name_of(KeyStage stage) {
+  return kKeyStages.at(static_cast<std::size_t>(stage)).first;
+}
+
+std::string_view words_of_stage(std::string_view name) {
+  const auto* const found =
+      std::ranges::find(kKeyStages, name, [](const auto& each) { return each.first; });
+  return found == kKeyStages.end() ? "" : found->second;
+}
+
+std::vector<MessageEvent> deliveries_to(const FollowedReader& reader,
+                                        const FollowedMessage& message) {
+  std::vector<MessageEvent> deliveries;
+  std::ranges::copy_if(message.events, std::back_inserter(deliveries),
+                       [&reader](const MessageEvent& each) {
+                         return each.kind == FateEvent::delivered && reader.has(each);
+                       });
+  return deliveries;
+}
+
+KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
+                const MessageLedger& ledger, std::span<const BrokerRecord> brokers) {
+  if (const std::optional<KeyFate> fate = stop_in_consumer(message, reader)) return *fate;
+  const auto place = std::ranges::find(message.places, message.topic, &FinalPlace::topic);
+  if (place != message.places.end()) return stop_in_queue(message, reader, *place);
+  const auto acked = std::ranges::find_if(message.attempts, &WireAttempt::is_acked);
+  const WireAttempt& attempt = acked == message.attempts.end() ? message.attempts.back() : *acked;
+  const std::string send =
+      fmt::format("the send of {} at {} {}", message.program, duration_text(attempt.sent_ns),
+                  attempt.is_acked() ? "got SEND_OK" : answer_words(attempt));
+  if (message.is_transactional && !message.is_committed() && attempt.is_acked())
+    return {KeyStage::rolled_back, send + ", and no commit followed"};
+  const BrokerRecord& broker = brokers[static_cast<std::size_t>(attempt.broker)];
+  const auto group = static_cast<std::size_t>(broker.group);
+  if (group >= ledger.stores_read.size() || !ledger.stores_read[group])
+    return {KeyStage::unknown, send + ", and the store could not be read"};
+  if (is_held_back(message)) {
+    if (message.is_transactional && !message.is_committed())
+      return {KeyStage::rolled_back, send + ", and no commit followed"};
+    return {KeyStage::waiting,
+            fmt::format("{}, and it is still in {}", send, message.places.back().topic)};
+  }
+  if (!attempt.is_acked()) return {KeyStage::unconfirmed, send};
+  return {KeyStage::lost, fmt::format("{} from {}", send, broker.name)};
+}
+
+KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
+                      const FollowedReader& reader, std::size_t usual_messages) {
+  std::vector<std::string> sends;
+  std::optional<KeyFate> again;
+  for (const FollowedMessage* const message : messages) {
+    const std::vector<MessageEvent> deliveries = deliveries_to(reader, *message);
+    if (deliveries.empty()) continue;
+    sends.push_back(duration_text(message->attempts.front().sent_ns));
+    if (deliveries.size() == 1) continue;
+    const MessageEvent& first = deliveries.front();
+    const MessageEvent& last = deliveries.back();
+    const bool is_same_record =
+        last.queue == first.queue && last.queue_offset == first.queue_offset;
+    const bool was_sent_back =
+        std::ranges::any_of(message->events, [&reader](const MessageEvent& each) {
+          return each.kind == FateEvent::sent_back && reader.has(each);
+        });
+    again = {was_sent_back                      ? KeyStage::retried
+             : is_same_record || last.is_popped ? KeyStage::redelivered
+                                                : KeyStage::stored_twice,
+             fmt::format("{} got it at {} and {}", reader.group, duration_text(first.at_ns),
+                         duration_text(last.at_ns))};
+  }
+  if (sends.size() > usual_messages)
+    return {KeyStage::sent_twice,
+            fmt::format("{} sent it at {}", messages.back()->program, in_a_list(sends))};
+  if (again) return *again;
+  if (sends.empty()) return {KeyStage::unknown, "no delivery to " + reader.group + " was seen"};
+  return {KeyStage::delivered_once, reader.group + " got no message with it twice"};
+}
+
+}  // namespace drydock::reports

@@ -1,0 +1,14 @@
+// Reads the triggers that aim at the user's programs.
+#pragma once
+
+#include "faults/plan/program_points.hpp"
+#include "scenarios/src/loader/sections.hpp"
+
+namespace drydock::scenarios {
+
+// `when` has the key "fact" or "message".
+faults::ProgramPoint read_program_point(const JsonAt& when, const Drill& drill);
+faults::AtCrashPoint read_effect_point(const JsonAt& when, const faults::Selector& on,
+                                       const Drill& drill);
+
+}  // namespace drydock::scenarios

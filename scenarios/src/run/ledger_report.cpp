@@ -1,0 +1,92 @@
+#include "scenarios/src/run/ledger_report.hpp"
+
+#include <fmt/format.h>
+
+#include "reports/expect/metrics.hpp"
+#include "reports/facts/key_stages.hpp"
+
+namespace drydock::scenarios {
+namespace {
+
+// A verifier reads the work of the programs that share its host or use its database.
+std::set<std::string> workers_of(const reports::FactCheck& check, const Cluster& cluster) {
+  const ApplicationSpec& application = cluster.drill.application;
+  if (application.program(check.deliveries) != nullptr) return {check.deliveries};
+  const auto calls_of = [&cluster](const std::string& name) {
+    const auto found = cluster.wire.calls.find(name);
+    return found == cluster.wire.calls.end() ? std::set<std::string>() : found->second;
+  };
+  std::set<std::string> workers;
+  for (const CommandSpec* const source :
+       application.sources_of(check.in.empty() ? check.fact : check.in)) {
+    workers.insert(source->name);
+    if (source->role != CommandRole::verifier) continue;
+    for (const CommandSpec& other : application.programs) {
+      const auto is_shared = [&](const std::string& callee) {
+        return callee == other.name || calls_of(other.name).contains(callee);
+      };
+      if (other.host == source->host || std::ranges::any_of(calls_of(source->name), is_shared))
+        workers.insert(other.name);
+    }
+  }
+  return workers;
+}
+
+void count_messages_of(const Cluster& cluster, reports::ProgramSummary& program) {
+  for (const reports::FollowedMessage& message : cluster.wire.keeper.ledger().messages) {
+    program.sent += message.program == program.name ? 1 : 0;
+    program.half_messages += message.program == program.name && message.is_transactional ? 1 : 0;
+    program.committed +=
+        std::ranges::any_of(message.events,
+                            [&program](const reports::MessageEvent& each) {
+                              return each.kind == reports::MessageEvent::Kind::committed &&
+                                     each.program == program.name;
+                            })
+            ? 1
+            : 0;
+  }
+  if (cluster.wire.calls.contains(program.name))
+    program.calls = cluster.wire.calls.at(program.name);
+}
+
+// Checks judge an application without the ledger, but its metrics need all messages.
+void doubt_unseen_messages(const Cluster& cluster, reports::ApplicationReport& report) {
+  const auto is_of_messages = [](const reports::Expectation& each) {
+    return !each.allowance && !reports::applies_to_programs(each.metric, false);
+  };
+  const bool is_needed =
+      cluster.drill.measures_programs() &&
+      (report.checks.empty() || std::ranges::any_of(cluster.cell.expectations, is_of_messages));
+  for (const auto& [program, what] : report.messages.undecoded) {
+    report.doubts.push_back(
+        {reports::DoubtKind::incomplete,
+         fmt::format("the messages of {} are not checked, because it uses {}", program, what),
+         "Drydock decodes only RocketMQ's remoting protocol without TLS.", is_needed});
+  }
+  if (!is_needed || !report.messages.undecoded.empty() || report.messages.acknowledged > 0 ||
+      report.messages.sent > report.messages.one_way)
+    return;
+  report.doubts.push_back(
+      {reports::DoubtKind::incomplete,
+       report.messages.sent > 0 ? "every send was one-way, so no message was acknowledged"
+                                : "no program has sent a message to a broker",
+       report.messages.sent > 0
+           ? "Use checks to see what arrives."
+           : "Give your producer ${name_servers}, and read its output, which --out keeps."});
+}
+
+}  // namespace
+
+void add_ledger(const Cluster& cluster, const reports::Facts& facts,
+                reports::ApplicationReport& report) {
+  const reports::MessageLedger& ledger = cluster.wire.keeper.ledger();
+  report.messages = counts_of(ledger);
+  for (reports::ProgramSummary& program : report.programs) count_messages_of(cluster, program);
+  for (reports::CheckReport& check : report.checks)
+    add_stages(
+        {ledger, cluster.recorder.history().brokers, facts, workers_of(check.check, cluster)},
+        check);
+  doubt_unseen_messages(cluster, report);
+}
+
+}  // namespace drydock::scenarios
