@@ -175,6 +175,21 @@ class KeyTracer {
   std::vector<const FollowedReader*> targets_;  // Those of them that the check is about.
 };
 
+std::int64_t longest_delay_to(const FollowedReader& reader, const MessageLedger& ledger) {
+  std::vector<std::pair<std::int64_t, std::int64_t>> times;  // Of a delivery, and of its send.
+  for (const FollowedMessage& message : ledger.messages) {
+    if (message.topic != reader.topic || message.is_deferred()) continue;
+    const std::vector<MessageEvent> deliveries = deliveries_to(reader, message);
+    if (!deliveries.empty())
+      times.emplace_back(deliveries.front().at_ns, message.attempts.front().sent_ns);
+  }
+  std::ranges::sort(times);
+  std::int64_t longest_ns = -1;
+  for (const auto& [delivered_ns, sent_ns] : times)
+    longest_ns = std::max(longest_ns, delivered_ns - std::max(sent_ns, times.front().first));
+  return longest_ns;
+}
+
 }  // namespace
 
 void add_stages(const StageSources& sources, CheckReport& report) {
@@ -201,6 +216,9 @@ MessageCounts counts_of(const MessageLedger& ledger) {
   const auto is_dead_letter = [](const FinalPlace& place) {
     return place.topic.starts_with("%DLQ%");
   };
+  std::int64_t longest_delay_ns = -1;
+  for (const FollowedReader& reader : ledger.readers)
+    longest_delay_ns = std::max(longest_delay_ns, longest_delay_to(reader, ledger));
   return {.sent = std::ssize(ledger.messages),
           .acknowledged = count(&FollowedMessage::is_acked),
           .one_way = count(&FollowedMessage::is_one_way),
@@ -211,6 +229,7 @@ MessageCounts counts_of(const MessageLedger& ledger) {
           .dead = count([&](const FollowedMessage& each) {
             return std::ranges::any_of(each.places, is_dead_letter);
           }),
+          .longest_delay_ns = longest_delay_ns,
           .undecoded = ledger.undecoded};
 }
 

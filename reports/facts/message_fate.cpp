@@ -91,11 +91,6 @@ KeyFate stop_in_queue(const FollowedMessage& message, const FollowedReader& read
           fmt::format("{}, and the group {} is at {}", at, reader.group, position->second)};
 }
 
-bool is_held_back(const FollowedMessage& message) {
-  return !message.places.empty() &&
-         (message.delay_level > 0 || message.delay_ms > 0 || message.is_transactional);
-}
-
 }  // namespace
 
 std::string_view name_of(KeyStage stage) {
@@ -134,7 +129,7 @@ KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
   const auto group = static_cast<std::size_t>(broker.group);
   if (group >= ledger.stores_read.size() || !ledger.stores_read[group])
     return {KeyStage::unknown, send + ", and the store could not be read"};
-  if (is_held_back(message)) {
+  if (!message.places.empty() && message.is_deferred()) {
     if (message.is_transactional && !message.is_committed())
       return {KeyStage::rolled_back, send + ", and no commit followed"};
     return {KeyStage::waiting,

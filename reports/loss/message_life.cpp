@@ -57,6 +57,36 @@ void add_copy_steps(const RunRecording& run, const std::string& broker, const Co
   if (copy.ended_ns >= 0) add(copy.ended_ns, std::string("loses it: ") + end_text(copy.end));
 }
 
+std::string event_text(const MessageEvent& event) {
+  switch (event.kind) {
+    case MessageEvent::Kind::delivered:
+      return fmt::format("receives {} for the group {} from queue {} at offset {}",
+                         event.is_retry ? "its retry" : "it", event.group, event.queue.queue_id,
+                         count_text(event.queue_offset));
+    case MessageEvent::Kind::committed:
+      return event.is_popped ? "acknowledges it" : "commits an offset after it";
+    case MessageEvent::Kind::sent_back: return "sends it back to the broker";
+    case MessageEvent::Kind::transaction_checked: return "is asked about its transaction";
+    case MessageEvent::Kind::transaction_committed: return "commits its transaction";
+    case MessageEvent::Kind::transaction_rolled_back: break;
+  }
+  return "rolls its transaction back";
+}
+
+void add_delivery_steps(const RunRecording& run, std::vector<LifeStep>& steps) {
+  if (run.followed) {
+    for (const MessageEvent& event : run.followed->events)
+      steps.push_back({event.at_ns, event.program, event_text(event)});
+    return;
+  }
+  for (const DeliveryRecord& delivery : run.deliveries) {
+    const ConsumerRecord& consumer = run.history.consumers.at(delivery.consumer);
+    steps.push_back({delivery.at_ns, consumer.group.empty() ? consumer.name : consumer.group,
+                     fmt::format("receives it from queue {} at offset {}", delivery.queue_id,
+                                 count_text(delivery.queue_offset))});
+  }
+}
+
 }  // namespace
 
 std::vector<LifeStep> life_steps(const RunRecording& run, const SendRecord& send) {
@@ -73,12 +103,7 @@ std::vector<LifeStep> life_steps(const RunRecording& run, const SendRecord& send
   } else if (send.abandoned_ns >= 0) {
     steps.push_back({send.abandoned_ns, producer, "ends before it has an answer"});
   }
-  for (const DeliveryRecord& delivery : run.deliveries) {
-    const ConsumerRecord& consumer = run.history.consumers.at(delivery.consumer);
-    steps.push_back({delivery.at_ns, consumer.group.empty() ? consumer.name : consumer.group,
-                     fmt::format("receives it from queue {} at offset {}", delivery.queue_id,
-                                 count_text(delivery.queue_offset))});
-  }
+  add_delivery_steps(run, steps);
   const std::int64_t last_ns = std::ranges::max(steps, {}, &LifeStep::time_ns).time_ns;
   // A fault comes first among the steps of one instant, because it is their cause.
   std::vector<LifeStep> all;

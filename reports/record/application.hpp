@@ -96,8 +96,8 @@ struct ProgramSummary {
   std::int64_t starts = 0;
   std::int64_t crashes = 0;  // It has failed by itself, and not by a fault's signal.
   std::string last_crash = {};
-  // The messages that it has sent, the half messages among them, and those that it has committed.
-  std::int64_t sent = 0;
+  // Its messages that got SEND_OK, its half messages, and the messages whose offsets it committed.
+  std::int64_t acknowledged = 0;
   std::int64_t half_messages = 0;
   std::int64_t committed = 0;
   std::set<std::string> calls = {};  // The other programs to which it has sent something.
@@ -115,6 +115,9 @@ struct MessageCounts {
   std::int64_t committed = 0;
   std::int64_t retried = 0;
   std::int64_t dead = 0;
+  // The longest time from a send until a consumer group first got the message, or -1. It leaves out
+  // delayed and transactional messages, and the time before the group's first delivery.
+  std::int64_t longest_delay_ns = -1;
   std::map<std::string, std::string> undecoded = {};  // See MessageLedger::undecoded.
 
   friend bool operator==(const MessageCounts&, const MessageCounts&) = default;

@@ -275,9 +275,10 @@ struct DrillFacts : ReleasedNoteLists {
   std::optional<JarFacts> jars = std::nullopt;  // Set with --world sim-rocketmq.
   std::vector<ReleaseChange> release_changes = {};
   GroupPlans group_plans = {};
-  bool has_checks = false;   // The drill checks the facts of the user's own programs.
-  bool has_own_load = true;  // If it is false, only those programs send.
-  bool has_sends = true;     // It is false for programs without a broker.
+  bool has_checks = false;          // The drill checks the facts of the user's own programs.
+  bool has_own_load = true;         // If it is false, only those programs send.
+  bool is_application_job = false;  // --faults selects its cells.
+  bool has_sends = true;            // It is false for programs without a broker.
 
   const WorldRow& world_row() const { return world_named(world); }
   // Adds a note about Drydock's own broker, unless RocketMQ's servers run in its place.

@@ -77,6 +77,7 @@ struct FollowedMessage {
   std::vector<FinalPlace> places = {};
 
   bool is_one_way() const { return attempts.front().end == WireAttempt::End::one_way; }
+  bool is_deferred() const { return delay_level > 0 || delay_ms > 0 || is_transactional; }
   bool is_acked() const { return std::ranges::any_of(attempts, &WireAttempt::is_acked); }
   bool has(MessageEvent::Kind kind) const {
     return std::ranges::count(events, kind, &MessageEvent::kind) > 0;

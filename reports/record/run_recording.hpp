@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "reports/record/history.hpp"
+#include "reports/record/message_ledger.hpp"
 #include "reports/record/run_result.hpp"
 #include "reports/record/trace.hpp"
 
@@ -26,9 +27,10 @@ struct RunRecording {
   History history;
   std::vector<RecordedEvent> events;  // In the order of time.
   // The remaining fields are about one message.
-  std::vector<DeliveryRecord> deliveries;  // For each record, the first and the last delivery.
-  std::int64_t offset = -1;                // Where its record is in the CommitLog; -1 if unknown.
-  std::vector<CopyHistory> copies;         // One per broker of `history`, or none if unknown.
+  std::vector<DeliveryRecord> deliveries;   // For each record, the first and the last delivery.
+  std::int64_t offset = -1;                 // Where its record is in the CommitLog; -1 if unknown.
+  std::vector<CopyHistory> copies;          // One per broker of `history`, or none if unknown.
+  std::optional<FollowedMessage> followed;  // It is set for a message of the user's programs.
 };
 
 }  // namespace drydock::reports

@@ -14,10 +14,10 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(KeySighting, fact, program, at_ns)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FailedKey, key, seen, after, stage, where, messages)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(FactSummary, name, lines, keys, first_ns, last_ns,
                                    longest_gap_ns)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProgramSummary, name, starts, crashes, last_crash, sent,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ProgramSummary, name, starts, crashes, last_crash, acknowledged,
                                    half_messages, committed, calls)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(MessageCounts, sent, acknowledged, one_way, stored, delivered,
-                                   committed, retried, dead, undecoded)
+                                   committed, retried, dead, longest_delay_ns, undecoded)
 
 namespace {
 
@@ -97,6 +97,33 @@ std::optional<std::int64_t> longest_silence(const ApplicationReport& application
   return longest;
 }
 
+std::optional<std::int64_t> longest_delay(const ApplicationReport& application) {
+  const std::int64_t delay_ns = application.messages.longest_delay_ns;
+  return delay_ns < 0 ? std::nullopt : std::optional(delay_ns);
+}
+
+std::optional<std::int64_t> all_redeliveries(const ApplicationReport& application) {
+  std::optional<std::int64_t> sum;
+  for (const auto& [group, count] : application.redeliveries) sum = sum.value_or(0) + count;
+  return sum;
+}
+
+// Returns a text such as " not applied", if the failed keys of this kind have one known stage.
+std::string stage_in_column(const CellResult& cell, CheckKind kind) {
+  std::set<std::string> stages;
+  for (const RunResult& run : cell.runs) {
+    if (!run.application) continue;
+    for (const CheckReport& report : run.application->checks) {
+      if (report.check.kind != kind || !report.answered) continue;
+      for (const auto& [stage, count] : report.stages) stages.insert(stage);
+    }
+  }
+  if (stages.size() != 1 || stages.contains("unknown")) return "";
+  std::string text = " " + *stages.begin();
+  std::ranges::replace(text, '-', ' ');
+  return text;
+}
+
 bool fails_check(const RunResult& run) {
   return run.verdict != Verdict::pass && run.verdict != Verdict::inconclusive && run.application &&
          (!run.application->stalls.empty() ||
@@ -136,7 +163,7 @@ ApplicationReport application_from(const nlohmann::json& json) {
   return application;
 }
 
-Rows check_columns(const std::vector<const CellResult*>& cells) {
+Rows check_columns(const DrillFacts& facts, const std::vector<const CellResult*>& cells) {
   Rows rows(cells.size() + 1);
   const auto add = [&](const char* title, const CheckFigure& figure,
                        std::string (*text)(std::int64_t)) {
@@ -150,16 +177,24 @@ Rows check_columns(const std::vector<const CellResult*>& cells) {
     return std::ranges::any_of(
         cells, [&](const CellResult* cell) { return largest_figure(*cell, figure).has_value(); });
   };
-  add("Keys", figure_of_checks(&CheckReport::examined, std::nullopt, false), count_text);
+  // The job has many rows to fit on a screen, and its cell `redelivery` demands one.
+  const bool shows_evidence = facts.has_checks && !facts.is_application_job;
+  if (shows_evidence)
+    add("Keys", figure_of_checks(&CheckReport::examined, std::nullopt, false), count_text);
   for (const auto& [kind, title] :
        {std::pair(CheckKind::every, "Missing"), std::pair(CheckKind::only, "Unexpected"),
         std::pair(CheckKind::in_order, "Out of order"), std::pair(CheckKind::once, "Repeated")}) {
-    if (has(figure_of_checks(&CheckReport::failed, kind, false)))
-      add(title, figure_of_checks(&CheckReport::failed, kind, true), count_text);
+    if (!has(figure_of_checks(&CheckReport::failed, kind, false))) continue;
+    add(title, figure_of_checks(&CheckReport::failed, kind, true), count_text);
+    for (std::size_t i = 0; i < cells.size() && facts.is_application_job; ++i)
+      rows[i + 1].back() += stage_in_column(*cells[i], kind);
   }
   const CheckFigure again = figure_of_checks(&CheckReport::redeliveries, CheckKind::once, false);
-  if (has(again)) add("Redelivered", again, count_text);
+  if (shows_evidence && has(again)) add("Redelivered", again, count_text);
+  if (!has(again) && !shows_evidence && has(all_redeliveries))
+    add("Redelivered", all_redeliveries, count_text);
   if (has(longest_silence)) add("Longest pause", longest_silence, duration_text);
+  if (!shows_evidence && has(longest_delay)) add("Delivery delay", longest_delay, duration_text);
   return rows;
 }
 

@@ -218,11 +218,16 @@ void add_refusals(const std::vector<const CellResult*>& cells, Brief& brief) {
 // Without Drydock's producers, the longest pause of the checks replaces the outage of the sends.
 void add_checks(const DrillResult& result, const std::vector<const CellResult*>& cells,
                 Brief& brief) {
-  const Rows columns = check_columns(cells);
+  const Rows columns = check_columns(result.facts, cells);
+  const bool shows_losses =
+      result.facts.has_sends && std::ranges::any_of(cells, [](const CellResult* cell) {
+        return std::ranges::any_of(cell->runs,
+                                   [](const RunResult& run) { return !run.loss.lost.empty(); });
+      });
   for (std::size_t i = 0; i < columns.size(); ++i) {
     std::vector<std::string>& row = brief.table[i];
-    if (!result.facts.has_own_load)
-      row.erase(row.begin() + (result.facts.has_sends ? 2 : 1), row.end() - 1);
+    if (!result.facts.has_own_load && result.facts.has_checks)
+      row.erase(row.begin() + (shows_losses ? 2 : 1), row.end() - 1);
     row.insert(row.end() - 1, columns[i].begin(), columns[i].end());
   }
   std::ranges::move(check_notes(result, cells), std::back_inserter(brief.notes));
@@ -258,7 +263,7 @@ void describe_drill(const DrillResult& result, Brief& brief) {
              (in_cell == 0 ? "" : fmt::format(", but {} excused", count_text(in_cell))),
          outage_in_words(summary), verdict_in_words(cell->verdict)});
   }
-  if (facts.has_checks) add_checks(result, cells, brief);
+  if (facts.has_checks || !facts.has_own_load) add_checks(result, cells, brief);
   if (!facts.has_own_load && facts.has_checks) return add_explanations(result, brief);
   add_groups(cells, brief);
   add_failovers(cells, brief);

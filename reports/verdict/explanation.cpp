@@ -95,6 +95,8 @@ std::string first_clauses(const std::string& text) {
 }
 
 std::string replay_of(const DrillResult& result, const CellResult& cell) {
+  if (result.facts.is_application_job)
+    return fmt::format("{} --faults {}", result.facts.replay, cell.id.begin()->second);
   if (!result.study) return result.facts.replay;
   const StudiedFault& fault = result.study->fault_of(cell);
   return fmt::format("{} --faults {}",

@@ -168,7 +168,10 @@ def reports(session):
         "the metric counts the keys",
         failed["metrics"]["check.repeated"] == check_of(failed, "once")["failed"],
     )
-    session.check("there is no figure about sends", "rto" not in failed["metrics"])
+    session.check(
+        "the figures about sends are those that the network shows",
+        failed["metrics"]["acked_loss"] == 0 and "send.failed" not in failed["metrics"],
+    )
     (failure,) = ElementTree.parse(session.folder / "new/junit.xml").iter("failure")
     session.check("JUnit names a key", f"'{key}'" in failure.get("message"))
     session.check(

@@ -3,19 +3,27 @@ if not can_trace
   subdir_done()
 endif
 
+ledger_driver = executable('ledger-driver', 'ledger_driver.cpp', dependencies: [product_dep, unoptimised_dep],
+  build_by_default: false)
+
 program_tests = {
   'checks.py': ['finding', 'kinds_of_checks', 'triggers', 'steps', 'other_clusters', 'doubts', 'reports'],
   'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier',
     'transactions', 'page_cache', 'failed_starts', 'beyond_model'],
   'inputs.py': ['permission', 'secrets', 'refusals', 'real_files'],
+  'job.py': ['rows', 'guards', 'bad_jobs', 'correct_service', 'usual_mistakes'],
+  'ledger.py': ['own_clients', 'java_clients'],
+  'messages.py': ['kinds_of_sends', 'without_patterns', 'stages', 'aims'],
   'searches.py': ['search'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],
 }
+costly_program_tests = {'java_clients': 'full', 'correct_service': 'full', 'usual_mistakes': 'long'}
 foreach file, parts : program_tests
   foreach part : parts
     test('programs-' + part, python3, args: [files(file), part],
-      env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe,
-      suite: ['interop'] + (file == 'services.py' ? ['full'] : []), protocol: 'tap', timeout: 3000)
+      env: ['DRYDOCK=' + drydock_exe.full_path(), 'LEDGER_DRIVER=' + ledger_driver.full_path()],
+      depends: [drydock_exe, ledger_driver], protocol: 'tap', timeout: part in costly_program_tests ? 10000 : 3000,
+      suite: ['interop', file == 'services.py' ? 'full' : costly_program_tests.get(part, [])])
   endforeach
 endforeach

@@ -1,6 +1,7 @@
 """A light order service that speaks RocketMQ's protocol. Its options add the mistakes that tests need."""
 
 import argparse
+import contextlib
 import itertools
 import json
 import os
@@ -49,19 +50,55 @@ class Broker:
             return {"code": -1}, b""
 
 
+def send_fields(order, attempt, options):
+    properties = f"UNIQ_KEY\1{order}-{attempt}\2KEYS\1{order}\2"
+    if options.property and order % 10 == 0:
+        properties += options.property.replace("=", "\1") + "\2"
+    fields = {"producerGroup": "shop", "topic": "orders", "defaultTopic": "TBW102", "queueId": 0}
+    fields |= {"defaultTopicQueueNums": 1, "sysFlag": 0, "bornTimestamp": 0, "flag": 0}
+    if options.transactions and order % 10 == 0:
+        properties += "TRAN_MSG\1true\2PGROUP\1shop\2"
+        fields |= {"sysFlag": PREPARED, "bornTimestamp": time.time_ns() // 1_000_000}
+    return fields | {"properties": properties}
+
+
+def batch_of(orders):
+    """Returns the body of a batch, in the format of MessageDecoder.encodeMessages."""
+    body = b""
+    for order in orders:
+        text, properties = str(order).encode(), f"UNIQ_KEY\1{order}\2".encode()
+        body += struct.pack(">IIIII", 22 + len(text) + len(properties), 0, 0, 0, len(text))
+        body += text + struct.pack(">H", len(properties)) + properties
+    return body
+
+
+def place(broker, orders, attempt, options):
+    """Returns true if the shop accepts the orders."""
+    fields = send_fields(orders[0], attempt, options)
+    body = batch_of(orders) if options.batch > 1 else str(orders[0]).encode()
+    if options.one_way:
+        broker.write(SEND, fields, body, flag=2)
+    if options.one_way or options.omits in orders:
+        return True
+    header, _ = broker.ask(SEND, fields | {"batch": str(options.batch > 1).lower()}, body)
+    if header["code"] == 0 and options.commits and fields["sysFlag"] == PREPARED:
+        answer = header["extFields"]
+        end = {"producerGroup": "shop", "commitOrRollback": COMMIT, "fromTransactionCheck": "false"}
+        end |= {"commitLogOffset": int(answer["msgId"][-16:], 16), "msgId": answer["msgId"]}
+        with contextlib.suppress(OSError):
+            broker.write(END_TRANSACTION, end | {"tranStateTableOffset": answer["queueOffset"]}, flag=2)
+    return header["code"] == 0 or (options.trusts and header["code"] > 0)
+
+
 def send(options):
     broker = Broker(options.broker, not options.never_reconnects)
-    for order in itertools.islice(itertools.count(1), options.count):
-        properties = f"UNIQ_KEY\1{order}\2KEYS\1{order}\2"
-        if options.property and order % 10 == 0:
-            properties += options.property.replace("=", "\1") + "\2"
-        fields = {"producerGroup": "shop", "topic": "orders", "defaultTopic": "TBW102", "queueId": 0}
-        fields |= {"defaultTopicQueueNums": 1, "sysFlag": 0, "bornTimestamp": 0, "flag": 0}
-        if options.transactions and order % 10 == 0:
-            properties += "TRAN_MSG\1true\2PGROUP\1shop\2"
-            fields |= {"sysFlag": PREPARED, "bornTimestamp": time.time_ns() // 1_000_000}
-        header, _ = broker.ask(SEND, fields | {"properties": properties}, str(order).encode())
-        print("accepted" if header["code"] == 0 else "refused", order)
+    for first in itertools.islice(itertools.count(options.first, options.batch), options.count):
+        orders = range(first, first + options.batch)
+        is_accepted = place(broker, orders, 0, options)
+        if not is_accepted and options.repeats:
+            is_accepted = place(broker, orders, int(options.repeats == "as-new"), options)
+        for order in orders:
+            print("accepted" if is_accepted else "refused", order)
         time.sleep(0.5)
     time.sleep(options.idles)
 
@@ -72,8 +109,12 @@ def answer(options):
     heartbeat = {"clientID": "checker", "producerDataSet": [{"groupName": "shop"}], "consumerDataSet": []}
     while True:
         broker.write(HEARTBEAT, {}, json.dumps(heartbeat).encode())
-        while (header := broker.read()[0])["code"] != CHECK_TRANSACTION:
-            pass
+        try:
+            while (header := broker.read()[0])["code"] != CHECK_TRANSACTION:
+                pass
+        except struct.error:
+            broker.stream = None  # The broker has closed an idle connection.
+            continue
         outcome = {
             "commitOrRollback": ROLLBACK if options.forgets else COMMIT,
             "fromTransactionCheck": "true",
@@ -113,15 +154,16 @@ def consume(options):
                 if header["code"] == -1:
                     continue
                 offsets[topic] = int(header.get("extFields", {}).get("offset", 0))
+            offsets[topic] += offsets[topic] == options.jumps
             pull = {"queueOffset": offsets[topic], "maxMsgNums": 32, "sysFlag": SUBSCRIPTION_FLAG}
             pull |= {"commitOffset": 0, "suspendTimeoutMillis": 0, "subscription": "*", "subVersion": 0}
             header, body = broker.ask(PULL, queue | pull)
             for offset, times, order in records(body):
-                if order != options.refuses or times > 0:
+                if order != options.drops and (order != options.refuses or times > 0):
                     charge(order, options)
                 if order in (options.retries, options.refuses) and times == 0:
                     back = {"offset": offset, "group": options.group, "delayLevel": 6, "unitMode": "false"}
-                    broker.ask(SEND_BACK, back | {"maxReconsumeTimes": 16})
+                    broker.ask(SEND_BACK, back | {"maxReconsumeTimes": options.reconsume_times})
             offsets[topic] = int(header.get("extFields", {}).get("nextBeginOffset", offsets[topic]))
         if time.monotonic() > committed + COMMIT_INTERVAL_S:
             committed = time.monotonic()
@@ -147,6 +189,16 @@ def main():
     parser.add_argument("--unsynced", action="store_true")
     parser.add_argument("--work", type=float, default=0)
     parser.add_argument("--retries", help="it charges this order, and then sends it back for two minutes")
+    parser.add_argument("--first", type=int, default=1)
+    parser.add_argument("--batch", type=int, default=1)
+    parser.add_argument("--one-way", action="store_true")
+    parser.add_argument("--commits", action="store_true", help="it commits each half message at once")
+    parser.add_argument("--trusts", action="store_true", help="it takes any answer for SEND_OK")
+    parser.add_argument("--repeats", choices=["as-same", "as-new"], help="the id of a second attempt")
+    parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
+    parser.add_argument("--drops", help="it receives this order, and does not charge it")
+    parser.add_argument("--jumps", type=int, help="it does not pull this offset")
+    parser.add_argument("--reconsume-times", type=int, default=16)
     options = parser.parse_args()
     {"send": send, "answer": answer, "consume": consume}[options.action](options)
 

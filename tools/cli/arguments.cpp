@@ -27,11 +27,15 @@ void add_check(CLI::App& app, Chosen& chosen) {
 }
 
 void add_init(CLI::App& app, Chosen& chosen) {
-  CLI::App* const command = app.add_subcommand("init", "Write a commented drill to start from");
+  CLI::App* const command =
+      app.add_subcommand("init", "Write a commented drill or programs file to start from");
   const auto options = options_for<InitOptions>(command, chosen, init);
-  command->add_option("file", options->file, "File to create")
-      ->type_name("FILE")
-      ->capture_default_str();
+  command
+      ->add_option("file", options->file, "File to create (default: drill.json, or programs.json)")
+      ->type_name("FILE");
+  command->add_flag(
+      "--programs", options->programs,
+      "Write a programs file, which describes your application for drydock run --conf");
   add_cluster_options(*command, options->cluster);
   command->footer(
       "With --conf or --cluster, the drill has your brokers and their settings. An existing file "

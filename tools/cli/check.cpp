@@ -10,7 +10,9 @@
 
 namespace drydock::cli {
 
-int check(const ExperimentOptions& options) {
+int check(const ExperimentOptions& given) {
+  ExperimentOptions options = given;
+  find_application(options);
   const scenarios::Experiment experiment = experiment_of(options);
   nlohmann::json scenario = nlohmann::json::parse(experiment.effective);
   scenario["format"] = kDrillFormat;

@@ -32,9 +32,12 @@
 namespace drydock::cli {
 
 struct InitOptions {
-  std::string file = "drill.json";
+  std::optional<std::string> file;
   scenarios::ClusterOptions cluster;
+  bool programs = false;
 };
+// Implements `init --programs`.
+int init_programs(const InitOptions& options);
 
 struct CalibrateOptions {
   std::vector<std::string> fio;     // Results of fio.

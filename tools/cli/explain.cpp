@@ -29,13 +29,22 @@ struct ListedRun {
   std::string cell;
   std::uint64_t seed = 0;
   std::string fingerprint;
-  std::vector<std::uint64_t> lost;  // The keys. A repro.json does not list them.
+  // The lost messages, and those of the keys that failed a check. A repro.json does not list them.
+  std::vector<std::uint64_t> lost;
 };
 
 struct ListedRuns {
   scenarios::Experiment experiment;
   std::vector<ListedRun> runs;
 };
+
+void add_messages_of_failed_keys(const nlohmann::json& application, ListedRun& run) {
+  for (const nlohmann::json& check : application.at("checks")) {
+    for (const nlohmann::json& key : check.at("keys")) {
+      for (const nlohmann::json& number : key.at("messages")) run.lost.push_back(number);
+    }
+  }
+}
 
 ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
   if (!reports::world_of_result(json.value("world", "")).cheap)
@@ -46,7 +55,6 @@ ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
                                 "again with --out");
   }
   ListedRuns listed{scenarios::load_scenario(file + "#/scenario", json.at("scenario").dump()), {}};
-  refuse_programs(listed.experiment.drill, "explain");
   listed.experiment.perturb = json.value("perturb", false);
   for (const nlohmann::json& cell : json.at("cells")) {
     for (const nlohmann::json& run : cell.at("runs")) {
@@ -54,6 +62,8 @@ ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
       const nlohmann::json& lost = run.at("loss").at("lost");
       for (const nlohmann::json& message : lost)
         listed.runs.back().lost.push_back(message.at("key"));
+      if (listed.experiment.drill.measures_programs() && run.contains("application"))
+        add_messages_of_failed_keys(run.at("application"), listed.runs.back());
     }
   }
   return listed;
@@ -76,7 +86,7 @@ ListedRuns runs_of_file(const std::string& file) {
                                 "drydock run --out DIR");
   }
   const ReproFile repro(file);
-  repro.require_model();
+  if (repro.world().traced) repro.require_model();
   ListedRuns listed{repro.experiment(), {}};
   for (const reports::ReproRun& run : repro.runs())
     listed.runs.push_back({reports::text_of(run.cell), run.seed, run.fingerprint, {}});
@@ -119,7 +129,8 @@ int explain(const ExplainOptions& options) {
   std::error_code unknown;
   const bool is_folder = std::filesystem::is_directory(options.result, unknown);
   const std::string file = options.result + (is_folder ? "/result.json" : "");
-  const ListedRuns listed = runs_of_file(file);
+  ListedRuns listed = runs_of_file(file);
+  install_programs({}, "", listed.experiment);
   if (options.trace_out) check_output_file("--trace-out", *options.trace_out, OutputKind::trace);
   const ListedRun& run = choose_run(listed.runs, options);
   const std::string name =

@@ -14,13 +14,14 @@ void add_explain(CLI::App& app, Chosen& chosen) {
   command
       ->add_option("--message", options->message,
                    "Number of the message. A run numbers its sends from 1 (default: the first lost "
-                   "message, or none with --trace-out)")
+                   "message, or one whose key failed a check, or none with --trace-out)")
       ->type_name("KEY");
   command->add_option("--trace-out", options->trace_out, "Write a trace of the run for Perfetto")
       ->type_name("FILE");
   command->add_option("--seed", options->seed, "Seed of the run (default: any)")->type_name("N");
   command->add_option("--cell", options->cell, "Cell of the run, such as fault=kill (default: any)")
       ->type_name("CELL");
+  add_allow_programs(*command);
   add_max_memory(*command);
   command->footer(
       "Among the runs that match, Drydock repeats the first that lost the message, or else the "

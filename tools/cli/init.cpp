@@ -126,11 +126,12 @@ std::string drill_for(const scenarios::ClusterOptions& cluster) {
 }  // namespace
 
 int init(const InitOptions& options) {
-  write_new_file(options.file, options.cluster == scenarios::ClusterOptions()
-                                   ? std::string(kStarterDrill)
-                                   : drill_for(options.cluster));
-  print(fmt::format("Wrote {}. Edit it, and then run it:\n  drydock run {}\n",
-                    printable(options.file), path_word(options.file)));
+  if (options.programs) return init_programs(options);
+  const std::string file = options.file.value_or("drill.json");
+  write_new_file(file, options.cluster == scenarios::ClusterOptions() ? std::string(kStarterDrill)
+                                                                      : drill_for(options.cluster));
+  print(fmt::format("Wrote {}. Edit it, and then run it:\n  drydock run {}\n", printable(file),
+                    path_word(file)));
   return 0;
 }
 

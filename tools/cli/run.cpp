@@ -23,6 +23,7 @@
 #include "tools/batch/runs.hpp"
 #include "tools/cli/commands.hpp"
 #include "tools/cli/configuration_argument.hpp"
+#include "tools/cli/run_application.hpp"
 #include "tools/cli/run_comparison.hpp"
 #include "tools/cli/run_confirm.hpp"
 #include "tools/cli/run_drill.hpp"
@@ -206,6 +207,12 @@ LoadedDrill load_drill(const RunOptions& options, scenarios::ClusterSpec cluster
   if (options.verify) experiment.facts.replay += " --verify";
   if (options.remote.wanted()) refuse_programs(experiment.drill, "--on");
   install_programs(options.real, options.out ? *options.out + kProgramLogFolder : "", experiment);
+  if (!experiment.facts.has_own_load &&
+      std::ranges::all_of(experiment.drill.fault_sets,
+                          [](const auto& set) { return set.second.empty(); }))
+    experiment.facts.notes.put_first(
+        reports::NoteKind::notice,
+        "This drill has no faults. Drydock chooses them if you name the file with --conf.");
   if (options.hosts) {
     drill.hosts_file = hosts::prepare_for_hosts(experiment, *options.hosts, options.destroy_data);
   } else if (world.traced) {
@@ -242,7 +249,8 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
   BatchOptions batch_options = drill.batch_options;
   batch_options.title = step_title(drill, RunStep::faults);
   if (options.world->traced && !experiment.programs) announce_jar_time(experiment, batch_options);
-  result = options.world->virtual_time
+  result = drill.without_faults ? run_application_faults(drill, batch_options)
+           : options.world->virtual_time
                ? run_batch(experiment, batch_options)
                : run_batch_on_linux(experiment, batch_options, options, drill.hosts_file);
   std::string written;
@@ -303,6 +311,7 @@ reports::Brief run_drill(const LoadedDrill& drill, reports::DrillResult& result,
 int run(const RunOptions& given) {
   RunOptions options = given;
   if (options.quiet) silence_logged_progress();
+  choose_application_job(options);
   complete_load_options(options);
   if (options.fix && !options.fix_out && !options.confirm)
     throw scenarios::InputError("--fix requires --fix-out or --confirm");
@@ -342,6 +351,7 @@ int run(const RunOptions& given) {
   if (reports_here) announce_unmeasurable(drill.experiment);
   if (options.remote.wanted()) run_in_shards(options, {&drill});
   if (!reports_here) return 0;
+  if (options.experiment.application) drill = after_run_without_faults(std::move(drill), cluster);
   reports::DrillResult result;
   std::string printed;
   const reports::Brief brief = run_drill(drill, result, &printed);

@@ -65,10 +65,12 @@ void add_run(CLI::App& app, Chosen& chosen) {
       ->expected(1)
       ->take_all();
   command
-      ->add_option("--faults", options->faults,
-                   "The faults that the main job runs and judges: basic, single, all, or names "
-                   "with commas. The environment variable DRYDOCK_FAULTS also sets it "
-                   "(default: it runs all, and judges the basic ones)")
+      ->add_option(
+          "--faults", options->faults,
+          "The faults that the main job runs and judges: basic, single, all, or names "
+          "with commas. The environment variable DRYDOCK_FAULTS also sets it "
+          "(default: it runs all, and judges the basic ones). With a programs file: basic, "
+          "all, or names from its table")
       ->type_name("NAMES")
       ->excludes(drills);
   command
@@ -194,6 +196,8 @@ void add_run(CLI::App& app, Chosen& chosen) {
       "Without a scenario, run builds the cluster that the --conf files describe. It tries the\n"
       "faults and loss windows of docs/reference/catalogue.md, and searches for the best change.\n"
       "That run fails only if the configuration breaks its own guarantee, or an --expect.\n"
+      "If a --conf file has \"programs\", run tests that application on the cluster; see\n"
+      "docs/guide/application.md.\n"
       "quarterly runs seven drills on that cluster; see docs/reference/quarterly.md. Several "
       "drills "
       "get one\n"
@@ -205,6 +209,7 @@ void add_run(CLI::App& app, Chosen& chosen) {
       "Examples: drydock run broker.conf\n"
       "          drydock run --conf master.conf --conf slave.conf --expect 'acked_loss = 0'\n"
       "          drydock run --conf conf/2m-2s-sync\n"
+      "          drydock run --conf broker.conf --conf programs.json --allow-programs\n"
       "          drydock run quarterly --conf conf/2m-2s-sync --out results\n"
       "          drydock run upgrade --conf conf/2m-2s-sync --rocketmq 4.9.4 --to 5.3.3\n"
       "          drydock run ack-matrix --seed 1..20");

@@ -14,6 +14,7 @@ struct LoadedDrill : scenarios::Assembled {
   std::optional<hosts::HostsFile> hosts_file = {};
   BatchOptions batch_options = {};
   std::optional<MainJob> main_job = {};
+  std::optional<reports::DrillResult> without_faults = {};  // The first step for a programs file.
 };
 
 // Loads and validates `options.experiment`, and writes nothing. Throws scenarios::InputError.

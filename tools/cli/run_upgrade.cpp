@@ -65,7 +65,8 @@ void complete_load_options(RunOptions& options) {
           fmt::format("--clients {}: use drydock, rocketmq or a release such as 4.9.4", *clients)));
     experiment.set.push_back("/clients=" + std::string(*clients == "4.9" ? "4.9.x" : *clients));
   }
-  const std::string_view kinds = options.drills.empty() ? options.world->main_job_kinds : "";
+  const std::string_view kinds =
+      options.drills.empty() && !experiment.application ? options.world->main_job_kinds : "";
   if (experiment.kinds && kinds.empty() && !options.to)
     throw InputError(
         "--kinds applies to upgrade, and to the main job with --world sim-rocketmq; other drills "

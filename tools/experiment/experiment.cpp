@@ -60,6 +60,17 @@ bool is_member(const std::string& scenario, const std::vector<std::string>& name
 
 }  // namespace
 
+void find_application(ExperimentOptions& options) {
+  options.application = take_programs_file(options);
+  if (!options.application) return;
+  if (!options.scenario.empty()) {
+    throw InputError(printable(
+        fmt::format("--conf {}: a programs file cannot be added to a drill; name only one of them",
+                    options.application->file.file)));
+  }
+  options.scenario = options.application->file.file;
+}
+
 bool is_quarterly(const std::string& scenario) {
   return is_member(scenario, scenarios::quarterly_names());
 }
@@ -73,7 +84,8 @@ scenarios::Assembled assembled_of(const ExperimentOptions& options,
                                   const std::optional<std::string>& text) {
   const std::string& name = options.scenario;
   scenarios::Assembled result =
-      name.empty() || is_quarterly(name) || is_compared(name)
+      options.application ? assemble_application(options, cluster, *options.application)
+      : name.empty() || is_quarterly(name) || is_compared(name)
           ? assemble_job(options, cluster, name.empty() ? scenarios::kMainJob : name)
           : assembled_from_file(options, cluster, text);
   result.experiment.facts.version = kVersion;

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "scenarios/src/experiment/application_job.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
 #include "tools/support/broker_conf.hpp"
 
@@ -12,7 +13,11 @@ namespace drydock::cli {
 
 struct ExperimentOptions : scenarios::ClusterOptions {
   std::string scenario = {};  // A file, a shipped drill or a job. Empty: the main job.
+  std::optional<scenarios::ApplicationJob> application = {};  // `scenario` then is its file.
 };
+
+// Makes the job of an application, if --conf names a programs file. Throws scenarios::InputError.
+void find_application(ExperimentOptions& options);
 
 // Return true if the argument names a drill of that set, and no file has that path.
 bool is_quarterly(const std::string& scenario);

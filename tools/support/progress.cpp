@@ -97,6 +97,12 @@ std::string Progress::line(ProgressClock::time_point now) const {
   return remark_.empty() ? text : text + "; " + remark_;
 }
 
+void announce_step(const std::string& text) {
+  if (whole_command.silenced || !wanted_log_interval()) return;
+  fmt::print(stderr, "drydock: [{}] {}\n",
+             minutes_and_seconds(ProgressClock::now() - whole_command.started), printable(text));
+}
+
 void silence_logged_progress() { whole_command.silenced = true; }
 
 }  // namespace drydock::cli

@@ -39,6 +39,9 @@ class Progress {
   std::chrono::steady_clock::time_point started_;
 };
 
+// Prints a line before a step whose first run takes long, unless progress is turned off.
+void announce_step(const std::string& text);
+
 // Ends the regular lines in a log, for --quiet.
 void silence_logged_progress();
 

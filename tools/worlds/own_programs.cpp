@@ -39,10 +39,10 @@ std::string programs_flag(const scenarios::Drill& drill) {
 
 void refuse_programs(const scenarios::Drill& drill, std::string_view command) {
   if (!drill.has_programs()) return;
-  throw scenarios::InputError(printable(
-      fmt::format("{}: {} does not support programs; use run, explore, shrink or replay in a "
-                  "simulated world on this machine",
-                  drill.source.at("/programs"), command)));
+  throw scenarios::InputError(printable(fmt::format(
+      "{}: {} does not support programs; use run, explain, explore, shrink or replay in a "
+      "simulated world on this machine",
+      drill.source.at("/programs"), command)));
 }
 
 void require_permission(const scenarios::Experiment& experiment) {

@@ -207,6 +207,10 @@ BoundDrill bind_drill(const ClusterSpec& cluster, const Source& drill, const Jso
   BoundDrill bound{.source = {drill.file, utf8_text(drill.text), drill.set}, .cluster = cluster};
   bound.scenario = parse_versioned(bound.source, kDrillFormat);
   if (!bound.scenario.is_object()) return bound;
+  if (!drill.job.empty()) {
+    const Json own = std::exchange(bound.scenario, Json::parse(drill.job));
+    bound.scenario.update(own, /*merge_objects=*/true);
+  }
   bound.section = take_cluster_section(bound.source, bound.scenario);
   if (bound.section.contains("broker_host")) {
     bound.cluster = with_groups(cluster);

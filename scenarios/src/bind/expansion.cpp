@@ -340,6 +340,9 @@ void expand_for_groups(const Topology& topology, const Json& variables, BoundDri
     if (topology.own_groups == 1 && cluster.has_several_groups())
       address_any_group(topology, bound.scenario);
   }
+  // The commands of the user's programs have placeholders of their own.
+  Json programs = Json::object();
+  if (bound.scenario.contains("programs")) programs.swap(bound.scenario["programs"]);
   Json whole;
   Json causes = Json::object();
   Json rows = Json::object();
@@ -379,6 +382,7 @@ void expand_for_groups(const Topology& topology, const Json& variables, BoundDri
   bound.section["rows"] = std::move(rows);
   if (whole.is_null()) return;
   bound.not_applicable.clear();
+  if (whole.contains("programs")) whole["programs"] = std::move(programs);
   bound.scenario = std::move(whole);
 }
 

@@ -53,6 +53,7 @@ struct Source {
   std::string file;
   std::string text;
   std::vector<PathSetting> set = {};  // On top of the text.
+  std::string job = {};               // If it is not empty, the text only completes this scenario.
   // "FILE:LINE:COLUMN: PATH", for messages about the value with that path; "--set PATH" if the
   // command line gave it.
   std::string at(std::string_view path) const;

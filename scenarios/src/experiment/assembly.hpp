@@ -4,6 +4,7 @@
 //   assembly  binds a drill to it, and loads the result
 //   jobs      the drills that take their whole topology from the cluster
 //   catalogue the faults of the main job
+//   application_job  the main job for the user's own programs
 //   study     what the main job says beyond its runs
 #pragma once
 

@@ -157,6 +157,8 @@ FaultNames nearest_faults(const std::string& wrong, const FaultNames& known) {
 
 bool is_crossed(const std::string& name) { return catalogue().at(name).at("tier") == "crossed"; }
 
+const Json& catalogue_entry(const std::string& name) { return catalogue().at(name); }
+
 FaultNames faults_selected(const std::string& selection, bool informing) {
   std::set<std::string> words;
   for (const auto word : std::views::split(selection + ",", ','))

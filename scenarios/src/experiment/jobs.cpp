@@ -137,14 +137,6 @@ Assembled assemble_comparison(const ClusterOptions& options, ClusterSpec cluster
   return result;
 }
 
-void refuse_fixed_paths(const ClusterOptions& options) {
-  for (const PathSetting& setting : paths_of(options)) {
-    if (!setting.path.starts_with("matrix") && !setting.path.starts_with("conf")) continue;
-    throw InputError(
-        fmt::format("--set {}: this part can be changed only in a scenario file", setting.path));
-  }
-}
-
 bool is_about_deliveries(const std::string& condition) {
   using enum reports::Metric;
   constexpr std::array kMetrics = {delivered,
@@ -178,6 +170,14 @@ void hold_as_for_all_basic_faults(ClusterOptions options, const ClusterSpec& clu
 }
 
 }  // namespace
+
+void refuse_fixed_paths(const ClusterOptions& options) {
+  for (const PathSetting& setting : paths_of(options)) {
+    if (!setting.path.starts_with("matrix") && !setting.path.starts_with("conf")) continue;
+    throw InputError(
+        fmt::format("--set {}: this part can be changed only in a scenario file", setting.path));
+  }
+}
 
 Assembled assemble_own(const ClusterOptions& options, const ClusterSpec& cluster,
                        const Source& source, const Variables& variables) {

@@ -32,6 +32,8 @@ std::string compared_mode(std::string_view name);
 Assembled assemble_job(const ClusterOptions& options, ClusterSpec cluster, const std::string& name,
                        Variables variables = {});
 
+// Throws InputError if --set names a part that a job must keep.
+void refuse_fixed_paths(const ClusterOptions& options);
 // Assembles a job that has no default cluster. Its replay command names no drill.
 Assembled assemble_own(const ClusterOptions& options, const ClusterSpec& cluster,
                        const Source& source, const Variables& variables);

@@ -215,7 +215,7 @@ void read_trigger(const JsonAt& when, const Drill& drill, const std::vector<Faul
                                       .one_in = read_one_in(when),
                                       .own_name = read_program_point(when, drill).stored()};
   } else if (when.has("effect")) {
-    fault.when = read_effect_point(when, fault.on, drill);
+    fault.when = read_effect_point(when);
   } else if (when.has("gauge")) {
     fault.when = read_level(when, drill);
   } else if (when.has("after") || when.has("after_end_of")) {
@@ -394,6 +394,7 @@ void read_fault(const JsonAt& json, const Drill& drill, Operators operators,
   if (!aimed) return;
   json.with("on", [&](const JsonAt& on) {
     check_role_of_target(json, fault, drill);
+    check_target_of_effect(json, fault, drill);
     for (const HaMode* const mode : ha_modes()) mode->check_fault(json, fault, drill);
     refuse_unmet_requirements(json, fault, drill, operators);
     refuse_crash_point_without_broker(json, fault, drill);

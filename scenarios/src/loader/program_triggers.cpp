@@ -22,18 +22,20 @@ faults::ProgramPoint read_program_point(const JsonAt& when, const Drill& drill) 
   return {faults::ProgramPoint::Kind::fact, name};
 }
 
-faults::AtCrashPoint read_effect_point(const JsonAt& when, const faults::Selector& on,
-                                       const Drill& drill) {
+faults::AtCrashPoint read_effect_point(const JsonAt& when) {
   constexpr std::int64_t kEffectsMax = 1'000'000;
   when.allow_only({"effect"});
-  const CommandSpec* const program = drill.application.program(on.value);
-  if (program == nullptr ||
-      (program->role != CommandRole::server && program->role != CommandRole::client)) {
-    when.at("effect").refuse(R"(needs the name of a server or a client in "on")",
-                             {"/programs", "/faults/*/*/on"});
-  }
   return {.occurrence = static_cast<std::uint64_t>(when.at("effect").count(1, kEffectsMax)),
           .own_name = faults::ProgramPoint{faults::ProgramPoint::Kind::effect}.stored()};
+}
+
+void check_target_of_effect(const JsonAt& json, const FaultSpec& fault, const Drill& drill) {
+  if (!json.json().contains("/when/effect"_json_pointer)) return;
+  const CommandSpec* const program = drill.application.program(fault.on.value);
+  if (program == nullptr ||
+      (program->role != CommandRole::server && program->role != CommandRole::client))
+    json.at("on").report("with an effect in 'when', this must be a server or a client",
+                         {"/programs"});
 }
 
 }  // namespace drydock::scenarios

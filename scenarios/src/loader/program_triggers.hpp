@@ -8,7 +8,8 @@ namespace drydock::scenarios {
 
 // `when` has the key "fact" or "message".
 faults::ProgramPoint read_program_point(const JsonAt& when, const Drill& drill);
-faults::AtCrashPoint read_effect_point(const JsonAt& when, const faults::Selector& on,
-                                       const Drill& drill);
+faults::AtCrashPoint read_effect_point(const JsonAt& when);
+// `json` is the whole fault.
+void check_target_of_effect(const JsonAt& json, const FaultSpec& fault, const Drill& drill);
 
 }  // namespace drydock::scenarios

@@ -34,7 +34,7 @@ std::set<std::string> workers_of(const reports::FactCheck& check, const Cluster&
 
 void count_messages_of(const Cluster& cluster, reports::ProgramSummary& program) {
   for (const reports::FollowedMessage& message : cluster.wire.keeper.ledger().messages) {
-    program.sent += message.program == program.name ? 1 : 0;
+    program.acknowledged += message.program == program.name && message.is_acked() ? 1 : 0;
     program.half_messages += message.program == program.name && message.is_transactional ? 1 : 0;
     program.committed +=
         std::ranges::any_of(message.events,

@@ -45,6 +45,8 @@ reports::RunRecording record_run(const Experiment& experiment, const Cell& cell,
   if (const std::optional<reports::SendRecord> send = recording.history.find(key)) {
     recording.deliveries = run.cluster().recorder.deliveries().deliveries_of(key);
     follow_copies(run.cluster(), *send, recording);
+    if (run.cluster().drill.measures_programs())
+      recording.followed = run.cluster().wire.keeper.ledger().messages.at(key - 1);
   }
   return recording;
 }

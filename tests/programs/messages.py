@@ -1,0 +1,141 @@
+"""The ledger of the programs' messages, the faults that aim at them, and the stages of failed keys."""
+
+import json
+import sys
+
+import shop
+from shop import (
+    ALLOW,
+    BROKER_KILL,
+    EVERY,
+    billing,
+    check_of,
+    customers,
+    doubts_of,
+    drill,
+    printed,
+    run,
+    service,
+    shell,
+)
+
+ASYNC = {"broker-a": {"flushDiskType": "ASYNC_FLUSH", "flushIntervalCommitLog": "10000"}}
+POWER_LOSS = {"do": "host.power-loss", "on": "broker-a", "when": "3 s", "for": "1 s"}
+LOST_ANSWER = {"do": "net.reset", "on": "customers", "when": {"message": "before-answer"}}
+PAUSED_CONSUMER = {"do": "process.pause", "on": "billing", "when": "0 s", "for": "10 s"}
+WITHOUT_FACTS = {"customers": service("send", role="client"), "ledger": None}
+
+
+def messages_of(result):
+    return result["application"]["messages"]
+
+
+def failed_keys(result, kind="every"):
+    return {key["key"]: key["stage"] for key in check_of(result, kind)["keys"]}
+
+
+def kinds_of_sends(session):
+    for name, options, acknowledged in [
+        ("single", [], True),
+        ("batch", ["--batch", "3"], True),
+        ("one-way", ["--one-way"], False),
+        ("transactional", ["--transactions", "--commits"], True),
+    ]:
+        programs = {"customers": customers(*options), "checker": service("answer")}
+        job = drill(session, programs=programs, checks=[EVERY])
+        result = run(session, f"{name} sends pass", job, 0)["no-faults"]
+        count = len(printed(session, "no-faults", "accepted"))
+        wanted = dict.fromkeys(["sent", "stored", "delivered", "committed"], count)
+        wanted |= {"acknowledged": count * acknowledged, "one_way": count * (not acknowledged)}
+        found = messages_of(result)
+        session.check("the ledger has what was printed", count > 10 and found == found | wanted, f"{found}")
+
+    hello = r"printf '\x16\x03\x01\x00\x01x' >/dev/tcp/${broker-a.ip}/10911; sleep 1000"
+    programs = WITHOUT_FACTS | {"secret": shell(hello)}
+    result = run(session, "TLS is not a pass", drill(session, programs=programs, checks=None), 4)["plan"]
+    session.check("its program is named", messages_of(result)["undecoded"] == {"secret": "TLS"})
+
+
+def without_patterns(session):
+    job = drill(session, [BROKER_KILL | {"for": "5 s"}], None, WITHOUT_FACTS)
+    result = run(session, "a kill loses nothing", job, 0)["plan"]
+    metrics = result["metrics"]
+    session.check("the outage is measured", 5e9 <= metrics["rto"] <= 7e9, f"{metrics}")
+    session.check("with every send", result["loss"]["acked"] == len(printed(session, "plan", "accepted")))
+    session.check("and nothing is lost", metrics["acked_loss"] == 0)
+
+    job = drill(session, [PAUSED_CONSUMER, POWER_LOSS], None, WITHOUT_FACTS, conf=ASYNC)
+    result = run(session, "a power loss with ASYNC_FLUSH fails", job, 1)["plan"]
+    accepted = {int(key) for _, key in printed(session, "plan", "accepted")}
+    # The orders are numbered as the messages are, until a send finds no connection.
+    lost = {message["key"] for message in result["loss"]["lost"]}
+    session.check("the last orders before it are lost", lost and lost < accepted, f"{lost}")
+    session.expect("explain asks for permission", ["explain", "out"], 2, ALLOW)
+    session.expect("and follows a lost message", ["explain", "out", ALLOW], 0, "LOST")
+    words = ["explain", "out/repro.json", ALLOW, "--message", 1]
+    session.expect("or any other", words, 0, "commits an offset")
+
+    programs = WITHOUT_FACTS | {"customers": shell("sleep 1000", role="client")}
+    result = run(session, "no message is no pass", drill(session, [BROKER_KILL], None, programs), 4)["plan"]
+    session.check("a doubt says so", "incomplete" in {kind for kind, _ in doubts_of(result)})
+
+
+def stages(session):
+    def expect(stage, keys, faults=(), kind="every", **parts):
+        programs = {name: parts.pop(name) for name in ["customers", "billing"] if name in parts}
+        checks = [EVERY | {"once": kind == "once"}]
+        result = run(session, f"{stage} fails", drill(session, faults, checks, programs, **parts), 1)
+        result = result.get("plan") or result[""]
+        found = failed_keys(result, kind)
+        is_right = found == dict.fromkeys(keys or found, stage)
+        session.check("with that stage", found and is_right, f"{check_of(result, kind)}")
+
+    expect("never-sent", ["7"], customers=customers("--omits", "7"))
+    expect("not-applied", ["7"], billing=billing("--drops", "7"))
+    expect("skipped", ["7"], billing=billing("--jumps", "6"))
+    expect("dead", ["7"], billing=billing("--refuses", "7", "--reconsume-times", "0"))
+    hung_disk = {"do": "disk.hang", "on": "broker-a", "when": "1 s", "for": "10 s"}
+    quick_answers = {"broker-a": {"flushDiskType": "SYNC_FLUSH", "syncFlushTimeout": "200"}}
+    faults = [PAUSED_CONSUMER, hung_disk, POWER_LOSS]
+    expect("unconfirmed", None, faults, customers=customers("--trusts"), conf=quick_answers)
+    # The consumer reads nothing before the power loss, so it has no offset to skip with.
+    late = billing() | {"run": ["bash", "-c", "echo listening; sleep 20; exec " + " ".join(billing()["run"])]}
+    expect("lost", None, [POWER_LOSS], billing=late, conf=ASYNC, phases={"warm": "2 s"})
+    for stage, how in [("sent-twice", "as-new"), ("stored-twice", "as-same")]:
+        expect(stage, None, [LOST_ANSWER], "once", customers=customers("--repeats", how), billing=billing())
+    expect("redelivered", None, [shop.KILL], "once", billing=billing())
+    expect("retried", ["7"], (), "once", billing=billing("--retries", "7"))
+
+
+def aims(session):
+    def killed_at(point, on="billing", **programs):
+        fault = {"do": "process.kill", "on": on, "when": {"message": point}, "for": "1 s"}
+        return drill(session, [fault], programs={"billing": billing()} | programs)
+
+    result = run(session, "a kill before a commit fails", killed_at("before-offset-commit"), 1)["plan"]
+    # The consumer commits every 5 s, and gets two orders a second.
+    session.check("it repeats all since the last commit", 9 <= check_of(result, "once")["failed"] <= 12)
+
+    result = run(session, "a kill after a delivery fails", killed_at("after-delivery"), 1)["plan"]
+    once = check_of(result, "once")
+    session.check("that delivery had no effect", once["redeliveries"] == once["failed"] + 1, f"{once}")
+
+    job = drill(session, [LOST_ANSWER], [EVERY])
+    found = messages_of(run(session, "a lost answer passes", job, 0)["plan"])
+    session.check("one message is stored without it", found["stored"] == found["acknowledged"] + 1, f"{found}")
+    session.check("and the program saw that", len(printed(session, "plan", "refused")) == 1)
+
+    sender = customers("--transactions", "--commits", "--first", "${incarnation}001", restart=True)
+    sender["facts"] = {"accepted": r"^accepted (\d+)"}
+    fault = {"do": "process.kill", "on": "customers", "when": {"message": "before-transaction-end"}, "for": "1 s"}
+    job = drill(session, [fault], [EVERY], {"customers": sender, "checker": service("answer")})
+    result = run(session, "a kill before the end of a transaction passes", job, 0)["plan"]
+    session.check("the broker asks about that one", result["metrics"]["transaction.checks"] == 1, json.dumps(result["metrics"]))
+
+    for when in [{"message": "before-lunch"}, {"message": "before-answer", "effect": 1}, {"effect": 0}]:
+        job = drill(session, [shop.KILL | {"when": when}])
+        session.expect(f"{when} is refused", ["run", job, ALLOW], 2, "/faults/plan/0/when")
+
+
+if __name__ == "__main__":
+    sys.exit(shop.main(kinds_of_sends, without_patterns, stages, aims))
