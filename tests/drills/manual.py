@@ -35,9 +35,10 @@ def drills(session):
         (session.folder / "drill.json").write_text(text)
         outputs.append(session.expect(json.loads(text)["title"], ["run", "drill.json"], 0).stdout)
     session.check("the guide shows the first drill's output", shows(page, outputs[0]), outputs[0])
-    example = (ROOT / "docs/examples/application/drill.json").read_text()
+    folder = ROOT / "docs/examples/application"
+    examples = [(folder / name).read_text() for name in ("programs.json", "drill.json")]
     shown = blocks("docs/guide/application.md", "json")
-    session.check("the guide shows the application's drill", shown == [example])
+    session.check("the guide shows the application's files", shown == examples)
 
 
 def fragments(session):

@@ -10,6 +10,7 @@ from pathlib import Path
 import mistakes
 import shop
 import sizes
+from ledger import CONTROLLED, DLEDGER
 from shop import ALLOW, EXACTLY_ONCE, ROOT, billing, check_of, customers, ledger, run
 
 JOB = ["--conf", "broker.conf", "--conf", "programs.json"]
@@ -22,12 +23,10 @@ def write_job(session, conf="flushDiskType=SYNC_FLUSH", **changes):
     programs = {"customers": customers(), "billing": billing("--idempotent"), "ledger": ledger()}
     file = {"topics": {"orders": {"queues": 1}}, "checks": [EXACTLY_ONCE]}
     file |= changes | {"programs": programs | changes.get("programs", {})}
-    (session.folder / "programs.json").write_text(json.dumps(file, indent=1).replace("broker-a.", "master."))
+    (session.folder / "programs.json").write_text(
+        json.dumps(file, indent=1).replace("${broker-a.ip}", "routed")
+    )
     (session.folder / "broker.conf").write_text(conf + "\n")
-
-
-def verdicts(runs):
-    return {name: each["verdict"] for name, each in runs.items() if each["verdict"] != "pass"}
 
 
 def result_in(session):
@@ -37,16 +36,41 @@ def result_in(session):
 def rows(session):
     write_job(session, programs={"billing": billing()})
     runs = run(session, "a naive consumer fails", QUICK, 1)
-    wanted = CLUSTER_FAULTS | {"lost-answer", "redelivery", "kill-billing"}
+    wanted = CLUSTER_FAULTS | {"unstored-sends", "lost-answer", "redelivery", "kill-billing"}
     session.check("each fault is tried", runs.keys() == wanted, f"{runs.keys()}")
-    session.check("the redelivery shows it", set(check_of(runs["redelivery"], "once")["stages"]) == {"redelivered"})
+    session.check(
+        "the redelivery shows it", set(check_of(runs["redelivery"], "once")["stages"]) == {"redelivered"}
+    )
     session.check("a destroyed broker stays down", runs["host-destroyed"]["application"]["cluster_is_down"])
 
     failure = result_in(session)["judgement"]["failures"][0]
     again = run(session, "its command repeats a failure", shlex.split(failure["replay"])[2:], 1, out="again")
-    session.check("with the same runs", len(again) == 2 and all(runs[name]["fingerprint"] == each["fingerprint"] for name, each in again.items()))
+    session.check(
+        "with the same runs",
+        len(again) == 2
+        and all(runs[name]["fingerprint"] == each["fingerprint"] for name, each in again.items()),
+    )
     words = ["explain", "out", ALLOW, "--cell", "fault=no-faults", "--message", 1]
     session.expect("the stored scenario repeats the run without faults", words, 0)
+
+
+def modes(session):
+    safe = "flushDiskType=SYNC_FLUSH\nsyncFlushTimeout=1000\nslaveTimeout=1000\n"
+    for name, conf, options in [
+        ("classic", "brokerRole=SYNC_MASTER", []),
+        ("Controller", CONTROLLED, []),
+        ("DLedger", DLEDGER, []),
+        *[(mode, "", ["--ha", mode]) for mode in ["fenced", "k8s-pv", "shared-fs"]],
+    ]:
+        write_job(session, safe + conf)
+        runs = run(session, f"a correct service passes in the mode {name}", [*JOB, *options], 0)
+        session.check("under all faults", len(runs) >= 9, f"{runs.keys()}")
+
+    write_job(session, safe + "brokerName=a")
+    (session.folder / "b.conf").write_text(safe + "brokerName=b")
+    runs = run(session, "a service that uses only one of two groups fails", [*JOB, "--conf", "b.conf"], 1)
+    failed = {name: each["signature"] for name, each in runs.items() if each["verdict"] != "pass"}
+    session.check("when that is destroyed", failed == {"host-destroyed": "liveness/application-stalled"})
 
 
 def guards(session):
@@ -59,16 +83,25 @@ def guards(session):
 
     write_job(session)
     run(session, "a selection without a redelivery passes", [*QUICK, "--faults", "broker-killed"], 0)
-    session.check("with a doubt", "untested" in {doubt["kind"] for doubt in result_in(session)["judgement"]["doubts"]})
+    session.check(
+        "with a doubt", "untested" in {doubt["kind"] for doubt in result_in(session)["judgement"]["doubts"]}
+    )
     run(session, "a fault that does not apply is open", [*QUICK, "--faults", "half-message"], 4)
-    done = session.run("run", *QUICK, ALLOW, "--faults", "redelivery", env=os.environ | {"DRYDOCK_PROGRESS": "0"})
+    done = session.run(
+        "run", *QUICK, ALLOW, "--faults", "redelivery", env=os.environ | {"DRYDOCK_PROGRESS": "0"}
+    )
     session.check("each step shows progress", all(f"step {n} of 2" in done.stderr for n in "12"), done.stderr)
 
     # The variables of a job must not replace those of a shell.
-    script = "master=7; group=8; echo accepted ${master}${group}; exec " + " ".join(billing("--idempotent")["run"])
+    script = "master=7; group=8; echo accepted ${master}${group}; exec " + " ".join(
+        billing("--idempotent")["run"]
+    )
     write_job(session, programs={"billing": billing() | {"run": ["bash", "-c", script]}})
     done = session.expect("check prints the job", ["check", *JOB], 0)
-    session.check("with the user's command", json.loads(done.stdout)["programs"]["billing"]["run"][2].startswith(script[:50]))
+    session.check(
+        "with the user's command",
+        json.loads(done.stdout)["programs"]["billing"]["run"][2].startswith(script[:50]),
+    )
 
 
 def bad_jobs(session):
@@ -119,8 +152,12 @@ def usual_mistakes(session):
         build_example(session, mistake)
         runs = run(session, name, JOB, 1)
         found = {stage for each in runs.values() for stage in check_of(each, mistake.check)["stages"]}
-        session.check(f"its stage is {mistake.stage}", found == {mistake.stage}, f"{found}")
+        # A send that is not repeated can have failed before the network, or at the broker.
+        allowed = {mistake.stage} | ({"unconfirmed"} if mistake.stage == "never-sent" else set())
+        session.check(
+            f"its stage is {mistake.stage}", mistake.stage in found and found <= allowed, f"{found}"
+        )
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(rows, guards, bad_jobs, correct_service, usual_mistakes))
+    sys.exit(shop.main(rows, modes, guards, bad_jobs, correct_service, usual_mistakes))

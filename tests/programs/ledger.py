@@ -17,7 +17,6 @@ from collections import Counter
 import shop
 import sizes
 
-DRIVER = os.environ["LEDGER_DRIVER"]
 CONTROLLED = "enableControllerMode=true\ncontrollerAddr=10.0.0.1:9878\nallAckInSyncStateSet=true\n"
 DLEDGER = "enableDLegerCommitLog=true\ndLegerGroup=a\ndLegerSelfId=n0\ndLegerPeers=" + ";".join(
     f"n{i}-10.0.1.{i + 1}:40911" for i in range(3)
@@ -48,7 +47,9 @@ def generate(session, seed, clusters, clients):
     """Writes full.json. Returns the faults, and whether the producer uses transactions."""
     draw = random.Random(seed)
     producer, consumer = draw.choice(KINDS)
-    faults = [each | {"when": f"{draw.randrange(6000)} ms"} for each in draw.sample(FAULTS, draw.randint(0, 2))]
+    faults = [
+        each | {"when": f"{draw.randrange(6000)} ms"} for each in draw.sample(FAULTS, draw.randint(0, 2))
+    ]
     drill = {
         "timing": "instant",
         "clients": clients,
@@ -104,7 +105,9 @@ def compare(records, faults, has_transactions):
     own = records["own"]
     ledger = {message["key"]: message for message in records["ledger"]}
     found = Counter(sends=len(own["sends"]))
-    found["WRONG messages"] = len(records["ledger"]) - len(ledger.keys() & {send["key"] for send in own["sends"]})
+    found["WRONG messages"] = len(records["ledger"]) - len(
+        ledger.keys() & {send["key"] for send in own["sends"]}
+    )
     found["WRONG protocol"] = len(records["undecoded"])
     victims = {fault["on"] for fault in faults}
     may_drop = bool(victims & {"consumer", "role:master"})
@@ -151,14 +154,15 @@ def compare_runs(session, seeds, clusters, clients, world):
     plain = None
     for seed in seeds:
         faults, has_transactions = generate(session, seed, clusters, clients)
-        done = session.command(DRIVER, "full.json", seed, world)
+        done = session.command(os.environ["LEDGER_DRIVER"], "full.json", seed, world)
         assert done.returncode == 0, done.stderr
         records = json.loads(done.stdout)
         found = compare(records, faults, has_transactions)
-        session.check(f"seed {seed}", found["deliveries"] > 0 and not is_wrong(found), f"{found} {faults}")
+        session.check(f"seed {seed}", found["sends"] > 0 and not is_wrong(found), f"{found} {faults}")
         total += found + Counter(runs=1, identical_runs=not found.keys() & {"unsent", "late", "unused"})
         plain = plain or (records if not faults and not has_transactions else None)
     print("#", dict(total))
+    session.check("most messages were delivered", total["deliveries"] > total["sends"] / 2)
     return plain
 
 

@@ -11,7 +11,7 @@ program_tests = {
   'guards.py': ['wrong_patterns', 'hidden_keys', 'no_recovery', 'no_redelivery', 'early_verifier',
     'transactions', 'page_cache', 'failed_starts', 'beyond_model'],
   'inputs.py': ['permission', 'secrets', 'refusals', 'real_files'],
-  'job.py': ['rows', 'guards', 'bad_jobs', 'correct_service', 'usual_mistakes'],
+  'job.py': ['rows', 'modes', 'guards', 'bad_jobs', 'correct_service', 'usual_mistakes'],
   'ledger.py': ['own_clients', 'java_clients'],
   'messages.py': ['kinds_of_sends', 'without_patterns', 'stages', 'aims'],
   'searches.py': ['search'],

@@ -122,15 +122,26 @@ def aims(session):
 
     job = drill(session, [LOST_ANSWER], [EVERY])
     found = messages_of(run(session, "a lost answer passes", job, 0)["plan"])
-    session.check("one message is stored without it", found["stored"] == found["acknowledged"] + 1, f"{found}")
+    session.check(
+        "one message is stored without it", found["stored"] == found["acknowledged"] + 1, f"{found}"
+    )
     session.check("and the program saw that", len(printed(session, "plan", "refused")) == 1)
 
     sender = customers("--transactions", "--commits", "--first", "${incarnation}001", restart=True)
     sender["facts"] = {"accepted": r"^accepted (\d+)"}
-    fault = {"do": "process.kill", "on": "customers", "when": {"message": "before-transaction-end"}, "for": "1 s"}
+    fault = {
+        "do": "process.kill",
+        "on": "customers",
+        "when": {"message": "before-transaction-end"},
+        "for": "1 s",
+    }
     job = drill(session, [fault], [EVERY], {"customers": sender, "checker": service("answer")})
     result = run(session, "a kill before the end of a transaction passes", job, 0)["plan"]
-    session.check("the broker asks about that one", result["metrics"]["transaction.checks"] == 1, json.dumps(result["metrics"]))
+    session.check(
+        "the broker asks about that one",
+        result["metrics"]["transaction.checks"] == 1,
+        json.dumps(result["metrics"]),
+    )
 
     for when in [{"message": "before-lunch"}, {"message": "before-answer", "effect": 1}, {"effect": 0}]:
         job = drill(session, [shop.KILL | {"when": when}])

@@ -5,6 +5,7 @@ import contextlib
 import itertools
 import json
 import os
+import re
 import socket
 import struct
 import time
@@ -12,25 +13,30 @@ from pathlib import Path
 
 SEND, PULL, QUERY_OFFSET, UPDATE_OFFSET, SEND_BACK = 10, 11, 14, 15, 36
 HEARTBEAT, END_TRANSACTION, CHECK_TRANSACTION = 34, 37, 39
+ROUTE, NOT_FOUND, NO_OFFSET = 105, 19, 22
 PREPARED, COMMIT, ROLLBACK = 4, 8, 12
 SUBSCRIPTION_FLAG = 4
 COMMIT_INTERVAL_S = 5
 
 
 class Broker:
-    def __init__(self, address, reconnects=True, timeout=3):
+    def __init__(self, address, reconnects=True, timeout=3, port=10911):
+        self.port = port
         self.timeout = timeout
         self.address = address
         self.reconnects = reconnects
         self.stream = None
         self.numbers = itertools.count()
 
+    def endpoint(self):
+        return self.address, self.port
+
     def write(self, code, fields, body=b"", flag=0):
         fields = {key: str(value) for key, value in fields.items()}
         head = {"code": code, "language": "JAVA", "version": 401, "opaque": next(self.numbers), "flag": flag}
         header = json.dumps(head | {"extFields": fields}).encode()
         if self.stream is None:
-            self.stream = socket.create_connection((self.address, 10911), self.timeout).makefile("rwb")
+            self.stream = socket.create_connection(self.endpoint(), self.timeout).makefile("rwb")
         self.stream.write(struct.pack(">II", 4 + len(header) + len(body), len(header)) + header + body)
         self.stream.flush()
 
@@ -48,6 +54,26 @@ class Broker:
             if self.reconnects:
                 self.stream = None
             return {"code": -1}, b""
+
+
+class Master(Broker):
+    """Asks a name server for the master of the first broker group, and again after each failure."""
+
+    def endpoint(self):
+        address, port = os.environ["NAMESRV_ADDR"].split(";")[0].split(":")
+        _, body = Broker(address, port=int(port)).ask(ROUTE, {"topic": "orders"})
+        route = json.loads(re.sub(rb"([{,])(\d+):", rb'\1"\2":', body))
+        groups = sorted(route["brokerDatas"], key=lambda group: group["brokerName"])
+        if not groups or groups[0]["brokerName"] == "b" or "0" not in groups[0]["brokerAddrs"]:
+            raise OSError("there is no master")
+        address, port = groups[0]["brokerAddrs"]["0"].split(":")
+        return address, int(port)
+
+    def ask(self, code, fields, body=b""):
+        header, body = super().ask(code, fields, body)
+        if header["code"] not in (0, NOT_FOUND, NO_OFFSET):
+            self.stream = None
+        return header, body
 
 
 def send_fields(order, attempt, options):
@@ -91,7 +117,7 @@ def place(broker, orders, attempt, options):
 
 
 def send(options):
-    broker = Broker(options.broker, not options.never_reconnects)
+    broker = options.link(options.broker, not options.never_reconnects)
     for first in itertools.islice(itertools.count(options.first, options.batch), options.count):
         orders = range(first, first + options.batch)
         is_accepted = place(broker, orders, 0, options)
@@ -142,7 +168,7 @@ def charge(order, options):
 
 
 def consume(options):
-    broker = Broker(options.broker)
+    broker = options.link(options.broker)
     offsets = {}
     committed = time.monotonic()
     print("listening")
@@ -176,7 +202,7 @@ def consume(options):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("action", choices=["send", "answer", "consume"])
-    parser.add_argument("broker")
+    parser.add_argument("broker", help='an address, or "routed"')
     parser.add_argument("--count", type=int)
     parser.add_argument("--idles", type=int, default=0)
     parser.add_argument("--never-reconnects", action="store_true")
@@ -200,6 +226,7 @@ def main():
     parser.add_argument("--jumps", type=int, help="it does not pull this offset")
     parser.add_argument("--reconsume-times", type=int, default=16)
     options = parser.parse_args()
+    options.link = Master if options.broker == "routed" else Broker
     {"send": send, "answer": answer, "consume": consume}[options.action](options)
 
 

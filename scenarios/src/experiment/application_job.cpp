@@ -23,6 +23,7 @@ constexpr const char* kApplicationJob = "application";
 constexpr const char* kLostAnswer = "lost-answer";
 constexpr const char* kRedelivery = "redelivery";
 constexpr const char* kHalfMessage = "half-message";
+constexpr const char* kUnstoredSends = "unstored-sends";
 constexpr const char* kHungBroker = "broker-hangs";
 // The name of each basic fault in this job, and in the catalogue.
 constexpr auto kBasicRows =
@@ -70,8 +71,8 @@ Json job_with_cluster_faults() {
   return job;
 }
 
-Json kill_at(const std::string& program, Json when) {
-  return {{"do", "process.kill"}, {"on", program}, {"when", std::move(when)}, {"for", "1 s"}};
+Json kill_at(const std::string& program, Json when, const char* lasts = "1 s") {
+  return {{"do", "process.kill"}, {"on", program}, {"when", std::move(when)}, {"for", lasts}};
 }
 
 // A client repeats a send at once after a reset. After a silence, it gives up, and the application
@@ -99,17 +100,46 @@ void add_message_faults(const CommandSpec& spec, const reports::ProgramSummary& 
   }
 }
 
-// While a program is stuck, its callers can commit the offsets of work that still waits for it.
-void add_stuck_program(const std::string& name, const ApplicationSpec& application,
+// Adds the faults of a program that servers call, such as a database.
+void add_callee_faults(const CommandSpec& callee, const ApplicationSpec& application,
                        const ApplicationJob& job, Json& sets) {
-  Json plan =
-      Json::array({{{"do", "process.pause"}, {"on", name}, {"when", "0 s"}, {"for", "12 s"}}});
   for (const reports::ProgramSummary& caller : job.seen) {
     const CommandSpec& spec = *application.program(caller.name);
-    if (spec.role == CommandRole::server && spec.restarts && caller.calls.contains(name))
-      plan.push_back(kill_at(caller.name, "8 s"));
+    if (spec.role != CommandRole::server || !caller.calls.contains(callee.name)) continue;
+    // The outage is longer than the 30 s for which a pool such as HikariCP waits for a connection.
+    if (callee.restarts)
+      sets["down-" + callee.name] = Json::array({kill_at(callee.name, "0 s", "40 s")});
+    if (!spec.restarts) continue;
+    // While the callee is stuck, a caller can commit the offsets of work that still waits for it.
+    Json& plan = sets["stuck-" + callee.name];
+    if (plan.empty())
+      plan.push_back(
+          {{"do", "process.pause"}, {"on", callee.name}, {"when", "0 s"}, {"for", "12 s"}});
+    plan.push_back(kill_at(caller.name, "8 s"));
   }
-  if (plan.size() > 1) sets["stuck-" + name] = std::move(plan);
+}
+
+// A message without SEND_OK usually survives, which hides a producer that ignores the status. Here
+// no disk, slave or consumer gets such a message before the master loses its power.
+void add_unstored_sends(const ApplicationJob& job, Json& text) {
+  if (std::ranges::max(job.seen, {}, &reports::ProgramSummary::acknowledged).acknowledged == 0)
+    return;
+  Json plan = Json::parse(R"([
+    {"do": "host.power-loss", "on": "${master-host}", "when": "7 s", "for": "5 s"},
+    {"do": "disk.hang", "on": "${master-host}", "when": "0 s", "for": "8 s"},
+    {"each": "slave-hosts", "do": "net.partition", "on": "${it}", "from": "${master-host}", "when": "0 s", "for": "8 s"}])");
+  for (const reports::ProgramSummary& seen : job.seen) {
+    if (seen.committed == 0 || seen.acknowledged > 0) continue;
+    plan.push_back({{"do", "net.partition"},
+                    {"on", seen.name},
+                    {"from", "${master-host}"},
+                    {"when", "0 s"},
+                    {"for", "8 s"}});
+  }
+  const std::string cell = std::string(kUnstoredSends) + "${cell-suffix}";
+  text["faults"][cell] = std::move(plan);
+  for (const char* entry : {"power-loss", "disk-hang", "paused"})
+    allow_losses_of(catalogue_entry(entry), cell, text);
 }
 
 // Returns the programs that work with messages, and that cannot be killed.
@@ -120,7 +150,7 @@ std::vector<std::string> add_program_faults(const ApplicationSpec& application,
     const CommandSpec& spec = *application.program(seen.name);
     if (spec.role != CommandRole::server && spec.role != CommandRole::client) continue;
     add_message_faults(spec, seen, sets);
-    if (spec.role == CommandRole::server) add_stuck_program(spec.name, application, job, sets);
+    if (spec.role == CommandRole::server) add_callee_faults(spec, application, job, sets);
     if (spec.restarts) {
       for (const int effect : kKilledEffects)
         sets["kill-" + spec.name].push_back(kill_at(spec.name, {{"effect", effect}}));
@@ -177,6 +207,7 @@ Assembled assemble_application(const ClusterOptions& options, const ClusterSpec&
   if (job.seen.empty()) return first;
   // The default phases depend on all plans.
   text["phases"] = Json::parse(first.experiment.effective).at("phases");
+  add_unstored_sends(job, text);
   const std::vector<std::string> spared =
       add_program_faults(first.experiment.drill.application, job, text["faults"]);
   Assembled result = assemble_with(options, cluster, job.file, text);
@@ -197,9 +228,9 @@ std::vector<std::string> select_application_faults(const std::string& selection,
   if (std::erase(wanted, "basic") > 0)
     std::ranges::copy(kBasicRows | std::views::keys, std::back_inserter(wanted));
   const bool wants_all = std::erase(wanted, "all") > 0;
-  FaultNames known = {kLostAnswer, kRedelivery, kHalfMessage};
+  FaultNames known = {kLostAnswer, kRedelivery, kHalfMessage, kUnstoredSends};
   for (const CommandSpec& spec : experiment.drill.application.programs)
-    known.insert(known.end(), {"kill-" + spec.name, "stuck-" + spec.name});
+    known.insert(known.end(), {"kill-" + spec.name, "down-" + spec.name, "stuck-" + spec.name});
   FaultNames absent = wanted;
   std::erase_if(experiment.cells, [&](const Cell& cell) {
     const std::string& name = cell.id.at(kFaultAxis);

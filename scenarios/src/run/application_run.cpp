@@ -132,14 +132,18 @@ bool ApplicationRun::are_servers_ready() const {
 bool ApplicationRun::has_new_messages(std::int64_t since_ns) const {
   if (!is_judged_by_messages()) return true;
   const LedgerKeeper& keeper = cluster_.wire.keeper;
-  const bool may_deliver =
-      since_ns < 0 ? !keeper.ledger().readers.empty() : keeper.latest_delivery_ns() >= 0;
   return keeper.latest_send_ns() > since_ns &&
-         (!may_deliver || keeper.latest_delivery_ns() > since_ns);
+         (keeper.latest_delivery_ns() < 0 || keeper.latest_delivery_ns() > since_ns);
 }
 
 bool ApplicationRun::has_first_keys() const {
-  if (!has_new_messages(-1)) return false;
+  // A consumer can miss its first rebalance, and the next one comes 20 s later.
+  const reports::MessageLedger& ledger = cluster_.wire.keeper.ledger();
+  const auto waits = [&](const reports::FollowedReader& reader) {
+    return !cluster_.wire.work.groups().contains(reader.group) &&
+           std::ranges::count(ledger.messages, reader.topic, &reports::FollowedMessage::topic) > 0;
+  };
+  if (!has_new_messages(-1) || std::ranges::any_of(ledger.readers, waits)) return false;
   return std::ranges::all_of(progress_facts_, [this](const std::string& name) {
     return commands_.facts.at(name).keys() > 0;
   });
