@@ -2,17 +2,16 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
 #include <ranges>
 
 #include "engine/types/file_format.hpp"
 #include "engine/types/json_input.hpp"
 #include "faults/plan/program_points.hpp"
 #include "reports/record/numbers.hpp"
-#include "reports/record/shell_word.hpp"
 #include "scenarios/src/bind/cluster.hpp"
 #include "scenarios/src/experiment/jobs.hpp"
 #include "scenarios/src/loader/versions.hpp"
+#include "scenarios/src/readers/conf_directory.hpp"
 #include "scenarios/src/readers/file_kind.hpp"
 #include "scenarios/src/readers/input_file.hpp"
 
@@ -177,9 +176,8 @@ Assembled assemble_with(const ClusterOptions& options, const ClusterSpec& cluste
 std::optional<ApplicationJob> take_programs_file(ClusterOptions& options) {
   std::optional<ApplicationJob> job;
   std::erase_if(options.conf, [&job](const std::string& path) {
-    std::error_code unknown;
     // A pipe could not be read again.
-    if (!std::filesystem::is_regular_file(path, unknown)) return false;
+    if (!readers::is_regular_file(path)) return false;
     const Source file{path, utf8_text(readers::read_file(path))};
     if (!file.text.contains("\"programs\"") ||
         readers::file_kind(file) != readers::FileKind::unknown)

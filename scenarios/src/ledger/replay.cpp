@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "engine/client/send_outcome.hpp"
+#include "scenarios/src/workload/past_recorder.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -37,7 +38,7 @@ class LedgerReplay {
     }
     for (std::uint64_t key = 1; key <= ledger_.messages.size(); ++key) plan_message(key);
     std::ranges::stable_sort(steps_, {}, &Step::at_ns);
-    for (const Step& step : steps_) recorder_.at_time(step.at_ns, step.action);
+    for (const Step& step : steps_) past_.at_time(step.at_ns, step.action);
     for (const FollowedReader& reader : ledger_.readers) excuse_unwanted(reader);
   }
 
@@ -72,17 +73,17 @@ class LedgerReplay {
     producer_of_.push_back(place->second);
     if (!is_new) return;
     const auto& [program, topic, delay_level, delay_ms, transactional, one_way] = place->first;
-    recorder_.add_producer({program, kAssumedSendTimeout.count_ns(), topic, delay_level,
-                            transactional, 0, delay_ms, one_way});
+    past_.add_producer({program, kAssumedSendTimeout.count_ns(), topic, delay_level, transactional,
+                        0, delay_ms, one_way});
   }
 
   void plan_reader(const FollowedReader& reader) {
     for (const auto& [program, since_ns] : reader.programs) {
       at(since_ns, [this, &reader, name = program] {
         consumers_[{&reader, name}] =
-            recorder_.add_consumer({.name = name,
-                                    .topic = reader.topic,
-                                    .group = reader.is_broadcast ? "" : reader.group});
+            past_.add_consumer({.name = name,
+                                .topic = reader.topic,
+                                .group = reader.is_broadcast ? "" : reader.group});
         recorder_.deferred().expect_retries();
       });
     }
@@ -101,7 +102,7 @@ class LedgerReplay {
     const FollowedMessage& message = message_of(key);
     const reports::WireAttempt last = attempts_for_history(message).back();
     if (last.end == AttemptEnd::sender_died) {
-      at(last.ended_ns, [this, key] { recorder_.abandoned(key); });
+      at(last.ended_ns, [this, key] { past_.abandoned(key); });
     } else if (last.end != AttemptEnd::open) {
       at(last.ended_ns, [this, key] { complete(key); });
     }
@@ -161,12 +162,13 @@ class LedgerReplay {
   void excuse_unwanted(const FollowedReader& reader) {
     for (std::uint64_t key = 1; key <= ledger_.messages.size(); ++key) {
       if (message_of(key).topic == reader.topic && !reader.surely_wants(message_of(key)))
-        recorder_.not_wanted(any_member_of(reader), key);
+        past_.not_wanted(any_member_of(reader), key);
     }
   }
 
   const reports::MessageLedger& ledger_;
   Recorder& recorder_;
+  PastRecorder past_{recorder_};
   std::vector<Step> steps_;
   std::map<SendKind, std::uint32_t> producers_;
   std::vector<std::uint32_t> producer_of_;  // By the index of a message.

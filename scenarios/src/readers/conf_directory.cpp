@@ -203,6 +203,11 @@ scenarios::UserConfigurations compose_files_in(DirectoryScan& scan) {
 
 }  // namespace
 
+bool is_regular_file(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error);
+}
+
 bool is_directory(const std::string& path) {
   std::error_code error;
   return std::filesystem::is_directory(path, error);

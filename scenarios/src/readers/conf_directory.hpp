@@ -15,6 +15,7 @@ struct ConfDirectory {
 };
 
 bool is_directory(const std::string& path);
+bool is_regular_file(const std::string& path);
 
 // Reads every kind of file that --conf accepts. Of a Compose project it returns only the Compose
 // files, which name the others. Only manifests can be in subdirectories, and hidden files are not

@@ -32,29 +32,13 @@ bool was_written(const reports::History& history, const std::string& topic, repo
 
 }  // namespace
 
-void Recorder::at_time(std::int64_t time_ns, const std::function<void()>& action) {
-  std::function<std::int64_t()> clock = std::exchange(now_, [time_ns] { return time_ns; });
-  action();
-  now_ = std::move(clock);
-}
-
-std::uint32_t Recorder::add_producer(reports::ProducerRecord producer) {
-  history_.producers.push_back(std::move(producer));
-  return static_cast<std::uint32_t>(history_.producers.size() - 1);
-}
-
-std::uint32_t Recorder::add_consumer(reports::ConsumerRecord consumer) {
-  consumer.started_ns = now_();
-  history_.consumers.push_back(std::move(consumer));
-  return static_cast<std::uint32_t>(history_.consumers.size() - 1);
-}
-
 std::uint32_t Recorder::producer(const std::string& name, Duration timeout,
                                  const std::string& topic) {
   std::vector<reports::ProducerRecord>& known = history_.producers;
   const auto found = std::ranges::find(known, name, &reports::ProducerRecord::name);
-  if (found != known.end()) return static_cast<std::uint32_t>(found - known.begin());
-  return add_producer({name, timeout.count_ns(), topic});
+  const auto index = static_cast<std::uint32_t>(found - known.begin());
+  if (found == known.end()) known.push_back({name, timeout.count_ns(), topic});
+  return index;
 }
 
 void Recorder::defers(std::uint32_t producer, std::int32_t delay_level, bool transactional,
@@ -68,11 +52,15 @@ std::uint32_t Recorder::consumer(const std::string& name, const std::string& top
                                  const std::string& group, std::optional<Endpoint> broker) {
   std::vector<reports::ConsumerRecord>& known = history_.consumers;
   const auto found = std::ranges::find(known, name, &reports::ConsumerRecord::name);
-  if (found != known.end()) return static_cast<std::uint32_t>(found - known.begin());
-  return add_consumer({.name = name,
-                       .topic = topic,
-                       .group = group,
-                       .broker_group = broker ? broker_group_at(*broker) : -1});
+  const auto index = static_cast<std::uint32_t>(found - known.begin());
+  if (found == known.end()) {
+    known.push_back({.name = name,
+                     .topic = topic,
+                     .started_ns = now_(),
+                     .group = group,
+                     .broker_group = broker ? broker_group_at(*broker) : -1});
+  }
+  return index;
 }
 
 void Recorder::delivered(reports::DeliveryRecord delivery) {
@@ -184,7 +172,7 @@ void Recorder::sender_ended(const std::string& name) {
   while (first_open_ < sends.size() && !is_open(first_open_)) ++first_open_;
   for (std::size_t i = first_open_; i < sends.size(); ++i) {
     if (is_open(i) && history_.producers.at(sends.get(i, buffer).producer).name == name)
-      abandoned(i + 1);
+      sends.update(i, [this](reports::SendRecord& send) { send.abandoned_ns = now_(); });
   }
 }
 

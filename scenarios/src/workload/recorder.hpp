@@ -31,12 +31,6 @@ class Recorder {
     broker_at_ = std::move(broker_at);
   }
 
-  // Makes the calls of `action` count as if they came at that time.
-  void at_time(std::int64_t time_ns, const std::function<void()>& action);
-
-  // These two add a record even if another one has its name, and return its number.
-  std::uint32_t add_producer(reports::ProducerRecord producer);
-  std::uint32_t add_consumer(reports::ConsumerRecord consumer);
   // The number of a producer in the history: the same for all lives of one name.
   std::uint32_t producer(const std::string& name, Duration timeout, const std::string& topic = "");
   // Records that the brokers hold this producer's messages back.
@@ -56,11 +50,6 @@ class Recorder {
   // `brokers` has the broker of each attempt. By default, their addresses tell it.
   void completed(std::uint64_t key, const SendOutcome& outcome,
                  std::span<const std::int32_t> brokers = {});
-  // Records that the sender has died while it waited for the answer.
-  void abandoned(std::uint64_t key) {
-    history_.sends.update(key - 1,
-                          [this](reports::SendRecord& send) { send.abandoned_ns = now_(); });
-  }
   void rolled_back(std::uint64_t key) {
     history_.sends.update(key - 1, [](reports::SendRecord& send) { send.rolled_back = true; });
   }
@@ -77,10 +66,6 @@ class Recorder {
   // that got its first message while the group was running has no backlog (apache/rocketmq#9307).
   void started_queue(std::uint32_t consumer, reports::QueueKey queue, std::int64_t queue_offset,
                      std::optional<Duration> backlog);
-  // Records that the consumer's filter may exclude the message.
-  void not_wanted(std::uint32_t consumer, std::uint64_t key) {
-    deliveries_.excuse(history_.first_member(consumer), key);
-  }
   void book(reports::LedgerEntry entry);
 
   // Returns the time since the first call, which a consumer makes when the load starts.
@@ -109,6 +94,8 @@ class Recorder {
   std::int64_t now_ns() const { return now_(); }
 
  private:
+  friend class PastRecorder;
+
   void complete(reports::SendRecord& send, const SendOutcome& outcome,
                 std::span<const std::int32_t> brokers);
 
