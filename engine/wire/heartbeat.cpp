@@ -13,6 +13,8 @@ namespace {
 
 using Json = nlohmann::json;
 
+constexpr std::size_t kTagCodeCharactersMax = 20;
+
 void write_subscription(JsonWriter& writer, const std::string& topic) {
   writer.begin_object();
   writer.key("classFilterMode").boolean(false);
@@ -58,8 +60,13 @@ std::optional<std::vector<std::int32_t>> read_tags(const Json& json) {
   }
   std::vector<std::int32_t> tags;
   for (const Json& code : *codes) {
-    if (!code.is_number_integer()) return std::nullopt;
-    tags.push_back(static_cast<std::int32_t>(code.get<std::int64_t>()));
+    // The Go client writes the numbers as strings, which fastjson converts.
+    const Json number =
+        code.is_string()
+            ? Json::parse(code.get<std::string>().substr(0, kTagCodeCharactersMax), nullptr, false)
+            : code;
+    if (!number.is_number_integer()) return std::nullopt;
+    tags.push_back(static_cast<std::int32_t>(number.get<std::int64_t>()));
   }
   std::ranges::sort(tags);
   const auto repeated = std::ranges::unique(tags);

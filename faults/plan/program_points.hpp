@@ -25,10 +25,11 @@ struct ProgramPoint {
 
 inline constexpr std::string_view kAfterDelivery = "after-delivery";
 inline constexpr std::string_view kBeforeOffsetCommit = "before-offset-commit";
+inline constexpr std::string_view kAfterOffsetCommit = "after-offset-commit";
 inline constexpr std::string_view kBeforeAnswer = "before-answer";
 inline constexpr std::string_view kBeforeTransactionEnd = "before-transaction-end";
-inline constexpr std::array kMessagePoints = {kAfterDelivery, kBeforeOffsetCommit, kBeforeAnswer,
-                                              kBeforeTransactionEnd};
+inline constexpr std::array kMessagePoints = {
+    kAfterDelivery, kBeforeOffsetCommit, kAfterOffsetCommit, kBeforeAnswer, kBeforeTransactionEnd};
 
 inline std::optional<ProgramPoint> program_point_of(const Trigger& trigger) {
   const auto* const at = std::get_if<AtCrashPoint>(&trigger);

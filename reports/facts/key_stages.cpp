@@ -175,18 +175,35 @@ class KeyTracer {
   std::vector<const FollowedReader*> targets_;  // Those of them that the check is about.
 };
 
+// Returns when the group first committed the message without sending it back. A broadcasting
+// consumer commits nothing, so its delivery counts.
+std::optional<std::int64_t> finished_ns(const FollowedReader& reader,
+                                        const FollowedMessage& message) {
+  using Kind = MessageEvent::Kind;
+  std::set<std::int32_t> sent_back;  // Their reconsume times.
+  for (const MessageEvent& event : message.events) {
+    if (!reader.has(event)) continue;
+    if (event.kind == Kind::sent_back) sent_back.insert(event.reconsume_times);
+    if (event.kind == (reader.is_broadcast ? Kind::delivered : Kind::committed) &&
+        !sent_back.contains(event.reconsume_times))
+      return event.at_ns;
+  }
+  return std::nullopt;
+}
+
 std::int64_t longest_delay_to(const FollowedReader& reader, const MessageLedger& ledger) {
-  std::vector<std::pair<std::int64_t, std::int64_t>> times;  // Of a delivery, and of its send.
+  std::int64_t first_delivery_ns = INT64_MAX;
+  for (const FollowedMessage& message : ledger.messages) {
+    for (const MessageEvent& delivery : deliveries_to(reader, message))
+      first_delivery_ns = std::min(first_delivery_ns, delivery.at_ns);
+  }
+  std::int64_t longest_ns = -1;
   for (const FollowedMessage& message : ledger.messages) {
     if (message.topic != reader.topic || message.is_deferred()) continue;
-    const std::vector<MessageEvent> deliveries = deliveries_to(reader, message);
-    if (!deliveries.empty())
-      times.emplace_back(deliveries.front().at_ns, message.attempts.front().sent_ns);
+    if (const std::optional<std::int64_t> end_ns = finished_ns(reader, message))
+      longest_ns = std::max(
+          longest_ns, *end_ns - std::max(message.attempts.front().sent_ns, first_delivery_ns));
   }
-  std::ranges::sort(times);
-  std::int64_t longest_ns = -1;
-  for (const auto& [delivered_ns, sent_ns] : times)
-    longest_ns = std::max(longest_ns, delivered_ns - std::max(sent_ns, times.front().first));
   return longest_ns;
 }
 

@@ -115,7 +115,7 @@ struct MessageCounts {
   std::int64_t committed = 0;
   std::int64_t retried = 0;
   std::int64_t dead = 0;
-  // The longest time from a send until a consumer group first got the message, or -1. It leaves out
+  // The longest time from a send until a consumer group committed the message, or -1. It leaves out
   // delayed and transactional messages, and the time before the group's first delivery.
   std::int64_t longest_delay_ns = -1;
   std::map<std::string, std::string> undecoded = {};  // See MessageLedger::undecoded.

@@ -194,7 +194,7 @@ Rows check_columns(const DrillFacts& facts, const std::vector<const CellResult*>
   if (!has(again) && !shows_evidence && has(all_redeliveries))
     add("Redelivered", all_redeliveries, count_text);
   if (has(longest_silence)) add("Longest pause", longest_silence, duration_text);
-  if (!shows_evidence && has(longest_delay)) add("Delivery delay", longest_delay, duration_text);
+  if (!shows_evidence && has(longest_delay)) add("Consumer delay", longest_delay, duration_text);
   return rows;
 }
 

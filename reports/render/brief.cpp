@@ -271,7 +271,14 @@ void describe_drill(const DrillResult& result, Brief& brief) {
   add_refusals(cells, brief);
   add_upgrade(result, brief);
   add_explanations(result, brief);
-  add_cause_of_outage(cells, brief);
+  // The pause until a program's next send has no cause.
+  std::vector<const CellResult*> down = cells;
+  std::erase_if(down, [&facts](const CellResult* cell) {
+    return !facts.has_own_load && std::ranges::all_of(cell->runs, [](const RunResult& run) {
+      return run.rto.client_ns == 0;
+    });
+  });
+  add_cause_of_outage(down, brief);
   add_expected_outages(cells, brief);
   std::vector<std::string> takeovers;
   for (const CellResult* cell : cells) {

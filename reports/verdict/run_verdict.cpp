@@ -190,6 +190,10 @@ class RunJudge {
     if (run_.health.first(TroubleKind::repair) != nullptr || !run_.is_judged_by_sends() ||
         !run_.has_sends())
       return;
+    // The load of a program may have ended by itself.
+    if (!run_.has_own_load() && run_.application &&
+        std::ranges::any_of(run_.application->doubts, &Doubt::decisive))
+      return;
     if (demands_ == Demands::safety || run_.all_sent || expects_failed_start() ||
         expects(Metric::rto, std::nullopt) || expects(Metric::rto_fault, std::nullopt))
       return;

@@ -36,7 +36,7 @@ def result_in(session):
 def rows(session):
     write_job(session, programs={"billing": billing()})
     runs = run(session, "a naive consumer fails", QUICK, 1)
-    wanted = CLUSTER_FAULTS | {"unstored-sends", "lost-answer", "redelivery", "kill-billing"}
+    wanted = CLUSTER_FAULTS | {"unstored-sends", "lost-answer", "redelivery", "early-commit", "kill-billing"}
     session.check("each fault is tried", runs.keys() == wanted, f"{runs.keys()}")
     session.check(
         "the redelivery shows it", set(check_of(runs["redelivery"], "once")["stages"]) == {"redelivered"}
@@ -52,6 +52,35 @@ def rows(session):
     )
     words = ["explain", "out", ALLOW, "--cell", "fault=no-faults", "--message", 1]
     session.expect("the stored scenario repeats the run without faults", words, 0)
+
+
+def findings(session):
+    def expect(
+        fault, signature, stage=None, conf="flushDiskType=SYNC_FLUSH\nsyncFlushTimeout=1000", **changes
+    ):
+        write_job(session, conf, **changes)
+        result = run(session, f"{fault} fails", [*QUICK, "--faults", fault], 1)[fault]
+        stages = set(check_of(result, "every")["stages"])
+        session.check(
+            f"as {signature}",
+            result["signature"] == signature and (not stage or stages == {stage}),
+            f"{stages}",
+        )
+
+    missing = "safety/every-accepted"
+    expect(
+        "early-commit", missing, "not-applied", programs={"billing": billing("--idempotent", "--late", "1")}
+    )
+    expect("unstored-sends", missing, "unconfirmed", programs={"customers": customers("--trusts")})
+    pipeline = {
+        "relay": billing("--group", "relay", "--forwards", "bills"),
+        "billing": billing("--idempotent", "--topic", "bills"),
+    }
+    topics = {"orders": {"queues": 1}, "bills": {"queues": 1}}
+    expect("failed-send", missing, "not-applied", programs=pipeline, topics=topics)
+    # The cluster recovers, so the last refusal is not the reason for the silence.
+    for fault in ["broker-hangs", "unstored-sends", "lost-answer"]:
+        expect(fault, "liveness/application-stalled", programs={"customers": customers("--gives-up")})
 
 
 def modes(session):
@@ -108,6 +137,7 @@ def bad_jobs(session):
     write_job(session)
     for words, text in [
         (JOB, ALLOW),
+        (["--conf", ".", ALLOW], "name that file itself"),
         (["--conf", "programs.json", ALLOW], "add your cluster"),
         ([*JOB, "--conf", "./programs.json", ALLOW], "second programs file"),
         (["ack-matrix", *JOB, ALLOW], "cannot be added to a drill"),
@@ -160,4 +190,4 @@ def usual_mistakes(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(rows, modes, guards, bad_jobs, correct_service, usual_mistakes))
+    sys.exit(shop.main(rows, findings, modes, guards, bad_jobs, correct_service, usual_mistakes))

@@ -63,6 +63,11 @@ def without_patterns(session):
     session.check("the outage is measured", 5e9 <= metrics["rto"] <= 7e9, f"{metrics}")
     session.check("with every send", result["loss"]["acked"] == len(printed(session, "plan", "accepted")))
     session.check("and nothing is lost", metrics["acked_loss"] == 0)
+    result = run(
+        session, "a frozen consumer passes", drill(session, [PAUSED_CONSUMER], None, WITHOUT_FACTS), 0
+    )["plan"]
+    # It freezes for 10 s, and commits every 5 s.
+    session.check("its delay is measured", 9.5e9 <= messages_of(result)["longest_delay_ns"] <= 15.5e9)
 
     job = drill(session, [PAUSED_CONSUMER, POWER_LOSS], None, WITHOUT_FACTS, conf=ASYNC)
     result = run(session, "a power loss with ASYNC_FLUSH fails", job, 1)["plan"]
@@ -80,6 +85,18 @@ def without_patterns(session):
     session.check("a doubt says so", "incomplete" in {kind for kind, _ in doubts_of(result)})
 
 
+def idle_consumers(session):
+    for name, consumer, status in [
+        ("commits no more", billing("--commits-until", "15"), 1),
+        ("reads another topic", billing("--topic", "TBW102x"), 4),
+    ]:
+        job = drill(session, [BROKER_KILL], None, WITHOUT_FACTS | {"billing": consumer})
+        run(session, f"a consumer that {name} does not pass", job, status)
+    programs = WITHOUT_FACTS | {"customers": service("send", "--count", "3", "--idles", "1000")}
+    job = drill(session, [BROKER_KILL], None, programs, load={})
+    run(session, "a load that ends before the fault is no failure", job, 4)
+
+
 def stages(session):
     def expect(stage, keys, faults=(), kind="every", **parts):
         programs = {name: parts.pop(name) for name in ["customers", "billing"] if name in parts}
@@ -91,7 +108,9 @@ def stages(session):
         session.check("with that stage", found and is_right, f"{check_of(result, kind)}")
 
     expect("never-sent", ["7"], customers=customers("--omits", "7"))
+    session.expect("explain names the key", ["explain", "out", ALLOW], 0, "'7' fails")
     expect("not-applied", ["7"], billing=billing("--drops", "7"))
+    session.expect("explain shows its message", ["explain", "out", ALLOW], 0, "Message 7 ")
     expect("skipped", ["7"], billing=billing("--jumps", "6"))
     expect("dead", ["7"], billing=billing("--refuses", "7", "--reconsume-times", "0"))
     hung_disk = {"do": "disk.hang", "on": "broker-a", "when": "1 s", "for": "10 s"}
@@ -149,4 +168,4 @@ def aims(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(kinds_of_sends, without_patterns, stages, aims))
+    sys.exit(shop.main(kinds_of_sends, without_patterns, idle_consumers, stages, aims))

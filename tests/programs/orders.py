@@ -121,6 +121,8 @@ def send(options):
     for first in itertools.islice(itertools.count(options.first, options.batch), options.count):
         orders = range(first, first + options.batch)
         is_accepted = place(broker, orders, 0, options)
+        if not is_accepted and options.gives_up:
+            time.sleep(10_000)
         if not is_accepted and options.repeats:
             is_accepted = place(broker, orders, int(options.repeats == "as-new"), options)
         for order in orders:
@@ -170,10 +172,11 @@ def charge(order, options):
 def consume(options):
     broker = options.link(options.broker)
     offsets = {}
-    committed = time.monotonic()
+    waiting = []
+    committed = received = time.monotonic()
     print("listening")
     while True:
-        for topic in ["orders"] + ["%RETRY%" + options.group] * bool(options.retries or options.refuses):
+        for topic in [options.topic] + ["%RETRY%" + options.group] * bool(options.retries or options.refuses):
             queue = {"consumerGroup": options.group, "topic": topic, "queueId": 0}
             if topic not in offsets:
                 header, _ = broker.ask(QUERY_OFFSET, queue)
@@ -185,17 +188,25 @@ def consume(options):
             pull |= {"commitOffset": 0, "suspendTimeoutMillis": 0, "subscription": "*", "subVersion": 0}
             header, body = broker.ask(PULL, queue | pull)
             for offset, times, order in records(body):
-                if order != options.drops and (order != options.refuses or times > 0):
-                    charge(order, options)
+                if options.forwards:
+                    fields = send_fields(int(order), 0, options) | {"topic": options.forwards}
+                    broker.ask(SEND, fields, order.encode())
+                elif order != options.drops and (order != options.refuses or times > 0):
+                    waiting.append(order)
+                    received = time.monotonic()
+                if len(waiting) > options.late:
+                    charge(waiting.pop(0), options)
                 if order in (options.retries, options.refuses) and times == 0:
                     back = {"offset": offset, "group": options.group, "delayLevel": 6, "unitMode": "false"}
                     broker.ask(SEND_BACK, back | {"maxReconsumeTimes": options.reconsume_times})
             offsets[topic] = int(header.get("extFields", {}).get("nextBeginOffset", offsets[topic]))
+        if waiting and time.monotonic() > received + 2:
+            charge(waiting.pop(0), options)
         if time.monotonic() > committed + COMMIT_INTERVAL_S:
             committed = time.monotonic()
             for topic, offset in offsets.items():
                 queue = {"consumerGroup": options.group, "topic": topic, "queueId": 0}
-                broker.ask(UPDATE_OFFSET, queue | {"commitOffset": offset})
+                broker.ask(UPDATE_OFFSET, queue | {"commitOffset": min(offset, options.commits_until)})
         time.sleep(0.25)
 
 
@@ -221,6 +232,11 @@ def main():
     parser.add_argument("--commits", action="store_true", help="it commits each half message at once")
     parser.add_argument("--trusts", action="store_true", help="it takes any answer for SEND_OK")
     parser.add_argument("--repeats", choices=["as-same", "as-new"], help="the id of a second attempt")
+    parser.add_argument("--gives-up", action="store_true", help="it hangs after a failed send")
+    parser.add_argument("--commits-until", type=int, default=10**9, help="it commits no later offset")
+    parser.add_argument("--late", type=int, default=0, help="it charges each order after this many more")
+    parser.add_argument("--topic", default="orders", help="the topic that it consumes")
+    parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
     parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
     parser.add_argument("--drops", help="it receives this order, and does not charge it")
     parser.add_argument("--jumps", type=int, help="it does not pull this offset")

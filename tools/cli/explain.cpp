@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "engine/types/file_format.hpp"
+#include "reports/facts/message_fate.hpp"
 #include "reports/loss/message_life.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/render/chrome_trace.hpp"
@@ -31,6 +32,8 @@ struct ListedRun {
   std::string fingerprint;
   // The lost messages, and those of the keys that failed a check. A repro.json does not list them.
   std::vector<std::uint64_t> lost;
+  // A sentence about a key, by the number of its first message. That is kNoKey if it has none.
+  std::map<std::uint64_t, std::string> failed_keys = {};
 };
 
 struct ListedRuns {
@@ -38,12 +41,23 @@ struct ListedRuns {
   std::vector<ListedRun> runs;
 };
 
-void add_messages_of_failed_keys(const nlohmann::json& application, ListedRun& run) {
+// Their messages come first, because a check matters more than a loss that did no harm.
+void add_failed_keys(const nlohmann::json& application, ListedRun& run) {
+  std::vector<std::uint64_t> numbers;
   for (const nlohmann::json& check : application.at("checks")) {
     for (const nlohmann::json& key : check.at("keys")) {
-      for (const nlohmann::json& number : key.at("messages")) run.lost.push_back(number);
+      const std::vector<std::uint64_t> messages = key.at("messages");
+      numbers.insert(numbers.end(), messages.begin(), messages.end());
+      run.failed_keys.emplace(
+          messages.empty() ? reports::kNoKey : messages.front(),
+          printable(fmt::format("The key '{}' fails '{}'. It was {}: {}.",
+                                key.at("key").get<std::string>(),
+                                check.at("check").get<std::string>(),
+                                reports::words_of_stage(key.at("stage").get<std::string>()),
+                                key.at("where").get<std::string>())));
     }
   }
+  run.lost.insert(run.lost.begin(), numbers.begin(), numbers.end());
 }
 
 ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
@@ -63,7 +77,7 @@ ListedRuns runs_of_result(const std::string& file, const nlohmann::json& json) {
       for (const nlohmann::json& message : lost)
         listed.runs.back().lost.push_back(message.at("key"));
       if (listed.experiment.drill.measures_programs() && run.contains("application"))
-        add_messages_of_failed_keys(run.at("application"), listed.runs.back());
+        add_failed_keys(run.at("application"), listed.runs.back());
     }
   }
   return listed;
@@ -98,7 +112,7 @@ const ListedRun& choose_run(const std::vector<ListedRun>& runs, const ExplainOpt
     if (options.seed.value_or(run.seed) != run.seed || options.cell.value_or(run.cell) != run.cell)
       return 0;
     if (options.message && std::ranges::count(run.lost, *options.message) > 0) return 3;
-    return run.lost.empty() ? 1 : 2;
+    return run.lost.empty() && run.failed_keys.empty() ? 1 : 2;
   };
   const auto best = std::ranges::max_element(runs, {}, rank);
   if (best == runs.end()) throw scenarios::InputError(options.result + ": it has no finished run");
@@ -137,6 +151,11 @@ int explain(const ExplainOptions& options) {
       fmt::format("seed {}{}{}", run.seed, run.cell.empty() ? "" : ", ", run.cell);
   std::optional<std::uint64_t> key = options.message;
   if (!key && !options.trace_out) {
+    if (run.failed_keys.size() == 1 && run.failed_keys.contains(reports::kNoKey)) {
+      print_plain(fmt::format("{}\nNo message of {} can be shown for it.\n",
+                              run.failed_keys.begin()->second, printable(name)));
+      return 0;
+    }
     if (run.lost.empty())
       throw scenarios::InputError(file +
                                   " lists no lost message; add --message KEY or --trace-out FILE");
@@ -151,8 +170,9 @@ int explain(const ExplainOptions& options) {
       scenarios::record_run(listed.experiment, *cell, run.seed, key.value_or(reports::kNoKey));
   memory.reset();
   if (recording.result.fingerprint != run.fingerprint) {
-    throw scenarios::InputError(file + ": this version of Drydock does not repeat " + name +
-                                " exactly; run the drill again with --out");
+    throw scenarios::InputError(fmt::format(
+        "{}: this version of Drydock {}does not repeat {} exactly; run the drill again with --out",
+        file, listed.experiment.programs ? "or of your programs " : "", name));
   }
   if (key) {
     const std::optional<reports::SendRecord> send = recording.history.find(*key);
@@ -162,6 +182,7 @@ int explain(const ExplainOptions& options) {
     }
     print_plain(
         fmt::format("Message {} of {}\n\n{}", *key, printable(name), life_text(recording, *send)));
+    if (run.failed_keys.contains(*key)) print_plain(run.failed_keys.at(*key) + "\n");
   }
   if (options.trace_out) {
     write_file(*options.trace_out, reports::render_chrome_trace(recording));

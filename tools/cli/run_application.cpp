@@ -8,6 +8,7 @@
 #include "reports/record/numbers.hpp"
 #include "tools/support/progress.hpp"
 #include "tools/support/terminal.hpp"
+#include "tools/worlds/own_programs.hpp"
 
 namespace drydock::cli {
 namespace {
@@ -54,6 +55,11 @@ void doubt_untested_checks(reports::DrillResult& result) {
 void choose_application_job(RunOptions& options) {
   if (!options.drills.empty()) options.experiment.scenario = options.drills.front();
   find_application(options.experiment);
+  // A pass of the cluster alone could be taken for one of the application.
+  if (options.experiment.scenario.empty() && allows_programs()) {
+    throw scenarios::InputError(
+        R"(--allow-programs: no file of --conf has "programs"; name that file itself, and not its directory or a pipe)");
+  }
   if (!options.experiment.application) return options.experiment.scenario.clear();
   for (const auto& [given, option] : {std::pair(options.search.has_value(), "--search"),
                                       std::pair(options.fix_out.has_value(), "--fix-out"),

@@ -33,6 +33,8 @@ std::optional<std::string> variable_named(const std::string& name) {
 
 void allow_programs() { programs_are_allowed = true; }
 
+bool allows_programs() { return programs_are_allowed; }
+
 std::string programs_flag(const scenarios::Drill& drill) {
   return drill.has_programs() ? fmt::format(" {}", kAllowPrograms) : "";
 }
@@ -92,6 +94,17 @@ void install_programs(const RealOptions& options, const std::string& logs,
   if (!application.checks.empty() && std::ranges::none_of(application.checks, finds_losses))
     note += " No check says that every accepted key must arrive, so a lost key fails nothing.";
   experiment.facts.notes.put_first(reports::NoteKind::notice, note);
+  // RocketMQ counts that name among its system topics, and refuses to change them.
+  for (const scenarios::TopicSpec& topic : experiment.drill.topics) {
+    if (std::ranges::count(experiment.cells.front().brokers, topic.name,
+                           &BrokerConfiguration::broker_name) == 0)
+      continue;
+    experiment.facts.notes.add(
+        reports::NoteKind::difference,
+        fmt::format("The topic {} has the name of a broker, so it keeps the single queue of that "
+                    "broker's own topic. Rename one of them.",
+                    topic.name));
+  }
 }
 
 }  // namespace drydock::cli

@@ -11,6 +11,7 @@ inline constexpr const char* kAllowPrograms = "--allow-programs";
 // Only the option of the command line may call this. The tracer is no sandbox, so a file from
 // someone else must not be able to run a command.
 void allow_programs();
+bool allows_programs();
 
 // Returns " --allow-programs" if the drill has programs, and an empty string otherwise.
 std::string programs_flag(const scenarios::Drill& drill);

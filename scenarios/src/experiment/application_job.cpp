@@ -21,6 +21,8 @@ namespace {
 constexpr const char* kApplicationJob = "application";
 constexpr const char* kLostAnswer = "lost-answer";
 constexpr const char* kRedelivery = "redelivery";
+constexpr const char* kEarlyCommit = "early-commit";
+constexpr const char* kFailedSend = "failed-send";
 constexpr const char* kHalfMessage = "half-message";
 constexpr const char* kUnstoredSends = "unstored-sends";
 constexpr const char* kHungBroker = "broker-hangs";
@@ -32,6 +34,14 @@ constexpr auto kBasicRows =
 // A piece of work has few effects, such as a statement, a commit and a send. A kill before the
 // first one finds nothing half done.
 constexpr std::array kKilledEffects = {2, 3, 4, 6};
+
+// A file with a syntax error counts too, so that the error is reported.
+bool is_programs_file(Source file) {
+  if (!file.text.contains("\"programs\"")) return false;
+  return readers::file_kind(file) == readers::FileKind::unknown ||
+         (scan_json(file.text).excess.empty() &&
+          nlohmann::json::parse(file.text, nullptr, false, true).contains("programs"));
+}
 
 void check_programs_file(const Source& file) {
   const Json json = parse_versioned(file, kDrillFormat);
@@ -74,23 +84,32 @@ Json kill_at(const std::string& program, Json when, const char* lasts = "1 s") {
   return {{"do", "process.kill"}, {"on", program}, {"when", std::move(when)}, {"for", lasts}};
 }
 
-// A client repeats a send at once after a reset. After a silence, it gives up, and the application
-// decides. With several groups, any broker can be the one that answers.
-Json lose_answer(const std::string& program, const char* kind, int occurrence) {
-  return {{"do", kind},
-          {"on", program},
-          {"from", {{"if", "not group"}, {"then", "${leader}"}}},
-          {"when", {{"message", faults::kBeforeAnswer}, {"occurrence", occurrence}}}};
+// With several groups, the program may be talking to any broker.
+Json cut_at(const std::string& program, const char* kind, std::string_view point, int occurrence) {
+  Json fault = {{"do", kind},
+                {"on", program},
+                {"from", {{"if", "not group"}, {"then", "${leader}"}}},
+                {"when", {{"message", point}, {"occurrence", occurrence}}}};
+  if (fault["do"] == "net.partition") fault["for"] = "15 s";
+  return fault;
 }
 
 void add_message_faults(const CommandSpec& spec, const reports::ProgramSummary& seen, Json& sets) {
+  // A client repeats a send at once after a reset. After a silence, it gives up, and the
+  // application decides.
   if (seen.acknowledged > 0) {
-    sets[kLostAnswer].push_back(lose_answer(spec.name, "net.reset", 1));
-    sets[kLostAnswer].push_back(lose_answer(spec.name, "net.partition", 5));
-    sets[kLostAnswer].back()["for"] = "15 s";
+    sets[kLostAnswer].push_back(cut_at(spec.name, "net.reset", faults::kBeforeAnswer, 1));
+    sets[kLostAnswer].push_back(cut_at(spec.name, "net.partition", faults::kBeforeAnswer, 5));
   }
-  if (seen.committed > 0 && spec.restarts)
+  // Without the reset, the send would arrive when the partition heals.
+  if (seen.acknowledged > 0 && seen.committed > 0) {
+    for (const char* kind : {"net.partition", "net.reset"})
+      sets[kFailedSend].push_back(cut_at(spec.name, kind, faults::kAfterDelivery, 1));
+  }
+  if (seen.committed > 0 && spec.restarts) {
     sets[kRedelivery].push_back(kill_at(spec.name, {{"message", faults::kBeforeOffsetCommit}}));
+    sets[kEarlyCommit].push_back(kill_at(spec.name, {{"message", faults::kAfterOffsetCommit}}));
+  }
   if (seen.half_messages > 0) {
     const Json when = {{"message", faults::kBeforeTransactionEnd}};
     sets[kHalfMessage].push_back(
@@ -179,9 +198,7 @@ std::optional<ApplicationJob> take_programs_file(ClusterOptions& options) {
     // A pipe could not be read again.
     if (!readers::is_regular_file(path)) return false;
     const Source file{path, utf8_text(readers::read_file(path))};
-    if (!file.text.contains("\"programs\"") ||
-        readers::file_kind(file) != readers::FileKind::unknown)
-      return false;
+    if (!is_programs_file(file)) return false;
     check_programs_file(file);
     if (std::exchange(job, ApplicationJob{file}))
       throw InputError(single_line(
@@ -226,7 +243,8 @@ std::vector<std::string> select_application_faults(const std::string& selection,
   if (std::erase(wanted, "basic") > 0)
     std::ranges::copy(kBasicRows | std::views::keys, std::back_inserter(wanted));
   const bool wants_all = std::erase(wanted, "all") > 0;
-  FaultNames known = {kLostAnswer, kRedelivery, kHalfMessage, kUnstoredSends};
+  FaultNames known = {kLostAnswer,    kRedelivery,  kHalfMessage,
+                      kUnstoredSends, kEarlyCommit, kFailedSend};
   for (const CommandSpec& spec : experiment.drill.application.programs)
     known.insert(known.end(), {"kill-" + spec.name, "down-" + spec.name, "stuck-" + spec.name});
   FaultNames absent = wanted;

@@ -225,7 +225,11 @@ void LedgerKeeper::take_receipt(const BrokerLink& link, const OpenRequest& reque
     WireAttempt& attempt = ledger_.messages[message].attempts[index];
     attempt.code = answer.head.code;
     attempt.remark = as_text(answer.remark.span());
-    if (attempt.is_acked()) latest_send_ns_ = std::max(latest_send_ns_, attempt.sent_ns);
+    if (attempt.is_acked()) {
+      latest_send_ns_ = std::max(latest_send_ns_, attempt.sent_ns);
+      latest_acked_ns_[link.broker_group] =
+          std::max(latest_acked_ns_[link.broker_group], attempt.sent_ns);
+    }
     const std::string_view id = ids.substr(0, ids.find(','));
     ids.remove_prefix(std::min(ids.size(), id.size() + 1));
     if (const std::optional<OffsetMessageId> place = decode_offset_message_id(id)) {
@@ -233,6 +237,12 @@ void LedgerKeeper::take_receipt(const BrokerLink& link, const OpenRequest& reque
       by_place_[{link.broker_group, attempt.physical_offset}] = message;
     }
   }
+}
+
+std::int64_t LedgerKeeper::latest_send_to_every_group_ns() const {
+  // With one group, the progress of the application says enough.
+  return latest_acked_ns_.size() < 2 ? INT64_MAX
+                                     : std::ranges::min(latest_acked_ns_ | std::views::values);
 }
 
 void LedgerKeeper::take_question(const BrokerLink& link, const RemotingCommand& question,

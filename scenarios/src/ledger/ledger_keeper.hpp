@@ -38,6 +38,8 @@ class LedgerKeeper {
   const reports::MessageLedger& ledger() const { return ledger_; }
   // Returns when the latest send began that was acknowledged or one-way, or -1.
   std::int64_t latest_send_ns() const { return latest_send_ns_; }
+  // Returns the earliest such time among the broker groups that have acknowledged a send.
+  std::int64_t latest_send_to_every_group_ns() const;
   // Returns when a consumer group last received a message for the first time, or -1.
   std::int64_t latest_delivery_ns() const { return latest_delivery_ns_; }
 
@@ -69,6 +71,7 @@ class LedgerKeeper {
   std::int64_t now_ns_ = 0;
   std::int64_t latest_send_ns_ = -1;
   std::int64_t latest_delivery_ns_ = -1;
+  std::map<std::int32_t, std::int64_t> latest_acked_ns_;  // By broker group.
   reports::MessageLedger ledger_;
   std::multimap<std::string, std::size_t> by_identity_;
   std::map<RecordPlace, std::size_t> by_place_;  // The latest message that was seen there.

@@ -12,6 +12,10 @@ namespace {
 using reports::CheckKind;
 using reports::DoubtKind;
 
+constexpr std::int64_t kLastSendsNs = Duration::s(30).count_ns();
+// A load whose last send came this long before the first fault has ended by itself.
+constexpr std::int64_t kEndedLoadNs = Duration::s(5).count_ns();
+
 std::optional<reports::FaultSpan> span_of(const std::vector<faults::FaultStatus>& faults,
                                           const PhaseTimes& times, bool load_ran) {
   reports::FaultSpan span{INT64_MAX, 0, times.heal_ns, times.settle_ns, load_ran};
@@ -58,7 +62,7 @@ class ApplicationJudge {
     for (const auto& [group, counts] : cluster_.wire.work.groups())
       report_.redeliveries[group] = counts.redeliveries;
     report_.cluster_is_down =
-        span_ && cluster_.drill.demands == reports::Demands::safety && refuses_writes();
+        span_ && cluster_.drill.demands == reports::Demands::safety && refuses_writes(*span_);
     if (span_ && !report_.cluster_is_down) judge_progress(*span_);
     has_progress_ = report_.doubts.empty() && report_.stalls.empty() && !report_.cluster_is_down;
     if (spec_.checks.empty() && cluster_.drill.measures_programs()) judge_without_checks();
@@ -71,6 +75,7 @@ class ApplicationJudge {
           report_.checks.empty() ? "no check applies to this cell" : "no check has examined a key",
           "Add one that does.");
     if (!cluster_.experiment.world().rocketmq) doubt_model();
+    if (!end_.load_ran && !report_.doubts.empty()) report_.doubts.front().remedy += ended_clients();
     return std::move(report_);
   }
 
@@ -86,18 +91,32 @@ class ApplicationJudge {
     return commands_.has_lost_power ? " after the final power loss (after_power_loss)" : "";
   }
 
-  // Returns true if no broker takes writes, or if the brokers have refused the last send.
-  bool refuses_writes() const {
+  // Returns true if no broker takes writes, or if a master still refused sends when the load ended.
+  // An application that has stopped trying shows nothing about the cluster.
+  bool refuses_writes(const reports::FaultSpan& span) const {
     if (cluster_.drill.brokers.empty()) return false;
-    bool has_master = false;
-    for (std::int32_t group = 0; group < std::ssize(cluster_.drill.groups); ++group)
-      has_master = has_master || !cluster_.writable(group).empty();
+    std::set<std::int32_t> masters;
+    for (std::int32_t group = 0; group < std::ssize(cluster_.drill.groups); ++group) {
+      for (const Node* const master : cluster_.writable(group))
+        masters.insert(static_cast<std::int32_t>(master->index));
+    }
     const LedgerKeeper& keeper = cluster_.wire.keeper;
-    if (!has_master ||
-        keeper.latest_send_ns() > span_.value_or(reports::FaultSpan()).recovered_ns())
-      return !has_master;
-    const std::vector<reports::FollowedMessage>& messages = keeper.ledger().messages;
-    return !messages.empty() && messages.back().attempts.back().code > 0;
+    if (masters.empty() || keeper.latest_send_ns() > span.recovered_ns()) return masters.empty();
+    const std::int64_t since_ns = std::max(span.recovered_ns(), span.load_end_ns - kLastSendsNs);
+    return std::ranges::any_of(keeper.ledger().messages, [&](const reports::FollowedMessage& each) {
+      const reports::WireAttempt& last = each.attempts.back();
+      return last.code > 0 && last.sent_ns > since_ns && masters.contains(last.broker);
+    });
+  }
+
+  // Returns a sentence for each client that has failed, with a blank before it.
+  std::string ended_clients() const {
+    std::string text;
+    for (const CommandNode& each : commands_.all()) {
+      if (each.spec.role == CommandRole::client && !each.is_ready())
+        text += fmt::format(" {} has ended: {}.", each.spec.name, each.obstacle());
+    }
+    return text;
   }
 
   // The ledger then is the only evidence.
@@ -107,6 +126,13 @@ class ApplicationJudge {
       doubt(DoubtKind::incomplete, "the messages", "the application was still working at the end",
             "Lengthen phases/settle. A program that never stops sending needs the role client.");
     }
+    if (!keeper.ledger().readers.empty() && keeper.latest_delivery_ns() < 0) {
+      const reports::FollowedReader& reader = keeper.ledger().readers.front();
+      doubt(DoubtKind::incomplete, "the deliveries",
+            fmt::format("no consumer has received a message; the group {} reads {}", reader.group,
+                        reader.topic),
+            "Compare its topic and its filter with those of your producer.");
+    }
     if (!span_ || report_.cluster_is_down || keeper.ledger().messages.empty()) return;
     const std::int64_t first_ns = cluster_.wire.work.first_delivery_ns();
     if (keeper.ledger().messages.front().attempts.front().sent_ns > span_->first_ns) {
@@ -115,6 +141,10 @@ class ApplicationJudge {
     } else if (!span_->load_ran && keeper.latest_send_ns() <= span_->recovered_ns()) {
       doubt(DoubtKind::incomplete, "the messages", "no client ran long enough to show a recovery",
             "Let a client run until it gets SIGTERM, and let it continue after errors.");
+    } else if (keeper.ledger().messages.back().attempts.back().sent_ns + kEndedLoadNs <
+               span_->first_ns) {
+      doubt(DoubtKind::incomplete, "the messages", "the sends had ended before the first fault",
+            "Let a client send until it gets SIGTERM.");
     } else if (keeper.latest_send_ns() <= span_->over_ns) {
       report_.stalls.push_back("no send was acknowledged after the faults");
     } else if (first_ns >= 0 && first_ns < span_->first_ns &&

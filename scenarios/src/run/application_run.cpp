@@ -56,7 +56,13 @@ ApplicationRun::ApplicationRun(Cluster& cluster)
       progress_facts_(progress_facts_of(cluster)) {}
 
 void ApplicationRun::check() const {
-  if (!commands_.failure.empty()) throw ProgramFailed(commands_.failure);
+  if (commands_.failure.empty()) return;
+  const auto& refused = cluster_.wire.work.refused_requests();
+  if (refused.empty() || cluster_.experiment.world().rocketmq)
+    throw ProgramFailed(commands_.failure);
+  throw ProgramFailed(
+      fmt::format("{}. {} has used the request {}, which the model lacks; use --world sim-rocketmq",
+                  commands_.failure, refused.begin()->second, refused.begin()->first));
 }
 
 void ApplicationRun::start() { tick(); }

@@ -142,6 +142,9 @@ bool DrillRun::application_resumed() const {
     if (phase_ != Phase::heal && (status.state == State::armed || will_end)) return false;
     span.over_ns = std::max({span.over_ns, status.began_ns, status.ended_ns});
   }
+  // A client returns to a broker group only after its next route poll.
+  if (phase_ == Phase::heal && cluster_.wire.keeper.latest_send_to_every_group_ns() <= span.over_ns)
+    return false;
   return application_->has_resumed(span.recovered_ns());
 }
 

@@ -4,6 +4,7 @@
 
 #include "reports/expect/metrics.hpp"
 #include "reports/facts/key_stages.hpp"
+#include "reports/record/numbers.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -75,6 +76,48 @@ void doubt_unseen_messages(const Cluster& cluster, reports::ApplicationReport& r
            : "Give your producer ${name_servers}, and read its output, which --out keeps."});
 }
 
+// Returns true if the message is stored, and the group has neither finished nor skipped it.
+bool is_unfinished(const reports::FollowedMessage& message, const reports::FollowedReader& reader,
+                   bool commits) {
+  using Kind = reports::MessageEvent::Kind;
+  const auto place = std::ranges::find(message.places, reader.topic, &reports::FinalPlace::topic);
+  if (place == message.places.end() || !reader.surely_wants(message)) return false;
+  const auto has = [&](Kind kind) {
+    return std::ranges::any_of(message.events, [&](const reports::MessageEvent& each) {
+      return each.kind == kind && reader.has(each);
+    });
+  };
+  if (has(Kind::delivered)) return commits && !has(Kind::committed) && !has(Kind::sent_back);
+  const auto position = reader.positions.find(place->queue);
+  return position == reader.positions.end() || position->second <= place->queue_offset;
+}
+
+// Without checks, only the ledger shows a consumer that has stopped working. A client's last
+// messages stay open, because it ends with the load.
+void find_stuck_consumers(const Cluster& cluster, reports::ApplicationReport& report) {
+  if (!report.checks.empty() || !report.doubts.empty() || !report.stalls.empty() ||
+      report.cluster_is_down || !cluster.drill.measures_programs())
+    return;
+  const reports::MessageLedger& ledger = cluster.wire.keeper.ledger();
+  for (const reports::FollowedReader& reader : ledger.readers) {
+    bool has_server = false;
+    bool commits = false;
+    for (const reports::ProgramSummary& program : report.programs) {
+      if (!reader.programs.contains(program.name)) continue;
+      has_server = has_server ||
+                   cluster.drill.application.program(program.name)->role == CommandRole::server;
+      commits = commits || (program.committed > 0 && !reader.is_broadcast);
+    }
+    const std::int64_t open = std::ranges::count_if(ledger.messages, [&](const auto& message) {
+      return is_unfinished(message, reader, commits);
+    });
+    if (!has_server || open == 0) continue;
+    report.stalls.push_back(fmt::format("the consumer group {} has not {} {} of {}", reader.group,
+                                        commits ? "committed" : "received",
+                                        reports::counted(open, "stored message"), reader.topic));
+  }
+}
+
 }  // namespace
 
 void add_ledger(const Cluster& cluster, const reports::Facts& facts,
@@ -87,6 +130,7 @@ void add_ledger(const Cluster& cluster, const reports::Facts& facts,
         {ledger, cluster.recorder.history().brokers, facts, workers_of(check.check, cluster)},
         check);
   doubt_unseen_messages(cluster, report);
+  find_stuck_consumers(cluster, report);
 }
 
 }  // namespace drydock::scenarios

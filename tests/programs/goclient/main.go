@@ -21,7 +21,7 @@ func send(servers []string) error {
 		err = shop.Start()
 	}
 	for order := 1; err == nil; order++ {
-		message := primitive.NewMessage("orders", []byte(fmt.Sprint(order)))
+		message := primitive.NewMessage("orders", []byte(fmt.Sprint(order))).WithTag("paid")
 		result, failure := shop.SendSync(context.Background(), message)
 		if failure == nil && result.Status == primitive.SendOK {
 			fmt.Println("accepted", order)
@@ -42,7 +42,7 @@ func consume(servers []string) error {
 	billing, err := rocketmq.NewPushConsumer(consumer.WithNameServer(servers), consumer.WithGroupName("billing"),
 		consumer.WithConsumeFromWhere(consumer.ConsumeFromFirstOffset))
 	if err == nil {
-		err = billing.Subscribe("orders", consumer.MessageSelector{}, bill)
+		err = billing.Subscribe("orders", consumer.MessageSelector{Type: consumer.TAG, Expression: "paid"}, bill)
 	}
 	if err == nil {
 		err = billing.Start()
