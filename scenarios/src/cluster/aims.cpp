@@ -10,6 +10,8 @@ constexpr std::int64_t kWorkPauseNs = Duration::ms(20).count_ns();
 // After these times, the count begins without a pause, and the fault comes without the effect.
 constexpr std::int64_t kPausePatienceNs = Duration::s(2).count_ns();
 constexpr std::int64_t kEffectPatienceNs = Duration::s(10).count_ns();
+// A client commits one queue after another, and each request must reach the broker.
+constexpr Duration kCommitTime = Duration::ms(5);
 
 }  // namespace
 
@@ -19,9 +21,12 @@ void Aims::add(const faults::ProgramPoint& point, const std::string& program, st
 }
 
 void Aims::fire(Aim& aim) {
+  aim.times = 0;
+  if (aim.point.kind == faults::ProgramPoint::Kind::message &&
+      aim.point.name == faults::kAfterOffsetCommit)
+    return timeline_.after(*aim.wakeup, kCommitTime);
   timeline_.post_first(*aim.wakeup);
   is_due_ = true;
-  aim.times = 0;
 }
 
 bool Aims::reach(const faults::ProgramPoint& point, const std::string& program) {

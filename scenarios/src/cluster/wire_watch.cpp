@@ -125,7 +125,9 @@ void WireWatch::written(const TappedTransfer& transfer) {
   if (!protocol.empty()) keeper.cannot_decode(link.program, protocol);
   for (const RemotingCommand& command : decode_more(conversation->requests, transfer.bytes)) {
     if (command.is_response()) continue;  // The broker has asked.
-    if (keeper.would_commit(link, command)) reach(faults::kAfterOffsetCommit, link);
+    // A pull can carry an offset too, but that lags behind the delivery which has caused it.
+    if (command.is(RequestCode::update_consumer_offset) || command.head.code == kAckMessageCode)
+      reach(faults::kAfterOffsetCommit, link);
     OpenRequest request{command};
     work.take_request(link, command, now_ns());
     keeper.take_request(link, request, now_ns());
