@@ -67,12 +67,19 @@ KeyIndex::KeyIndex(const MessageLedger& ledger, std::span<const std::string> kno
   if (learned < kLearnedKeysMin) return;
   std::map<Slot, std::vector<std::size_t>> counts;  // Of the messages, for each key that has any.
   std::map<std::string, std::set<std::string>> senders;
+  std::map<std::string, std::size_t> in_one_topic;  // The number of keys, for each place.
   for (std::size_t i = 0; i < learned; ++i) {
+    std::map<std::string, int> topics;
     for (const auto& [slot, found] : occurrences_of(known_keys[i * known_keys.size() / learned])) {
       counts[slot].push_back(found.size());
+      ++topics[slot.second];
       for (const std::size_t index : found)
         senders[slot.first].insert(ledger.messages[index].program);
     }
+    for (const auto& [place, count] : topics) in_one_topic[place] += count == 1 ? 1 : 0;
+  }
+  for (const auto& [place, keys] : in_one_topic) {
+    if (100 * keys >= kCoveragePercentMin * learned) shared_slots_.push_back(place);
   }
   // The best slot has the most keys, and then the fewest messages.
   std::map<std::string, std::pair<std::int64_t, std::int64_t>> best;
@@ -113,10 +120,29 @@ std::map<KeyIndex::Slot, std::set<std::size_t>> KeyIndex::occurrences_of(
 std::optional<std::set<std::size_t>> KeyIndex::find(const std::string& topic,
                                                     const std::string& key) const {
   std::map<Slot, std::set<std::size_t>> found = occurrences_of(key);
-  const std::vector<std::string>& slots = carriers_.at(topic).slots;
+  const std::vector<std::string>& slots =
+      carriers_.contains(topic) ? carriers_.at(topic).slots : shared_slots_;
+  if (slots.empty()) return std::nullopt;
   const std::set<std::size_t> first = found[{topic, slots.front()}];
   const auto agrees = [&](const std::string& slot) { return found[{topic, slot}] == first; };
   return std::ranges::all_of(slots, agrees) ? std::optional(first) : std::nullopt;
+}
+
+std::set<std::string> KeyIndex::sharing_topics_of(const std::string& key) const {
+  std::set<std::string> topics;
+  for (const auto& [slot, found] : occurrences_of(key)) {
+    if (!carriers_.contains(slot.first) && std::ranges::count(shared_slots_, slot.second) > 0)
+      topics.insert(slot.first);
+  }
+  return topics;
+}
+
+std::set<std::size_t> KeyIndex::mentions_of(const std::string& key) const {
+  std::set<std::size_t> messages;
+  for (const auto& [slot, found] : occurrences_of(key)) {
+    if (!carriers_.contains(slot.first)) messages.insert(found.begin(), found.end());
+  }
+  return messages;
 }
 
 }  // namespace drydock::reports

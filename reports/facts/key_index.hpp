@@ -23,6 +23,12 @@ class KeyIndex {
   const std::map<std::string, Carrier>& carriers() const { return carriers_; }  // By topic.
   // Returns indexes of the ledger's messages, or nothing if the topic's slots disagree.
   std::optional<std::set<std::size_t>> find(const std::string& topic, const std::string& key) const;
+  // Returns the topics other than the carriers that have the key where the known keys stand. Such
+  // topics share the keys among them.
+  std::set<std::string> sharing_topics_of(const std::string& key) const;
+  // Returns the messages of topics other than the carriers that have the key anywhere.
+  std::set<std::size_t> mentions_of(const std::string& key) const;
+  bool has_learned() const { return !carriers_.empty() || !shared_slots_.empty(); }
 
  private:
   using Slot = std::pair<std::string, std::string>;  // A topic, and a place in its messages.
@@ -32,6 +38,7 @@ class KeyIndex {
   const MessageLedger& ledger_;
   std::map<std::string_view, std::vector<std::size_t>> by_word_;
   std::map<std::string, Carrier> carriers_;
+  std::vector<std::string> shared_slots_;  // Nearly each known key stands there in just one topic.
 };
 
 }  // namespace drydock::reports

@@ -46,15 +46,18 @@ class KeyTracer {
   }
 
   KeyFate trace(FailedKey& failed) const {
-    for (const auto& [topic, carrier] : index_.carriers()) {
-      for (const std::size_t index :
-           index_.find(topic, failed.key).value_or(std::set<std::size_t>()))
-        failed.messages.push_back(index + 1);
+    for (const auto& [topic, carrier] : index_.carriers()) add_messages(topic, failed);
+    const std::set<std::string> sharing = index_.sharing_topics_of(failed.key);
+    if (failed.messages.empty() && !sharing.empty()) return fate_in_topics(sharing, failed);
+    if (targets_.empty()) {
+      return failed.messages.empty() && index_.has_learned() && check_.kind == CheckKind::every &&
+                     sources_.ledger.undecoded.empty()
+                 ? unless_mentioned({KeyStage::never_sent, "no message had it"}, failed, nullptr)
+                 : KeyFate{KeyStage::unknown, why_untraced()};
     }
-    if (targets_.empty()) return {KeyStage::unknown, why_untraced()};
     std::vector<KeyFate> fates;
     for (const FollowedReader* const reader : targets_)
-      fates.push_back(fate_at(*reader, failed, 0));
+      fates.push_back(unless_mentioned(fate_at(*reader, failed, 0), failed, reader));
     return agreed(fates);
   }
 
@@ -77,6 +80,43 @@ class KeyTracer {
   }
 
  private:
+  void add_messages(const std::string& topic, FailedKey& failed) const {
+    for (const std::size_t index : index_.find(topic, failed.key).value_or(std::set<std::size_t>()))
+      failed.messages.push_back(index + 1);
+  }
+
+  KeyFate fate_in_topics(const std::set<std::string>& topics, FailedKey& failed) const {
+    std::vector<const FollowedReader*> readers;
+    for (const std::string& topic : topics) add_messages(topic, failed);
+    for (const FollowedReader& reader : sources_.ledger.readers) {
+      if (topics.contains(reader.topic)) readers.push_back(&reader);
+    }
+    const auto is_worker = [this](const FollowedReader* reader) {
+      return has_any_of(*reader, sources_.workers);
+    };
+    if (std::ranges::any_of(readers, is_worker)) std::erase_if(readers, std::not_fn(is_worker));
+    if (readers.empty() || topics.size() > 1)
+      return {KeyStage::unknown, fmt::format("it was sent to {}{}", fmt::join(topics, " and "),
+                                             readers.empty() ? ", which no program consumes" : "")};
+    std::vector<KeyFate> fates;
+    for (const FollowedReader* const reader : readers) fates.push_back(fate_at(*reader, failed, 0));
+    return agreed(fates);
+  }
+
+  // The key may have taken a way that too few keys take to be learned.
+  KeyFate unless_mentioned(KeyFate fate, const FailedKey& failed,
+                           const FollowedReader* reader) const {
+    if (fate.stage != KeyStage::never_sent && fate.stage != KeyStage::not_applied) return fate;
+    for (const std::size_t index : index_.mentions_of(failed.key)) {
+      const FollowedMessage& message = sources_.ledger.messages[index];
+      if (fate.stage == KeyStage::never_sent ||
+          (reader != nullptr && reader->programs.contains(message.program)))
+        return {KeyStage::unknown, fmt::format("{}, but {} sent its text to {}", fate.where,
+                                               message.program, message.topic)};
+    }
+    return fate;
+  }
+
   void narrow(const auto& is_wanted) {
     if (std::ranges::any_of(targets_, is_wanted)) std::erase_if(targets_, std::not_fn(is_wanted));
   }
@@ -91,7 +131,7 @@ class KeyTracer {
     if (!sources_.ledger.undecoded.empty()) return "some traffic could not be decoded";
     return sources_.ledger.messages.empty()
                ? "no message was seen"
-               : "no consumed topic has the check's keys as text in its messages";
+               : "too few of the check's keys were found as text in a consumed topic";
   }
 
   std::optional<KeyMessages> messages_of(const std::string& topic, const std::string& key) const {
@@ -114,9 +154,10 @@ class KeyTracer {
   KeyFate fate_at(const FollowedReader& reader, const FailedKey& failed, std::size_t depth) const {
     const std::optional<KeyMessages> messages = messages_of(reader.topic, failed.key);
     if (!messages) return {KeyStage::unknown, "several parts of a message can be its key"};
-    const KeyIndex::Carrier& carrier = index_.carriers().at(reader.topic);
-    if (check_.kind == CheckKind::once)
-      return repetition_of(*messages, reader, carrier.usual_messages);
+    const auto carrier = index_.carriers().find(reader.topic);
+    const std::size_t usual =
+        carrier == index_.carriers().end() ? 1 : carrier->second.usual_messages;
+    if (check_.kind == CheckKind::once) return repetition_of(*messages, reader, usual);
     if (messages->empty()) return fate_before(reader.topic, failed, depth);
     if (check_.kind == CheckKind::in_order)
       return fate_of_late_key(*messages->front(), reader, failed);
@@ -125,8 +166,8 @@ class KeyTracer {
     for (const FollowedMessage* const message : *messages)
       fates.push_back(stop_of(*message, reader, sources_.ledger, sources_.brokers));
     // If one message is enough, the others repeat it. Otherwise any of them can be the needed one.
-    if (carrier.usual_messages == 1) return std::ranges::max(fates, {}, &KeyFate::stage);
-    if (fates.size() < carrier.usual_messages)
+    if (usual == 1) return std::ranges::max(fates, {}, &KeyFate::stage);
+    if (fates.size() < usual)
       fates.push_back({KeyStage::never_sent, "it has fewer messages than other keys"});
     return agreed(fates);
   }

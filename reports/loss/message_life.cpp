@@ -16,11 +16,25 @@ const char* answer_text(SendOutcome outcome) {
   return outcome == SendOutcome::failed ? "refused" : "no confirmation";
 }
 
-void add_send_steps(const History& history, const SendRecord& send, std::vector<LifeStep>& steps) {
+void add_send_steps(const RunRecording& run, const SendRecord& send, std::vector<LifeStep>& steps) {
+  const History& history = run.history;
   const ProducerRecord& producer = history.producers.at(send.producer);
   steps.push_back({send.invoked_ns, producer.name,
                    "sends " + counted(send.body_bytes, "byte") +
                        (producer.topic.empty() ? "" : " to topic " + producer.topic)});
+  if (run.followed) {
+    for (std::size_t i = 0; const WireAttempt& attempt : run.followed->attempts) {
+      steps.push_back(
+          {attempt.sent_ns, producer.name,
+           fmt::format("attempt {} goes to {}, queue {} ({})", ++i,
+                       history.brokers.at(static_cast<std::size_t>(attempt.broker)).name,
+                       attempt.queue_id,
+                       attempt.is_acked() ? "SEND_OK"
+                       : attempt.code < 0 ? "no answer"
+                                          : fmt::format("response code {}", attempt.code))});
+    }
+    return;
+  }
   for (std::size_t i = 0; i < send.attempts.size(); ++i) {
     const AttemptRecord& attempt = send.attempts[i];
     const std::string broker =
@@ -91,7 +105,7 @@ void add_delivery_steps(const RunRecording& run, std::vector<LifeStep>& steps) {
 
 std::vector<LifeStep> life_steps(const RunRecording& run, const SendRecord& send) {
   std::vector<LifeStep> steps;
-  add_send_steps(run.history, send, steps);
+  add_send_steps(run, send, steps);
   for (std::size_t i = 0; i < run.copies.size(); ++i) {
     if (run.copies[i].appended_ns < 0) continue;
     add_copy_steps(run, run.history.brokers.at(i).name, run.copies[i], steps);

@@ -123,7 +123,13 @@ def no_recovery(session):
     session.check("nothing was at stake", doubts_of(result) == {("incomplete", "the first delivery")})
     attempts = {"customers": customers("--never-reconnects", facts={"sent": r"^(?:accepted|refused) (\d+)"})}
     job = drill(session, [BROKER_KILL], [{"only": "sent", "in": "charged"}], attempts)
-    result = run(session, "only the attempts continue", job, 4)["plan"]
+    result = run(session, "only the attempts continue", job, 1)["plan"]
+    session.check("the ledger shows it", result["signature"] == "liveness/application-stalled")
+    attempts["billing"] = billing(restart=False)
+    job = drill(
+        session, [{"do": "process.kill", "on": "billing"}], [{"only": "sent", "in": "charged"}], attempts
+    )
+    result = run(session, "only the sends continue", job, 4)["plan"]
     session.check("the check is open", doubts_of(result) == {("incomplete", "only sent in charged")})
     notes = json.loads((session.folder / "out/result.json").read_text())["notices"]
     session.check("a note says that no check finds a loss", any("lost key" in note for note in notes))

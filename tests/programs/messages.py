@@ -51,6 +51,9 @@ def kinds_of_sends(session):
         session.check("the ledger has what was printed", count > 10 and found == found | wanted, f"{found}")
 
     hello = r"printf '\x16\x03\x01\x00\x01x' >/dev/tcp/${broker-a.ip}/10911; sleep 1000"
+    first = hello.replace("${broker-a.ip}/10911; sleep 1000", "${name-server.ip}/9876; exit 1")
+    job = drill(session, programs={"secret": shell(first)})
+    session.expect("a failed start names TLS", ["run", job, ALLOW], 4, "TLS")
     programs = WITHOUT_FACTS | {"secret": shell(hello)}
     result = run(session, "TLS is not a pass", drill(session, programs=programs, checks=None), 4)["plan"]
     session.check("its program is named", messages_of(result)["undecoded"] == {"secret": "TLS"})
@@ -95,6 +98,36 @@ def idle_consumers(session):
     programs = WITHOUT_FACTS | {"customers": service("send", "--count", "3", "--idles", "1000")}
     job = drill(session, [BROKER_KILL], None, programs, load={})
     run(session, "a load that ends before the fault is no failure", job, 4)
+
+
+def several_producers(session):
+    topics = {"orders": {"queues": 1}, "pay": {"queues": 1}}
+    for topic, checks in [("orders", [EVERY]), ("pay", [EVERY]), ("pay", None)]:
+        for options, status in [([], 0), (["--gives-up"], 1)]:
+            second = service("send", "--first", "1001", "--topic", topic, *options, role="client")
+            programs = {"second": second} | ({} if checks else WITHOUT_FACTS)
+            job = drill(session, [BROKER_KILL], checks, programs, topics=topics)
+            result = run(session, f"a second producer of {topic} with {options}", job, status)["plan"]
+            session.check("is judged by itself", len(result["application"]["stalls"]) == status)
+
+    # The keys are spread over two topics, evenly or not.
+    for count in ["100", "2"]:
+        for options, stage in [(["--drops", "1002"], "not-applied"), (["--jumps", "1"], "skipped")]:
+            programs = {
+                "second": customers("--first", "1001", "--topic", "pay", "--count", count),
+                "cashier": billing("--topic", "pay", "--group", "cashier", *options, host="billing"),
+            }
+            result = run(
+                session, "a lost payment fails", drill(session, [], [EVERY], programs, topics=topics), 1
+            )[""]
+            session.check(
+                f"as {stage}", failed_keys(result) == {"1002": stage}, f"{check_of(result, 'every')}"
+            )
+    del programs["cashier"]
+    result = run(
+        session, "a topic without a consumer fails", drill(session, [], [EVERY], programs, topics=topics), 1
+    )[""]
+    session.check("but it was sent", set(failed_keys(result).values()) == {"unknown"})
 
 
 def stages(session):
@@ -168,4 +201,4 @@ def aims(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(kinds_of_sends, without_patterns, idle_consumers, stages, aims))
+    sys.exit(shop.main(kinds_of_sends, without_patterns, idle_consumers, several_producers, stages, aims))

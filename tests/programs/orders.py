@@ -80,7 +80,7 @@ def send_fields(order, attempt, options):
     properties = f"UNIQ_KEY\1{order}-{attempt}\2KEYS\1{order}\2"
     if options.property and order % 10 == 0:
         properties += options.property.replace("=", "\1") + "\2"
-    fields = {"producerGroup": "shop", "topic": "orders", "defaultTopic": "TBW102", "queueId": 0}
+    fields = {"producerGroup": "shop", "topic": options.topic, "defaultTopic": "TBW102", "queueId": 0}
     fields |= {"defaultTopicQueueNums": 1, "sysFlag": 0, "bornTimestamp": 0, "flag": 0}
     if options.transactions and order % 10 == 0:
         properties += "TRAN_MSG\1true\2PGROUP\1shop\2"
@@ -235,7 +235,7 @@ def main():
     parser.add_argument("--gives-up", action="store_true", help="it hangs after a failed send")
     parser.add_argument("--commits-until", type=int, default=10**9, help="it commits no later offset")
     parser.add_argument("--late", type=int, default=0, help="it charges each order after this many more")
-    parser.add_argument("--topic", default="orders", help="the topic that it consumes")
+    parser.add_argument("--topic", default="orders", help="the topic to send to, or to consume")
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
     parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
     parser.add_argument("--drops", help="it receives this order, and does not charge it")

@@ -33,20 +33,16 @@ std::vector<reports::ProgramSummary> programs_seen_in(const reports::CellResult&
 }
 
 // Only the cell `redelivery` demands a test of `once`, and --faults can leave that out.
-void doubt_untested_checks(reports::DrillResult& result) {
-  std::map<std::string, bool> tested;
-  for (const reports::CellResult& cell : result.cells) {
-    for (const reports::RunResult& run : cell.runs) {
-      if (!run.application) continue;
-      for (const reports::CheckReport& report : run.application->checks)
-        tested[report.check.text()] |= report.tested || report.check.at_least == 0;
-    }
-  }
-  for (const auto& [check, was_tested] : tested) {
-    if (was_tested) continue;
+void doubt_untested_checks(const scenarios::Experiment& experiment, reports::DrillResult& result) {
+  const auto redelivers = [](const scenarios::Cell& cell) {
+    return cell.id.at(scenarios::kFaultAxis) == scenarios::kRedelivery;
+  };
+  if (std::ranges::any_of(experiment.cells, redelivers)) return;
+  for (const reports::FactCheck& check : experiment.drill.application.checks) {
+    if (check.kind != reports::CheckKind::once || check.at_least == 0) continue;
     result.doubts.push_back({reports::DoubtKind::untested,
-                             fmt::format("none of these faults has tested '{}'", check),
-                             "Remove --faults.", false});
+                             fmt::format("these faults may not have tested '{}'", check.text()),
+                             "Add redelivery to --faults.", false});
   }
 }
 
@@ -111,7 +107,7 @@ reports::DrillResult run_application_faults(const LoadedDrill& drill, const Batc
   result.cells.insert(result.cells.begin(), control.cells.front());
   result.interrupted = result.interrupted || control.interrupted;
   result.doubts = control.doubts;
-  if (drill.options.faults && !names.empty()) doubt_untested_checks(result);
+  if (drill.options.faults && !names.empty()) doubt_untested_checks(rest, result);
   return result;
 }
 

@@ -43,6 +43,7 @@ bool CommandNode::launch() {
 }
 
 ProgramSpec CommandNode::next_incarnation() {
+  ended_early_ = false;
   Cluster& cluster = all_.cluster_;
   launched_ns = cluster.world.timeline().now_ns();
   has_sign_ = spec.ready_port == 0 && !ready_pattern_;
@@ -134,6 +135,7 @@ void CommandNode::child_failed(const std::string& what) {
 
 void CommandNode::ended() {
   Cluster& cluster = all_.cluster_;
+  ended_early_ = !node.process->terminating();
   // Only a kill on a working host and network surely closes the connections.
   const bool may_be_unnoticed =
       std::ranges::any_of(cluster.cell.faults, [](const FaultSpec& fault) {

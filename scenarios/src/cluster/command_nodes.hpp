@@ -24,6 +24,9 @@ class CommandNode final : CommandWatcher {
   // Returns true if a server is running and has shown its sign, or if another program has exited
   // with 0 after showing it.
   bool is_ready() const;
+  // These two say how the latest incarnation has ended, unless the end of the load has stopped it.
+  bool was_killed() const { return ended_early_ && !status_; }
+  bool has_left_load() const { return ended_early_ && status_ && spec.role == CommandRole::client; }
   // Returns why it is not ready, with its last lines.
   std::string obstacle() const;
   // Returns a sentence with its last lines.
@@ -52,6 +55,7 @@ class CommandNode final : CommandWatcher {
   std::vector<std::pair<std::string, LinePattern>> patterns_;
   std::function<void()> on_end_;  // It ends the fault that has started a step.
   // The rest is about the latest incarnation.
+  bool ended_early_ = false;
   bool has_sign_ = false;
   std::optional<int> status_;
   std::string hint_;

@@ -112,7 +112,10 @@ void WireWatch::written(const TappedTransfer& transfer) {
   Conversation* const conversation = conversation_of(transfer);
   if (conversation == nullptr) {
     const Node* const node = transfer.is_client ? followed_node(transfer.process) : nullptr;
-    if (node != nullptr) callers_.emplace(transfer.connection, node->name);
+    if (node == nullptr || !callers_.emplace(transfer.connection, node->name).second) return;
+    const std::string protocol = foreign_protocol(transfer.bytes);
+    if (!protocol.empty() && std::ranges::count(cluster_.name_servers, transfer.server) > 0)
+      keeper.cannot_decode(node->name, protocol);
     return;
   }
   if (!transfer.is_client) {

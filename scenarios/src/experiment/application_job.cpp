@@ -20,7 +20,6 @@ namespace {
 
 constexpr const char* kApplicationJob = "application";
 constexpr const char* kLostAnswer = "lost-answer";
-constexpr const char* kRedelivery = "redelivery";
 constexpr const char* kEarlyCommit = "early-commit";
 constexpr const char* kFailedSend = "failed-send";
 constexpr const char* kHalfMessage = "half-message";

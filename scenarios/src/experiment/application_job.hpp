@@ -5,6 +5,8 @@
 
 namespace drydock::scenarios {
 
+inline constexpr const char* kRedelivery = "redelivery";  // The name of a fault.
+
 struct ApplicationJob {
   Source file;
   // What the programs did without faults. While it is empty, no fault aims at a program.

@@ -115,6 +115,15 @@ void LedgerKeeper::take_send(const BrokerLink& link, OpenRequest& request) {
   if (!command.is_one_way()) return;
   end_without_answer(request, WireAttempt::End::one_way, now_ns_);
   latest_send_ns_ = now_ns_;
+  add_to_stream(link, request);
+}
+
+void LedgerKeeper::add_to_stream(const BrokerLink& link, const OpenRequest& request) {
+  if (request.attempts.empty() || request.attempts.front().second == SIZE_MAX) return;
+  SendStream& stream =
+      streams_[{link.program, ledger_.messages[request.attempts.front().first].topic}];
+  stream.ended_ns.push_back(now_ns_);
+  stream.broker_groups.insert(link.broker_group);
 }
 
 std::size_t LedgerKeeper::message_for(const BrokerLink& link, const SendMessageHeader& header,
@@ -212,6 +221,7 @@ bool LedgerKeeper::take_answer(const BrokerLink& link, const OpenRequest& reques
 void LedgerKeeper::take_receipt(const BrokerLink& link, const OpenRequest& request,
                                 const RemotingCommand& answer) {
   end_without_answer(request, WireAttempt::End::answered, now_ns_);
+  if (answer.is(ResponseCode::success)) add_to_stream(link, request);
   const std::string all_ids = header_field(answer, "msgId");
   std::string_view ids = all_ids;
   for (const auto& [message, index] : request.attempts) {

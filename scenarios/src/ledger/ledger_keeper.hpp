@@ -9,6 +9,12 @@
 
 namespace drydock::scenarios {
 
+// The sends of one program to one topic that were acknowledged or one-way.
+struct SendStream {
+  std::vector<std::int64_t> ended_ns;  // In ascending order.
+  std::set<std::int32_t> broker_groups;
+};
+
 class LedgerKeeper {
  public:
   // `epoch_ms` is the wall time at which the run has begun.
@@ -36,6 +42,10 @@ class LedgerKeeper {
   std::optional<std::size_t> find(const DecodedRecord& record) const;
 
   const reports::MessageLedger& ledger() const { return ledger_; }
+  // By program and topic.
+  const std::map<std::pair<std::string, std::string>, SendStream>& streams() const {
+    return streams_;
+  }
   // Returns when the latest send began that was acknowledged or one-way, or -1.
   std::int64_t latest_send_ns() const { return latest_send_ns_; }
   // Returns the earliest such time among the broker groups that have acknowledged a send.
@@ -54,6 +64,7 @@ class LedgerKeeper {
                           std::string_view own_properties, std::span<const std::byte> body);
   void take_receipt(const BrokerLink& link, const OpenRequest& request,
                     const RemotingCommand& answer);
+  void add_to_stream(const BrokerLink& link, const OpenRequest& request);
   void take_transaction_end(const BrokerLink& link, const RemotingCommand& request);
   void take_heartbeat(const BrokerLink& link, const RemotingCommand& request);
   void take_pull(const BrokerLink& link, const RemotingCommand& request);
@@ -73,6 +84,7 @@ class LedgerKeeper {
   std::int64_t latest_delivery_ns_ = -1;
   std::map<std::int32_t, std::int64_t> latest_acked_ns_;  // By broker group.
   reports::MessageLedger ledger_;
+  std::map<std::pair<std::string, std::string>, SendStream> streams_;
   std::multimap<std::string, std::size_t> by_identity_;
   std::map<RecordPlace, std::size_t> by_place_;  // The latest message that was seen there.
   std::map<Position, std::multimap<std::int64_t, EventIndex>> uncommitted_;  // By queue offset.

@@ -5,6 +5,7 @@
 
 #include "reports/facts/checks.hpp"
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/run/stopped_senders.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -66,6 +67,9 @@ class ApplicationJudge {
     if (span_ && !report_.cluster_is_down) judge_progress(*span_);
     has_progress_ = report_.doubts.empty() && report_.stalls.empty() && !report_.cluster_is_down;
     if (spec_.checks.empty() && cluster_.drill.measures_programs()) judge_without_checks();
+    const bool is_waived = !spec_.checks.empty() && progress_facts_of(cluster_).empty();
+    if (span_ && has_progress_ && !is_waived && report_.doubts.empty() && report_.stalls.empty())
+      judge_senders(cluster_, *span_, report_);
     for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
     const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
     if (!spec_.checks.empty() && report_.doubts.empty() &&
@@ -109,6 +113,19 @@ class ApplicationJudge {
     });
   }
 
+  std::string remedy_for_work() const {
+    const std::int64_t retried = std::ranges::count_if(
+        cluster_.wire.keeper.ledger().messages, [](const reports::FollowedMessage& each) {
+          return each.has(reports::MessageEvent::Kind::sent_back);
+        });
+    return "Lengthen phases/settle. " +
+           (retried == 0
+                ? "A program that never stops sending needs the role client."
+                : fmt::format(
+                      "Your consumers have sent {} back for a retry, so read their output too.",
+                      reports::counted(retried, "message")));
+  }
+
   // Returns a sentence for each client that has failed, with a blank before it.
   std::string ended_clients() const {
     std::string text;
@@ -124,7 +141,7 @@ class ApplicationJudge {
     const LedgerKeeper& keeper = cluster_.wire.keeper;
     if (!end_.is_idle) {
       doubt(DoubtKind::incomplete, "the messages", "the application was still working at the end",
-            "Lengthen phases/settle. A program that never stops sending needs the role client.");
+            remedy_for_work());
     }
     if (!keeper.ledger().readers.empty() && keeper.latest_delivery_ns() < 0) {
       const reports::FollowedReader& reader = keeper.ledger().readers.front();
@@ -238,7 +255,7 @@ class ApplicationJudge {
           fmt::format("'{}' has no answer, because the application was still working, or "
                       "a delayed message, a retry or a transaction's check was still to come{}",
                       check.text(), is_late ? "; " + reports::failure_text(report) : ""),
-          "Lengthen phases/settle. A program that never stops sending needs the role client.");
+          remedy_for_work());
     }
     // So can the outcome of a transaction.
     if (const std::optional<std::string> group = cluster_.wire.work.group_without_checker();

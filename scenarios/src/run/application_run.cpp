@@ -57,12 +57,18 @@ ApplicationRun::ApplicationRun(Cluster& cluster)
 
 void ApplicationRun::check() const {
   if (commands_.failure.empty()) return;
+  std::string text = commands_.failure;
   const auto& refused = cluster_.wire.work.refused_requests();
-  if (refused.empty() || cluster_.experiment.world().rocketmq)
-    throw ProgramFailed(commands_.failure);
-  throw ProgramFailed(
-      fmt::format("{}. {} has used the request {}, which the model lacks; use --world sim-rocketmq",
-                  commands_.failure, refused.begin()->second, refused.begin()->first));
+  if (!refused.empty() && !cluster_.experiment.world().rocketmq) {
+    text +=
+        fmt::format(". {} has used the request {}, which the model lacks; use --world sim-rocketmq",
+                    refused.begin()->second, refused.begin()->first);
+  }
+  for (const auto& [program, what] : cluster_.wire.keeper.ledger().undecoded)
+    text += fmt::format(
+        ". {} uses {}, which is not checked, and which the simulated servers do not accept",
+        program, what);
+  throw ProgramFailed(text);
 }
 
 void ApplicationRun::start() { tick(); }

@@ -11,6 +11,7 @@
 #include "scenarios/src/run/deferred_result.hpp"
 #include "scenarios/src/run/ledger_report.hpp"
 #include "scenarios/src/run/result.hpp"
+#include "scenarios/src/run/stopped_senders.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -135,13 +136,18 @@ bool DrillRun::wait_for_restarts() {
 
 bool DrillRun::application_resumed() const {
   if (phase_ == Phase::warm) return application_->has_first_keys();
-  reports::FaultSpan span{.heal_ns = phase_ == Phase::heal ? times_.heal_ns : 0};
+  reports::FaultSpan span{.first_ns = INT64_MAX,
+                          .heal_ns = phase_ == Phase::heal ? times_.heal_ns : 0};
   for (std::size_t i = 0; const faults::FaultStatus& status : cluster_.faults.statuses()) {
     using State = faults::FaultStatus::State;
     const bool will_end = plan_.faults[i++].lasts && status.state == State::active;
     if (phase_ != Phase::heal && (status.state == State::armed || will_end)) return false;
     span.over_ns = std::max({span.over_ns, status.began_ns, status.ended_ns});
+    if (status.began_ns >= 0) span.first_ns = std::min(span.first_ns, status.began_ns);
   }
+  const auto may_resume = [](const StoppedSender& each) { return !each.program->has_left_load(); };
+  if (phase_ == Phase::heal && std::ranges::any_of(stopped_senders(cluster_, span), may_resume))
+    return false;
   // A client returns to a broker group only after its next route poll.
   if (phase_ == Phase::heal && cluster_.wire.keeper.latest_send_to_every_group_ns() <= span.over_ns)
     return false;

@@ -62,7 +62,8 @@ void doubt_unseen_messages(const Cluster& cluster, reports::ApplicationReport& r
     report.doubts.push_back(
         {reports::DoubtKind::incomplete,
          fmt::format("the messages of {} are not checked, because it uses {}", program, what),
-         "Drydock decodes only RocketMQ's remoting protocol without TLS.", is_needed});
+         "Drydock decodes only RocketMQ's remoting protocol, and its servers have TLS turned off.",
+         is_needed});
   }
   if (!is_needed || !report.messages.undecoded.empty() || report.messages.acknowledged > 0 ||
       report.messages.sent > report.messages.one_way)
@@ -74,6 +75,21 @@ void doubt_unseen_messages(const Cluster& cluster, reports::ApplicationReport& r
        report.messages.sent > 0
            ? "Use checks to see what arrives."
            : "Give your producer ${name_servers}, and read its output, which --out keeps."});
+}
+
+void doubt_open_transactions(const reports::MessageLedger& ledger,
+                             reports::ApplicationReport& report) {
+  using Kind = reports::MessageEvent::Kind;
+  const std::int64_t open =
+      std::ranges::count_if(ledger.messages, [](const reports::FollowedMessage& each) {
+        return each.is_transactional && each.is_acked() && !each.places.empty() &&
+               !each.has(Kind::transaction_committed) && !each.has(Kind::transaction_rolled_back);
+      });
+  if (open == 0) return;
+  report.doubts.push_back(
+      {reports::DoubtKind::incomplete,
+       reports::counted(open, "half message") + " got neither a commit nor a rollback",
+       "Let your producer answer the broker's checks.", report.checks.empty()});
 }
 
 // Returns true if the message is stored, and the group has neither finished nor skipped it.
@@ -131,6 +147,7 @@ void add_ledger(const Cluster& cluster, const reports::Facts& facts,
         check);
   doubt_unseen_messages(cluster, report);
   find_stuck_consumers(cluster, report);
+  if (!report.cluster_is_down) doubt_open_transactions(ledger, report);
 }
 
 }  // namespace drydock::scenarios

@@ -11,4 +11,5 @@ run_sources += files(
   'read_back.cpp',
   'repair.cpp',
   'result.cpp',
+  'stopped_senders.cpp',
 )
