@@ -58,7 +58,7 @@ class KeyTracer {
     std::vector<KeyFate> fates;
     for (const FollowedReader* const reader : targets_)
       fates.push_back(unless_mentioned(fate_at(*reader, failed, 0), failed, reader));
-    return agreed(fates);
+    return agreed(fates, "the check may be about any of several consumer groups");
   }
 
   // A key that a consumer prints has arrived already, so only the other programs rely on a send.
@@ -142,13 +142,14 @@ class KeyTracer {
     return messages;
   }
 
-  static KeyFate agreed(const std::vector<KeyFate>& fates) {
+  static KeyFate agreed(const std::vector<KeyFate>& fates,
+                        const char* otherwise = "its ways differ") {
     if (std::ranges::count(fates, fates.front().stage, &KeyFate::stage) == std::ssize(fates))
       return fates.front();
     std::vector<std::string> all;
     for (const KeyFate& fate : fates)
       all.push_back(fmt::format("{}: {}", words_of_stage(name_of(fate.stage)), fate.where));
-    return {KeyStage::unknown, fmt::format("its messages differ ({})", fmt::join(all, "; "))};
+    return {KeyStage::unknown, fmt::format("{} ({})", otherwise, fmt::join(all, "; "))};
   }
 
   KeyFate fate_at(const FollowedReader& reader, const FailedKey& failed, std::size_t depth) const {
@@ -215,22 +216,6 @@ class KeyTracer {
   std::vector<const FollowedReader*> readers_;  // Those of the topics that carry the keys.
   std::vector<const FollowedReader*> targets_;  // Those of them that the check is about.
 };
-
-// Returns when the group first committed the message without sending it back. A broadcasting
-// consumer commits nothing, so its delivery counts.
-std::optional<std::int64_t> finished_ns(const FollowedReader& reader,
-                                        const FollowedMessage& message) {
-  using Kind = MessageEvent::Kind;
-  std::set<std::int32_t> sent_back;  // Their reconsume times.
-  for (const MessageEvent& event : message.events) {
-    if (!reader.has(event)) continue;
-    if (event.kind == Kind::sent_back) sent_back.insert(event.reconsume_times);
-    if (event.kind == (reader.is_broadcast ? Kind::delivered : Kind::committed) &&
-        !sent_back.contains(event.reconsume_times))
-      return event.at_ns;
-  }
-  return std::nullopt;
-}
 
 std::int64_t longest_delay_to(const FollowedReader& reader, const MessageLedger& ledger) {
   std::int64_t first_delivery_ns = INT64_MAX;

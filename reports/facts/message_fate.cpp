@@ -113,6 +113,19 @@ std::vector<MessageEvent> deliveries_to(const FollowedReader& reader,
   return deliveries;
 }
 
+std::optional<std::int64_t> finished_ns(const FollowedReader& reader,
+                                        const FollowedMessage& message) {
+  std::set<std::int32_t> sent_back;  // Their reconsume times.
+  for (const MessageEvent& event : message.events) {
+    if (!reader.has(event)) continue;
+    if (event.kind == FateEvent::sent_back) sent_back.insert(event.reconsume_times);
+    if (event.kind == (reader.is_broadcast ? FateEvent::delivered : FateEvent::committed) &&
+        !sent_back.contains(event.reconsume_times))
+      return event.at_ns;
+  }
+  return std::nullopt;
+}
+
 KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
                 const MessageLedger& ledger, std::span<const BrokerRecord> brokers) {
   if (const std::optional<KeyFate> fate = stop_in_consumer(message, reader)) return *fate;

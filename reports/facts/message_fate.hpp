@@ -44,6 +44,10 @@ KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
 // Says why a key has had two effects. One key usually has `usual_messages`.
 KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
                       const FollowedReader& reader, std::size_t usual_messages);
+// Returns when the group first committed the message without sending it back. A broadcasting
+// consumer commits nothing, so its delivery counts.
+std::optional<std::int64_t> finished_ns(const FollowedReader& reader,
+                                        const FollowedMessage& message);
 // Returns the deliveries of the message to this group.
 std::vector<MessageEvent> deliveries_to(const FollowedReader& reader,
                                         const FollowedMessage& message);

@@ -91,6 +91,7 @@ def without_patterns(session):
 def idle_consumers(session):
     for name, consumer, status in [
         ("commits no more", billing("--commits-until", "15"), 1),
+        ("rejects all", billing("--rejects-from", "15", "--refuses", "0", "--reconsume-times", "0"), 1),
         ("reads another topic", billing("--topic", "TBW102x"), 4),
     ]:
         job = drill(session, [BROKER_KILL], None, WITHOUT_FACTS | {"billing": consumer})
@@ -109,6 +110,30 @@ def several_producers(session):
             job = drill(session, [BROKER_KILL], checks, programs, topics=topics)
             result = run(session, f"a second producer of {topic} with {options}", job, status)["plan"]
             session.check("is judged by itself", len(result["application"]["stalls"]) == status)
+
+    second = service("send", "--first", "1001", "--count", "3", "--idles", "1000", role="client")
+    result = run(session, "one burst passes", drill(session, [BROKER_KILL], [EVERY], {"second": second}), 0)[
+        "plan"
+    ]
+    session.check(
+        "with a doubt", "the sends of second" in {each.get("expectation") for each in result["doubts"]}
+    )
+
+    # A server answers its caller until the broker is killed. Another client keeps the fact going.
+    web = """
+import http.server, time
+server = http.server.HTTPServer(("", 80), http.server.BaseHTTPRequestHandler)
+for _ in range(17):
+    server.handle_request()
+time.sleep(1000)"""
+    calls = "for i in $(seq 5000 9000); do curl -sm 1 -o /dev/null web && echo accepted $i; sleep 0.5; done"
+    programs = {
+        "web": {"run": ["python3", "-c", web], "ready": {"port": 80}},
+        "caller": shell(calls, role="client", facts={"accepted": r"^accepted (\d+)"}),
+    }
+    job = drill(session, [BROKER_KILL], [{"only": "accepted", "in": "charged"}], programs)
+    result = run(session, "a dead server behind one of two clients fails", job, 1)["plan"]
+    session.check("as a stall", result["signature"] == "liveness/application-stalled")
 
     # The keys are spread over two topics, evenly or not.
     for count in ["100", "2"]:

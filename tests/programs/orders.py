@@ -196,7 +196,8 @@ def consume(options):
                     received = time.monotonic()
                 if len(waiting) > options.late:
                     charge(waiting.pop(0), options)
-                if order in (options.retries, options.refuses) and times == 0:
+                is_rejected = options.rejects_from and int(order) >= options.rejects_from
+                if (order in (options.retries, options.refuses) or is_rejected) and times == 0:
                     back = {"offset": offset, "group": options.group, "delayLevel": 6, "unitMode": "false"}
                     broker.ask(SEND_BACK, back | {"maxReconsumeTimes": options.reconsume_times})
             offsets[topic] = int(header.get("extFields", {}).get("nextBeginOffset", offsets[topic]))
@@ -237,6 +238,7 @@ def main():
     parser.add_argument("--late", type=int, default=0, help="it charges each order after this many more")
     parser.add_argument("--topic", default="orders", help="the topic to send to, or to consume")
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
+    parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
     parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
     parser.add_argument("--drops", help="it receives this order, and does not charge it")
     parser.add_argument("--jumps", type=int, help="it does not pull this offset")

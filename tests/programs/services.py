@@ -124,6 +124,11 @@ def go_consumers(session):
     result = run(session, "an answer that a rebalance discards does not test once", job, 4)["plan"]
     session.check("it has counted as a redelivery", check_of(result, "once")["redeliveries"] > 0)
 
+    twins = dict.fromkeys(["billing", "second"], consumer | {"run": ["./client", "consume", "twin"]})
+    job = drill(session, [], [EVERY], programs | twins, topics={"orders": {"queues": 4}})
+    result = run(session, "equal client ids are no failure of the application", job, 4)[""]
+    session.check("a doubt names the limit", {kind for kind, _ in shop.doubts_of(result)} == {"unsimulated"})
+
 
 def mqadmin(session):
     def with_reset(group, time):

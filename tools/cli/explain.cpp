@@ -134,7 +134,14 @@ std::string life_text(const reports::RunRecording& recording, const reports::Sen
     rows.push_back({fmt::format("{}.{:06}", us / 1'000'000, us % 1'000'000), printable(step.who),
                     printable(step.what)});
   }
-  return reports::table_of(rows, "rll") + "\n" + reports::fate_of_message(recording, send) + "\n";
+  std::set<std::string> topics;
+  const reports::FollowedMessage followed = recording.followed.value_or(reports::FollowedMessage());
+  for (const reports::FinalPlace& place : followed.places) topics.insert(place.topic);
+  return reports::table_of(rows, "rll") + "\n" + reports::fate_of_message(recording, send) +
+         (topics.empty() ? ""
+                         : printable(fmt::format(" At the end, it is stored in {}.",
+                                                 fmt::join(topics, " and ")))) +
+         "\n";
 }
 
 }  // namespace

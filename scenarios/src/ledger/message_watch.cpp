@@ -104,6 +104,12 @@ void MessageWatch::take_request(const BrokerLink& link, const RemotingCommand& r
       producers_[group].emplace(link.program, link.incarnation);
     for (const ConsumerData& consumer : heartbeat.consumers) {
       consumers_.emplace(link.program, link.incarnation);
+      const std::string& first =
+          members_.try_emplace({consumer.group, heartbeat.client_id}, link.program).first->second;
+      if (first != link.program && consumer.model != MessageModel::broadcasting) {
+        shared_client_id_ = fmt::format("{} and {} have the same client id in the group {}", first,
+                                        link.program, consumer.group);
+      }
       if (consumer.model == MessageModel::broadcasting) broadcasting_.insert(consumer.group);
     }
   } else if (request.is(RequestCode::send_message) || request.is(RequestCode::send_message_v2)) {

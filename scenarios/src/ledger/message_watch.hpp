@@ -54,6 +54,8 @@ class MessageWatch {
   const std::map<std::int32_t, std::string>& refused_requests() const { return refused_; }
   // Returns a producer group that has sent a half message, and of which no member runs any more.
   std::optional<std::string> group_without_checker() const;
+  // Returns a clause about two programs of one consumer group that have the same client id, if any.
+  const std::string& shared_client_id() const { return shared_client_id_; }
   bool has_timed_messages() const { return has_timed_messages_; }
 
  private:
@@ -106,6 +108,8 @@ class MessageWatch {
   std::set<std::string> transactional_groups_;
   std::map<std::string, std::set<Incarnation>> producers_;  // By group, from their heartbeats.
   std::map<std::int32_t, std::string> refused_;
+  std::map<std::pair<std::string, std::string>, std::string> members_;  // By group and client id.
+  std::string shared_client_id_;
   bool has_timed_messages_ = false;
 };
 

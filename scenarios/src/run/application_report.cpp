@@ -79,6 +79,7 @@ class ApplicationJudge {
           report_.checks.empty() ? "no check applies to this cell" : "no check has examined a key",
           "Add one that does.");
     if (!cluster_.experiment.world().rocketmq) doubt_model();
+    doubt_shared_client_id();
     if (!end_.load_ran && !report_.doubts.empty()) report_.doubts.front().remedy += ended_clients();
     return std::move(report_);
   }
@@ -160,8 +161,10 @@ class ApplicationJudge {
             "Let a client run until it gets SIGTERM, and let it continue after errors.");
     } else if (keeper.ledger().messages.back().attempts.back().sent_ns + kEndedLoadNs <
                span_->first_ns) {
-      doubt(DoubtKind::incomplete, "the messages", "the sends had ended before the first fault",
-            "Let a client send until it gets SIGTERM.");
+      doubt(DoubtKind::incomplete, "the messages",
+            "the last send came long before the first fault, so the load has either finished or "
+            "not recovered",
+            "Let a client send steadily until it gets SIGTERM.");
     } else if (keeper.latest_send_ns() <= span_->over_ns) {
       report_.stalls.push_back("no send was acknowledged after the faults");
     } else if (first_ns >= 0 && first_ns < span_->first_ns &&
@@ -404,13 +407,23 @@ class ApplicationJudge {
     if (const auto& refused = cluster_.wire.work.refused_requests(); !refused.empty())
       what = fmt::format("{} has used the request {}", refused.begin()->second,
                          refused.begin()->first);
-    if (what.empty()) return;
-    // What the application did then says nothing about RocketMQ.
+    if (!what.empty())
+      discard_answers(what + ", which the model lacks", "Use --world sim-rocketmq.");
+  }
+
+  void doubt_shared_client_id() {
+    const std::string& text = cluster_.wire.work.shared_client_id();
+    if (text.empty()) return;
+    discard_answers(text + ", so they take the same queues",
+                    "A client may be unable to find its address in the simulator. Give each an "
+                    "instance name of its own.");
+  }
+
+  // What the application did then says nothing about a real deployment.
+  void discard_answers(const std::string& text, const std::string& remedy) {
     report_.stalls.clear();
     for (reports::CheckReport& report : report_.checks) report.answered = false;
-    report_.doubts = {{.kind = DoubtKind::unsimulated,
-                       .text = what + ", which the model lacks",
-                       .remedy = "Use --world sim-rocketmq."}};
+    report_.doubts = {{.kind = DoubtKind::unsimulated, .text = text, .remedy = remedy}};
   }
 
   const Cluster& cluster_;

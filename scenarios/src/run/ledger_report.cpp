@@ -4,6 +4,7 @@
 
 #include "reports/expect/metrics.hpp"
 #include "reports/facts/key_stages.hpp"
+#include "reports/facts/message_fate.hpp"
 #include "reports/record/numbers.hpp"
 
 namespace drydock::scenarios {
@@ -108,11 +109,27 @@ bool is_unfinished(const reports::FollowedMessage& message, const reports::Follo
   return position == reader.positions.end() || position->second <= place->queue_offset;
 }
 
+// Returns true if the group has sent back every message that was sent after that time.
+bool rejects_all_since(std::int64_t time_ns, const reports::FollowedReader& reader,
+                       const reports::MessageLedger& ledger) {
+  constexpr std::int64_t kRejectedMin = 3;
+  const auto is_send_back = [&reader](const reports::MessageEvent& each) {
+    return each.kind == reports::MessageEvent::Kind::sent_back && reader.has(each);
+  };
+  std::int64_t rejected = 0;
+  for (const reports::FollowedMessage& message : ledger.messages) {
+    if (message.topic != reader.topic || message.attempts.front().sent_ns <= time_ns) continue;
+    if (finished_ns(reader, message)) return false;
+    rejected += std::ranges::any_of(message.events, is_send_back) ? 1 : 0;
+  }
+  return rejected >= kRejectedMin;
+}
+
 // Without checks, only the ledger shows a consumer that has stopped working. A client's last
 // messages stay open, because it ends with the load.
 void find_stuck_consumers(const Cluster& cluster, reports::ApplicationReport& report) {
-  if (!report.checks.empty() || !report.doubts.empty() || !report.stalls.empty() ||
-      report.cluster_is_down || !cluster.drill.measures_programs())
+  if (!report.checks.empty() || std::ranges::any_of(report.doubts, &reports::Doubt::decisive) ||
+      !report.stalls.empty() || report.cluster_is_down || !cluster.drill.measures_programs())
     return;
   const reports::MessageLedger& ledger = cluster.wire.keeper.ledger();
   for (const reports::FollowedReader& reader : ledger.readers) {
@@ -127,6 +144,9 @@ void find_stuck_consumers(const Cluster& cluster, reports::ApplicationReport& re
     const std::int64_t open = std::ranges::count_if(ledger.messages, [&](const auto& message) {
       return is_unfinished(message, reader, commits);
     });
+    if (rejects_all_since(cluster.faults.latest_began_ns(), reader, ledger))
+      report.stalls.push_back(fmt::format(
+          "the consumer group {} sends back every new message of {}", reader.group, reader.topic));
     if (!has_server || open == 0) continue;
     report.stalls.push_back(fmt::format("the consumer group {} has not {} {} of {}", reader.group,
                                         commits ? "committed" : "received",

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "reports/record/numbers.hpp"
+#include "scenarios/src/run/application_run.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -12,9 +13,10 @@ constexpr std::ptrdiff_t kRecentStreamSends = 20;
 constexpr std::int64_t kStreamMarginNs = Duration::s(1).count_ns();
 
 // Returns nothing unless the stream was still flowing at that time.
-std::optional<std::int64_t> usual_pause_before(const SendStream& stream, std::int64_t time_ns) {
-  const auto end = std::ranges::upper_bound(stream.ended_ns, time_ns);
-  const std::ptrdiff_t count = end - stream.ended_ns.begin();
+std::optional<std::int64_t> usual_pause_before(const std::vector<std::int64_t>& times_ns,
+                                               std::int64_t time_ns) {
+  const auto end = std::ranges::upper_bound(times_ns, time_ns);
+  const std::ptrdiff_t count = end - times_ns.begin();
   if (count < kSteadyStreamSendsMin) return std::nullopt;
   std::int64_t pause_ns = 0;
   for (auto send = end - std::min(count, kRecentStreamSends) + 1; send != end; ++send)
@@ -37,51 +39,93 @@ bool is_gone(const CommandNode& program) {
   return program.node.host.destroyed() || (program.was_killed() && !program.spec.restarts);
 }
 
-}  // namespace
+bool has_resumed(const std::vector<std::int64_t>& times_ns, const reports::FaultSpan& span) {
+  return times_ns.back() > span.over_ns + kStreamMarginNs;
+}
 
-std::vector<StoppedSender> stopped_senders(const Cluster& cluster, const reports::FaultSpan& span) {
+void add_stopped_sends(const Cluster& cluster, const reports::FaultSpan& span,
+                       std::vector<StoppedSender>& stopped) {
   const auto& streams = cluster.wire.keeper.streams();
-  const auto has_resumed = [&span](const SendStream& stream) {
-    return stream.ended_ns.back() > span.over_ns + kStreamMarginNs;
-  };
-  std::set<std::string> resumed_topics;
+  std::set<std::string> served_topics;
   for (const auto& [sender, stream] : streams) {
-    if (has_resumed(stream)) resumed_topics.insert(sender.second);
+    if (has_resumed(stream.ended_ns, span) &&
+        !makes_own_load(cluster.commands.named(sender.first).spec, cluster.wire))
+      served_topics.insert(sender.second);
   }
   const auto is_writable = [&cluster](std::int32_t group) {
     return !cluster.writable(group).empty();
   };
-  std::vector<StoppedSender> stopped;
   for (const auto& [sender, stream] : streams) {
     const auto& [name, topic] = sender;
     const CommandNode& program = cluster.commands.named(name);
-    const std::optional<std::int64_t> pause_ns = usual_pause_before(stream, span.first_ns);
-    const bool runs_to_end =
-        program.spec.role == CommandRole::client || program.spec.role == CommandRole::server;
-    if (!runs_to_end || !pause_ns || has_resumed(stream) || is_gone(program) ||
-        std::ranges::none_of(stream.broker_groups, is_writable) ||
-        (resumed_topics.contains(topic) && !makes_own_load(program.spec, cluster.wire)))
+    const CommandRole role = program.spec.role;
+    if ((role != CommandRole::client && role != CommandRole::server) ||
+        has_resumed(stream.ended_ns, span) ||
+        std::ranges::none_of(stream.broker_groups, is_writable))
       continue;
-    stopped.push_back({&program, topic, stream.ended_ns.back(), *pause_ns});
+    const std::optional<std::int64_t> pause_ns = usual_pause_before(stream.ended_ns, span.first_ns);
+    if (makes_own_load(program.spec, cluster.wire) ? pause_ns || !program.has_left_load()
+                                                   : pause_ns && !served_topics.contains(topic))
+      stopped.push_back(
+          {&program, "successful send to " + topic, stream.ended_ns.back(), pause_ns});
   }
+}
+
+// The progress of a fact would hide one of its clients.
+void add_stopped_facts(const Cluster& cluster, const reports::FaultSpan& span,
+                       std::vector<StoppedSender>& stopped) {
+  for (const std::string& name : progress_facts_of(cluster)) {
+    if (cluster.drill.application.sources_of(name).size() < 2) continue;
+    std::map<std::string, std::vector<std::int64_t>> times_ns;
+    for (const reports::FactLine& line : cluster.commands.facts.at(name).lines())
+      times_ns[line.program].push_back(line.at_ns);
+    for (const auto& [source, own] : times_ns) {
+      const CommandNode& program = cluster.commands.named(source);
+      const std::optional<std::int64_t> pause_ns = usual_pause_before(own, span.first_ns);
+      // The sends of a producer are judged by themselves.
+      const auto sends = [&program](const auto& each) {
+        return each.first.first == program.spec.name;
+      };
+      if (program.spec.role == CommandRole::client && pause_ns && !has_resumed(own, span) &&
+          std::ranges::none_of(cluster.wire.keeper.streams(), sends) &&
+          cluster.wire.calls.contains(source))
+        stopped.push_back({&program, "key of " + name, own.back(), pause_ns});
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<StoppedSender> stopped_senders(const Cluster& cluster, const reports::FaultSpan& span) {
+  std::vector<StoppedSender> stopped;
+  add_stopped_sends(cluster, span, stopped);
+  add_stopped_facts(cluster, span, stopped);
+  std::erase_if(stopped, [](const StoppedSender& each) { return is_gone(*each.program); });
   return stopped;
 }
 
 void judge_senders(const Cluster& cluster, const reports::FaultSpan& span,
                    reports::ApplicationReport& report) {
-  for (const auto& [program, topic, last_ns, pause_ns] : stopped_senders(cluster, span)) {
+  for (const auto& [program, work, last_ns, pause_ns] : stopped_senders(cluster, span)) {
     const std::string& name = program->spec.name;
     const std::string silence =
-        fmt::format("its last send to {} succeeded at {}, and the faults ended at {}", topic,
+        fmt::format("its last {} came at {}, and the faults ended at {}", work,
                     reports::duration_text(last_ns), reports::duration_text(span.over_ns));
     const std::int64_t waited_ns = span.load_end_ns - span.over_ns;
-    if (program->has_left_load()) {
+    if (!pause_ns) {
+      report.doubts.push_back(
+          {.kind = reports::DoubtKind::incomplete,
+           .text = fmt::format("{} has either finished or not recovered: {}", name, silence),
+           .remedy = "If it sends in bursts, let phases/warm include two of them.",
+           .decisive = false,
+           .expectation = "the sends of " + name});
+    } else if (program->has_left_load()) {
       report.doubts.push_back(
           {.kind = reports::DoubtKind::incomplete,
            .text = fmt::format("{} has exited, so it cannot show a recovery: {}", name, silence),
            .remedy = "Let a client run until it gets SIGTERM, and let it continue after errors.",
            .expectation = "the sends of " + name});
-    } else if (waited_ns < reports::kRecoveryPatienceNs + 2 * pause_ns) {
+    } else if (waited_ns < reports::kRecoveryPatienceNs + 2 * *pause_ns) {
       report.doubts.push_back(
           {.kind = reports::DoubtKind::incomplete,
            .text = fmt::format("{} had not recovered when the load ended: {}", name, silence),

@@ -9,13 +9,13 @@ namespace drydock::scenarios {
 
 struct StoppedSender {
   const CommandNode* program = nullptr;
-  std::string topic;
-  std::int64_t last_ns = 0;   // When its last send succeeded.
-  std::int64_t pause_ns = 0;  // The longest one among its last sends before the faults.
+  std::string work;          // Such as "successful send to orders" or "key of accepted".
+  std::int64_t last_ns = 0;  // When that last succeeded.
+  // The longest pause in its work before the faults. It is empty if that work was not steady.
+  std::optional<std::int64_t> pause_ns;
 };
 
-// Returns those that sent steadily until the first fault. It leaves out a program that a fault has
-// ended for good, and a topic whose brokers are down.
+// It leaves out a program that a fault has ended for good, and a topic whose brokers are down.
 std::vector<StoppedSender> stopped_senders(const Cluster& cluster, const reports::FaultSpan& span);
 
 // Adds a stall or a doubt for each.

@@ -39,8 +39,12 @@ func bill(_ context.Context, messages ...*primitive.MessageExt) (consumer.Consum
 }
 
 func consume(servers []string) error {
+	instance := "DEFAULT"
+	if len(os.Args) > 2 {
+		instance = os.Args[2]
+	}
 	billing, err := rocketmq.NewPushConsumer(consumer.WithNameServer(servers), consumer.WithGroupName("billing"),
-		consumer.WithConsumeFromWhere(consumer.ConsumeFromFirstOffset))
+		consumer.WithConsumeFromWhere(consumer.ConsumeFromFirstOffset), consumer.WithInstance(instance))
 	if err == nil {
 		err = billing.Subscribe("orders", consumer.MessageSelector{Type: consumer.TAG, Expression: "paid"}, bill)
 	}
