@@ -87,6 +87,9 @@ KeyFate stop_in_queue(const FollowedMessage& message, const FollowedReader& read
   if (position == reader.positions.end() || position->second <= place.queue_offset)
     return {KeyStage::waiting,
             fmt::format("{}, which the group {} has not reached", at, reader.group)};
+  if (reader.filters.size() > 1)
+    return {KeyStage::unknown,
+            fmt::format("{}, and the group {} has used different filters", at, reader.group)};
   return {KeyStage::skipped,
           fmt::format("{}, and the group {} is at {}", at, reader.group, position->second)};
 }

@@ -107,6 +107,7 @@ struct FollowedReader {
   std::map<std::string, std::int64_t> programs = {};  // When each one first asked.
   std::set<std::int32_t> tag_codes = {};              // If it is empty, any tag is wanted.
   bool has_unknown_filter = false;                    // An SQL expression is not evaluated.
+  std::set<std::set<std::int32_t>> filters = {};      // Each that a member has used.
   std::map<QueueKey, Start> starts = {};
   std::map<QueueKey, std::int64_t> positions = {};  // The offset of the latest pull.
 

@@ -111,6 +111,11 @@ def several_producers(session):
             result = run(session, f"a second producer of {topic} with {options}", job, status)["plan"]
             session.check("is judged by itself", len(result["application"]["stalls"]) == status)
 
+    # The answer to its last send comes after the partition, and shows no recovery.
+    second = service("send", "--first", "1001", "--gives-up", role="client")
+    cut = LOST_ANSWER | {"do": "net.partition", "on": "second", "for": "15 s"}
+    run(session, "a late answer is no recovery", drill(session, [cut], [EVERY], {"second": second}), 1)
+
     second = service("send", "--first", "1001", "--count", "3", "--idles", "1000", role="client")
     result = run(session, "one burst passes", drill(session, [BROKER_KILL], [EVERY], {"second": second}), 0)[
         "plan"

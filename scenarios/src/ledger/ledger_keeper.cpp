@@ -72,6 +72,8 @@ std::pair<std::int64_t, std::int64_t> committed_range(const RemotingCommand& req
 void take_filter(std::string_view type, const std::vector<std::int32_t>& tag_codes,
                  reports::FollowedReader& reader) {
   reader.has_unknown_filter = reader.has_unknown_filter || !(type.empty() || type == "TAG");
+  const std::set<std::int32_t> codes(tag_codes.begin(), tag_codes.end());
+  reader.filters.insert(codes);
   reader.tag_codes.insert(tag_codes.begin(), tag_codes.end());
 }
 
@@ -120,9 +122,11 @@ void LedgerKeeper::take_send(const BrokerLink& link, OpenRequest& request) {
 
 void LedgerKeeper::add_to_stream(const BrokerLink& link, const OpenRequest& request) {
   if (request.attempts.empty() || request.attempts.front().second == SIZE_MAX) return;
-  SendStream& stream =
-      streams_[{link.program, ledger_.messages[request.attempts.front().first].topic}];
-  stream.ended_ns.push_back(now_ns_);
+  const auto [index, attempt] = request.attempts.front();
+  const reports::FollowedMessage& message = ledger_.messages[index];
+  SendStream& stream = streams_[{link.program, message.topic}];
+  const std::int64_t sent_ns = message.attempts[attempt].sent_ns;
+  stream.sent_ns.insert(std::ranges::upper_bound(stream.sent_ns, sent_ns), sent_ns);
   stream.broker_groups.insert(link.broker_group);
 }
 

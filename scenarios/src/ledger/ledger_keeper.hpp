@@ -11,7 +11,7 @@ namespace drydock::scenarios {
 
 // The sends of one program to one topic that were acknowledged or one-way.
 struct SendStream {
-  std::vector<std::int64_t> ended_ns;  // In ascending order.
+  std::vector<std::int64_t> sent_ns;  // In ascending order. An answer can come much later.
   std::set<std::int32_t> broker_groups;
 };
 

@@ -202,7 +202,9 @@ std::int64_t ApplicationRun::idle_since_ns() const {
 
 bool ApplicationRun::is_quiet() const {
   if (checks_.empty() && !is_judged_by_messages()) return !runs(CommandRole::client);
-  const bool has_work = cluster_.wire.work.has_backlog() || !are_servers_ready();
+  // A consumer that has not found a new master yet does not know of its backlog.
+  const bool has_work =
+      is_judged_by_messages() || cluster_.wire.work.has_backlog() || !are_servers_ready();
   return !runs(CommandRole::client) &&
          now_ns() >= idle_since_ns() + (has_work ? kApplicationPatience : kQuietTime).count_ns();
 }

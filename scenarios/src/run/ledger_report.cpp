@@ -93,6 +93,18 @@ void doubt_open_transactions(const reports::MessageLedger& ledger,
        "Let your producer answer the broker's checks.", report.checks.empty()});
 }
 
+void doubt_one_way_sends(const reports::MessageLedger& ledger, reports::ApplicationReport& report) {
+  const std::int64_t gone =
+      std::ranges::count_if(ledger.messages, [](const reports::FollowedMessage& each) {
+        return each.is_one_way() && each.places.empty() && each.events.empty();
+      });
+  if (gone == 0 || !report.checks.empty()) return;
+  report.doubts.push_back({reports::DoubtKind::incomplete,
+                           reports::counted(gone, "one-way message") +
+                               " reached neither a consumer nor the final store",
+                           "RocketMQ does not guarantee those; use checks if they matter.", false});
+}
+
 // Returns true if the message is stored, and the group has neither finished nor skipped it.
 bool is_unfinished(const reports::FollowedMessage& message, const reports::FollowedReader& reader,
                    bool commits) {
@@ -167,6 +179,7 @@ void add_ledger(const Cluster& cluster, const reports::Facts& facts,
         check);
   doubt_unseen_messages(cluster, report);
   find_stuck_consumers(cluster, report);
+  doubt_one_way_sends(ledger, report);
   if (!report.cluster_is_down) doubt_open_transactions(ledger, report);
 }
 

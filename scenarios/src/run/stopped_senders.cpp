@@ -48,7 +48,7 @@ void add_stopped_sends(const Cluster& cluster, const reports::FaultSpan& span,
   const auto& streams = cluster.wire.keeper.streams();
   std::set<std::string> served_topics;
   for (const auto& [sender, stream] : streams) {
-    if (has_resumed(stream.ended_ns, span) &&
+    if (has_resumed(stream.sent_ns, span) &&
         !makes_own_load(cluster.commands.named(sender.first).spec, cluster.wire))
       served_topics.insert(sender.second);
   }
@@ -60,14 +60,13 @@ void add_stopped_sends(const Cluster& cluster, const reports::FaultSpan& span,
     const CommandNode& program = cluster.commands.named(name);
     const CommandRole role = program.spec.role;
     if ((role != CommandRole::client && role != CommandRole::server) ||
-        has_resumed(stream.ended_ns, span) ||
+        has_resumed(stream.sent_ns, span) ||
         std::ranges::none_of(stream.broker_groups, is_writable))
       continue;
-    const std::optional<std::int64_t> pause_ns = usual_pause_before(stream.ended_ns, span.first_ns);
+    const std::optional<std::int64_t> pause_ns = usual_pause_before(stream.sent_ns, span.first_ns);
     if (makes_own_load(program.spec, cluster.wire) ? pause_ns || !program.has_left_load()
                                                    : pause_ns && !served_topics.contains(topic))
-      stopped.push_back(
-          {&program, "successful send to " + topic, stream.ended_ns.back(), pause_ns});
+      stopped.push_back({&program, "successful send to " + topic, stream.sent_ns.back(), pause_ns});
   }
 }
 
