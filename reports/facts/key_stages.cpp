@@ -42,11 +42,11 @@ class KeyTracer {
     }
     targets_ = readers_;
     narrow([&](const FollowedReader* reader) { return has_any_of(*reader, sources.workers); });
-    narrow([this](const FollowedReader* reader) { return !passes_keys_on(*reader); });
   }
 
   KeyFate trace(FailedKey& failed) const {
     for (const auto& [topic, carrier] : index_.carriers()) add_messages(topic, failed);
+    std::ranges::sort(failed.messages);
     const std::set<std::string> sharing = index_.sharing_topics_of(failed.key);
     if (failed.messages.empty() && !sharing.empty()) return fate_in_topics(sharing, failed);
     if (targets_.empty()) {
@@ -121,12 +121,6 @@ class KeyTracer {
     if (std::ranges::any_of(targets_, is_wanted)) std::erase_if(targets_, std::not_fn(is_wanted));
   }
 
-  bool passes_keys_on(const FollowedReader& reader) const {
-    return std::ranges::any_of(index_.carriers(), [&reader](const auto& each) {
-      return each.first != reader.topic && has_any_of(reader, each.second.senders);
-    });
-  }
-
   std::string why_untraced() const {
     if (!sources_.ledger.undecoded.empty()) return "some traffic could not be decoded";
     return sources_.ledger.messages.empty()
@@ -144,8 +138,11 @@ class KeyTracer {
 
   static KeyFate agreed(const std::vector<KeyFate>& fates,
                         const char* otherwise = "its ways differ") {
-    if (std::ranges::count(fates, fates.front().stage, &KeyFate::stage) == std::ssize(fates))
-      return fates.front();
+    if (std::ranges::count(fates, fates.front().stage, &KeyFate::stage) == std::ssize(fates)) {
+      std::set<std::string> clauses;
+      for (const KeyFate& fate : fates) clauses.insert(fate.where);
+      return {fates.front().stage, fmt::format("{}", fmt::join(clauses, ", and "))};
+    }
     std::vector<std::string> all;
     for (const KeyFate& fate : fates)
       all.push_back(fmt::format("{}: {}", words_of_stage(name_of(fate.stage)), fate.where));

@@ -189,6 +189,26 @@ def stages(session):
     expect("retried", ["7"], (), "once", billing=billing("--retries", "7"))
 
 
+def two_consumers(session):
+    # The first consumer drops an order, and also passes it on. The second one writes elsewhere.
+    topics = {"orders": {"queues": 1}, "mails": {"queues": 1}}
+    programs = {
+        "billing": billing("--drops", "7", "--forwards", "mails", "--also-charges"),
+        "mailer": billing(
+            "--topic", "mails", "--group", "mailer", "--refuses", "7", "--reconsume-times", "0"
+        ),
+    }
+    result = run(session, "a dropped order fails", drill(session, [], [EVERY], programs, topics=topics), 1)[
+        ""
+    ]
+    session.check("in the consumer that the verifier reads", failed_keys(result) == {"7": "not-applied"})
+    programs["mailer"] |= {"host": "billing", "run": [*programs["mailer"]["run"], "--drops", "7"]}
+    result = run(
+        session, "also if both write there", drill(session, [], [EVERY], programs, topics=topics), 1
+    )[""]
+    session.check("but then either can be the cause", failed_keys(result) == {"7": "unknown"})
+
+
 def aims(session):
     def killed_at(point, on="billing", **programs):
         fault = {"do": "process.kill", "on": on, "when": {"message": point}, "for": "1 s"}
@@ -231,4 +251,8 @@ def aims(session):
 
 
 if __name__ == "__main__":
-    sys.exit(shop.main(kinds_of_sends, without_patterns, idle_consumers, several_producers, stages, aims))
+    sys.exit(
+        shop.main(
+            kinds_of_sends, without_patterns, idle_consumers, several_producers, stages, two_consumers, aims
+        )
+    )

@@ -191,7 +191,8 @@ def consume(options):
                 if options.forwards:
                     fields = send_fields(int(order), 0, options) | {"topic": options.forwards}
                     broker.ask(SEND, fields, order.encode())
-                elif order != options.drops and (order != options.refuses or times > 0):
+                is_wanted = order != options.drops and (order != options.refuses or times > 0)
+                if is_wanted and (not options.forwards or options.also_charges):
                     waiting.append(order)
                     received = time.monotonic()
                 if len(waiting) > options.late:
@@ -239,6 +240,7 @@ def main():
     parser.add_argument("--topic", default="orders", help="the topic to send to, or to consume")
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
     parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
+    parser.add_argument("--also-charges", action="store_true", help="it charges what it forwards")
     parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
     parser.add_argument("--drops", help="it receives this order, and does not charge it")
     parser.add_argument("--jumps", type=int, help="it does not pull this offset")

@@ -93,6 +93,10 @@ void install_programs(const RealOptions& options, const std::string& logs,
   };
   if (!application.checks.empty() && std::ranges::none_of(application.checks, finds_losses))
     note += " No check says that every accepted key must arrive, so a lost key fails nothing.";
+  if (application.checks.empty() && experiment.drill.measures_programs())
+    note +=
+        " Without checks, only messages that got SEND_OK count. A failed or one-way send can "
+        "vanish unnoticed.";
   experiment.facts.notes.put_first(reports::NoteKind::notice, note);
   // RocketMQ counts that name among its system topics, and refuses to change them.
   for (const scenarios::TopicSpec& topic : experiment.drill.topics) {

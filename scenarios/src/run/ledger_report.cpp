@@ -10,7 +10,7 @@
 namespace drydock::scenarios {
 namespace {
 
-// A verifier reads the work of the programs that share its host or use its database.
+// A verifier reads the work of the programs on its host or that it calls, and of their callers.
 std::set<std::string> workers_of(const reports::FactCheck& check, const Cluster& cluster) {
   const ApplicationSpec& application = cluster.drill.application;
   if (application.program(check.deliveries) != nullptr) return {check.deliveries};
@@ -23,11 +23,13 @@ std::set<std::string> workers_of(const reports::FactCheck& check, const Cluster&
        application.sources_of(check.in.empty() ? check.fact : check.in)) {
     workers.insert(source->name);
     if (source->role != CommandRole::verifier) continue;
+    std::set<std::string> stores = calls_of(source->name);
     for (const CommandSpec& other : application.programs) {
-      const auto is_shared = [&](const std::string& callee) {
-        return callee == other.name || calls_of(other.name).contains(callee);
-      };
-      if (other.host == source->host || std::ranges::any_of(calls_of(source->name), is_shared))
+      if (other.host == source->host) stores.insert(other.name);
+    }
+    for (const CommandSpec& other : application.programs) {
+      const auto is_store = [&stores](const std::string& name) { return stores.contains(name); };
+      if (is_store(other.name) || std::ranges::any_of(calls_of(other.name), is_store))
         workers.insert(other.name);
     }
   }
