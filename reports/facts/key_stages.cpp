@@ -30,6 +30,17 @@ bool has_any_of(const FollowedReader& reader, const std::set<std::string>& progr
       programs, [&](const std::string& name) { return reader.programs.contains(name); });
 }
 
+// A part of a longer number does not count.
+bool has_text(std::string_view text, std::string_view key) {
+  const auto is_digit_at = [text](std::size_t at) {
+    return at < text.size() && text[at] >= '0' && text[at] <= '9';
+  };
+  for (std::size_t at = text.find(key); at != std::string_view::npos; at = text.find(key, at + 1)) {
+    if ((at == 0 || !is_digit_at(at - 1)) && !is_digit_at(at + key.size())) return true;
+  }
+  return false;
+}
+
 class KeyTracer {
  public:
   KeyTracer(const StageSources& sources, const FactCheck& check)
@@ -114,7 +125,31 @@ class KeyTracer {
         return {KeyStage::unknown, fmt::format("{}, but {} sent its text to {}", fate.where,
                                                message.program, message.topic)};
     }
+    if (fate.stage != KeyStage::never_sent) return fate;
+    for (const FollowedMessage* const message : without_key()) {
+      if (has_text(message->body, failed.key))
+        return {
+            KeyStage::unknown,
+            fmt::format("a message to {} has its text, but in another format than the other keys",
+                        message->topic)};
+    }
     return fate;
+  }
+
+  // Returns the messages of the carriers in which no key of the check was found.
+  const KeyMessages& without_key() const {
+    if (without_key_) return *without_key_;
+    std::set<std::size_t> found;
+    for (const FactLine& line : sources_.facts.at(check_.fact).lines()) {
+      for (const auto& [topic, carrier] : index_.carriers())
+        found.merge(index_.find(topic, line.key).value_or(std::set<std::size_t>()));
+    }
+    KeyMessages& others = without_key_.emplace();
+    for (std::size_t index = 0; const FollowedMessage& message : sources_.ledger.messages) {
+      if (!found.contains(index++) && index_.carriers().contains(message.topic))
+        others.push_back(&message);
+    }
+    return others;
   }
 
   void narrow(const auto& is_wanted) {
@@ -210,6 +245,7 @@ class KeyTracer {
   const FactCheck& check_;
   std::vector<std::string> arrived_;
   KeyIndex index_;
+  mutable std::optional<KeyMessages> without_key_;
   std::vector<const FollowedReader*> readers_;  // Those of the topics that carry the keys.
   std::vector<const FollowedReader*> targets_;  // Those of them that the check is about.
 };

@@ -131,7 +131,12 @@ std::optional<std::int64_t> finished_ns(const FollowedReader& reader,
 
 KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
                 const MessageLedger& ledger, std::span<const BrokerRecord> brokers) {
-  if (const std::optional<KeyFate> fate = stop_in_consumer(message, reader)) return *fate;
+  if (const std::optional<KeyFate> fate = stop_in_consumer(message, reader)) {
+    // A client applies its own filter too, before the listener.
+    if (fate->stage != KeyStage::not_applied || reader.filters.size() < 2) return *fate;
+    return {KeyStage::unknown, fmt::format("{}, and the group {} has used different filters",
+                                           fate->where, reader.group)};
+  }
   const auto place = std::ranges::find(message.places, message.topic, &FinalPlace::topic);
   if (place != message.places.end()) return stop_in_queue(message, reader, *place);
   const auto acked = std::ranges::find_if(message.attempts, &WireAttempt::is_acked);
@@ -177,6 +182,13 @@ KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
                                                 : KeyStage::stored_twice,
              fmt::format("{} got it at {} and {}", reader.group, duration_text(first.at_ns),
                          duration_text(last.at_ns))};
+  }
+  const auto has_no_id = [](const FollowedMessage* message) { return message->id.empty(); };
+  if (sends.size() > usual_messages && std::ranges::any_of(messages, has_no_id)) {
+    return {KeyStage::unknown,
+            fmt::format(
+                "{} sent it at {} without a message id, so its code or its client has repeated it",
+                messages.back()->program, in_a_list(sends))};
   }
   if (sends.size() > usual_messages)
     return {KeyStage::sent_twice,

@@ -185,6 +185,9 @@ def stages(session):
     expect("lost", None, [POWER_LOSS], billing=late, conf=ASYNC, phases={"warm": "2 s"})
     for stage, how in [("sent-twice", "as-new"), ("stored-twice", "as-same")]:
         expect(stage, None, [LOST_ANSWER], "once", customers=customers("--repeats", how), billing=billing())
+    anonymous = customers("--repeats", "as-new", "--without-ids")
+    expect("unknown", None, [LOST_ANSWER], "once", customers=anonymous, billing=billing())
+    expect("unknown", ["7"], customers=customers("--renames", "7"))
     expect("redelivered", None, [shop.KILL], "once", billing=billing())
     expect("retried", ["7"], (), "once", billing=billing("--retries", "7"))
 

@@ -102,6 +102,10 @@ def place(broker, orders, attempt, options):
     """Returns true if the shop accepts the orders."""
     fields = send_fields(orders[0], attempt, options)
     body = batch_of(orders) if options.batch > 1 else str(orders[0]).encode()
+    if options.renames in orders:
+        body, fields["properties"] = b"ORD" + body, ""
+    if options.without_ids:
+        fields |= {"properties": "", "bornTimestamp": time.time_ns() // 1_000_000 + attempt}
     if options.one_way:
         broker.write(SEND, fields, body, flag=2)
     if options.one_way or options.omits in orders:
@@ -241,6 +245,8 @@ def main():
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
     parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
     parser.add_argument("--also-charges", action="store_true", help="it charges what it forwards")
+    parser.add_argument("--renames", type=int, help="it sends this order in another format")
+    parser.add_argument("--without-ids", action="store_true")
     parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
     parser.add_argument("--drops", help="it receives this order, and does not charge it")
     parser.add_argument("--jumps", type=int, help="it does not pull this offset")
