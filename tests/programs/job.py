@@ -100,6 +100,10 @@ def modes(session):
     runs = run(session, "a service that uses only one of two groups fails", [*JOB, "--conf", "b.conf"], 1)
     failed = {name: each["signature"] for name, each in runs.items() if each["verdict"] != "pass"}
     session.check("when that is destroyed", failed == {"host-destroyed": "liveness/application-stalled"})
+    (session.folder / "b.conf").write_text("brokerName=b")
+    words = [*JOB, "--conf", "b.conf", "--faults", "unstored-sends-a"]
+    runs = run(session, "the row of one group can be selected", words, 0)
+    session.check("alone", runs.keys() == {"no-faults", "unstored-sends-a"})
 
 
 def guards(session):

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <cstdio>
+#include <functional>
 
 #include "engine/types/present.hpp"
 #include "reports/record/numbers.hpp"

@@ -258,7 +258,8 @@ std::vector<std::string> select_application_faults(const std::string& selection,
            std::ranges::find_first_of(wanted, names) == wanted.end();
   });
   for (const std::string& name : absent) {
-    if (std::ranges::count(known, name) == 0)
+    // That fault has a row for each broker group, but only in the second step.
+    if (std::ranges::count(known, name) == 0 && !name.starts_with(kUnstoredSends))
       throw InputError(
           single_line("--faults: " +
                       fmt::format("an application has no fault '{}'; use basic, all, or some of {}",

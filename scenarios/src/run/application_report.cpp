@@ -68,8 +68,12 @@ class ApplicationJudge {
     has_progress_ = report_.doubts.empty() && report_.stalls.empty() && !report_.cluster_is_down;
     if (spec_.checks.empty() && cluster_.drill.measures_programs()) judge_without_checks();
     const bool is_waived = !spec_.checks.empty() && progress_facts_of(cluster_).empty();
-    if (span_ && has_progress_ && !is_waived && report_.doubts.empty() && report_.stalls.empty())
+    if (span_ && !report_.cluster_is_down && !is_waived && report_.stalls.empty()) {
+      // An earlier doubt about the progress says enough, but a stall says more.
+      const std::vector<reports::Doubt> earlier = report_.doubts;
       judge_senders(cluster_, *span_, report_);
+      if (!earlier.empty()) report_.doubts = earlier;
+    }
     for (const reports::FactCheck& check : checks_of(cluster_)) judge_check(check);
     const auto has_examined = [](const reports::CheckReport& each) { return each.examined > 0; };
     if (!spec_.checks.empty() && report_.doubts.empty() &&

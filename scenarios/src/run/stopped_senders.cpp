@@ -43,12 +43,24 @@ bool has_resumed(const std::vector<std::int64_t>& times_ns, const reports::Fault
   return times_ns.back() > span.over_ns + kStreamMarginNs;
 }
 
+// A fault without an end, such as a destroyed host, can stop a producer some time after it began.
+bool has_given_up(const std::pair<std::string, std::string>& sender, const SendStream& stream,
+                  const reports::MessageLedger& ledger, const reports::FaultSpan& span) {
+  const std::int64_t last_ns = stream.sent_ns.back();
+  return span.load_end_ns - last_ns > reports::kRecoveryPatienceNs &&
+         std::ranges::any_of(ledger.messages, [&](const reports::FollowedMessage& each) {
+           return each.attempts.back().sent_ns > last_ns &&
+                  sender == std::pair(each.program, each.topic);
+         });
+}
+
 void add_stopped_sends(const Cluster& cluster, const reports::FaultSpan& span,
                        std::vector<StoppedSender>& stopped) {
   const auto& streams = cluster.wire.keeper.streams();
   std::set<std::string> served_topics;
   for (const auto& [sender, stream] : streams) {
     if (has_resumed(stream.sent_ns, span) &&
+        !has_given_up(sender, stream, cluster.wire.keeper.ledger(), span) &&
         !makes_own_load(cluster.commands.named(sender.first).spec, cluster.wire))
       served_topics.insert(sender.second);
   }
@@ -59,8 +71,9 @@ void add_stopped_sends(const Cluster& cluster, const reports::FaultSpan& span,
     const auto& [name, topic] = sender;
     const CommandNode& program = cluster.commands.named(name);
     const CommandRole role = program.spec.role;
-    if ((role != CommandRole::client && role != CommandRole::server) ||
-        has_resumed(stream.sent_ns, span) ||
+    const bool is_working = has_resumed(stream.sent_ns, span) &&
+                            !has_given_up(sender, stream, cluster.wire.keeper.ledger(), span);
+    if ((role != CommandRole::client && role != CommandRole::server) || is_working ||
         std::ranges::none_of(stream.broker_groups, is_writable))
       continue;
     const std::optional<std::int64_t> pause_ns = usual_pause_before(stream.sent_ns, span.first_ns);
