@@ -235,7 +235,7 @@ std::vector<BriefNote> check_notes(const DrillResult& result,
     }
     const std::string prefix = prefix_of_cell(result, text_of(cell->id));
     if (faults.empty())
-      return {{"Faults", prefix + "a check fails without any fault. Solve that first."}};
+      return {{"Faults", prefix + "the run fails without any fault. Solve that first."}};
     if (notes.empty()) {
       notes.push_back(
           {"Faults", fmt::format("{}{} (seed {}).", prefix, in_a_list(faults), run->seed)});
