@@ -191,8 +191,14 @@ class KeyTracer {
     const auto carrier = index_.carriers().find(reader.topic);
     const std::size_t usual =
         carrier == index_.carriers().end() ? 1 : carrier->second.usual_messages;
-    if (check_.kind == CheckKind::once) return repetition_of(*messages, reader, usual);
-    if (messages->empty()) return fate_before(reader.topic, failed, depth);
+    if (check_.kind == CheckKind::once)
+      return repetition_at(reader, *messages, usual, failed, depth);
+    if (messages->empty()) {
+      if (!sources_.ledger.undecoded.empty()) return {KeyStage::unknown, why_untraced()};
+      return fate_before(reader.topic, failed, depth)
+          .value_or(
+              KeyFate{KeyStage::never_sent, fmt::format("no message to {} had it", reader.topic)});
+    }
     if (check_.kind == CheckKind::in_order)
       return fate_of_late_key(*messages->front(), reader, failed);
     if (check_.kind == CheckKind::only) return fate_of_unexpected_key(*messages->front(), reader);
@@ -200,23 +206,39 @@ class KeyTracer {
     for (const FollowedMessage* const message : *messages)
       fates.push_back(stop_of(*message, reader, sources_.ledger, sources_.brokers));
     // If one message is enough, the others repeat it. Otherwise any of them can be the needed one.
-    if (usual == 1) return std::ranges::max(fates, {}, &KeyFate::stage);
-    if (fates.size() < usual)
-      fates.push_back({KeyStage::never_sent, "it has fewer messages than other keys"});
-    return agreed(fates);
+    KeyFate fate = usual == 1 ? std::ranges::max(fates, {}, &KeyFate::stage) : agreed(fates);
+    if (fates.size() < usual && fate.stage != KeyStage::unknown)
+      return {KeyStage::unknown, fate.where + ", but most keys have more messages"};
+    if (fate.stage >= KeyStage::lost) return fate;
+    // A failed send is the sender's mistake only if it has ended its work on the earlier message.
+    const std::optional<KeyFate> earlier = fate_before(reader.topic, failed, depth);
+    return earlier && earlier->stage != KeyStage::not_applied ? *earlier : fate;
   }
 
-  // The program that should have sent the key may itself get it from another topic.
-  KeyFate fate_before(const std::string& topic, const FailedKey& failed, std::size_t depth) const {
-    if (!sources_.ledger.undecoded.empty()) return {KeyStage::unknown, why_untraced()};
+  KeyFate repetition_at(const FollowedReader& reader, const KeyMessages& messages,
+                        std::size_t usual, const FailedKey& failed, std::size_t depth) const {
+    const std::optional<KeyFate> earlier =
+        messages.size() > 1 ? fate_before(reader.topic, failed, depth) : std::nullopt;
+    if (!earlier || earlier->stage >= KeyStage::delivered_once)
+      return repetition_of(messages, reader, usual);
+    KeyFate fate = repetition_of(messages, reader, 1);
+    if (fate.stage == KeyStage::sent_twice) fate.where += "; one step earlier, " + earlier->where;
+    return fate;
+  }
+
+  // Returns the fate at the previous step, if the topic's sender gets its keys from another topic.
+  std::optional<KeyFate> fate_before(const std::string& topic, const FailedKey& failed,
+                                     std::size_t depth) const {
+    const auto carrier = index_.carriers().find(topic);
+    if (carrier == index_.carriers().end() || depth >= readers_.size() ||
+        (check_.kind != CheckKind::every && check_.kind != CheckKind::once))
+      return std::nullopt;
     std::vector<KeyFate> fates;
     for (const FollowedReader* const earlier : readers_) {
-      if (check_.kind == CheckKind::every && earlier->topic != topic && depth < readers_.size() &&
-          has_any_of(*earlier, index_.carriers().at(topic).senders))
+      if (earlier->topic != topic && has_any_of(*earlier, carrier->second.senders))
         fates.push_back(fate_at(*earlier, failed, depth + 1));
     }
-    if (!fates.empty()) return agreed(fates);
-    return {KeyStage::never_sent, fmt::format("no message to {} had it", topic)};
+    return fates.empty() ? std::nullopt : std::optional(agreed(fates));
   }
 
   static KeyFate fate_of_unexpected_key(const FollowedMessage& message,

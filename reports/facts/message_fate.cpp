@@ -52,6 +52,13 @@ std::optional<KeyFate> stop_in_consumer(const FollowedMessage& message,
     if (!reader.has(event)) continue;
     if (event.kind == FateEvent::sent_back) sent_back.insert(event.reconsume_times);
     if (event.kind == FateEvent::committed && !sent_back.contains(event.reconsume_times)) {
+      // The Go client takes a refusal of that request for a success.
+      if (event.asks_for_retry) {
+        return KeyFate{KeyStage::retrying,
+                       fmt::format("no broker confirmed the request of {} for a retry, but its "
+                                   "client committed the offset at {}",
+                                   event.program, duration_text(event.at_ns))};
+      }
       return KeyFate{KeyStage::not_applied, fmt::format("{} committed its offset at {}",
                                                         event.program, duration_text(event.at_ns))};
     }
@@ -195,6 +202,9 @@ KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
             fmt::format("{} sent it at {}", messages.back()->program, in_a_list(sends))};
   if (again) return *again;
   if (sends.empty()) return {KeyStage::unknown, "no delivery to " + reader.group + " was seen"};
+  if (sends.size() > 1)
+    return {KeyStage::unknown, fmt::format("{} sent it at {}, but most keys have several messages",
+                                           messages.back()->program, in_a_list(sends))};
   return {KeyStage::delivered_once, reader.group + " got no message with it twice"};
 }
 

@@ -52,6 +52,7 @@ struct MessageEvent {
   std::int32_t reconsume_times = 0;
   bool is_retry = false;  // It came from a retry topic.
   bool is_popped = false;
+  bool asks_for_retry = false;  // Its receiver has tried to send it back, with or without success.
 };
 
 // A record of a message that a queue of the final store leads to.

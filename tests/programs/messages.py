@@ -212,6 +212,37 @@ def two_consumers(session):
     session.check("but then either can be the cause", failed_keys(result) == {"7": "unknown"})
 
 
+def pipelines(session):
+    def expect(name, stage, options, faults=(), kind="every"):
+        programs = {
+            "relay": billing("--forwards", "bills", "--group", "relay", *options) | {"facts": {}},
+            "billing": billing("--topic", "bills"),
+        }
+        topics = {"orders": {"queues": 1}, "bills": {"queues": 1}}
+        job = drill(session, faults, [EVERY | {"once": kind == "once"}], programs, topics=topics)
+        runs = run(session, f"a relay that {name} fails", job, 1)
+        result = runs.get("plan") or runs[""]
+        found = set(failed_keys(result, kind).values())
+        session.check(f"as {stage}", found == {stage}, f"{check_of(result, kind)}")
+
+    expect("ignores a refused send", "unconfirmed", ["--misroutes", "7"])
+    gives_back = ["--misroutes", "7", "--refuses", "7", "--reconsume-times", "0"]
+    expect("gives that message back", "dead", gives_back)
+    expect("is killed", "sent-twice", [], [shop.KILL | {"on": "relay"}], "once")
+
+    # The broker is read-only for a while, and the consumer commits although its retry was refused.
+    change = {"do": "operator.reconfigure", "on": "broker-a", "for": "0 s"}
+    faults = [
+        change | {"set": {"brokerPermission": bits}, "when": when} for bits, when in [(4, "0 s"), (6, "15 s")]
+    ]
+    job = drill(session, faults, [EVERY], {"billing": billing("--refuses", "8", "--work", "1.5")})
+    result = run(session, "a refused retry fails", job, 1)["plan"]
+    session.check(
+        "not in the listener", failed_keys(result) == {"8": "retrying"}, f"{check_of(result, 'every')}"
+    )
+    session.check("and no broker has taken it back", messages_of(result)["retried"] == 0)
+
+
 def aims(session):
     def killed_at(point, on="billing", **programs):
         fault = {"do": "process.kill", "on": on, "when": {"message": point}, "for": "1 s"}
@@ -256,6 +287,13 @@ def aims(session):
 if __name__ == "__main__":
     sys.exit(
         shop.main(
-            kinds_of_sends, without_patterns, idle_consumers, several_producers, stages, two_consumers, aims
+            kinds_of_sends,
+            without_patterns,
+            idle_consumers,
+            several_producers,
+            stages,
+            two_consumers,
+            pipelines,
+            aims,
         )
     )

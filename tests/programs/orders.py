@@ -193,7 +193,10 @@ def consume(options):
             header, body = broker.ask(PULL, queue | pull)
             for offset, times, order in records(body):
                 if options.forwards:
+                    # A broker refuses a send to a queue that its topic lacks.
+                    queue_id = 999 if order == options.misroutes else 0
                     fields = send_fields(int(order), 0, options) | {"topic": options.forwards}
+                    fields |= {"queueId": queue_id, "properties": f"UNIQ_KEY\1{time.time_ns()}\2"}
                     broker.ask(SEND, fields, order.encode())
                 is_wanted = order != options.drops and (order != options.refuses or times > 0)
                 if is_wanted and (not options.forwards or options.also_charges):
@@ -243,6 +246,7 @@ def main():
     parser.add_argument("--late", type=int, default=0, help="it charges each order after this many more")
     parser.add_argument("--topic", default="orders", help="the topic to send to, or to consume")
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
+    parser.add_argument("--misroutes", help="the broker refuses it when it forwards this order")
     parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
     parser.add_argument("--also-charges", action="store_true", help="it charges what it forwards")
     parser.add_argument("--renames", type=int, help="it sends this order in another format")

@@ -98,15 +98,16 @@ void install_programs(const RealOptions& options, const std::string& logs,
         " Without checks, only messages that got SEND_OK count. A failed or one-way send can "
         "vanish unnoticed.";
   experiment.facts.notes.put_first(reports::NoteKind::notice, note);
-  // RocketMQ counts that name among its system topics, and refuses to change them.
+  // RocketMQ counts those names among its system topics, and refuses to change them.
   for (const scenarios::TopicSpec& topic : experiment.drill.topics) {
-    if (std::ranges::count(experiment.cells.front().brokers, topic.name,
-                           &BrokerConfiguration::broker_name) == 0)
-      continue;
+    const auto has_its_name = [&topic](const BrokerConfiguration& broker) {
+      return topic.name == broker.broker_name || topic.name == broker.broker_cluster_name;
+    };
+    if (std::ranges::none_of(experiment.cells.front().brokers, has_its_name)) continue;
     experiment.facts.notes.add(
         reports::NoteKind::difference,
-        fmt::format("The topic {} has the name of a broker, so it keeps the single queue of that "
-                    "broker's own topic. Rename one of them.",
+        fmt::format("The topic {} has the name of a broker or its cluster, so it keeps the queues "
+                    "of RocketMQ's own topic with that name. Rename one of them.",
                     topic.name));
   }
 }

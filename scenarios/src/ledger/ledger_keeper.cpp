@@ -84,6 +84,8 @@ void LedgerKeeper::take_request(const BrokerLink& link, OpenRequest& request, st
   const RemotingCommand& command = request.command;
   if (is_send_request(command)) take_send(link, request);
   if (command.is(RequestCode::end_transaction)) take_transaction_end(link, command);
+  if (MessageEvent* const delivery = delivery_returned_by(link, command))
+    delivery->asks_for_retry = true;
   if (command.is(RequestCode::heart_beat)) take_heartbeat(link, command);
   if (is_pull_request(command) || command.head.code == kPopMessageCode) take_pull(link, command);
   commit(link, command);
@@ -341,18 +343,33 @@ bool LedgerKeeper::take_delivery(const BrokerLink& link, const RemotingCommand& 
   return true;
 }
 
-void LedgerKeeper::take_send_back(const BrokerLink& link, std::string_view group,
-                                  std::size_t message) {
+MessageEvent* LedgerKeeper::delivery_returned_by(const BrokerLink& link,
+                                                 const RemotingCommand& request) {
+  if (!request.is(RequestCode::consumer_send_msg_back)) return nullptr;
+  const auto found = by_place_.find({link.broker_group, header_number(request, "offset")});
+  return found == by_place_.end()
+             ? nullptr
+             : last_delivery(link, header_field(request, "group"), found->second);
+}
+
+MessageEvent* LedgerKeeper::last_delivery(const BrokerLink& link, std::string_view group,
+                                          std::size_t message) {
   std::vector<MessageEvent>& events = ledger_.messages[message].events;
   const auto delivery = std::find_if(events.rbegin(), events.rend(), [&](const MessageEvent& each) {
     return each.kind == MessageEvent::Kind::delivered && each.group == group &&
            each.program == link.program;
   });
-  if (delivery == events.rend()) return;
+  return delivery == events.rend() ? nullptr : &*delivery;
+}
+
+void LedgerKeeper::take_send_back(const BrokerLink& link, std::string_view group,
+                                  std::size_t message) {
+  const MessageEvent* const delivery = last_delivery(link, group, message);
+  if (delivery == nullptr) return;
   MessageEvent event = *delivery;
   event.kind = MessageEvent::Kind::sent_back;
   event.at_ns = now_ns_;
-  events.push_back(std::move(event));
+  ledger_.messages[message].events.push_back(std::move(event));
 }
 
 LedgerKeeper::Position LedgerKeeper::position_of(const BrokerLink& link,

@@ -70,6 +70,10 @@ class LedgerKeeper {
   void take_pull(const BrokerLink& link, const RemotingCommand& request);
   bool take_delivery(const BrokerLink& link, const RemotingCommand& request,
                      const DecodedRecord& record);
+  reports::MessageEvent* delivery_returned_by(const BrokerLink& link,
+                                              const RemotingCommand& request);
+  reports::MessageEvent* last_delivery(const BrokerLink& link, std::string_view group,
+                                       std::size_t message);
   void take_send_back(const BrokerLink& link, std::string_view group, std::size_t message);
   void commit(const BrokerLink& link, const RemotingCommand& request);
   static Position position_of(const BrokerLink& link, const RemotingCommand& request);

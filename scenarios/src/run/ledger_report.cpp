@@ -123,20 +123,27 @@ bool is_unfinished(const reports::FollowedMessage& message, const reports::Follo
   return position == reader.positions.end() || position->second <= place->queue_offset;
 }
 
-// Returns true if the group has sent back every message that was sent after that time.
-bool rejects_all_since(std::int64_t time_ns, const reports::FollowedReader& reader,
-                       const reports::MessageLedger& ledger) {
+// Returns a stall if the group has sent back some of the messages since that time, and finished
+// none.
+std::optional<std::string> rejection_since(std::int64_t time_ns,
+                                           const reports::FollowedReader& reader,
+                                           const reports::MessageLedger& ledger) {
   constexpr std::int64_t kRejectedMin = 3;
   const auto is_send_back = [&reader](const reports::MessageEvent& each) {
     return each.kind == reports::MessageEvent::Kind::sent_back && reader.has(each);
   };
+  std::int64_t sent = 0;
   std::int64_t rejected = 0;
   for (const reports::FollowedMessage& message : ledger.messages) {
     if (message.topic != reader.topic || message.attempts.front().sent_ns <= time_ns) continue;
-    if (finished_ns(reader, message)) return false;
+    if (finished_ns(reader, message)) return std::nullopt;
+    ++sent;
     rejected += std::ranges::any_of(message.events, is_send_back) ? 1 : 0;
   }
-  return rejected >= kRejectedMin;
+  if (rejected < kRejectedMin) return std::nullopt;
+  return fmt::format(
+      "the consumer group {} has finished none of the {} of {}, and has sent back {}", reader.group,
+      reports::counted(sent, "new message"), reader.topic, reports::count_text(rejected));
 }
 
 // Without checks, only the ledger shows a consumer that has stopped working. A client's last
@@ -158,9 +165,8 @@ void find_stuck_consumers(const Cluster& cluster, reports::ApplicationReport& re
     const std::int64_t open = std::ranges::count_if(ledger.messages, [&](const auto& message) {
       return is_unfinished(message, reader, commits);
     });
-    if (rejects_all_since(cluster.faults.latest_began_ns(), reader, ledger))
-      report.stalls.push_back(fmt::format(
-          "the consumer group {} sends back every new message of {}", reader.group, reader.topic));
+    if (const auto stall = rejection_since(cluster.faults.latest_began_ns(), reader, ledger))
+      report.stalls.push_back(*stall);
     if (!has_server || open == 0) continue;
     report.stalls.push_back(fmt::format("the consumer group {} has not {} {} of {}", reader.group,
                                         commits ? "committed" : "received",
