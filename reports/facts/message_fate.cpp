@@ -101,6 +101,59 @@ KeyFate stop_in_queue(const FollowedMessage& message, const FollowedReader& read
           fmt::format("{}, and the group {} is at {}", at, reader.group, position->second)};
 }
 
+std::string times_text(std::span<const std::int64_t> times_ns) {
+  constexpr std::size_t kTimesListed = 4;
+  if (times_ns.size() > kTimesListed) {
+    return fmt::format("{} times from {} to {}", times_ns.size(), duration_text(times_ns.front()),
+                       duration_text(times_ns.back()));
+  }
+  std::vector<std::string> texts;
+  for (const std::int64_t at_ns : times_ns) texts.push_back(duration_text(at_ns));
+  return "at " + in_a_list(texts);
+}
+
+std::vector<std::int64_t> times_of(std::span<const MessageEvent> events, FateEvent kind) {
+  std::vector<std::int64_t> times_ns;
+  for (const MessageEvent& event : events) {
+    if (event.kind == kind) times_ns.push_back(event.at_ns);
+  }
+  return times_ns;
+}
+
+// Names each step that can have made a second record of the message.
+std::string origins_of_copies(const FollowedMessage& message) {
+  std::vector<std::int64_t> sent_ns;
+  for (const WireAttempt& attempt : message.attempts) sent_ns.push_back(attempt.sent_ns);
+  const bool is_sent_once = sent_ns.size() == 1;
+  std::string text = fmt::format("{} sent it {}", message.program,
+                                 is_sent_once ? "only once" : times_text(sent_ns));
+  const auto commits = times_of(message.events, FateEvent::transaction_committed);
+  const auto checks = times_of(message.events, FateEvent::transaction_checked);
+  if (commits.size() > 1) {
+    text += "; its transaction was committed " + times_text(commits);
+    if (!checks.empty()) text += ", and the broker asked about it " + times_text(checks);
+  } else if (message.delay_level > 0 || message.delay_ms > 0) {
+    text += is_sent_once ? ", and the broker released the delayed message again"
+                         : ", and a broker can also release a delayed message again";
+  }
+  return text;
+}
+
+KeyFate repetition_in(const FollowedMessage& message, const FollowedReader& reader,
+                      std::span<const MessageEvent> deliveries) {
+  const std::string got = fmt::format("{} got it {}", reader.group,
+                                      times_text(times_of(deliveries, FateEvent::delivered)));
+  const auto is_sent_back = [&reader](const MessageEvent& each) {
+    return each.kind == FateEvent::sent_back && reader.has(each);
+  };
+  if (std::ranges::any_of(message.events, is_sent_back)) return {KeyStage::retried, got};
+  const auto is_first_record = [&first = deliveries.front()](const MessageEvent& each) {
+    return each.is_popped || (each.queue == first.queue && each.queue_offset == first.queue_offset);
+  };
+  if (std::ranges::all_of(deliveries, is_first_record)) return {KeyStage::redelivered, got};
+  return {KeyStage::stored_twice, fmt::format("{}; {}", got, origins_of_copies(message))};
+}
+
 }  // namespace
 
 std::string_view name_of(KeyStage stage) {
@@ -175,20 +228,7 @@ KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
     const std::vector<MessageEvent> deliveries = deliveries_to(reader, *message);
     if (deliveries.empty()) continue;
     sends.push_back(duration_text(message->attempts.front().sent_ns));
-    if (deliveries.size() == 1) continue;
-    const MessageEvent& first = deliveries.front();
-    const MessageEvent& last = deliveries.back();
-    const bool is_same_record =
-        last.queue == first.queue && last.queue_offset == first.queue_offset;
-    const bool was_sent_back =
-        std::ranges::any_of(message->events, [&reader](const MessageEvent& each) {
-          return each.kind == FateEvent::sent_back && reader.has(each);
-        });
-    again = {was_sent_back                      ? KeyStage::retried
-             : is_same_record || last.is_popped ? KeyStage::redelivered
-                                                : KeyStage::stored_twice,
-             fmt::format("{} got it at {} and {}", reader.group, duration_text(first.at_ns),
-                         duration_text(last.at_ns))};
+    if (deliveries.size() > 1) again = repetition_in(*message, reader, deliveries);
   }
   const auto has_no_id = [](const FollowedMessage* message) { return message->id.empty(); };
   if (sends.size() > usual_messages && std::ranges::any_of(messages, has_no_id)) {

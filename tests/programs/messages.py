@@ -192,6 +192,22 @@ def stages(session):
     expect("retried", ["7"], (), "once", billing=billing("--retries", "7"))
 
 
+def copies(session):
+    # The broker saves late that it has released a delayed message, or has seen a commit.
+    kill = BROKER_KILL | {"when": {"fact": "billed", "occurrence": 10}}
+    for fault, options, origin in [
+        (LOST_ANSWER, ["--repeats", "as-same"], "customers sent it at "),
+        (kill, ["--property", "DELAY=1"], "only once, and the broker released"),
+        (kill, ["--transactions", "--commits", "--special", "1"], "only once; its transaction was committed"),
+    ]:
+        consumer = billing() | {"facts": {"billed": r"^billed (\d+)"}}
+        programs = {"customers": customers(*options), "billing": consumer, "checker": service("answer")}
+        job = drill(session, [fault], [EVERY | {"once": True}], programs, phases={"hold": "70 s"})
+        keys = check_of(run(session, f"a copy with {options} fails", job, 1)["plan"], "once")["keys"]
+        places = [key["where"] for key in keys if key["stage"] == "stored-twice"]
+        session.check("and its origin is named", places and all(origin in each for each in places), f"{keys}")
+
+
 def two_consumers(session):
     # The first consumer drops an order, and also passes it on. The second one writes elsewhere.
     topics = {"orders": {"queues": 1}, "mails": {"queues": 1}}
@@ -292,6 +308,7 @@ if __name__ == "__main__":
             idle_consumers,
             several_producers,
             stages,
+            copies,
             two_consumers,
             pipelines,
             aims,

@@ -78,11 +78,11 @@ class Master(Broker):
 
 def send_fields(order, attempt, options):
     properties = f"UNIQ_KEY\1{order}-{attempt}\2KEYS\1{order}\2"
-    if options.property and order % 10 == 0:
+    if options.property and order % options.special == 0:
         properties += options.property.replace("=", "\1") + "\2"
     fields = {"producerGroup": "shop", "topic": options.topic, "defaultTopic": "TBW102", "queueId": 0}
     fields |= {"defaultTopicQueueNums": 1, "sysFlag": 0, "bornTimestamp": 0, "flag": 0}
-    if options.transactions and order % 10 == 0:
+    if options.transactions and order % options.special == 0:
         properties += "TRAN_MSG\1true\2PGROUP\1shop\2"
         fields |= {"sysFlag": PREPARED, "bornTimestamp": time.time_ns() // 1_000_000}
     return fields | {"properties": properties}
@@ -140,12 +140,13 @@ def answer(options):
     broker = Broker(options.broker, timeout=None)
     heartbeat = {"clientID": "checker", "producerDataSet": [{"groupName": "shop"}], "consumerDataSet": []}
     while True:
-        broker.write(HEARTBEAT, {}, json.dumps(heartbeat).encode())
         try:
+            broker.write(HEARTBEAT, {}, json.dumps(heartbeat).encode())
             while (header := broker.read()[0])["code"] != CHECK_TRANSACTION:
                 pass
-        except struct.error:
-            broker.stream = None  # The broker has closed an idle connection.
+        except (OSError, struct.error):
+            broker.stream = None  # The broker is down, or has closed an idle connection.
+            time.sleep(0.25)
             continue
         outcome = {
             "commitOrRollback": ROLLBACK if options.forgets else COMMIT,
@@ -228,6 +229,7 @@ def main():
     parser.add_argument("--never-reconnects", action="store_true")
     parser.add_argument("--property", help="each tenth message has this NAME=VALUE")
     parser.add_argument("--transactions", action="store_true", help="each tenth message stays a half message")
+    parser.add_argument("--special", type=int, default=10, help="replaces the ten in those two options")
     parser.add_argument("--forgets", action="store_true", help="it rolls each transaction back")
     parser.add_argument("--refuses", help="its first attempt at this order fails")
     parser.add_argument("--group", default="billing")
