@@ -209,6 +209,10 @@ class KeyTracer {
     KeyFate fate = usual == 1 ? std::ranges::max(fates, {}, &KeyFate::stage) : agreed(fates);
     if (fates.size() < usual && fate.stage != KeyStage::unknown)
       return {KeyStage::unknown, fate.where + ", but most keys have more messages"};
+    if (fate.stage == KeyStage::not_applied) {
+      if (const std::optional<std::string> clause = unfinished_return(*messages, reader, fates))
+        return {KeyStage::unknown, fmt::format("{}, but {}", fate.where, *clause)};
+    }
     if (fate.stage >= KeyStage::lost) return fate;
     // A failed send is the sender's mistake only if it has ended its work on the earlier message.
     const std::optional<KeyFate> earlier = fate_before(reader.topic, failed, depth);

@@ -59,8 +59,10 @@ std::optional<KeyFate> stop_in_consumer(const FollowedMessage& message,
                                    "client committed the offset at {}",
                                    event.program, duration_text(event.at_ns))};
       }
-      return KeyFate{KeyStage::not_applied, fmt::format("{} committed its offset at {}",
-                                                        event.program, duration_text(event.at_ns))};
+      return KeyFate{
+          KeyStage::not_applied,
+          fmt::format("{} committed its offset at {}{}", event.program, duration_text(event.at_ns),
+                      sent_back.empty() ? "" : ", after it had got a retry")};
     }
     if (event.kind != FateEvent::committed) last = &event;
   }
@@ -120,13 +122,31 @@ std::vector<std::int64_t> times_of(std::span<const MessageEvent> events, FateEve
   return times_ns;
 }
 
+// Says who has made the attempts, and when.
+std::string sends_text(std::span<const WireAttempt> attempts) {
+  std::vector<std::string> senders;
+  std::vector<std::int64_t> sent_ns;
+  for (const WireAttempt& attempt : attempts) {
+    if (std::ranges::count(senders, attempt.program) == 0) senders.push_back(attempt.program);
+    sent_ns.push_back(attempt.sent_ns);
+  }
+  return fmt::format("{} sent it {}", in_a_list(senders),
+                     sent_ns.size() == 1 ? "only once" : times_text(sent_ns));
+}
+
+std::string end_of_transaction(const FollowedMessage& message) {
+  const auto rollbacks = times_of(message.events, FateEvent::transaction_rolled_back);
+  if (rollbacks.empty()) return ", and no commit followed";
+  const auto checks = times_of(message.events, FateEvent::transaction_checked);
+  const bool was_asked = !checks.empty() && checks.front() <= rollbacks.front();
+  return fmt::format(", and it was rolled back at {}{}", duration_text(rollbacks.front()),
+                     was_asked ? ", after the broker had asked about it" : "");
+}
+
 // Names each step that can have made a second record of the message.
 std::string origins_of_copies(const FollowedMessage& message) {
-  std::vector<std::int64_t> sent_ns;
-  for (const WireAttempt& attempt : message.attempts) sent_ns.push_back(attempt.sent_ns);
-  const bool is_sent_once = sent_ns.size() == 1;
-  std::string text = fmt::format("{} sent it {}", message.program,
-                                 is_sent_once ? "only once" : times_text(sent_ns));
+  const bool is_sent_once = message.attempts.size() == 1;
+  std::string text = sends_text(message.attempts);
   const auto commits = times_of(message.events, FateEvent::transaction_committed);
   const auto checks = times_of(message.events, FateEvent::transaction_checked);
   if (commits.size() > 1) {
@@ -205,14 +225,14 @@ KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
       fmt::format("the send of {} at {} {}", message.program, duration_text(attempt.sent_ns),
                   attempt.is_acked() ? "got SEND_OK" : answer_words(attempt));
   if (message.is_transactional && !message.is_committed() && attempt.is_acked())
-    return {KeyStage::rolled_back, send + ", and no commit followed"};
+    return {KeyStage::rolled_back, send + end_of_transaction(message)};
   const BrokerRecord& broker = brokers[static_cast<std::size_t>(attempt.broker)];
   const auto group = static_cast<std::size_t>(broker.group);
   if (group >= ledger.stores_read.size() || !ledger.stores_read[group])
     return {KeyStage::unknown, send + ", and the store could not be read"};
   if (!message.places.empty() && message.is_deferred()) {
     if (message.is_transactional && !message.is_committed())
-      return {KeyStage::rolled_back, send + ", and no commit followed"};
+      return {KeyStage::rolled_back, send + end_of_transaction(message)};
     return {KeyStage::waiting,
             fmt::format("{}, and it is still in {}", send, message.places.back().topic)};
   }
@@ -220,32 +240,60 @@ KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
   return {KeyStage::lost, fmt::format("{} from {}", send, broker.name)};
 }
 
+std::optional<std::string> unfinished_return(std::span<const FollowedMessage* const> messages,
+                                             const FollowedReader& reader,
+                                             std::span<const KeyFate> fates) {
+  std::int64_t received_ns = INT64_MAX;
+  for (const FollowedMessage* const message : messages) {
+    for (const MessageEvent& delivery : deliveries_to(reader, *message))
+      received_ns = std::min(received_ns, delivery.at_ns);
+  }
+  for (std::size_t index = 0; index < messages.size(); ++index) {
+    const WireAttempt& last = messages[index]->attempts.back();
+    const std::vector<MessageEvent> deliveries = deliveries_to(reader, *messages[index]);
+    if (!reader.programs.contains(last.program) || last.sent_ns < received_ns) continue;
+    if (deliveries.empty()) {
+      return fmt::format("{} also sent the key again, and that message was {}: {}", last.program,
+                         words_of_stage(name_of(fates[index].stage)), fates[index].where);
+    }
+    if (deliveries.back().at_ns <= last.sent_ns) {
+      return fmt::format("{} also sent the message again at {}, and did not get it back",
+                         last.program, duration_text(last.sent_ns));
+    }
+  }
+  return std::nullopt;
+}
+
 KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
                       const FollowedReader& reader, std::size_t usual_messages) {
-  std::vector<std::string> sends;
+  std::vector<WireAttempt> sends;
   std::optional<KeyFate> again;
   for (const FollowedMessage* const message : messages) {
     const std::vector<MessageEvent> deliveries = deliveries_to(reader, *message);
     if (deliveries.empty()) continue;
-    sends.push_back(duration_text(message->attempts.front().sent_ns));
+    sends.push_back(message->attempts.front());
     if (deliveries.size() > 1) again = repetition_in(*message, reader, deliveries);
   }
-  const auto has_no_id = [](const FollowedMessage* message) { return message->id.empty(); };
-  if (sends.size() > usual_messages && std::ranges::any_of(messages, has_no_id)) {
-    return {KeyStage::unknown,
-            fmt::format(
-                "{} sent it at {} without a message id, so its code or its client has repeated it",
-                messages.back()->program, in_a_list(sends))};
-  }
-  if (sends.size() > usual_messages)
-    return {KeyStage::sent_twice,
-            fmt::format("{} sent it at {}", messages.back()->program, in_a_list(sends))};
-  if (again) return *again;
   if (sends.empty()) return {KeyStage::unknown, "no delivery to " + reader.group + " was seen"};
-  if (sends.size() > 1)
-    return {KeyStage::unknown, fmt::format("{} sent it at {}, but most keys have several messages",
-                                           messages.back()->program, in_a_list(sends))};
-  return {KeyStage::delivered_once, reader.group + " got no message with it twice"};
+  const std::string sent = sends_text(sends);
+  if (sends.size() <= usual_messages) {
+    if (again) return *again;
+    if (sends.size() > 1)
+      return {KeyStage::unknown, sent + ", but most keys have several messages"};
+    return {KeyStage::delivered_once, reader.group + " got no message with it twice"};
+  }
+  const auto has_no_id = [](const FollowedMessage* message) { return message->id.empty(); };
+  if (std::ranges::any_of(messages, has_no_id))
+    return {KeyStage::unknown,
+            sent + " without a message id, so its code or its client has repeated it"};
+  // A consumer that postpones a key with a new message may have applied only that one.
+  const auto is_from_consumer = [&](const WireAttempt& send) {
+    return send.program != sends.front().program && reader.programs.contains(send.program);
+  };
+  if (again && std::ranges::any_of(sends, is_from_consumer))
+    return {KeyStage::unknown, fmt::format("{}, and one of these messages was {}: {}", sent,
+                                           words_of_stage(name_of(again->stage)), again->where)};
+  return {KeyStage::sent_twice, sent};
 }
 
 }  // namespace drydock::reports

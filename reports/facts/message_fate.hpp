@@ -41,6 +41,11 @@ struct KeyFate {
 // Says where a message that had no effect has stopped.
 KeyFate stop_of(const FollowedMessage& message, const FollowedReader& reader,
                 const MessageLedger& ledger, std::span<const BrokerRecord> brokers);
+// A consumer can postpone a key by sending it to its own topic again. Returns a clause if it has
+// done so, and the key has not come back. `fates` has the stop of each message.
+std::optional<std::string> unfinished_return(std::span<const FollowedMessage* const> messages,
+                                             const FollowedReader& reader,
+                                             std::span<const KeyFate> fates);
 // Says why a key has had two effects. One key usually has `usual_messages`.
 KeyFate repetition_of(std::span<const FollowedMessage* const> messages,
                       const FollowedReader& reader, std::size_t usual_messages);

@@ -25,7 +25,7 @@ void add_send_steps(const RunRecording& run, const SendRecord& send, std::vector
   if (run.followed) {
     for (std::size_t i = 0; const WireAttempt& attempt : run.followed->attempts) {
       steps.push_back(
-          {attempt.sent_ns, producer.name,
+          {attempt.sent_ns, attempt.program,
            fmt::format("attempt {} goes to {}, queue {} ({})", ++i,
                        history.brokers.at(static_cast<std::size_t>(attempt.broker)).name,
                        attempt.queue_id,

@@ -20,6 +20,7 @@ struct WireAttempt {
   std::int32_t broker = 0;  // An index of History::brokers.
   std::uint32_t address = 0;
   std::int32_t queue_id = 0;
+  std::string program = {};  // A consumer can send a message again without a new id.
   End end = End::open;
   std::int64_t ended_ns = -1;
   // The rest is from the answer, once the program has read it.

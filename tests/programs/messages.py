@@ -190,6 +190,13 @@ def stages(session):
     expect("unknown", ["7"], customers=customers("--renames", "7"))
     expect("redelivered", None, [shop.KILL], "once", billing=billing())
     expect("retried", ["7"], (), "once", billing=billing("--retries", "7"))
+    # The consumer postpones an order with a second message. It is to blame only if that comes back.
+    for how in ["as-new", "as-same"]:
+        postpones = ["--postpones", "7", "--repeats", how]
+        expect("not-applied", ["7"], billing=billing(*postpones, "--drops", "7"))
+        expect("unknown", ["7"], billing=billing(*postpones, "--misroutes", "7"))
+    twice = billing("--postpones", "7", "--repeats", "as-new", "--retries", "7")
+    expect("unknown", ["7"], (), "once", billing=twice)
 
 
 def copies(session):

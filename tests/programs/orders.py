@@ -174,10 +174,16 @@ def charge(order, options):
     print("billed", order)
 
 
+def postpone(broker, order, options):
+    fields = send_fields(order, int(options.repeats == "as-new"), options)
+    broker.ask(SEND, fields | {"queueId": 999 if options.misroutes else 0}, str(order).encode())
+
+
 def consume(options):
     broker = options.link(options.broker)
     offsets = {}
     waiting = []
+    has_postponed = False
     committed = received = time.monotonic()
     print("listening")
     while True:
@@ -200,6 +206,10 @@ def consume(options):
                     fields |= {"queueId": queue_id, "properties": f"UNIQ_KEY\1{time.time_ns()}\2"}
                     broker.ask(SEND, fields, order.encode())
                 is_wanted = order != options.drops and (order != options.refuses or times > 0)
+                if order == options.postpones and not has_postponed:
+                    has_postponed = True
+                    postpone(broker, int(order), options)
+                    is_wanted = False
                 if is_wanted and (not options.forwards or options.also_charges):
                     waiting.append(order)
                     received = time.monotonic()
@@ -249,6 +259,7 @@ def main():
     parser.add_argument("--topic", default="orders", help="the topic to send to, or to consume")
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
     parser.add_argument("--misroutes", help="the broker refuses it when it forwards this order")
+    parser.add_argument("--postpones", help="it sends this order to its topic again, as --repeats says")
     parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
     parser.add_argument("--also-charges", action="store_true", help="it charges what it forwards")
     parser.add_argument("--renames", type=int, help="it sends this order in another format")

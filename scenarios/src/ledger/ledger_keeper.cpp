@@ -107,7 +107,7 @@ void LedgerKeeper::take_send(const BrokerLink& link, OpenRequest& request) {
     const std::size_t index = message_for(link, *header, properties, body);
     std::vector<WireAttempt>& attempts = ledger_.messages[index].attempts;
     request.attempts.emplace_back(index, attempts.size());
-    attempts.push_back({now_ns_, link.broker, link.address, header->queue_id});
+    attempts.push_back({now_ns_, link.broker, link.address, header->queue_id, link.program});
   };
   if (header->batch) {
     BatchReader batch(command.body.span());
