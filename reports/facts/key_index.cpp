@@ -11,6 +11,8 @@ constexpr std::size_t kLearnedKeysMax = 200;
 // Fewer keys could match by chance.
 constexpr std::size_t kLearnedKeysMin = 3;
 constexpr std::size_t kCoveragePercentMin = 90;
+// The property in which an application declares what a message is about.
+constexpr std::string_view kSlotOfMessageKeys = "false KEYS\x01";
 
 bool is_digit_of_word(char c) { return c >= '0' && c <= '9'; }
 bool is_in_word(char c) {
@@ -50,6 +52,30 @@ std::vector<std::string> slots_in(std::string_view text, bool is_body, const std
   return slots;
 }
 
+// What one slot shows of the known keys.
+struct SlotEvidence {
+  std::vector<std::size_t> counts;  // Of the messages, for each key that has any.
+  std::set<std::pair<std::size_t, std::size_t>> matches;  // A key and a message.
+};
+
+// Returns the slots that can be the key's own. A message can also name the keys of its neighbours,
+// so a slot is ruled out only if it lacks keys, or has all matches of another slot and more.
+std::vector<std::string> best_slots(const std::map<std::string, SlotEvidence>& slots) {
+  std::size_t most_keys = 0;
+  for (const auto& [name, slot] : slots) most_keys = std::max(most_keys, slot.counts.size());
+  std::vector<std::string> names;
+  for (const auto& [name, slot] : slots) {
+    const auto is_narrower = [&wide = slot.matches, most_keys](const auto& other) {
+      return other.second.counts.size() == most_keys && other.second.matches.size() < wide.size() &&
+             std::ranges::includes(wide, other.second.matches);
+    };
+    if (slot.counts.size() < most_keys || std::ranges::any_of(slots, is_narrower)) continue;
+    if (name.starts_with(kSlotOfMessageKeys)) return {name};
+    names.push_back(name);
+  }
+  return names;
+}
+
 }  // namespace
 
 KeyIndex::KeyIndex(const MessageLedger& ledger, std::span<const std::string> known_keys)
@@ -65,34 +91,31 @@ KeyIndex::KeyIndex(const MessageLedger& ledger, std::span<const std::string> kno
   }
   const std::size_t learned = std::min(known_keys.size(), kLearnedKeysMax);
   if (learned < kLearnedKeysMin) return;
-  std::map<Slot, std::vector<std::size_t>> counts;  // Of the messages, for each key that has any.
+  std::map<std::string, std::map<std::string, SlotEvidence>> evidence;  // By topic and place.
   std::map<std::string, std::set<std::string>> senders;
   std::map<std::string, std::size_t> in_one_topic;  // The number of keys, for each place.
   for (std::size_t i = 0; i < learned; ++i) {
     std::map<std::string, int> topics;
     for (const auto& [slot, found] : occurrences_of(known_keys[i * known_keys.size() / learned])) {
-      counts[slot].push_back(found.size());
+      SlotEvidence& seen = evidence[slot.first][slot.second];
+      seen.counts.push_back(found.size());
       ++topics[slot.second];
-      for (const std::size_t index : found)
+      for (const std::size_t index : found) {
+        seen.matches.emplace(i, index);
         senders[slot.first].insert(ledger.messages[index].program);
+      }
     }
     for (const auto& [place, count] : topics) in_one_topic[place] += count == 1 ? 1 : 0;
   }
   for (const auto& [place, keys] : in_one_topic) {
     if (100 * keys >= kCoveragePercentMin * learned) shared_slots_.push_back(place);
   }
-  // The best slot has the most keys, and then the fewest messages.
-  std::map<std::string, std::pair<std::int64_t, std::int64_t>> best;
-  for (auto& [slot, of_keys] : counts) {
-    if (100 * of_keys.size() < kCoveragePercentMin * learned) continue;
-    std::pair<std::int64_t, std::int64_t> score(std::ssize(of_keys), 0);
-    for (const std::size_t count : of_keys) score.second -= static_cast<std::int64_t>(count);
-    std::ranges::sort(of_keys);
-    if (score > best[slot.first]) {
-      best[slot.first] = score;
-      carriers_[slot.first] = {{}, of_keys[of_keys.size() / 2], senders[slot.first]};
-    }
-    if (score == best[slot.first]) carriers_[slot.first].slots.push_back(slot.second);
+  for (const auto& [topic, slots] : evidence) {
+    const std::vector<std::string> best = best_slots(slots);
+    std::vector<std::size_t> counts = slots.at(best.front()).counts;
+    if (100 * counts.size() < kCoveragePercentMin * learned) continue;
+    std::ranges::sort(counts);
+    carriers_[topic] = {best, counts[counts.size() / 2], senders[topic]};
   }
 }
 

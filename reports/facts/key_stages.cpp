@@ -187,7 +187,9 @@ class KeyTracer {
 
   KeyFate fate_at(const FollowedReader& reader, const FailedKey& failed, std::size_t depth) const {
     const std::optional<KeyMessages> messages = messages_of(reader.topic, failed.key);
-    if (!messages) return {KeyStage::unknown, "several parts of a message can be its key"};
+    if (!messages)
+      return {KeyStage::unknown,
+              "several parts of a message can be its key, so put it into the message's keys"};
     const auto carrier = index_.carriers().find(reader.topic);
     const std::size_t usual =
         carrier == index_.carriers().end() ? 1 : carrier->second.usual_messages;

@@ -14,7 +14,7 @@ program_tests = {
   'job.py': ['rows', 'findings', 'modes', 'guards', 'bad_jobs', 'correct_service', 'usual_mistakes'],
   'ledger.py': ['own_clients', 'java_clients'],
   'messages.py': ['kinds_of_sends', 'without_patterns', 'idle_consumers', 'several_producers',
-    'stages', 'copies', 'two_consumers', 'pipelines', 'aims'],
+    'stages', 'neighbours', 'copies', 'two_consumers', 'pipelines', 'aims'],
   'searches.py': ['search'],
   'services.py': ['spring_on_model', 'spring_on_jars', 'spring_with_postgres', 'go_client', 'go_consumers',
     'mqadmin'],

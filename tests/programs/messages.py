@@ -199,6 +199,18 @@ def stages(session):
     expect("unknown", ["7"], (), "once", billing=twice)
 
 
+def neighbours(session):
+    # Each message also names another order. Order 7 is never sent, and the consumer is correct.
+    # The order that names it is sent twice, so the mentions fit the other orders with fewer messages.
+    for distance in [-1, 1, -2]:
+        for options, stages in [([], {"never-sent"}), (["--without-keys"], {"never-sent", "unknown"})]:
+            words = f"--omits 7 --mentions {distance} --doubles {7 - distance}".split()
+            sender = customers(*words, *options) | {"facts": {"accepted": r"^accepted ([3-9]|1\d)$"}}
+            job = drill(session, [], [EVERY], {"customers": sender})
+            found = failed_keys(run(session, f"a mention at {distance} with {options} fails", job, 1)[""])
+            session.check("not in the consumer", set(found) == {"7"} and found["7"] in stages, f"{found}")
+
+
 def copies(session):
     # The broker saves late that it has released a delayed message, or has seen a commit.
     kill = BROKER_KILL | {"when": {"fact": "billed", "occurrence": 10}}
@@ -315,6 +327,7 @@ if __name__ == "__main__":
             idle_consumers,
             several_producers,
             stages,
+            neighbours,
             copies,
             two_consumers,
             pipelines,

@@ -104,6 +104,10 @@ def place(broker, orders, attempt, options):
     body = batch_of(orders) if options.batch > 1 else str(orders[0]).encode()
     if options.renames in orders:
         body, fields["properties"] = b"ORD" + body, ""
+    if options.mentions:
+        body += b" near %d" % (orders[0] + options.mentions)
+    if options.without_keys:
+        fields["properties"] = fields["properties"].partition("KEYS")[0]
     if options.without_ids:
         fields |= {"properties": "", "bornTimestamp": time.time_ns() // 1_000_000 + attempt}
     if options.one_way:
@@ -125,6 +129,8 @@ def send(options):
     for first in itertools.islice(itertools.count(options.first, options.batch), options.count):
         orders = range(first, first + options.batch)
         is_accepted = place(broker, orders, 0, options)
+        if options.doubles in orders:
+            place(broker, orders, 1, options)
         if not is_accepted and options.gives_up:
             time.sleep(10_000)
         if not is_accepted and options.repeats:
@@ -159,7 +165,7 @@ def records(body):
     """Yields the physical offset, the reconsume times and the text of each message."""
     while body:
         size, offset, times, length = struct.unpack(">I24xq36xi8xi", body[:88])
-        yield offset, times, body[88 : 88 + length].decode()
+        yield offset, times, body[88 : 88 + length].decode().partition(" near")[0]
         body = body[size:]
 
 
@@ -263,6 +269,9 @@ def main():
     parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
     parser.add_argument("--also-charges", action="store_true", help="it charges what it forwards")
     parser.add_argument("--renames", type=int, help="it sends this order in another format")
+    parser.add_argument("--mentions", type=int, help="each body also names the order at this distance")
+    parser.add_argument("--doubles", type=int, help="it sends this order twice")
+    parser.add_argument("--without-keys", action="store_true")
     parser.add_argument("--without-ids", action="store_true")
     parser.add_argument("--omits", type=int, help="it accepts this order, and does not send it")
     parser.add_argument("--drops", help="it receives this order, and does not charge it")
