@@ -200,11 +200,11 @@ def stages(session):
 
 
 def neighbours(session):
-    # Each message also names another order. Order 7 is never sent, and the consumer is correct.
+    # Each message also names another order. The send of order 7 is refused, and the consumer is correct.
     # The order that names it is sent twice, so the mentions fit the other orders with fewer messages.
     for distance in [-1, 1, -2]:
-        for options, stages in [([], {"never-sent"}), (["--without-keys"], {"never-sent", "unknown"})]:
-            words = f"--omits 7 --mentions {distance} --doubles {7 - distance}".split()
+        for options, stages in [([], {"unconfirmed"}), (["--without-keys"], {"unconfirmed", "unknown"})]:
+            words = f"--trusts --misroutes 7 --mentions {distance} --doubles {7 - distance}".split()
             sender = customers(*words, *options) | {"facts": {"accepted": r"^accepted ([3-9]|1\d)$"}}
             job = drill(session, [], [EVERY], {"customers": sender})
             found = failed_keys(run(session, f"a mention at {distance} with {options} fails", job, 1)[""])

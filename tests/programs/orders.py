@@ -104,6 +104,8 @@ def place(broker, orders, attempt, options):
     body = batch_of(orders) if options.batch > 1 else str(orders[0]).encode()
     if options.renames in orders:
         body, fields["properties"] = b"ORD" + body, ""
+    if options.misroutes == str(orders[0]):
+        fields["queueId"] = 999
     if options.mentions:
         body += b" near %d" % (orders[0] + options.mentions)
     if options.without_keys:
@@ -264,7 +266,7 @@ def main():
     parser.add_argument("--late", type=int, default=0, help="it charges each order after this many more")
     parser.add_argument("--topic", default="orders", help="the topic to send to, or to consume")
     parser.add_argument("--forwards", help="it sends each order to this topic, and ignores the answer")
-    parser.add_argument("--misroutes", help="the broker refuses it when it forwards this order")
+    parser.add_argument("--misroutes", help="the broker refuses it when it sends this order")
     parser.add_argument("--postpones", help="it sends this order to its topic again, as --repeats says")
     parser.add_argument("--rejects-from", type=int, help="it sends back this order and all later ones")
     parser.add_argument("--also-charges", action="store_true", help="it charges what it forwards")
