@@ -52,10 +52,12 @@ std::vector<std::string> slots_in(std::string_view text, bool is_body, const std
   return slots;
 }
 
-// What one slot shows of the known keys.
+// Records which messages have the known keys in one slot.
 struct SlotEvidence {
-  std::vector<std::size_t> counts;  // Of the messages, for each key that has any.
-  std::set<std::pair<std::size_t, std::size_t>> matches;  // A key and a message.
+  // Each entry is the number of messages that have one of the keys in this slot. None is zero.
+  std::vector<std::size_t> counts;
+  // Each pair has the index of a key, and the index of a message that has it in this slot.
+  std::set<std::pair<std::size_t, std::size_t>> matches;
 };
 
 // Returns the slots that can be the key's own. A message can also name the keys of its neighbours,
@@ -91,7 +93,8 @@ KeyIndex::KeyIndex(const MessageLedger& ledger, std::span<const std::string> kno
   }
   const std::size_t learned = std::min(known_keys.size(), kLearnedKeysMax);
   if (learned < kLearnedKeysMin) return;
-  std::map<std::string, std::map<std::string, SlotEvidence>> evidence;  // By topic and place.
+  // The outer key is a topic, and the inner key is a slot.
+  std::map<std::string, std::map<std::string, SlotEvidence>> evidence;
   std::map<std::string, std::set<std::string>> senders;
   std::map<std::string, std::size_t> in_one_topic;  // The number of keys, for each place.
   for (std::size_t i = 0; i < learned; ++i) {

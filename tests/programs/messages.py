@@ -212,7 +212,7 @@ def neighbours(session):
 
 
 def copies(session):
-    # The broker saves late that it has released a delayed message, or has seen a commit.
+    # The broker persists its delay offsets and transaction commits late, so a kill makes it repeat them.
     kill = BROKER_KILL | {"when": {"fact": "billed", "occurrence": 10}}
     for fault, options, origin in [
         (LOST_ANSWER, ["--repeats", "as-same"], "customers sent it at "),
