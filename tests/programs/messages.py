@@ -212,7 +212,7 @@ def neighbours(session):
 
 
 def copies(session):
-    # The broker persists its delay offsets and transaction commits late, so a kill makes it repeat them.
+    # The broker persists delay offsets and commits late, so a kill makes it repeat them.
     kill = BROKER_KILL | {"when": {"fact": "billed", "occurrence": 10}}
     for fault, options, origin in [
         (LOST_ANSWER, ["--repeats", "as-same"], "customers sent it at "),

@@ -247,7 +247,7 @@ def main():
     parser.add_argument("--never-reconnects", action="store_true")
     parser.add_argument("--property", help="each tenth message has this NAME=VALUE")
     parser.add_argument("--transactions", action="store_true", help="each tenth message stays a half message")
-    parser.add_argument("--special", type=int, default=10, help="the interval for --property and --transactions")
+    parser.add_argument("--special", type=int, default=10, help="the interval of the two options above")
     parser.add_argument("--forgets", action="store_true", help="it rolls each transaction back")
     parser.add_argument("--refuses", help="its first attempt at this order fails")
     parser.add_argument("--group", default="billing")
