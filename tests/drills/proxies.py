@@ -65,6 +65,12 @@ def mistakes(session):
         file = compose(session, proxies=proxies, settings={"rocketMQClusterName": name})
         words = ["run", drill(session), "--conf", file, "--strict", "--seed=1"]
         session.expect(f"--strict with {proxies[0]} and the cluster {name}", words, status)
+    file = compose(session, proxies=start)
+    text = (session.folder / "compose.yaml").read_text().splitlines()
+    write(session, "compose.yaml", *text[:-1], text[-1].replace('"always"', '"no"'))
+    words = ["run", drill(session), "--conf", file, "--strict", "--seed=1"]
+    session.expect("a proxy that nothing restarts is a mistake", words, 2, "nothing restarts p0")
+    file = compose(session, proxies=start, settings={})
     write(session, "rmq-proxy.json", "{", '"proxyMode": }')
     session.expect("a malformed file is named", ["run", "--conf", file], 2, "rmq-proxy.json:2")
 
@@ -130,6 +136,25 @@ def steps(session):
     session.expect("a client with a fixed address is refused", ["check", pinned], 2, "fixed address")
 
 
+def risks(session):
+    """The checkers cannot see what these consumers lose, so the answer has to name it."""
+    producers = {tag: {"tag": tag} for tag in ("paid", "sent")}
+    fails = {"fails": {"share": "10%", "times": 1}}
+    paid = {"group": "g", "tags": ["paid"]}
+    for text, risky, harmless in (
+        ("broadcast consumer drops", {"c": fails | {"broadcast": True}}, {"c": fails}),
+        (
+            "differ in their subscriptions",
+            {"c": paid, "d": paid | {"tags": ["sent"]}},
+            {"c": paid, "d": paid},
+        ),
+    ):
+        for consumers in (risky, harmless):
+            file = drill(session, clients="rocketmq", load={"producers": producers, "consumers": consumers})
+            named = text in str(Answer(session, "out", file, "--seed=1").result["judgement"])
+            session.check(f"'{text}' with {consumers}", named == (consumers is risky))
+
+
 def replicas(session):
     broker = (ROOT / "docs/examples/k8s/broker.yaml").read_text()
     container = {"name": "main", "image": IMAGE, "command": ["sh", "mqproxy"]}
@@ -151,4 +176,4 @@ def defects(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(deployments, mistakes, directory, refusals, steps, replicas, defects))
+    sys.exit(main(deployments, mistakes, directory, refusals, steps, risks, replicas, defects))

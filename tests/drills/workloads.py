@@ -175,7 +175,8 @@ def only_on_rocketmq(session):
     for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
         # These expect a harm that the model lacks, and a failed check outranks the missing answer.
         harms = ("stale-route", "zero-entry", "acl-pop", "proxy-master-down", "proxy-restart")
-        # A power loss loses messages in `broadcast`. In `new-address`, Drydock's own consumer is late.
+        # A power loss loses messages in `broadcast`. In `new-address`, the run ends before Drydock's own
+        # consumer resumes.
         status = 1 if path.stem in (*harms, "broadcast", "new-address") else 4
         session.expect(f"the model refers {path.name} to the jars", ["run", path], status, "sim-rocketmq")
     session.expect("timed messages need a consumer", ["check", save(session, drill({"delay": "1 s"}))], 2,

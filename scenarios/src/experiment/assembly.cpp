@@ -85,6 +85,7 @@ void add_assumptions(Experiment& experiment) {
     notes.add_all(NoteKind::assumption, reservation_assumptions(drill_of(experiment, cell)));
   }
   notes.add_all(NoteKind::assumption, pool_assumptions(experiment));
+  if (!experiment.world().rocketmq) notes.add(NoteKind::not_modelled, "broadcasting consumers");
   notes.add_all(NoteKind::not_modelled, not_modelled());
   if (auto tight = tight_memory_notice(experiment.drill))
     notes.add(NoteKind::difference, std::move(*tight));

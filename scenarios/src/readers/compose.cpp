@@ -279,6 +279,20 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
   for (const ComposeProcess& process : processes) {
     if (!process.service->restarts) stopped.insert(process.service->container.name);
   }
+  for (std::size_t i = 0; i < services.size(); ++i) {
+    const auto has_its_profile = [&](const ComposeProcess& process) {
+      return process.service->inactive_profile == services[i].inactive_profile;
+    };
+    if (!starts[i].proxy ||
+        (!services[i].inactive_profile.empty() && std::ranges::none_of(processes, has_its_profile)))
+      continue;
+    StartedProxy& proxy = present(starts[i].proxy);
+    proxy.machine = services[i].machine;
+    if (!services[i].restarts && services[i].replicas > 0)
+      stopped.insert(services[i].container.name);
+    proxies.insert(proxies.end(),
+                   std::min<std::size_t>(services[i].replicas, scenarios::kProxiesMax), proxy);
+  }
   if (!stopped.empty()) {
     input.notes.add(
         reports::NoteKind::hidden_mistake,
@@ -297,18 +311,6 @@ void read_compose(const std::vector<scenarios::Source>& files, const FileFinder&
   }
   check_compose_addresses(services, defined, processes, input);
   doubt_shared_files(starts, input.missing);
-  for (std::size_t i = 0; i < services.size(); ++i) {
-    const auto has_its_profile = [&](const ComposeProcess& process) {
-      return process.service->inactive_profile == services[i].inactive_profile;
-    };
-    if (!starts[i].proxy ||
-        (!services[i].inactive_profile.empty() && std::ranges::none_of(processes, has_its_profile)))
-      continue;
-    StartedProxy& proxy = present(starts[i].proxy);
-    proxy.machine = services[i].machine;
-    proxies.insert(proxies.end(),
-                   std::min<std::size_t>(services[i].replicas, scenarios::kProxiesMax), proxy);
-  }
   check_swarm_placement(processes, input);
   for (const ComposeProcess& process : processes) {
     if (!process.is_broker())

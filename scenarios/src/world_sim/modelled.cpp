@@ -193,7 +193,6 @@ std::vector<std::string> reservation_assumptions(const Drill& drill) {
 
 std::vector<std::string> not_modelled() {
   std::vector<std::string> lines = {
-      "broadcasting consumers",
       "tiered storage: failures, limits and retention of the object store, its index, and the heap "
       "that the read-ahead cache uses",
       "CPU time: only sends and their dispatch use any, and only on hosts with a cpu setting",
