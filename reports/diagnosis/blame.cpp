@@ -27,9 +27,24 @@ bool involves(const FaultFact& fault, const ReplicaFacts& replica) {
   return ends.hits(replica.host);
 }
 
+bool is_suspect(const FaultFact& fault, const RunResult& run, Suspects suspects) {
+  return fault.breaks && fault.began_ns >= 0 &&
+         (suspects == Suspects::all ||
+          std::ranges::count(run.sends, fault.target, &SendsReport::producer) == 0);
+}
+
 }  // namespace
 
-const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns) {
+const FaultFact* worst_fault_beyond_producers(const RunResult& run) {
+  const FaultFact* worst = nullptr;
+  for (const FaultFact& fault : run.faults) {
+    if (!is_suspect(fault, run, Suspects::beyond_producers)) continue;
+    if (worst == nullptr || fault.outlasts(*worst)) worst = &fault;
+  }
+  return worst;
+}
+
+const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns, Suspects suspects) {
   const auto rank = [time_ns](const FaultFact& fault) {
     const bool stops_writes =
         !fault.rto_fault_ns || fault.began_ns + *fault.rto_fault_ns >= time_ns;
@@ -38,7 +53,7 @@ const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns) {
   };
   const FaultFact* best = nullptr;
   for (const FaultFact& fault : run.faults) {
-    if (!fault.breaks || fault.began_ns < 0 || fault.began_ns > time_ns) continue;
+    if (!is_suspect(fault, run, suspects) || fault.began_ns > time_ns) continue;
     if (best == nullptr || rank(fault) > rank(*best)) best = &fault;
   }
   return best;

@@ -8,10 +8,18 @@
 
 namespace drydock::reports {
 
+// The stop of a producer can explain what happens to its sends, but not what a server or a
+// consumer does.
+enum class Suspects : bool { beyond_producers, all };
+
 // Returns the fault to blame for what happened at that time, or null if none had begun. A fault
 // since which nothing was acknowledged comes first, then the earliest one that had not ended, and
 // then the one that ended last.
-const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns);
+const FaultFact* fault_in_effect(const RunResult& run, std::int64_t time_ns,
+                                 Suspects suspects = Suspects::beyond_producers);
+
+// Returns the fault with the longest outage among those that hit more than a producer, or null.
+const FaultFact* worst_fault_beyond_producers(const RunResult& run);
 
 // Returns "host.power-loss on h" after the prefix, or an empty string if `fault` is null.
 std::string fault_text(const char* prefix, const FaultFact* fault);

@@ -40,9 +40,9 @@ std::string messages_were(std::int64_t count) {
   return counted(count, "message") + (count == 1 ? " was" : " were");
 }
 
-// Returns " after FAULT" for the fault with the longest outage, or an empty string.
+// Returns " after FAULT" for what a server or a consumer did, or an empty string.
 std::string after_the_fault(const RunResult& run) {
-  return run.fault_took_effect() ? fault_text(" after ", run.fault()) : "";
+  return fault_text(" after ", worst_fault_beyond_producers(run));
 }
 
 RootCause trouble_or(const RunResult& run, TroubleKind kind, RootCause otherwise) {
@@ -91,7 +91,7 @@ RootCause cause_of_slow_sends(const RunResult& run, std::int64_t slow_ns = 0) {
     if (auto root = cold_reads_between(0, kEndless, run)) return *root;
   }
   if (!wait.empty()) return {Cause::slow_disk, wait + (was_stopped ? "" : after_the_fault(run))};
-  const FaultFact* const fault = fault_in_effect(run, kEndless);
+  const FaultFact* const fault = fault_in_effect(run, kEndless, Suspects::all);
   return fault != nullptr && hits_slave(*fault, run)
              ? RootCause{Cause::slow_slave, fault_text("sends waited for a slave, after ", fault)}
              : RootCause{Cause::fault, fault_text("of ", fault)};
@@ -133,7 +133,7 @@ Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
   Diagnosis diagnosis =
       explained(Symptom::late_delayed,
                 "delayed messages were up to " + duration_text(late_ns) + " late", root);
-  if (run.fault_took_effect()) diagnosis.text += "," + after_the_fault(run);
+  if (const std::string after = after_the_fault(run); !after.empty()) diagnosis.text += "," + after;
   diagnosis.notable = held || run.fault_took_effect();
   return diagnosis;
 }
@@ -201,7 +201,7 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
 
 Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
   const std::string what = messages_were(count) + " stored again";
-  const FaultFact* const fault = fault_in_effect(run, run.health.duplicates_ns);
+  const FaultFact* const fault = fault_in_effect(run, run.health.duplicates_ns, Suspects::all);
   const bool many = count * 100 >= run.loss.acked;
   const bool defers = run.deferred.delays || run.deferred.transactions;
   if (!defers && run.loss.stored_twice == 0) {

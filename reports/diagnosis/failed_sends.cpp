@@ -31,8 +31,10 @@ std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult
 // Returns the fault that was in effect when these sends began to fail. If there was none, it
 // returns the one in the middle of their time.
 const FaultFact* fault_of(const FailedSends& sends, const RunResult& run) {
-  const FaultFact* const first = fault_in_effect(run, sends.first_ns);
-  return first != nullptr ? first : fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2);
+  const Suspects suspects = got_response(sends) ? Suspects::beyond_producers : Suspects::all;
+  const FaultFact* const first = fault_in_effect(run, sends.first_ns, suspects);
+  return first != nullptr ? first
+                          : fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2, suspects);
 }
 
 bool preceded_faults(const FailedSends& sends, const RunResult& run) {
@@ -185,7 +187,7 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   for (const auto& [broker, percent] : run.health.disk_used_percent) {
     if (percent == 100) return {Cause::disk_full, fmt::format("the disk of {} was full", broker)};
   }
-  return with_fault(Cause::fault, sends.remark.empty() ? "" : "the broker said: " + sends.remark,
+  return with_fault(Cause::fault, sends.remark.empty() ? "" : "the server said: " + sends.remark,
                     sends, run);
 }
 

@@ -136,6 +136,17 @@ def steps(session):
     session.expect("a client with a fixed address is refused", ["check", pinned], 2, "fixed address")
 
 
+def blame(session):
+    """The producer's stop is the longer outage, but only the consumer's stop repeats messages."""
+    load = {"producers": {"p": {"rate": "50/s"}}, "consumers": {"c": {}}}
+    for kind in ("process.kill", "process.pause", "operator.restart"):
+        producer = {"do": kind, "on": "p", "when": "3 s", "for": "5 s"}
+        consumer = {"do": "process.kill", "on": "c", "when": "2 s", "for": "1 s"}
+        answer = Answer(session, "out", drill(session, producer, consumer, load=load), "--seed=1")
+        (text,) = (each["text"] for each in answer.result["diagnoses"] if each["symptom"] == "redeliveries")
+        session.check(f"{kind} of a producer is not blamed", text.endswith("process.kill on c"), text)
+
+
 def risks(session):
     """The checkers cannot see what these consumers lose, so the answer has to name it."""
     producers = {tag: {"tag": tag} for tag in ("paid", "sent")}
@@ -176,4 +187,4 @@ def defects(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(deployments, mistakes, directory, refusals, steps, risks, replicas, defects))
+    sys.exit(main(deployments, mistakes, directory, refusals, steps, blame, risks, replicas, defects))

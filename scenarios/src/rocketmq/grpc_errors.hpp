@@ -19,6 +19,9 @@ inline SendDetail detail_of_grpc_error(std::string_view error) {
       {"response-code=50402", flush_slave_timeout},  // SLAVE_PERSISTENCE_TIMEOUT
       {"response-code=42900", system_busy},          // TOO_MANY_REQUESTS
       {"response-code=40402", no_route},             // TOPIC_NOT_FOUND
+      {"RemotingConnectException", not_connected},   // The proxy has not reached the broker.
+      {"RemotingSendRequestException", connection_lost},
+      {"RemotingTimeoutException", timed_out},
       {"response-code=", other_refusal},
       {"DEADLINE_EXCEEDED", timed_out},
       {"UNAVAILABLE", connection_lost},
