@@ -174,7 +174,7 @@ def only_on_rocketmq(session):
                       done.returncode == 4 and name in line and "--world sim-rocketmq" in line, line)
     for path in sorted((ROOT / "scenarios/rocketmq").glob("*.json")):
         # These expect a harm that the model lacks, and a failed check outranks the missing answer.
-        harms = ("stale-route", "zero-entry", "acl-pop", "proxy-master-down", "proxy-restart")
+        harms = ("stale-route", "zero-entry", "acl-pop", "proxy-fifo", "proxy-master-down", "proxy-restart")
         # A power loss loses messages in `broadcast`. In `new-address`, the run ends before Drydock's own
         # consumer resumes.
         status = 1 if path.stem in (*harms, "broadcast", "new-address") else 4

@@ -66,8 +66,40 @@ def grpc_kinds(session):
 
 def proxy_defects(session):
     """These drills expect the damage."""
-    for name in ("acl-pop", "proxy-restart"):
+    for name in ("acl-pop", "proxy-fifo", "proxy-restart"):
         run(session, f"{name} shows its defect", [ROOT / f"scenarios/rocketmq/{name}.json"], 0)
+
+
+def proxy_remedies(session):
+    """With the remedy from the table of defects, the harm that each drill expects is absent."""
+
+    def metrics_with(name, settings):
+        words = [f"--set=topology/proxies/conf/{setting}" for setting in settings]
+        runs = run(session, f"{name} misses its harm", [ROOT / f"scenarios/rocketmq/{name}.json", *words], 1)
+        return [each["metrics"] for each in runs]
+
+    caches = ("topicConfigCache", "subscriptionGroupConfigCache")
+    lives = [f"{cache}{life}Seconds=3600" for cache in caches for life in ("Refresh", "Expired")]
+    (fifo,) = metrics_with("proxy-fifo", lives)
+    session.check("all FIFO messages arrive", fifo["undelivered"] == 0 < fifo["delivered"], str(fifo))
+    outages = [each["rto.client"] for each in metrics_with("proxy-restart", ["grpcShutdownTimeSeconds=1"])]
+    session.check("a clean restart is short", max(outages) < 30e9, str(outages))
+
+
+def confirmed_proxy(session):
+    """A loss window needs Drydock's own clients, so it bypasses the proxy."""
+    job = [*deployment(session, PROXY), "--faults", "read-only", "--confirm", "--out", "out"]
+    session.run("run", *job)
+    rows = json.loads((session.folder / "out/result.json").read_text())["confirmation"]["rows"]
+    outcomes = [row["now"]["outcome"] for row in rows]
+    session.check("the jars answer", outcomes != [] and "no-answer" not in outcomes, str(rows))
+
+
+def upgrade_job(session):
+    """With seed 1 on JDK 8, two threads spin for the lock of SYNC_FLUSH when the load begins."""
+    job = [*deployment(session, PROXY), "--rocketmq", "5.2.0", "--jdk", 8, "--to", "5.3.3"]
+    runs = run(session, "all servers are upgraded under gRPC clients", ["upgrade", *job], 0)
+    session.check("and rolled back", [len(each["steps"]) for each in runs] == [3, 6])
 
 
 def proxy_on_linux(session):
@@ -135,4 +167,4 @@ def access_2(session):
 
 if __name__ == "__main__":
     parts = (separate_proxy, local_proxy, grpc_kinds, proxy_defects, proxy_on_linux, upgraded_proxy)
-    sys.exit(main(*parts, access_1, access_2))
+    sys.exit(main(*parts, proxy_remedies, confirmed_proxy, upgrade_job, access_1, access_2))

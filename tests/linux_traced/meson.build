@@ -75,7 +75,7 @@ jar_tests = {
   'jar_machine.py': ['address_limit', 'damaged_jars', 'mirror', 'newer_processor'],
   'jar_modes.py': ['controller', 'jraft', 'dledger', 'fenced', 'kubernetes', 'shared_fs'],
   'jar_proxy.py': ['separate_proxy', 'local_proxy', 'grpc_kinds', 'proxy_defects', 'proxy_on_linux',
-    'upgraded_proxy', 'access_1', 'access_2'],
+    'upgraded_proxy', 'proxy_remedies', 'confirmed_proxy', 'upgrade_job', 'access_1', 'access_2'],
   'jar_releases.py': ['every_release'],
   'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects',
     'late_request'],
@@ -90,7 +90,8 @@ jar_gate = ['loss', 'refusals', 'answer', 'rebalance', 'bad_upgrades', 'missing_
   'version_manager', 'divergence', 'separate_proxy', 'access_1', 'steps']
 foreach file, parts : jar_tests
   foreach part : parts
-    costly = part in ['drawn_records', 'controlled', 'every_release', 'generated', 'grpc_kinds'] ? ['long'] : ['full']
+    costly = part in ['drawn_records', 'controlled', 'every_release', 'generated', 'grpc_kinds',
+      'upgrade_job'] ? ['long'] : ['full']
     test('jars-' + part, python3, args: [files(file), part],
       env: ['DRYDOCK=' + drydock_exe.full_path()], depends: drydock_exe, priority: 1,
       suite: ['interop'] + (part in jar_gate ? [] : costly),

@@ -15,7 +15,9 @@
 namespace drydock::scenarios {
 namespace {
 
-bool is_needed(std::string_view source, const std::string& version) {
+bool is_needed(std::string_view source, const std::string& version, JavaPart part) {
+  if (part == JavaPart::launcher || source == "Launcher.java")
+    return part == JavaPart::launcher && source == "Launcher.java";
   if (source == "Client.java" || source == "Schedule.java") return true;
   if (source == "PopConsumer.java" && version.starts_with("4.")) return false;
   return source.starts_with("Grpc") == is_grpc(version);
@@ -23,13 +25,13 @@ bool is_needed(std::string_view source, const std::string& version) {
 
 // Compiles the client into `directory`/classes. Throws InputError.
 void compile_client(const RocketMqInstall& install, const ScratchDirectory& scratch,
-                    const std::string& directory) {
+                    const std::string& directory, JavaPart part) {
   std::vector<std::string> words = {"javac", "-J-XX:-UsePerfData", "-J-XX:TieredStopAtLevel=1",
                                     "-J-Xmx256m"};
   words.insert(words.end(), {"-cp", install.class_path, "-proc:none", "-nowarn", "-d", "classes"});
   std::filesystem::create_directories(directory + "/classes");
   for (const EmbeddedBytes& source : java_client_sources()) {
-    if (!is_needed(source.name, install.version)) continue;
+    if (!is_needed(source.name, install.version, part)) continue;
     write_whole_file(fmt::format("{}/{}", directory, source.name), source.content);
     words.emplace_back(source.name);
   }
@@ -66,20 +68,22 @@ std::string text_of_wait_status(int status) {
                              : fmt::format("exit status {}", WEXITSTATUS(status));
 }
 
-std::string client_classes_of(const RocketMqInstall& install) {
+std::string client_classes_of(const RocketMqInstall& install, JavaPart part) {
   std::string inputs = fmt::format("{}\n{}\n{}\n", install.jdk.home + install.jdk.version,
                                    install.class_path, install.version);
   for (const EmbeddedBytes& source : java_client_sources()) inputs += source.content;
-  return fmt::format("{}/client-{}", install.cache, digest(inputs));
+  return fmt::format("{}/{}-{}", install.cache, part == JavaPart::client ? "client" : "launcher",
+                     digest(inputs));
 }
 
-void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& scratch) {
+void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& scratch,
+                      JavaPart part) {
   namespace files = std::filesystem;
-  const std::string classes = client_classes_of(install);
+  const std::string classes = client_classes_of(install, part);
   std::error_code error;
   if (files::exists(classes, error)) return;
   const std::string directory = scratch.path() + "/client";
-  compile_client(install, scratch, directory);
+  compile_client(install, scratch, directory, part);
   // The rename shows other invocations all classes or none.
   const std::string partial = fmt::format("{}.{}", classes, ::getpid());
   files::create_directories(install.cache, error);

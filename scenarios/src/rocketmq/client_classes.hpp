@@ -1,4 +1,4 @@
-// Compiles the Java client, which is in the folder `java`, and keeps it in the cache.
+// Compiles the Java code in the folder `java`, and keeps it in the cache.
 #pragma once
 
 #include <string>
@@ -8,12 +8,15 @@
 
 namespace drydock::scenarios {
 
-// Returns the directory of the classes. Its name depends on the source, the JDK and the jars.
-std::string client_classes_of(const RocketMqInstall& install);
+enum class JavaPart : bool { client, launcher };
 
-// Compiles the Java client into the cache, unless it is there. Call this once before the runs.
+// Returns the directory of the classes. Its name depends on the source, the JDK and the jars.
+std::string client_classes_of(const RocketMqInstall& install, JavaPart part = JavaPart::client);
+
+// Compiles that part into the cache, unless it is there. Call this once before the runs.
 // Throws InputError with one line.
-void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& scratch);
+void prepare_rocketmq(const RocketMqInstall& install, const ScratchDirectory& scratch,
+                      JavaPart part = JavaPart::client);
 
 // Creates the file with its directories. Throws std::runtime_error.
 void write_whole_file(const std::string& path, std::string_view content);

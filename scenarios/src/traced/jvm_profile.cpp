@@ -38,10 +38,12 @@ std::vector<std::string> tracing_options(const Jdk& jdk, JvmUse use) {
                     "-XX:Tier4MinInvocationThreshold=100000", "-XX:Tier4BackEdgeThreshold=100000",
                     "-XX:Tier4CompileThreshold=5000000"});
   // The tracer recognises only a loop without counters. These options make the optimiser give
-  // up on the spin lock at once, and the quick compiler then leaves its counters out.
+  // up on the spin lock at once, and the quick compiler then leaves its counters out. JDK 8
+  // ignores the last option, and has Launcher.java instead.
   add_for_rocketmq(
       {"-XX:CompileCommand=quiet", fmt::format("-XX:CompileCommand=dontinline,{}", kSpinLock),
-       fmt::format("-XX:CompileCommand=option,{},intx,MaxNodeLimit,1", kSpinLock),
+       fmt::format("-XX:CompileCommand=option,{},{},MaxNodeLimit,1", kSpinLock,
+                   jdk.major == 8 ? "uintx" : "intx"),
        fmt::format("-XX:CompileCommand=option,{},double,CompileThresholdScaling,0.00003",
                    kSpinLock)});
   // Without the optimiser, no compiled loop has counters.

@@ -84,7 +84,11 @@ void use_jars(Experiment& experiment, std::map<reports::CellId, RocketMqInstall>
   for (const Cell& cell : experiment.cells) {
     const RocketMqInstall& install = installs.at(cell.id);
     check_jars(install);
-    for (const auto& [name, other] : install.others) check_jars(*other);
+    prepare_launcher(install);
+    for (const auto& [name, other] : install.others) {
+      check_jars(*other);
+      prepare_launcher(*other);
+    }
     for (const std::string& client : clients_in(drill_of(experiment, cell), cell)) {
       if (asks_for_java(client) &&
           !std::filesystem::exists(client_classes_of(install.named(client))))

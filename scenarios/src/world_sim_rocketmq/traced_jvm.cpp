@@ -18,6 +18,16 @@ constexpr const char* kShownConf = "/drydock/rocketmq/conf/server.conf";
 constexpr const char* kShownProxyConf = "/drydock/rocketmq/conf/rmq-proxy.json";
 constexpr const char* kShownClient = "/drydock/client";
 
+void add_classes(const RocketMqInstall& install, JavaPart part, sim::traced::Options& jvm) {
+  jvm.renamed[kShownClient] = client_classes_of(install, part);
+  // A class archive stays valid if the class path grows only at its end.
+  *std::next(std::ranges::find(jvm.arguments, "-cp")) += fmt::format(":{}", kShownClient);
+}
+
+bool needs_launcher(const RocketMqInstall& install) {
+  return install.jdk.major == 8 && !is_grpc(install.version);
+}
+
 }  // namespace
 
 bool is_about_collection(std::string_view line) {
@@ -55,8 +65,19 @@ void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const S
   if (spec.proxy) jvm.texts[kShownProxyConf] = conf.proxy;
   std::ranges::move(server_options(install, spec, Watched::by_tracer),
                     std::back_inserter(jvm.arguments));
-  std::ranges::move(server_arguments(spec, kShownHome, kShownConf, kShownProxyConf),
-                    std::back_inserter(jvm.arguments));
+  std::vector<std::string> words = server_arguments(spec, kShownHome, kShownConf, kShownProxyConf);
+  if (needs_launcher(install) && std::holds_alternative<BrokerProgram>(spec.program)) {
+    add_classes(install, JavaPart::launcher, jvm);
+    const auto is_option = [](const std::string& word) { return word.starts_with('-'); };
+    words.insert(std::ranges::find_if_not(words, is_option), "drydock.Launcher");
+  }
+  std::ranges::move(words, std::back_inserter(jvm.arguments));
+}
+
+void prepare_launcher(const RocketMqInstall& install) {
+  if (needs_launcher(install) &&
+      !std::filesystem::exists(client_classes_of(install, JavaPart::launcher)))
+    prepare_rocketmq(install, ScratchDirectory(), JavaPart::launcher);
 }
 
 void add_access_files(const ProgramSpec& spec, sim::traced::Options& jvm) {
@@ -72,9 +93,7 @@ void add_client(const RocketMqInstall& install, const ProgramSpec& spec, std::ui
   const char* const logs_as =
       std::holds_alternative<ProducerSpec>(spec.client->spec) ? "namesrv" : "broker";
   jvm.interactive = true;
-  jvm.renamed[kShownClient] = client_classes_of(install);
-  // A class archive stays valid if the class path grows only at its end.
-  *std::next(std::ranges::find(jvm.arguments, "-cp")) += fmt::format(":{}", kShownClient);
+  add_classes(install, JavaPart::client, jvm);
   jvm.arguments.push_back("-Ddrydock.host=" + address_text(address));
   std::ranges::move(
       client_arguments(install, fmt::format("{}/conf/logback_{}.xml", kShownHome, logs_as)),

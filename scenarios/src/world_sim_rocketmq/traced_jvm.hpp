@@ -19,6 +19,8 @@ sim::traced::Options traced_jvm(const RocketMqInstall& install, const std::strin
 // Makes the JVM run a server.
 void add_server(const RocketMqInstall& install, const ProgramSpec& spec, const ServerConf& conf,
                 sim::traced::Options& jvm);
+// Compiles what add_server needs, unless it is in the cache. Throws InputError.
+void prepare_launcher(const RocketMqInstall& install);
 // Gives a server the files of ACL 1, with the drill's account.
 void add_access_files(const ProgramSpec& spec, sim::traced::Options& jvm);
 // Makes it run a client on the host with this address. The client must have been compiled.
