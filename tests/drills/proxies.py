@@ -147,6 +147,16 @@ def blame(session):
         session.check(f"{kind} of a producer is not blamed", text.endswith("process.kill on c"), text)
 
 
+def late_failures(session):
+    """A step has not recovered while sends fail, even if they had succeeded after its start."""
+    upgrade = {"do": "operator.upgrade", "on": "n", "to": "5.3.3", "when": "0 s"}
+    cut = {"do": "net.partition", "on": "client-host", "from": "a-host", "when": "15 s", "for": "40 s"}
+    file = drill(session, upgrade, cut, load={"producers": {"p": {"rate": "5/s"}}})
+    (result,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["runs"]
+    step, partition = (fault["ended_ns"] for fault in result["faults"])
+    session.check("the step outlasts the failing sends", step > partition, str(result["faults"]))
+
+
 def risks(session):
     """The checkers cannot see what these consumers lose, so the answer has to name it."""
     producers = {tag: {"tag": tag} for tag in ("paid", "sent")}
@@ -187,4 +197,8 @@ def defects(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(deployments, mistakes, directory, refusals, steps, blame, risks, replicas, defects))
+    sys.exit(
+        main(
+            deployments, mistakes, directory, refusals, steps, blame, late_failures, risks, replicas, defects
+        )
+    )

@@ -58,7 +58,7 @@ double cost_on_jars(const scenarios::Drill& drill, const scenarios::Cell& cell,
   constexpr double kStart = 5;
   constexpr double kSend = 0.002;
   constexpr double kClientSecond = 0.01;
-  constexpr double kProxySecond = 0.05;
+  constexpr double kProxiedSecond = 0.06;
   const auto clients =
       static_cast<double>(std::ranges::count_if(drill.producers, scenarios::asks_for_java,
                                                 &scenarios::ProducerSpec::client) +
@@ -67,11 +67,12 @@ double cost_on_jars(const scenarios::Drill& drill, const scenarios::Cell& cell,
   double seconds =
       kStart * static_cast<double>(1 + modelled.steps.size()) +
       clients * (kStart / 2 + kClientSecond * static_cast<double>(modelled.virtual_ns) / 1e9);
-  const double proxies =
-      !drill.proxies ? 0
-                     : static_cast<double>(drill.proxies->local ? cell.brokers.size()
-                                                                : drill.proxies->members.size());
-  seconds += proxies * (2 * kStart + kProxySecond * static_cast<double>(modelled.virtual_ns) / 1e9);
+  if (drill.proxies) {
+    const std::size_t proxies =
+        drill.proxies->local ? cell.brokers.size() : drill.proxies->members.size();
+    seconds += 2 * kStart * static_cast<double>(proxies) +
+               kProxiedSecond * clients * static_cast<double>(modelled.virtual_ns) / 1e9;
+  }
   for (const BrokerConfiguration& broker : cell.brokers) {
     const double idle_second = (has_key(broker.release(), "timerWheelEnable") ? 0.08 : 0.04) +
                                (broker.ha.is_elected() ? 0.1 + 0.03 * clients : 0);

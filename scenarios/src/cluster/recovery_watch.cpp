@@ -38,10 +38,13 @@ std::string why_producers_wait(const Cluster& cluster, std::int64_t since_ns) {
              ->messages)
       served[i] = false;
   }
+  // The latest result counts, because sends can fail only later, when a cached route expires.
   for (const reports::SendTimes& send : history.times_since(since_ns)) {
-    if (send.ended_ns(INT64_MAX) > since_ns)
-      served[send.producer] |=
-          send.invoked_ns > since_ns && send.outcome == reports::SendOutcome::acked;
+    const std::int64_t ended_ns = send.ended_ns(INT64_MAX);
+    if (ended_ns <= since_ns) continue;
+    bool& acked = served[send.producer];
+    if (send.invoked_ns > since_ns && ended_ns != INT64_MAX)
+      acked = send.outcome == reports::SendOutcome::acked;
   }
   for (const auto& [producer, acked] : served) {
     if (!acked)
