@@ -57,7 +57,7 @@ bool count_delayed(const DeferredSend& fate, std::int64_t delay_ms, DelayReport&
     note_lateness(report.lateness_ns, late_ns);
   }
   const std::int64_t held_ms = fate.stored_age_ms - fate.released_age_ms - delay_ms;
-  report.held_ns = std::max(report.held_ns, held_ms * kNsPerBrokerTick);
+  if (!fate.stranded()) report.held_ns = std::max(report.held_ns, held_ms * kNsPerBrokerTick);
   if (fate.acked() && fate.waiting()) ++report.waiting;
   if (fate.acked() && fate.stranded()) ++report.stranded;
   return fate.waiting();

@@ -21,6 +21,7 @@ constexpr std::int64_t kEndless = std::numeric_limits<std::int64_t>::max();
 constexpr std::int64_t kSlowSendNs = 50'000'000;
 constexpr std::int64_t kOutageNs = 1'000'000'000;
 constexpr std::int64_t kLateNs = 10'000'000'000;
+constexpr std::int64_t kWaitBeforeFaultNs = 5'000'000'000;
 // Fewer messages can be in flight to a consumer that is not behind.
 constexpr std::int64_t kBacklogMin = 10;
 // After an outage, a consumer may need a pull's time-out (30 s) and a route refresh (30 s).
@@ -186,7 +187,7 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   RootCause root;
   if (!run.health.failed_sends.empty()) root = cause_of(most_failed(run), run);
   if (root.cause == Cause::fault) root = cause_of_stages(run, outage_ns).value_or(root);
-  if (root.text.empty()) root.text = fault_text("of ", run.fault());
+  if (root.text.empty() && run.loss.acked > 0) root.text = fault_text("of ", run.fault());
   Diagnosis diagnosis =
       explained(Symptom::outage,
                 outage_ns == kEndless ? "writes never resumed"
@@ -225,7 +226,10 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
 }
 
 Diagnosis of_late(const RunResult& run, const ConsumerWait& wait) {
-  const FaultFact* const fault = fault_in_effect(run, wait.began_ns + wait.length_ns / 2);
+  // No fault explains a wait that was already long when the first one began.
+  const bool is_older = fault_in_effect(run, wait.began_ns + kWaitBeforeFaultNs) == nullptr;
+  const FaultFact* const fault =
+      is_older ? nullptr : fault_in_effect(run, wait.began_ns + wait.length_ns / 2);
   const bool avoidable = !wait.unreadable_slave.empty();
   const RootCause root =
       avoidable ? RootCause{Cause::slave_not_readable,
@@ -247,10 +251,13 @@ Diagnosis of_late(const RunResult& run, const ConsumerWait& wait) {
 Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
   RootCause stale{Cause::stale_offsets,
                   "a consumer resumed from an older saved offset" + after_the_fault(run)};
+  std::string rewound;
   for (const FaultFact& step : run.faults) {
-    if (step.kind == "operator.reset-offsets" && step.began_ns >= 0 &&
-        step.detail.contains("first"))
-      stale = {Cause::fault, "an operator reset the offsets of " + step.target + " " + step.detail};
+    if (step.kind != "operator.reset-offsets" || step.began_ns < 0 ||
+        !step.detail.contains("first"))
+      continue;
+    rewound += (rewound.empty() ? "" : ", ") + step.target;
+    stale = {Cause::fault, "an operator reset the offsets of " + rewound + " " + step.detail};
   }
   Diagnosis diagnosis = explained(Symptom::redeliveries, messages_were(count) + " delivered again",
                                   trouble_or(run, TroubleKind::second_master, stale));

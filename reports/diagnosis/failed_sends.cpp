@@ -28,19 +28,28 @@ std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult
   return std::nullopt;
 }
 
-// Returns the fault that was in effect when these sends began to fail. If there was none, it
-// returns the one in the middle of their time.
-const FaultFact* fault_of(const FailedSends& sends, const RunResult& run) {
-  const Suspects suspects = got_response(sends) ? Suspects::beyond_producers : Suspects::all;
-  const FaultFact* const first = fault_in_effect(run, sends.first_ns, suspects);
-  return first != nullptr ? first
-                          : fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2, suspects);
-}
-
 bool preceded_faults(const FailedSends& sends, const RunResult& run) {
   return !run.faults.empty() && std::ranges::none_of(run.faults, [&sends](const FaultFact& fault) {
     return fault.began_ns >= 0 && fault.began_ns <= sends.first_ns;
   });
+}
+
+// Sends that a server refused before any fault, or that never worked, need no fault to go on
+// failing. Missing copies are different, because they are usual until a slave has connected.
+bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
+  const bool lasts =
+      run.loss.acked == 0 || (got_response(sends) && !sends.status.contains("slave"));
+  return lasts && preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty();
+}
+
+// Returns the fault that was in effect when these sends began to fail. If there was none, it
+// returns the one in the middle of their time.
+const FaultFact* fault_of(const FailedSends& sends, const RunResult& run) {
+  if (needs_no_fault(sends, run)) return nullptr;
+  const Suspects suspects = got_response(sends) ? Suspects::beyond_producers : Suspects::all;
+  const FaultFact* const first = fault_in_effect(run, sends.first_ns, suspects);
+  return first != nullptr ? first
+                          : fault_in_effect(run, (sends.first_ns + sends.last_ns) / 2, suspects);
 }
 
 RootCause with_fault(Cause cause, const std::string& text, const FailedSends& sends,
@@ -97,7 +106,7 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
     return with_fault(Cause::no_permission, "the topic was read-only", sends, run);
   }
   if (sends.status == "no-route" && fault == nullptr) {
-    return {Cause::missing_topic, "no broker had registered the topic"};
+    return {Cause::missing_topic, "no broker had registered the topic as writable"};
   }
   // A client's time-out ends a send just before the master would report FLUSH_SLAVE_TIMEOUT. It
   // also closes the connection, which ends the other sends on it.

@@ -55,7 +55,7 @@ struct DelayReport {
   std::int64_t early = 0;
   std::int64_t stranded = 0;                // Stored, but the broker will never move them on.
   std::optional<std::int64_t> lateness_ns;  // The maximum. It is unset if none was delivered.
-  std::int64_t held_ns = 0;  // The longest time for which a broker kept a message that was due.
+  std::int64_t held_ns = 0;  // The longest time that a broker kept a due message, unless stranded.
 
   friend bool operator==(const DelayReport&, const DelayReport&) = default;
 };
@@ -72,6 +72,9 @@ struct TransactionReport {
 };
 
 // The figures are summed over the consumer groups.
+// It begins the part of a run's note that has the error of a pop.
+inline constexpr const char* kFailedPopNote = "the last pop failed: ";
+
 struct PopReport {
   std::int64_t processed = 0;
   std::int64_t returned = 0;

@@ -24,6 +24,7 @@ class RiskFinder {
     for (const Trouble& trouble : run_.health.troubles) find_in(trouble);
     for (const FaultFact& fault : run_.faults) find_unread_damage(fault);
     for (const FaultFact& fault : run_.faults) find_failed_probe(fault);
+    find_failed_producers();
     const std::int64_t dead_letters = run_.deferred.retries.value_or(RetryReport()).dead_letters;
     if (dead_letters > 0 && !predicts({Metric::retry_dead_letters})) {
       add(RiskKind::undelivered,
@@ -115,6 +116,21 @@ class RiskFinder {
     const auto sends = std::ranges::find(run_.sends, step.target, &SendsReport::producer);
     if (sends == run_.sends.end() || sends->acked == 0)
       add(RiskKind::dead_topic, fmt::format("no send of {} succeeded", step.target));
+  }
+
+  // The success of other producers hides this one in the figures of its topic.
+  void find_failed_producers() {
+    using enum Metric;
+    if (run_.application || run_.sends.empty() || run_.sends.front().acked == 0 ||
+        std::ranges::count(risks_, RiskKind::stays_down, &RiskNote::kind) > 0 ||
+        predicts_none(send_acked) ||
+        predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
+      return;
+    for (const SendsReport& own : run_.sends) {
+      if (own.sends > 0 && own.acked == 0)
+        add(RiskKind::dead_topic,
+            fmt::format("no send of {} succeeded after the phase warm", own.producer));
+    }
   }
 
   void find_outages() {

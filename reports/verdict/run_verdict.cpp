@@ -158,7 +158,13 @@ class RunJudge {
   }
 
   void find_unfinished_work() {
-    if (run_.deferred.undecided > 0) {
+    const std::size_t pop_error = run_.note.find(kFailedPopNote);
+    if (run_.deferred.undecided > 0 && pop_error != std::string::npos) {
+      doubt("still-waiting",
+            {DoubtKind::incomplete,
+             "popped messages have not arrived, and " + run_.note.substr(pop_error),
+             "Correct what the error names, or lengthen phases/settle if a fault has caused it."});
+    } else if (run_.deferred.undecided > 0) {
       doubt("still-waiting", {DoubtKind::incomplete, "timed or popped messages have not arrived",
                               "With RocketMQ's jars, lengthen phases/settle."});
     }

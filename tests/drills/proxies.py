@@ -87,12 +87,14 @@ def directory(session):
 def refusals(session):
     proxied = ROUTED | {"proxies": {}}
     grpc = {"clients": "grpc", "topology": proxied}
+    short_pop = {"pop": {"invisible": "5 s"}}
     for text, keys in (
         ("needs a proxy", {"clients": "grpc"}),
         ("no proxy before RocketMQ 5.0", {"topology": proxied, "rocketmq": "4.9.4"}),
         ("chooses its mode", {"topology": ROUTED | {"proxies": {"conf": {"namesrvAddr": "a:1"}}}}),
         ("each broker has a proxy", {"topology": ROUTED | {"proxies": {"mode": "local", "count": 2}}}),
         ("no delay levels", grpc | {"load": {"producers": {"p": {"delay_level": 1}}}}),
+        ("invisible time below", grpc | {"load": {"producers": {"p": {}}, "consumers": {"c": short_pop}}}),
         ("one type of message", grpc | {"load": {"producers": {"p": {}, "q": {"keys": 4}}}}),
         ("has this tag", {"load": {"producers": {"p": {}}, "consumers": {"c": {"tags": ["paid"]}}}}),
     ):
@@ -147,6 +149,30 @@ def blame(session):
         session.check(f"{kind} of a producer is not blamed", text.endswith("process.kill on c"), text)
 
 
+def older_symptoms(session):
+    """A producer or a consumer that never worked is named, and no later fault is blamed for it."""
+    kill = {"do": "process.kill", "on": "a", "for": "1 s"}
+    producers = {"p": {"rate": "5/s"}, "big": {"rate": "5/s", "body": "8 KiB"}}
+    for faults in ([], [kill]):
+        file = drill(session, *faults, load={"producers": producers}, conf={"a": {"maxMessageSize": 4096}})
+        risks = str(Answer(session, "out", file, "--seed=1").result["judgement"])
+        session.check(
+            f"a dead producer is a risk with {len(faults)} faults", "no send of big" in risks, risks
+        )
+    load = {"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {}}}
+    for permission, symptom in ((2, "late"), (4, "failed-sends")):
+        file = drill(
+            session, kill, load=load, conf={"a": {"brokerPermission": permission}}, phases={"warm": "20 s"}
+        )
+        diagnoses = Answer(session, "out", file, "--seed=1").result["diagnoses"]
+        texts = [each["text"] for each in diagnoses if each["symptom"] == symptom]
+        session.check(
+            f"the kill is not the cause of {symptom}",
+            len(texts) == 1 and "kill" not in texts[0],
+            str(diagnoses),
+        )
+
+
 def late_failures(session):
     """A step has not recovered while sends fail, even if they had succeeded after its start."""
     upgrade = {"do": "operator.upgrade", "on": "n", "to": "5.3.3", "when": "0 s"}
@@ -199,6 +225,16 @@ def defects(session):
 if __name__ == "__main__":
     sys.exit(
         main(
-            deployments, mistakes, directory, refusals, steps, blame, late_failures, risks, replicas, defects
+            deployments,
+            mistakes,
+            directory,
+            refusals,
+            steps,
+            blame,
+            older_symptoms,
+            late_failures,
+            risks,
+            replicas,
+            defects,
         )
     )

@@ -152,6 +152,31 @@ def access_1(session):
     session.check("the broker has it on", "INFO aclEnable=true" in text)
 
 
+def access_1_upgraded(session):
+    """RocketMQ 5.3.3 has no ACL 1, and no store for the accounts of ACL 2 unless one is set."""
+    upgrade = {"do": "operator.upgrade", "on": "a", "to": "5.3.3", "when": "0 s"}
+    for version, faults in (("5.3.3", []), ("5.2.0", [upgrade])):
+        file = drill(session, *faults, rocketmq=version, conf={"a": SMALL | {"aclEnable": True}})
+        run(session, f"a broker of {version} with aclEnable starts", [file], 0)
+
+
+def local_access(session):
+    conf = {}
+    for check in ("authentication", "authorization"):
+        provider = f"org.apache.rocketmq.auth.{check}.provider.Local{check.title()}MetadataProvider"
+        conf |= {f"{check}Enabled": True, f"{check}MetadataProvider": provider}
+    file = drill(
+        session,
+        clients="grpc",
+        topology=ROUTED | {"proxies": {"mode": "local", "conf": conf}},
+        conf={"a": SMALL | conf},
+        load={"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {}}},
+        phases={"warm": "10 s"},
+    )
+    (result,) = run(session, "a proxy in local mode knows the account", [file], 0)
+    session.check("messages arrive", result["deliveries"]["delivered"] > 0)
+
+
 def access_2(session):
     provider = "org.apache.rocketmq.auth.{}.provider.Local{}MetadataProvider"
     conf = {"initAuthenticationUser": json.dumps({"username": "admin", "password": SECRET})}
@@ -167,4 +192,5 @@ def access_2(session):
 
 if __name__ == "__main__":
     parts = (separate_proxy, local_proxy, grpc_kinds, proxy_defects, proxy_on_linux, upgraded_proxy)
-    sys.exit(main(*parts, proxy_remedies, confirmed_proxy, upgrade_job, access_1, access_2))
+    access = (access_1, access_1_upgraded, local_access, access_2)
+    sys.exit(main(*parts, proxy_remedies, confirmed_proxy, upgrade_job, *access))

@@ -71,8 +71,7 @@ TEST_F(DeferredMessages, ADelayedMessageInAStalledLevelIsLost) {
   rules.calm_ms = kDelayMs + kOverdueMs + 1;
   add_all(Kind::scheduled);
   store.deferred[0].age_ms = rules.calm_ms;
-  EXPECT_EQ(check().delays,
-            (DelayReport{.waiting = 2, .stranded = 1, .held_ns = (kOverdueMs + 1) * 1'000'000}));
+  EXPECT_EQ(check().delays, (DelayReport{.waiting = 2, .stranded = 1}));
 }
 
 TEST_F(DeferredMessages, AMessageThatWasRolledBackMustNotReachItsQueue) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "scenarios/src/drill/real_only.hpp"
 #include "scenarios/src/drill/word.hpp"
@@ -49,6 +50,20 @@ void refuse_keys(const JsonAt& json, const Names& keys, const char* why) {
   for (const std::string_view key : keys) {
     if (json.has(std::string(key))) json.at(std::string(key)).report(why);
   }
+}
+
+// Source: ReceiveMessageActivity.receiveMessage, and the default in ProxyConfig.
+void check_invisible_time(const JsonAt& json, const Drill& drill, const ConsumerSpec& consumer) {
+  constexpr const char* kKey = "minInvisibleTimeMillsForRecv";
+  if (!consumer.pop || !drill.proxies) return;
+  const auto given = drill.proxies->conf.find(kKey);
+  const std::int64_t least_ms = given == drill.proxies->conf.end()
+                                    ? 10'000
+                                    : std::strtoll(given->second.c_str(), nullptr, 10);
+  if (consumer.pop->invisible.count_ms() < least_ms)
+    json.at("pop").report(fmt::format(
+        "the proxy refuses an invisible time below {} ms; raise it, or lower the proxy's {}",
+        least_ms, kKey));
 }
 
 constexpr const char* kNotInGrpc = "the gRPC client has no such setting; remove this key";
@@ -132,6 +147,7 @@ void read_proxy_use(const JsonAt& json, const Drill& drill, ConsumerSpec& consum
   if (!is_grpc(consumer.client))
     return refuse_keys(json, {"pop"}, R"(through a proxy, only gRPC pops; set "client": "grpc")");
   if (consumer.broadcast) json.at("broadcast").report(kNotInGrpc);
+  check_invisible_time(json, drill, consumer);
   if (!consumer.fails) return;
   refuse_keys(json.at("fails"), {"max_reconsume_times"}, kNotInGrpc);
   if (consumer.fails->times.value_or(INT32_MAX) > kGrpcRetriesMax)

@@ -10,6 +10,7 @@
 #include "engine/config/configuration_keys.hpp"
 #include "engine/config/property_value.hpp"
 #include "engine/config/release_keys.hpp"
+#include "engine/types/release_rules.hpp"
 #include "engine/wire/remoting_frame.hpp"
 #include "scenarios/src/rocketmq/broker_settings.hpp"
 
@@ -42,16 +43,22 @@ struct SortedFields {
   }
 };
 
-bool turns_access_control_on(const std::pair<const std::string, std::string>& setting) {
-  return (is_access_control_key(setting.first) || setting.first == "enableACL") &&
-         equal_ignoring_case(trimmed(setting.second), "true");
+bool turns_on(const std::pair<const std::string, std::string>& setting, RocketMqRelease release) {
+  const bool is_read = setting.first == "aclEnable" || setting.first == "enableACL"
+                           ? has_rule(release, ReleaseRule::reads_acl_enable)
+                           : is_access_control_key(setting.first);
+  return is_read && equal_ignoring_case(trimmed(setting.second), "true");
 }
 
 }  // namespace
 
 bool has_access_control(const Experiment& experiment, const Cell& cell) {
   const Drill& drill = drill_of(experiment, cell);
-  if (drill.has_programs() || !has_key(behaviour_in(drill).release(), "aclEnable")) return false;
+  const RocketMqRelease release = behaviour_in(drill).release();
+  if (drill.has_programs() || !has_key(release, "aclEnable")) return false;
+  const auto turns_access_control_on = [release](const auto& setting) {
+    return turns_on(setting, release);
+  };
   if (drill.proxies && std::ranges::any_of(drill.proxies->conf, turns_access_control_on))
     return true;
   return std::ranges::any_of(drill.brokers, [&](const BrokerSpec& broker) {

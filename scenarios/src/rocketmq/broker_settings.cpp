@@ -191,7 +191,10 @@ BrokerSettings settings_of(const Experiment& experiment, const Cell& cell, const
   }
   // Without its own credentials, a slave cannot copy its master's topics. That must show.
   if (host.checks_access) {
-    if (has_key(settings.release, kUserKey)) replace(kUserKey, initial_user());
+    // A broker that has no store for accounts does not start with one.
+    if (has_key(settings.release, kUserKey) &&
+        !trimmed(value_in(settings.wanted, "authenticationMetadataProvider")).empty())
+      replace(kUserKey, initial_user());
     if (!trimmed(value_in(settings.wanted, kCredentialsKey)).empty())
       replace(kCredentialsKey, inner_credentials());
   }

@@ -28,6 +28,10 @@ std::string proxy_conf_of(const Drill& drill, const ProgramSpec& spec, const Hos
                {"localServeAddr", address_text(host.address)},
                {"enablePrintJstack", false}});
   if (host.checks_access) conf["innerClientAuthenticationCredentials"] = inner_credentials();
+  // In local mode, a proxy shares its broker's accounts only if both have the same name.
+  const auto* const broker = std::get_if<BrokerProgram>(&spec.program);
+  if (host.checks_access && broker != nullptr)
+    conf["proxyName"] = broker->configuration->broker_name;
   return conf.dump(1);
 }
 

@@ -74,7 +74,7 @@ void explain_real_only(const Cluster& cluster, reports::RunResult& run) {
     ++report.undecided;
     add_to_note(run, "they need --world sim-rocketmq");
   } else if (report.undecided > 0 && !error.empty()) {
-    add_to_note(run, "the last pop failed: " + error);
+    add_to_note(run, reports::kFailedPopNote + error);
   } else if (const std::string idle = idle_real_only_client(cluster); !idle.empty()) {
     if (report.pops.value_or(reports::PopReport()).lost == 0) ++report.undecided;
     add_to_note(run, idle + " has not transferred any message");
