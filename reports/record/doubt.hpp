@@ -77,13 +77,14 @@ enum class RiskKind : std::uint8_t {
   unchecked,
   program_crash,
   unconfirmed,  // An application has relied on a send that was not acknowledged.
+  dead_producer,
 };
 
 inline constexpr auto kRiskNames = std::to_array<std::string_view>(
     {"loss", "skipped", "stays-down", "no-answer", "torn", "known-loss", "deleted-unread",
      "dead-topic", "broker-down", "damaged-copy", "undelivered", "unchecked", "program-crash",
-     "unconfirmed"});
-static_assert(kRiskNames.size() == static_cast<std::size_t>(RiskKind::unconfirmed) + 1);
+     "unconfirmed", "dead-producer"});
+static_assert(kRiskNames.size() == static_cast<std::size_t>(RiskKind::dead_producer) + 1);
 
 inline std::string_view name_of(RiskKind kind) {
   return kRiskNames.at(static_cast<std::size_t>(kind));

@@ -123,12 +123,13 @@ class RiskFinder {
     using enum Metric;
     if (run_.application || run_.sends.empty() || run_.sends.front().acked == 0 ||
         std::ranges::count(risks_, RiskKind::stays_down, &RiskNote::kind) > 0 ||
+        std::ranges::count(risks_, RiskKind::dead_topic, &RiskNote::kind) > 0 ||
         predicts_none(send_acked) ||
         predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
       return;
     for (const SendsReport& own : run_.sends) {
       if (own.sends > 0 && own.acked == 0)
-        add(RiskKind::dead_topic,
+        add(RiskKind::dead_producer,
             fmt::format("no send of {} succeeded after the phase warm", own.producer));
     }
   }

@@ -370,7 +370,11 @@ void find_new_risks(const StoredResult& base, const StoredResult& next,
       return cell.pair->next->id == risk.cell && base_has_it(cell.pair->base.id);
     };
     const std::string text = single_line(risk.cell + (risk.cell.empty() ? "" : ": ") + risk.text);
-    if (base.judged && base.audited >= next.audited && std::ranges::any_of(cells, shows_none)) {
+    // The gate send.failed_share decides how many sends may fail.
+    if (risk.kind == reports::name_of(reports::RiskKind::dead_producer)) {
+      comparison.other_risks.push_back({.text = text});
+    } else if (base.judged && base.audited >= next.audited &&
+               std::ranges::any_of(cells, shows_none)) {
       comparison.new_risks.push_back(text);
     } else {
       comparison.other_risks.push_back({.text = text});
