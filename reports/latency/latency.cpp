@@ -21,6 +21,41 @@ void add(const SendRecord& send, std::int64_t took_ns, Sample& sample) {
   sample.report.busy += std::ranges::count_if(send.attempts, &AttemptRecord::busy);
 }
 
+// Returns SendsReport::failed_last for each producer.
+std::vector<std::int64_t> last_failures(const History& history) {
+  constexpr std::int64_t kStaysDownNs = 5'000'000'000;
+  struct Tail {
+    std::int64_t failed = 0;
+    std::int64_t first_ns = 0;
+    std::int64_t last_ns = 0;
+    bool has_worked = false;
+  };
+  std::vector<Tail> tails(history.producers.size());
+  std::size_t open = tails.size();
+  SendTimes buffer;
+  for (std::size_t next = history.sends.size(); next > 0 && open > 0; --next) {
+    const SendTimes& send = history.sends.get(next - 1, buffer);
+    Tail& tail = tails.at(send.producer);
+    if (tail.has_worked || send.completed_ns < 0) continue;
+    tail.has_worked = send.outcome == SendOutcome::acked;
+    if (tail.has_worked) {
+      --open;
+      continue;
+    }
+    if (tail.failed++ == 0) tail.last_ns = send.invoked_ns;
+    tail.first_ns = send.invoked_ns;
+  }
+  std::vector<std::int64_t> counts;
+  for (std::size_t i = 0; i < tails.size(); ++i) {
+    const ProducerRecord& producer = history.producers[i];
+    const bool stays_down =
+        !producer.has_finished() && tails[i].last_ns - tails[i].first_ns >= kStaysDownNs;
+    counts.push_back(!producer.one_way && (stays_down || !tails[i].has_worked) ? tails[i].failed
+                                                                               : 0);
+  }
+  return counts;
+}
+
 }  // namespace
 
 std::vector<SendsReport> measure_sends(const History& history, std::int64_t begin_ns,
@@ -41,6 +76,8 @@ std::vector<SendsReport> measure_sends(const History& history, std::int64_t begi
     add(send, ended_ns - send.invoked_ns, samples.front());
     add(send, ended_ns - send.invoked_ns, samples[sample_of.at(send.producer)]);
   }
+  for (std::size_t i = 0; const std::int64_t failed : last_failures(history))
+    samples[sample_of[i++]].report.failed_last += failed;
   std::vector<SendsReport> reports;
   for (Sample& sample : samples) {
     sample.report.p50_ns = quantile_in_place(sample.times, 50);

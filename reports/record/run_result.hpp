@@ -362,6 +362,8 @@ struct SendsReport {
   std::int64_t p50_ns = 0;
   std::int64_t p99_ns = 0;
   std::int64_t longest_ns = 0;
+  // The sends at the end of the whole run that failed, if the producer never worked or stayed down.
+  std::int64_t failed_last = 0;
 
   friend bool operator==(const SendsReport&, const SendsReport&) = default;
 };

@@ -366,14 +366,16 @@ BaselineReport baseline_from(const Json& json) {
 }
 
 Json json_of(const SendsReport& sends) {
-  return {{"producer", sends.producer},    {"sends", sends.sends},
-          {"acked", sends.acked},          {"busy", sends.busy},
-          {"p50_ns", sends.p50_ns},        {"p99_ns", sends.p99_ns},
-          {"longest_ns", sends.longest_ns}};
+  return {{"producer", sends.producer},     {"sends", sends.sends},
+          {"acked", sends.acked},           {"busy", sends.busy},
+          {"p50_ns", sends.p50_ns},         {"p99_ns", sends.p99_ns},
+          {"longest_ns", sends.longest_ns}, {"failed_last", sends.failed_last}};
 }
 SendsReport sends_from(const Json& json) {
-  return {json.at("producer"), json.at("sends"),  json.at("acked"),     json.at("busy"),
-          json.at("p50_ns"),   json.at("p99_ns"), json.at("longest_ns")};
+  return {json.at("producer"),   json.at("sends"),
+          json.at("acked"),      json.at("busy"),
+          json.at("p50_ns"),     json.at("p99_ns"),
+          json.at("longest_ns"), json.value("failed_last", std::int64_t{0})};
 }
 
 Json json_of(const WaitFact& wait) {

@@ -128,9 +128,10 @@ class RiskFinder {
         predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
       return;
     for (const SendsReport& own : run_.sends) {
-      if (own.sends > 0 && own.acked == 0)
+      if (own.failed_last > 0)
         add(RiskKind::dead_producer,
-            fmt::format("no send of {} succeeded after the phase warm", own.producer));
+            fmt::format("the producer {} was not working at the end, after {}", own.producer,
+                        counted(own.failed_last, "failed send")));
     }
   }
 

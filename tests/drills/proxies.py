@@ -153,12 +153,26 @@ def older_symptoms(session):
     """A producer or a consumer that never worked is named, and no later fault is blamed for it."""
     kill = {"do": "process.kill", "on": "a", "for": "1 s"}
     producers = {"p": {"rate": "5/s"}, "big": {"rate": "5/s", "body": "8 KiB"}}
-    for faults in ([], [kill]):
-        file = drill(session, *faults, load={"producers": producers}, conf={"a": {"maxMessageSize": 4096}})
-        risks = str(Answer(session, "out", file, "--seed=1").result["judgement"])
-        session.check(
-            f"a dead producer is a risk with {len(faults)} faults", "no send of big" in risks, risks
+    cut = {"do": "net.partition", "on": "far", "from": "a-host", "when": "1 s"}
+    away = {"rate": "5/s", "host": "far"}
+    for second, faults, dead in (
+        (producers["big"], [], True),
+        (producers["big"], [kill], True),
+        (producers["big"] | {"messages": 3}, [], True),
+        (away, [cut | {"for": "2 s"}], False),
+        (away, [{"do": "host.power-loss", "on": "a-host", "for": "1 s"}], False),
+        (away, [cut], True),
+    ):
+        file = drill(
+            session,
+            *faults,
+            topology=ROUTED | {"hosts": {"far": {}}},
+            load={"producers": producers | {"big": second}},
+            conf={"a": {"maxMessageSize": 4096}},
+            phases={"hold": "20 s", "heal": "1 ms"},
         )
+        risks = str(Answer(session, "out", file, "--seed=1").result["judgement"])
+        session.check(f"the risk of {second} with {faults}", ("dead-producer" in risks) == dead, risks)
     load = {"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {}}}
     for permission, symptom in ((2, "late"), (4, "failed-sends")):
         file = drill(

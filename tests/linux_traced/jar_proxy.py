@@ -74,15 +74,15 @@ def proxy_remedies(session):
     """With the remedy from the table of defects, the harm that each drill expects is absent."""
 
     def metrics_with(name, settings):
-        words = [f"--set=topology/proxies/conf/{setting}" for setting in settings]
+        words = ["--set", "topology/proxies=" + json.dumps({"conf": settings})]
         runs = run(session, f"{name} misses its harm", [ROOT / f"scenarios/rocketmq/{name}.json", *words], 1)
         return [each["metrics"] for each in runs]
 
     caches = ("topicConfigCache", "subscriptionGroupConfigCache")
-    lives = [f"{cache}{life}Seconds=3600" for cache in caches for life in ("Refresh", "Expired")]
+    lives = {f"{cache}{life}Seconds": 3600 for cache in caches for life in ("Refresh", "Expired")}
     (fifo,) = metrics_with("proxy-fifo", lives)
     session.check("all FIFO messages arrive", fifo["undelivered"] == 0 < fifo["delivered"], str(fifo))
-    outages = [each["rto.client"] for each in metrics_with("proxy-restart", ["grpcShutdownTimeSeconds=1"])]
+    outages = [each["rto.client"] for each in metrics_with("proxy-restart", {"grpcShutdownTimeSeconds": 1})]
     session.check("a clean restart is short", max(outages) < 30e9, str(outages))
 
 
@@ -100,6 +100,21 @@ def upgrade_job(session):
     job = [*deployment(session, PROXY), "--rocketmq", "5.2.0", "--jdk", 8, "--to", "5.3.3"]
     runs = run(session, "all servers are upgraded under gRPC clients", ["upgrade", *job], 0)
     session.check("and rolled back", [len(each["steps"]) for each in runs] == [3, 6])
+
+
+def unused_proxy(session):
+    """A remoting client sends through only one of its proxies."""
+    file = drill(
+        session,
+        clients="rocketmq",
+        topology=ROUTED | {"proxies": {"count": 2}},
+        conf={"a": SMALL},
+        load={"producers": {"p": {"rate": "5/s", "proxy": True}}},
+        faults={name: [{"do": "process.kill", "on": name, "for": "5 s"}] for name in ("proxy-1", "proxy-2")},
+        phases={"warm": "6 s"},
+    )
+    verdicts = sorted(each["verdict"] for each in run(session, "one kill misses", [file], 4))
+    session.check("and the other one counts", verdicts == ["inconclusive", "pass"], str(verdicts))
 
 
 def proxy_on_linux(session):
@@ -193,4 +208,4 @@ def access_2(session):
 if __name__ == "__main__":
     parts = (separate_proxy, local_proxy, grpc_kinds, proxy_defects, proxy_on_linux, upgraded_proxy)
     access = (access_1, access_1_upgraded, local_access, access_2)
-    sys.exit(main(*parts, proxy_remedies, confirmed_proxy, upgrade_job, *access))
+    sys.exit(main(*parts, proxy_remedies, unused_proxy, confirmed_proxy, upgrade_job, *access))

@@ -234,7 +234,11 @@ void add_faults(const FaultNames& names, bool thin, const std::vector<std::strin
         is_basic(name) ? Json{{"phases/hold", job["phases"]["hold"]}} : cell_settings(entry);
     if (has_kinds) settings.update(kinds.clients);
     // A window needs settings that only Drydock's clients have, so they bypass a proxy.
-    if (!has_kinds && job.contains("clients")) settings["/clients"] = kOwnClient;
+    if (!has_kinds && job.contains("clients")) {
+      settings["load/producers/producer/client"] = kOwnClient;
+      if (std::ranges::count(users_keys, "load/consumers") == 0)
+        settings["load/consumers/consumer/client"] = kOwnClient;
+    }
     for (const std::string& key : users_keys) settings.erase(key);
     settings["faults/" + cell] = entry.at("plan");
     job["matrix"]["fault"][cell] = only_if(entry, settings);

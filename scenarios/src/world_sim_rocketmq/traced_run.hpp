@@ -20,6 +20,7 @@ struct TracedRun {
   // If they are set, `class_lines` gets a line for each class that a JVM with these jars loads.
   std::vector<std::string>* class_lines = nullptr;
   const RocketMqInstall* listed = nullptr;
+  std::map<std::string, std::int64_t> first_request_ns = {};  // By the name of a proxy.
 };
 
 class RocketMqNode : public DrillNode {

@@ -178,6 +178,8 @@ class TracedServer final : RocketMqNode, ServerWatcher {
   }
   void transferred(std::uint16_t port, Endpoint peer, bool sent,
                    const SharedBytes& bytes) override {
+    if (spec_.proxy && (port == kProxyGrpcPort || port == kProxyRemotingPort))
+      run_.first_request_ns.try_emplace(spec_.node, process_.host().kernel().now());
     events_.take_traffic({port, peer, sent, bytes});
   }
   // An elected broker registers only when it has its role, so it is not in the race.
