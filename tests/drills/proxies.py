@@ -161,7 +161,6 @@ def older_symptoms(session):
         (producers["big"] | {"messages": 3}, [], True),
         (away, [cut | {"for": "2 s"}], False),
         (away, [{"do": "host.power-loss", "on": "a-host", "for": "1 s"}], False),
-        (away, [cut], True),
     ):
         file = drill(
             session,

@@ -112,9 +112,26 @@ def unused_proxy(session):
         load={"producers": {"p": {"rate": "5/s", "proxy": True}}},
         faults={name: [{"do": "process.kill", "on": name, "for": "5 s"}] for name in ("proxy-1", "proxy-2")},
         phases={"warm": "6 s"},
+        expectations=["rto.client < 60 s"],
     )
     verdicts = sorted(each["verdict"] for each in run(session, "one kill misses", [file], 4))
     session.check("and the other one counts", verdicts == ["inconclusive", "pass"], str(verdicts))
+
+
+def lost_proxy(session):
+    """A direct producer keeps the topic writable, so the rto metrics do not show the other one."""
+    file = drill(
+        session,
+        {"do": "host.destroy", "on": "proxy-1", "when": "2 s"},
+        clients="rocketmq",
+        topology=ROUTED | {"proxies": {}},
+        conf={"a": SMALL},
+        load={"producers": {"p": {"rate": "5/s", "proxy": True}, "d": {"rate": "5/s"}}},
+        phases={"hold": "20 s"},
+    )
+    run(session, "the topic stays writable", [file], 0)
+    risks = json.loads((session.folder / "out/result.json").read_text())["judgement"]["risks"]
+    session.check("the producer behind the proxy is a risk", "dead-producer" in str(risks), str(risks))
 
 
 def proxy_on_linux(session):
@@ -208,4 +225,4 @@ def access_2(session):
 if __name__ == "__main__":
     parts = (separate_proxy, local_proxy, grpc_kinds, proxy_defects, proxy_on_linux, upgraded_proxy)
     access = (access_1, access_1_upgraded, local_access, access_2)
-    sys.exit(main(*parts, proxy_remedies, unused_proxy, confirmed_proxy, upgrade_job, *access))
+    sys.exit(main(*parts, proxy_remedies, unused_proxy, lost_proxy, confirmed_proxy, upgrade_job, *access))
