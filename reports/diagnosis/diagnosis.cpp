@@ -78,7 +78,10 @@ Diagnosis of_failed_sends(const RunResult& run) {
   const std::int64_t failing_ns = run.health.degradation.failing_ns;
   if (outlasts_outage(failing_ns, run)) what += " over " + duration_text(failing_ns);
   Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of_most_failed(run));
-  diagnosis.notable = diagnosis.cause != Cause::fault || got_response(most);
+  // The outage is measured per topic, so it can hide that one producer's sends have failed.
+  const bool is_hidden = run.sends.size() > 2 && failing_ns >= kOutageNs &&
+                         failing_ns / 2 > amount_of(Symptom::outage, run);
+  diagnosis.notable = diagnosis.cause != Cause::fault || got_response(most) || is_hidden;
   return diagnosis;
 }
 

@@ -25,7 +25,8 @@ class RunJudge {
     run_.signature.clear();
     run_.findings.clear();
     run_.failed_checks.clear();
-    run_.doubts.clear();
+    // Only the run itself knows which of its clients took no part.
+    std::erase_if(run_.doubts, [](const Doubt& each) { return each.kind != DoubtKind::unreached; });
     if (!run_.divergence.empty()) {
       fail(Verdict::harness, "nondeterminism",
            "nondeterminism: " + run_.divergence.substr(0, run_.divergence.find('\n')));

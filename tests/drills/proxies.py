@@ -186,6 +186,23 @@ def older_symptoms(session):
         )
 
 
+def hidden_clients(session):
+    """A healthy client does not hide that another one has failed, or has not taken part."""
+    producers = {"p": {"rate": "5/s"}, "q": {"rate": "5/s", "host": "far"}}
+    cut = {"do": "net.partition", "on": "far", "from": "a-host", "for": "8 s"}
+    file = drill(session, cut, topology=ROUTED | {"hosts": {"far": {}}}, load={"producers": producers})
+    answer = Answer(session, "out", file, "--seed=1")
+    session.check(
+        "the failed sends are shown", "net.partition" in answer.shown.split("Why")[-1], answer.shown
+    )
+    for after, absent in (("1 s", False), ("100 s", True)):
+        consumers = {"c": {"group": "g"}, "d": {"group": "g", "after": after}}
+        kill = {"do": "process.kill", "on": "a", "for": "1 s"}
+        file = drill(session, kill, load={"producers": {"p": {"rate": "5/s"}}, "consumers": consumers})
+        doubts = str(Answer(session, "out", file, "--seed=1").result["judgement"]["doubts"])
+        session.check(f"a member that joins after {after}", ("consumer d began" in doubts) == absent, doubts)
+
+
 def late_failures(session):
     """A step has not recovered while sends fail, even if they had succeeded after its start."""
     upgrade = {"do": "operator.upgrade", "on": "n", "to": "5.3.3", "when": "0 s"}
@@ -245,6 +262,7 @@ if __name__ == "__main__":
             steps,
             blame,
             older_symptoms,
+            hidden_clients,
             late_failures,
             risks,
             replicas,

@@ -10,6 +10,38 @@ namespace {
 // Recovery reads a little beyond the end of a log.
 constexpr std::int64_t kReadBeyondEndBytes = 4096;
 
+bool has_started(const reports::History& history, const ConsumerSpec& consumer) {
+  return std::ranges::count(history.consumers, consumer.name, &reports::ConsumerRecord::name) > 0;
+}
+
+// Returns true if a client was still using the proxies at that time, or used them later.
+bool needs_proxies(const Cluster& cluster, std::int64_t time_ns) {
+  const reports::History& history = cluster.recorder.history();
+  for (const reports::SendTimes& send : history.times_since(time_ns)) {
+    const auto spec = std::ranges::find(cluster.drill.producers,
+                                        history.producers[send.producer].name, &ProducerSpec::name);
+    if (send.ended_ns(INT64_MAX) >= time_ns && spec != cluster.drill.producers.end() &&
+        spec->through_proxy)
+      return true;
+  }
+  return std::ranges::any_of(cluster.drill.consumers, [&history](const ConsumerSpec& consumer) {
+    return consumer.through_proxy && has_started(history, consumer);
+  });
+}
+
+// The other members of its group hide such a consumer in the accounts.
+void doubt_absent_members(const Cluster& cluster, reports::RunResult& run) {
+  for (const ConsumerSpec& consumer : cluster.drill.consumers) {
+    if (!consumer.rebalances || consumer.after == Duration() ||
+        has_started(cluster.recorder.history(), consumer))
+      continue;
+    run.doubts.push_back({.kind = reports::DoubtKind::unreached,
+                          .text = "the load ended before the consumer " + consumer.name + " began",
+                          .remedy = "Lower its 'after', or lengthen phases/hold.",
+                          .decisive = false});
+  }
+}
+
 // Returns true for a name server that no client asks, and a broker whose group got no send.
 bool is_idle(const Drill& drill, const Node& node, const reports::RunResult& run) {
   if (drill.has_programs()) return false;
@@ -17,9 +49,6 @@ bool is_idle(const Drill& drill, const Node& node, const reports::RunResult& run
   if (node.kind == NodeKind::name_server)
     return std::ranges::none_of(drill.producers, asks) &&
            std::ranges::none_of(drill.consumers, asks);
-  if (node.kind == NodeKind::proxy)
-    return std::ranges::none_of(drill.producers, &ProducerSpec::through_proxy) &&
-           std::ranges::none_of(drill.consumers, &ConsumerSpec::through_proxy);
   if (node.kind != NodeKind::broker || run.groups.size() < 2 || drill.store) return false;
   const reports::GroupReport& group = run.groups.at(static_cast<std::size_t>(node.group));
   return group.acked == 0 && group.failed_attempts == 0;
@@ -35,7 +64,10 @@ bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
       drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
   for (const Node* const node : cluster.nodes.all()) {
     if (!fault.hits(node->name) && !fault.hits(node->host.name())) continue;
-    if (!is_idle(drill, *node, run)) return false;
+    if (node->kind == NodeKind::proxy
+            ? drill.has_programs() || needs_proxies(cluster, fault.began_ns)
+            : !is_idle(drill, *node, run))
+      return false;
     has_hit = true;
   }
   return has_hit;
@@ -81,6 +113,7 @@ void count_sends_around(const reports::History& history, std::int64_t began_ns,
 }  // namespace
 
 void take_fault_reach(const Cluster& cluster, const faults::Plan& plan, reports::RunResult& run) {
+  doubt_absent_members(cluster, run);
   std::vector<reports::FaultFact>& facts = run.faults;
   const std::vector<faults::FaultStatus>& statuses = cluster.faults.statuses();
   for (std::size_t i = 0; i < std::min(facts.size(), statuses.size()); ++i) {
