@@ -118,6 +118,28 @@ def unused_proxy(session):
     session.check("and the other one counts", verdicts == ["inconclusive", "pass"], str(verdicts))
 
 
+def idle_proxy(session):
+    """The kill tests nothing if the proxy's only client has finished, or begins afterwards."""
+    via = {"rate": "5/s", "proxy": True, "messages": 5}
+    for producers, consumers, missed in (
+        ({"via": via}, {}, True),
+        ({}, {"c": {"proxy": True, "after": "18 s"}}, True),
+        ({}, {"c": {"proxy": True}}, False),
+    ):
+        file = drill(
+            session,
+            {"do": "process.kill", "on": "proxy-1", "when": "0 s", "for": "1 s"},
+            clients="rocketmq",
+            topology=ROUTED | {"proxies": {}},
+            conf={"a": SMALL},
+            load={"producers": {"p": {"rate": "5/s"}} | producers, "consumers": consumers},
+            phases={"warm": "6 s", "hold": "20 s"},
+        )
+        (result,) = run(session, "the drill runs", [file], 0)
+        doubted = "no process that the load uses" in str(result["doubts"])
+        session.check(f"the doubt with {producers or consumers}", doubted == missed, str(result["doubts"]))
+
+
 def lost_proxy(session):
     """A direct producer keeps the topic writable, so the rto metrics do not show the other one."""
     file = drill(
@@ -225,4 +247,15 @@ def access_2(session):
 if __name__ == "__main__":
     parts = (separate_proxy, local_proxy, grpc_kinds, proxy_defects, proxy_on_linux, upgraded_proxy)
     access = (access_1, access_1_upgraded, local_access, access_2)
-    sys.exit(main(*parts, proxy_remedies, unused_proxy, lost_proxy, confirmed_proxy, upgrade_job, *access))
+    sys.exit(
+        main(
+            *parts,
+            proxy_remedies,
+            unused_proxy,
+            idle_proxy,
+            lost_proxy,
+            confirmed_proxy,
+            upgrade_job,
+            *access,
+        )
+    )

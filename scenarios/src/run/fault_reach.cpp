@@ -14,19 +14,25 @@ bool has_started(const reports::History& history, const ConsumerSpec& consumer) 
   return std::ranges::count(history.consumers, consumer.name, &reports::ConsumerRecord::name) > 0;
 }
 
-// Returns true if a client was still using the proxies at that time, or used them later.
-bool needs_proxies(const Cluster& cluster, std::int64_t time_ns) {
+// Returns true if a client needed the proxies while the fault lasted.
+bool needs_proxies(const Cluster& cluster, const reports::FaultFact& fault) {
   const reports::History& history = cluster.recorder.history();
-  for (const reports::SendTimes& send : history.times_since(time_ns)) {
+  const std::int64_t end_ns = fault.ended_ns < 0 ? INT64_MAX : fault.ended_ns;
+  bool began_in_time = false;
+  bool went_on = false;
+  for (const reports::SendTimes& send : history.times_since(0)) {
     const auto spec = std::ranges::find(cluster.drill.producers,
                                         history.producers[send.producer].name, &ProducerSpec::name);
-    if (send.ended_ns(INT64_MAX) >= time_ns && spec != cluster.drill.producers.end() &&
-        spec->through_proxy)
-      return true;
+    if (spec == cluster.drill.producers.end() || !spec->through_proxy) continue;
+    began_in_time = began_in_time || send.invoked_ns <= end_ns;
+    went_on = went_on || send.ended_ns(INT64_MAX) >= fault.began_ns;
   }
-  return std::ranges::any_of(cluster.drill.consumers, [&history](const ConsumerSpec& consumer) {
-    return consumer.through_proxy && has_started(history, consumer);
-  });
+  const std::int64_t load_ns = history.sends.empty() ? 0 : history.sends[0].invoked_ns;
+  return (began_in_time && went_on) ||
+         std::ranges::any_of(cluster.drill.consumers, [&](const ConsumerSpec& consumer) {
+           return consumer.through_proxy && has_started(history, consumer) &&
+                  load_ns + consumer.after.count_ns() <= end_ns;
+         });
 }
 
 // The other members of its group hide such a consumer in the accounts.
@@ -64,9 +70,8 @@ bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
       drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
   for (const Node* const node : cluster.nodes.all()) {
     if (!fault.hits(node->name) && !fault.hits(node->host.name())) continue;
-    if (node->kind == NodeKind::proxy
-            ? drill.has_programs() || needs_proxies(cluster, fault.began_ns)
-            : !is_idle(drill, *node, run))
+    if (node->kind == NodeKind::proxy ? drill.has_programs() || needs_proxies(cluster, fault)
+                                      : !is_idle(drill, *node, run))
       return false;
     has_hit = true;
   }
