@@ -27,7 +27,7 @@ std::string_view what_happened(SendDetail detail) {
     case SendDetail::connection_lost: return "lost their connection";
     case SendDetail::malformed_response: return "got a malformed response";
     case SendDetail::cancelled: return "were cancelled";
-    case SendDetail::not_connected: return "could not connect to the broker";
+    case SendDetail::not_connected: return "could not connect";
     case SendDetail::not_sent_in_time: return "timed out before they left the client";
     case SendDetail::no_route: return "found no route to a writable queue of their topic";
     case SendDetail::no_broker: return "found no master in the route";
