@@ -51,15 +51,22 @@ RootCause trouble_or(const RunResult& run, TroubleKind kind, RootCause otherwise
   return trouble == nullptr ? std::move(otherwise) : cause_of(*trouble, run);
 }
 
-const FailedSends& most_failed(const RunResult& run) {
-  return *std::ranges::max_element(run.health.failed_sends, {}, [&run](const FailedSends& sends) {
+auto rank_in(const RunResult& run) {
+  return [&run](const FailedSends& sends) {
     return std::pair(cause_of(sends, run).cause != Cause::cold_start, sends.count);
-  });
+  };
+}
+
+// Returns the largest group of failed sends that can explain an outage or a slowdown.
+std::optional<FailedSends> most_failed_after_faults(const RunResult& run) {
+  std::vector<FailedSends> all = run.health.failed_sends;
+  std::erase_if(all, [&run](const FailedSends& each) { return is_unrelated_to_faults(each, run); });
+  if (all.empty()) return std::nullopt;
+  return *std::ranges::max_element(all, {}, rank_in(run));
 }
 
 // While other groups take sends, the sends that get no response have a cause in the client too.
-RootCause cause_of_most_failed(const RunResult& run) {
-  const FailedSends& most = most_failed(run);
+RootCause cause_of_most_failed(const FailedSends& most, const RunResult& run) {
   RootCause root = cause_of(most, run);
   if (root.cause != Cause::fault || got_response(most) || run.groups.size() < 2 ||
       !outlasts_outage(run.health.degradation.failing_ns, run))
@@ -70,14 +77,16 @@ RootCause cause_of_most_failed(const RunResult& run) {
 }
 
 Diagnosis of_failed_sends(const RunResult& run) {
-  const FailedSends& most = most_failed(run);
+  const FailedSends& most = *std::ranges::max_element(run.health.failed_sends, {}, rank_in(run));
   const std::int64_t failed = run.health.sends_failed();
   std::string what = fmt::format("{} of {} {}", count_text(most.count),
                                  counted(run.loss.acked + failed, "send"), most.what);
   if (failed > most.count) what += fmt::format(" ({} failed in all)", count_text(failed));
   const std::int64_t failing_ns = run.health.degradation.failing_ns;
-  if (outlasts_outage(failing_ns, run)) what += " over " + duration_text(failing_ns);
-  Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of_most_failed(run));
+  // That time counts from the first fault.
+  if (outlasts_outage(failing_ns, run) && !preceded_faults(most, run))
+    what += " over " + duration_text(failing_ns);
+  Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of_most_failed(most, run));
   // The outage is measured per topic, so it can hide that one producer's sends have failed.
   const bool is_hidden = run.sends.size() > 2 && failing_ns >= kOutageNs &&
                          failing_ns / 2 > amount_of(Symptom::outage, run);
@@ -103,11 +112,13 @@ RootCause cause_of_slow_sends(const RunResult& run, std::int64_t slow_ns = 0) {
 
 Diagnosis of_slowdown(const RunResult& run) {
   const Degradation& found = run.health.degradation;
-  const bool fails = !run.health.failed_sends.empty() && found.failing_ns * 2 >= found.slow_ns;
-  return explained(Symptom::slowdown,
-                   fmt::format("the topic ran at {}% of its usual rate for {}", found.slow_percent,
-                               duration_text(found.slow_ns)),
-                   fails ? cause_of_most_failed(run) : cause_of_slow_sends(run, found.slow_ns));
+  const std::optional<FailedSends> most = most_failed_after_faults(run);
+  const bool fails = most && found.failing_ns * 2 >= found.slow_ns;
+  return explained(
+      Symptom::slowdown,
+      fmt::format("the topic ran at {}% of its usual rate for {}", found.slow_percent,
+                  duration_text(found.slow_ns)),
+      fails ? cause_of_most_failed(*most, run) : cause_of_slow_sends(run, found.slow_ns));
 }
 
 // The producers may have finished before the fault, so that no outage shows it.
@@ -188,7 +199,7 @@ std::optional<RootCause> cause_of_stages(const RunResult& run, std::int64_t outa
 
 Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   RootCause root;
-  if (!run.health.failed_sends.empty()) root = cause_of(most_failed(run), run);
+  if (const auto most = most_failed_after_faults(run)) root = cause_of(*most, run);
   if (root.cause == Cause::fault) root = cause_of_stages(run, outage_ns).value_or(root);
   if (root.text.empty() && run.loss.acked > 0) root.text = fault_text("of ", run.fault());
   Diagnosis diagnosis =

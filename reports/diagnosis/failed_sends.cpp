@@ -28,12 +28,6 @@ std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult
   return std::nullopt;
 }
 
-bool preceded_faults(const FailedSends& sends, const RunResult& run) {
-  return !run.faults.empty() && std::ranges::none_of(run.faults, [&sends](const FaultFact& fault) {
-    return fault.began_ns >= 0 && fault.began_ns <= sends.first_ns;
-  });
-}
-
 // Sends that a server refused before any fault, or that never worked, need no fault to go on
 // failing. Missing copies are different, because they are usual until a slave has connected.
 bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
@@ -128,6 +122,22 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
 
 }  // namespace
 
+bool preceded_faults(const FailedSends& sends, const RunResult& run) {
+  return !run.faults.empty() && std::ranges::none_of(run.faults, [&sends](const FaultFact& fault) {
+    return fault.began_ns >= 0 && fault.began_ns <= sends.first_ns;
+  });
+}
+
+bool is_unrelated_to_faults(const FailedSends& sends, const RunResult& run) {
+  return run.fault_took_effect() && std::ranges::all_of(run.faults, [&](const FaultFact& fault) {
+           if (fault.began_ns < 0) return true;
+           const std::optional<std::int64_t> since_ack_ns =
+               fault.reach.value_or(FaultReach()).since_ack_ns;
+           return since_ack_ns && sends.first_ns < fault.began_ns - *since_ack_ns &&
+                  (sends.last_ns < fault.began_ns || needs_no_fault(sends, run));
+         });
+}
+
 bool got_response(const FailedSends& sends) {
   constexpr auto kUnanswered = std::to_array<std::string_view>(
       {"none", "timed-out", "connection-lost", "cancelled", "not-connected", "not-sent-in-time",
@@ -196,7 +206,8 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   for (const auto& [broker, percent] : run.health.disk_used_percent) {
     if (percent == 100) return {Cause::disk_full, fmt::format("the disk of {} was full", broker)};
   }
-  return with_fault(Cause::fault, sends.remark.empty() ? "" : "the server said: " + sends.remark,
+  // The gRPC client refuses some messages itself, so the remark need not be a server's.
+  return with_fault(Cause::fault, sends.remark.empty() ? "" : "of this error: " + sends.remark,
                     sends, run);
 }
 

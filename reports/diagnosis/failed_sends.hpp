@@ -9,6 +9,13 @@ namespace drydock::reports {
 // came before the last of these sends. Of several such troubles, the first one is the root cause.
 RootCause cause_of(const FailedSends& sends, const RunResult& run);
 
+// Returns true if the first of these sends had failed before any fault began.
+bool preceded_faults(const FailedSends& sends, const RunResult& run);
+
+// Returns true if these sends failed without a fault, while others succeeded. They cannot explain
+// an outage or a slowdown, which are measured from the faults.
+bool is_unrelated_to_faults(const FailedSends& sends, const RunResult& run);
+
 // Returns true if these sends ended with a response of a broker.
 bool got_response(const FailedSends& sends);
 

@@ -388,7 +388,8 @@ constexpr MetricDef kConsumers[] = {
     {.metric = Metric::undelivered,
      .source = sources::kQueuedMessages,
      .name = "undelivered",
-     .description = "Messages in the final queues that were not delivered.",
+     .description = "Messages in the final queues that were not delivered. A message that a retry "
+                    "has stored in two queues counts for each.",
      .value = field<&RunResult::deliveries, &DeliveryReport::undelivered>,
      .needs = kStore},
     {.metric = Metric::delivery_skipped,

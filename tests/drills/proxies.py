@@ -203,6 +203,67 @@ def hidden_clients(session):
         session.check(f"a member that joins after {after}", ("consumer d began" in doubts) == absent, doubts)
 
 
+def met_something(session, faults, producer, consumers=None):
+    """Returns whether the last fault met the load, which has a direct producer too."""
+    load = {
+        "producers": {"d": {"rate": "5/s"}, "p": {"rate": "5/s"} | producer},
+        "consumers": consumers or {},
+    }
+    topology = ROUTED | {"proxies": {}}
+    file = drill(session, *faults, topology=topology, load=load, phases={"warm": "6 s", "hold": "40 s"})
+    (result,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["runs"]
+    return result["faults"][-1]["reach"]["noun"] != "process that the load uses"
+
+
+def idle_targets(session):
+    """A fault tests nothing if the only client that it could meet is stopped or has finished."""
+    via = {"proxy": True}
+    done = {"messages": 5}
+    on_proxy = {"on": "proxy-1", "when": "2 s"}
+    pause = on_proxy | {"do": "process.pause", "for": "3 s"}
+    cases = []
+    for kind in ("process.kill", "process.pause"):
+        for lasts, met in (("15 s", False), ("1 s", True)):
+            stop = {"do": kind, "when": "0 s", "for": lasts}
+            cases.append(([stop | {"on": "p"}, pause], via, None, met))
+            cases.append(([stop | {"on": "c"}, pause], {}, {"c": via}, met))
+    for fault in (
+        on_proxy | {"do": "net.partition", "for": "3 s"},
+        on_proxy | {"do": "net.reset"},
+        {"do": "net.partition", "on": "a", "from": "proxy-1", "for": "3 s"},
+        {"do": "load.burst", "on": "p", "rate": "20/s", "for": "2 s"},
+    ):
+        cases += [([fault], via | done, None, False), ([fault], via, None, True)]
+    # The first consumer begins while the proxy starts again.
+    kill = {"do": "process.kill", "on": "proxy-1", "when": "0 s", "for": "1 ms"}
+    cases += [
+        ([kill], {}, {"c": via | {"after": after}}, met) for after, met in (("7 s", True), ("40 s", False))
+    ]
+    for faults, producer, consumers, met in cases:
+        found = met_something(session, faults, producer, consumers)
+        session.check(f"{faults} with {producer} and {consumers}", found == met)
+
+
+def unrelated_failures(session):
+    """Sends that fail all the time beside others that succeed do not explain an outage."""
+    load = {"producers": {"p": {"rate": "5/s"}, "big": {"rate": "5/s", "body": "8 KiB"}}}
+    for fault in ({"do": "process.pause", "for": "2500 ms"}, {"do": "process.kill", "for": "1 s"}):
+        file = drill(
+            session,
+            fault | {"on": "a"},
+            load=load,
+            conf={"a": {"maxMessageSize": 4096}},
+            phases={"warm": "60 s"},
+        )
+        diagnoses = Answer(session, "out", file, "--seed=1").result["diagnoses"]
+        causes = {each["symptom"]: each["cause"] for each in diagnoses}
+        session.check(
+            f"each symptom has its own cause after {fault['do']}",
+            causes["failed-sends"] == "message-too-large" != causes["outage"],
+            str(diagnoses),
+        )
+
+
 def late_failures(session):
     """A step has not recovered while sends fail, even if they had succeeded after its start."""
     upgrade = {"do": "operator.upgrade", "on": "n", "to": "5.3.3", "when": "0 s"}
@@ -263,6 +324,8 @@ if __name__ == "__main__":
             blame,
             older_symptoms,
             hidden_clients,
+            idle_targets,
+            unrelated_failures,
             late_failures,
             risks,
             replicas,

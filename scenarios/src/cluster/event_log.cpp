@@ -216,7 +216,7 @@ void EventLog::Tap::event(EventName name, std::int64_t a, std::int64_t b) {
       }
       break;
     case EventName::serving_started:
-      log_.serving_.push_back(a);
+      log_.serving_.emplace(a, log_.timeline_.now_ns());
       if (reports::BrokerLife* const life = log_.latest_life(broker_)) {
         life->serving_ns = log_.timeline_.now_ns();
       }
@@ -322,7 +322,12 @@ bool among(const std::vector<std::int64_t>& processes, ProcessId process) {
 
 }  // namespace
 
-bool EventLog::serving(ProcessId process) const { return among(serving_, process); }
+bool EventLog::serving(ProcessId process) const { return serving_since(process).has_value(); }
+
+std::optional<std::int64_t> EventLog::serving_since(ProcessId process) const {
+  const auto found = serving_.find(static_cast<std::int64_t>(process.value()));
+  return found == serving_.end() ? std::nullopt : std::optional(found->second);
+}
 
 bool EventLog::registered(ProcessId process) const { return among(registered_, process); }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -77,6 +78,7 @@ class EventLog {
   const reports::WayBack& way_back() const { return way_; }
   // Whether this life of a process has told that it serves.
   bool serving(ProcessId process) const;
+  std::optional<std::int64_t> serving_since(ProcessId process) const;
   // The longest time in one life of the broker in which no name server took a registration of it;
   // of its latest life until `until_ns`.
   std::int64_t registration_gap_ns(std::size_t broker, std::int64_t until_ns) const;
@@ -166,11 +168,11 @@ class EventLog {
   Vitals& vitals_;
   Provenance provenance_;
   std::function<std::int64_t()> latest_fault_ns_;
-  std::vector<Entry> entries_;            // As with Provenance::latest.
-  std::vector<std::int64_t> ends_;        // Of logs, by broker.
-  std::vector<std::int64_t> serving_;     // Process ids.
-  std::vector<std::int64_t> registered_;  // Process ids.
-  std::vector<BrokerState> states_;       // By broker.
+  std::vector<Entry> entries_;                    // As with Provenance::latest.
+  std::vector<std::int64_t> ends_;                // Of logs, by broker.
+  std::map<std::int64_t, std::int64_t> serving_;  // Since when, by process id.
+  std::vector<std::int64_t> registered_;          // Process ids.
+  std::vector<BrokerState> states_;               // By broker.
   reports::LogOrigins origins_;
   reports::WayBack way_;
   reports::PropertyCounts properties_ = {};

@@ -69,7 +69,8 @@ struct Node final : Wakeup {
   Duration start_time;
   Duration exit_time;  // The part of a clean shutdown that comes after the store is closed.
   int incarnations = 0;
-  ProcessHandle* process = nullptr;  // The current incarnation, or the last one.
+  ProcessHandle* process = nullptr;    // The current incarnation, or the last one.
+  std::vector<ProcessId> process_ids;  // One for each incarnation.
 
   // The remaining members apply to brokers only.
   std::size_t index = 0;  // The position in Drill::brokers.

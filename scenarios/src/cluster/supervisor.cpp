@@ -96,6 +96,7 @@ void Supervisor::launch(Node& node) {
   if (!first) expect_start(node, Duration());
   if (before_launch) before_launch(node, spec);
   node.process = &world_.spawn(node.host, std::move(spec));
+  node.process_ids.push_back(node.process->id());
   faults_.process_starting(node.name, *node.process);
 }
 

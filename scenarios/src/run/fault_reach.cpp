@@ -1,4 +1,5 @@
 #include "scenarios/src/run/fault_reach.hpp"
+#include "scenarios/src/run/proxy_reach.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -12,27 +13,6 @@ constexpr std::int64_t kReadBeyondEndBytes = 4096;
 
 bool has_started(const reports::History& history, const ConsumerSpec& consumer) {
   return std::ranges::count(history.consumers, consumer.name, &reports::ConsumerRecord::name) > 0;
-}
-
-// Returns true if a client needed the proxies while the fault lasted.
-bool needs_proxies(const Cluster& cluster, const reports::FaultFact& fault) {
-  const reports::History& history = cluster.recorder.history();
-  const std::int64_t end_ns = fault.ended_ns < 0 ? INT64_MAX : fault.ended_ns;
-  bool began_in_time = false;
-  bool went_on = false;
-  for (const reports::SendTimes& send : history.times_since(0)) {
-    const auto spec = std::ranges::find(cluster.drill.producers,
-                                        history.producers[send.producer].name, &ProducerSpec::name);
-    if (spec == cluster.drill.producers.end() || !spec->through_proxy) continue;
-    began_in_time = began_in_time || send.invoked_ns <= end_ns;
-    went_on = went_on || send.ended_ns(INT64_MAX) >= fault.began_ns;
-  }
-  const std::int64_t load_ns = history.sends.empty() ? 0 : history.sends[0].invoked_ns;
-  return (began_in_time && went_on) ||
-         std::ranges::any_of(cluster.drill.consumers, [&](const ConsumerSpec& consumer) {
-           return consumer.through_proxy && has_started(history, consumer) &&
-                  load_ns + consumer.after.count_ns() <= end_ns;
-         });
 }
 
 // The other members of its group hide such a consumer in the accounts.
@@ -60,6 +40,23 @@ bool is_idle(const Drill& drill, const Node& node, const reports::RunResult& run
   return group.acked == 0 && group.failed_attempts == 0;
 }
 
+// Returns true for a producer that had sent all its `messages` when the fault began. A
+// transactional one still answers the broker's checks.
+bool had_finished(const Cluster& cluster, const Node& node, const reports::FaultFact& fault) {
+  const reports::History& history = cluster.recorder.history();
+  const auto producer =
+      std::ranges::find(history.producers, node.name, &reports::ProducerRecord::name);
+  if (node.kind != NodeKind::producer || producer == history.producers.end() ||
+      !producer->has_finished() || (producer->transactional && fault.kind != "load.burst"))
+    return false;
+  for (const reports::SendTimes& send : history.times_since(0)) {
+    if (history.producers[send.producer].name == node.name &&
+        send.ended_ns(INT64_MAX) >= fault.began_ns)
+      return false;
+  }
+  return true;
+}
+
 // Returns true if the fault hit only idle processes, or hosts that run nothing else. Where brokers
 // can move, an empty host is a spare one.
 bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
@@ -70,12 +67,30 @@ bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
       drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
   for (const Node* const node : cluster.nodes.all()) {
     if (!fault.hits(node->name) && !fault.hits(node->host.name())) continue;
-    if (node->kind == NodeKind::proxy ? drill.has_programs() || needs_proxies(cluster, fault)
-                                      : !is_idle(drill, *node, run))
+    if (node->kind == NodeKind::proxy
+            ? drill.has_programs() || needs_proxies(cluster, *node, fault, run.faults)
+            : !is_idle(drill, *node, run) && !had_finished(cluster, *node, fault))
       return false;
     has_hit = true;
   }
   return has_hit;
+}
+
+// A proxy talks to the servers even without a client, so its segments prove nothing. The target of
+// a fault of links has the form "a, b from c".
+bool cut_off_idle_proxy(const Cluster& cluster, const reports::FaultFact& fault,
+                        const reports::RunResult& run) {
+  constexpr std::string_view kBetween = " from ";
+  const auto is_idle_end = [&](std::string hosts) {
+    reports::FaultFact end = fault;
+    end.target = std::move(hosts);
+    const auto is_hit = [&end](const Node* proxy) { return end.hits(proxy->host.name()); };
+    return std::ranges::any_of(cluster.nodes.of(NodeKind::proxy), is_hit) &&
+           hit_nothing_in_use(cluster, end, run);
+  };
+  const std::size_t at = fault.target.find(kBetween);
+  return at != std::string::npos && (is_idle_end(fault.target.substr(0, at)) ||
+                                     is_idle_end(fault.target.substr(at + kBetween.size())));
 }
 
 // Returns true if the fault changed bytes of a CommitLog that its broker had not written yet.
@@ -131,8 +146,9 @@ void take_fault_reach(const Cluster& cluster, const faults::Plan& plan, reports:
       count_sends_around(cluster.recorder.history(), facts[i].began_ns, reach);
       reach.deliveries = cluster.recorder.latest_delivery_ns() >= facts[i].began_ns;
       // Only a fault of a disk has a file system. An idle broker still writes to its disk.
-      if ((reach.noun.empty() || !facts[i].file_system.empty()) &&
-          hit_nothing_in_use(cluster, facts[i], run)) {
+      if (cut_off_idle_proxy(cluster, facts[i], run) ||
+          ((reach.noun.empty() || !facts[i].file_system.empty()) &&
+           hit_nothing_in_use(cluster, facts[i], run))) {
         reach.noun = "process that the load uses";
         reach.met = 0;
       } else if (damaged_beyond_log(cluster, plan.faults[i], facts[i])) {
