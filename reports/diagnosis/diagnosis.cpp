@@ -197,7 +197,25 @@ std::optional<RootCause> cause_of_stages(const RunResult& run, std::int64_t outa
                                                   duration_text(time_in(process_start)), after)};
 }
 
+// Returns the failures that began before the faults and went on afterwards.
+std::vector<FailedSends> lasting_failures(const RunResult& run) {
+  std::vector<FailedSends> all = run.health.failed_sends;
+  std::erase_if(all, [&run](const FailedSends& each) {
+    return !is_unrelated_to_faults(each, run) ||
+           fault_in_effect(run, each.last_ns, Suspects::all) == nullptr;
+  });
+  return all;
+}
+
 Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
+  const std::vector<FailedSends> lasting = lasting_failures(run);
+  if (const std::string topic = unwritten_topic(run);
+      outage_ns == kEndless && !topic.empty() && !lasting.empty()) {
+    // Failures are not recorded by topic, so only a single kind of them is surely this topic's.
+    return explained(Symptom::outage,
+                     "the topic " + topic + " took no writes, even before the faults",
+                     lasting.size() == 1 ? cause_of(lasting.front(), run) : RootCause());
+  }
   RootCause root;
   if (const auto most = most_failed_after_faults(run)) root = cause_of(*most, run);
   if (root.cause == Cause::fault) root = cause_of_stages(run, outage_ns).value_or(root);
@@ -210,7 +228,8 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   const bool tainted = std::ranges::any_of(run.faults, [](const FaultFact& fault) {
     return fault.kind == "operator.out-of-service" && fault.began_ns >= 0;
   });
-  diagnosis.notable = root.cause == Cause::volume_wait && !tainted;
+  // The diagnosis of lasting failures would be read as the cause of the outage.
+  diagnosis.notable = (root.cause == Cause::volume_wait && !tainted) || !lasting.empty();
   return diagnosis;
 }
 

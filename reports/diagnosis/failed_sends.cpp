@@ -31,8 +31,9 @@ std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult
 // Sends that a server refused before any fault, or that never worked, need no fault to go on
 // failing. Missing copies are different, because they are usual until a slave has connected.
 bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
-  const bool lasts =
-      run.loss.acked == 0 || (got_response(sends) && !sends.status.contains("slave"));
+  const bool lasts = run.loss.acked == 0 ||
+                     (sends.status == "no-route" && !unwritten_topic(run).empty()) ||
+                     (got_response(sends) && !sends.status.contains("slave"));
   return lasts && preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty();
 }
 
@@ -122,6 +123,12 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
 
 }  // namespace
 
+std::string unwritten_topic(const RunResult& run) {
+  const auto found = std::ranges::find_if(
+      run.accounts, [](const Account& account) { return account.sends > 0 && account.acked == 0; });
+  return found == run.accounts.end() || run.loss.acked == 0 ? "" : found->topic;
+}
+
 bool preceded_faults(const FailedSends& sends, const RunResult& run) {
   return !run.faults.empty() && std::ranges::none_of(run.faults, [&sends](const FaultFact& fault) {
     return fault.began_ns >= 0 && fault.began_ns <= sends.first_ns;
@@ -207,8 +214,8 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
     if (percent == 100) return {Cause::disk_full, fmt::format("the disk of {} was full", broker)};
   }
   // The gRPC client refuses some messages itself, so the remark need not be a server's.
-  return with_fault(Cause::fault, sends.remark.empty() ? "" : "of this error: " + sends.remark,
-                    sends, run);
+  const std::string error = sends.remark.substr(0, sends.remark.find_last_not_of('.') + 1);
+  return with_fault(Cause::fault, error.empty() ? "" : "of this error: " + error, sends, run);
 }
 
 }  // namespace drydock::reports

@@ -209,7 +209,7 @@ def met_something(session, faults, producer, consumers=None):
         "producers": {"d": {"rate": "5/s"}, "p": {"rate": "5/s"} | producer},
         "consumers": consumers or {},
     }
-    topology = ROUTED | {"proxies": {}}
+    topology = ROUTED | {"proxies": {}, "hosts": {"far": {}}}
     file = drill(session, *faults, topology=topology, load=load, phases={"warm": "6 s", "hold": "40 s"})
     (result,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["runs"]
     return result["faults"][-1]["reach"]["noun"] != "process that the load uses"
@@ -217,7 +217,7 @@ def met_something(session, faults, producer, consumers=None):
 
 def idle_targets(session):
     """A fault tests nothing if the only client that it could meet is stopped or has finished."""
-    via = {"proxy": True}
+    via = {"proxy": True, "host": "far"}
     done = {"messages": 5}
     on_proxy = {"on": "proxy-1", "when": "2 s"}
     pause = on_proxy | {"do": "process.pause", "for": "3 s"}
@@ -231,6 +231,9 @@ def idle_targets(session):
         on_proxy | {"do": "net.partition", "for": "3 s"},
         on_proxy | {"do": "net.reset"},
         {"do": "net.partition", "on": "a", "from": "proxy-1", "for": "3 s"},
+        {"do": "net.partition", "on": "p", "from": "proxy-1", "for": "3 s"},
+        {"do": "net.delay", "on": "p", "latency": "10 ms", "for": "3 s"},
+        {"do": "net.reset", "on": "proxy-1", "from": "p"},
         {"do": "load.burst", "on": "p", "rate": "20/s", "for": "2 s"},
     ):
         cases += [([fault], via | done, None, False), ([fault], via, None, True)]
@@ -262,6 +265,22 @@ def unrelated_failures(session):
             causes["failed-sends"] == "message-too-large" != causes["outage"],
             str(diagnoses),
         )
+
+
+def unwritten_topic(session):
+    """A topic that never took a write makes the outage endless, and no fault is blamed for that."""
+    own = {"rate": "5/s", "topic": "own"}
+    for producer, conf, cause in (
+        (own | {"body": "8 KiB"}, {"maxMessageSize": 4096}, "message-too-large"),
+        (own | {"body": "2 MiB", "rate": "1/s"}, {"mappedFileSizeCommitLog": 1 << 20}, "message-too-large"),
+    ):
+        for kind in ("process.pause", "process.kill"):
+            load = {"producers": {"p": {"rate": "5/s"}, "q": producer}}
+            fault = {"do": kind, "on": "a", "for": "2 s"}
+            file = drill(session, fault, load=load, conf={"a": conf}, phases={"warm": "5 s"})
+            diagnoses = Answer(session, "out", file, "--seed=1").result["diagnoses"]
+            causes = {each["symptom"]: each["cause"] for each in diagnoses}
+            session.check(f"the outage with {producer} and {kind}", causes["outage"] == cause, str(diagnoses))
 
 
 def late_failures(session):
@@ -326,6 +345,7 @@ if __name__ == "__main__":
             hidden_clients,
             idle_targets,
             unrelated_failures,
+            unwritten_topic,
             late_failures,
             risks,
             replicas,

@@ -69,7 +69,7 @@ void Cluster::start() {
 bool Cluster::serving(const Node& broker) const {
   if (broker.process == nullptr || !broker.process->running()) return false;
   if (broker.process->terminating() && !drill.timing.legacy) return false;
-  return !broker.start_when_ended && events.serving(broker.process->id());
+  return !broker.start_when_ended && events.serving_since(broker.process->id());
 }
 
 bool Cluster::brokers_serving() const {

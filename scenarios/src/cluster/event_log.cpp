@@ -322,8 +322,6 @@ bool among(const std::vector<std::int64_t>& processes, ProcessId process) {
 
 }  // namespace
 
-bool EventLog::serving(ProcessId process) const { return serving_since(process).has_value(); }
-
 std::optional<std::int64_t> EventLog::serving_since(ProcessId process) const {
   const auto found = serving_.find(static_cast<std::int64_t>(process.value()));
   return found == serving_.end() ? std::nullopt : std::optional(found->second);

@@ -76,8 +76,7 @@ class EventLog {
   const reports::PropertyCounts& properties() const { return properties_; }
   // For the stages of an outage.
   const reports::WayBack& way_back() const { return way_; }
-  // Whether this life of a process has told that it serves.
-  bool serving(ProcessId process) const;
+  // Returns when this life of a process told that it serves, if it has.
   std::optional<std::int64_t> serving_since(ProcessId process) const;
   // The longest time in one life of the broker in which no name server took a registration of it;
   // of its latest life until `until_ns`.

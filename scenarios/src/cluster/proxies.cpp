@@ -63,7 +63,7 @@ bool start_proxies(Cluster& cluster) {
     if (std::exchange(proxy->held, false)) cluster.supervisor.start(*proxy);
   }
   return std::ranges::all_of(proxies, [&cluster](const Node* proxy) {
-    return proxy->alive() && cluster.events.serving(proxy->process->id());
+    return proxy->alive() && cluster.events.serving_since(proxy->process->id());
   });
 }
 

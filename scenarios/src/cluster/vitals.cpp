@@ -135,7 +135,7 @@ void Vitals::broker_ended(const Node& broker) {
   if (process.crashed()) {
     add(TroubleKind::process_death, broker, error);
   } else if (!process.killed() && !process.terminating() && broker.host.powered() &&
-             !cluster_.events.serving(process.id())) {
+             !cluster_.events.serving_since(process.id())) {
     add(TroubleKind::failed_start, broker, error);
   } else {
     stores_[broker.index].fatal_error.reset();

@@ -76,17 +76,15 @@ bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
   return has_hit;
 }
 
-// A proxy talks to the servers even without a client, so its segments prove nothing. The target of
-// a fault of links has the form "a, b from c".
-bool cut_off_idle_proxy(const Cluster& cluster, const reports::FaultFact& fault,
-                        const reports::RunResult& run) {
+// An idle process still sends heartbeats, so its segments prove nothing. The target of a fault of
+// links has the form "a, b from c".
+bool has_idle_end(const Cluster& cluster, const reports::FaultFact& fault,
+                  const reports::RunResult& run) {
   constexpr std::string_view kBetween = " from ";
   const auto is_idle_end = [&](std::string hosts) {
     reports::FaultFact end = fault;
     end.target = std::move(hosts);
-    const auto is_hit = [&end](const Node* proxy) { return end.hits(proxy->host.name()); };
-    return std::ranges::any_of(cluster.nodes.of(NodeKind::proxy), is_hit) &&
-           hit_nothing_in_use(cluster, end, run);
+    return hit_nothing_in_use(cluster, end, run);
   };
   const std::size_t at = fault.target.find(kBetween);
   return at != std::string::npos && (is_idle_end(fault.target.substr(0, at)) ||
@@ -146,7 +144,7 @@ void take_fault_reach(const Cluster& cluster, const faults::Plan& plan, reports:
       count_sends_around(cluster.recorder.history(), facts[i].began_ns, reach);
       reach.deliveries = cluster.recorder.latest_delivery_ns() >= facts[i].began_ns;
       // Only a fault of a disk has a file system. An idle broker still writes to its disk.
-      if (cut_off_idle_proxy(cluster, facts[i], run) ||
+      if (has_idle_end(cluster, facts[i], run) ||
           ((reach.noun.empty() || !facts[i].file_system.empty()) &&
            hit_nothing_in_use(cluster, facts[i], run))) {
         reach.noun = "process that the load uses";

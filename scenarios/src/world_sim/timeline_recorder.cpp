@@ -39,7 +39,8 @@ std::string_view state_of_node(const Cluster& cluster, const Node& node) {
     return command.spec.role != CommandRole::server || command.is_ready() ? "running" : "starting";
   }
   if (node.kind != NodeKind::broker) return "up";
-  return cluster.events.serving(node.process->id()) ? std::string_view(node.role) : "starting";
+  return cluster.events.serving_since(node.process->id()) ? std::string_view(node.role)
+                                                          : "starting";
 }
 
 // Returns true if the load of this run ended too soon after its outage to show a steady state.

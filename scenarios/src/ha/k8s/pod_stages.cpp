@@ -50,7 +50,7 @@ PodStages::Waiting PodStages::waiting_of(std::size_t index) const {
   const ProcessHandle& process = *slot.broker->process;
   if (slot.container != pod.uid || slot.stop_requested || process.terminating() || process.ending())
     return {Stage::process_stop};
-  if (!process.running() || model_.cluster.events.serving(process.id()))
+  if (!process.running() || model_.cluster.events.serving_since(process.id()))
     return {with_control_plane(Stage::failure_detection), otherwise};
   const auto lives = std::views::reverse(model_.cluster.events.way_back().lives);
   const auto life = std::ranges::find(lives, index, &reports::BrokerLife::broker);

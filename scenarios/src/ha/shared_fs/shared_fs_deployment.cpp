@@ -68,7 +68,7 @@ std::optional<reports::DetailedStage> SharedFsDeployment::current_stage() const 
   const Node& broker = holder.broker;
   if (!broker.alive() || broker.process->ending() || broker.process->terminating())
     return Stage::process_stop;
-  if (!cluster_.events.serving(broker.process->id())) return Stage::process_start;
+  if (!cluster_.events.serving_since(broker.process->id())) return Stage::process_start;
   return std::nullopt;
 }
 
