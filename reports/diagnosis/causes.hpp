@@ -49,7 +49,8 @@ std::string_view general_advice(Cause cause);
 
 struct RootCause {
   Cause cause = Cause::fault;
-  std::string text;  // Completes "because ...". It is empty if nothing is known.
+  std::string text;      // Completes "because ...". It is empty if nothing is known.
+  bool is_known = true;  // If false, the text only tells what was seen.
 };
 
 // Describes a trouble as a root cause.

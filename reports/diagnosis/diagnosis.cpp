@@ -33,7 +33,11 @@ constexpr auto kSymptomNames = std::to_array<std::string_view>(
 static_assert(kSymptomNames.size() == static_cast<std::size_t>(Symptom::count_));
 
 Diagnosis explained(Symptom symptom, const std::string& what, const RootCause& root) {
-  if (!root.text.empty()) return {symptom, root.cause, what + ", because " + root.text};
+  if (!root.text.empty())
+    return {.symptom = symptom,
+            .cause = root.cause,
+            .text = what + ", because " + root.text,
+            .has_cause = root.is_known};
   return {.symptom = symptom, .text = what + "; the cause is unknown", .has_cause = false};
 }
 

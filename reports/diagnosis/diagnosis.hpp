@@ -40,7 +40,7 @@ struct Diagnosis {
   std::string text;  // One sentence without its full stop: what happened, and why.
   // False for what any fault brings with it, such as a few duplicates or the outage itself.
   bool notable = true;
-  bool has_cause = true;  // If false, the run supports none, and the text says so.
+  bool has_cause = true;  // If false, the run supports none of the named causes.
 };
 std::vector<Diagnosis> diagnose(const RunResult& run);
 

@@ -215,7 +215,10 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   }
   // The gRPC client refuses some messages itself, so the remark need not be a server's.
   const std::string error = sends.remark.substr(0, sends.remark.find_last_not_of('.') + 1);
-  return with_fault(Cause::fault, error.empty() ? "" : "of this error: " + error, sends, run);
+  RootCause root =
+      with_fault(Cause::fault, error.empty() ? "" : "of this error: " + error, sends, run);
+  root.is_known = fault_of(sends, run) != nullptr;
+  return root;
 }
 
 }  // namespace drydock::reports

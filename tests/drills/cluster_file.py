@@ -202,7 +202,8 @@ def every_drill(session: Session) -> None:
             if (done := session.run("check", drill, "--cluster", "cluster.json")).returncode != 0
         }
         since_5 = {"rocketmq/pop", "rocketmq/timed", "rocketmq/timed-full-disk"}
-        since_5 |= {"rocketmq/proxy-fifo", "rocketmq/proxy-kinds", "rocketmq/proxy-restart"}
+        # proxy-kinds has controllers, so it does not take the release 4.9.4 from the cluster.
+        since_5 |= {"rocketmq/proxy-fifo", "rocketmq/proxy-restart"}
         too_new = since_5 if release == "4.9.4" else set()
         session.check(f"{conf} applies to all shipped drills whose features {release} has",
                       set(refusals) == too_new, "".join(refusals.values()))

@@ -237,6 +237,11 @@ def idle_targets(session):
         {"do": "load.burst", "on": "p", "rate": "20/s", "for": "2 s"},
     ):
         cases += [([fault], via | done, None, False), ([fault], via, None, True)]
+    # A direct client on the same host does not use the link to the proxy.
+    for ends in ({"on": "proxy-1", "from": "p"}, {"on": "p", "from": "proxy-1"}):
+        cut = ends | {"do": "net.partition", "for": "3 s"}
+        neighbours = {"near": {"host": "far"}, "c": {"proxy": True}}
+        cases += [([cut], via | done, neighbours, False), ([cut], via, neighbours, True)]
     # The first consumer begins while the proxy starts again.
     kill = {"do": "process.kill", "on": "proxy-1", "when": "0 s", "for": "1 ms"}
     cases += [

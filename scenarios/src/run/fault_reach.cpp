@@ -58,20 +58,23 @@ bool had_finished(const Cluster& cluster, const Node& node, const reports::Fault
 }
 
 // Returns true if the fault hit only idle processes, or hosts that run nothing else. Where brokers
-// can move, an empty host is a spare one.
+// can move, an empty host is a spare one. For a fault of links, `peers` are the nodes at the other
+// end, or none if all hosts are there.
 bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
-                        const reports::RunResult& run) {
+                        const reports::RunResult& run, const std::vector<const Node*>& peers = {}) {
   const Drill& drill = cluster.drill;
   if (drill.platform != nullptr || !drill.shared_disks.empty()) return false;
   bool has_hit = std::ranges::any_of(
       drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
   for (const Node* const node : cluster.nodes.all()) {
     if (!fault.hits(node->name) && !fault.hits(node->host.name())) continue;
+    has_hit = true;
+    const auto is_its_peer = [&](const Node* peer) { return may_talk(cluster, *node, *peer); };
+    if (!peers.empty() && std::ranges::none_of(peers, is_its_peer)) continue;
     if (node->kind == NodeKind::proxy
             ? drill.has_programs() || needs_proxies(cluster, *node, fault, run.faults)
             : !is_idle(drill, *node, run) && !had_finished(cluster, *node, fault))
       return false;
-    has_hit = true;
   }
   return has_hit;
 }
@@ -81,14 +84,21 @@ bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
 bool has_idle_end(const Cluster& cluster, const reports::FaultFact& fault,
                   const reports::RunResult& run) {
   constexpr std::string_view kBetween = " from ";
-  const auto is_idle_end = [&](std::string hosts) {
-    reports::FaultFact end = fault;
-    end.target = std::move(hosts);
-    return hit_nothing_in_use(cluster, end, run);
-  };
   const std::size_t at = fault.target.find(kBetween);
-  return at != std::string::npos && (is_idle_end(fault.target.substr(0, at)) ||
-                                     is_idle_end(fault.target.substr(at + kBetween.size())));
+  if (at == std::string::npos) return false;
+  reports::FaultFact here = fault;
+  reports::FaultFact there = fault;
+  here.target = fault.target.substr(0, at);
+  there.target = fault.target.substr(at + kBetween.size());
+  const auto nodes_at = [&cluster](const reports::FaultFact& end) {
+    std::vector<const Node*> nodes;
+    for (const Node* const node : cluster.nodes.all()) {
+      if (end.hits(node->host.name())) nodes.push_back(node);
+    }
+    return nodes;
+  };
+  return hit_nothing_in_use(cluster, here, run, nodes_at(there)) ||
+         hit_nothing_in_use(cluster, there, run, nodes_at(here));
 }
 
 // Returns true if the fault changed bytes of a CommitLog that its broker had not written yet.

@@ -36,10 +36,15 @@ void describe_for_jars(Experiment& experiment) {
        "thread"});
   for (const Cell& cell : experiment.cells) {
     const Drill& drill = drill_of(experiment, cell);
-    if (has_access_control(experiment, cell))
+    if (has_access_control(experiment, cell)) {
+      facts.notes.erase_if([](const reports::Note& note) {
+        return note.text.contains("the model assumes that all clients are authorised") &&
+               !note.text.contains("does not read this key");
+      });
       facts.notes.add(NoteKind::notice,
                       "Access control is on. All clients use one administrator's account that "
                       "Drydock has made, so your own accounts and policies are not tested.");
+    }
     for (const BrokerSpec& broker : drill.brokers) {
       Reason key = modelled_jvm_key(broker.jvm);
       if (std::ranges::find(drill.hosts, broker.host, &HostSpec::name)->cpu) key = "cpu";
