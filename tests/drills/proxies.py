@@ -252,6 +252,32 @@ def idle_targets(session):
         session.check(f"{faults} with {producer} and {consumers}", found == met)
 
 
+def unused_links(session):
+    """A working client on the same host does not use a link to another group, or of another kind."""
+    topology = {"brokers": {"a": {}, "b": {}}, "name_servers": {"n": {}}, "hosts": {"far": {}}}
+    cut = {"do": "net.partition", "on": "far", "for": "35 s"}
+    fixed = {"topic": "old", "broker": "b"}
+    for fault, neighbour, met in (
+        (cut | {"from": "a"}, {"topic": "old"}, False),
+        (cut | {"from": "b"}, {"topic": "old"}, True),
+        (cut | {"from": "a"}, {"topic": "new"}, True),
+        (cut | {"traffic": "name-service"}, {"topic": "old"}, True),
+        (cut | {"from": "n"}, fixed, False),
+        (cut | {"traffic": "name-service"}, fixed, False),
+        (cut | {"traffic": "clients"}, fixed, True),
+    ):
+        producers = {
+            "app": {"topic": "new", "rate": "5/s"},
+            "done": {"topic": "new", "rate": "5/s", "host": "far", "messages": 2},
+            "neighbour": {"rate": "5/s", "host": "far"} | neighbour,
+        }
+        topics = {"new": {"groups": ["a"]}, "old": {"groups": ["b"]}}
+        file = drill(session, fault, topology=topology, topics=topics, load={"producers": producers})
+        (result,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["runs"]
+        reach = result["faults"][0]["reach"]
+        session.check(f"{fault} beside {neighbour}", (reach["met"] > 0) == met, str(reach))
+
+
 def unrelated_failures(session):
     """Sends that fail all the time beside others that succeed do not explain an outage."""
     load = {"producers": {"p": {"rate": "5/s"}, "big": {"rate": "5/s", "body": "8 KiB"}}}
@@ -349,6 +375,7 @@ if __name__ == "__main__":
             older_symptoms,
             hidden_clients,
             idle_targets,
+            unused_links,
             unrelated_failures,
             unwritten_topic,
             late_failures,

@@ -1,4 +1,5 @@
 #include "scenarios/src/run/fault_reach.hpp"
+#include "scenarios/src/run/link_users.hpp"
 #include "scenarios/src/run/proxy_reach.hpp"
 
 #include <algorithm>
@@ -57,48 +58,58 @@ bool had_finished(const Cluster& cluster, const Node& node, const reports::Fault
   return true;
 }
 
-// Returns true if the fault hit only idle processes, or hosts that run nothing else. Where brokers
-// can move, an empty host is a spare one. For a fault of links, `peers` are the nodes at the other
-// end, or none if all hosts are there.
+bool is_in_use(const Cluster& cluster, const Node& node, const reports::FaultFact& fault,
+               const reports::RunResult& run) {
+  if (node.kind == NodeKind::proxy)
+    return cluster.drill.has_programs() || needs_proxies(cluster, node, fault, run.faults);
+  return !is_idle(cluster.drill, node, run) && !had_finished(cluster, node, fault);
+}
+
+// Where brokers can move, an empty host is a spare one.
+bool brokers_can_move(const Drill& drill) {
+  return drill.platform != nullptr || !drill.shared_disks.empty();
+}
+
+// Returns true if the fault hit only idle processes, or hosts that run nothing else.
 bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
-                        const reports::RunResult& run, const std::vector<const Node*>& peers = {}) {
-  const Drill& drill = cluster.drill;
-  if (drill.platform != nullptr || !drill.shared_disks.empty()) return false;
+                        const reports::RunResult& run) {
+  if (brokers_can_move(cluster.drill)) return false;
   bool has_hit = std::ranges::any_of(
-      drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
+      cluster.drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
   for (const Node* const node : cluster.nodes.all()) {
     if (!fault.hits(node->name) && !fault.hits(node->host.name())) continue;
+    if (is_in_use(cluster, *node, fault, run)) return false;
     has_hit = true;
-    const auto is_its_peer = [&](const Node* peer) { return may_talk(cluster, *node, *peer); };
-    if (!peers.empty() && std::ranges::none_of(peers, is_its_peer)) continue;
-    if (node->kind == NodeKind::proxy
-            ? drill.has_programs() || needs_proxies(cluster, *node, fault, run.faults)
-            : !is_idle(drill, *node, run) && !had_finished(cluster, *node, fault))
-      return false;
   }
   return has_hit;
 }
 
-// An idle process still sends heartbeats, so its segments prove nothing. The target of a fault of
-// links has the form "a, b from c".
-bool has_idle_end(const Cluster& cluster, const reports::FaultFact& fault,
-                  const reports::RunResult& run) {
+// Returns true for a fault of links that no two working processes use. An idle process still sends
+// heartbeats, so the count of segments does not tell. The target has the form "a, b from c".
+bool hit_unused_links(const Cluster& cluster, const faults::Plan& plan, std::size_t index,
+                      const reports::RunResult& run) {
   constexpr std::string_view kBetween = " from ";
+  const reports::FaultFact& fault = run.faults[index];
+  const faults::Separation& separation = plan.faults[index].separation;
   const std::size_t at = fault.target.find(kBetween);
-  if (at == std::string::npos) return false;
-  reports::FaultFact here = fault;
-  reports::FaultFact there = fault;
-  here.target = fault.target.substr(0, at);
-  there.target = fault.target.substr(at + kBetween.size());
-  const auto nodes_at = [&cluster](const reports::FaultFact& end) {
-    std::vector<const Node*> nodes;
-    for (const Node* const node : cluster.nodes.all()) {
-      if (end.hits(node->host.name())) nodes.push_back(node);
+  if (at == std::string::npos || brokers_can_move(cluster.drill)) return false;
+  const reports::FaultFact here{.target = fault.target.substr(0, at)};
+  const reports::FaultFact there{.target = fault.target.substr(at + kBetween.size())};
+  std::vector<const Node*> near;
+  std::vector<const Node*> far;
+  for (const Node* const node : cluster.nodes.all()) {
+    if (!is_in_use(cluster, *node, fault, run)) continue;
+    if (here.hits(node->host.name())) {
+      near.push_back(node);
+    } else if (!separation.from || there.hits(node->host.name())) {
+      far.push_back(node);
     }
-    return nodes;
-  };
-  return hit_nothing_in_use(cluster, here, run, nodes_at(there)) ||
-         hit_nothing_in_use(cluster, there, run, nodes_at(here));
+  }
+  return std::ranges::none_of(near, [&](const Node* one) {
+    return std::ranges::any_of(far, [&](const Node* other) {
+      return may_talk(cluster, plan, separation.traffic, *one, *other);
+    });
+  });
 }
 
 // Returns true if the fault changed bytes of a CommitLog that its broker had not written yet.
@@ -154,7 +165,7 @@ void take_fault_reach(const Cluster& cluster, const faults::Plan& plan, reports:
       count_sends_around(cluster.recorder.history(), facts[i].began_ns, reach);
       reach.deliveries = cluster.recorder.latest_delivery_ns() >= facts[i].began_ns;
       // Only a fault of a disk has a file system. An idle broker still writes to its disk.
-      if (has_idle_end(cluster, facts[i], run) ||
+      if (hit_unused_links(cluster, plan, i, run) ||
           ((reach.noun.empty() || !facts[i].file_system.empty()) &&
            hit_nothing_in_use(cluster, facts[i], run))) {
         reach.noun = "process that the load uses";

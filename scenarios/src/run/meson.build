@@ -8,6 +8,7 @@ run_sources += files(
   'fault_reach.cpp',
   'heal_watch.cpp',
   'ledger_report.cpp',
+  'link_users.cpp',
   'proxy_reach.cpp',
   'read_back.cpp',
   'repair.cpp',

@@ -48,30 +48,7 @@ bool sent_between(const reports::History& history, const ProducerSpec& producer,
   return false;
 }
 
-bool is_client(const Node& node) {
-  return node.kind == NodeKind::producer || node.kind == NodeKind::consumer;
-}
-
-bool may_connect(const Cluster& cluster, const Node& client, const Node& peer) {
-  const Drill& drill = cluster.drill;
-  const auto is_proxied = [&client](const auto& spec) {
-    return spec.name == client.name && spec.through_proxy;
-  };
-  const bool proxied = std::ranges::any_of(drill.producers, is_proxied) ||
-                       std::ranges::any_of(drill.consumers, is_proxied);
-  if (peer.kind == NodeKind::proxy) return proxied;
-  if (is_client(peer)) return false;
-  // The model connects every client to the brokers.
-  return !proxied || !cluster.experiment.world().rocketmq ||
-         (peer.kind == NodeKind::broker && drill.proxies && drill.proxies->local);
-}
-
 }  // namespace
-
-bool may_talk(const Cluster& cluster, const Node& one, const Node& other) {
-  if (is_client(one)) return may_connect(cluster, one, other);
-  return !is_client(other) || may_connect(cluster, other, one);
-}
 
 bool needs_proxies(const Cluster& cluster, const Node& proxy, const reports::FaultFact& fault,
                    const std::vector<reports::FaultFact>& faults) {

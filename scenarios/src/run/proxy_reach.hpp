@@ -8,10 +8,6 @@
 
 namespace drydock::scenarios {
 
-// Returns false if one of the nodes is a client that never connects to the other one. A client
-// uses either the proxies, or the brokers and name servers.
-bool may_talk(const Cluster& cluster, const Node& one, const Node& other);
-
 // Returns true if a running client needed the proxies while `fault` kept `proxy` from serving.
 // `faults` are all faults of the run, because one of them may have stopped that client.
 bool needs_proxies(const Cluster& cluster, const Node& proxy, const reports::FaultFact& fault,
