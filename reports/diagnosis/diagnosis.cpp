@@ -243,7 +243,7 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
   const bool many = count * 100 >= run.loss.acked;
   const bool defers = run.deferred.delays || run.deferred.transactions;
   if (!defers && run.loss.stored_twice == 0) {
-    const RootCause retries{Cause::retries, "the client retried sends that got no response" +
+    const RootCause retries{Cause::retries, "the client retried sends that got no SEND_OK" +
                                                 fault_text(" after ", fault)};
     Diagnosis diagnosis = explained(Symptom::duplicates, what, retries);
     // If many sends fail, their cause is the one to report.

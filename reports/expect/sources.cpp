@@ -31,8 +31,21 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
     {"index", "message index", "Set messageIndexEnable=true."},
     {"elections", "election in this mode", "Use Controller or DLedger mode."},
     {"topic-deletion", "deletion of a topic", "Add the fault operator.delete-topic."},
+    {"send-details", "record of a gRPC producer's attempts and of the broker's own codes",
+     "Expect send.failed or duplicates, or use a remoting producer with the key 'proxy'."},
 });
 static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_));
+
+// The gRPC client hides its attempts, and a proxy gives most refusals of a broker the same code.
+bool needs_send_details(const Expectation& expectation) {
+  constexpr auto kPassedOn = std::to_array<std::string_view>(
+      {"acked", "slave-not-available", "flush-disk-timeout", "flush-slave-timeout", "system-busy",
+       "other-refusal", "no-route", "not-connected", "connection-lost", "timed-out"});
+  const Metric metric = expectation.metric;
+  return metric == Metric::send_busy || metric == Metric::stored_twice ||
+         metric == Metric::failed_stored ||
+         (metric == Metric::status && std::ranges::count(kPassedOn, expectation.stage) == 0);
+}
 
 std::int64_t sends_of_whole_run(const RunResult& run) {
   const LossReport& loss = run.loss;
@@ -267,6 +280,7 @@ std::optional<DrillPart> missing_part(const Expectation& expectation, const Metr
   if (expectation.stage == name_of(DetailedStage::election)) part = DrillPart::elections;
   if (expectation.metric == Metric::delayed_early && lacks.contains(DrillPart::consumer))
     part = DrillPart::consumer;
+  if (needs_send_details(expectation)) part = DrillPart::send_details;
   return part && lacks.contains(*part) ? part : std::nullopt;
 }
 

@@ -26,6 +26,7 @@ enum class DrillPart : std::uint8_t {
   index,
   elections,
   topic_deletion,
+  send_details,  // Every producer reports its attempts, and the code of each refusal.
   count_,
 };
 

@@ -278,6 +278,27 @@ def unused_links(session):
         session.check(f"{fault} beside {neighbour}", (reach["met"] > 0) == met, str(reach))
 
 
+def hidden_details(session):
+    """A condition on what the gRPC client does not report is never taken as met."""
+    hidden = [
+        "send.busy",
+        "stored_twice",
+        "failed_stored",
+        "status.service-not-available",
+        "status.no-permission",
+    ]
+    for metric in (*hidden, "duplicates", "status.system-busy"):
+        for producer in ({"client": "grpc"}, {"proxy": True}):
+            load = {"producers": {"p": producer | {"rate": "5/s"}}}
+            file = drill(
+                session, topology=ROUTED | {"proxies": {}}, load=load, expectations=[f"{metric} = 0"]
+            )
+            doubts = Answer(session, "out", file, "--seed=1").result["judgement"]["doubts"]
+            unmeasured = any(each["kind"] == "unmeasured" for each in doubts)
+            expected = metric in hidden and "client" in producer
+            session.check(f"{metric} with {producer}", unmeasured == expected, str(doubts))
+
+
 def unrelated_failures(session):
     """Sends that fail all the time beside others that succeed do not explain an outage."""
     load = {"producers": {"p": {"rate": "5/s"}, "big": {"rate": "5/s", "body": "8 KiB"}}}
@@ -376,6 +397,7 @@ if __name__ == "__main__":
             hidden_clients,
             idle_targets,
             unused_links,
+            hidden_details,
             unrelated_failures,
             unwritten_topic,
             late_failures,

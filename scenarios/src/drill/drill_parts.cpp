@@ -49,6 +49,8 @@ bool has_part(reports::DrillPart part, const Drill& drill, const Cell& cell) {
     case topic_deletion:
       return std::ranges::count(cell.faults, faults::FaultKind::operator_delete_topic,
                                 &FaultSpec::kind) > 0;
+    case send_details:
+      return !any(drill.producers, [](const ProducerSpec& each) { return is_grpc(each.client); });
     case count_: break;
   }
   return true;
