@@ -31,19 +31,21 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
     {"index", "message index", "Set messageIndexEnable=true."},
     {"elections", "election in this mode", "Use Controller or DLedger mode."},
     {"topic-deletion", "deletion of a topic", "Add the fault operator.delete-topic."},
-    {"send-details", "record of a gRPC producer's attempts and of the broker's own codes",
+    {"send-details", "record of a gRPC producer's attempts, routes and exact errors",
      "Expect send.failed or duplicates, or use a remoting producer with the key 'proxy'."},
 });
 static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_));
 
-// The gRPC client hides its attempts, and a proxy gives most refusals of a broker the same code.
+// The gRPC client hides its attempts and routes, and has one error for all failed connections. A
+// proxy gives most refusals of a broker the same code.
 bool needs_send_details(const Expectation& expectation) {
   constexpr auto kPassedOn = std::to_array<std::string_view>(
       {"acked", "slave-not-available", "flush-disk-timeout", "flush-slave-timeout", "system-busy",
-       "other-refusal", "no-route", "not-connected", "connection-lost", "timed-out"});
+       "other-refusal", "timed-out"});
   const Metric metric = expectation.metric;
   return metric == Metric::send_busy || metric == Metric::stored_twice ||
-         metric == Metric::failed_stored ||
+         metric == Metric::failed_stored || metric == Metric::route_changes ||
+         metric == Metric::route_unwritable ||
          (metric == Metric::status && std::ranges::count(kPassedOn, expectation.stage) == 0);
 }
 

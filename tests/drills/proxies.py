@@ -287,11 +287,13 @@ def hidden_details(session):
         "status.service-not-available",
         "status.no-permission",
     ]
+    hidden += ["route.changes", "route.unwritable", "status.not-connected"]
+    pause = {"do": "process.pause", "on": "a", "for": "1 s"}
     for metric in (*hidden, "duplicates", "status.system-busy"):
         for producer in ({"client": "grpc"}, {"proxy": True}):
             load = {"producers": {"p": producer | {"rate": "5/s"}}}
             file = drill(
-                session, topology=ROUTED | {"proxies": {}}, load=load, expectations=[f"{metric} = 0"]
+                session, pause, topology=ROUTED | {"proxies": {}}, load=load, expectations=[f"{metric} = 0"]
             )
             doubts = Answer(session, "out", file, "--seed=1").result["judgement"]["doubts"]
             unmeasured = any(each["kind"] == "unmeasured" for each in doubts)
