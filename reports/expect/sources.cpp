@@ -282,7 +282,8 @@ std::optional<DrillPart> missing_part(const Expectation& expectation, const Metr
   if (expectation.stage == name_of(DetailedStage::election)) part = DrillPart::elections;
   if (expectation.metric == Metric::delayed_early && lacks.contains(DrillPart::consumer))
     part = DrillPart::consumer;
-  if (needs_send_details(expectation)) part = DrillPart::send_details;
+  if (needs_send_details(expectation) && lacks.contains(DrillPart::send_details))
+    part = DrillPart::send_details;
   return part && lacks.contains(*part) ? part : std::nullopt;
 }
 
