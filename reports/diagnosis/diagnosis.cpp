@@ -70,10 +70,11 @@ std::optional<FailedSends> most_failed_after_faults(const RunResult& run) {
 }
 
 // While other groups take sends, the sends that get no response have a cause in the client too.
+// Behind a proxy, the client does not talk to a master.
 RootCause cause_of_most_failed(const FailedSends& most, const RunResult& run) {
   RootCause root = cause_of(most, run);
-  if (root.cause != Cause::fault || got_response(most) || run.groups.size() < 2 ||
-      !outlasts_outage(run.health.degradation.failing_ns, run))
+  if (root.cause != Cause::fault || got_response(most) || most.through_proxy ||
+      run.groups.size() < 2 || !outlasts_outage(run.health.degradation.failing_ns, run))
     return root;
   return {Cause::silent_broker,
           "the client kept sending to a master that did not answer" +
@@ -213,12 +214,13 @@ std::vector<FailedSends> lasting_failures(const RunResult& run) {
 
 Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   const std::vector<FailedSends> lasting = lasting_failures(run);
-  if (const std::string topic = unwritten_topic(run);
-      outage_ns == kEndless && !topic.empty() && !lasting.empty()) {
-    // Failures are not recorded by topic, so only a single kind of them is surely this topic's.
-    return explained(Symptom::outage,
-                     "the topic " + topic + " took no writes, even before the faults",
-                     lasting.size() == 1 ? cause_of(lasting.front(), run) : RootCause());
+  const auto topic_of = [&run](const FailedSends& each) { return unwritten_topic(each, run); };
+  const auto unwritten = std::ranges::find_if_not(lasting, &std::string::empty, topic_of);
+  if (outage_ns == kEndless && unwritten != lasting.end()) {
+    return explained(
+        Symptom::outage,
+        "the topic " + topic_of(*unwritten) + " took no writes, even before the faults",
+        cause_of(*unwritten, run));
   }
   RootCause root;
   if (const auto most = most_failed_after_faults(run)) root = cause_of(*most, run);

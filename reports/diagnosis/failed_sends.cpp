@@ -28,11 +28,22 @@ std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult
   return std::nullopt;
 }
 
+bool is_before_faults(std::int64_t time_ns, const RunResult& run) {
+  return !run.faults.empty() && std::ranges::none_of(run.faults, [time_ns](const FaultFact& fault) {
+    return fault.began_ns >= 0 && fault.began_ns <= time_ns;
+  });
+}
+
+// A proxy keeps routes too, and a run does not show which of them was out of date.
+std::string route_of(const FailedSends& sends) {
+  return sends.through_proxy ? "the route of the proxy or of the client" : "the client's route";
+}
+
 // Sends that a server refused before any fault, or that never worked, need no fault to go on
 // failing. Missing copies are different, because they are usual until a slave has connected.
 bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
   const bool lasts = run.loss.acked == 0 ||
-                     (sends.status == "no-route" && !unwritten_topic(run).empty()) ||
+                     (sends.status == "no-route" && !unwritten_topic(sends, run).empty()) ||
                      (got_response(sends) && !sends.status.contains("slave"));
   return lasts && preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty();
 }
@@ -123,16 +134,17 @@ RootCause cause_of_silence(const FailedSends& sends, const RunResult& run) {
 
 }  // namespace
 
-std::string unwritten_topic(const RunResult& run) {
-  const auto found = std::ranges::find_if(
-      run.accounts, [](const Account& account) { return account.sends > 0 && account.acked == 0; });
+std::string unwritten_topic(const FailedSends& sends, const RunResult& run) {
+  const auto found = std::ranges::find_if(run.accounts, [&](const Account& account) {
+    const auto first = sends.first_ns_by_topic.find(account.topic);
+    return account.acked == 0 && first != sends.first_ns_by_topic.end() &&
+           is_before_faults(first->second, run);
+  });
   return found == run.accounts.end() || run.loss.acked == 0 ? "" : found->topic;
 }
 
 bool preceded_faults(const FailedSends& sends, const RunResult& run) {
-  return !run.faults.empty() && std::ranges::none_of(run.faults, [&sends](const FaultFact& fault) {
-    return fault.began_ns >= 0 && fault.began_ns <= sends.first_ns;
-  });
+  return is_before_faults(sends.first_ns, run);
 }
 
 bool is_unrelated_to_faults(const FailedSends& sends, const RunResult& run) {
@@ -193,9 +205,10 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
                                 last.serving_ns >= 0 &&
                                 sends.last_ns - last.serving_ns > 60'000'000'000;
     return with_fault(Cause::fault,
-                      outlasts_route ? "the new master had no free buffer in its transient pool, "
-                                       "or the client's route was never renewed"
-                                     : "the client's route still named a former master",
+                      outlasts_route
+                          ? "the new master had no free buffer in its transient pool, or " +
+                                route_of(sends) + " was never renewed"
+                          : route_of(sends) + " still named a former master",
                       sends, run);
   }
   const auto is_earlier_demotion = [&sends](const FaultFact& fault) {
@@ -204,7 +217,7 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   };
   if (status == "system-busy" && std::ranges::any_of(run.faults, is_earlier_demotion) &&
       longest_broker_wait(run, kFailingWaitNs).empty())
-    return with_fault(Cause::fault, "the client's route still named a former master", sends, run);
+    return with_fault(Cause::fault, route_of(sends) + " still named a former master", sends, run);
   if (status == "system-busy" || sends.remark.contains("BUSY")) {
     return cause_of_waiting(Cause::broker_busy, sends, run);
   }

@@ -9,8 +9,9 @@ namespace drydock::reports {
 // came before the last of these sends. Of several such troubles, the first one is the root cause.
 RootCause cause_of(const FailedSends& sends, const RunResult& run);
 
-// Returns a topic to which no send succeeded although others took writes, or an empty string.
-std::string unwritten_topic(const RunResult& run);
+// Returns a topic that never took a write although others did, and for which these sends failed
+// before any fault began. It returns an empty string if there is none.
+std::string unwritten_topic(const FailedSends& sends, const RunResult& run);
 
 // Returns true if the first of these sends had failed before any fault began.
 bool preceded_faults(const FailedSends& sends, const RunResult& run);

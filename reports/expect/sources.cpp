@@ -33,6 +33,8 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
     {"topic-deletion", "deletion of a topic", "Add the fault operator.delete-topic."},
     {"send-details", "record of a gRPC producer's attempts, routes and exact errors",
      "Expect send.failed or duplicates, or use a remoting producer with the key 'proxy'."},
+    {"retry-details", "record of the retries of a gRPC or broadcast consumer",
+     "Expect undelivered, or give the key 'fails' only to other consumers."},
 });
 static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_));
 
@@ -284,6 +286,8 @@ std::optional<DrillPart> missing_part(const Expectation& expectation, const Metr
     part = DrillPart::consumer;
   if (needs_send_details(expectation) && lacks.contains(DrillPart::send_details))
     part = DrillPart::send_details;
+  if (part == DrillPart::failing_consumer && lacks.contains(DrillPart::retry_details))
+    part = DrillPart::retry_details;
   return part && lacks.contains(*part) ? part : std::nullopt;
 }
 

@@ -26,7 +26,8 @@ enum class DrillPart : std::uint8_t {
   index,
   elections,
   topic_deletion,
-  send_details,  // Every producer reports its attempts, and the code of each refusal.
+  send_details,   // Every producer reports its attempts, and the code of each refusal.
+  retry_details,  // No consumer with the key `fails` is a gRPC or broadcast consumer.
   count_,
 };
 

@@ -19,6 +19,8 @@ struct FailedSends {
   std::int64_t count = 0;
   std::int64_t first_ns = 0;  // When the first and the last of them ended.
   std::int64_t last_ns = 0;
+  std::map<std::string, std::int64_t> first_ns_by_topic = {};
+  bool through_proxy = false;  // Some of them were sent through a proxy.
 
   friend bool operator==(const FailedSends&, const FailedSends&) = default;
 };

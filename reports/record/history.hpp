@@ -146,6 +146,7 @@ struct ProducerRecord {
   std::uint64_t sharding_keys = 0;  // If positive, a message's key modulo this is its sharding key.
   std::string tag = {};
   std::int64_t sends_max = INT64_MAX;
+  bool through_proxy = false;
 
   bool has_finished() const { return sends >= sends_max; }
   // Returns true if a broker copies its messages to their queues some time after the send.

@@ -12,7 +12,9 @@ nlohmann::json health_json(const Health& health) {
                       {"remark", sends.remark},
                       {"count", sends.count},
                       {"first_ns", sends.first_ns},
-                      {"last_ns", sends.last_ns}});
+                      {"last_ns", sends.last_ns},
+                      {"first_ns_by_topic", sends.first_ns_by_topic},
+                      {"through_proxy", sends.through_proxy}});
   }
   nlohmann::json troubles = nlohmann::json::array();
   for (const Trouble& trouble : health.troubles) {
@@ -51,6 +53,10 @@ Health health_from(const nlohmann::json& json) {
   for (const nlohmann::json& sends : json.at("failed_sends")) {
     health.failed_sends.push_back({sends.at("status"), sends.at("what"), sends.at("remark"),
                                    sends.at("count"), sends.at("first_ns"), sends.at("last_ns")});
+    // Results of earlier versions lack these fields.
+    FailedSends& read = health.failed_sends.back();
+    read.first_ns_by_topic = sends.value("first_ns_by_topic", read.first_ns_by_topic);
+    read.through_proxy = sends.value("through_proxy", false);
   }
   for (const nlohmann::json& trouble : json.at("troubles")) {
     const auto kind = std::ranges::find(kTroubleNames, trouble.at("kind").get<std::string>());

@@ -301,6 +301,38 @@ def hidden_details(session):
             session.check(f"{metric} with {producer}", unmeasured == expected, str(doubts))
 
 
+def hidden_retries(session):
+    """The retries of one consumer do not stand for those of another that Drydock cannot count."""
+    fails = {"fails": {"share": "10%", "times": 1}}
+    for other, hidden in (
+        ({"client": "grpc"}, True),
+        ({"client": "rocketmq", "broadcast": True}, True),
+        ({}, False),
+    ):
+        load = {"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": fails, "d": fails | other}}
+        file = drill(
+            session, topology=ROUTED | {"proxies": {}}, load=load, expectations=["retry.failures < 1000"]
+        )
+        doubts = Answer(session, "out", file, "--seed=1").result["judgement"]["doubts"]
+        unmeasured = any(each["kind"] == "unmeasured" for each in doubts)
+        session.check(f"retry.failures beside {other}", unmeasured == hidden, str(doubts))
+
+
+def silent_master(session):
+    """Only a client that talks to the masters itself is said to keep sending to a dead one."""
+    topology = {"brokers": {"a": {}, "b": {}}, "name_servers": {"n": {}}, "proxies": {}}
+    pause = {"do": "process.pause", "on": "b", "for": "40 s"}
+    for producer, direct in (({}, True), ({"client": "grpc"}, False), ({"proxy": True}, False)):
+        load = {"producers": {"p": producer | {"rate": "20/s", "in_flight": 64}}}
+        result = Answer(
+            session, "out", drill(session, pause, topology=topology, load=load), "--seed=1"
+        ).result
+        causes = {each["symptom"]: each["cause"] for each in result["diagnoses"]}
+        session.check(
+            f"the cause with {producer}", (causes["failed-sends"] == "silent-broker") == direct, str(causes)
+        )
+
+
 def unrelated_failures(session):
     """Sends that fail all the time beside others that succeed do not explain an outage."""
     load = {"producers": {"p": {"rate": "5/s"}, "big": {"rate": "5/s", "body": "8 KiB"}}}
@@ -335,6 +367,28 @@ def unwritten_topic(session):
             diagnoses = Answer(session, "out", file, "--seed=1").result["diagnoses"]
             causes = {each["symptom"]: each["cause"] for each in diagnoses}
             session.check(f"the outage with {producer} and {kind}", causes["outage"] == cause, str(diagnoses))
+
+
+def borrowed_error(session):
+    """A topic whose producer begins during a fault does not get the older error of another topic."""
+    producers = {
+        "p": {"rate": "5/s"},
+        "big": {"rate": "5/s", "body": "8 KiB"},
+        "late": {"rate": "5/s", "topic": "own", "host": "far", "messages": 3},
+    }
+    cut = {"do": "net.partition", "on": "far", "from": "a-host", "for": "15 s"}
+    file = drill(
+        session,
+        cut,
+        {"do": "load.start", "on": "late", "when": "1 s"},
+        topology=ROUTED | {"hosts": {"far": {}}},
+        load={"producers": producers},
+        conf={"a": {"maxMessageSize": 4096}},
+        phases={"warm": "5 s", "hold": "20 s"},
+    )
+    diagnoses = Answer(session, "out", file, "--seed=1").result["diagnoses"]
+    causes = {each["symptom"]: each["cause"] for each in diagnoses}
+    session.check("the outage has its own cause", causes["outage"] != "message-too-large", str(diagnoses))
 
 
 def late_failures(session):
@@ -400,8 +454,11 @@ if __name__ == "__main__":
             idle_targets,
             unused_links,
             hidden_details,
+            hidden_retries,
+            silent_master,
             unrelated_failures,
             unwritten_topic,
+            borrowed_error,
             late_failures,
             risks,
             replicas,

@@ -1,7 +1,11 @@
-// The settings of RocketMQ's producer that move sends away from a group that is in trouble.
+// The settings of RocketMQ's remoting producer that move sends away from a group that is in
+// trouble.
 #include <fmt/core.h>
 
+#include <algorithm>
+
 #include "scenarios/src/advice/adviser.hpp"
+#include "scenarios/src/drill/load_options.hpp"
 
 namespace drydock::scenarios {
 namespace {
@@ -17,6 +21,7 @@ std::vector<Remedies> client_proposals_for(const Problem& problem) {
   using enum reports::Cause;
   const bool not_stored = problem.cause == missing_copy || problem.cause == slow_disk;
   if (!has_several_groups(problem.drill) || problem.drill.producers.empty() ||
+      std::ranges::any_of(problem.drill.producers, is_grpc, &ProducerSpec::client) ||
       !(not_stored || problem.cause == silent_broker || problem.cause == slow_slave ||
         problem.cause == broker_busy || problem.cause == disk_full))
     return {};

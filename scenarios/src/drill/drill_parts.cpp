@@ -51,6 +51,10 @@ bool has_part(reports::DrillPart part, const Drill& drill, const Cell& cell) {
                                 &FaultSpec::kind) > 0;
     case send_details:
       return !any(drill.producers, [](const ProducerSpec& each) { return is_grpc(each.client); });
+    case retry_details:
+      return !any(drill.consumers, [](const ConsumerSpec& each) {
+        return each.fails && (each.broadcast || is_grpc(each.client));
+      });
     case count_: break;
   }
   return true;

@@ -171,6 +171,7 @@ std::string ClientDialogue::begin() {
     record.delay_ms = spec->delay.value_or(Duration()).count_ms();
     record.transactional = spec->transaction.has_value();
     record.hides_attempts = is_grpc(spec->client);
+    record.through_proxy = spec->through_proxy;
     record.sharding_keys = spec->keys;
     record.tag = spec->tag;
     record.sends_max = spec->messages.value_or(INT64_MAX);

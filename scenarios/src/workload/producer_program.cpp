@@ -170,6 +170,7 @@ Task<void> run_producer(Context& context, const ProducerSpec& spec, Destination 
   record.delay_level = spec.delay_level;
   record.transactional = spec.transaction.has_value();
   record.sends_max = spec.messages.value_or(INT64_MAX);
+  record.through_proxy = spec.through_proxy;
   TaskScope slots(context.scope);
   for (int i = 0; i < spec.in_flight; ++i) slots.spawn(run_slot(sender));
   co_await slots.join();

@@ -147,7 +147,7 @@ void Recorder::complete(reports::SendRecord& send, const SendOutcome& outcome,
   if (history_.producers.at(send.producer).one_way) return;
   ++sends_by_detail_[outcome.detail];
   if (send.outcome != reports::SendOutcome::acked) {
-    failures_.add(outcome, now_());
+    failures_.add(outcome, history_.producers.at(send.producer), now_());
     return;
   }
   latest_acked_invocation_ns_ = std::max(latest_acked_invocation_ns_, send.invoked_ns);

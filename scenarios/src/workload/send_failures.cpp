@@ -39,18 +39,24 @@ std::string_view what_happened(SendDetail detail) {
 
 }  // namespace
 
-void SendFailures::add(const SendOutcome& outcome, std::int64_t now_ns) {
+void SendFailures::add(const SendOutcome& outcome, const reports::ProducerRecord& producer,
+                       std::int64_t now_ns) {
   const std::string_view what = what_happened(outcome.detail);
   // A send without an answer may still carry the remark of an earlier attempt.
   const bool answered = what.starts_with("got ") || outcome.detail == SendDetail::other_refusal;
   const std::string remark = !answered || what.ends_with(outcome.remark) ? "" : outcome.remark;
-  reports::FailedSends& sends =
-      counts_[{outcome.detail, remark.substr(0, remark.find_first_of("0123456789"))}];
+  // A proxy puts "CODE: 2  DESC: " in front of a broker's remark.
+  const std::size_t passed_on = remark.find("DESC: ");
+  const std::size_t figure =
+      remark.find_first_of("0123456789", passed_on == std::string::npos ? 0 : passed_on);
+  reports::FailedSends& sends = counts_[{outcome.detail, remark.substr(0, figure)}];
   if (sends.count == 0) {
     sends = {std::string(name_of(outcome.detail)), std::string(what), remark, 0, now_ns};
   }
   ++sends.count;
   sends.last_ns = now_ns;
+  sends.first_ns_by_topic.try_emplace(producer.topic, now_ns);
+  sends.through_proxy |= producer.through_proxy;
 }
 
 std::vector<reports::FailedSends> SendFailures::all() const {

@@ -8,13 +8,15 @@
 
 #include "engine/client/producer.hpp"
 #include "reports/record/health.hpp"
+#include "reports/record/history.hpp"
 
 namespace drydock::scenarios {
 
 class SendFailures {
  public:
   // Counts a send that was not acknowledged.
-  void add(const SendOutcome& outcome, std::int64_t now_ns);
+  void add(const SendOutcome& outcome, const reports::ProducerRecord& producer,
+           std::int64_t now_ns);
   std::vector<reports::FailedSends> all() const;
   // Returns whether any send ended with this detail.
   bool include(SendDetail detail) const;

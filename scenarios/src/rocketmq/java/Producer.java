@@ -126,12 +126,13 @@ final class Producer implements SendMessageHook, TransactionListener {
         return LocalTransactionState.valueOf(client.ask("check " + Consumer.keyOf(message) + " " + number));
     }
 
-    /** RocketMQ replaces the object whenever the route of the topic has changed. */
+    /** RocketMQ replaces the object if the route has changed, and for each send if it has no queue. */
     private synchronized void reportRoute() {
         TopicPublishInfo route = producer.getDefaultMQProducerImpl().getTopicPublishInfoTable().get(topic);
         if (route == null || route == reportedRoute || !route.isHaveTopicRouterInfo()) return;
+        boolean changed = reportedRoute == null || reportedRoute.ok() || route.ok();
         reportedRoute = route;
-        Client.print("route " + route.getMessageQueueList().size());
+        if (changed) Client.print("route " + route.getMessageQueueList().size());
     }
 
     @Override
