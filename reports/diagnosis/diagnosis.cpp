@@ -61,12 +61,23 @@ auto rank_in(const RunResult& run) {
   };
 }
 
-// Returns the largest group of failed sends that can explain an outage or a slowdown.
+// Returns the largest group of failed sends that can explain an outage or a slowdown. Its cause
+// must be that of half of all such sends.
 std::optional<FailedSends> most_failed_after_faults(const RunResult& run) {
   std::vector<FailedSends> all = run.health.failed_sends;
   std::erase_if(all, [&run](const FailedSends& each) { return is_unrelated_to_faults(each, run); });
   if (all.empty()) return std::nullopt;
-  return *std::ranges::max_element(all, {}, rank_in(run));
+  const FailedSends& most = *std::ranges::max_element(all, {}, rank_in(run));
+  const RootCause root = cause_of(most, run);
+  std::int64_t lead = 0;
+  for (const FailedSends& each : all) {
+    const RootCause own = cause_of(each, run);
+    if (own.cause == Cause::cold_start && root.cause != Cause::cold_start) continue;
+    const bool agrees =
+        own.cause == root.cause && (own.cause != Cause::fault || own.text == root.text);
+    lead += agrees ? each.count : -each.count;
+  }
+  return lead >= 0 ? std::optional(most) : std::nullopt;
 }
 
 // While other groups take sends, the sends that get no response have a cause in the client too.

@@ -39,6 +39,11 @@ std::string route_of(const FailedSends& sends) {
   return sends.through_proxy ? "the route of the proxy or of the client" : "the client's route";
 }
 
+// A proxy uses a broker's codes for refusals of its own. A broker's remark contains `words`.
+bool is_from_broker(const FailedSends& sends, std::string_view words) {
+  return !sends.through_proxy || sends.remark.empty() || sends.remark.contains(words);
+}
+
 // Sends that a server refused before any fault, or that never worked, need no fault to go on
 // failing. Missing copies are different, because they are usual until a slave has connected.
 bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
@@ -181,14 +186,14 @@ std::string longest_broker_wait(const RunResult& run, std::int64_t at_least_ns,
 RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   using enum TroubleKind;
   const std::string& status = sends.status;
-  if (status == "message-illegal") {
+  if (status == "message-illegal" && is_from_broker(sends, "length")) {
     return {Cause::message_too_large,
             "the messages are larger than maxMessageSize or than a CommitLog file"};
   }
-  if (status == "topic-not-exist") {
+  if (status == "topic-not-exist" && is_from_broker(sends, "apply first")) {
     return with_fault(Cause::missing_topic, "the master does not have the topic", sends, run);
   }
-  if (status == "no-permission") {
+  if (status == "no-permission" && is_from_broker(sends, "forbidden")) {
     return with_fault(Cause::no_permission, "the broker or topic was read-only", sends, run);
   }
   if (status == "flush-slave-timeout" || status == "slave-not-available") {

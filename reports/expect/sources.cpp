@@ -35,6 +35,7 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
      "Expect send.failed or duplicates, or use a remoting producer with the key 'proxy'."},
     {"retry-details", "record of the retries of a gRPC or broadcast consumer",
      "Expect undelivered, or give the key 'fails' only to other consumers."},
+    {"direct-sends", "record of what a proxy has waited for", "Expect stage.proxy instead."},
 });
 static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_));
 
@@ -49,6 +50,13 @@ bool needs_send_details(const Expectation& expectation) {
          metric == Metric::failed_stored || metric == Metric::route_changes ||
          metric == Metric::route_unwritable ||
          (metric == Metric::status && std::ranges::count(kPassedOn, expectation.stage) == 0);
+}
+
+// Behind a proxy, the stage `proxy` has the time of all these stages.
+bool needs_direct_sends(const Expectation& expectation) {
+  constexpr auto kMerged = std::to_array<std::string_view>(
+      {"registration", "route_refresh", "client_retry", "route", "client"});
+  return expectation.metric == Metric::stage && std::ranges::count(kMerged, expectation.stage) > 0;
 }
 
 std::int64_t sends_of_whole_run(const RunResult& run) {
@@ -286,6 +294,7 @@ std::optional<DrillPart> missing_part(const Expectation& expectation, const Metr
     part = DrillPart::consumer;
   if (needs_send_details(expectation) && lacks.contains(DrillPart::send_details))
     part = DrillPart::send_details;
+  if (needs_direct_sends(expectation)) part = DrillPart::direct_sends;
   if (part == DrillPart::failing_consumer && lacks.contains(DrillPart::retry_details))
     part = DrillPart::retry_details;
   return part && lacks.contains(*part) ? part : std::nullopt;

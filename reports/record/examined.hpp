@@ -28,6 +28,7 @@ enum class DrillPart : std::uint8_t {
   topic_deletion,
   send_details,   // Every producer reports its attempts, and the code of each refusal.
   retry_details,  // No consumer with the key `fails` is a gRPC or broadcast consumer.
+  direct_sends,   // No producer sends through a proxy.
   count_,
 };
 

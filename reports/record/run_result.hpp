@@ -319,9 +319,10 @@ struct RtoReport {
   std::optional<DetailedStageTimes> client_stages_ns = std::nullopt;
 
   // Returns the stages of the longer of the two outages. After a SIGTERM, for example, the broker
-  // may acknowledge one more send, and then only `client_ns` covers the restart.
+  // may acknowledge one more send, and then only `client_ns` covers the restart. An outage that
+  // never ended has no stages.
   const std::optional<DetailedStageTimes>& stages_of_longer_outage() const {
-    return fault_ns && client_ns > fault_ns ? client_stages_ns : detailed_stages_ns;
+    return fault_ns && (!client_ns || client_ns > fault_ns) ? client_stages_ns : detailed_stages_ns;
   }
 
   friend bool operator==(const RtoReport&, const RtoReport&) = default;

@@ -96,6 +96,10 @@ StageTimeline outage_timeline(const WayBack& way, const std::vector<FaultFact>& 
     timeline.push_back(
         {Detail::slave_resync, first_in(way.slave_acks_ns, ready_ns, outage.served_ns)});
   }
+  if (outage.through_proxy) {
+    timeline.push_back({Detail::proxy, outage.served_ns});
+    return timeline;
+  }
   // After a pause or a partition has ended, the old route still works, so a change is a
   // coincidence.
   const bool old_route_works = life == nullptr && outage.fault.ended_ns >= 0 &&

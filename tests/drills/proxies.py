@@ -301,6 +301,24 @@ def hidden_details(session):
             session.check(f"{metric} with {producer}", unmeasured == expected, str(doubts))
 
 
+def hidden_stages(session):
+    """Behind a proxy, the time of a route or of a retry is not known to be 0."""
+    kill = {"do": "process.kill", "on": "a", "for": "1 s"}
+    for stage in ("registration", "route_refresh", "route", "process_stop"):
+        for proxy in (True, False):
+            load = {"producers": {"p": {"proxy": proxy, "rate": "5/s"}}}
+            file = drill(
+                session,
+                kill,
+                topology=ROUTED | {"proxies": {}},
+                load=load,
+                expectations=[f"stage.{stage} = 0"],
+            )
+            (found,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["expectations"]
+            hidden = proxy and stage != "process_stop"
+            session.check(f"stage.{stage} with proxy={proxy}", found["evaluated"] != hidden, str(found))
+
+
 def hidden_retries(session):
     """The retries of one consumer do not stand for those of another that Drydock cannot count."""
     fails = {"fails": {"share": "10%", "times": 1}}
@@ -454,6 +472,7 @@ if __name__ == "__main__":
             idle_targets,
             unused_links,
             hidden_details,
+            hidden_stages,
             hidden_retries,
             silent_master,
             unrelated_failures,

@@ -156,6 +156,32 @@ def lost_proxy(session):
     session.check("the producer behind the proxy is a risk", "dead-producer" in str(risks), str(risks))
 
 
+def proxy_outages(session):
+    """The broker is back early, and the proxy's caches then fail the sends with changing errors."""
+    for fault, client in (
+        ({"do": "process.kill", "for": "5 s"}, {"proxy": True}),
+        ({"do": "host.new-address", "for": "3 s"}, {"client": "grpc"}),
+    ):
+        file = drill(
+            session,
+            fault | {"on": "a"},
+            clients="rocketmq",
+            topology=ROUTED | {"proxies": {}},
+            conf={"a": SMALL},
+            load={"producers": {"p": client | {"rate": "5/s"}}, "consumers": {"c": client}},
+        )
+        (result,) = run(session, f"writes resume after {fault['do']}", [file], 0)
+        stages = result["rto"]["client_stages_ns"]
+        session.check("the longest stage is the proxy's", max(stages, key=stages.get) == "proxy", str(stages))
+        session.check("the client gets no part of it", stages["client_retry"] == stages["route_refresh"] == 0)
+        diagnoses = json.loads((session.folder / "out/result.json").read_text())["diagnoses"]
+        (outage,) = (each for each in diagnoses if each["symptom"] == "outage")
+        session.check(
+            "no single error explains it", outage["text"].endswith(f"of {fault['do']} on a"), str(outage)
+        )
+        session.check("no message was too large", "message-too-large" not in str(diagnoses), str(diagnoses))
+
+
 def proxy_on_linux(session):
     done = session.run("run", "rocketmq/proxy-restart", "--world", "rocketmq", "--seed", 1, "--json")
     for cell in json.loads(done.stdout)["cells"]:
@@ -254,6 +280,7 @@ if __name__ == "__main__":
             unused_proxy,
             idle_proxy,
             lost_proxy,
+            proxy_outages,
             confirmed_proxy,
             upgrade_job,
             *access,

@@ -55,6 +55,7 @@ bool has_part(reports::DrillPart part, const Drill& drill, const Cell& cell) {
       return !any(drill.consumers, [](const ConsumerSpec& each) {
         return each.fails && (each.broadcast || is_grpc(each.client));
       });
+    case direct_sends: return !any(drill.producers, &ProducerSpec::through_proxy);
     case count_: break;
   }
   return true;

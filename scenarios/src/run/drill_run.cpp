@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/rto/rto.hpp"
 #include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/cluster/proxies.hpp"
 #include "scenarios/src/drill/units.hpp"
@@ -31,6 +32,14 @@ constexpr Duration kLoadAfterRestart = Duration::s(1);
 bool finds_more_to_heal(const Drill& drill) {
   return has_several_groups(drill) || drill.ha->elects_masters() ||
          std::ranges::any_of(drill.consumers, &ConsumerSpec::rebalances);
+}
+
+// A proxy can pass on one send, and then refuse the next ones until its caches have expired.
+bool proxy_fails_again(const Cluster& cluster, const PhaseTimes& times) {
+  return cluster.drill.phases.heal.then > Duration() &&
+         std::ranges::any_of(cluster.drill.producers, &ProducerSpec::through_proxy) &&
+         !reports::client_outage(cluster.recorder.history(), times.inject_ns, std::nullopt)
+              .length_ns;
 }
 
 // The phase `heal` is extended by at most this time for the recovery of aged stores.
@@ -102,8 +111,9 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
   if (!ends_early() && world_.step(std::min(phase_end_ns_, limit_ns))) return true;
   if (!ends_early() && limit_ns < phase_end_ns_) return false;
   if (!ends_early()) world_.run_until(phase_end_ns_);
-  if (phase_ == Phase::heal && ending_early_ && finds_more_to_heal(cluster_.drill) &&
-      !healing_->healed()) {
+  if (phase_ == Phase::heal && ending_early_ &&
+      ((finds_more_to_heal(cluster_.drill) && !healing_->healed()) ||
+       proxy_fails_again(cluster_, times_))) {
     const PhaseSpec& heal = cluster_.drill.phases.heal;
     const std::int64_t full_end_ns = times_.heal_ns + heal.at_most.count_ns();
     if (heal.until == PhaseEnd::writes_resume && phase_end_ns_ < full_end_ns) {

@@ -141,8 +141,11 @@ reports::RtoReport outage(const Cluster& cluster, const reports::History& histor
 reports::DetailedStageTimes detailed_stages(const Cluster& cluster, const reports::RunResult& run,
                                             const reports::FaultFact& fault, std::int64_t begin_ns,
                                             std::int64_t served_ns) {
+  const bool through_proxy =
+      cluster.experiment.world().rocketmq &&
+      std::ranges::any_of(cluster.drill.producers, &ProducerSpec::through_proxy);
   const reports::StageTimeline timeline = reports::outage_timeline(
-      cluster.events.way_back(), run.faults, {fault, served_ns, sends(cluster)},
+      cluster.events.way_back(), run.faults, {fault, served_ns, sends(cluster), through_proxy},
       cluster.deployment->failover_timeline(run, fault.began_ns, served_ns));
   return reports::split_timeline(timeline, begin_ns, served_ns);
 }
