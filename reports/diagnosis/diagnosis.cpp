@@ -307,7 +307,8 @@ Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
         !step.detail.contains("first"))
       continue;
     rewound += (rewound.empty() ? "" : ", ") + step.target;
-    stale = {Cause::fault, "an operator reset the offsets of " + rewound + " " + step.detail};
+    stale = {Cause::fault,
+             "an operator reset the offsets of the group of " + rewound + " " + step.detail};
   }
   Diagnosis diagnosis = explained(Symptom::redeliveries, messages_were(count) + " delivered again",
                                   trouble_or(run, TroubleKind::second_master, stale));

@@ -35,7 +35,7 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
      "Expect send.failed or duplicates, or use a remoting producer with the key 'proxy'."},
     {"retry-details", "record of the retries of a gRPC or broadcast consumer",
      "Expect undelivered, or give the key 'fails' only to other consumers."},
-    {"direct-sends", "record of what a proxy has waited for", "Expect stage.proxy instead."},
+    {"direct-sends", "record of what a proxy has waited for", "Expect rto instead."},
 });
 static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_));
 
@@ -52,10 +52,10 @@ bool needs_send_details(const Expectation& expectation) {
          (metric == Metric::status && std::ranges::count(kPassedOn, expectation.stage) == 0);
 }
 
-// Behind a proxy, the stage `proxy` has the time of all these stages.
+// Behind a proxy, a run cannot tell these stages apart.
 bool needs_direct_sends(const Expectation& expectation) {
   constexpr auto kMerged = std::to_array<std::string_view>(
-      {"registration", "route_refresh", "client_retry", "route", "client"});
+      {"registration", "route_refresh", "unknown", "client_retry", "route", "client"});
   return expectation.metric == Metric::stage && std::ranges::count(kMerged, expectation.stage) > 0;
 }
 

@@ -37,7 +37,7 @@ constexpr auto kDetailedStageNames = std::to_array<DetailedStageNames>({
     {"slave_resync", "waiting for a slave"},
     {"registration", "broker registration"},
     {"route_refresh", "client route refresh"},
-    {"proxy", "the proxy and its clients (start, routes or retries)"},
+    {"unknown", "unknown"},
     {"client_retry", "client waits and retries"},
 });
 static_assert(kDetailedStageNames.size() == kDetailedStages);

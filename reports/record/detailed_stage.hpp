@@ -39,7 +39,7 @@ enum class DetailedStage : std::uint8_t {
   slave_resync,    // Until a slave has acknowledged, if sends wait for one.
   registration,    // Until a name server knows the broker, if the client needs a new route.
   route_refresh,   // Until the client has that route.
-  proxy,           // Behind a proxy, it replaces the two stages above and the one below.
+  unknown,         // Behind a proxy, it replaces the two stages above and the one below.
   client_retry,    // The remainder: time-outs, connecting, and the send itself.
   count_,
 };

@@ -57,7 +57,8 @@ std::string longest_stage_in_words(const CellResult& cell) {
   const auto stage = static_cast<DetailedStage>(longest - summary.outage_stages.begin());
   // If an outage began long after its fault and nothing restarted, its cause is not known.
   const bool felt_later = writes_down(summary).median > 2 * summary.rto_fault.median;
-  if (stage == DetailedStage::client_retry && felt_later) return "";
+  if (stage == DetailedStage::unknown || (stage == DetailedStage::client_retry && felt_later))
+    return "";
   if (stage == DetailedStage::fault_duration) {
     const std::string& kind = run->fault()->kind;
     if (kind == "host.power-loss") return "power off (assumed)";

@@ -97,7 +97,7 @@ StageTimeline outage_timeline(const WayBack& way, const std::vector<FaultFact>& 
         {Detail::slave_resync, first_in(way.slave_acks_ns, ready_ns, outage.served_ns)});
   }
   if (outage.through_proxy) {
-    timeline.push_back({Detail::proxy, outage.served_ns});
+    timeline.push_back({Detail::unknown, outage.served_ns});
     return timeline;
   }
   // After a pause or a partition has ended, the old route still works, so a change is a

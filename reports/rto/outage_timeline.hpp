@@ -13,7 +13,7 @@ struct Outage {
   const FaultFact& fault;  // The fault that caused it.
   std::int64_t served_ns;  // When the SEND_OK that ended it arrived.
   Sends sends;
-  bool through_proxy = false;  // A run does not show what a proxy has waited for.
+  bool through_proxy = false;  // That SEND_OK came through a proxy, which hides what it waited for.
 };
 
 // Returns the timeline from the fault on. If an HA mode's own failover ended the outage, `failover`

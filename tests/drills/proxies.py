@@ -304,7 +304,7 @@ def hidden_details(session):
 def hidden_stages(session):
     """Behind a proxy, the time of a route or of a retry is not known to be 0."""
     kill = {"do": "process.kill", "on": "a", "for": "1 s"}
-    for stage in ("registration", "route_refresh", "route", "process_stop"):
+    for stage in ("registration", "route_refresh", "route", "unknown", "process_stop"):
         for proxy in (True, False):
             load = {"producers": {"p": {"proxy": proxy, "rate": "5/s"}}}
             file = drill(

@@ -169,10 +169,12 @@ def proxy_outages(session):
             topology=ROUTED | {"proxies": {}},
             conf={"a": SMALL},
             load={"producers": {"p": client | {"rate": "5/s"}}, "consumers": {"c": client}},
+            timing={"pre_touch": "instant", "host_boot": "5 s"},
+            phases={},
         )
         (result,) = run(session, f"writes resume after {fault['do']}", [file], 0)
         stages = result["rto"]["client_stages_ns"]
-        session.check("the longest stage is the proxy's", max(stages, key=stages.get) == "proxy", str(stages))
+        session.check("most of it is not explained", max(stages, key=stages.get) == "unknown", str(stages))
         session.check("the client gets no part of it", stages["client_retry"] == stages["route_refresh"] == 0)
         diagnoses = json.loads((session.folder / "out/result.json").read_text())["diagnoses"]
         (outage,) = (each for each in diagnoses if each["symptom"] == "outage")
@@ -180,6 +182,23 @@ def proxy_outages(session):
             "no single error explains it", outage["text"].endswith(f"of {fault['do']} on a"), str(outage)
         )
         session.check("no message was too large", "message-too-large" not in str(diagnoses), str(diagnoses))
+
+
+def direct_outage(session):
+    """The longest outage is that of a direct producer, so its stages are known."""
+    direct = {"rate": "5/s", "topic": "own", "route_poll": "90 s"}
+    file = drill(
+        session,
+        {"do": "host.new-address", "on": "a", "for": "3 s"},
+        clients="rocketmq",
+        topology=ROUTED | {"proxies": {}},
+        conf={"a": SMALL},
+        load={"producers": {"p": {"client": "grpc", "rate": "5/s"}, "d": direct}},
+        phases={"warm": "2 s", "hold": "100 s"},
+    )
+    (result,) = run(session, "both topics take writes again", [file], 0)
+    stages = result["rto"]["client_stages_ns"]
+    session.check("it waits for its route", max(stages, key=stages.get) == "route_refresh", str(stages))
 
 
 def proxy_on_linux(session):
@@ -281,6 +300,7 @@ if __name__ == "__main__":
             idle_proxy,
             lost_proxy,
             proxy_outages,
+            direct_outage,
             confirmed_proxy,
             upgrade_job,
             *access,

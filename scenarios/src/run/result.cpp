@@ -137,13 +137,21 @@ reports::RtoReport outage(const Cluster& cluster, const reports::History& histor
   return reports::measure_rto(history, run.baseline, window, ends);
 }
 
+// Returns true if the SEND_OK that arrived at that time came through a proxy.
+bool is_acked_through_proxy(const reports::History& history, std::int64_t acked_ns) {
+  for (const reports::SendTimes& send : history.times_since(acked_ns - 1)) {
+    if (send.outcome == reports::SendOutcome::acked && send.completed_ns == acked_ns)
+      return history.producers.at(send.producer).through_proxy;
+  }
+  return false;
+}
+
 // Divides the time from `begin_ns` to `served_ns`, in which `fault` kept sends from succeeding.
 reports::DetailedStageTimes detailed_stages(const Cluster& cluster, const reports::RunResult& run,
                                             const reports::FaultFact& fault, std::int64_t begin_ns,
                                             std::int64_t served_ns) {
-  const bool through_proxy =
-      cluster.experiment.world().rocketmq &&
-      std::ranges::any_of(cluster.drill.producers, &ProducerSpec::through_proxy);
+  const bool through_proxy = cluster.experiment.world().rocketmq &&
+                             is_acked_through_proxy(cluster.recorder.history(), served_ns);
   const reports::StageTimeline timeline = reports::outage_timeline(
       cluster.events.way_back(), run.faults, {fault, served_ns, sends(cluster), through_proxy},
       cluster.deployment->failover_timeline(run, fault.began_ns, served_ns));
