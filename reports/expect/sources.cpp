@@ -42,9 +42,9 @@ static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_))
 // The gRPC client hides its attempts and routes, and has one error for all failed connections. A
 // proxy gives most refusals of a broker the same code.
 bool needs_send_details(const Expectation& expectation) {
-  constexpr auto kPassedOn = std::to_array<std::string_view>(
-      {"acked", "slave-not-available", "flush-disk-timeout", "flush-slave-timeout", "system-busy",
-       "other-refusal", "timed-out"});
+  constexpr auto kPassedOn =
+      std::to_array<std::string_view>({"acked", "slave-not-available", "flush-disk-timeout",
+                                       "flush-slave-timeout", "system-busy", "timed-out"});
   const Metric metric = expectation.metric;
   return metric == Metric::send_busy || metric == Metric::stored_twice ||
          metric == Metric::failed_stored || metric == Metric::route_changes ||

@@ -48,6 +48,7 @@ std::string first_delivery_in_words(const CellResult& cell) {
 }
 
 std::string longest_stage_in_words(const CellResult& cell) {
+  static constexpr std::int64_t kFeltWaitNs = 200'000'000;
   const CellSummary summary = summarise(cell);
   const auto run = std::ranges::find_if(cell.runs, &RunResult::fault_took_effect);
   const auto* const longest = std::ranges::max_element(summary.outage_stages, {}, &Spread::median);
@@ -59,6 +60,12 @@ std::string longest_stage_in_words(const CellResult& cell) {
   const bool felt_later = writes_down(summary).median > 2 * summary.rto_fault.median;
   if (stage == DetailedStage::unknown || (stage == DetailedStage::client_retry && felt_later))
     return "";
+  // If no send has failed or waited, the remainder is only the time until the next one began.
+  const bool was_felt = std::ranges::any_of(cell.runs, [longest](const RunResult& each) {
+    return each.rto.client_ns != 0 ||
+           each.rto.longest_stall_ns > std::max(longest->median / 2, kFeltWaitNs);
+  });
+  if (stage == DetailedStage::client_retry && !was_felt) return "";
   if (stage == DetailedStage::fault_duration) {
     const std::string& kind = run->fault()->kind;
     if (kind == "host.power-loss") return "power off (assumed)";

@@ -287,7 +287,7 @@ def hidden_details(session):
         "status.service-not-available",
         "status.no-permission",
     ]
-    hidden += ["route.changes", "route.unwritable", "status.not-connected"]
+    hidden += ["route.changes", "route.unwritable", "status.not-connected", "status.other-refusal"]
     pause = {"do": "process.pause", "on": "a", "for": "1 s"}
     for metric in (*hidden, "duplicates", "status.system-busy"):
         for producer in ({"client": "grpc"}, {"proxy": True}):
@@ -317,6 +317,20 @@ def hidden_stages(session):
             (found,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["expectations"]
             hidden = proxy and stage != "process_stop"
             session.check(f"stage.{stage} with proxy={proxy}", found["evaluated"] != hidden, str(found))
+
+
+def unfelt_outage(session):
+    """The gap between two sends is not put down to retries if no send has failed or waited."""
+    load = {"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {"host": "far"}}}
+    for fault in (
+        {"do": "process.kill", "on": "c"},
+        {"do": "process.pause", "on": "c"},
+        {"do": "net.partition", "on": "far", "from": "a-host"},
+        {"do": "process.kill", "on": "a"},
+    ):
+        file = drill(session, fault | {"for": "3 s"}, load=load, topology=ROUTED | {"hosts": {"far": {}}})
+        shown = Answer(session, "out", file, "--seed=1").shown
+        session.check(f"the stage after {fault}", ("mostly spent" in shown) == (fault["on"] == "a"), shown)
 
 
 def hidden_retries(session):
@@ -473,6 +487,7 @@ if __name__ == "__main__":
             unused_links,
             hidden_details,
             hidden_stages,
+            unfelt_outage,
             hidden_retries,
             silent_master,
             unrelated_failures,
