@@ -225,13 +225,17 @@ std::vector<FailedSends> lasting_failures(const RunResult& run) {
 
 Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   const std::vector<FailedSends> lasting = lasting_failures(run);
-  const auto topic_of = [&run](const FailedSends& each) { return unwritten_topic(each, run); };
-  const auto unwritten = std::ranges::find_if_not(lasting, &std::string::empty, topic_of);
-  if (outage_ns == kEndless && unwritten != lasting.end()) {
-    return explained(
-        Symptom::outage,
-        "the topic " + topic_of(*unwritten) + " took no writes, even before the faults",
-        cause_of(*unwritten, run));
+  for (const FailedSends& sends : run.health.failed_sends) {
+    const std::string topic = unwritten_topic(sends, run);
+    if (outage_ns != kEndless || topic.empty()) continue;
+    // The topic's first error need not be the one that has lasted.
+    const auto is_of_topic = [&](const FailedSends& each) {
+      return unwritten_topic(each, run) == topic;
+    };
+    const auto own = std::ranges::find_if(lasting, is_of_topic);
+    return explained(Symptom::outage,
+                     "the topic " + topic + " took no writes, even before the faults",
+                     own == lasting.end() ? RootCause() : cause_of(*own, run));
   }
   RootCause root;
   if (const auto most = most_failed_after_faults(run)) root = cause_of(*most, run);

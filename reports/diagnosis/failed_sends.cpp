@@ -47,9 +47,9 @@ bool is_from_broker(const FailedSends& sends, std::string_view words) {
 // Sends that a server refused before any fault, or that never worked, need no fault to go on
 // failing. Missing copies are different, because they are usual until a slave has connected.
 bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
-  const bool lasts = run.loss.acked == 0 ||
-                     (sends.status == "no-route" && !unwritten_topic(sends, run).empty()) ||
-                     (got_response(sends) && !sends.status.contains("slave"));
+  if (!unwritten_topic(sends, run).empty()) return true;
+  const bool lasts =
+      run.loss.acked == 0 || (got_response(sends) && !sends.status.contains("slave"));
   return lasts && preceded_faults(sends, run) && longest_broker_wait(run, kFailingWaitNs).empty();
 }
 

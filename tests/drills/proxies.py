@@ -401,6 +401,24 @@ def unwritten_topic(session):
             session.check(f"the outage with {producer} and {kind}", causes["outage"] == cause, str(diagnoses))
 
 
+def silent_topic(session):
+    """No fault is blamed for a topic whose sends have always ended without a response."""
+    for change in ({"timeout": "1 ms"}, {"timeout": "2 ms", "retries": 0}):
+        for kind in ("process.kill", "host.power-loss"):
+            load = {
+                "producers": {
+                    "p": {"rate": "5/s"},
+                    "q": {"rate": "2/s", "topic": "own", "body": "4000 KiB"} | change,
+                }
+            }
+            file = drill(session, {"do": kind, "on": "a", "for": "2 s"}, load=load)
+            diagnoses = Answer(session, "out", file, "--seed=1").result["diagnoses"]
+            (text,) = (each["text"] for each in diagnoses if each["symptom"] == "outage")
+            session.check(
+                f"the outage with {change} and {kind}", "own" in text.split() and kind not in text, text
+            )
+
+
 def borrowed_error(session):
     """A topic whose producer begins during a fault does not get the older error of another topic."""
     producers = {
@@ -492,6 +510,7 @@ if __name__ == "__main__":
             silent_master,
             unrelated_failures,
             unwritten_topic,
+            silent_topic,
             borrowed_error,
             late_failures,
             risks,

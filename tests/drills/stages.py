@@ -95,7 +95,7 @@ def expectations(session):
     (only,) = run(session, drill)[1].values()
     rto = only["rto"]
     times = {**rto["stages_ns"], **rto["detailed_stages_ns"]}
-    session.check("`drydock list` has the 37 stages", len(listed) == 37 and set(listed) == set(times),
+    session.check("`drydock list` has the 38 stages", len(listed) == 38 and set(listed) == set(times),
                   str(listed))
     del times["election"]  # A single broker has none, so a condition on it has no answer.
     exact = [word for name, ns in times.items() for word in ("--expect", f"stage.{name} = {ns} ns")]

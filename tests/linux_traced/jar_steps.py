@@ -11,8 +11,8 @@ KILL = {"do": "process.kill", "on": "a", "when": "0 s", "for": "1 s"}
 
 
 def java_drill(session, *faults, release="4.9.4", **keys):
-    keys = {"phases": {"prepare": "30 s", "warm": "5 s"}} | keys
-    return drill(session, *faults, rocketmq=release, clients="rocketmq", topology=ROUTED, conf=SMALL, **keys)
+    keys = {"phases": {"prepare": "30 s", "warm": "5 s"}, "topology": ROUTED} | keys
+    return drill(session, *faults, rocketmq=release, clients="rocketmq", conf=SMALL, **keys)
 
 
 def subscriptions(session):
@@ -92,5 +92,27 @@ def steps(session):
     session.check("the producer finds the new address", runs["address"]["metrics"]["rto.client"] < 60e9)
 
 
+def partial_reset(session):
+    """A reset cannot reach a dead broker, so it must not excuse the messages on it."""
+    file = java_drill(
+        session,
+        topology={"brokers": {"a": {}, "b": {}}, "name_servers": {"n": {}}},
+        load={"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {}}},
+        phases={"prepare": "30 s", "warm": "5 s", "hold": "15 s"},
+        faults={
+            "plan": [
+                {"do": "process.kill", "on": "c", "when": "0 s", "for": "12 s"},
+                {"do": "process.kill", "on": "b", "when": "5 s", "for": "3 s"},
+                {"do": "operator.reset-offsets", "on": "c", "position": "last", "when": "7 s"},
+            ]
+        },
+    )
+    (result,) = run(session, "the run is inconclusive", [file], 4)
+    session.check("the step has had no effect", result["faults"][-1]["began_ns"] < 0, str(result["faults"]))
+    session.check(
+        "every message is still owed", result["accounts"][0]["not_owed"] == 0, str(result["accounts"])
+    )
+
+
 if __name__ == "__main__":
-    sys.exit(main(subscriptions, order, steps))
+    sys.exit(main(subscriptions, order, steps, partial_reset))

@@ -90,10 +90,10 @@ faults::Undo start_offset_reset(Cluster& cluster, const faults::Hit& hit) {
   std::vector<Endpoint> masters;
   HostHandle* host = nullptr;
   for (std::int32_t group = 0; group < std::ssize(drill.groups); ++group) {
+    if (topic != drill.topics.end() && std::ranges::count(topic->groups, group) == 0) continue;
     const std::vector<Node*> writable = cluster.writable(group);
-    if (writable.empty() ||
-        (topic != drill.topics.end() && std::ranges::count(topic->groups, group) == 0))
-      continue;
+    // The checkers take a reset to apply to every queue of the topic.
+    if (writable.empty()) return nullptr;
     masters.push_back(writable.front()->endpoint());
     host = &writable.front()->host;
   }
