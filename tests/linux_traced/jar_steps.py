@@ -108,7 +108,9 @@ def partial_reset(session):
         },
     )
     (result,) = run(session, "the run is inconclusive", [file], 4)
-    session.check("the step has had no effect", result["faults"][-1]["began_ns"] < 0, str(result["faults"]))
+    session.check(
+        "the step has had no effect", result["faults"][-1]["began_ns"] is None, str(result["faults"])
+    )
     session.check(
         "every message is still owed", result["accounts"][0]["not_owed"] == 0, str(result["accounts"])
     )
