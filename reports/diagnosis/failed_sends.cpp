@@ -44,6 +44,12 @@ bool is_from_broker(const FailedSends& sends, std::string_view words) {
   return !sends.through_proxy || sends.remark.empty() || sends.remark.contains(words);
 }
 
+// Access control refuses a send with the same code as a read-only broker or topic.
+bool shows_read_only(const FailedSends& sends) {
+  return sends.remark.contains("sending message is forbidden") ||
+         sends.remark.contains("does not allow writes");
+}
+
 // Sends that a server refused before any fault, or that never worked, need no fault to go on
 // failing. Missing copies are different, because they are usual until a slave has connected.
 bool needs_no_fault(const FailedSends& sends, const RunResult& run) {
@@ -193,7 +199,7 @@ RootCause cause_of(const FailedSends& sends, const RunResult& run) {
   if (status == "topic-not-exist" && is_from_broker(sends, "apply first")) {
     return with_fault(Cause::missing_topic, "the master does not have the topic", sends, run);
   }
-  if (status == "no-permission" && is_from_broker(sends, "forbidden")) {
+  if (status == "no-permission" && shows_read_only(sends)) {
     return with_fault(Cause::no_permission, "the broker or topic was read-only", sends, run);
   }
   if (status == "flush-slave-timeout" || status == "slave-not-available") {

@@ -490,6 +490,35 @@ def defects(session):
         session.check(f"a defect of the proxy is named with {len(proxies)} of them", named == bool(proxies))
 
 
+def unsigned_slave(session):
+    checks = {"authenticationEnabled": True}
+    signs = {"innerClientAuthenticationCredentials": json.dumps({"accessKey": "a", "secretKey": SECRET})}
+    pair = ROUTED | {"brokers": {"a": {}, "b": {"role": "slave"}}}
+    for topology, conf, named in (
+        (pair, checks, True),
+        (pair, checks | signs, False),
+        (ROUTED, checks, False),
+    ):
+        file = drill(session, topology=topology, conf=dict.fromkeys(topology["brokers"], conf))
+        defects = [each["id"] for each in Answer(session, "out", file, "--seed=1").result["defects"]]
+        session.check(
+            f"{list(topology['brokers'])} with {list(conf)}",
+            ("unsigned-slave" in defects) == named,
+            str(defects),
+        )
+    for lines, named in (((), True), (tuple(f"{key}={value}" for key, value in signs.items()), False)):
+        file = write(session, "broker.conf", "brokerRole=SYNC_MASTER", "authenticationEnabled=true", *lines)
+        session.run("import", "--conf", file, "--out", f"{named}.json")
+        for words in (["--conf", file], ["--cluster", f"{named}.json"]):
+            result = Answer(session, "out", *words, "--faults", "process-kill", "--seed=1").result
+            defects = [each["id"] for each in result["defects"]]
+            session.check(
+                f"{words[0]} with {len(lines)} credentials",
+                ("unsigned-slave" in defects) == named,
+                str(defects),
+            )
+
+
 if __name__ == "__main__":
     sys.exit(
         main(
@@ -516,5 +545,6 @@ if __name__ == "__main__":
             risks,
             replicas,
             defects,
+            unsigned_slave,
         )
     )

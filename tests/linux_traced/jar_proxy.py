@@ -289,9 +289,23 @@ def access_2(session):
     session.check("no file has the secret", SECRET not in text)
 
 
+def refused_access(session):
+    """Without a store for accounts, a broker refuses every send with the code of a read-only one."""
+    conf = {"a": SMALL | {"authenticationEnabled": True, "authorizationEnabled": True}}
+    file = drill(
+        session, clients="rocketmq", topology=ROUTED, conf=conf, load={"producers": {"p": {"rate": "5/s"}}}
+    )
+    session.run("run", file, "--world", "sim-rocketmq", "--seed", 1, "--out", "out")
+    result = json.loads((session.folder / "out/result.json").read_text())
+    statuses = result["cells"][0]["runs"][0]["statuses"]
+    session.check("the sends get NO_PERMISSION", statuses["no-permission"] > 0, str(statuses))
+    causes = [each["cause"] for each in result["diagnoses"]]
+    session.check("the broker is not called read-only", causes and "no-permission" not in causes, str(causes))
+
+
 if __name__ == "__main__":
     parts = (separate_proxy, local_proxy, grpc_kinds, proxy_defects, proxy_on_linux, upgraded_proxy)
-    access = (access_1, access_1_upgraded, local_access, access_2)
+    access = (access_1, access_1_upgraded, local_access, access_2, refused_access)
     sys.exit(
         main(
             *parts,

@@ -75,8 +75,9 @@ class ClassicDeployment final : public Deployment {
       return broker.name + " was not replicating from " + master.name;
     }
     if (listed && cluster_.events.metadata_copied_ns(broker.index) <= topics_created_ns) {
+      const bool is_early = cluster_.world.timeline().now_ns() < Duration::s(90).count_ns();
       return broker.name + " had not copied the topics from " + master.name +
-             ", which a slave first does about 61 s after it starts";
+             (is_early ? ", which a slave first does about 61 s after it starts" : "");
     }
     return "";
   }
