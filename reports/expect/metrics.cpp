@@ -98,8 +98,11 @@ MetricValue time_in_stage(const RunResult& run, const Expectation& expectation) 
   const std::vector<std::string_view> names = stage_names();
   const auto index =
       static_cast<std::size_t>(std::ranges::find(names, expectation.stage) - names.begin());
-  return index < kStages ? run.rto.stages_ns->at(index)
-                         : run.rto.detailed_stages_ns->at(index - kStages);
+  if (index < kStages) return run.rto.stages_ns->at(index);
+  // One SEND_OK, for example from another topic, can end rto.fault long before the outage.
+  return std::max(
+      run.rto.detailed_stages_ns->at(index - kStages),
+      run.rto.stages_of_longer_outage().value_or(DetailedStageTimes{}).at(index - kStages));
 }
 
 MetricValue broker_recovery(const RunResult& run, const Expectation& expectation) {
@@ -695,7 +698,8 @@ constexpr MetricDef kOutages[] = {
      .name = "stage.NAME",
      .description =
          "The part of `rto.fault` that was spent in one [stage](measurements.md#stages), "
-         "such as `stage.process_start` or `stage.recover`.",
+         "such as `stage.process_start` or `stage.recover`. If `rto.client` is longer and spent "
+         "more time in that stage, that time counts, except for the ten coarser stages.",
      .value = time_in_stage,
      .unit = Unit::time_or_never,
      .needs = kOutage,

@@ -127,7 +127,8 @@ Examined examine_stage(const RunResult& run, const Expectation& expectation) {
     absent |= name_of(static_cast<Stage>(i)) == expectation.stage && run.rto.stages_ns->at(i) == 0;
   for (std::size_t i = 0; run.rto.detailed_stages_ns && i < kDetailedStages; ++i) {
     absent |= name_of(static_cast<DetailedStage>(i)) == expectation.stage &&
-              run.rto.detailed_stages_ns->at(i) == 0;
+              run.rto.detailed_stages_ns->at(i) == 0 &&
+              run.rto.stages_of_longer_outage().value_or(DetailedStageTimes{}).at(i) == 0;
   }
   return is_limit && absent ? Examined() : examine_sends_since_fault(run, expectation);
 }

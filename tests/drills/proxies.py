@@ -333,6 +333,25 @@ def unfelt_outage(session):
         session.check(f"the stage after {fault}", ("mostly spent" in shown) == (fault["on"] == "a"), shown)
 
 
+def other_topic(session):
+    """A send to a healthy topic ends rto.fault, but does not hide the stages of the real outage."""
+    topology = ROUTED | {"brokers": {"a": {}, "b": {}}}
+    topics = {"hit": {"groups": ["a"]}, "spared": {"groups": ["b"]}}
+    load = {"producers": {name: {"topic": name, "rate": "5/s"} for name in topics}}
+    for kind in ("process.kill", "host.new-address"):
+        for limit, status in (("= 0 s", 1), ("< 1 s", 1), ("< 60 s", 0)):
+            file = drill(
+                session,
+                {"do": kind, "on": "a", "for": "1 s"},
+                topology=topology,
+                topics=topics,
+                load=load,
+                phases={"hold": "60 s"},
+                expectations=[f"stage.process_start {limit}"],
+            )
+            session.expect(f"process_start {limit} after {kind}", ["run", file, "--seed=1"], status)
+
+
 def hidden_retries(session):
     """The retries of one consumer do not stand for those of another that Drydock cannot count."""
     fails = {"fails": {"share": "10%", "times": 1}}
@@ -535,6 +554,7 @@ if __name__ == "__main__":
             hidden_details,
             hidden_stages,
             unfelt_outage,
+            other_topic,
             hidden_retries,
             silent_master,
             unrelated_failures,
