@@ -314,6 +314,9 @@ Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
     stale = {Cause::fault,
              "an operator reset the offsets of the group of " + rewound + " " + step.detail};
   }
+  // Redeliveries are not counted by their cause.
+  if (const std::string after = after_the_fault(run); !rewound.empty() && !after.empty())
+    stale.text += ", and some can come from an older saved offset" + after;
   Diagnosis diagnosis = explained(Symptom::redeliveries, messages_were(count) + " delivered again",
                                   trouble_or(run, TroubleKind::second_master, stale));
   diagnosis.notable = count * 100 >= run.loss.acked;
