@@ -97,11 +97,13 @@ Diagnosis of_failed_sends(const RunResult& run) {
   const std::int64_t failed = run.health.sends_failed();
   std::string what = fmt::format("{} of {} {}", count_text(most.count),
                                  counted(run.loss.acked + failed, "send"), most.what);
-  if (failed > most.count) what += fmt::format(" ({} failed in all)", count_text(failed));
   const std::int64_t failing_ns = run.health.degradation.failing_ns;
-  // That time counts from the first fault.
-  if (outlasts_outage(failing_ns, run) && !preceded_faults(most, run))
-    what += " over " + duration_text(failing_ns);
+  // That time covers all kinds of failure, and counts from the first fault.
+  const std::string span = outlasts_outage(failing_ns, run) && !preceded_faults(most, run)
+                               ? " over " + duration_text(failing_ns)
+                               : "";
+  what +=
+      failed > most.count ? fmt::format(" ({} failed in all{})", count_text(failed), span) : span;
   Diagnosis diagnosis = explained(Symptom::failed_sends, what, cause_of_most_failed(most, run));
   // The outage is measured per topic, so it can hide that one producer's sends have failed.
   const bool is_hidden = run.sends.size() > 2 && failing_ns >= kOutageNs &&

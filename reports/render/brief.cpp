@@ -138,8 +138,9 @@ void add_groups(const std::vector<const CellResult*>& cells, Brief& brief) {
   for (const GroupSummary& group : summarise_groups(*cells.front())) {
     if (group.acked > 0 || summarise(*cells.front()).acked == 0) continue;
     brief.notes.push_back(
-        {"Idle", fmt::format("Group {} acknowledged nothing. If it should carry the topic, list it "
-                             "in /topics, or create the topic with --set phases/prepare=120s.",
+        {"Idle", fmt::format("Group {} acknowledged nothing. If it lacks the topic, list it in "
+                             "/topics, or wait for the topic with --set phases/prepare=120s. "
+                             "Sends with few keys can also all go to another group.",
                              group.name)});
     break;
   }

@@ -24,8 +24,9 @@ inline SendDetail detail_of_grpc_error(std::string_view error) {
       {"RemotingTimeoutException", timed_out},
       {"response-code=", other_refusal},
       {"DEADLINE_EXCEEDED", timed_out},
+      {"Connection refused", not_connected},
       {"UNAVAILABLE", connection_lost},
-      {"Connection re", connection_lost},
+      {"Connection reset", connection_lost},
   });
   for (const auto& [sign, detail] : kSigns) {
     if (error.contains(sign)) return detail;
