@@ -18,8 +18,10 @@ enum class StoredAs : std::uint8_t { readable, held_back, lost, expired, deleted
 
 class Accountant {
  public:
-  explicit Accountant(const AccountFacts& facts)
-      : facts_(facts), stored_(facts.history.sends.size() + 1, StoredAs::readable) {
+  Accountant(const AccountFacts& facts, std::vector<std::uint64_t>* awaited)
+      : facts_(facts),
+        awaited_(awaited),
+        stored_(facts.history.sends.size() + 1, StoredAs::readable) {
     for (const std::uint64_t key : facts.store.withheld) stored_.at(key) = StoredAs::held_back;
     for (const std::uint64_t key : facts.lost) stored_.at(key) = StoredAs::lost;
     any_expired_ = std::ranges::any_of(
@@ -110,6 +112,7 @@ class Accountant {
       ++account.unchecked;
     } else {
       ++account.waiting;
+      if (has_group && awaited_ != nullptr) awaited_->push_back(send.key);
       account.overdue += has_group && stored == StoredAs::readable && is_due(send) ? 1 : 0;
     }
   }
@@ -120,6 +123,7 @@ class Accountant {
   }
 
   const AccountFacts& facts_;
+  std::vector<std::uint64_t>* awaited_;
   std::vector<StoredAs> stored_;    // By key.
   std::set<std::uint64_t> queued_;  // It is filled only if a topic was deleted.
   bool any_expired_ = false;
@@ -129,8 +133,9 @@ class Accountant {
 
 }  // namespace
 
-std::vector<Account> account_for_messages(const AccountFacts& facts) {
-  return Accountant(facts).count();
+std::vector<Account> account_for_messages(const AccountFacts& facts,
+                                          std::vector<std::uint64_t>* awaited) {
+  return Accountant(facts, awaited).count();
 }
 
 }  // namespace drydock::reports

@@ -31,6 +31,8 @@ struct AccountFacts {
 };
 
 // Returns one account for each topic and group, and one for each topic without a group.
-std::vector<Account> account_for_messages(const AccountFacts& facts);
+// `awaited` gets the key of each message for which a group is still waiting.
+std::vector<Account> account_for_messages(const AccountFacts& facts,
+                                          std::vector<std::uint64_t>* awaited = nullptr);
 
 }  // namespace drydock::reports

@@ -176,4 +176,23 @@ DeferredReport DeferredChecker::check(const History& history, FinalStore& store,
   return report;
 }
 
+void DeferredChecker::count_awaited(const History& history,
+                                    const std::vector<std::uint64_t>& awaited,
+                                    const DeferredRules& rules, std::int64_t end_ns,
+                                    DeferredReport& report) const {
+  const auto raise = [end_ns](auto& part, std::int64_t due_ns) {
+    if (part && part->lateness_ns) note_lateness(part->lateness_ns, end_ns - due_ns);
+  };
+  for (const std::uint64_t key : awaited) {
+    const SendRecord send = history.sends[key - 1];
+    const ProducerRecord& producer = history.producers.at(send.producer);
+    if (!producer.defers() || delivered_ns(key)) continue;
+    if (producer.transactional) {
+      raise(report.transactions, send.completed_ns);
+    } else {
+      raise(report.delays, send.invoked_ns + shortest_delay_ms(producer, rules) * kNsPerBrokerTick);
+    }
+  }
+}
+
 }  // namespace drydock::reports

@@ -40,6 +40,10 @@ class DeferredChecker {
   // `store.copies`, and fills in `store.withheld`.
   DeferredReport check(const History& history, FinalStore& store, const DeferredRules& rules) const;
 
+  // Raises each measured lateness to the time for which an `awaited` message was due at `end_ns`.
+  void count_awaited(const History& history, const std::vector<std::uint64_t>& awaited,
+                     const DeferredRules& rules, std::int64_t end_ns, DeferredReport& report) const;
+
  private:
   // A message on which a consumer group has failed.
   struct Failure {

@@ -158,7 +158,7 @@ Diagnosis of_late_delayed(const RunResult& run, std::int64_t late_ns) {
   RootCause root{Cause::fault, "the broker released them late"};
   const bool held = run.deferred.delays.value_or(DelayReport()).held_ns >= late_ns / 2;
   if (!held) {
-    root = {Cause::fault, "the consumer read them long after the broker had released them"};
+    root = {Cause::fault, "they stayed unread long after the broker had released them"};
   } else if (stopped_a_master(run, late_ns / 2)) {
     root = {Cause::stopped_schedule,
             "only their group's master releases them, and it took no writes"};

@@ -367,13 +367,14 @@ const MetricSource kProperties{"checks of properties", examine_properties,
 const MetricSource kOwedMessages{"messages due to consumers", examine_owed,
                                  "no message was due to a running consumer", kCheckConsumer,
                                  DrillPart::consumer};
-const MetricSource kQueuedMessages{"messages due to consumers",
-                                   examine_queued,
-                                   "no message was due to a running consumer",
-                                   "Start the consumer in time. For delayed messages, limit the "
-                                   "producers' 'messages' and lengthen phases/hold.",
-                                   DrillPart::consumer,
-                                   "of the messages were still held back at the end"};
+const MetricSource kQueuedMessages{
+    "messages due to consumers",
+    examine_queued,
+    "no message was due to a running consumer",
+    "Check that a send succeeds, and that the consumer starts in time. For delayed messages, limit "
+    "the producers' 'messages' and lengthen phases/hold.",
+    DrillPart::consumer,
+    "of the messages were still held back at the end"};
 const MetricSource kDeliveries{"deliveries", examine_deliveries, kNoDelivery, kCheckConsumer,
                                DrillPart::consumer};
 const MetricSource kStartedConsumer{"acknowledged messages", examine_started_consumer,

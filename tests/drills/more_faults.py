@@ -213,6 +213,7 @@ def refusals(session):
     refused(plain, setting("flushDiskTyp", "SYNC_FLUSH"), "flushDiskType")
     refused(plain, setting("flushDiskType", "FAST"), "/set/flushDiskType")
     refused(plain, setting("listenPort", 1), "cannot change during a run")
+    refused(plain, setting("authenticationEnabled", True), "access control cannot change")
     refused(plain, setting("traceOn", False), "has no effect")
     refused(plain, setting("brokerRole", "SLAVE"), "use operator.demote")
     refused(plain, {"do": "operator.reconfigure", "set": {}}, "must be an object such as")

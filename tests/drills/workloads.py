@@ -119,6 +119,28 @@ def transactions(session):
           {"acked": lambda count: COUNT - 1 <= count <= COUNT, "transaction.waiting": 0})
 
 
+def awaited_messages(session):
+    """The messages that arrive in time must not hide those that never arrive."""
+    def outlasts_hold(ns):
+        return 15 * SECOND < ns < 30 * SECOND
+
+    some = {"transaction": {"unknown": "30%"}}
+    shows(session, "a transaction that is never checked is late",
+          drill(some, READER, conf={"transactionTimeOut": 600_000}),
+          {"delivered": positive, "transaction.lateness": outlasts_hold})
+    gone = {"do": "host.destroy", "on": "reader-host", "when": "500 ms"}
+    for name, producer in {"transaction": {"transaction": {}}, "delayed": {"delay_level": 1}}.items():
+        scenario = drill(producer, {"c": {"host": "reader-host"}}, [gone])
+        scenario["topology"]["hosts"] = {"reader-host": {}}
+        shows(session, f"{name}: a message that no consumer reads is late", scenario,
+              {"delivered": positive, f"{name}.lateness": outlasts_hold})
+    unread = drill({"transaction": {}}, READER)
+    unread["topics"]["other"] = {"queues": 1}
+    unread["load"]["producers"]["q"] = {**unread["load"]["producers"]["p"], "topic": "other"}
+    shows(session, "a message in a topic without a consumer is not late", unread,
+          {"acked": 2 * COUNT, "delivered": COUNT, "transaction.lateness": lambda ns: ns < SECOND})
+
+
 def producers(session):
     shows(session, "sizes are drawn by weight",
           drill({"body": [{"size": 64, "weight": 3}, "2 KiB"]}, conf={"maxMessageSize": 1024}),
@@ -195,5 +217,5 @@ def examples(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(retries, delays, transactions, producers, refusals, missing_consumer,
+    sys.exit(main(retries, delays, transactions, awaited_messages, producers, refusals, missing_consumer,
                   only_on_rocketmq, examples))

@@ -15,8 +15,9 @@ std::string read_new_value(const JsonAt& json, const std::string& key, RocketMqR
   if (is_location_key(key) || key == "brokerId") {
     json.refuse("the names, addresses and paths of a broker cannot change during a run; remove it");
   }
-  if (!has_key(release, key) || is_access_control_key(key) || is_secret_key(key) ||
-      key.ends_with("Port")) {
+  if (is_access_control_key(key))
+    json.refuse("access control cannot change during a run; set this key in /conf instead");
+  if (!has_key(release, key) || is_secret_key(key) || key.ends_with("Port")) {
     json.refuse("this key has no effect in a drill of this release; remove it");
   }
   if (state_of(key, release) != KeyState::honoured)

@@ -13,6 +13,10 @@ bool all_messages_sent(const Cluster& cluster);
 void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,
                    reports::RunResult& run);
 
+// Lets the lateness in `run.deferred` include the messages that no consumer has got yet.
+void take_awaited(const Cluster& cluster, const PhaseTimes& times,
+                  const std::vector<std::uint64_t>& awaited, reports::RunResult& run);
+
 // Returns for each producer the longest time for which a broker may hold its messages back.
 std::vector<std::int64_t> holding_times_ns(const Cluster& cluster, const PhaseTimes& times,
                                            const reports::RunResult& run);

@@ -572,7 +572,9 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     facts.selects = [&history](const reports::SendRecord& send) {
       return !history.producers[send.producer].one_way;
     };
-  run.accounts = reports::account_for_messages(facts);
+  std::vector<std::uint64_t> awaited;
+  run.accounts = reports::account_for_messages(facts, &awaited);
+  take_awaited(cluster, times, awaited, run);
   run.steps = cluster.upgrades.steps(plan);
   reports::account_for_steps(facts, run);
   return run;
