@@ -134,7 +134,7 @@ def awaited_messages(session):
         scenario["topology"]["hosts"] = {"reader-host": {}}
         shows(session, f"{name}: a message that no consumer reads is late", scenario,
               {"delivered": positive, f"{name}.lateness": outlasts_hold})
-    unread = drill({"transaction": {}}, READER)
+    unread = drill({"transaction": {}}, {"c": {"topic": "drill"}})
     unread["topics"]["other"] = {"queues": 1}
     unread["load"]["producers"]["q"] = {**unread["load"]["producers"]["p"], "topic": "other"}
     shows(session, "a message in a topic without a consumer is not late", unread,
