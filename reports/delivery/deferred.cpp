@@ -13,7 +13,7 @@ constexpr std::int64_t kNsPerBrokerTick = 1'000'000;  // A broker keeps times in
 // What became of one delayed or transactional send.
 struct DeferredSend {
   const SendRecord& send;
-  std::optional<std::int64_t> delivered_ns;
+  std::optional<Arrival> arrival;
   bool released = false;           // Its own queue has it.
   bool stored = false;             // One of the broker's queues has it.
   bool pending = false;            // The broker will still move it on.
@@ -25,9 +25,9 @@ struct DeferredSend {
   bool stranded() const { return stored && !pending && !released; }
 };
 
-DeferredSend follow_send(const SendRecord& send, std::optional<std::int64_t> delivered_ns,
+DeferredSend follow_send(const SendRecord& send, std::optional<Arrival> arrival,
                          const HeldCopies& held) {
-  DeferredSend fate{send, delivered_ns};
+  DeferredSend fate{send, arrival};
   for (const HeldCopy& each : held.of(send.key)) {
     if (!each.record.consumer_group.empty()) continue;
     fate.stored = true;
@@ -50,11 +50,10 @@ void note_lateness(std::optional<std::int64_t>& longest_ns, std::int64_t latenes
 
 // Returns true if the message is rightly absent from its queue.
 bool count_delayed(const DeferredSend& fate, std::int64_t delay_ms, DelayReport& report) {
-  if (fate.delivered_ns) {
-    const std::int64_t late_ns =
-        *fate.delivered_ns - fate.send.invoked_ns - delay_ms * kNsPerBrokerTick;
-    if (late_ns < -kNsPerBrokerTick) ++report.early;
-    note_lateness(report.lateness_ns, late_ns);
+  if (fate.arrival) {
+    const std::int64_t due_ns = fate.send.invoked_ns + delay_ms * kNsPerBrokerTick;
+    if (fate.arrival->first_ns - due_ns < -kNsPerBrokerTick) ++report.early;
+    note_lateness(report.lateness_ns, fate.arrival->last_ns - due_ns);
   }
   const std::int64_t held_ms = fate.stored_age_ms - fate.released_age_ms - delay_ms;
   if (!fate.stranded()) report.held_ns = std::max(report.held_ns, held_ms * kNsPerBrokerTick);
@@ -67,12 +66,12 @@ bool count_delayed(const DeferredSend& fate, std::int64_t delay_ms, DelayReport&
 // after SEND_OK, so a send with any other outcome has not committed.
 bool count_transaction(const DeferredSend& fate, TransactionReport& report) {
   if (!fate.acked() || fate.send.rolled_back) {
-    if (fate.released || fate.delivered_ns) ++report.leaked;
+    if (fate.released || fate.arrival) ++report.leaked;
     if (fate.send.rolled_back) ++report.rolled_back;
     return fate.send.rolled_back;
   }
-  if (fate.delivered_ns)
-    note_lateness(report.lateness_ns, *fate.delivered_ns - fate.send.completed_ns);
+  if (fate.arrival)
+    note_lateness(report.lateness_ns, fate.arrival->last_ns - fate.send.completed_ns);
   if (fate.waiting()) ++report.waiting;
   if (fate.stranded()) ++report.stranded;
   return fate.waiting();
@@ -108,9 +107,18 @@ void DeferredChecker::succeeded(const Consumption& what) {
   if (found != failures_.end()) found->second.succeeded = true;
 }
 
-std::optional<std::int64_t> DeferredChecker::delivered_ns(std::uint64_t key) const {
-  const auto found = delivered_ns_.find(key);
-  return found == delivered_ns_.end() ? std::nullopt : std::optional(found->second);
+void DeferredChecker::delivered(std::uint64_t key, std::int64_t at_ns, std::uint32_t consumer) {
+  if (received_.size() <= consumer) received_.resize(consumer + 1);
+  std::vector<bool>& keys = received_[consumer];
+  if (keys.size() <= key) keys.resize(key + 1);
+  if (keys[key]) return;
+  keys[key] = true;
+  arrivals_.try_emplace(key, Arrival{at_ns}).first->second.last_ns = at_ns;
+}
+
+std::optional<Arrival> DeferredChecker::arrival_of(std::uint64_t key) const {
+  const auto found = arrivals_.find(key);
+  return found == arrivals_.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool DeferredChecker::is_on_its_way(const HeldCopy& held, std::uint32_t consumer) const {
@@ -159,7 +167,7 @@ DeferredReport DeferredChecker::check(const History& history, FinalStore& store,
   for (const SendRecord& send : history.sends.from(any ? 0 : history.sends.size())) {
     const ProducerRecord& producer = history.producers.at(send.producer);
     if (!producer.defers()) continue;
-    const DeferredSend fate = follow_send(send, delivered_ns(send.key), held);
+    const DeferredSend fate = follow_send(send, arrival_of(send.key), held);
     const bool withheld = producer.transactional
                               ? count_transaction(fate, transactions)
                               : count_delayed(fate, shortest_delay_ms(producer, rules), delays);
@@ -176,21 +184,31 @@ DeferredReport DeferredChecker::check(const History& history, FinalStore& store,
   return report;
 }
 
-void DeferredChecker::count_awaited(const History& history,
-                                    const std::vector<std::uint64_t>& awaited,
-                                    const DeferredRules& rules, std::int64_t end_ns,
-                                    DeferredReport& report) const {
-  const auto raise = [end_ns](auto& part, std::int64_t due_ns) {
-    if (part && part->lateness_ns) note_lateness(part->lateness_ns, end_ns - due_ns);
+void count_awaited(const AwaitedFacts& facts, DeferredReport& report) {
+  const DeferredReport delivered = report;
+  const auto count = [&facts](auto& part, std::int64_t due_ns, bool is_usual) {
+    if (!part || !part->lateness_ns || due_ns >= facts.load_end_ns) return;
+    note_lateness(part->lateness_ns, facts.load_end_ns - due_ns);
+    ++part->awaited.count;
+    part->awaited.lateness_bound_ns =
+        std::max(part->awaited.lateness_bound_ns,
+                 is_usual ? facts.rules.check_ms * kNsPerBrokerTick : kOpenEndedNs);
   };
-  for (const std::uint64_t key : awaited) {
-    const SendRecord send = history.sends[key - 1];
-    const ProducerRecord& producer = history.producers.at(send.producer);
-    if (!producer.defers() || delivered_ns(key)) continue;
+  // Every load can end with transactions that wait for their next check. They are usual unless
+  // they have waited longer than a check takes, and longer than any delivered one.
+  const std::int64_t usual_ns =
+      std::max(facts.rules.check_ms * kNsPerBrokerTick,
+               delivered.transactions.value_or(TransactionReport()).lateness_ns.value_or(0));
+  for (const std::uint64_t key : facts.awaited) {
+    const SendRecord send = facts.history.sends[key - 1];
+    const ProducerRecord& producer = facts.history.producers.at(send.producer);
     if (producer.transactional) {
-      raise(report.transactions, send.completed_ns);
-    } else {
-      raise(report.delays, send.invoked_ns + shortest_delay_ms(producer, rules) * kNsPerBrokerTick);
+      count(report.transactions, send.completed_ns,
+            std::ranges::binary_search(facts.store.withheld, key) &&
+                facts.load_end_ns - send.completed_ns <= usual_ns);
+    } else if (producer.defers()) {
+      count(report.delays,
+            send.invoked_ns + shortest_delay_ms(producer, facts.rules) * kNsPerBrokerTick, false);
     }
   }
 }

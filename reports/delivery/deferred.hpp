@@ -20,6 +20,12 @@ struct Consumption {
   std::int32_t reconsume_times = 0;  // As the broker's record has it.
 };
 
+// When the first and the last consumer group first got a message.
+struct Arrival {
+  std::int64_t first_ns = 0;
+  std::int64_t last_ns = 0;
+};
+
 class DeferredChecker {
  public:
   // In all calls, `consumer` is the first member of the group (History::first_member).
@@ -29,7 +35,7 @@ class DeferredChecker {
   void redelivered(const Consumption& what, QueueKey queue, std::int64_t queue_offset);
   void succeeded(const Consumption& what);
   // Records a delivery of a delayed or transactional message.
-  void delivered(std::uint64_t key, std::int64_t at_ns) { delivered_ns_.try_emplace(key, at_ns); }
+  void delivered(std::uint64_t key, std::int64_t at_ns, std::uint32_t consumer = 0);
   void checked_back() { ++checks_; }
   std::int64_t checks() const { return checks_; }
   std::int64_t redeliveries() const { return retry_counts_ ? retry_counts_->redelivered : 0; }
@@ -39,10 +45,6 @@ class DeferredChecker {
   // Call it before the other checkers read the store. It removes the brokers' own records from
   // `store.copies`, and fills in `store.withheld`.
   DeferredReport check(const History& history, FinalStore& store, const DeferredRules& rules) const;
-
-  // Raises each measured lateness to the time for which an `awaited` message was due at `end_ns`.
-  void count_awaited(const History& history, const std::vector<std::uint64_t>& awaited,
-                     const DeferredRules& rules, std::int64_t end_ns, DeferredReport& report) const;
 
  private:
   // A message on which a consumer group has failed.
@@ -56,15 +58,27 @@ class DeferredChecker {
   RetryReport check_retries(const History& history, FinalStore& store, const HeldCopies& held,
                             std::int64_t judged_ns) const;
   bool is_on_its_way(const HeldCopy& held, std::uint32_t consumer) const;
-  std::optional<std::int64_t> delivered_ns(std::uint64_t key) const;
+  std::optional<Arrival> arrival_of(std::uint64_t key) const;
 
   std::optional<RetryReport> retry_counts_;
   std::map<std::pair<std::uint32_t, std::uint64_t>, Failure> failures_;  // By consumer and key.
   // The offset that each consumer got last from each retry queue.
   std::map<std::pair<std::uint32_t, QueueKey>, std::int64_t> retry_offsets_;
-  std::map<std::uint64_t, std::int64_t> delivered_ns_;  // The first delivery of each key.
+  std::map<std::uint64_t, Arrival> arrivals_;  // By key.
+  std::vector<std::vector<bool>> received_;    // By consumer and key.
   std::int64_t checks_ = 0;
   PopChecker pops_;
 };
+
+struct AwaitedFacts {
+  const History& history;
+  const FinalStore& store;
+  const DeferredRules& rules;
+  const std::vector<std::uint64_t>& awaited;  // A key for each group that still waits for it.
+  std::int64_t load_end_ns = 0;  // Waits count until then, as a stopped producer answers no check.
+};
+
+// Adds the awaited messages to each lateness that has a value.
+void count_awaited(const AwaitedFacts& facts, DeferredReport& report);
 
 }  // namespace drydock::reports

@@ -245,7 +245,7 @@ Diagnosis of_outage(const RunResult& run, std::int64_t outage_ns) {
   if (root.text.empty() && run.loss.acked > 0) root.text = fault_text("of ", run.fault());
   Diagnosis diagnosis =
       explained(Symptom::outage,
-                outage_ns == kEndless ? "writes never resumed"
+                outage_ns == kEndless ? endless_outage_text(run)
                                       : "writes were down for " + duration_text(outage_ns),
                 root);
   const bool tainted = std::ranges::any_of(run.faults, [](const FaultFact& fault) {
@@ -307,6 +307,8 @@ Diagnosis of_late(const RunResult& run, const ConsumerWait& wait) {
 Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
   RootCause stale{Cause::stale_offsets,
                   "a consumer resumed from an older saved offset" + after_the_fault(run)};
+  // A popped message also comes again if its ACK was lost or late.
+  const bool pops = run.deferred.pops.value_or(PopReport()).repeated > 0;
   std::string rewound;
   for (const FaultFact& step : run.faults) {
     if (step.kind != "operator.reset-offsets" || step.began_ns < 0 ||
@@ -318,9 +320,14 @@ Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
   }
   // Redeliveries are not counted by their cause.
   if (const std::string after = after_the_fault(run); !rewound.empty() && !after.empty())
-    stale.text += ", and some can come from an older saved offset" + after;
-  Diagnosis diagnosis = explained(Symptom::redeliveries, messages_were(count) + " delivered again",
-                                  trouble_or(run, TroubleKind::second_master, stale));
+    stale.text += ", and some can have another cause" + after;
+  std::string what = messages_were(count) + " delivered again";
+  if (pops && rewound.empty()) {
+    stale = {};
+    what += after_the_fault(run);
+  }
+  Diagnosis diagnosis =
+      explained(Symptom::redeliveries, what, trouble_or(run, TroubleKind::second_master, stale));
   diagnosis.notable = count * 100 >= run.loss.acked;
   return diagnosis;
 }
@@ -395,6 +402,14 @@ std::int64_t amount_of(Symptom symptom, const RunResult& run) {
 
 bool outlasts_outage(std::int64_t length_ns, const RunResult& run) {
   return length_ns >= kLateNs && length_ns / 2 > amount_of(Symptom::outage, run);
+}
+
+std::string endless_outage_text(const RunResult& run) {
+  const auto is_of_other_topic = [&run](const Account& each) {
+    return each.topic != run.accounts.front().topic;
+  };
+  const bool is_partial = run.rto.fault_ns && std::ranges::any_of(run.accounts, is_of_other_topic);
+  return is_partial ? "writes never resumed on at least one topic" : "writes never resumed";
 }
 
 std::string amount_text(Symptom symptom, std::int64_t amount) {

@@ -34,6 +34,9 @@ std::string amount_text(Symptom symptom, std::int64_t amount);
 // Returns true if a harm of that length has lasted much longer than the run's outage.
 bool outlasts_outage(std::int64_t length_ns, const RunResult& run);
 
+// Says that writes never resumed, and whether that can concern only some of the topics.
+std::string endless_outage_text(const RunResult& run);
+
 struct Diagnosis {
   Symptom symptom = Symptom::count_;
   Cause cause = Cause::fault;

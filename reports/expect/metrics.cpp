@@ -544,8 +544,9 @@ constexpr MetricDef kDeferred[] = {
     {.metric = Metric::delayed_lateness,
      .source = sources::kDelayedArrivals,
      .name = "delayed.lateness",
-     .description = "The longest time from the start of a send plus its delay to the first "
-                    "delivery, or to the end of the load if the message is still waiting.",
+     .description =
+         "The longest time from the start of a send plus its delay until every consumer group has "
+         "the message. See [waiting messages](scenarios.md#delayed-and-transactional-messages).",
      .value = deferred_field<&DeferredReport::delays, &DelayReport::lateness_ns>,
      .unit = Unit::time,
      .needs = kStore,
@@ -585,8 +586,9 @@ constexpr MetricDef kDeferred[] = {
     {.metric = Metric::transaction_lateness,
      .source = sources::kCommittedArrivals,
      .name = "transaction.lateness",
-     .description = "The longest time from the commit of a local transaction to the first "
-                    "delivery, or to the end of the load if the message is still waiting.",
+     .description =
+         "The longest time from the commit of a local transaction until every consumer group has "
+         "the message. See [waiting messages](scenarios.md#delayed-and-transactional-messages).",
      .value = deferred_field<&DeferredReport::transactions, &TransactionReport::lateness_ns>,
      .unit = Unit::time,
      .needs = kStore,

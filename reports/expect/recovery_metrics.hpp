@@ -34,9 +34,11 @@ inline constexpr MetricDef kRecoveryMetrics[] = {
     {.metric = Metric::delivery_recovery,
      .source = sources::kRecoveredConsumers,
      .name = "delivery.recovery",
-     .description = "The time from the last fault until every consumer group gets new messages "
-                    "from every broker group again, each within 1 s of its SEND_OK. It is 0 if "
-                    "deliveries were not disturbed, and needs a consumer.",
+     .description =
+         "The time from the last fault until every consumer group gets new messages "
+         "from every broker group again, each within 1 s of its SEND_OK. It is 0 if "
+         "deliveries were not disturbed, and needs a consumer. It leaves out delayed and "
+         "transactional messages, so a group that gets no others leaves a limit undecided.",
      .value = recovery_figure<&RecoveryReport::consumers_ns>,
      .unit = MetricDef::Unit::time_or_never,
      .needs = MetricDef::kOutage,

@@ -18,7 +18,7 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
     {"consumer", "consumer",
      "Add one under load/consumers. The main job has one with --faults late-kill."},
     {"failing-consumer", "consumer with the key 'fails'", "Add one under load/consumers."},
-    {"pop-consumer", "consumer with the key 'pop'", "Add one, and use --world rocketmq."},
+    {"pop-consumer", "consumer with the key 'pop'", "Add one, and use --world sim-rocketmq."},
     {"delayed-producer", "producer with the key 'delay_level' or 'delay'",
      "Add one under load/producers."},
     {"transactional-producer", "producer with the key 'transaction'",
@@ -36,6 +36,8 @@ constexpr auto kDrillParts = std::to_array<DrillPartDef>({
     {"retry-details", "record of the retries of a gRPC or broadcast consumer",
      "Expect undelivered, or give the key 'fails' only to other consumers."},
     {"direct-sends", "record of what a proxy has waited for", "Expect rto instead."},
+    {"checked-order", "order among the messages of a gRPC consumer without the key 'ordered'",
+     "Add that key, and give the producer 'keys'."},
 });
 static_assert(kDrillParts.size() == static_cast<std::size_t>(DrillPart::count_));
 
@@ -141,7 +143,14 @@ Examined examine_recovery(const RunResult& run, const Expectation& expectation) 
 
 Examined examine_recovered_consumers(const RunResult& run, const Expectation& expectation) {
   if (run.consumers.empty()) return {.no_value = "no consumer has started"};
-  return examine_recovery<examine_sends_since_fault>(run, expectation);
+  Examined found = examine_recovery<examine_sends_since_fault>(run, expectation);
+  found.rest = run.recovery.value_or(RecoveryReport()).groups_left_out;
+  if (found.rest == 0) return found;
+  const auto has_group = [](const Account& account) { return !account.group.empty(); };
+  if (found.rest >= std::ranges::count_if(run.accounts, has_group))
+    return {.no_value = "the consumers get only delayed or transactional messages"};
+  found.bound_ns = kOpenEndedNs;
+  return found;
 }
 
 Examined examine_recovered_index(const RunResult& run, const Expectation& expectation) {
@@ -216,7 +225,12 @@ template <auto Part>
 Examined examine_arrivals(const RunResult& run, const Expectation& /*expectation*/) {
   const auto& part = run.deferred.*Part;
   if (!part || !part->lateness_ns) return {.no_value = "no such message reached a consumer"};
-  return {std::max<std::int64_t>(run.deliveries.delivered, 1)};
+  Examined found{std::max<std::int64_t>(run.deliveries.delivered, 1)};
+  if constexpr (requires { part->awaited; }) {
+    found.rest = part->awaited.count;
+    found.bound_ns = part->awaited.lateness_bound_ns;
+  }
+  return found;
 }
 
 Examined examine_processes(const RunResult& run, const Expectation& /*expectation*/) {
@@ -295,6 +309,9 @@ std::optional<DrillPart> missing_part(const Expectation& expectation, const Metr
     part = DrillPart::consumer;
   if (needs_send_details(expectation) && lacks.contains(DrillPart::send_details))
     part = DrillPart::send_details;
+  if (expectation.metric == Metric::delivered_out_of_order &&
+      lacks.contains(DrillPart::checked_order))
+    part = DrillPart::checked_order;
   if (needs_direct_sends(expectation)) part = DrillPart::direct_sends;
   if (part == DrillPart::failing_consumer && lacks.contains(DrillPart::retry_details))
     part = DrillPart::retry_details;
@@ -328,8 +345,13 @@ const MetricSource kRecoveredSends{"sends since the fault",
                                    examine_recovery<examine_sends_since_fault>, kLoadEnded,
                                    kKeepSending, DrillPart::broker};
 const MetricSource kRecoveredConsumers{
-    "sends since the fault", examine_recovered_consumers, kLoadEnded,
-    "Keep the producers and a consumer running through the fault.", DrillPart::consumer};
+    "sends since the fault",
+    examine_recovered_consumers,
+    kLoadEnded,
+    "Keep the producers and a consumer running through the fault. For delayed or transactional "
+    "messages, limit their lateness instead.",
+    DrillPart::consumer,
+    "of the consumer groups got no ordinary messages"};
 const MetricSource kRecoveredIndex{"faults", examine_recovered_index, kNoFault,
                                    "Set messageIndexEnable=true on every broker.",
                                    DrillPart::index};
@@ -401,27 +423,36 @@ const MetricSource kFinishedRetries{
     "of the messages were still being retried at the end"};
 const MetricSource kDelayedMessages{
     "acknowledged messages", examine_deferred<&DeferredReport::delays, examine_acked>, kNoAck,
-    "Check the producer. The key 'delay' needs --world rocketmq.", DrillPart::delayed_producer};
+    "Check the producer. The key 'delay' needs --world sim-rocketmq.", DrillPart::delayed_producer};
 const MetricSource kDelayedDeliveries{
     "deliveries", examine_deferred<&DeferredReport::delays, examine_delayed_deliveries>,
     "no delayed message was delivered", "Lengthen phases/hold, or use a shorter delay.",
     DrillPart::delayed_producer};
-const MetricSource kDelayedArrivals{"deliveries", examine_arrivals<&DeferredReport::delays>,
-                                    kNoDelivery, "Add a consumer, and lengthen phases/hold.",
-                                    DrillPart::delayed_producer};
+constexpr std::string_view kLetThemArrive =
+    "Keep a consumer running, limit the producers' 'messages', and lengthen phases/hold.";
+constexpr std::string_view kStillAwaited = "of the deliveries were due and had not happened";
+const MetricSource kDelayedArrivals{"deliveries",
+                                    examine_arrivals<&DeferredReport::delays>,
+                                    kNoDelivery,
+                                    kLetThemArrive,
+                                    DrillPart::delayed_producer,
+                                    kStillAwaited};
 const MetricSource kTransactions{"sends",
                                  examine_deferred<&DeferredReport::transactions, examine_all_sends>,
                                  kNoSend, kCheckLoad, DrillPart::transactional_producer};
-const MetricSource kCommittedArrivals{"deliveries", examine_arrivals<&DeferredReport::transactions>,
-                                      kNoDelivery, "Add a consumer, and lengthen phases/hold.",
-                                      DrillPart::transactional_producer};
+const MetricSource kCommittedArrivals{"deliveries",
+                                      examine_arrivals<&DeferredReport::transactions>,
+                                      kNoDelivery,
+                                      kLetThemArrive,
+                                      DrillPart::transactional_producer,
+                                      kStillAwaited};
 const MetricSource kPops{"messages due to pop consumers",
                          examine_deferred<&DeferredReport::pops, examine_popped>,
                          "no message was due to a pop consumer",
-                         "Pop consumers need --world rocketmq.", DrillPart::pop_consumer};
+                         "Pop consumers need --world sim-rocketmq.", DrillPart::pop_consumer};
 const MetricSource kReturnedPops{
     "deliveries", examine_arrivals<&DeferredReport::pops>, kNoDelivery,
-    "Let the consumer leave messages unacknowledged, and use --world rocketmq.",
+    "Let the consumer leave messages unacknowledged, and use --world sim-rocketmq.",
     DrillPart::pop_consumer};
 
 const MetricSource kBrokerProcesses{"brokers", examine_processes, "", "", DrillPart::broker};

@@ -2,6 +2,7 @@
 // the number of things that were examined for it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -17,6 +18,12 @@ struct Examined {
   std::int64_t rest = 0;
   // If it is not empty, the metric has no value in this run, and this clause says why.
   std::string_view no_value = {};
+  // For a time, this is the value to which the rest could raise it.
+  std::optional<std::int64_t> bound_ns = std::nullopt;
+
+  std::int64_t with_rest(std::int64_t value) const {
+    return bound_ns ? std::max(value, *bound_ns) : value + rest;
+  }
 };
 
 struct MetricSource {

@@ -12,6 +12,17 @@ namespace drydock::reports {
 // A message counts as lost when it is overdue by this time, and its broker has been idle as long.
 inline constexpr std::int64_t kOverdueMs = 30'000;
 
+// It stands for a wait that has no known end. It is above any limit, and can still be summed.
+inline constexpr std::int64_t kOpenEndedNs = std::int64_t{7} * 86'400 * 1'000'000'000;
+
+// The messages that were due when the load ended, and that a consumer group never got.
+struct AwaitedMessages {
+  std::int64_t count = 0;
+  std::int64_t lateness_bound_ns = 0;  // The lateness that they could still reach.
+
+  friend bool operator==(const AwaitedMessages&, const AwaitedMessages&) = default;
+};
+
 // A record that a broker keeps in one of its own topics, or has moved from there to a client's
 // topic. FinalStore::copies has the same record under the same group and offset.
 struct DeferredRecord {
@@ -56,6 +67,7 @@ struct DelayReport {
   std::int64_t stranded = 0;                // Stored, but the broker will never move them on.
   std::optional<std::int64_t> lateness_ns;  // The maximum. It is unset if none was delivered.
   std::int64_t held_ns = 0;  // The longest time that a broker kept a due message, unless stranded.
+  AwaitedMessages awaited = {};
 
   friend bool operator==(const DelayReport&, const DelayReport&) = default;
 };
@@ -67,6 +79,7 @@ struct TransactionReport {
   std::int64_t waiting = 0;
   std::int64_t stranded = 0;
   std::optional<std::int64_t> lateness_ns;
+  AwaitedMessages awaited = {};
 
   friend bool operator==(const TransactionReport&, const TransactionReport&) = default;
 };

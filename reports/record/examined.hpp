@@ -29,6 +29,7 @@ enum class DrillPart : std::uint8_t {
   send_details,   // Every producer reports its attempts, and the code of each refusal.
   retry_details,  // No consumer with the key `fails` is a gRPC or broadcast consumer.
   direct_sends,   // No producer sends through a proxy.
+  checked_order,  // The drill has no consumer, or one that is not an unordered gRPC consumer.
   count_,
 };
 

@@ -18,6 +18,9 @@ struct RecoveryReport {
   std::optional<std::int64_t> consumers_ns = 0;
   std::int64_t error_peak_percent = 0;
   bool index_read = false;
+  // `consumers_ns` leaves out these consumer groups, which get only delayed or transactional
+  // messages.
+  std::int64_t groups_left_out = 0;
 
   friend bool operator==(const RecoveryReport&, const RecoveryReport&) = default;
 };

@@ -88,6 +88,10 @@ void add_deferred(nlohmann::json& run_json, const RunResult& run) {
     if (!report) return;
     nlohmann::json& json = run_json["deferred"][part.name];
     for (const auto& [name, count] : part.counts) json[name] = (*report).*count;
+    if constexpr (requires { report->awaited; }) {
+      json["awaited"] = report->awaited.count;
+      json["lateness_bound_ns"] = report->awaited.lateness_bound_ns;
+    }
     if (part.lateness_ns == nullptr) return;
     if (const auto& lateness_ns = (*report).*part.lateness_ns) json["lateness_ns"] = *lateness_ns;
   });
@@ -104,6 +108,10 @@ void read_deferred(const nlohmann::json& run_json, RunResult& run) {
     const nlohmann::json& json = parts.at(part_name);
     auto& report = (run.deferred.*part.report).emplace();
     for (const auto& [name, count] : part.counts) json.at(name).get_to(report.*count);
+    if constexpr (requires { report.awaited; }) {
+      report.awaited = {json.value("awaited", std::int64_t{0}),
+                        json.value("lateness_bound_ns", std::int64_t{0})};
+    }
     if (part.lateness_ns != nullptr && json.contains("lateness_ns"))
       report.*part.lateness_ns = json.at("lateness_ns").get<std::int64_t>();
   });

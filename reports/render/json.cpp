@@ -520,7 +520,8 @@ Json json_of(const RecoveryReport& recovery) {
           {"routes_ns", optional_json(recovery.routes_ns)},
           {"consumers_ns", optional_json(recovery.consumers_ns)},
           {"error_peak_percent", recovery.error_peak_percent},
-          {"index_read", recovery.index_read}};
+          {"index_read", recovery.index_read},
+          {"groups_left_out", recovery.groups_left_out}};
 }
 RecoveryReport recovery_from(const Json& json) {
   return {optional_from(json.at("switch_ns")),
@@ -530,7 +531,8 @@ RecoveryReport recovery_from(const Json& json) {
           optional_from(json.at("routes_ns")),
           optional_from(json.at("consumers_ns")),
           json.at("error_peak_percent"),
-          json.at("index_read")};
+          json.at("index_read"),
+          json.value("groups_left_out", std::int64_t{0})};
 }
 
 Json json_of(const PropertyCounts& counts) {

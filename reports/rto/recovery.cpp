@@ -202,6 +202,16 @@ std::int64_t consumers_time(const History& history, const RunResult& run,
   return latest_ns;
 }
 
+std::int64_t count_groups_left_out(const History& history) {
+  std::map<std::string, bool> only_deferred;  // By topic.
+  for (const ProducerRecord& producer : history.producers)
+    only_deferred.try_emplace(producer.topic, true).first->second &= producer.defers();
+  std::int64_t count = 0;
+  for (const auto& [topic, is_left_out] : only_deferred)
+    count += is_left_out ? std::ssize(history.readers_of(topic)) : 0;
+  return count;
+}
+
 }  // namespace
 
 std::optional<RecoveryReport> measure_recovery(const History& history, const RunResult& run,
@@ -235,7 +245,8 @@ std::optional<RecoveryReport> measure_recovery(const History& history, const Run
       .routes_ns = since_fault(slowest.routes_ns),
       .consumers_ns = since_fault(consumers_time(history, run, facts, faults)),
       .error_peak_percent = error_peak_percent(history, faults.first_ns),
-      .index_read = facts.index_read};
+      .index_read = facts.index_read,
+      .groups_left_out = count_groups_left_out(history)};
 }
 
 }  // namespace drydock::reports

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <initializer_list>
 
+#include "reports/diagnosis/diagnosis.hpp"
 #include "reports/expect/expect.hpp"
 #include "reports/record/numbers.hpp"
 
@@ -141,7 +142,7 @@ class RiskFinder {
         predicts({rto, rto_fault, rto_client, group_outage, failed_starts}))
       return;
     if (!run_.rto.fault_ns || !run_.rto.client_ns)
-      add(RiskKind::stays_down, "writes never resumed");
+      add(RiskKind::stays_down, endless_outage_text(run_));
     for (const GroupReport& group : run_.groups) {
       if (!group.resumed) add(RiskKind::stays_down, group.name + " took no writes at the end");
     }

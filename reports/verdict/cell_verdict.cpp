@@ -48,7 +48,7 @@ class AnswerTally {
     ++result_.runs;
     result_.runs_for += holds_in(expectation, run) ? 1 : 0;
     values_.push_back(value);
-    values_with_rest_.push_back(value ? std::optional(*value + examined.rest) : value);
+    values_with_rest_.push_back(value ? std::optional(examined.with_rest(*value)) : value);
   }
 
   // Adds a doubt to `doubts` if the expectation is open and they do not yet say why.

@@ -29,7 +29,7 @@ std::optional<Doubt> doubt_of_reading(const Expectation& expectation, const RunR
   if (!has_value)
     return not_measured(expectation, DoubtKind::incomplete, examined.no_value, source.remedy);
   if (expectation.over == Over::every_run && holds && value &&
-      !holds_for(expectation, *value + examined.rest))
+      !holds_for(expectation, examined.with_rest(*value)))
     return doubt_of_rest(expectation, examined.rest);
   if (examined.count > 0) return std::nullopt;
   return not_measured(expectation, DoubtKind::unmeasured, source.if_none, source.remedy);

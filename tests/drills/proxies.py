@@ -301,6 +301,17 @@ def hidden_details(session):
             session.check(f"{metric} with {producer}", unmeasured == expected, str(doubts))
 
 
+def hidden_order(session):
+    """An unordered gRPC consumer cannot show that the order was kept."""
+    pause = {"do": "process.pause", "on": "a", "for": "1 s"}
+    for keys in ({}, {"pop": {}}, {"ordered": True}):
+        load = {"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": keys | {"client": "grpc"}}}
+        file = drill(session, pause, topology=ROUTED | {"proxies": {}}, load=load)
+        (result,) = Answer(session, "out", file, "--seed=1").result["cells"][0]["runs"]
+        measured = "delivered_out_of_order" not in result["unmeasured"]
+        session.check(f"the order with {keys}", measured == ("ordered" in keys), str(result["unmeasured"]))
+
+
 def hidden_stages(session):
     """Behind a proxy, the time of a route or of a retry is not known to be 0."""
     kill = {"do": "process.kill", "on": "a", "for": "1 s"}
@@ -552,6 +563,7 @@ if __name__ == "__main__":
             idle_targets,
             unused_links,
             hidden_details,
+            hidden_order,
             hidden_stages,
             unfelt_outage,
             other_topic,

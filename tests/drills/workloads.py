@@ -134,11 +134,43 @@ def awaited_messages(session):
         scenario["topology"]["hosts"] = {"reader-host": {}}
         shows(session, f"{name}: a message that no consumer reads is late", scenario,
               {"delivered": positive, f"{name}.lateness": outlasts_hold})
+    paused = {"do": "process.pause", "on": "d", "when": "0 s", "for": "10 s"}
+    for name, producer in {"transaction": {"transaction": {}}, "delayed": {"delay_level": 1}}.items():
+        shows(session, f"{name}: a fast group does not hide a slow one",
+              drill(producer, {"c": {}, "d": {}}, [paused]),
+              {f"{name}.lateness": lambda ns: ns > 9 * SECOND})
     unread = drill({"transaction": {}}, {"c": {"topic": "drill"}})
     unread["topics"]["other"] = {"queues": 1}
     unread["load"]["producers"]["q"] = {**unread["load"]["producers"]["p"], "topic": "other"}
     shows(session, "a message in a topic without a consumer is not late", unread,
           {"acked": 2 * COUNT, "delivered": COUNT, "transaction.lateness": lambda ns: ns < SECOND})
+
+
+def open_limits(session):
+    """A limit is undecided if something that it did not examine could still break it."""
+    def answers(name, scenario, limit, status):
+        done = session.run("run", save(session, {**scenario, "expectations": [limit]}), "--json")
+        kinds = [doubt["kind"] for doubt in json.loads(done.stdout)["judgement"]["doubts"]]
+        expected = (status, ["incomplete"] if status == 4 else [])
+        session.check(name, (done.returncode, kinds) == expected, f"{done.returncode} {kinds}")
+
+    endless = drill({"transaction": {"unknown": "30%"}}, READER, conf={"transactionTimeOut": 60_000})
+    answers("a check that has not come can break a limit", endless, "transaction.lateness < 40 s", 4)
+    answers("but not one above its time", endless, "transaction.lateness < 63 s", 0)
+    answers("the wait so far breaks a lower limit", endless, "transaction.lateness < 5 s", 1)
+    gone = {"do": "host.destroy", "on": "reader-host", "when": "500 ms"}
+    kill = {"do": "process.kill", "on": "c", "when": "0 s", "for": "10 s"}
+    for name, producer in {"transaction": {"transaction": {}}, "delayed": {"delay_level": 1}}.items():
+        scenario = drill(producer, {"c": {"host": "reader-host"}}, [gone])
+        scenario["topology"]["hosts"] = {"reader-host": {}}
+        answers(f"{name}: no limit holds without a consumer", scenario, f"{name}.lateness < 1 h", 4)
+        answers(f"{name}: a consumer's recovery is not measured", drill(producer, READER, [kill]),
+                "delivery.recovery < 2 s", 4)
+    mixed = drill({"delay_level": 1}, {"c": {"topic": "drill"}, "d": {"topic": "other"}}, [kill])
+    mixed["topics"]["other"] = {"queues": 1}
+    mixed["load"]["producers"]["q"] = {"topic": "other", "rate": 5}
+    answers("another group's recovery does not stand in", mixed, "delivery.recovery < 2 s", 4)
+    answers("it is measured with ordinary messages", drill({}, READER, [kill]), "delivery.recovery < 2 s", 1)
 
 
 def producers(session):
@@ -217,5 +249,5 @@ def examples(session):
 
 
 if __name__ == "__main__":
-    sys.exit(main(retries, delays, transactions, awaited_messages, producers, refusals, missing_consumer,
-                  only_on_rocketmq, examples))
+    sys.exit(main(retries, delays, transactions, awaited_messages, open_limits, producers, refusals,
+                  missing_consumer, only_on_rocketmq, examples))

@@ -86,6 +86,23 @@ def proxy_remedies(session):
     session.check("a clean restart is short", max(outages) < 30e9, str(outages))
 
 
+def dropped_acks(session):
+    """A full disk drops the ACKs of pops. The messages come again, although no offset moves back."""
+    file = drill(
+        session,
+        clients="grpc",
+        topology=ROUTED | {"proxies": {}},
+        conf={"a": SMALL},
+        load={"producers": {"p": {"rate": "5/s"}}, "consumers": {"c": {"pop": {"unacked": "0%"}}}},
+        phases={"warm": "15 s"},
+        faults={"full": [{"do": "disk.fill", "on": "a", "used": "95%", "for": "25 s"}]},
+    )
+    run(session, "nothing is lost", [file], 0)
+    findings = json.loads((session.folder / "out/result.json").read_text())["findings"]
+    causes = [each["cause"] for each in findings if each["symptom"] == "redeliveries"]
+    session.check("no saved offset is blamed", causes == ["unknown"], str(findings))
+
+
 def confirmed_proxy(session):
     """A loss window needs Drydock's own clients, so it bypasses the proxy."""
     job = [*deployment(session, PROXY), "--faults", "read-only", "--confirm", "--out", "out"]
@@ -315,6 +332,7 @@ if __name__ == "__main__":
             lost_proxy,
             proxy_outages,
             direct_outage,
+            dropped_acks,
             confirmed_proxy,
             upgrade_job,
             *access,

@@ -56,6 +56,10 @@ bool has_part(reports::DrillPart part, const Drill& drill, const Cell& cell) {
         return each.fails && (each.broadcast || is_grpc(each.client));
       });
     case direct_sends: return !any(drill.producers, &ProducerSpec::through_proxy);
+    case checked_order:
+      return drill.consumers.empty() || any(drill.consumers, [](const ConsumerSpec& each) {
+               return each.ordered || !is_grpc(each.client);
+             });
     case count_: break;
   }
   return true;

@@ -109,12 +109,11 @@ std::vector<std::int64_t> holding_times_ns(const Cluster& cluster, const PhaseTi
   return held_ns;
 }
 
-// The wait counts only until the load ends, because a stopped producer answers no checks.
-void take_awaited(const Cluster& cluster, const PhaseTimes& times,
+void take_awaited(const Cluster& cluster, const PhaseTimes& times, const reports::FinalStore& store,
                   const std::vector<std::uint64_t>& awaited, reports::RunResult& run) {
-  cluster.recorder.deferred().count_awaited(cluster.recorder.history(), awaited,
-                                            deferred_rules(cluster.cell, times, run),
-                                            times.settle_ns, run.deferred);
+  const reports::DeferredRules rules = deferred_rules(cluster.cell, times, run);
+  reports::count_awaited({cluster.recorder.history(), store, rules, awaited, times.settle_ns},
+                         run.deferred);
 }
 
 void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,

@@ -13,8 +13,8 @@ bool all_messages_sent(const Cluster& cluster);
 void take_deferred(const Cluster& cluster, const PhaseTimes& times, reports::FinalStore& store,
                    reports::RunResult& run);
 
-// Lets the lateness in `run.deferred` include the messages that no consumer has got yet.
-void take_awaited(const Cluster& cluster, const PhaseTimes& times,
+// Lets the lateness in `run.deferred` include the messages that a consumer group has not got yet.
+void take_awaited(const Cluster& cluster, const PhaseTimes& times, const reports::FinalStore& store,
                   const std::vector<std::uint64_t>& awaited, reports::RunResult& run);
 
 // Returns for each producer the longest time for which a broker may hold its messages back.

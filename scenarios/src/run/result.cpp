@@ -574,7 +574,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
     };
   std::vector<std::uint64_t> awaited;
   run.accounts = reports::account_for_messages(facts, &awaited);
-  take_awaited(cluster, times, awaited, run);
+  take_awaited(cluster, times, store, awaited, run);
   run.steps = cluster.upgrades.steps(plan);
   reports::account_for_steps(facts, run);
   return run;

@@ -63,7 +63,7 @@ void Recorder::delivered(reports::DeliveryRecord delivery) {
   if (!send) {
     delivery.key = reports::kNoKey;
   } else if (history_.producers.at(send->producer).defers()) {
-    deferred_.delivered(delivery.key, now_());
+    deferred_.delivered(delivery.key, now_(), history_.first_member(delivery.consumer));
   }
   if (send && send->invoked_ns < consumer.started_ns) {
     ++consumer.backlog;
