@@ -28,7 +28,7 @@ bool PopChecker::popped(const PopRequest& request, const PoppedMessage& message,
   // earlier pop may have been lost. Then only the time of the send bounds that of a revival.
   const bool undisturbed = send->attempts.size() == 1 &&
                            !history.producers.at(send->producer).hides_attempts &&
-                           group.interrupted_ns < send->invoked_ns;
+                           std::max(group.interrupted_ns, group.rewound_ns) < send->invoked_ns;
   const std::int64_t hidden_ns =
       request.ended_ns - (undisturbed ? progress.first.began_ns : send->invoked_ns);
   if ((undisturbed || message.revived) && !group.may_return_sooner &&
@@ -52,6 +52,11 @@ void PopChecker::interrupted(const PopRequest& request, std::string error) {
   Group& group = groups_.at(request.consumer);
   group.interrupted_ns = request.ended_ns;
   group.sources[request.broker_group] = {.error = std::move(error)};
+}
+
+void PopChecker::rewound(std::uint32_t consumer, std::int64_t until_ns) {
+  if (const auto group = groups_.find(consumer); group != groups_.end())
+    group->second.rewound_ns = until_ns;
 }
 
 std::string PopChecker::error() const {

@@ -35,6 +35,9 @@ class PopChecker {
   void found_nothing(const PopRequest& request);
   // Records that a request has failed, or has gone to another master than the one before.
   void interrupted(const PopRequest& request, std::string error);
+  // Records that an operator moves the group's offsets, which can repeat any message that was sent
+  // by `until_ns`.
+  void rewound(std::uint32_t consumer, std::int64_t until_ns);
 
   std::int64_t returned() const { return counts_.returned; }
   // Returns why the requests to some broker group fail at present, or an empty string.
@@ -59,6 +62,7 @@ class PopChecker {
     std::int64_t invisible_ns = 0;
     bool may_return_sooner = false;
     std::int64_t interrupted_ns = -1;
+    std::int64_t rewound_ns = -1;
     std::map<std::uint64_t, Progress> messages;
     std::map<std::int32_t, Source> sources;
   };

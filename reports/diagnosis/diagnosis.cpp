@@ -304,30 +304,29 @@ Diagnosis of_late(const RunResult& run, const ConsumerWait& wait) {
   return diagnosis;
 }
 
+// Redeliveries are not counted by their cause, so one is named only if the run has no other.
 Diagnosis of_redeliveries(const RunResult& run, std::int64_t count) {
-  RootCause stale{Cause::stale_offsets,
-                  "a consumer resumed from an older saved offset" + after_the_fault(run)};
-  // A popped message also comes again if its ACK was lost or late.
-  const bool pops = run.deferred.pops.value_or(PopReport()).repeated > 0;
-  std::string rewound;
+  std::string reset;
   for (const FaultFact& step : run.faults) {
-    if (step.kind != "operator.reset-offsets" || step.began_ns < 0 ||
-        !step.detail.contains("first"))
-      continue;
-    rewound += (rewound.empty() ? "" : ", ") + step.target;
-    stale = {Cause::fault,
-             "an operator reset the offsets of the group of " + rewound + " " + step.detail};
+    if (step.kind == "operator.reset-offsets" && step.began_ns >= 0 &&
+        step.detail.contains("first"))
+      reset = "an operator reset the offsets of the group of " + step.target + " " + step.detail;
   }
-  // Redeliveries are not counted by their cause.
-  if (const std::string after = after_the_fault(run); !rewound.empty() && !after.empty())
-    stale.text += ", and some can have another cause" + after;
+  // A popped message also comes again if its ACK was lost or late, or with an ordered batch.
+  const bool pops = run.deferred.pops.value_or(PopReport()).repeated > 0;
+  const std::string after = after_the_fault(run);
+  const auto began = [](const FaultFact& step) { return step.began_ns >= 0; };
   std::string what = messages_were(count) + " delivered again";
-  if (pops && rewound.empty()) {
-    stale = {};
-    what += after_the_fault(run);
+  RootCause root;
+  if (!pops && reset.empty()) {
+    root = {Cause::stale_offsets, "a consumer resumed from an older saved offset" + after};
+  } else if (!pops && run.consumers.size() == 1 && std::ranges::count_if(run.faults, began) == 1) {
+    root = {Cause::fault, reset};
+  } else {
+    what += after + (reset.empty() ? "" : ", in a run in which " + reset);
   }
   Diagnosis diagnosis =
-      explained(Symptom::redeliveries, what, trouble_or(run, TroubleKind::second_master, stale));
+      explained(Symptom::redeliveries, what, trouble_or(run, TroubleKind::second_master, root));
   diagnosis.notable = count * 100 >= run.loss.acked;
   return diagnosis;
 }

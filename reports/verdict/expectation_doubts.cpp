@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "reports/expect/expect.hpp"
 #include "reports/record/numbers.hpp"
 #include "reports/verdict/fault_doubts.hpp"
@@ -69,8 +71,12 @@ std::optional<Doubt> doubt_of(const Expectation& expectation, const RunResult& r
   }
   if (metric.has(MetricDef::kStore) && !run.loss.read) return std::nullopt;  // The run says so.
   if (metric.has(MetricDef::kOutage) && !run.fault_took_effect()) {
+    const auto breaks = [](const FaultFact& fault) { return fault.breaks; };
+    const bool only_steps = !run.faults.empty() && std::ranges::none_of(run.faults, breaks);
     return not_measured(expectation, DoubtKind::fault_missed, "no fault took effect",
-                        "Check the faults' triggers and targets, or lengthen phases/hold.");
+                        only_steps
+                            ? "Add a fault, because the plan's steps break nothing."
+                            : "Check the faults' triggers and targets, or lengthen phases/hold.");
   }
   std::optional<Doubt> doubt = doubt_of_reading(expectation, run);
   if (doubt) {

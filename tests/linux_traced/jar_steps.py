@@ -116,5 +116,25 @@ def partial_reset(session):
     )
 
 
+def reset_beside_pops(session):
+    """A reset neither makes a pop early, nor explains the repeats of another group."""
+    pop = {"unacked": "30%", "invisible": "10 s"}
+    reset = {"do": "operator.reset-offsets", "position": "first", "when": "3 s"}
+    file = java_drill(
+        session,
+        load={
+            "producers": {"p": {"rate": "5/s"}},
+            "consumers": {"c": {"pop": pop}, "ordered": {"pop": pop, "ordered": True}},
+        },
+        phases={"prepare": "30 s", "warm": "5 s", "hold": "10 s"},
+        faults={"plan": [reset | {"on": "c"}]},
+    )
+    (result,) = run(session, "no message is early", [file], 0)
+    session.check("messages are repeated", result["metrics"]["pop.repeated"] > 0, str(result["metrics"]))
+    findings = json.loads((session.folder / "out/result.json").read_text())["findings"]
+    causes = [each["cause"] for each in findings if each["symptom"] == "redeliveries"]
+    session.check("the reset is not given all repeats", causes == ["unknown"], str(findings))
+
+
 if __name__ == "__main__":
-    sys.exit(main(subscriptions, order, steps, partial_reset))
+    sys.exit(main(subscriptions, order, steps, partial_reset, reset_beside_pops))

@@ -82,7 +82,7 @@ jar_tests = {
   'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects',
     'late_request'],
   'jar_settings.py': ['dledger_pool', 'beyond_model', 'generated'],
-  'jar_steps.py': ['subscriptions', 'order', 'steps', 'partial_reset'],
+  'jar_steps.py': ['subscriptions', 'order', 'steps', 'partial_reset', 'reset_beside_pops'],
   'jar_upgrade.py': ['bad_upgrades', 'missing_release', 'changed_keys', 'failed_rollback', 'classic',
     'master_address', 'stopped_wheel', 'hidden_loss', 'own_build', 'on_linux', 'controlled'],
   'linux_records.py': ['drawn_records'],

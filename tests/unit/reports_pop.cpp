@@ -168,6 +168,17 @@ TEST_F(PoppedMessages, ARestartedBrokerMayRepeatAMessageButNotReviveItEarly) {
   EXPECT_EQ(judge(), "safety/pop-early");
 }
 
+TEST_F(PoppedMessages, AResetMayRepeatOnlyAMessageThatWasSentBeforeIt) {
+  history.sends.unpacked()[0].invoked_ns = 9 * kSecond;
+  process_second();
+  checker.pops().rewound(0, 11 * kSecond);
+  pop(12, {.key = 1});
+  EXPECT_EQ(judge(), "inconclusive/still-waiting");
+  checker.pops().rewound(0, 8 * kSecond);
+  pop(13, {.key = 1});
+  EXPECT_EQ(judge(), "safety/pop-early");
+}
+
 // The delay is 5 s.
 class TimedMessages : public TwoSends {
  protected:

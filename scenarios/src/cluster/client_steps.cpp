@@ -1,6 +1,7 @@
 #include "scenarios/src/cluster/client_steps.hpp"
 
 #include <algorithm>
+#include <limits>
 
 #include "scenarios/src/cluster/cluster.hpp"
 #include "scenarios/src/drill/ha_rules.hpp"
@@ -19,13 +20,23 @@ int queues_of(const Drill& drill, const std::string& topic) {
   return queues;
 }
 
+bool is_in_group_of(const reports::ConsumerRecord& member, const ConsumerSpec& consumer) {
+  const bool shares_queues = !member.group.empty() && member.group == consumer.group;
+  return member.topic == consumer.topic && (shares_queues || member.name == consumer.name);
+}
+
+void allow_repeated_pops(Recorder& recorder, const ConsumerSpec& consumer, std::int64_t until_ns) {
+  const std::vector<reports::ConsumerRecord>& started = recorder.history().consumers;
+  for (std::uint32_t i = 0; i < started.size(); ++i) {
+    if (is_in_group_of(started[i], consumer)) recorder.deferred().pops().rewound(i, until_ns);
+  }
+}
+
 reports::ResetToEnd reset_of(const Recorder& recorder, const ConsumerSpec& consumer) {
   const reports::History& history = recorder.history();
   reports::ResetToEnd reset{recorder.now_ns()};
   for (const reports::ConsumerRecord& member : history.consumers) {
-    const bool shares_queues = !member.group.empty() && member.group == consumer.group;
-    if (member.topic != consumer.topic || (!shares_queues && member.name != consumer.name))
-      continue;
+    if (!is_in_group_of(member, consumer)) continue;
     for (const auto& [queue, key] : member.newest_by_queue) {
       if (const auto send = history.find(key))
         reset.reached_ns[queue] = std::max(reset.reached_ns[queue], send->invoked_ns);
@@ -42,7 +53,9 @@ Task<void> run_reset(Context& context, Cluster& cluster, const ConsumerSpec& con
   const OffsetReset reset{std::move(masters), consumer.group, consumer.topic,
                           consumer.broadcast ? 0 : queues_of(cluster.drill, consumer.topic),
                           to_last};
+  allow_repeated_pops(cluster.recorder, consumer, std::numeric_limits<std::int64_t>::max());
   const bool accepted = co_await reset_offsets(context, reset);
+  allow_repeated_pops(cluster.recorder, consumer, cluster.recorder.now_ns());
   if (!accepted) hit.in_vain();
   if (!accepted || !to_last) co_return;
   for (const ConsumerSpec& member : cluster.drill.consumers) {
