@@ -117,14 +117,15 @@ def partial_reset(session):
 
 
 def reset_beside_pops(session):
-    """A reset neither makes a pop early, nor explains the repeats of another group."""
+    """A reset makes no pop early. Beside pops and other groups, its share of the repeats is unknown."""
     pop = {"unacked": "30%", "invisible": "10 s"}
     reset = {"do": "operator.reset-offsets", "position": "first", "when": "3 s"}
     file = java_drill(
         session,
+        release="5.3.3",
         load={
             "producers": {"p": {"rate": "5/s"}},
-            "consumers": {"c": {"pop": pop}, "ordered": {"pop": pop, "ordered": True}},
+            "consumers": {"c": {"pop": pop}, "other": {}},
         },
         phases={"prepare": "30 s", "warm": "5 s", "hold": "10 s"},
         faults={"plan": [reset | {"on": "c"}]},
