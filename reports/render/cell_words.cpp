@@ -66,6 +66,13 @@ std::string longest_stage_in_words(const CellResult& cell) {
            each.rto.longest_stall_ns > std::max(longest->median / 2, kFeltWaitNs);
   });
   if (stage == DetailedStage::client_retry && !was_felt) return "";
+  // These stages also get the time in which a producer stops and starts.
+  const bool hit_producer =
+      std::ranges::count(run->sends, run->fault()->target, &SendsReport::producer) > 0 &&
+      !run->fault()->target.empty();
+  if (hit_producer &&
+      (stage == DetailedStage::route_refresh || stage == DetailedStage::client_retry))
+    return "";
   if (stage == DetailedStage::fault_duration) {
     const std::string& kind = run->fault()->kind;
     if (kind == "host.power-loss") return "power off (assumed)";

@@ -151,7 +151,6 @@ void add_release_change(const ReleaseChange& change, Brief& brief) {
 }  // namespace
 
 void add_upgrade(const DrillResult& result, Brief& brief) {
-  if (result.facts.release_changes.empty()) return;
   // The cells of the built-in drill differ only in where they stop.
   if (result.facts.scenario_file == "upgrade") {
     add_steps(brief.cells, result.facts, brief);

@@ -60,9 +60,13 @@ class RiskFinder {
 
   void find_in(const Account& account) {
     using enum Metric;
-    const auto share = [&account](std::int64_t count) {
-      return fmt::format("{} of {} {}", count_text(count), counted(account.acked, "acked message"),
-                         count == 1 ? "was" : "were");
+    const bool has_more_topics =
+        !account.group.empty() &&
+        std::ranges::count(run_.accounts, account.group, &Account::group) > 1;
+    const auto share = [&](std::int64_t count) {
+      return fmt::format(
+          "{} of {}{} {}", count_text(count), counted(account.acked, "acked message"),
+          has_more_topics ? " in the topic " + account.topic : "", count == 1 ? "was" : "were");
     };
     if (account.deleted_unread > 0 && !predicts({expired, expired_unread, deleted_with_topic}))
       add(RiskKind::deleted_unread, share(account.deleted_unread) + " deleted unread");

@@ -89,6 +89,8 @@ def steps(session):
     session.check("a reset to the end drops the backlog", runs["skip"]["accounts"][0]["not_owed"] > 10)
     upgraded = "c#2 drydock: the JVM starts with RocketMQ 5.3.3" in (logs / "upgrade.seed-1.log").read_text()
     session.check("the consumer has the new jars", upgraded)
+    written = (session.folder / "out/result.json").read_text()
+    session.check("which closes no defect of the brokers", '"closes"' not in written)
     session.check("the producer finds the new address", runs["address"]["metrics"]["rto.client"] < 60e9)
 
 

@@ -167,6 +167,14 @@ void add_change(const std::vector<BrokerFile>& files, const Settings& settings, 
     facts.release_changes.push_back(std::move(change));
 }
 
+// The keys and the defects are those of brokers, so a new client or proxy changes none of them.
+bool leaves_brokers_alone(const Drill& drill, const faults::Selector& on) {
+  if (on.value.empty()) return false;
+  const bool is_proxy = on.value.starts_with("proxy") &&
+                        std::ranges::count(drill.brokers, on.value, &BrokerSpec::name) == 0;
+  return is_proxy || !selects_server(drill, on);
+}
+
 }  // namespace
 
 void require_mode_after(const Drill& drill, const FaultSpec& fault, std::string_view key) {
@@ -188,13 +196,14 @@ void report_release_changes(const std::vector<BrokerFile>& files, const Settings
                             Experiment& experiment) {
   for (const Cell& cell : experiment.cells) {
     std::set<std::string> seen = {""};
-    const auto changes_release = [](const FaultSpec& fault) {
-      return is_version(fault.parameters.release);
+    const Drill& drill = drill_of(experiment, cell);
+    const auto changes_release = [&drill](const FaultSpec& fault) {
+      return is_version(fault.parameters.release) && !leaves_brokers_alone(drill, fault.on);
     };
     if (std::ranges::any_of(cell.faults, changes_release)) seen.insert(faults::kInitialRelease);
     for (const FaultSpec& fault : cell.faults) {
-      if (!seen.insert(fault.parameters.release).second) continue;
-      const Drill& drill = drill_of(experiment, cell);
+      if (leaves_brokers_alone(drill, fault.on) || !seen.insert(fault.parameters.release).second)
+        continue;
       for (const BrokerConfiguration& broker : cell.brokers) {
         if (broker.ha.acting.enabled) require_mode_after(drill, fault, "enableSlaveActingMaster");
       }
