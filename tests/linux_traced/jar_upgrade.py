@@ -98,6 +98,11 @@ def changed_keys(session):
     )
     change, _ = change_with("flushDiskType=SYNC_FLUSH\n", set={"flushDiskType": "ASYNC_FLUSH"})
     session.check("a weaker setting closes no defect", "unwritten-records" not in change["closes"])
+    topology = {"name_servers": {"ns": {}}, "brokers": {"a": {}}}
+    for servers, count in ((["ns"], 0), (["ns", "a"], 1)):
+        file = steps_of(session, *(UP | {"on": server} for server in servers), topology=topology)
+        changes = json.loads(session.run("run", file, "--json").stdout).get("release_changes", [])
+        session.check(f"the upgrade of {servers} changes {count} brokers", len(changes) == count)
 
 
 def failed_rollback(session):

@@ -46,12 +46,12 @@ std::optional<std::string> selected_client(const Drill& drill, const faults::Sel
   return std::nullopt;
 }
 
+}  // namespace
+
 bool selects_broker(const Drill& drill, const faults::Selector& on) {
   if (on.by == faults::Selector::By::role) return on.value == "master" || on.value == "slave";
   return std::ranges::count(drill.brokers, on.value, &BrokerSpec::name) > 0;
 }
-
-}  // namespace
 
 bool selects_server(const Drill& drill, const faults::Selector& on) {
   if (on.by == faults::Selector::By::role) return on.value != "producer" && on.value != "consumer";

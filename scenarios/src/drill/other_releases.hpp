@@ -22,6 +22,7 @@ void read_upgrade(const JsonAt& json, const Drill& drill, FaultSpec& fault);
 std::string why_not_set(const faults::Parameters& upgrade, RocketMqRelease release,
                         const std::string& key, const std::string& value);
 
+bool selects_broker(const Drill& drill, const faults::Selector& on);
 // Returns true if the selector means one of RocketMQ's servers.
 bool selects_server(const Drill& drill, const faults::Selector& on);
 // Returns the name servers and the other servers without a message store.

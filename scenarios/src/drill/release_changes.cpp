@@ -167,12 +167,9 @@ void add_change(const std::vector<BrokerFile>& files, const Settings& settings, 
     facts.release_changes.push_back(std::move(change));
 }
 
-// The keys and the defects are those of brokers, so a new client or proxy changes none of them.
+// The keys and the defects are compared for brokers, so only the upgrade of a broker changes them.
 bool leaves_brokers_alone(const Drill& drill, const faults::Selector& on) {
-  if (on.value.empty()) return false;
-  const bool is_proxy = on.value.starts_with("proxy") &&
-                        std::ranges::count(drill.brokers, on.value, &BrokerSpec::name) == 0;
-  return is_proxy || !selects_server(drill, on);
+  return !on.value.empty() && !selects_broker(drill, on);
 }
 
 }  // namespace
