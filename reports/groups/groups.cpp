@@ -1,7 +1,9 @@
 #include "reports/groups/groups.hpp"
 
 #include <algorithm>
+#include <iterator>
 
+#include "reports/groups/hidden_attempts.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/rto/rto.hpp"
 
@@ -13,7 +15,7 @@ struct GroupAck {
   std::int64_t completed_ns;
 };
 
-// What the clients saw of one group. Both lists are in the order of invocation.
+// What the clients saw of one group. The acknowledgements are in the order of invocation.
 struct GroupSends {
   std::vector<GroupAck> acks;
   std::vector<std::int64_t> failures_ns;  // When a send was invoked that the group failed.
@@ -34,7 +36,7 @@ std::int64_t usual_silence_ns(const std::vector<GroupAck>& acks, std::int64_t en
   return longest_ns;
 }
 
-void measure_group_outage(GroupSends sends, const std::vector<std::int64_t>& faults_ns,
+void measure_group_outage(GroupSends sends, const std::vector<std::int64_t>& suspect_ns,
                           const RtoWindow& window, GroupReport& report) {
   std::vector<GroupAck>& acks = sends.acks;
   const std::int64_t usual_ns = usual_silence_ns(acks, window.fault_ns);
@@ -52,7 +54,7 @@ void measure_group_outage(GroupSends sends, const std::vector<std::int64_t>& fau
   };
   for (const std::int64_t failure_ns : sends.failures_ns) count_if_longer(failure_ns, 0);
   if (acks.empty()) return;  // Nobody uses the group, or its failures have been counted.
-  for (const std::int64_t fault_ns : faults_ns) count_if_longer(fault_ns, 2 * usual_ns);
+  for (const std::int64_t time_ns : suspect_ns) count_if_longer(time_ns, 2 * usual_ns);
 }
 
 using RetryTimeout = std::pair<std::uint32_t, std::int64_t>;  // A producer and a time.
@@ -98,7 +100,9 @@ std::vector<GroupSends> sends_by_group(const History& history, const RunResult& 
           uncovered_at_fault(send, master) && send.completed_ns <= master.fault_ns;
       sends[acked_by].acks.push_back({send.invoked_ns, send.completed_ns});
     }
-    if (send.invoked_ns <= first_fault_ns) continue;
+    const bool hidden =
+        !history.producers.empty() && history.producers[send.producer].hides_attempts;
+    if (send.invoked_ns <= first_fault_ns || hidden) continue;
     for (const AttemptRecord& attempt : send.attempts) {
       if (attempt.broker < 0) continue;
       const auto group = static_cast<std::size_t>(history.group_of(attempt));
@@ -138,13 +142,15 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
         message.behind_last_flush && message.acked_ns > run.replicas.at(group).store.fault_ns;
   }
   for (std::size_t group = 0; group < reports.size(); ++group) {
-    std::vector<std::int64_t> faults_ns;
+    auto [series_ns, suspect_ns] =
+        missed_sends(history, static_cast<std::int32_t>(group), window.fault_ns);
+    std::ranges::copy(series_ns, std::back_inserter(sends[group].failures_ns));
     for (const FaultFact& fault : run.faults) {
       if (took_effect(fault) && fault_hits_group(fault, run, static_cast<std::int32_t>(group))) {
-        faults_ns.push_back(fault.began_ns);
+        suspect_ns.push_back(fault.began_ns);
       }
     }
-    measure_group_outage(std::move(sends[group]), faults_ns, window, reports[group]);
+    measure_group_outage(std::move(sends[group]), suspect_ns, window, reports[group]);
   }
   return reports;
 }

@@ -10,7 +10,7 @@
 //     longer than usual. This covers clients that avoid the group without ever failing on it.
 //
 // Silence alone is not an outage. A healthy group gets no sends while all threads of a producer
-// wait for another group.
+// wait for another group. For clients that hide their attempts, see hidden_attempts.hpp.
 #pragma once
 
 #include <string>

@@ -1,3 +1,4 @@
 checker_sources += files(
   'groups.cpp',
+  'hidden_attempts.cpp',
 )

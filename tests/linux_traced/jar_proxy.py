@@ -201,6 +201,23 @@ def proxy_outages(session):
         session.check("no message was too large", "message-too-large" not in str(diagnoses), str(diagnoses))
 
 
+def cut_off_group(session):
+    """The gRPC client repeats its attempts at the other group, and does not report that."""
+    file = drill(
+        session,
+        {"do": "net.partition", "on": "proxy-1", "from": "b", "for": "40 s"},
+        clients="grpc",
+        topology=ROUTED | {"brokers": {"a": {}, "b": {}}, "proxies": {}},
+        conf={"a": SMALL, "b": SMALL},
+        load={"producers": {"p": {"rate": "5/s"}}, "consumers": {}},
+        phases={"warm": "15 s"},
+        expectations=[{"of": "b", "every_run": "group.outage < 15 s"}],
+    )
+    (result,) = run(session, "the limit is broken", [file], 1)
+    healthy, cut_off = (group["outage_ns"] for group in result["groups"])
+    session.check("only b is down, for the whole cut", healthy == 0 and cut_off >= 39e9, str(result["groups"]))
+
+
 def direct_outage(session):
     """The longest outage is that of a direct producer, so its stages are known."""
     direct = {"rate": "5/s", "topic": "own", "route_poll": "90 s"}

@@ -209,6 +209,7 @@ unit_tests = {
       'reports_evidence_needed.cpp',
       'reports_expect.cpp',
       'reports_expiry.cpp',
+      'reports_hidden_attempts.cpp',
       'reports_latency.cpp',
       'reports_ledger.cpp',
       'reports_loss.cpp',

@@ -1,0 +1,77 @@
+#include "reports/groups/hidden_attempts.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "reports/rto/rto.hpp"
+
+namespace drydock::reports {
+namespace {
+
+// Sends of one producer in a row that the group did not acknowledge.
+struct Series {
+  std::int64_t sends = 0;
+  std::int64_t before_fault = 0;
+  std::int64_t began_ns = -1;  // When the first one after the fault was invoked.
+};
+
+// One producer's sends. An acknowledgement of the group lies between any two series.
+struct ProducerSends {
+  std::vector<Series> series = {Series()};
+  std::vector<std::int64_t> suspect_ns;
+  std::set<QueueKey> queues;  // Those of all groups that have acknowledged one of the sends.
+};
+
+ProducerSends sends_of_producer(const History& history, std::uint32_t producer, std::int32_t group,
+                                std::int64_t first_fault_ns) {
+  ProducerSends found;
+  for (const SendRecord& send : history.sends) {
+    const AttemptRecord* const acked = History::acked_attempt(send);
+    const bool unlocated = acked != nullptr && acked->broker < 0;
+    if (send.producer != producer || send.completed_ns < 0 || unlocated) continue;
+    if (acked != nullptr) found.queues.insert({history.group_of(*acked), acked->queue_id});
+    if (acked != nullptr && history.group_of(*acked) == group) {
+      found.series.emplace_back();
+      continue;
+    }
+    Series& series = found.series.back();
+    ++series.sends;
+    if (send.invoked_ns <= first_fault_ns) {
+      ++series.before_fault;
+      continue;
+    }
+    if (series.began_ns < 0) series.began_ns = send.invoked_ns;
+    if (!acked_in_time(history, send)) found.suspect_ns.push_back(send.invoked_ns);
+  }
+  return found;
+}
+
+// A producer with keys may use the group only while another one is missing from its route.
+bool uses_group(const ProducerRecord& producer, const ProducerSends& sends) {
+  const Series& first = sends.series.front();
+  const bool keys_go_elsewhere = producer.sharding_keys > 0 && first.began_ns >= 0 &&
+                                 std::cmp_greater_equal(first.before_fault, producer.sharding_keys);
+  return sends.series.size() > 1 && !keys_go_elsewhere;
+}
+
+}  // namespace
+
+MissedSends missed_sends(const History& history, std::int32_t group, std::int64_t first_fault_ns) {
+  MissedSends missed;
+  for (std::uint32_t producer = 0; producer < history.producers.size(); ++producer) {
+    if (!history.producers[producer].hides_attempts) continue;
+    const ProducerSends sends = sends_of_producer(history, producer, group, first_fault_ns);
+    if (!uses_group(history.producers[producer], sends)) continue;
+    std::int64_t usual = std::ssize(sends.queues);
+    for (const Series& series : sends.series) usual = std::max(usual, 2 * series.before_fault);
+    for (const Series& series : sends.series) {
+      if (series.sends > usual) missed.series_ns.push_back(series.began_ns);
+    }
+    missed.suspect_ns.insert(missed.suspect_ns.end(), sends.suspect_ns.begin(),
+                             sends.suspect_ns.end());
+  }
+  return missed;
+}
+
+}  // namespace drydock::reports
