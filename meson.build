@@ -17,8 +17,11 @@ project('drydock', 'cpp',
   ])
 
 compiler = meson.get_compiler('cpp')
+assert(compiler.version().version_compare(compiler.get_id() == 'gcc' ? '>= 16' : '>= 22'),
+  'Drydock needs g++ 16 or clang 22; set CXX, or see docs/guide/first-answer.md')
+python3_of_build = find_program('python3', version: '>= 3.15')
 # Meson 1.0 knows no name for C++23.
-add_project_arguments('-std=c++2b', language: 'cpp')
+add_project_arguments('-std=c++23', language: 'cpp')
 if get_option('warning_level') == '3'
   add_project_arguments(compiler.get_supported_arguments(
     '-Wshadow=local', '-Wnon-virtual-dtor', '-Woverloaded-virtual', '-Wimplicit-fallthrough'), language: 'cpp')
@@ -26,11 +29,10 @@ endif
 add_project_arguments(compiler.get_supported_arguments([
   '-Wno-overlength-strings', # embedded files
   '-Wno-missing-field-initializers',
-  '-Wno-restrict', # g++ 12 (bug 105329) on std::string concatenation
-  '-Wno-maybe-uninitialized', # g++ 12 on std::expected inside coroutine frames
-  '-Wno-dangling-pointer', # g++ 12 on a local intrusive list that is emptied before it ends
+  '-Wno-maybe-uninitialized', # g++ on std::expected inside coroutine frames
+  '-Wno-dangling-pointer', # g++ on a local intrusive list that is emptied before it ends
   '-Wno-subobject-linkage', # g++ takes every source of a unity file for a header
-  '-Wno-deprecated-declarations', # Boost 1.81 on clang 19
+  '-Wno-deprecated-declarations', # in Boost 1.81
   '-fno-strict-aliasing',
   # Libraries are compiled with -fPIC, which otherwise stops g++ from inlining their functions.
   '-fno-semantic-interposition',

@@ -1,7 +1,7 @@
 # A test's suite is its kind; CONTRIBUTING.md lists them. A test that is also in the suite 'full' or 'long'
 # is left to tools/test --full or --long. GoogleTest programs say `protocol: 'gtest'`, so that every case is
 # counted. Test names must be unique.
-python3 = import('python').find_installation('python3')
+python3 = find_program('python')
 # For sources of tests that spend their time in the libraries, which stay optimised. Optimising the
 # assertions doubles the time of g++, and triples that of clang with sanitizers.
 unoptimised_dep = declare_dependency(compile_args: '-O0')

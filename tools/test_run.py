@@ -55,7 +55,7 @@ class Configuration:
 
 
 # The project's default options, in the directory that tools/quickstart uses too.
-GCC = Configuration("g++ -O2", "build", "g++-12", (), None)
+GCC = Configuration("g++ -O2", "build", "g++", (), None)
 # The checks that read only the sources. They run first, so that their findings come within a minute.
 SOURCES = dataclasses.replace(GCC, name="sources", suites=("sources",), fingerprint=False)
 # The coverage counters guide libFuzzer.
@@ -64,15 +64,15 @@ SANITIZE = ("-Db_sanitize=address,undefined",
             " -fsanitize-coverage=inline-8bit-counters,pc-table")
 OWN_CODE_ONLY = shlex.quote(f"-fsanitize-ignorelist={ROOT}/tests/ubsan-ignore.txt")
 # The gate's sanitized runs are so short that optimising would cost more time than it saves.
-ASAN = Configuration("clang++ -O0 sanitized", "build/test-asan", "clang++-19",
+ASAN = Configuration("clang++ -O0 sanitized", "build/test-asan", "clang++-22",
                      ("-Doptimization=0", SANITIZE[0], f"{SANITIZE[1]} {OWN_CODE_ONLY}"),
                      ("contract", "fuzz"), patience=2)
-LONG_ASAN = Configuration("clang++ -O1 sanitized", "build/test-asan-O1", "clang++-19",
+LONG_ASAN = Configuration("clang++ -O1 sanitized", "build/test-asan-O1", "clang++-22",
                           ("-Doptimization=1", *SANITIZE), ("unit", "contract", "property", "fuzz"), patience=4)
 # Only with --long. The second one also proves that every source file compiles by itself.
 EXTRA_BUILDS = (
-    Configuration("clang++ -O2", "build/fp-clang-O2", "clang++-19", (), ()),
-    Configuration("g++ -O0", "build/fp-gcc-O0", "g++-12", ("-Doptimization=0", "-Dunity=off"), ()),
+    Configuration("clang++ -O2", "build/fp-clang-O2", "clang++-22", (), ()),
+    Configuration("g++ -O0", "build/fp-gcc-O0", "g++", ("-Doptimization=0", "-Dunity=off"), ()),
 )
 
 

@@ -37,7 +37,8 @@ class Options {
   std::string text(std::string_view key) const {
     const JsonPlace* level = find(key);
     if (level == nullptr) return "";
-    const OrderedJson& value = level->at(key).json();
+    const JsonPlace place = level->at(key);
+    const OrderedJson& value = place.json();
     return value.is_string() ? value.get<std::string>() : value.dump();
   }
   // Switches without a value are on.

@@ -1,4 +1,3 @@
-python3_of_build = import('python').find_installation('python3')
 embed = files('embed.py')
 # Read at build time; the program needs no files when it runs.
 sim_profiles_embedded = custom_target('embedded_files',

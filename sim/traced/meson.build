@@ -8,7 +8,7 @@ endif
 
 # The shim must not get the build's options, such as a sanitizer.
 traced_shim = custom_target('traced-shim',
-  command: [compiler.cmd_array(), '-std=c++2b', '-O2', '-s', '-shared', '-fPIC', '-nostdlib', '-fno-stack-protector',
+  command: [compiler.cmd_array(), '-std=c++23', '-O2', '-s', '-shared', '-fPIC', '-nostdlib', '-fno-stack-protector',
     '-fno-exceptions', '-Wl,-z,noseparate-code,-z,norelro,-Bsymbolic', '-I', meson.project_source_root(),
     '@INPUT@', '-o', '@OUTPUT@'],
   input: 'shim.cpp',

@@ -33,17 +33,17 @@ class Toolchain:
 
     def command(self, source, program, root, warnings):
         ccache = ["ccache"] if shutil.which("ccache") else []
-        return (ccache + [self.compiler, "-std=c++2b", "-I", str(root), *self.flags, *warnings,
+        return (ccache + [self.compiler, "-std=c++23", "-I", str(root), *self.flags, *warnings,
                           str(source), "-o", str(program)])
 
 
 SANITIZE = ("-g1", "-fsanitize=address,undefined", "-fno-sanitize-recover=undefined")
 TOOLCHAINS = (
-    Toolchain("g++ -O0", "g++-12", ("-O0",)),
-    Toolchain("g++ -O2", "g++-12", ("-O2",)),
-    Toolchain("g++ -O2 sanitized", "g++-12", ("-O2", *SANITIZE)),
-    Toolchain("clang++ -O2", "clang++-19", ("-O2",)),
-    Toolchain("clang++ -O1 sanitized", "clang++-19", ("-O1", *SANITIZE)),
+    Toolchain("g++ -O0", "g++", ("-O0",)),
+    Toolchain("g++ -O2", "g++", ("-O2",)),
+    Toolchain("g++ -O2 sanitized", "g++", ("-O2", *SANITIZE)),
+    Toolchain("clang++ -O2", "clang++-22", ("-O2",)),
+    Toolchain("clang++ -O1 sanitized", "clang++-22", ("-O1", *SANITIZE)),
 )
 SANITIZER_EXIT = 99
 RUN_ENVIRONMENT = {**os.environ, "ASAN_OPTIONS": f"exitcode={SANITIZER_EXIT}",
@@ -92,7 +92,7 @@ def comment_value(source, key):
 def seen_lines(words):
     """The two lines of comment that tell what was seen: {toolchain: word} in TOOLCHAINS' order."""
     lines = []
-    for family, version in (("g++", "12.2"), ("clang++", "19")):
+    for family, version in (("g++", "16"), ("clang++", "22")):
         told = [f"{t.name.removeprefix(family).strip()} {words[t]}" for t in TOOLCHAINS
                 if t.name.startswith(family)]
         lines.append(f"// Seen with {family} {version}: {', '.join(told)}.\n")

@@ -197,7 +197,7 @@ test('drydock-host-sockets', python3,
 # The linker takes the first definition of each function, which is that of the edited file.
 edited_exe = executable('drydock-edited',
   custom_target('edited_store',
-    command: [python3, '@INPUT@', '@OUTPUT@'],
+    command: [python3_of_build, '@INPUT@', '@OUTPUT@'],
     input: files('edit_engine.py', '../../engine/store/message_store.cpp'),
     output: 'edited_store.cpp'),
   link_whole: hot_libs + cli_lib,

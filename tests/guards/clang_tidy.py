@@ -21,7 +21,7 @@ import released_files
 import sizes
 from guard import Plant
 
-RULES = {"clang-tidy": "new C++ files pass clang-tidy 19"}
+RULES = {"clang-tidy": "new C++ files pass clang-tidy 22"}
 
 _SETTINGS = linters.SETTINGS / "clang-tidy.yaml"
 # The build is a unity build, so compile_commands.json has no flags for a single file.
@@ -41,7 +41,7 @@ def _clean_mark(root, text, flags):
     for settings in (_SETTINGS, Path(__file__)):
         digest.update(settings.read_bytes())
     for arguments in (["--version"], [*flags, "-E", "-frewrite-includes", "-"]):
-        digest.update(subprocess.run(["clang++-19", *arguments], cwd=root, input=text.encode(),
+        digest.update(subprocess.run(["clang++-22", *arguments], cwd=root, input=text.encode(),
                                      capture_output=True, check=False).stdout)
     return linters.CACHE / "clang-tidy" / digest.hexdigest()
 
@@ -52,7 +52,7 @@ def _lint_together(root, paths):
     Files that do not compile together, such as two programs, are linted by folder, and then one by one.
     """
     text = "".join(f'#include "{path}"\n' for path in paths)
-    flags = (*_FLAGS, *(("-xc",) if paths[0].endswith(".c") else ("-xc++", "-std=c++2b")))
+    flags = (*_FLAGS, *(("-xc",) if paths[0].endswith(".c") else ("-xc++", "-std=c++23")))
     mark = _clean_mark(root, text, flags)
     if mark.exists():
         return []
@@ -61,7 +61,7 @@ def _lint_together(root, paths):
         unit.write(text)
         unit.flush()
         found = linters.run(root, "clang-tidy",
-                            ["clang-tidy-19", "--quiet", f"--config-file={_SETTINGS}",
+                            ["clang-tidy-22", "--quiet", f"--config-file={_SETTINGS}",
                              *sizes.size((), _ANALYZER), unit.name, "--", *flags], paths)
     errors = [finding for finding in found if _COMPILE_ERROR in finding.message]
     if len(paths) > 1 and errors:

@@ -36,7 +36,7 @@ class Project:
         self.run("git", "add", ".")
         self.run("git", "-c", "user.name=test", "-c", "user.email=test@example.invalid", "commit",
                  "--no-gpg-sign", "-m", "Start")
-        self.run("env", "CXX=g++-12", "meson", "setup", "build", "-Dunity=on", "-Dunity_size=200")
+        self.run("env", "CXX=g++", "meson", "setup", "build", "-Dunity=on", "-Dunity_size=200")
 
     def run(self, *command):
         return subprocess.run(command, cwd=self.root, capture_output=True, text=True, check=True).stdout

@@ -1,4 +1,4 @@
-"""Tracked sources look as clang-format 19 and .clang-format want them."""
+"""Tracked sources look as clang-format 22 and .clang-format want them."""
 
 import concurrent.futures
 import os
@@ -11,17 +11,17 @@ from pathlib import Path
 import guard
 from guard import Plant, Violation
 
-RULES = {"formatting": "tracked sources are as clang-format-19 writes them"}
+RULES = {"formatting": "tracked sources are as clang-format-22 writes them"}
 
 _STYLE = (Path(__file__).resolve().parents[2] / ".clang-format").read_text()
 _BATCH = 16
 
 
 def check(root):
-    tool = shutil.which("clang-format-19")
+    tool = shutil.which("clang-format-22")
     if tool is None:
         return [Violation(".clang-format", 1, "formatting",
-                          "NOT CHECKED: clang-format-19 NOT FOUND; run tools/install-packages test")]
+                          "NOT CHECKED: clang-format-22 NOT FOUND; run tools/install-packages test")]
     paths = [path for path in guard.project_files(root, tracked_only=True)
              if path.endswith((*guard.CPP_SUFFIXES, ".c", ".h"))]
     batches = [paths[i:i + _BATCH] for i in range(0, len(paths), _BATCH)]
@@ -33,7 +33,7 @@ def check(root):
             lines = {}
             for path, line in re.findall(r"^(\S+?):(\d+):\d+: error: ", done.stderr, re.MULTILINE):
                 lines.setdefault(path, int(line))
-            found += [Violation(path, line, "formatting", f"run clang-format-19 -i {path}")
+            found += [Violation(path, line, "formatting", f"run clang-format-22 -i {path}")
                       for path, line in lines.items()]
             if done.returncode != 0 and not lines:
                 found.append(Violation(".clang-format", 1, "formatting", done.stderr.strip()))

@@ -8,7 +8,6 @@ without that help.
 import concurrent.futures
 import functools
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -23,7 +22,7 @@ RULES = {"header-alone": "every header outside tests compiles alone"}
 
 _STANDARD = ("algorithm", "array", "chrono", "coroutine", "deque", "expected", "functional", "map", "memory",
              "optional", "set", "span", "string", "variant", "vector")
-_COMPILER = (shutil.which("g++-12") or "g++", "-std=c++2b")
+_COMPILER = ("g++", "-std=c++23")
 
 
 def _precompile(work):

@@ -26,13 +26,8 @@ RULES = {
 
 SETTINGS = Path(__file__).resolve().parent / "lint"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "drydock"
+_PROGRAMS = Path(__file__).resolve().parents[2] / ".venv" / "bin"
 _FINDING = re.compile(r"^([^\s:][^:\n]*):(\d+):(?:\d+:)? (.+)$", re.MULTILINE)
-
-
-def _ruff_program():
-    """Returns the path at which tools/install-packages installs the pinned ruff."""
-    name = (SETTINGS / "requirements.txt").read_text().strip().replace("==", "-")
-    return CACHE / name / "bin" / "ruff"
 
 
 def _language(root, path):
@@ -70,12 +65,12 @@ def grouped(paths, key):
 
 
 def _ruff(root, paths):
-    return run(root, "ruff", [_ruff_program(), "check", "--no-cache", "--output-format=concise",
+    return run(root, "ruff", [_PROGRAMS / "ruff", "check", "--no-cache", "--output-format=concise",
                               f"--config={SETTINGS / 'ruff.toml'}", "--", *paths], paths)
 
 
 def _mypy(root, paths):
-    return run(root, "mypy", ["mypy", f"--config-file={SETTINGS / 'mypy.ini'}",
+    return run(root, "mypy", [_PROGRAMS / "mypy", f"--config-file={SETTINGS / 'mypy.ini'}",
                               f"--cache-dir={os.devnull}", "--", *paths], paths)
 
 

@@ -182,7 +182,7 @@ def self_test(report, work):
     """Compiles the plants in `work`, where ccache finds them again."""
     work.mkdir(parents=True, exist_ok=True)
     ccache = [shutil.which("ccache")] if shutil.which("ccache") else []
-    compiler = [*ccache, shutil.which("g++-12") or "g++", "-std=c++2b", "-O2", "-D_FORTIFY_SOURCE=2"]
+    compiler = [*ccache, "g++", "-std=c++23", "-O2", "-D_FORTIFY_SOURCE=2"]
 
     def compile_plant(index):
         source = work / f"plant{index}.cpp"

@@ -2,8 +2,8 @@
 
     python3 tests/install/container.py BUILD_DIR
 
-A new Debian 12 stands in for the base image, so no registry is needed. The context is a clone, which
-contains only what is committed.
+A new Debian 12 with this machine's micromamba stands in for the images that the file names, so no registry
+is needed. The context is a clone, which contains only what is committed.
 """
 
 import contextlib
@@ -48,8 +48,9 @@ def use(report, build, folder):
     bootstrap(report, folder / "base", "bookworm")
     empty = buildah("Buildah works", "from", "scratch")
     buildah("it takes the system", "add", empty, folder / "base", "/")
-    base = re.search(r"(?m)^FROM (\S+)", (ROOT / "tools/install/Containerfile").read_text())[1]
-    buildah("it becomes the base image", "commit", "--rm", empty, base)
+    images = re.findall(r"docker\.io/\S+", (ROOT / "tools/install/Containerfile").read_text())
+    for image in sorted(set(images)):
+        buildah(f"it becomes {image}", "commit", empty, image)
     work = folder / "work"
     work.mkdir()
     work.chmod(0o777)

@@ -24,15 +24,15 @@ mount -t proc proc "$1/proc"
 mount --bind "$2" "$1/cache"
 exec chroot "$1" sh -ec "$3"
 """
-# With these files, apt, pip and npm reach the same mirrors as on this machine.
+# With these files, apt, pip, npm and micromamba reach the same mirrors as on this machine.
 NETWORK_FILES = ("/etc/hosts", "/etc/pip.conf", "/usr/local/share/ca-certificates")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "drydock" / "debian-13"
 
 
 def inside(report, system, name, script):
     command = ["unshare", "--mount", "--pid", "--kill-child", "sh", "-ec", ENTER, "-", system, CACHE, script]
-    return step(report, name, command, ROOT, PATH="/usr/sbin:/usr/bin", HOME="/cache", TMPDIR="/tmp",
-                XDG_CACHE_HOME="/cache", LC_ALL="C.UTF-8", DRYDOCK_LONG="")
+    return step(report, name, command, ROOT, PATH="/opt/toolchain/bin:/usr/sbin:/usr/bin", HOME="/cache",
+                TMPDIR="/tmp", XDG_CACHE_HOME="/cache", LC_ALL="C.UTF-8", DRYDOCK_LONG="")
 
 
 def bootstrap(report, system, release="trixie"):
@@ -42,6 +42,8 @@ def bootstrap(report, system, release="trixie"):
     (system / "cache").mkdir()
     for path in filter(Path.exists, map(Path, NETWORK_FILES)):
         (shutil.copytree if path.is_dir() else shutil.copy)(path, system / path.relative_to("/"))
+    step(report, "it gets micromamba",
+         ["sh", "-c", 'cp "$(command -v micromamba)" "$0"', system / "usr/bin"], ROOT)
     no_services = system / "usr/sbin/policy-rc.d"
     no_services.write_text("#!/bin/sh\nexit 101\n")
     no_services.chmod(0o755)
@@ -61,10 +63,13 @@ def use(report, build, folder):
     report.check("it gives the same answer", output == answer, output)
 
     step(report, "the repository is cloned", ["git", "clone", "--depth=1", ROOT.as_uri(), "src"], system)
+    inside(report, system, "GCC and Python are installed",
+           "apt-get install --yes ca-certificates; /src/tools/install/toolchain /opt/toolchain")
     output = inside(report, system, "the quickstart works", "/src/tools/quickstart")
     report.check("it ends with the same answer", output.endswith(answer), output[-3000:])
     inside(report, system, "the unit tests and the Catch2 tests pass",
-           "/src/tools/test --suite unit --suite stories")
+           "apt-get install --yes --no-install-recommends $(/src/tools/install-packages list);"
+           " meson test -C /src/build --print-errorlogs --suite unit --suite stories")
 
 
 def main():

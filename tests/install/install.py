@@ -105,6 +105,7 @@ def check_package(report, package, unpacked):
     fields = step(report, "the package has a control file", ["dpkg-deb", "--field", package], ROOT)
     report.check("the package depends on the shared libraries of the program",
                  re.search(r"^Depends: .*libc6 .*libsqlite3-0", fields, re.MULTILINE), fields)
+    report.check("it does not depend on Debian's older C++ runtime", "libstdc++" not in fields, fields)
     step(report, "the package unpacks", ["dpkg-deb", "-x", package, unpacked], ROOT)
     report.check("the package installs only below /usr",
                  [path.name for path in unpacked.iterdir()] == ["usr"])
@@ -129,7 +130,7 @@ def install_and_use(report, build, folder):
     clone, prefix, unpacked = folder / "clone", folder / "prefix", folder / "unpacked"
     step(report, "the repository is cloned", ["git", "clone", "--depth=1", ROOT.as_uri(), clone], folder)
     # With this compiler, which tools/configure also uses, checkouts share their ccache entries.
-    compiler = os.environ.get("CXX", "g++-12").removeprefix("ccache ")
+    compiler = os.environ.get("CXX", "g++").removeprefix("ccache ")
     step(report, "meson setup works", ["meson", "setup", "build", f"--prefix={prefix}"], clone,
          CXX=f"env CCACHE_BASEDIR={shlex.quote(str(clone))} ccache {compiler}")
     plan = step(report, "ninja plans the build", ["ninja", "-C", "build", "-n"], clone)

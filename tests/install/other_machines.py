@@ -186,7 +186,7 @@ def elsewhere(session, *command, **variables):
 def quickstart(session):
     programs = session.folder / "bin"
     programs.mkdir()
-    for name in ("bash", "dirname", "grep", "env", "nproc", "as", "ld", "g++-12", "pkg-config", "ninja"):
+    for name in ("bash", "dirname", "grep", "env", "nproc", "as", "ld", "g++", "pkg-config", "ninja"):
         (programs / name).symlink_to(shutil.which(name))
     (programs / "python3").symlink_to(sys.executable)
     done = elsewhere(session, ROOT / "tools/quickstart", PKG_CONFIG_LIBDIR="/nonexistent")
@@ -210,7 +210,7 @@ def quickstart(session):
     done = elsewhere(session, ROOT / "tools/check-dependencies")
     session.check(
         "with all of them, it chooses a compiler",
-        (done.returncode, done.stdout) == (0, "g++-12\n"),
+        (done.returncode, done.stdout) == (0, "g++\n"),
         done.stderr,
     )
 

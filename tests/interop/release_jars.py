@@ -11,6 +11,6 @@ def class_path(version, module, folder):
     jars = folder / "jars.txt"
     subprocess.run(["mvn", "--batch-mode", "--quiet", "--file", POM, f"-Drocketmq.version={version}",
                     f"-Drocketmq.module={module}", f"-Dmdep.outputFile={jars}",
-                    "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath"],
+                    "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"],
                    stdin=subprocess.DEVNULL, stdout=sys.stderr, check=True, timeout=600)
     return jars.read_text()

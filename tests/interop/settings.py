@@ -21,6 +21,8 @@ sys.path.insert(0, str(HERE.parent / "guards"))
 import tap  # noqa: E402
 
 FILES = 1000
+# ReadSettings intercepts System.exit with a security manager, which JDK 24 has removed.
+JDK_17 = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "drydock/openjdk-17/bin"
 # BrokerStartup checks these keys. Other mistakes end the start later.
 CHECKED_AT_START = {"namesrvAddr", "brokerRole", "enableControllerMode"}
 CONTROLLER = """package org.apache.rocketmq.broker;
@@ -50,11 +52,12 @@ def java_reader(version, folder):
     log = folder / "conf/logback_broker.xml"
     log.write_text('<configuration><root level="OFF"/></configuration>')
     (folder / "hosts").write_text(f"127.0.0.1 localhost {os.uname().nodename}\n")
-    output_of("javac", "-proc:none", "-cp", jars, "-d", folder, folder / "BrokerController.java",
-              HERE / "java/settings/ReadSettings.java")
-    return ["java", "-XX:TieredStopAtLevel=1", "-Djava.security.manager=allow", f"-Duser.home={folder}",
-            f"-Drocketmq.home.dir={folder}", f"-Drmq.logback.configurationFile={log}",
-            f"-Djdk.net.hosts.file={folder}/hosts", "-cp", f"{folder}:{jars}", "interop.ReadSettings"]
+    output_of(JDK_17 / "javac", "-proc:none", "-cp", jars, "-d", folder,
+              folder / "BrokerController.java", HERE / "java/settings/ReadSettings.java")
+    return [JDK_17 / "java", "-XX:TieredStopAtLevel=1", "-Djava.security.manager=allow",
+            f"-Duser.home={folder}", f"-Drocketmq.home.dir={folder}",
+            f"-Drmq.logback.configurationFile={log}", f"-Djdk.net.hosts.file={folder}/hosts",
+            "-cp", f"{folder}:{jars}", "interop.ReadSettings"]
 
 
 def canonical(key, value):

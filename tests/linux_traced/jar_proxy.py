@@ -215,7 +215,9 @@ def cut_off_group(session):
     )
     (result,) = run(session, "the limit is broken", [file], 1)
     healthy, cut_off = (group["outage_ns"] for group in result["groups"])
-    session.check("only b is down, for the whole cut", healthy == 0 and cut_off >= 39e9, str(result["groups"]))
+    session.check(
+        "only b is down, for the whole cut", healthy == 0 and cut_off >= 39e9, str(result["groups"])
+    )
 
 
 def direct_outage(session):

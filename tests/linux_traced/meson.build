@@ -10,7 +10,7 @@ if not can_trace
 endif
 
 # The programs under test must not get the build's options, such as a sanitizer.
-compile_c = [find_program('gcc-12', 'cc', 'gcc', 'clang'), '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
+compile_c = [find_program('gcc', 'clang'), '-std=gnu23', '-O0', '-Wall', '-Wextra', '-Werror', '-pthread',
   '@INPUT@', '-o', '@OUTPUT@']
 traced_contract = custom_target(output: 'traced-contract', command: compile_c,
   input: ['contract/children.c', 'contract/exec.c', 'contract/files.c', 'contract/frequent.c', 'contract/links.c',
@@ -21,7 +21,7 @@ traced_subject = custom_target(output: 'traced-subject', command: compile_c, inp
 stores = {}
 foreach name, source : {'leveldb': 'lsm', 'rocksdb': 'lsm', 'lmdb': 'lmdb', 'sqlite3': 'sqlite'}
   stores += {name: custom_target(output: 'store-' + name,
-    command: [compiler.cmd_array(), '-std=c++2b', '-O1', '-I', meson.project_source_root(), '-Dstore_' + name,
+    command: [compiler.cmd_array(), '-std=c++23', '-O1', '-I', meson.project_source_root(), '-Dstore_' + name,
       '@INPUT@', '-o', '@OUTPUT@', '-l' + name],
     input: 'stores' / source + '.cpp',
     depend_files: 'stores/writer.hpp')}

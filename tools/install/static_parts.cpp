@@ -1,4 +1,4 @@
-// What only the statically linked program needs. link_static.py compiles this file.
+// What only the programs in the packages need. link_static.py compiles this file.
 //
 // Debian has no static fmt or spdlog, so their functions are compiled here from the headers. The
 // flag -fkeep-inline-functions emits them.
@@ -13,6 +13,7 @@ template class spdlog::sinks::rotating_file_sink<spdlog::details::null_mutex>;
 template class spdlog::sinks::stdout_sink_base<spdlog::details::console_nullmutex>;
 template class spdlog::sinks::stderr_sink<spdlog::details::console_nullmutex>;
 
+#if DRYDOCK_STATIC_LIBC
 namespace {
 
 // The machine's nsswitch.conf can name modules, which belong to the machine's own C library.
@@ -23,3 +24,4 @@ namespace {
 }
 
 }  // namespace
+#endif

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 4.4)
 project(examples CXX)
 
 find_package(Drydock 0.3 REQUIRED COMPONENTS blocking)

@@ -7,7 +7,7 @@ tools/bench jars [--against PROGRAM] [--part NAME]
 tools/bench linux-io [--dir DIR]
 tools/bench rocketmq [--help]
 
-Builds the contestants (g++-12 -O2) and measures one benchmark, or all. A table goes to stderr,
+Builds the contestants (g++ -O2) and measures one benchmark, or all. A table goes to stderr,
 one JSON line per target to stdout, the one met least last. Exit status: 0 measured, whether or not
 the targets are met; 1 the contestants did not do the same work, no result, or `counts` exceeds a
 recorded value; 2 wrong arguments or a failed build.

@@ -37,7 +37,7 @@ def show(name: str, value: float, unit: str, at_most: float | None = None) -> No
 def measure(programs: dict[str, Path], root: Path, repeats: int) -> int:
     """Prints one JSON line for each figure, and returns the exit status."""
     # Without optimisation and without linking, this is the cheapest way to compile the example.
-    compile_wal = ["g++-12", "-std=c++2b", f"-I{root}", f"-I{root}/tools/library", "-c",
+    compile_wal = ["g++", "-std=c++23", f"-I{root}", f"-I{root}/tools/library", "-c",
                    f"{root}/docs/examples/own-code/wal.cpp"]
     try:
         used = {name: usage_of([str(programs[name]), variant, str(RUNS)], repeats)

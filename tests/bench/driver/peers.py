@@ -34,7 +34,7 @@ FLAGS = ["-std=c++17", "-O3", "-fno-strict-aliasing", "-ffp-contract=off", "-Wal
 
 def build(root: Path, folder: Path, names, log, run_logged, failure):
     folder.mkdir(parents=True, exist_ok=True)
-    compiler = os.environ.get("CXX", "g++-12")
+    compiler = os.environ.get("CXX", "g++")
     triplet = subprocess.run([compiler, "-print-multiarch"], capture_output=True, text=True,
                              check=True).stdout.strip()
     unpacked = folder / "root"

@@ -21,7 +21,7 @@ import('pkgconfig').generate(drydock_lib,
   name: 'drydock',
   description: 'Deterministic simulation of a RocketMQ cluster, or of your own programs, under faults',
   subdirs: ['.', 'drydock'],
-  extra_cflags: ['-std=c++2b'])
+  extra_cflags: ['-std=c++23'])
 import('pkgconfig').generate(blocking_lib,
   name: 'drydock-blocking',
   description: 'Blocking code as a program in the simulator',
