@@ -164,7 +164,7 @@ void check_generated(Tap& tap, RealDisks& disks, std::uint64_t first, std::uint6
 }
 
 int run(const std::vector<std::string>& words) {
-  const bool litmus = words == std::vector<std::string>{"litmus"};
+  const bool litmus = words.size() == 1 && words[0] == "litmus";
   if (!litmus && (words.empty() || words[0] != "generated" || words.size() > 3)) {
     fmt::print(stderr, "usage: crash-states litmus | generated [PROGRAMS [FIRST_SEED]]\n");
     return 2;

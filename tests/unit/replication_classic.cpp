@@ -126,7 +126,7 @@ TEST(ClassicHa, TheSlavesQueuesAreTheMastersByteForByte) {
 
 // 1.3.5: without a put that waits for copies, the master looks every 100 ms.
 // The only file below a directory.
-const Bytes& only_file(MemoryFiles& files, const std::string& directory) {
+const Bytes& only_file(MemoryFiles& files, std::string_view directory) {
   const std::vector<std::string> paths = files.paths();
   const auto below = [&](const std::string& path) { return path.starts_with(directory); };
   ENSURE(std::ranges::count_if(paths, below) == 1);

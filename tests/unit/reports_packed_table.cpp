@@ -72,7 +72,7 @@ TEST(PackedTable, HoldsRisingAndFallingColumnsAfterSmallAndLargeUpdates) {
   RandomStream stream(1, "slopes");
   PackedTable<StoredCopy> table;
   std::vector<StoredCopy> expected(kRows);
-  for (std::int64_t row = 0; StoredCopy & copy : expected) {
+  for (std::int64_t row = 0; StoredCopy& copy : expected) {
     copy.physical_offset = 1'200 * row + stream.between(0, 99);
     copy.queue_offset = -77 * row + stream.between(0, 9);
     table.push_back(copy);

@@ -101,7 +101,7 @@ reports::Judgement judge_exploration(const ExplorationReport& report,
     judgement.risks.push_back({definition_of(each.cause).harm, text_of(each)});
   std::string& reason = judgement.reason;
   reason = judgement.status == reports::Status::inconclusive ? "too few runs gave an answer."
-           : report.failed() == 0                            ? "no run failed."
+           : report.failed() == 0 ? "no run failed."
                                   : reports::counted(report.failed(), "run") + " failed.";
   if (!found.empty()) reason += fmt::format(" The runs showed {}.", count_of_causes(found));
   if (report.unexplained() > 0)

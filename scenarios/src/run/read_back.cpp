@@ -297,7 +297,7 @@ reports::FinalStore ReadBack::take_store() {
     count_tail_as_queued(cluster_, *survivor, stores_[static_cast<std::size_t>(survivor->group)]);
   }
   if (cluster_.drill.has_programs()) {
-    for (std::int32_t group = 0; reports::FinalStore & store : stores_) {
+    for (std::int32_t group = 0; reports::FinalStore& store : stores_) {
       cluster_.wire.keeper.take_store(group++, store, first_key_of_programs(cluster_.drill));
       leave_out_foreign_messages(cluster_.drill, store);
     }
