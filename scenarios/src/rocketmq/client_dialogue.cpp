@@ -388,7 +388,8 @@ void ClientDialogue::take_popped(reports::PopRequest request, std::istringstream
   if (is_grpc(spec.client)) {
     delivery.unordered = !spec.ordered;
     const auto offset = message.revived ? std::nullopt : std::optional(delivery.queue_offset);
-    if (const auto* const found = servers_.records.find_delivery(message.key, spec.topic, offset)) {
+    if (const auto* const found = servers_.records.find_delivery(
+            recorder.history().first_member(number_), message.key, spec.topic, offset)) {
       request.broker_group = delivery.broker_group = recorder.broker_group_at(found->broker);
       delivery.queue_id = found->message.queue_id;
       delivery.physical_offset = found->message.physical_offset;

@@ -27,10 +27,10 @@ void RecordFinder::master_ended(Endpoint master) {
   }
 }
 
-const RecordFinder::Found* RecordFinder::find(std::uint64_t key,
-                                              const std::function<bool(const Found&)>& fits) {
+RecordFinder::Found* RecordFinder::find(std::uint64_t key,
+                                        const std::function<bool(const Found&)>& fits) {
   for (const bool has_followed : {false, true}) {
-    for (const Found& record : std::views::reverse(records_[key])) {
+    for (Found& record : std::views::reverse(records_[key])) {
       if (fits(record)) return &record;
     }
     if (has_followed) break;
@@ -51,12 +51,18 @@ void RecordFinder::locate_send(Recorder& recorder, std::uint64_t key, std::int64
   if (last_ended_) recorder.locate(key, *last_ended_, reports::kUnknownQueue, -1);
 }
 
-const RecordFinder::Found* RecordFinder::find_delivery(std::uint64_t key, const std::string& topic,
+const RecordFinder::Found* RecordFinder::find_delivery(std::uint32_t reader, std::uint64_t key,
+                                                       const std::string& topic,
                                                        std::optional<std::int64_t> queue_offset) {
-  return find(key, [&](const Found& each) {
+  const auto fits = [&](const Found& each) {
     return each.message.topic == topic &&
            queue_offset.value_or(each.message.queue_offset) == each.message.queue_offset;
-  });
+  };
+  Found* found =
+      find(key, [&](const Found& each) { return fits(each) && !each.readers.contains(reader); });
+  if (found == nullptr) found = find(key, fits);
+  if (found != nullptr) found->readers.insert(reader);
+  return found;
 }
 
 }  // namespace drydock::scenarios

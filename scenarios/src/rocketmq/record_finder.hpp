@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 
 #include "scenarios/src/rocketmq/log_follower.hpp"
 #include "scenarios/src/workload/recorder.hpp"
@@ -16,6 +17,7 @@ class RecordFinder {
   struct Found {
     Endpoint broker;
     LogFollower::Message message;
+    std::set<std::uint32_t> readers = {};  // The consumer groups that have got this copy.
   };
 
   using Watch = std::shared_ptr<std::function<void()>>;
@@ -30,8 +32,9 @@ class RecordFinder {
   // Gives an acknowledged send its broker, queue and offset, now or when its record appears.
   void locate_send(Recorder& recorder, std::uint64_t key, std::int64_t queue_offset);
   // Returns the record of a delivery, or null. `queue_offset` is none if it came from a retry
-  // topic.
-  const Found* find_delivery(std::uint64_t key, const std::string& topic,
+  // topic. Copies in two queues can have the same offset, so one that the consumer group `reader`
+  // has not had is preferred.
+  const Found* find_delivery(std::uint32_t reader, std::uint64_t key, const std::string& topic,
                              std::optional<std::int64_t> queue_offset);
 
  private:
@@ -42,7 +45,7 @@ class RecordFinder {
   };
 
   // Returns the latest such record. A real broker may have appended it since the last look.
-  const Found* find(std::uint64_t key, const std::function<bool(const Found&)>& fits);
+  Found* find(std::uint64_t key, const std::function<bool(const Found&)>& fits);
 
   std::vector<Watch::weak_type> followers_;
   std::map<std::uint64_t, std::vector<Found>> records_;  // By the key of the message.
