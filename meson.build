@@ -48,6 +48,9 @@ endif
 # Unity files include sources by absolute path; keep that path out of __FILE__.
 add_project_arguments('-fmacro-prefix-map=' + meson.project_source_root() + '/=', language: 'cpp')
 
+# Shards compare build IDs, and not every compiler asks the linker for one.
+add_project_link_arguments('-Wl,--build-id', language: 'cpp')
+
 root_include = include_directories('.')
 # The installed library needs only these.
 simulator_deps = [

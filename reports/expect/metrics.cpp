@@ -718,7 +718,7 @@ constexpr MetricDef kBrokerGroups[] = {
      .owner = Owner::group,
      .needs = kStore},
     {.metric = Metric::group_outage,
-     .source = sources::kSendsSinceFault,
+     .source = sources::kGroupSends,
      .name = "group.outage",
      .description =
          "The longest time in which the group was down for its clients, or `never` if "

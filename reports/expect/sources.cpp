@@ -101,6 +101,13 @@ Examined examine_sends_since_fault(const RunResult& run, const Expectation& expe
   return {ran_out ? 0 : sends};
 }
 
+// A group that nobody has used may have been down all the time.
+Examined examine_group_sends(const RunResult& run, const Expectation& expectation) {
+  const auto group = std::ranges::find(run.groups, expectation.process, &GroupReport::name);
+  const bool unused = group != run.groups.end() && group->acked == 0 && group->failed_attempts == 0;
+  return unused ? Examined() : examine_sends_since_fault(run, expectation);
+}
+
 Examined examine_steady_rate(const RunResult& run, const Expectation& expectation) {
   const Steady steady = run.rto.steady;
   if (steady == Steady::no_baseline && run.fault_took_effect())
@@ -332,6 +339,10 @@ const MetricSource kSendsSinceInject{
     "Raise or remove the producers' 'messages', or shorten phases/warm."};
 const MetricSource kSendsSinceFault{"sends since the fault", examine_sends_since_fault, kLoadEnded,
                                     kKeepSending};
+const MetricSource kGroupSends{
+    "sends since the fault", examine_group_sends,
+    "the group got no send, or the producers ran out of messages",
+    "Give the group the topic and the producers more 'keys', or raise or remove their 'messages'."};
 const MetricSource kSteadyRate{"sends since the fault", examine_steady_rate, kLoadEnded,
                                kLongerLoad};
 const MetricSource kBrokerRate{"sends", examine_broker_rate, kNoSend, kLongerLoad,

@@ -51,6 +51,7 @@ extern const MetricSource kDeletedTopics;
 extern const MetricSource kAllSends;
 extern const MetricSource kSendsSinceInject;
 extern const MetricSource kSendsSinceFault;
+extern const MetricSource kGroupSends;
 extern const MetricSource kSteadyRate;
 extern const MetricSource kBrokerRate;
 extern const MetricSource kStageTimes;

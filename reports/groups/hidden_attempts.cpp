@@ -20,6 +20,7 @@ struct Series {
 struct ProducerSends {
   std::vector<Series> series = {Series()};
   std::vector<std::int64_t> suspect_ns;
+  bool acked_before_fault = false;
   std::set<QueueKey> queues;  // Those of all groups that have acknowledged one of the sends.
 };
 
@@ -32,6 +33,7 @@ ProducerSends sends_of_producer(const History& history, std::uint32_t producer, 
     if (send.producer != producer || send.completed_ns < 0 || unlocated) continue;
     if (acked != nullptr) found.queues.insert({history.group_of(*acked), acked->queue_id});
     if (acked != nullptr && history.group_of(*acked) == group) {
+      found.acked_before_fault |= send.invoked_ns <= first_fault_ns;
       found.series.emplace_back();
       continue;
     }
@@ -50,7 +52,7 @@ ProducerSends sends_of_producer(const History& history, std::uint32_t producer, 
 // A producer with keys may use the group only while another one is missing from its route.
 bool uses_group(const ProducerRecord& producer, const ProducerSends& sends) {
   const Series& first = sends.series.front();
-  const bool keys_go_elsewhere = producer.sharding_keys > 0 && first.began_ns >= 0 &&
+  const bool keys_go_elsewhere = producer.sharding_keys > 0 && !sends.acked_before_fault &&
                                  std::cmp_greater_equal(first.before_fault, producer.sharding_keys);
   return sends.series.size() > 1 && !keys_go_elsewhere;
 }

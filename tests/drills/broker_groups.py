@@ -180,6 +180,23 @@ def outage(session):
     ]
     session.check("an expectation names one group, or else means the worst", bounds == [0, 1, 1], str(bounds))
 
+    one_key = {"producers": {"p": {"rate": 100, "keys": 1}}}
+    both = [{**kill, "on": name} for name in "ab"]
+    limits = [
+        Run(
+            session,
+            scenario(
+                session,
+                faults={"f": both},
+                load=one_key,
+                expectations=[{"every_run": "group.outage < 10 min", "of": name}],
+            ),
+        )
+        for name in "ab"
+    ]
+    found = sorted((limits[i].groups()[name]["acked"] > 0, limits[i].status) for i, name in enumerate("ab"))
+    session.check("a limit on an unused group has no answer", found == [(False, 4), (True, 0)], str(found))
+
     blocked = run(
         {"do": "host.power-loss", "on": "b", "for": "5s"},
         demands="safety",

@@ -16,6 +16,7 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 from command_test import CASES, DRYDOCK, HANG_LIMIT_S, main, wait_until
+from process_handle import handle_of, kill
 
 ONE_RUN = ["run", CASES / "drills/one-power-loss.json", "--seed", 1, "--jobs", 1]
 # Every run of this exploration fails, so one run is enough.
@@ -132,13 +133,13 @@ def atomic_files(session):
 
 def workers(session):
     process = session.start(*ONE_RUN, "--set", "phases/warm=9000 h", "--limit", "1h")
-    worker = os.pidfd_open(int(wait_until(lambda: children_of(process))[0]))
+    worker = handle_of(int(wait_until(lambda: children_of(process))[0]))
     process.kill()
     process.wait()
     ended = bool(select.select([worker], [], [], HANG_LIMIT_S)[0])
     session.check("a worker ends when its parent is killed", ended)
     if not ended:
-        signal.pidfd_send_signal(worker, signal.SIGKILL)
+        kill(worker)
 
 
 def killed_merge(session):

@@ -17,6 +17,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "guards"))
+import process_handle  # noqa: E402
 import sizes  # noqa: E402
 import tap  # noqa: E402
 
@@ -91,7 +92,7 @@ def check_java(report, driver, collectors=("Serial",), replays=4):
     unprivileged = {"user": NOBODY, "group": NOBODY, "extra_groups": []} if os.getuid() == 0 else {}
     for collector in collectors:
         java = [
-            "/usr/bin/java",
+            Path(shutil.which("javac")).resolve().with_name("java"),
             "-Xbatch",
             "-Xmx64m",
             f"-XX:+Use{collector}GC",
@@ -139,7 +140,7 @@ def start_endless(driver, subject):
     assert process.stdout.readline() == "!ready\n"
     traced = subprocess.check_output(["pgrep", "-P", str(process.pid)]).split()
     assert len(traced) == 4
-    return process, [os.pidfd_open(int(each)) for each in traced]
+    return process, [process_handle.handle_of(int(each)) for each in traced]
 
 
 def check_lifetime(report, driver, subject):
@@ -153,7 +154,7 @@ def check_lifetime(report, driver, subject):
     process, traced = start_endless(driver, subject)
     for each in traced:
         with contextlib.suppress(ProcessLookupError):  # The driver may have ended the others by now.
-            signal.pidfd_send_signal(each, signal.SIGKILL)
+            process_handle.kill(each)
     result = json.loads(process.communicate()[0].splitlines()[-1])
     report.check(
         "a kill from outside is inconclusive",

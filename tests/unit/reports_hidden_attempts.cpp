@@ -27,7 +27,7 @@ std::vector<GroupReport> groups_after(std::string_view sends, std::uint64_t shar
   for (const char letter : sends) {
     if (letter == '|') {
       FaultFact& fault = run.faults.emplace_back();
-      fault.breaks = true;
+      fault.target = "proxy";
       fault.began_ns = now_ns;
       continue;
     }

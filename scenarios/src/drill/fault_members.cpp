@@ -122,7 +122,7 @@ Duration read_step(const JsonAt& json) {
   const std::optional<Duration> step = parse_duration(text.substr(back ? 1 : 0));
   if (!step || *step == Duration() || *step > kDurationMax) {
     json.refuse("must be a duration from 1 ns to " + text_of(kDurationMax) +
-                ", with a leading - for a step back");
+                ", without a sign for a step forward and with a leading - for a step back");
   }
   return back ? -*step : *step;
 }
