@@ -180,23 +180,6 @@ def outage(session):
     ]
     session.check("an expectation names one group, or else means the worst", bounds == [0, 1, 1], str(bounds))
 
-    one_key = {"producers": {"p": {"rate": 100, "keys": 1}}}
-    both = [{**kill, "on": name} for name in "ab"]
-    limits = [
-        Run(
-            session,
-            scenario(
-                session,
-                faults={"f": both},
-                load=one_key,
-                expectations=[{"every_run": "group.outage < 10 min", "of": name}],
-            ),
-        )
-        for name in "ab"
-    ]
-    found = sorted((limits[i].groups()[name]["acked"] > 0, limits[i].status) for i, name in enumerate("ab"))
-    session.check("a limit on an unused group has no answer", found == [(False, 4), (True, 0)], str(found))
-
     blocked = run(
         {"do": "host.power-loss", "on": "b", "for": "5s"},
         demands="safety",
@@ -229,6 +212,15 @@ def outage(session):
     session.check(
         "a group without the topic gets a note", "Group a acknowledged nothing" in idle.words, idle.shown
     )
+    for name, status in (("a", 4), ("b", 0)):
+        limit = {"every_run": "group.outage < 10 min", "of": name}
+        file = scenario(session, {"a": {}, "b": {}}, faults={"f": [kill]}, expectations=[limit])
+        limited = Run(session, file)
+        session.check(
+            f"a limit on {name} has an answer only if the group got a send",
+            (limited.status, limited.groups()["a"]["acked"]) == (status, 0),
+            limited.shown,
+        )
 
 
 def loss(session):

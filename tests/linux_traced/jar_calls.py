@@ -38,7 +38,7 @@ def divergence(session):
     """The JVM reads a file that exists only once the second run has begun."""
     calls = session.folder / "calls"
     calls.mkdir()
-    jdk = jdk_with_link(session.folder / "jdk", "net.properties", calls / "seed-1.copy-1.calls")
+    jdk = jdk_with_link(session.folder / "jdk", "jaxp.properties", calls / "seed-1.copy-1.calls")
     environment = os.environ | {"DRYDOCK_CALL_LOG": str(calls), "JAVA_HOME": str(jdk)}
     job = [jars.drill(session, phases=SHORT), "--verify"]
     (run,) = jars.run(session, "the runs differ", job, 3, env=environment)
@@ -50,7 +50,7 @@ def divergence(session):
         "the report shows both", all(log[number - 1] in run["divergence"] for log in (first, second))
     )
     session.check(
-        "the JVM has opened the file by then", any("net.properties" in line for line in first[:number])
+        "the JVM has opened the file by then", any("jaxp.properties" in line for line in first[:number])
     )
 
 
