@@ -1,4 +1,4 @@
-"""The coroutine discipline: g++ 12 compiles some correct coroutines into wrong branches and double
+"""The coroutine discipline: g++ compiles some correct coroutines into wrong branches and double
 frees, without a warning. These rules refuse every form that we have seen it break (the programs in
 tests/compiler/refused show each), and a few that cost readers more than they give.
 

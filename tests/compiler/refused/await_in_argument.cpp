@@ -1,8 +1,8 @@
 // Refused: a co_await as the argument of another awaited call: two suspensions in one line.
 // No compiler of ours gets it wrong; the rule is for the reader, and keeps the lint simple.
 //
-// Seen with g++ 12.2: -O0 right, -O2 right, -O2 sanitized right.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// Seen with g++ 16: -O0 right, -O2 right, -O2 sanitized right.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: await-position
 #include "tests/compiler/task.hpp"
 

@@ -2,8 +2,8 @@
 // No compiler of ours gets it wrong; the hidden object behind such a binding is what others stumble
 // on.
 //
-// Seen with g++ 12.2: -O0 right, -O2 right, -O2 sanitized right.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// Seen with g++ 16: -O0 right, -O2 right, -O2 sanitized right.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: await-position
 #include "tests/compiler/task.hpp"
 

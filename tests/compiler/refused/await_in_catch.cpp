@@ -1,7 +1,7 @@
 // Refused: a co_await in a handler. The language forbids it; the lint says what to write.
 //
-// Seen with g++ 12.2: -O0 no-build, -O2 no-build, -O2 sanitized no-build.
-// Seen with clang++ 19: -O2 no-build, -O1 sanitized no-build.
+// Seen with g++ 16: -O0 no-build, -O2 no-build, -O2 sanitized no-build.
+// Seen with clang++ 22: -O2 no-build, -O1 sanitized no-build.
 // Lint: await-in-catch
 #include "tests/compiler/task.hpp"
 

@@ -2,8 +2,9 @@
 // It goes wrong when the outermost block declares no local variable; one more declaration and the
 // same line works, which is why nobody should have to think about it.
 //
-// Seen with g++ 12.2: -O0 wrong, -O2 wrong, -O2 sanitized crash.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// The reason is g++ 12.2: -O0 wrong, -O2 wrong, -O2 sanitized crash.
+// Seen with g++ 16: -O0 right, -O2 right, -O2 sanitized right.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: await-position
 #include "tests/compiler/task.hpp"
 

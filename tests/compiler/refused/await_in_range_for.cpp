@@ -1,8 +1,8 @@
 // Refused: a range-for over what a co_await yields.
-// No compiler of ours gets it wrong; the suspension hides in a line that is read as a loop header.
+// g++ 16 gets it wrong, and the suspension hides in a line that is read as a loop header.
 //
-// Seen with g++ 12.2: -O0 right, -O2 right, -O2 sanitized right.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// Seen with g++ 16: -O0 wrong, -O2 wrong, -O2 sanitized crash.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: await-position
 #include <array>
 

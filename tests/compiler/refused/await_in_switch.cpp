@@ -1,7 +1,8 @@
 // Refused: a co_await as what a switch selects by.
 //
-// Seen with g++ 12.2: -O0 wrong, -O2 wrong, -O2 sanitized crash.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// The reason is g++ 12.2: -O0 wrong, -O2 wrong, -O2 sanitized crash.
+// Seen with g++ 16: -O0 right, -O2 right, -O2 sanitized right.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: await-position
 #include "tests/compiler/task.hpp"
 

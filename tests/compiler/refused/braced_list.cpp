@@ -1,7 +1,8 @@
 // Refused: an initializer_list of class values in the awaited call.
 //
-// Seen with g++ 12.2: -O0 no-build, -O2 no-build, -O2 sanitized no-build.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// The reason is g++ 12.2: -O0 no-build, -O2 no-build, -O2 sanitized no-build.
+// Seen with g++ 16: -O0 right, -O2 right, -O2 sanitized right.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: brace-in-await
 #include <vector>
 

@@ -1,7 +1,8 @@
 // Refused: ?: between class values as an argument of the awaited call.
 //
-// Seen with g++ 12.2: -O0 crash, -O2 crash, -O2 sanitized crash.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// The reason is g++ 12.2: -O0 crash, -O2 crash, -O2 sanitized crash.
+// Seen with g++ 16: -O0 right, -O2 right, -O2 sanitized right.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: conditional-in-await
 #include "tests/compiler/task.hpp"
 

@@ -1,8 +1,8 @@
 // Refused: a capturing lambda that is a coroutine, called where it stands.
 // The language gives this meaning: the closure, and what it captured, are gone when the task runs.
 //
-// Seen with g++ 12.2: -O0 wrong, -O2 wrong, -O2 sanitized wrong.
-// Seen with clang++ 19: -O2 wrong, -O1 sanitized wrong.
+// Seen with g++ 16: -O0 wrong, -O2 wrong, -O2 sanitized crash.
+// Seen with clang++ 22: -O2 wrong, -O1 sanitized crash.
 // Lint: lambda-coroutine
 #include "tests/compiler/task.hpp"
 

@@ -1,8 +1,8 @@
 // Refused: a local that wants more alignment than operator new gives, in a coroutine frame.
 // Both compilers place it as if the frame were aligned; a luckily placed frame hides that.
 //
-// Seen with g++ 12.2: -O0 wrong, -O2 wrong, -O2 sanitized crash.
-// Seen with clang++ 19: -O2 wrong, -O1 sanitized wrong.
+// Seen with g++ 16: -O0 wrong, -O2 wrong, -O2 sanitized crash.
+// Seen with clang++ 22: -O2 wrong, -O1 sanitized wrong.
 // Lint: overaligned-local
 #include <cstdint>
 #include <memory>

@@ -1,7 +1,7 @@
 // Refused: a statement expression that leaves the coroutine, as "try" macros are built.
 //
-// Seen with g++ 12.2: -O0 no-build, -O2 no-build, -O2 sanitized no-build.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// Seen with g++ 16: -O0 no-build, -O2 no-build, -O2 sanitized no-build.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: statement-expression
 #include "tests/compiler/task.hpp"
 

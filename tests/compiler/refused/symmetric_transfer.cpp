@@ -2,8 +2,8 @@
 // it without optimisation or under sanitizers: a loop over children that end at once uses up the
 // stack.
 //
-// Seen with g++ 12.2: -O0 crash, -O2 right, -O2 sanitized crash.
-// Seen with clang++ 19: -O2 right, -O1 sanitized right.
+// Seen with g++ 16: -O0 crash, -O2 right, -O2 sanitized crash.
+// Seen with clang++ 22: -O2 right, -O1 sanitized right.
 // Lint: symmetric-transfer
 #include "tests/compiler/task.hpp"
 
