@@ -26,8 +26,8 @@ constexpr Duration exceeding(Duration interval) { return interval + Duration::ms
 void RaftCore::maintain_role() {
   for (;;) {
     if (round_) {
-      if (!round_is_decided() && !due(round_->deadline)) return;
-      const Round round = *round_;
+      if (!round_is_decided() && !due(present(round_).deadline)) return;
+      const Round round = present(round_);
       round_.reset();
       if (round.call == RaftCall::vote) {
         finish_vote_round(round);
@@ -92,7 +92,7 @@ void RaftCore::start_round(RaftCall call, Duration wait) {
     if (member == options_.self) continue;
     send({.call = call,
           .peer = member,
-          .id = round_->id,
+          .id = present(round_).id,
           .term = vote_.term,
           .last_index = log_.last_index(),
           .last_term = last_term()});
@@ -109,16 +109,17 @@ bool RaftCore::joins_round(const RaftMessage& response) {
 
 void RaftCore::count_vote(const RaftMessage& response) {
   if (!joins_round(response) || response.vote == RaftVoteResult::unknown) return;
-  ++round_->valid;
+  Round& round = present(round_);
+  ++round.valid;
   switch (response.vote) {
-    case RaftVoteResult::accept: ++round_->accepted; break;
-    case RaftVoteResult::already_has_leader: round_->other_leader = true; break;
-    case RaftVoteResult::term_not_ready: ++round_->not_ready; break;
+    case RaftVoteResult::accept: ++round.accepted; break;
+    case RaftVoteResult::already_has_leader: round.other_leader = true; break;
+    case RaftVoteResult::term_not_ready: ++round.not_ready; break;
     case RaftVoteResult::expired_log_term:
-    case RaftVoteResult::shorter_log: ++round_->better_logs; break;
+    case RaftVoteResult::shorter_log: ++round.better_logs; break;
     case RaftVoteResult::term_smaller_than_log:
     case RaftVoteResult::expired_vote_term:
-      round_->largest_term = std::max(round_->largest_term, response.term);
+      round.largest_term = std::max(round.largest_term, response.term);
       break;
     default: break;
   }

@@ -132,7 +132,7 @@ class RaftNode::Driver : private FrameServer::Handler {
   RaftRole role() const { return core_ && !stopped_ ? core_->role() : RaftRole::candidate; }
   RaftTerm term() const { return core_ ? core_->term() : 0; }
   const RaftPeer* leader() const {
-    return role() == RaftRole::candidate ? nullptr : &peer_at(core_->leader());
+    return role() == RaftRole::candidate ? nullptr : &peer_at(present(core_).leader());
   }
   std::int64_t refused() const { return malformed_ + (core_ ? core_->refused() : 0); }
   TaskScope& requests() { return server_.requests(); }

@@ -105,8 +105,9 @@ std::vector<std::string> early_warnings(const DrillResult& result) {
     for (const RunResult& run : cell.runs) {
       if (!run.monitoring || !run.monitoring->first_failure_ns) continue;
       ++failing_runs;
-      for (const auto& [name, reading] : run.monitoring->readings)
-        leads[name].push_back(run.monitoring->lead_ns(reading).value_or(0));
+      const auto& monitoring = *run.monitoring;
+      for (const auto& [name, reading] : monitoring.readings)
+        leads[name].push_back(monitoring.lead_ns(reading).value_or(0));
     }
     if (failing_runs == 0) continue;
     std::multimap<std::int64_t, std::string, std::greater<>> earliest_first;

@@ -55,7 +55,9 @@ class Initramfs:
         # ldd fails for a static program, which needs nothing.
         needed = subprocess.run(["ldd", program], capture_output=True, text=True, check=False).stdout
         for library in re.findall(r"(/\S+) \(0x", needed):
-            self.add(library, Path(library).read_bytes())
+            # The guest has no ld.so.cache, so it would not find the compiler's own libraries.
+            is_runtime = Path(library).name.startswith(("libstdc++", "libgcc_s"))
+            self.add(f"/lib/{Path(library).name}" if is_runtime else library, Path(library).read_bytes())
 
     def write(self, file: Path) -> None:
         """Writes cpio's format newc. It is not compressed, because an emulated CPU unpacks slowly."""

@@ -31,6 +31,9 @@ def jdk_with_link(folder, name, target):
     shutil.copytree(real, folder, symlinks=False, ignore_dangling_symlinks=True, ignore=lambda *_: ["jmods"])
     (folder / "conf" / name).unlink()
     (folder / "conf" / name).symlink_to(target)
+    # With another launcher, it gets its own class archive, and other tests do not inherit this one.
+    with (folder / "bin/java").open("ab") as launcher:
+        launcher.write(b"\0")
     return folder
 
 

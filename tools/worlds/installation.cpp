@@ -42,7 +42,7 @@ constexpr const char* kDependency = R"(    <dependency>
     </dependency>
 )";
 constexpr const char* kClassPathGoal =
-    "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath";
+    "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
 
 std::string pom_of(const std::string& version, bool with_proxy) {
   if (scenarios::is_grpc(version))
