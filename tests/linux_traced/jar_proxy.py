@@ -351,6 +351,7 @@ if __name__ == "__main__":
             lost_proxy,
             proxy_outages,
             direct_outage,
+            cut_off_group,
             dropped_acks,
             confirmed_proxy,
             upgrade_job,

@@ -81,9 +81,9 @@ def main(everything: bool, build: Path, output: Path) -> None:
                 str(output),
                 *(["-static-pie"] if everything else ["-static-libstdc++", "-static-libgcc"]),
                 "-Wl,--gc-sections,--trace",
-                *(f"-Wl,--build-id=0x{each}" for each in build_id),
                 parts,
                 *(new for word in inputs for new in static_form(word, everything)),
+                *(f"-Wl,--build-id=0x{each}" for each in build_id),
             ],
             build,
         )
