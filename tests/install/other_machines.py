@@ -143,7 +143,7 @@ def old_glibc(session):
     if not (SYSROOT.exists() and jdk.exists()):
         session.skip("glibc 2.17", "install micromamba, and run tools/install-packages test")
         return
-    for library in ("sim/traced/shim.so", "scenarios/src/world_linux/libhost-sockets.so"):
+    for library in ("sim/traced/shim.so", "scenarios/src/rocketmq/libhost-sockets.so"):
         done = session.command(
             SYSROOT / "lib64/ld-linux-x86-64.so.2",
             "--library-path",

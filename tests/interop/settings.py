@@ -74,7 +74,9 @@ def canonical(key, value):
 
 def differences(ours, theirs, defaults, counts):
     notes = ours["notes"]
-    refused = any(note["no_start"] and note["key"] in CHECKED_AT_START for note in notes)
+    # With a blank in an address, the broker starts and cannot connect. Its value is compared below.
+    refusals = [note for note in notes if note["no_start"] and "reads the blanks" not in note["text"]]
+    refused = any(note["key"] in CHECKED_AT_START for note in refusals)
     if refused or theirs is None:
         counts["refused starts"] += 1
         return [] if refused == (theirs is None) else [f"the start: Drydock refuses it: {refused}"]
