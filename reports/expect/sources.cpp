@@ -103,9 +103,15 @@ Examined examine_sends_since_fault(const RunResult& run, const Expectation& expe
 
 // A group that nobody has used may have been down all the time.
 Examined examine_group_sends(const RunResult& run, const Expectation& expectation) {
-  const auto group = std::ranges::find(run.groups, expectation.process, &GroupReport::name);
-  const bool unused = group != run.groups.end() && group->acked == 0 && group->failed_attempts == 0;
-  return unused ? Examined() : examine_sends_since_fault(run, expectation);
+  Examined found = examine_sends_since_fault(run, expectation);
+  for (const GroupReport& group : run.groups) {
+    const bool named = expectation.process == group.name;
+    if (named && group.is_unused()) return {};
+    if (named || expectation.process.empty())
+      found.rest = std::max(found.rest, group.unserved_producers);
+  }
+  if (found.rest > 0) found.bound_ns = kOpenEndedNs;
+  return found;
 }
 
 Examined examine_steady_rate(const RunResult& run, const Expectation& expectation) {
@@ -340,9 +346,13 @@ const MetricSource kSendsSinceInject{
 const MetricSource kSendsSinceFault{"sends since the fault", examine_sends_since_fault, kLoadEnded,
                                     kKeepSending};
 const MetricSource kGroupSends{
-    "sends since the fault", examine_group_sends,
+    "sends since the fault",
+    examine_group_sends,
     "the group got no send, or the producers ran out of messages",
-    "Give the group the topic and the producers more 'keys', or raise or remove their 'messages'."};
+    "Let each producer reach the group before the fault and after it: check the group's topics, "
+    "the producers' 'keys' and 'messages', and the length of the phases warm and hold.",
+    std::nullopt,
+    "of the producers never got through to a group again that may have failed them"};
 const MetricSource kSteadyRate{"sends since the fault", examine_steady_rate, kLoadEnded,
                                kLongerLoad};
 const MetricSource kBrokerRate{"sends", examine_broker_rate, kNoSend, kLongerLoad,

@@ -1,7 +1,7 @@
 #include "reports/groups/groups.hpp"
 
 #include <algorithm>
-#include <iterator>
+#include <map>
 
 #include "reports/groups/hidden_attempts.hpp"
 #include "reports/loss/loss.hpp"
@@ -15,10 +15,16 @@ struct GroupAck {
   std::int64_t completed_ns;
 };
 
-// What the clients saw of one group. The acknowledgements are in the order of invocation.
+// What one producer, or all, saw of a group. The acknowledgements are in the order of invocation.
 struct GroupSends {
   std::vector<GroupAck> acks;
   std::vector<std::int64_t> failures_ns;  // When a send was invoked that the group failed.
+  std::vector<std::int64_t> suspect_ns;   // An unusual silence after one of these is an outage.
+};
+
+struct GroupOutage {
+  std::int64_t longest_ns = 0;
+  bool ended = true;
 };
 
 bool fault_hits_group(const FaultFact& fault, const RunResult& run, std::int32_t group) {
@@ -36,8 +42,8 @@ std::int64_t usual_silence_ns(const std::vector<GroupAck>& acks, std::int64_t en
   return longest_ns;
 }
 
-void measure_group_outage(GroupSends sends, const std::vector<std::int64_t>& suspect_ns,
-                          const RtoWindow& window, GroupReport& report) {
+GroupOutage outage_in(GroupSends sends, const RtoWindow& window) {
+  GroupOutage outage;
   std::vector<GroupAck>& acks = sends.acks;
   const std::int64_t usual_ns = usual_silence_ns(acks, window.fault_ns);
   // From here on, each entry has the earliest completion among itself and all later sends.
@@ -49,12 +55,38 @@ void measure_group_outage(GroupSends sends, const std::vector<std::int64_t>& sus
     const bool ended = next != acks.end();
     const std::int64_t length_ns = (ended ? next->completed_ns : window.load_end_ns) - began_ns;
     if (length_ns <= least_ns) return;
-    report.outage_ns = std::max(report.outage_ns, length_ns);
-    report.resumed = report.resumed && ended;
+    outage = {std::max(outage.longest_ns, length_ns), outage.ended && ended};
   };
   for (const std::int64_t failure_ns : sends.failures_ns) count_if_longer(failure_ns, 0);
-  if (acks.empty()) return;  // Nobody uses the group, or its failures have been counted.
-  for (const std::int64_t time_ns : suspect_ns) count_if_longer(time_ns, 2 * usual_ns);
+  if (acks.empty()) return outage;  // Nobody uses the group, or its failures have been counted.
+  for (const std::int64_t time_ns : sends.suspect_ns) count_if_longer(time_ns, 2 * usual_ns);
+  return outage;
+}
+
+// One producer's acknowledgements do not end the outage of another, which may be cut off. A
+// producer's own outage is known only until its last send.
+void add_outage_of_producer(GroupSends sends, const History& history, std::uint32_t producer,
+                            const RtoWindow& window, GroupReport& report) {
+  if (sends.failures_ns.empty() && sends.suspect_ns.empty()) return;
+  std::int64_t last_ns = window.fault_ns;
+  for (const SendTimes& send : history.times_since(window.fault_ns)) {
+    if (send.producer == producer) last_ns = std::max(last_ns, send.invoked_ns);
+  }
+  const GroupOutage outage = outage_in(std::move(sends), {window.fault_ns, last_ns});
+  report.outage_ns = std::max(report.outage_ns, outage.longest_ns);
+  const bool kept_sending = last_ns + history.producers[producer].timeout_ns >= window.load_end_ns;
+  report.unserved_producers += !outage.ended && kept_sending;
+}
+
+GroupSends sends_of_all(const std::map<std::uint32_t, GroupSends>& producers) {
+  GroupSends all;
+  for (const auto& [producer, own] : producers) {
+    all.acks.append_range(own.acks);
+    all.failures_ns.append_range(own.failures_ns);
+    all.suspect_ns.append_range(own.suspect_ns);
+  }
+  std::ranges::stable_sort(all.acks, {}, &GroupAck::invoked_ns);
+  return all;
 }
 
 using RetryTimeout = std::pair<std::uint32_t, std::int64_t>;  // A producer and a time.
@@ -85,11 +117,13 @@ bool cut_off_by_retry(const SendRecord& send, const std::vector<RetryTimeout>& t
          *timeout <= RetryTimeout(send.producer, ended_ns + kSameMomentNs);
 }
 
-// Sorts the sends by group and counts them. Failures before `first_fault_ns` do not count.
-std::vector<GroupSends> sends_by_group(const History& history, const RunResult& run,
-                                       std::int64_t first_fault_ns,
-                                       std::vector<GroupReport>& reports) {
-  std::vector<GroupSends> sends(reports.size());
+// Sorts the sends by group and then by producer, and counts them. Failures before `first_fault_ns`
+// do not count.
+std::vector<std::map<std::uint32_t, GroupSends>> sends_by_group(const History& history,
+                                                                const RunResult& run,
+                                                                std::int64_t first_fault_ns,
+                                                                std::vector<GroupReport>& reports) {
+  std::vector<std::map<std::uint32_t, GroupSends>> sends(reports.size());
   const auto timeouts = retry_timeouts(history, reports.size());
   for (const SendRecord& send : history.sends) {
     const auto acked_by = static_cast<std::size_t>(history.group_of(send));
@@ -98,7 +132,7 @@ std::vector<GroupSends> sends_by_group(const History& history, const RunResult& 
       ++reports[acked_by].acked;
       reports[acked_by].at_risk +=
           uncovered_at_fault(send, master) && send.completed_ns <= master.fault_ns;
-      sends[acked_by].acks.push_back({send.invoked_ns, send.completed_ns});
+      sends[acked_by][send.producer].acks.push_back({send.invoked_ns, send.completed_ns});
     }
     const bool hidden =
         !history.producers.empty() && history.producers[send.producer].hides_attempts;
@@ -111,7 +145,7 @@ std::vector<GroupSends> sends_by_group(const History& history, const RunResult& 
       const bool served = group == acked_by && acked_in_time(history, send);
       if (&attempt == &send.attempts.front() && !served &&
           !cut_off_by_retry(send, timeouts[group])) {
-        sends[group].failures_ns.push_back(send.invoked_ns);
+        sends[group][send.producer].failures_ns.push_back(send.invoked_ns);
       }
     }
   }
@@ -134,7 +168,7 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
   for (const FaultFact& fault : run.faults) {
     if (took_effect(fault)) window.fault_ns = std::min(window.fault_ns, fault.began_ns);
   }
-  std::vector<GroupSends> sends = sends_by_group(history, run, window.fault_ns, reports);
+  auto sends = sends_by_group(history, run, window.fault_ns, reports);
   for (const LostMessage& message : run.loss.lost) {
     const auto group = static_cast<std::size_t>(message.group);
     ++reports.at(group).lost;
@@ -142,15 +176,25 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
         message.behind_last_flush && message.acked_ns > run.replicas.at(group).store.fault_ns;
   }
   for (std::size_t group = 0; group < reports.size(); ++group) {
-    auto [series_ns, suspect_ns] =
-        missed_sends(history, static_cast<std::int32_t>(group), window.fault_ns);
-    std::ranges::copy(series_ns, std::back_inserter(sends[group].failures_ns));
-    for (const FaultFact& fault : run.faults) {
-      if (took_effect(fault) && fault_hits_group(fault, run, static_cast<std::int32_t>(group))) {
-        suspect_ns.push_back(fault.began_ns);
-      }
+    const auto number = static_cast<std::int32_t>(group);
+    GroupReport& report = reports[group];
+    for (std::uint32_t producer = 0; producer < history.producers.size(); ++producer) {
+      const MissedSends missed = missed_sends(history, producer, number, window.fault_ns);
+      sends[group][producer].failures_ns.append_range(missed.series_ns);
+      sends[group][producer].suspect_ns = missed.suspect_ns;
+      report.unserved_producers += missed.unexplained;
     }
-    measure_group_outage(std::move(sends[group]), suspect_ns, window, reports[group]);
+    GroupSends all = sends_of_all(sends[group]);
+    for (const FaultFact& fault : run.faults) {
+      if (took_effect(fault) && fault_hits_group(fault, run, number))
+        all.suspect_ns.push_back(fault.began_ns);
+    }
+    const GroupOutage outage = outage_in(std::move(all), window);
+    report.outage_ns = outage.longest_ns;
+    report.resumed = outage.ended;
+    if (!outage.ended || history.producers.size() < 2) continue;
+    for (auto& [producer, own] : sends[group])
+      add_outage_of_producer(std::move(own), history, producer, window, report);
   }
   return reports;
 }

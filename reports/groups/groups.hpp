@@ -9,6 +9,8 @@
 //   - A fault hits one of the group's brokers, and the group then acknowledges nothing for much
 //     longer than usual. This covers clients that avoid the group without ever failing on it.
 //
+// After a failure, it is also measured with the failed producer's own sends, and the longer counts.
+//
 // Silence alone is not an outage. A healthy group gets no sends while all threads of a producer
 // wait for another group. For clients that hide their attempts, see hidden_attempts.hpp.
 #pragma once

@@ -50,30 +50,31 @@ ProducerSends sends_of_producer(const History& history, std::uint32_t producer, 
 }
 
 // A producer with keys may use the group only while another one is missing from its route.
-bool uses_group(const ProducerRecord& producer, const ProducerSends& sends) {
-  const Series& first = sends.series.front();
-  const bool keys_go_elsewhere = producer.sharding_keys > 0 && !sends.acked_before_fault &&
-                                 std::cmp_greater_equal(first.before_fault, producer.sharding_keys);
-  return sends.series.size() > 1 && !keys_go_elsewhere;
+bool keys_go_elsewhere(const ProducerRecord& producer, const ProducerSends& sends) {
+  return producer.sharding_keys > 0 && !sends.acked_before_fault &&
+         std::cmp_greater_equal(sends.series.front().before_fault, producer.sharding_keys);
 }
 
 }  // namespace
 
-MissedSends missed_sends(const History& history, std::int32_t group, std::int64_t first_fault_ns) {
-  MissedSends missed;
-  for (std::uint32_t producer = 0; producer < history.producers.size(); ++producer) {
-    if (!history.producers[producer].hides_attempts) continue;
-    const ProducerSends sends = sends_of_producer(history, producer, group, first_fault_ns);
-    if (!uses_group(history.producers[producer], sends)) continue;
-    std::int64_t usual = std::ssize(sends.queues);
-    for (const Series& series : sends.series) usual = std::max(usual, 2 * series.before_fault);
-    for (const Series& series : sends.series) {
-      if (series.sends > usual) missed.series_ns.push_back(series.began_ns);
-    }
-    missed.suspect_ns.insert(missed.suspect_ns.end(), sends.suspect_ns.begin(),
-                             sends.suspect_ns.end());
+MissedSends missed_sends(const History& history, std::uint32_t producer, std::int32_t group,
+                         std::int64_t first_fault_ns) {
+  const ProducerRecord& record = history.producers[producer];
+  if (!record.hides_attempts) return {};
+  const ProducerSends sends = sends_of_producer(history, producer, group, first_fault_ns);
+  if (keys_go_elsewhere(record, sends)) return {};
+  MissedSends missed{.series_ns = {}, .suspect_ns = sends.suspect_ns};
+  std::int64_t usual = std::ssize(sends.queues);
+  for (const Series& series : sends.series) usual = std::max(usual, 2 * series.before_fault);
+  for (const Series& series : sends.series) {
+    if (series.sends > usual) missed.series_ns.push_back(series.began_ns);
   }
-  return missed;
+  if (sends.series.size() > 1) return missed;
+  const bool skipped = record.sharding_keys == 0 && !missed.series_ns.empty();
+  const bool has_topic = record.groups.empty() || std::ranges::contains(record.groups, group);
+  return {.series_ns = {},
+          .suspect_ns = {},
+          .unexplained = has_topic && (skipped || !missed.suspect_ns.empty())};
 }
 
 }  // namespace drydock::reports

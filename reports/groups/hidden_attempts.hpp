@@ -16,10 +16,14 @@ struct MissedSends {
   std::vector<std::int64_t> series_ns;
   // These failed, or another group acknowledged them late. The group may have had an attempt.
   std::vector<std::int64_t> suspect_ns;
+  // The group has the topic and never acknowledged a send, so nobody knows whether it failed them.
+  // The lists are empty then.
+  bool unexplained = false;
 };
 
-// Returns the sends of producers with hidden attempts that `group` has missed. A producer counts
-// only if it uses the group.
-MissedSends missed_sends(const History& history, std::int32_t group, std::int64_t first_fault_ns);
+// Returns the sends of a producer with hidden attempts that `group` has missed, if it uses the
+// group.
+MissedSends missed_sends(const History& history, std::uint32_t producer, std::int32_t group,
+                         std::int64_t first_fault_ns);
 
 }  // namespace drydock::reports

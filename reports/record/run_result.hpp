@@ -338,6 +338,12 @@ struct GroupReport {
   std::int64_t outage_ns = 0;        // The longest outage, up to the end of the load.
   bool resumed = true;               // False if the group was still down when the load ended.
   bool read = true;                  // False if the group's final store could not be read.
+  // The producers for which the outage may have been longer, because the group may have failed
+  // them, and acknowledged none of their later sends.
+  std::int64_t unserved_producers = 0;
+
+  // Returns true if no send can have gone to the group.
+  bool is_unused() const { return acked == 0 && failed_attempts == 0 && unserved_producers == 0; }
 
   friend bool operator==(const GroupReport&, const GroupReport&) = default;
 };

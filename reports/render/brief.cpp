@@ -136,7 +136,12 @@ void add_groups(const std::vector<const CellResult*>& cells, Brief& brief) {
   }
   if (!losses.empty()) brief.notes.push_back({"Lost", losses + "."});
   for (const GroupSummary& group : summarise_groups(*cells.front())) {
-    if (group.acked > 0 || summarise(*cells.front()).acked == 0) continue;
+    const auto was_tried = [&group](const RunResult& run) {
+      const auto own = std::ranges::find(run.groups, group.name, &GroupReport::name);
+      return own != run.groups.end() && !own->is_unused();
+    };
+    if (std::ranges::any_of(cells.front()->runs, was_tried)) continue;
+    if (summarise(*cells.front()).acked == 0) continue;
     brief.notes.push_back(
         {"Idle", fmt::format("Group {} acknowledged nothing. If it lacks the topic, list it in "
                              "/topics, or wait for the topic with --set phases/prepare=120s. "

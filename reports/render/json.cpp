@@ -497,19 +497,21 @@ FencingReport fencing_from(const Json& json) {
 }
 
 Json json_of(const GroupReport& group) {
-  return {{"name", group.name},
-          {"acked", group.acked},
-          {"lost", group.read ? Json(group.lost) : Json(nullptr)},
-          {"at_risk", group.at_risk},
-          {"failed_attempts", group.failed_attempts},
-          {"outage_ns", group.outage_ns},
-          {"resumed", group.resumed}};
+  Json json = {{"name", group.name},
+               {"acked", group.acked},
+               {"lost", group.read ? Json(group.lost) : Json(nullptr)},
+               {"at_risk", group.at_risk},
+               {"failed_attempts", group.failed_attempts},
+               {"outage_ns", group.outage_ns},
+               {"resumed", group.resumed}};
+  if (group.unserved_producers > 0) json["unserved_producers"] = group.unserved_producers;
+  return json;
 }
 GroupReport group_from(const Json& json) {
   return {
       json.at("name"),    json.at("acked"),           optional_from(json.at("lost")).value_or(0),
       json.at("at_risk"), json.at("failed_attempts"), json.at("outage_ns"),
-      json.at("resumed"), !json.at("lost").is_null()};
+      json.at("resumed"), !json.at("lost").is_null(), json.value("unserved_producers", 0)};
 }
 
 Json json_of(const RecoveryReport& recovery) {

@@ -180,6 +180,28 @@ def outage(session):
     ]
     session.check("an expectation names one group, or else means the worst", bounds == [0, 1, 1], str(bounds))
 
+    apart = Run(
+        session,
+        scenario(
+            session,
+            topology={
+                "name_servers": {"ns": {}},
+                "brokers": {"a": {}, "b": {}},
+                "hosts": {"h1": {}, "h2": {}},
+            },
+            topics={"drill": {}},
+            load={"producers": {"p": {"rate": 20, "host": "h1"}, "q": {"rate": 20, "host": "h2"}}},
+            faults={"f": [{"do": "net.partition", "on": "h1", "from": "b", "for": "20s"}]},
+            phases={"hold": "60s"},
+            expectations=[{"every_run": "group.outage < 10 s", "of": "b"}],
+        ),
+    )
+    session.check(
+        "a group is down for a producer that is cut off, although it serves another",
+        apart.status == 1 and apart.groups()["b"]["outage_ns"] >= 19 * SECOND,
+        apart.shown,
+    )
+
     blocked = run(
         {"do": "host.power-loss", "on": "b", "for": "5s"},
         demands="safety",

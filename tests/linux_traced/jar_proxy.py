@@ -220,6 +220,25 @@ def cut_off_group(session):
     )
 
 
+def silent_group(session):
+    """The group is destroyed before its first acknowledgement, and the gRPC client hides its failures."""
+    file = drill(
+        session,
+        {"do": "host.destroy", "on": "b"},
+        {"do": "load.start", "on": "p", "when": "1 s"},
+        clients="grpc",
+        topology=ROUTED | {"brokers": {"a": {}, "b": {}}, "proxies": {}},
+        conf={"a": SMALL, "b": SMALL},
+        topics={"own": {"groups": ["a"]}, "drill": {}},
+        load={"producers": {"p": {"rate": "5/s"}, "q": {"rate": "5/s", "topic": "own"}}, "consumers": {}},
+        phases={"hold": "40 s"},
+        expectations=["group.outage < 20 s"],
+    )
+    (result,) = run(session, "the limit is undecided", [file], 4)
+    session.check("for one producer", result["groups"][1]["unserved_producers"] == 1, str(result["groups"]))
+    session.check("the fault has met something", result["faults"][0]["reach"]["met"] > 0)
+
+
 def direct_outage(session):
     """The longest outage is that of a direct producer, so its stages are known."""
     direct = {"rate": "5/s", "topic": "own", "route_poll": "90 s"}
@@ -352,6 +371,7 @@ if __name__ == "__main__":
             proxy_outages,
             direct_outage,
             cut_off_group,
+            silent_group,
             dropped_acks,
             confirmed_proxy,
             upgrade_job,

@@ -77,7 +77,7 @@ jar_tests = {
   'jar_proxy.py': ['separate_proxy', 'local_proxy', 'grpc_kinds', 'proxy_defects', 'proxy_on_linux',
     'upgraded_proxy', 'proxy_remedies', 'confirmed_proxy', 'upgrade_job', 'access_1',
     'unused_proxy', 'idle_proxy', 'lost_proxy', 'proxy_outages', 'direct_outage', 'dropped_acks',
-    'access_1_upgraded', 'local_access', 'access_2', 'refused_access', 'cut_off_group'],
+    'access_1_upgraded', 'local_access', 'access_2', 'refused_access', 'cut_off_group', 'silent_group'],
   'jar_releases.py': ['every_release'],
   'jar_search.py': ['bad_searches', 'finding', 'patched', 'shrunk_finding', 'shards', 'found_defects',
     'late_request'],

@@ -37,8 +37,7 @@ bool is_idle(const Drill& drill, const Node& node, const reports::RunResult& run
     return std::ranges::none_of(drill.producers, asks) &&
            std::ranges::none_of(drill.consumers, asks);
   if (node.kind != NodeKind::broker || run.groups.size() < 2 || drill.store) return false;
-  const reports::GroupReport& group = run.groups.at(static_cast<std::size_t>(node.group));
-  return group.acked == 0 && group.failed_attempts == 0;
+  return run.groups.at(static_cast<std::size_t>(node.group)).is_unused();
 }
 
 // Returns true for a producer that had sent all its `messages` when the fault began. A

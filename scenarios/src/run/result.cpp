@@ -353,6 +353,7 @@ void take_group_outages(const Cluster& cluster, const reports::History& served,
   for (std::size_t i = 0; i < groups.size(); ++i) {
     run.groups[i].outage_ns = groups[i].outage_ns;
     run.groups[i].resumed = groups[i].resumed;
+    run.groups[i].unserved_producers = groups[i].unserved_producers;
   }
 }
 
