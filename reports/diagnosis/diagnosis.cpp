@@ -81,11 +81,12 @@ std::optional<FailedSends> most_failed_after_faults(const RunResult& run) {
 }
 
 // While other groups take sends, the sends that get no response have a cause in the client too.
-// Behind a proxy, the client does not talk to a master.
+// Behind a proxy or without a route, the client does not talk to a master.
 RootCause cause_of_most_failed(const FailedSends& most, const RunResult& run) {
   RootCause root = cause_of(most, run);
   if (root.cause != Cause::fault || got_response(most) || most.through_proxy ||
-      run.groups.size() < 2 || !outlasts_outage(run.health.degradation.failing_ns, run))
+      most.status == "no-route" || most.status == "no-broker" || run.groups.size() < 2 ||
+      !outlasts_outage(run.health.degradation.failing_ns, run))
     return root;
   return {Cause::silent_broker,
           "the client kept sending to a master that did not answer" +

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "reports/groups/hidden_attempts.hpp"
+#include "reports/groups/missed_sends.hpp"
 #include "reports/loss/loss.hpp"
 #include "reports/rto/rto.hpp"
 

@@ -12,7 +12,7 @@
 // After a failure, it is also measured with the failed producer's own sends, and the longer counts.
 //
 // Silence alone is not an outage. A healthy group gets no sends while all threads of a producer
-// wait for another group. For clients that hide their attempts, see hidden_attempts.hpp.
+// wait for another group. For outages without a failed attempt, see missed_sends.hpp.
 #pragma once
 
 #include <string>

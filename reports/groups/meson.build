@@ -1,4 +1,4 @@
 checker_sources += files(
   'groups.cpp',
-  'hidden_attempts.cpp',
+  'missed_sends.cpp',
 )

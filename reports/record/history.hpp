@@ -147,7 +147,7 @@ struct ProducerRecord {
   std::string tag = {};
   std::int64_t sends_max = INT64_MAX;
   bool through_proxy = false;
-  std::vector<std::int32_t> groups = {};  // With hidden attempts, the groups that have its topic.
+  std::vector<std::int32_t> groups = {};  // The groups that have its topic, if they are known.
 
   bool has_finished() const { return sends >= sends_max; }
   // Returns true if a broker copies its messages to their queues some time after the send.

@@ -202,6 +202,35 @@ def outage(session):
         apart.shown,
     )
 
+    def routed(*faults, **parts):
+        topology = {"name_servers": {"ns": {}}, "brokers": {"a": {}, "b": {}}, "hosts": {"h": {}}}
+        file = scenario(
+            session,
+            topology=topology,
+            topics={"drill": {}},
+            load={"producers": {"p": {"rate": 5}, "q": {"rate": 5, "host": "h"}}},
+            faults={"f": list(faults)},
+            expectations=["group.outage < 5 s"],
+            **parts,
+        )
+        return Run(session, file)
+
+    for fault in (
+        {"do": "operator.wipe-write-permission", "on": "b", "for": "70s"},
+        {"do": "net.partition", "on": "b", "from": "ns", "for": "200s"},
+    ):
+        left = routed(fault, phases={"hold": "240s"})
+        session.check(
+            f"a group that leaves the route by {fault['do']} is down, and the other is not",
+            left.status == 1 and left.groups()["a"]["outage_ns"] == 0,
+            left.shown,
+        )
+    start = {"do": "load.start", "on": "q", "when": "2s"}
+    lost = routed({"do": "net.partition", "on": "h", "from": "ns", "for": "40s"}, start)
+    session.check("groups are down for a producer without a route", lost.status == 1, lost.shown)
+    causes = [each["cause"] for each in lost.result["diagnoses"]]
+    session.check("no silent master is blamed for that", "silent-broker" not in causes, str(causes))
+
     blocked = run(
         {"do": "host.power-loss", "on": "b", "for": "5s"},
         demands="safety",

@@ -209,7 +209,7 @@ unit_tests = {
       'reports_evidence_needed.cpp',
       'reports_expect.cpp',
       'reports_expiry.cpp',
-      'reports_hidden_attempts.cpp',
+      'reports_missed_sends.cpp',
       'reports_latency.cpp',
       'reports_ledger.cpp',
       'reports_loss.cpp',

@@ -1,4 +1,4 @@
-#include "reports/groups/hidden_attempts.hpp"
+#include "reports/groups/missed_sends.hpp"
 
 #include <algorithm>
 #include <set>
@@ -26,11 +26,15 @@ struct ProducerSends {
 
 ProducerSends sends_of_producer(const History& history, std::uint32_t producer, std::int32_t group,
                                 std::int64_t first_fault_ns) {
+  const bool hidden = history.producers[producer].hides_attempts;
+  const auto is_located = [](const AttemptRecord& attempt) { return attempt.broker >= 0; };
   ProducerSends found;
   for (const SendRecord& send : history.sends) {
     const AttemptRecord* const acked = History::acked_attempt(send);
     const bool unlocated = acked != nullptr && acked->broker < 0;
     if (send.producer != producer || send.completed_ns < 0 || unlocated) continue;
+    // The attempts of such a send say which group has failed it.
+    if (!hidden && acked == nullptr && std::ranges::any_of(send.attempts, is_located)) continue;
     if (acked != nullptr) found.queues.insert({history.group_of(*acked), acked->queue_id});
     if (acked != nullptr && history.group_of(*acked) == group) {
       found.acked_before_fault |= send.invoked_ns <= first_fault_ns;
@@ -44,7 +48,8 @@ ProducerSends sends_of_producer(const History& history, std::uint32_t producer, 
       continue;
     }
     if (series.began_ns < 0) series.began_ns = send.invoked_ns;
-    if (!acked_in_time(history, send)) found.suspect_ns.push_back(send.invoked_ns);
+    if (hidden ? !acked_in_time(history, send) : acked == nullptr)
+      found.suspect_ns.push_back(send.invoked_ns);
   }
   return found;
 }
@@ -60,18 +65,23 @@ bool keys_go_elsewhere(const ProducerRecord& producer, const ProducerSends& send
 MissedSends missed_sends(const History& history, std::uint32_t producer, std::int32_t group,
                          std::int64_t first_fault_ns) {
   const ProducerRecord& record = history.producers[producer];
-  if (!record.hides_attempts) return {};
+  if (record.one_way) return {};
   const ProducerSends sends = sends_of_producer(history, producer, group, first_fault_ns);
   if (keys_go_elsewhere(record, sends)) return {};
   MissedSends missed{.series_ns = {}, .suspect_ns = sends.suspect_ns};
   std::int64_t usual = std::ssize(sends.queues);
   for (const Series& series : sends.series) usual = std::max(usual, 2 * series.before_fault);
   for (const Series& series : sends.series) {
-    if (series.sends > usual) missed.series_ns.push_back(series.began_ns);
+    // A remoting client's topic may be created on the group only by a later send.
+    const bool had_topic = record.hides_attempts || &series != &sends.series.front();
+    if (had_topic && series.sends > usual) missed.series_ns.push_back(series.began_ns);
   }
   if (sends.series.size() > 1) return missed;
   const bool skipped = record.sharding_keys == 0 && !missed.series_ns.empty();
-  const bool has_topic = record.groups.empty() || std::ranges::contains(record.groups, group);
+  // Where the topic's groups are unknown, a producer that others serve is taken not to use this
+  // one.
+  const bool has_topic = record.groups.empty() ? record.hides_attempts || sends.queues.empty()
+                                               : std::ranges::contains(record.groups, group);
   return {.series_ns = {},
           .suspect_ns = {},
           .unexplained = has_topic && (skipped || !missed.suspect_ns.empty())};

@@ -5,7 +5,7 @@
 
 #include "reports/groups/groups.hpp"
 
-namespace drydock::reports::hidden_attempts_test {
+namespace drydock::reports::missed_sends_test {
 namespace {
 
 constexpr std::int64_t kSecond = 1'000'000'000;
@@ -61,7 +61,7 @@ std::vector<GroupReport> groups_after(std::string_view sends, std::uint64_t shar
   return measure_groups({"a", "b"}, history, run, now_ns + kSecond);
 }
 
-TEST(HiddenAttempts, QuickRetriesElsewhereAreAnOutage) {
+TEST(MissedSends, QuickRetriesElsewhereAreAnOutage) {
   const auto groups = groups_after("aabbaabb|aaaaaaaaaabbaabb");
   EXPECT_EQ(groups[0].outage_ns, 0);
   EXPECT_EQ(groups[1].outage_ns, 10 * kSecond);
@@ -69,19 +69,19 @@ TEST(HiddenAttempts, QuickRetriesElsewhereAreAnOutage) {
   EXPECT_FALSE(groups_after("aabbaabb|aaaaaaaaaa")[1].resumed);
 }
 
-TEST(HiddenAttempts, ALateAnswerIsNotTheOutageOfItsOwnGroup) {
+TEST(MissedSends, ALateAnswerIsNotTheOutageOfItsOwnGroup) {
   const auto groups = groups_after("aabbaabb|aaA...A...bbaabb");
   EXPECT_EQ(groups[0].outage_ns, 0);
   EXPECT_EQ(groups[1].outage_ns, 8 * kSecond);
 }
 
-TEST(HiddenAttempts, ADeadProxyStopsEveryGroup) {
+TEST(MissedSends, ADeadProxyStopsEveryGroup) {
   const auto groups = groups_after("aabbaabb|xxxxxxxxaabb");
   EXPECT_EQ(groups[0].outage_ns, 8 * kSecond);
   EXPECT_EQ(groups[1].outage_ns, 10 * kSecond);
 }
 
-TEST(HiddenAttempts, AnIdleOrLateProducerShowsNoOutage) {
+TEST(MissedSends, AnIdleOrLateProducerShowsNoOutage) {
   for (const std::string_view sends : {"aabbaabb|aa..........bbaa..........", "|aabbaabbaa"}) {
     for (const GroupReport& group : groups_after(sends)) {
       EXPECT_EQ(group.outage_ns, 0) << sends;
@@ -90,13 +90,13 @@ TEST(HiddenAttempts, AnIdleOrLateProducerShowsNoOutage) {
   }
 }
 
-TEST(HiddenAttempts, AGroupThatOnlyStandsInForKeysHasNoOutage) {
+TEST(MissedSends, AGroupThatOnlyStandsInForKeysHasNoOutage) {
   const auto groups = groups_after("aaaa|bbbbbbaaaaaaaaaaaaaaaa", 2);
   EXPECT_EQ(groups[0].outage_ns, 6 * kSecond);
   EXPECT_EQ(groups[1].outage_ns, 0);
 }
 
-TEST(HiddenAttempts, AnotherProducerDoesNotEndAnOutage) {
+TEST(MissedSends, AnotherProducerDoesNotEndAnOutage) {
   const GroupReport healed = groups_after("aabbaabb|aaaaaaaaaabbaabb", 0, true)[1];
   EXPECT_EQ(healed.outage_ns, 10 * kSecond);
   EXPECT_EQ(healed.unserved_producers, 0);
@@ -108,7 +108,7 @@ TEST(HiddenAttempts, AnotherProducerDoesNotEndAnOutage) {
   EXPECT_EQ(stopped.unserved_producers, 0);
 }
 
-TEST(HiddenAttempts, AGroupThatNeverAnswersMayHaveFailedTheSends) {
+TEST(MissedSends, AGroupThatNeverAnswersMayHaveFailedTheSends) {
   for (const bool other_producer : {false, true}) {
     EXPECT_EQ(groups_after("|aaxxaa", 0, other_producer)[1].unserved_producers, 1);
     EXPECT_EQ(groups_after("a|aaaaaa", 0, other_producer)[1].unserved_producers, 1);
@@ -119,4 +119,4 @@ TEST(HiddenAttempts, AGroupThatNeverAnswersMayHaveFailedTheSends) {
 }
 
 }  // namespace
-}  // namespace drydock::reports::hidden_attempts_test
+}  // namespace drydock::reports::missed_sends_test
