@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "reports/groups/missed_sends.hpp"
 #include "reports/loss/loss.hpp"
@@ -27,10 +28,26 @@ struct GroupOutage {
   bool ended = true;
 };
 
+// Returns the groups that have a broker or a host in a list such as "a, b-host".
+std::set<std::int32_t> groups_among(std::string names, const RunResult& run) {
+  FaultFact list;
+  list.target = std::move(names);
+  std::set<std::int32_t> groups;
+  for (const ReplicaFacts& replica : run.replicas) {
+    if (list.hits(replica.host) || list.hits(replica.broker)) groups.insert(replica.group);
+  }
+  return groups;
+}
+
+// A fault of links hits the groups on both sides. It hits all if it isolates a host without a
+// broker, such as a client's.
 bool fault_hits_group(const FaultFact& fault, const RunResult& run, std::int32_t group) {
-  return std::ranges::any_of(run.replicas, [&](const ReplicaFacts& replica) {
-    return replica.group == group && (fault.hits(replica.host) || fault.hits(replica.broker));
-  });
+  constexpr std::string_view kFrom = " from ";
+  const std::size_t from = fault.target.find(kFrom);
+  const std::set<std::int32_t> near = groups_among(fault.target.substr(0, from), run);
+  if (near.contains(group) || from == std::string::npos) return near.contains(group);
+  const std::string far = fault.target.substr(from + kFrom.size());
+  return far == "all others" ? near.empty() : groups_among(far, run).contains(group);
 }
 
 // Returns the longest interval between two acknowledged sends that were invoked before `end_ns`.
@@ -83,10 +100,14 @@ GroupSends sends_of_all(const std::map<std::uint32_t, GroupSends>& producers) {
   for (const auto& [producer, own] : producers) {
     all.acks.append_range(own.acks);
     all.failures_ns.append_range(own.failures_ns);
-    all.suspect_ns.append_range(own.suspect_ns);
   }
   std::ranges::stable_sort(all.acks, {}, &GroupAck::invoked_ns);
   return all;
+}
+
+void add_missed(const MissedSends& missed, GroupSends& sends) {
+  sends.failures_ns.append_range(missed.series_ns);
+  sends.suspect_ns.append_range(missed.suspect_ns);
 }
 
 using RetryTimeout = std::pair<std::uint32_t, std::int64_t>;  // A producer and a time.
@@ -178,13 +199,15 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
   for (std::size_t group = 0; group < reports.size(); ++group) {
     const auto number = static_cast<std::int32_t>(group);
     GroupReport& report = reports[group];
+    // A route is each client's own, and the load can end before its next refresh. So a missing
+    // route counts only in the producer's own outage, and never shows that the group is still down.
+    GroupSends all = sends_of_all(sends[group]);
     for (std::uint32_t producer = 0; producer < history.producers.size(); ++producer) {
       const MissedSends missed = missed_sends(history, producer, number, window.fault_ns);
-      sends[group][producer].failures_ns.append_range(missed.series_ns);
-      sends[group][producer].suspect_ns = missed.suspect_ns;
+      add_missed(missed, sends[group][producer]);
+      if (history.producers[producer].hides_attempts) add_missed(missed, all);
       report.unserved_producers += missed.unexplained;
     }
-    GroupSends all = sends_of_all(sends[group]);
     for (const FaultFact& fault : run.faults) {
       if (took_effect(fault) && fault_hits_group(fault, run, number))
         all.suspect_ns.push_back(fault.began_ns);
@@ -192,7 +215,7 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
     const GroupOutage outage = outage_in(std::move(all), window);
     report.outage_ns = outage.longest_ns;
     report.resumed = outage.ended;
-    if (!outage.ended || history.producers.size() < 2) continue;
+    if (!outage.ended || history.producers.empty()) continue;
     for (auto& [producer, own] : sends[group])
       add_outage_of_producer(std::move(own), history, producer, window, report);
   }

@@ -225,6 +225,14 @@ def outage(session):
             left.status == 1 and left.groups()["a"]["outage_ns"] == 0,
             left.shown,
         )
+    for link in ({"on": "b"}, {"on": "client-host", "from": "b"}, {"on": "client-host"}):
+        patient = {"producers": {"p": {"rate": 100, "timeout": "30s"}}}
+        stalled = run({"do": "net.partition", "for": "2s", **link}, load=patient)
+        session.check(
+            f"a partition {link} that only delays sends is an outage",
+            stalled.groups()["b"]["outage_ns"] >= 2 * SECOND,
+            stalled.shown,
+        )
     start = {"do": "load.start", "on": "q", "when": "2s"}
     lost = routed({"do": "net.partition", "on": "h", "from": "ns", "for": "40s"}, start)
     session.check("groups are down for a producer without a route", lost.status == 1, lost.shown)
