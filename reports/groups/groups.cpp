@@ -81,9 +81,11 @@ GroupOutage outage_in(GroupSends sends, const RtoWindow& window) {
 }
 
 // One producer's acknowledgements do not end the outage of another, which may be cut off. A
-// producer's own outage is known only until its last send.
+// producer's own outage is known only until its last send. It matters no longer if the
+// producer has stopped, and the group has served another one since.
 void add_outage_of_producer(GroupSends sends, const History& history, std::uint32_t producer,
-                            const RtoWindow& window, GroupReport& report) {
+                            const RtoWindow& window, std::int64_t last_served_ns,
+                            GroupReport& report) {
   if (sends.failures_ns.empty() && sends.suspect_ns.empty()) return;
   std::int64_t last_ns = window.fault_ns;
   for (const SendTimes& send : history.times_since(window.fault_ns)) {
@@ -92,7 +94,7 @@ void add_outage_of_producer(GroupSends sends, const History& history, std::uint3
   const GroupOutage outage = outage_in(std::move(sends), {window.fault_ns, last_ns});
   report.outage_ns = std::max(report.outage_ns, outage.longest_ns);
   const bool kept_sending = last_ns + history.producers[producer].timeout_ns >= window.load_end_ns;
-  report.unserved_producers += !outage.ended && kept_sending;
+  report.unserved_producers += !outage.ended && (kept_sending || last_served_ns < last_ns);
 }
 
 GroupSends sends_of_all(const std::map<std::uint32_t, GroupSends>& producers) {
@@ -212,12 +214,13 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
       if (took_effect(fault) && fault_hits_group(fault, run, number))
         all.suspect_ns.push_back(fault.began_ns);
     }
+    const std::int64_t last_served_ns = all.acks.empty() ? -1 : all.acks.back().invoked_ns;
     const GroupOutage outage = outage_in(std::move(all), window);
     report.outage_ns = outage.longest_ns;
     report.resumed = outage.ended;
     if (!outage.ended || history.producers.empty()) continue;
     for (auto& [producer, own] : sends[group])
-      add_outage_of_producer(std::move(own), history, producer, window, report);
+      add_outage_of_producer(std::move(own), history, producer, window, last_served_ns, report);
   }
   return reports;
 }

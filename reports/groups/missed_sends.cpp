@@ -60,6 +60,26 @@ bool keys_go_elsewhere(const ProducerRecord& producer, const ProducerSends& send
          std::cmp_greater_equal(sends.series.front().before_fault, producer.sharding_keys);
 }
 
+// Returns true if the group had the topic when the producer should first have used it. A remoting
+// client's topic may be created there only by a later send, or the client may address another
+// group.
+bool was_in_reach(const History& history, std::uint32_t producer, std::int32_t group,
+                  const ProducerSends& sends) {
+  const ProducerRecord& record = history.producers[producer];
+  if (record.hides_attempts)
+    return record.groups.empty() || std::ranges::contains(record.groups, group);
+  const Series& first = sends.series.front();
+  if (first.began_ns < 0 || first.before_fault > std::ssize(sends.queues)) return false;
+  if (std::ranges::contains(record.groups, group)) return true;
+  for (const SendRecord& send : history.sends) {
+    if (send.invoked_ns >= first.began_ns) break;
+    if (send.outcome == SendOutcome::acked && history.group_of(send) == group &&
+        history.producers[send.producer].topic == record.topic)
+      return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 MissedSends missed_sends(const History& history, std::uint32_t producer, std::int32_t group,
@@ -71,17 +91,15 @@ MissedSends missed_sends(const History& history, std::uint32_t producer, std::in
   MissedSends missed{.series_ns = {}, .suspect_ns = sends.suspect_ns};
   std::int64_t usual = std::ssize(sends.queues);
   for (const Series& series : sends.series) usual = std::max(usual, 2 * series.before_fault);
+  const bool in_reach = was_in_reach(history, producer, group, sends);
   for (const Series& series : sends.series) {
-    // A remoting client's topic may be created on the group only by a later send.
-    const bool had_topic = record.hides_attempts || &series != &sends.series.front();
+    const bool had_topic = in_reach || &series != &sends.series.front();
     if (had_topic && series.sends > usual) missed.series_ns.push_back(series.began_ns);
   }
   if (sends.series.size() > 1) return missed;
   const bool skipped = record.sharding_keys == 0 && !missed.series_ns.empty();
-  // Where the topic's groups are unknown, a producer that others serve is taken not to use this
-  // one.
-  const bool has_topic = record.groups.empty() ? record.hides_attempts || sends.queues.empty()
-                                               : std::ranges::contains(record.groups, group);
+  // A producer that nobody has served may have needed any group.
+  const bool has_topic = in_reach || (record.groups.empty() && sends.queues.empty());
   return {.series_ns = {},
           .suspect_ns = {},
           .unexplained = has_topic && (skipped || !missed.suspect_ns.empty())};

@@ -225,6 +225,27 @@ def outage(session):
             left.status == 1 and left.groups()["a"]["outage_ns"] == 0,
             left.shown,
         )
+    read_only = {"do": "operator.wipe-write-permission", "on": "b", "for": "80s"}
+    for name, producers, steps, status in (
+        ("ends during the outage", {"p": {"rate": 5, "messages": 200}}, [], 4),
+        (
+            "starts during the outage",
+            {"p": {"rate": 5, "messages": 60}, "q": {"rate": 5}},
+            [{"do": "load.start", "on": "q", "when": "30s"}],
+            1,
+        ),
+    ):
+        file = scenario(
+            session,
+            {"a": {}, "b": {}},
+            topics={"drill": {}},
+            load={"producers": producers},
+            faults={"f": [read_only, *steps]},
+            phases={"warm": "10s", "hold": "120s"},
+            expectations=[{"every_run": "group.outage < 40 s", "of": "b"}],
+        )
+        partial = Run(session, file)
+        session.check(f"a producer that {name} does not hide it", partial.status == status, partial.shown)
     for link in ({"on": "b"}, {"on": "client-host", "from": "b"}, {"on": "client-host"}):
         patient = {"producers": {"p": {"rate": 100, "timeout": "30s"}}}
         stalled = run({"do": "net.partition", "for": "2s", **link}, load=patient)
