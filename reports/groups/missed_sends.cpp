@@ -70,7 +70,7 @@ bool was_in_reach(const History& history, std::uint32_t producer, std::int32_t g
     return record.groups.empty() || std::ranges::contains(record.groups, group);
   const Series& first = sends.series.front();
   if (first.began_ns < 0 || first.before_fault > std::ssize(sends.queues)) return false;
-  if (std::ranges::contains(record.groups, group)) return true;
+  if (!record.groups.empty()) return std::ranges::contains(record.groups, group);
   for (const SendRecord& send : history.sends) {
     if (send.invoked_ns >= first.began_ns) break;
     if (send.outcome == SendOutcome::acked && history.group_of(send) == group &&

@@ -234,11 +234,17 @@ def outage(session):
             [{"do": "load.start", "on": "q", "when": "30s"}],
             1,
         ),
+        (
+            "is the first to use its topic",
+            {"p": {"rate": 5, "topic": "own", "broker": "b"}, "q": {"rate": 5}},
+            [{"do": "load.start", "on": "q", "when": "2s"}],
+            1,
+        ),
     ):
         file = scenario(
             session,
             {"a": {}, "b": {}},
-            topics={"drill": {}},
+            topics={"drill": {}, "own": {}},
             load={"producers": producers},
             faults={"f": [read_only, *steps]},
             phases={"warm": "10s", "hold": "120s"},

@@ -171,8 +171,6 @@ std::string ClientDialogue::begin() {
     record.delay_ms = spec->delay.value_or(Duration()).count_ms();
     record.transactional = spec->transaction.has_value();
     record.hides_attempts = is_grpc(spec->client);
-    const auto topic = std::ranges::find(drill_.topics, spec->topic, &TopicSpec::name);
-    if (topic != drill_.topics.end()) record.groups = topic->groups;
     record.through_proxy = spec->through_proxy;
     record.sharding_keys = spec->keys;
     record.tag = spec->tag;

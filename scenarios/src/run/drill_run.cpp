@@ -299,8 +299,26 @@ void DrillRun::close_application() {
   application_report_ = report_application(cluster_, end, times_);
 }
 
+namespace {
+
+// Records the groups to which each producer should send, as far as the drill says that.
+void note_groups_of_producers(const Drill& drill, reports::History& history) {
+  for (reports::ProducerRecord& record : history.producers) {
+    const auto spec = std::ranges::find(drill.producers, record.name, &ProducerSpec::name);
+    if (spec == drill.producers.end()) continue;
+    const auto topic = std::ranges::find(drill.topics, spec->topic, &TopicSpec::name);
+    if (topic != drill.topics.end()) record.groups = topic->groups;
+    for (const auto& broker : drill.brokers) {
+      if (broker.name == spec->broker) record.groups = {broker.group};
+    }
+  }
+}
+
+}  // namespace
+
 reports::RunResult DrillRun::result() {
   ENSURE(phase_ == Phase::over);
+  note_groups_of_producers(cluster_.drill, cluster_.recorder.history());
   reports::RunResult run = assemble_result(cluster_, plan_, times_, *read_back_, preparation_note_);
   run.disks = disks_.in_hold();
   run.application = application_report_;
