@@ -236,7 +236,8 @@ def silent_group(session):
     )
     (result,) = run(session, "the limit is undecided", [file], 4)
     session.check("for one producer", result["groups"][1]["unserved_producers"] == 1, str(result["groups"]))
-    session.check("the fault has met something", result["faults"][0]["reach"]["met"] > 0)
+    judgement = json.dumps(json.loads((session.folder / "out/result.json").read_text())["judgement"])
+    session.check("the fault is not called unfelt", "fault-unfelt" not in judgement, judgement)
 
 
 def direct_outage(session):
