@@ -107,10 +107,11 @@ Examined examine_group_sends(const RunResult& run, const Expectation& expectatio
   for (const GroupReport& group : run.groups) {
     const bool named = expectation.process == group.name;
     if (named && group.is_unused()) return {};
-    if (named || expectation.process.empty())
-      found.rest = std::max(found.rest, group.unserved_producers);
+    const std::int64_t bound_ns = group.unserved_producers > 0 ? kOpenEndedNs : group.unnoticed_ns;
+    if (bound_ns == 0 || !(named || expectation.process.empty())) continue;
+    ++found.rest;
+    found.bound_ns = std::max(found.bound_ns.value_or(0), bound_ns);
   }
-  if (found.rest > 0) found.bound_ns = kOpenEndedNs;
   return found;
 }
 
@@ -349,10 +350,10 @@ const MetricSource kGroupSends{
     "sends since the fault",
     examine_group_sends,
     "the group got no send, or the producers ran out of messages",
-    "Let each producer reach the group before the fault and after it: check the group's topics, "
-    "the producers' 'keys' and 'messages', and the length of the phases warm and hold.",
+    "Let each producer reach the group often, before the fault and after it: check the topics and "
+    "their queues, the producers' 'rate', 'keys' and 'messages', and the length of the phases.",
     std::nullopt,
-    "of the producers never got through to a group again that may have failed them"};
+    "of the groups served a producer too rarely, or never again, to rule out a longer outage"};
 const MetricSource kSteadyRate{"sends since the fault", examine_steady_rate, kLoadEnded,
                                kLongerLoad};
 const MetricSource kBrokerRate{"sends", examine_broker_rate, kNoSend, kLongerLoad,

@@ -26,7 +26,11 @@ struct GroupSends {
 struct GroupOutage {
   std::int64_t longest_ns = 0;
   bool ended = true;
+  std::int64_t unnoticed_ns = 0;
 };
+
+// A group is expected to be silent for this long while the others get their sends.
+constexpr std::int64_t kShortSilenceNs = 2'000'000'000;
 
 // Returns the groups that have a broker or a host in a list such as "a, b-host".
 std::set<std::int32_t> groups_among(std::string names, const RunResult& run) {
@@ -59,6 +63,18 @@ std::int64_t usual_silence_ns(const std::vector<GroupAck>& acks, std::int64_t en
   return longest_ns;
 }
 
+// Returns the longest time after `begin_ns` in which the group acknowledged no send.
+std::int64_t longest_silence_ns(const std::vector<GroupAck>& acks, std::int64_t begin_ns,
+                                std::int64_t end_ns) {
+  std::int64_t longest_ns = 0;
+  for (const GroupAck& ack : acks) {
+    if (ack.invoked_ns <= begin_ns) continue;
+    longest_ns = std::max(longest_ns, ack.completed_ns - begin_ns);
+    begin_ns = ack.invoked_ns;
+  }
+  return std::max(longest_ns, end_ns - begin_ns);
+}
+
 GroupOutage outage_in(GroupSends sends, const RtoWindow& window) {
   GroupOutage outage;
   std::vector<GroupAck>& acks = sends.acks;
@@ -72,11 +88,16 @@ GroupOutage outage_in(GroupSends sends, const RtoWindow& window) {
     const bool ended = next != acks.end();
     const std::int64_t length_ns = (ended ? next->completed_ns : window.load_end_ns) - began_ns;
     if (length_ns <= least_ns) return;
-    outage = {std::max(outage.longest_ns, length_ns), outage.ended && ended};
+    outage.longest_ns = std::max(outage.longest_ns, length_ns);
+    outage.ended = outage.ended && ended;
   };
   for (const std::int64_t failure_ns : sends.failures_ns) count_if_longer(failure_ns, 0);
   if (acks.empty()) return outage;  // Nobody uses the group, or its failures have been counted.
   for (const std::int64_t time_ns : sends.suspect_ns) count_if_longer(time_ns, 2 * usual_ns);
+  if (sends.suspect_ns.empty()) return outage;
+  const std::int64_t silence_ns =
+      longest_silence_ns(acks, std::ranges::min(sends.suspect_ns), window.load_end_ns);
+  outage.unnoticed_ns = std::min(silence_ns, 2 * usual_ns);
   return outage;
 }
 
@@ -93,6 +114,7 @@ void add_outage_of_producer(GroupSends sends, const History& history, std::uint3
   }
   const GroupOutage outage = outage_in(std::move(sends), {window.fault_ns, last_ns});
   report.outage_ns = std::max(report.outage_ns, outage.longest_ns);
+  report.unnoticed_ns = std::max(report.unnoticed_ns, outage.unnoticed_ns);
   const bool kept_sending = last_ns + history.producers[producer].timeout_ns >= window.load_end_ns;
   report.unserved_producers += !outage.ended && (kept_sending || last_served_ns < last_ns);
 }
@@ -219,8 +241,10 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
     report.outage_ns = outage.longest_ns;
     report.resumed = outage.ended;
     if (!outage.ended || history.producers.empty()) continue;
+    report.unnoticed_ns = outage.unnoticed_ns;
     for (auto& [producer, own] : sends[group])
       add_outage_of_producer(std::move(own), history, producer, window, last_served_ns, report);
+    if (report.unnoticed_ns <= std::max(report.outage_ns, kShortSilenceNs)) report.unnoticed_ns = 0;
   }
   return reports;
 }

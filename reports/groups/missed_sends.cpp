@@ -96,6 +96,7 @@ MissedSends missed_sends(const History& history, std::uint32_t producer, std::in
     const bool had_topic = in_reach || &series != &sends.series.front();
     if (had_topic && series.sends > usual) missed.series_ns.push_back(series.began_ns);
   }
+  missed.is_open = sends.series.back().sends > usual;
   if (sends.series.size() > 1) return missed;
   const bool skipped = record.sharding_keys == 0 && !missed.series_ns.empty();
   // A producer that nobody has served may have needed any group.
@@ -103,6 +104,20 @@ MissedSends missed_sends(const History& history, std::uint32_t producer, std::in
   return {.series_ns = {},
           .suspect_ns = {},
           .unexplained = has_topic && (skipped || !missed.suspect_ns.empty())};
+}
+
+bool leaves_out_a_group(const History& history, std::int32_t groups, std::int64_t first_fault_ns,
+                        std::int64_t since_ns) {
+  std::set<std::uint32_t> sending;
+  for (const SendTimes& send : history.times_since(since_ns)) {
+    if (send.invoked_ns >= since_ns) sending.insert(send.producer);
+  }
+  for (const std::uint32_t producer : sending) {
+    for (std::int32_t group = 0; group < groups; ++group) {
+      if (missed_sends(history, producer, group, first_fault_ns).is_open) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace drydock::reports

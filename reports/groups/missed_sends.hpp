@@ -21,10 +21,16 @@ struct MissedSends {
   // The group may have the topic and never acknowledged a send, so nobody knows whether it failed
   // them. The lists are empty then.
   bool unexplained = false;
+  // The last of the series has not ended.
+  bool is_open = false;
 };
 
 // Returns the sends of a producer that `group` has missed, if the producer uses the group.
 MissedSends missed_sends(const History& history, std::uint32_t producer, std::int32_t group,
                          std::int64_t first_fault_ns);
+
+// Returns true if a producer has sent since `since_ns`, and leaves out a group that it used before.
+bool leaves_out_a_group(const History& history, std::int32_t groups, std::int64_t first_fault_ns,
+                        std::int64_t since_ns);
 
 }  // namespace drydock::reports

@@ -341,6 +341,8 @@ struct GroupReport {
   // The producers for which the outage may have been longer, because the group may have failed
   // them, and acknowledged none of their later sends.
   std::int64_t unserved_producers = 0;
+  // An outage of this length may have gone unnoticed, because the group gets sends so rarely.
+  std::int64_t unnoticed_ns = 0;
 
   // Returns true if no send can have gone to the group.
   bool is_unused() const { return acked == 0 && failed_attempts == 0 && unserved_producers == 0; }

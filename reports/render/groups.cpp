@@ -3,7 +3,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <utility>
+#include <tuple>
 
 #include "reports/record/numbers.hpp"
 #include "reports/render/cell_words.hpp"
@@ -13,17 +13,18 @@ namespace drydock::reports {
 std::string outage_in_words(const GroupSummary& group) {
   if (group.runs_still_down == group.runs) return "still down";
   if (group.runs_still_down > 0) return "still down in " + counted(group.runs_still_down, "run");
-  if (group.outage.max == 0) return "none";
-  return fmt::format("{}, {}", duration_text(group.outage.median), duration_text(group.outage.max));
+  if (group.outage.max == 0) return group.may_be_longer ? "not known" : "none";
+  return fmt::format("{}, {}{}", duration_text(group.outage.median),
+                     duration_text(group.outage.max), group.may_be_longer ? " or more" : "");
 }
 
 std::string groups_down_in_words(const std::vector<GroupSummary>& groups) {
   const auto down = std::ranges::count_if(groups, [](const GroupSummary& group) {
-    return group.runs_still_down > 0 || group.outage.max > 0;
+    return group.runs_still_down > 0 || group.outage.max > 0 || group.may_be_longer;
   });
   if (down == 0) return "none";
   const GroupSummary& worst = *std::ranges::max_element(groups, {}, [](const GroupSummary& group) {
-    return std::pair(group.runs_still_down, group.outage.max);
+    return std::tuple(group.runs_still_down, group.outage.max, group.may_be_longer);
   });
   return fmt::format("{}: {}{}", worst.name, outage_in_words(worst),
                      down > 1 ? fmt::format(" (+{})", down - 1) : "");

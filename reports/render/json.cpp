@@ -505,13 +505,20 @@ Json json_of(const GroupReport& group) {
                {"outage_ns", group.outage_ns},
                {"resumed", group.resumed}};
   if (group.unserved_producers > 0) json["unserved_producers"] = group.unserved_producers;
+  if (group.unnoticed_ns > 0) json["unnoticed_ns"] = group.unnoticed_ns;
   return json;
 }
 GroupReport group_from(const Json& json) {
-  return {
-      json.at("name"),    json.at("acked"),           optional_from(json.at("lost")).value_or(0),
-      json.at("at_risk"), json.at("failed_attempts"), json.at("outage_ns"),
-      json.at("resumed"), !json.at("lost").is_null(), json.value("unserved_producers", 0)};
+  return {json.at("name"),
+          json.at("acked"),
+          optional_from(json.at("lost")).value_or(0),
+          json.at("at_risk"),
+          json.at("failed_attempts"),
+          json.at("outage_ns"),
+          json.at("resumed"),
+          !json.at("lost").is_null(),
+          json.value("unserved_producers", 0),
+          json.value("unnoticed_ns", std::int64_t{0})};
 }
 
 Json json_of(const RecoveryReport& recovery) {

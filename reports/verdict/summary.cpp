@@ -157,6 +157,7 @@ std::vector<GroupSummary> summarise_groups(const CellResult& cell) {
       group.lost_is_known = group.lost_is_known || report.read;
       group.failed_attempts += report.failed_attempts;
       group.runs_still_down += !report.resumed;
+      group.may_be_longer |= report.unserved_producers > 0 || report.unnoticed_ns > 0;
       if (report.resumed) outages[i].push_back(report.outage_ns);
     }
   }

@@ -92,6 +92,7 @@ struct GroupSummary {
   std::int64_t failed_attempts = 0;
   Spread outage = {};                // Over the runs in which the group resumed.
   std::int64_t runs_still_down = 0;  // The other runs.
+  bool may_be_longer = false;        // True if some run gives only a lower bound of the outage.
 };
 
 // Returns one entry per group, or none if the cell has only one group.

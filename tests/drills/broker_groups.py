@@ -260,6 +260,22 @@ def outage(session):
             stalled.groups()["b"]["outage_ns"] >= 2 * SECOND,
             stalled.shown,
         )
+    for name, limit, status in (("b", "10 s", 4), ("b", "3 min", 0), ("a", "10 s", 0)):
+        file = scenario(
+            session,
+            {"a": {}, "b": {}},
+            topics={"drill": {"queues": 64}},
+            load={"producers": {"p": {"rate": 1}}},
+            faults={"f": [{"do": "operator.wipe-write-permission", "on": "b", "for": "60s"}]},
+            phases={"warm": "260s", "hold": "300s"},
+            expectations=[{"every_run": f"group.outage < {limit}", "of": name}],
+        )
+        rare = Run(session, file)
+        session.check(
+            f"if b's turn comes once in two minutes, a limit of {limit} on {name} has the status {status}",
+            rare.status == status,
+            rare.shown,
+        )
     start = {"do": "load.start", "on": "q", "when": "2s"}
     lost = routed({"do": "net.partition", "on": "h", "from": "ns", "for": "40s"}, start)
     session.check("groups are down for a producer without a route", lost.status == 1, lost.shown)
@@ -431,6 +447,18 @@ def main_job(session):
     )
 
 
+def route_poll(session):
+    """A client's poll can drop a restarted master that has served it, but has not registered yet."""
+    job = ["--conf", EXAMPLE, "--seed", "1..12", "--faults", "process-kill"]
+    run = Run(session, *job, "--expect", "group.outage < 5m")
+    session.check("the main job waits for that client, so a limit is decided", run.status == 0, run.shown)
+    runs = run.result["cells"][0]["runs"]
+    outages = [each["groups"][0]["outage_ns"] for each in runs if each["health"]["route_changes"] > 0]
+    session.check(
+        "an outage with such a poll lasts until the next one", min(outages) > 29 * SECOND, str(outages)
+    )
+
+
 def different_groups(session):
     folder = directory(session, {"a.conf": master("a", SAFE), "b.conf": master("b"), "b-s.conf": slave("b")})
     run = Run(session, "--conf", folder, "--seed", "1", "--set", "load/producers/producer/rate=20")
@@ -574,6 +602,6 @@ if __name__ == "__main__":
     sys.exit(
         command_test.main(
             group_key, outage, loss, hidden_trouble, main_job, different_groups, many_kinds, directories,
-            refusals, timed_out_attempts
+            refusals, timed_out_attempts, route_poll
         )
     )

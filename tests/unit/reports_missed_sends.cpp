@@ -90,6 +90,14 @@ TEST(MissedSends, AnIdleOrLateProducerShowsNoOutage) {
   }
 }
 
+TEST(MissedSends, AnOutageWithinTheUsualSilenceIsNotRuledOut) {
+  const GroupReport rare = groups_after("bbaaaaaaaabbaaaaaaaabb|xxxxxxxxxxxxbbaaaaaaaabb")[1];
+  EXPECT_EQ(rare.outage_ns, 0);
+  EXPECT_EQ(rare.unnoticed_ns, 12 * kSecond);
+  EXPECT_EQ(groups_after("aabbaabb|xxxxxxxxaabb")[1].unnoticed_ns, 0);
+  EXPECT_EQ(groups_after("bbaaaaaaaabb|aaaaaaaabb")[1].unnoticed_ns, 0);
+}
+
 TEST(MissedSends, AGroupThatOnlyStandsInForKeysHasNoOutage) {
   const auto groups = groups_after("aaaa|bbbbbbaaaaaaaaaaaaaaaa", 2);
   EXPECT_EQ(groups[0].outage_ns, 6 * kSecond);

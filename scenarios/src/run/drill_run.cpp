@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "reports/groups/missed_sends.hpp"
 #include "reports/rto/rto.hpp"
 #include "reports/verdict/run_verdict.hpp"
 #include "scenarios/src/cluster/proxies.hpp"
@@ -25,6 +26,8 @@ constexpr Duration kStartLimit = Duration::s(300);
 constexpr Duration kAfterRestart = Duration::s(35);
 // The load continues for this time when the cluster has recovered from a late restart.
 constexpr Duration kLoadAfterRestart = Duration::s(1);
+// The producers' routes are examined at this interval, because that reads the whole history.
+constexpr Duration kRouteCheck = Duration::s(5);
 
 // In these drills, consumers and slaves must follow each queue that is written after the healing.
 // The first write to a queue can come after the cluster looked healed, and then they need time for
@@ -122,7 +125,7 @@ bool DrillRun::advance_within(std::int64_t limit_ns) {
       return true;
     }
   }
-  if (phase_ == Phase::heal && wait_for_restarts()) return true;
+  if (phase_ == Phase::heal && (wait_for_restarts() || wait_for_routes())) return true;
   enter(next(phase_));
   return phase_ != Phase::over;
 }
@@ -142,6 +145,24 @@ bool DrillRun::wait_for_restarts() {
   if (end_ns <= phase_end_ns_ || (cluster_.brokers_serving() && healing_->healed())) return false;
   waiting_for_restarts_ = true;
   phase_end_ns_ = end_ns;
+  return true;
+}
+
+// A restarted broker serves before it registers. A client with an old route gets through, which
+// ends the phase, and its next poll can then drop the group until the poll after that.
+bool DrillRun::wait_for_routes() {
+  const Drill& drill = cluster_.drill;
+  if (!has_several_groups(drill) ||
+      !(drill.phases.hold.every_group || drill.phases.heal.every_group))
+    return false;
+  if (waited_for_routes_ >= kAfterRestart || !cluster_.brokers_serving()) return false;
+  const std::int64_t now_ns = timeline_.now_ns();
+  if (!reports::leaves_out_a_group(cluster_.recorder.history(),
+                                   static_cast<std::int32_t>(drill.groups.size()), times_.inject_ns,
+                                   now_ns - kRouteCheck.count_ns()))
+    return false;
+  waited_for_routes_ += kRouteCheck;
+  phase_end_ns_ = now_ns + kRouteCheck.count_ns();
   return true;
 }
 

@@ -79,6 +79,9 @@ class DrillRun {
   // Extends the phase heal, once, if its time is up while a restart is in progress. Returns true if
   // it did.
   bool wait_for_restarts();
+  // Extends the phase heal if the drill waits for every group, and a producer's route still lacks
+  // one although all brokers serve. Returns true if it did.
+  bool wait_for_routes();
   void enter(Phase phase);
   void close_application();
 
@@ -102,6 +105,7 @@ class DrillRun {
   std::int64_t phase_end_ns_ = 0;
   bool ending_early_ = false;
   bool waiting_for_restarts_ = false;
+  Duration waited_for_routes_;
   std::uint64_t events_before_phase_ = 0;  // Counts the event that ends the phase.
 };
 

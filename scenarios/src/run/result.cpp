@@ -354,6 +354,7 @@ void take_group_outages(const Cluster& cluster, const reports::History& served,
     run.groups[i].outage_ns = groups[i].outage_ns;
     run.groups[i].resumed = groups[i].resumed;
     run.groups[i].unserved_producers = groups[i].unserved_producers;
+    run.groups[i].unnoticed_ns = groups[i].unnoticed_ns;
   }
 }
 
