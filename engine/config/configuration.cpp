@@ -466,12 +466,13 @@ void set_broker_property(BrokerConfiguration& configuration, std::string_view ke
                        std::string(refused->mode) + " is not supported yet");
   } else if (is_access_control_key(key)) {
     if (!equal_ignoring_case(text, "true")) return;
-    notes.add_stopping(Severity::assumed, "the model assumes that all clients are authorised",
-                       key == "aclEnable" && !has_rule(release, ReleaseRule::reads_acl_enable)
-                           ? rocketmq_name(release) +
-                                 " does not read this key either, so set "
-                                 "authenticationEnabled and authorizationEnabled"
-                           : "");
+    if (key == "aclEnable" && !has_rule(release, ReleaseRule::reads_acl_enable)) {
+      notes.add_stopping(Severity::assumed,
+                         "this key turns on no access control in " + rocketmq_name(release),
+                         "set authenticationEnabled and authorizationEnabled");
+    } else {
+      notes.add_stopping(Severity::assumed, "the model assumes that all clients are authorised");
+    }
   } else {
     notes.add_about(ConfigurationNote::Reader::only_rocketmq, Severity::warning,
                     "Drydock does not use this key");

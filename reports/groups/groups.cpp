@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "reports/groups/missed_sends.hpp"
@@ -101,22 +102,53 @@ GroupOutage outage_in(GroupSends sends, const RtoWindow& window) {
   return outage;
 }
 
+std::optional<std::int64_t> first_failure_after_last_ack(const GroupSends& sends) {
+  std::optional<std::int64_t> first_ns;
+  for (const auto* const times : {&sends.failures_ns, &sends.suspect_ns}) {
+    for (const std::int64_t time_ns : *times) {
+      if (sends.acks.empty() || time_ns >= sends.acks.back().invoked_ns)
+        first_ns = std::min(first_ns.value_or(time_ns), time_ns);
+    }
+  }
+  return first_ns;
+}
+
+// Returns true if the group served nobody from `begin_ns` to `end_ns`, and failed another producer
+// before it served one again.
+bool was_down_for_all(const std::map<std::uint32_t, GroupSends>& producers, std::uint32_t producer,
+                      std::int64_t begin_ns, std::int64_t end_ns) {
+  std::int64_t served_ns = INT64_MAX;
+  for (const auto& [number, sends] : producers) {
+    const auto next = std::ranges::upper_bound(sends.acks, begin_ns, {}, &GroupAck::invoked_ns);
+    if (next != sends.acks.end()) served_ns = std::min(served_ns, next->invoked_ns);
+  }
+  const auto is_within = [&](std::int64_t time_ns) {
+    return time_ns >= begin_ns && time_ns < served_ns;
+  };
+  const auto has_failed = [&](const auto& other) {
+    return other.first != producer && (std::ranges::any_of(other.second.failures_ns, is_within) ||
+                                       std::ranges::any_of(other.second.suspect_ns, is_within));
+  };
+  return served_ns > end_ns && served_ns < INT64_MAX && std::ranges::any_of(producers, has_failed);
+}
+
 // One producer's acknowledgements do not end the outage of another, which may be cut off. A
-// producer's own outage is known only until its last send. It matters no longer if the
-// producer has stopped, and the group has served another one since.
-void add_outage_of_producer(GroupSends sends, const History& history, std::uint32_t producer,
-                            const RtoWindow& window, std::int64_t last_served_ns,
+// producer's own outage is known only until its last send. If it stopped while the group was down
+// for all producers, the others show when that outage ended.
+void add_outage_of_producer(const std::map<std::uint32_t, GroupSends>& producers,
+                            std::uint32_t producer, const History& history, std::int64_t fault_ns,
                             GroupReport& report) {
+  const GroupSends& sends = producers.at(producer);
   if (sends.failures_ns.empty() && sends.suspect_ns.empty()) return;
-  std::int64_t last_ns = window.fault_ns;
-  for (const SendTimes& send : history.times_since(window.fault_ns)) {
+  std::int64_t last_ns = fault_ns;
+  for (const SendTimes& send : history.times_since(fault_ns)) {
     if (send.producer == producer) last_ns = std::max(last_ns, send.invoked_ns);
   }
-  const GroupOutage outage = outage_in(std::move(sends), {window.fault_ns, last_ns});
+  const GroupOutage outage = outage_in(sends, {fault_ns, last_ns});
   report.outage_ns = std::max(report.outage_ns, outage.longest_ns);
   report.unnoticed_ns = std::max(report.unnoticed_ns, outage.unnoticed_ns);
-  const bool kept_sending = last_ns + history.producers[producer].timeout_ns >= window.load_end_ns;
-  report.unserved_producers += !outage.ended && (kept_sending || last_served_ns < last_ns);
+  const std::optional<std::int64_t> open_ns = first_failure_after_last_ack(sends);
+  report.unserved_producers += open_ns && !was_down_for_all(producers, producer, *open_ns, last_ns);
 }
 
 GroupSends sends_of_all(const std::map<std::uint32_t, GroupSends>& producers) {
@@ -211,7 +243,9 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
   };
   RtoWindow window{load_end_ns, load_end_ns};
   for (const FaultFact& fault : run.faults) {
-    if (took_effect(fault)) window.fault_ns = std::min(window.fault_ns, fault.began_ns);
+    // An operator's step can make a group refuse sends that a retry then hides.
+    if (took_effect(fault) || (fault.began_ns >= 0 && fault.kind.starts_with("operator.")))
+      window.fault_ns = std::min(window.fault_ns, fault.began_ns);
   }
   auto sends = sends_by_group(history, run, window.fault_ns, reports);
   for (const LostMessage& message : run.loss.lost) {
@@ -236,14 +270,13 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
       if (took_effect(fault) && fault_hits_group(fault, run, number))
         all.suspect_ns.push_back(fault.began_ns);
     }
-    const std::int64_t last_served_ns = all.acks.empty() ? -1 : all.acks.back().invoked_ns;
     const GroupOutage outage = outage_in(std::move(all), window);
     report.outage_ns = outage.longest_ns;
     report.resumed = outage.ended;
     if (!outage.ended || history.producers.empty()) continue;
     report.unnoticed_ns = outage.unnoticed_ns;
-    for (auto& [producer, own] : sends[group])
-      add_outage_of_producer(std::move(own), history, producer, window, last_served_ns, report);
+    for (const auto& [producer, own] : sends[group])
+      add_outage_of_producer(sends[group], producer, history, window.fault_ns, report);
     if (report.unnoticed_ns <= std::max(report.outage_ns, kShortSilenceNs)) report.unnoticed_ns = 0;
   }
   return reports;

@@ -101,7 +101,7 @@ def accepted(report, folder):
             words(done),
         )
     done = drydock("check", POWER_LOSS, "--conf", CONFS / "acl.conf")
-    report.check("access control gets a notice", "all clients are authorised" in done.stderr, done.stderr)
+    report.check("access control gets a notice", "no access control" in done.stderr, done.stderr)
 
 
 def real_commands(report, folder):

@@ -202,6 +202,25 @@ def outage(session):
         apart.shown,
     )
 
+    cut = {"do": "net.partition", "on": "b", "from": "h", "when": "1s", "for": "30s"}
+    start_q = {"do": "load.start", "on": "q", "when": "5s"}
+    for name, own, faults, status in (
+        ("while only it is cut off", {"messages": 40}, [cut], 4),
+        ("with sends that hang", {"messages": 45, "timeout": "20s", "retries": 0}, [cut], 4),
+        ("after one failed send", {"messages": 1, "topic": "own"}, [cut, start_q], 4),
+        ("while the group is down for all", {"messages": 50}, [{**kill, "when": "1s"}], 0),
+    ):
+        file = scenario(
+            session,
+            topology={"name_servers": {"ns": {}}, "brokers": {"a": {}, "b": {}}, "hosts": {"h": {}}},
+            topics={"drill": {}, "own": {"groups": ["b"]}},
+            load={"producers": {"p": {"rate": 5}, "q": {"rate": 5, "host": "h", **own}}},
+            faults={"f": faults},
+            expectations=[{"every_run": "group.outage < 60 s", "of": "b"}],
+        )
+        ended = Run(session, file)
+        session.check(f"a producer that ends {name} gives status {status}", ended.status == status, ended.shown)
+
     def routed(*faults, **parts):
         topology = {"name_servers": {"ns": {}}, "brokers": {"a": {}, "b": {}}, "hosts": {"h": {}}}
         file = scenario(

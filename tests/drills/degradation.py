@@ -77,7 +77,13 @@ def delayed_messages(session: Session) -> None:
 def operator_steps(session: Session) -> None:
     cut = {"do": "net.partition", "on": "a", "traffic": "replication", "for": "9 s"}
     promote = {"do": "operator.promote", "on": "b", "when": "5 s"}
+    alone = root_causes.Answer(session, drill(promote, brokers="ab", warm="9 s"))
     answer = root_causes.Answer(session, drill(cut, promote, brokers="ab", warm="9 s"))
+    session.check("a fault is not needed if the step alone loses messages",
+                  alone.run["loss"]["lost"] and "together" not in answer.text, alone.text + answer.text)
+    # This producer ends before the promotion.
+    early = drill(cut, promote, brokers="ab", warm="9 s", producer={"messages": 120})
+    answer = root_causes.Answer(session, early)
     session.check("a loss that needs a fault and an operator's step names both",
                   "needs net.partition" in answer.text
                   and "and operator.promote on b together" in answer.text,

@@ -125,6 +125,20 @@ def steps(session):
     promotion = {"do": "operator.promote", "on": "b", "when": "40 s"}
     switched = only_run(0, demotion, promotion, topology=pair, phases={"prepare": "120 s"})
     session.check("the time without a master is an outage", switched["metrics"]["rto.fault"] > 40e9)
+    harmless = {"do": "net.delay", "on": "a", "latency": "1 ms", "when": "120 s", "for": "2 s"}
+    both = only_run(0, demotion, promotion, harmless, topology=pair, phases={"prepare": "120 s"})
+    session.check("also before another fault", both["metrics"]["rto.fault"] > 40e9, str(both["metrics"]))
+    shrink = {"do": "operator.create-topic", "on": "a", "topic": "drill", "queues": 1, "when": "1 s"}
+    once = {"topics": {"drill": {"queues": 4}}, "load": {"producers": {"p": {"rate": 5, "retries": 0}}}}
+    only_run(4, shrink, harmless, expectations=["rto < 500 ms"], **once)
+    only_run(0, shrink | {"queues": 8}, harmless, expectations=["rto < 500 ms"], **once)
+    only_run(0, shrink, harmless, **once)
+    causes = str(json.loads((session.folder / "out/result.json").read_text())["diagnoses"])
+    session.check(
+        "a later fault is not blamed for a step's failures",
+        "failed-sends" in causes and "net.delay" not in causes,
+        causes,
+    )
     early = only_run(0, demotion, promotion | {"when": "2 s"}, topology=pair, phases={"prepare": "120 s"})
     causes = str(json.loads((session.folder / "out/result.json").read_text())["diagnoses"])
     session.check("a demoted master is not busy", "broker-busy" not in causes, causes + early["note"])

@@ -121,18 +121,22 @@ def upgrade_job(session):
 
 def unused_proxy(session):
     """A remoting client sends through only one of its proxies."""
+    faults = {}
+    for name in ("proxy-1", "proxy-2"):
+        faults[f"kill-{name}"] = [{"do": "process.kill", "on": name, "for": "5 s"}]
+        faults[f"cut-{name}"] = [{"do": "net.partition", "on": "a", "from": name, "for": "25 s"}]
     file = drill(
         session,
         clients="rocketmq",
         topology=ROUTED | {"proxies": {"count": 2}},
         conf={"a": SMALL},
         load={"producers": {"p": {"rate": "5/s", "proxy": True}}},
-        faults={name: [{"do": "process.kill", "on": name, "for": "5 s"}] for name in ("proxy-1", "proxy-2")},
+        faults=faults,
         phases={"warm": "6 s"},
         expectations=["rto.client < 60 s"],
     )
-    verdicts = sorted(each["verdict"] for each in run(session, "one kill misses", [file], 4))
-    session.check("and the other one counts", verdicts == ["inconclusive", "pass"], str(verdicts))
+    verdicts = sorted(each["verdict"] for each in run(session, "one proxy's faults miss", [file], 4))
+    session.check("and the other's count", verdicts == 2 * ["inconclusive"] + 2 * ["pass"], str(verdicts))
 
 
 def idle_proxy(session):

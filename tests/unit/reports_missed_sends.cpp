@@ -113,7 +113,8 @@ TEST(MissedSends, AnotherProducerDoesNotEndAnOutage) {
   EXPECT_EQ(open.unserved_producers, 1);
   const GroupReport stopped = groups_after("aabbaabb|aaaaaaaaaa..........", 0, true)[1];
   EXPECT_EQ(stopped.outage_ns, 9 * kSecond);
-  EXPECT_EQ(stopped.unserved_producers, 0);
+  EXPECT_EQ(stopped.unserved_producers, 1);
+  EXPECT_EQ(groups_after("aabbaabb|aabbx..........", 0, true)[1].unserved_producers, 1);
 }
 
 TEST(MissedSends, AGroupThatNeverAnswersMayHaveFailedTheSends) {

@@ -112,15 +112,19 @@ struct ReducedRun {
 // Removes one fault after another, for as long as nine tenths of the symptom stay. An operator's
 // step stays too, because it only reacts to a fault.
 ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const AdviceRuns& means,
-                              const std::function<std::int64_t(const RunResult&)>& amount_in) {
+                              const std::function<std::int64_t(const RunResult&)>& amount_in,
+                              bool counts_from_fault = false) {
   const std::int64_t amount = amount_in(whole);
   ReducedRun reduced{whole};
+  const auto is_candidate = [](const reports::FaultFact& fault) {
+    return fault.breaks || fault.began_ns >= 0;
+  };
   for (std::size_t i = whole.faults.size(); i-- > 0;) {
     const reports::FaultFact& fault = whole.faults[i];
-    if (!fault.breaks && fault.began_ns < 0) continue;
+    if (!is_candidate(fault)) continue;
     std::int64_t left = 0;
-    if (!fault.breaks ||
-        std::ranges::count(reduced.run.faults, true, &reports::FaultFact::breaks) > 1) {
+    // The only fault of a run without steps needs no experiment.
+    if (std::ranges::count_if(reduced.run.faults, is_candidate) > 1) {
       const Trial fewer = without_faults(trial, i, 1);
       const Observations after = observe_trials({{fewer}}, means, "");
       if (after.empty()) continue;
@@ -132,6 +136,10 @@ ReducedRun with_needed_faults(Trial trial, const RunResult& whole, const AdviceR
       }
       // A cluster that stays down shows few symptoms, which is no credit to the missing step.
       if (after.front().harm.unread || after.front().harm.stays_down) continue;
+      // Steps alone have no measured outage, even if their sends fail as before.
+      const RunResult& rest = after.front().result.runs.front();
+      if (counts_from_fault && !rest.fault_took_effect() && rest.health.sends_failed() > 0)
+        continue;
     }
     if (left > amount / 10) continue;
     reduced.needed.insert(reduced.needed.begin(), fault.what() + " on " + fault.target);
@@ -210,9 +218,10 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, const AdviceRun
     if (drill_of(experiment, cell).brokers.empty()) continue;
     const reports::Symptom symptom = found.diagnosis.symptom;
     const std::string name(name_of(symptom));
-    const ReducedRun reduced =
-        with_needed_faults(trial_of(experiment, cell, found.run->seed), *found.run, means,
-                           [symptom](const RunResult& run) { return amount_of(symptom, run); });
+    const ReducedRun reduced = with_needed_faults(
+        trial_of(experiment, cell, found.run->seed), *found.run, means,
+        [symptom](const RunResult& run) { return amount_of(symptom, run); },
+        symptom == reports::Symptom::outage || symptom == reports::Symptom::slowdown);
     for (const reports::Diagnosis& proved : diagnose(reduced.run)) {
       // With fewer faults, the symptom can have another cause, which does not explain this run.
       if (proved.symptom != symptom || proved.cause != found.diagnosis.cause) continue;

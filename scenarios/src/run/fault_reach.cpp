@@ -69,10 +69,23 @@ bool brokers_can_move(const Drill& drill) {
   return drill.platform != nullptr || !drill.shared_disks.empty();
 }
 
+// Returns true if the targets of `side` run only proxies that the load did not use during the
+// fault. Proxies stay on their hosts, so this is known even if brokers can move.
+bool has_only_idle_proxies(const Cluster& cluster, const reports::FaultFact& side,
+                           const reports::FaultFact& fault, const reports::RunResult& run) {
+  bool has_hit = false;
+  for (const Node* const node : cluster.nodes.all()) {
+    if (!side.hits(node->name) && !side.hits(node->host.name())) continue;
+    if (node->kind != NodeKind::proxy || is_in_use(cluster, *node, fault, run)) return false;
+    has_hit = true;
+  }
+  return has_hit;
+}
+
 // Returns true if the fault hit only idle processes, or hosts that run nothing else.
 bool hit_nothing_in_use(const Cluster& cluster, const reports::FaultFact& fault,
                         const reports::RunResult& run) {
-  if (brokers_can_move(cluster.drill)) return false;
+  if (brokers_can_move(cluster.drill)) return has_only_idle_proxies(cluster, fault, fault, run);
   bool has_hit = std::ranges::any_of(
       cluster.drill.hosts, [&fault](const HostSpec& host) { return fault.hits(host.name); });
   for (const Node* const node : cluster.nodes.all()) {
@@ -91,9 +104,13 @@ bool hit_unused_links(const Cluster& cluster, const faults::Plan& plan, std::siz
   const reports::FaultFact& fault = run.faults[index];
   const faults::Separation& separation = plan.faults[index].separation;
   const std::size_t at = fault.target.find(kBetween);
-  if (at == std::string::npos || brokers_can_move(cluster.drill)) return false;
+  if (at == std::string::npos) return false;
   const reports::FaultFact here{.target = fault.target.substr(0, at)};
   const reports::FaultFact there{.target = fault.target.substr(at + kBetween.size())};
+  if (brokers_can_move(cluster.drill)) {
+    return has_only_idle_proxies(cluster, here, fault, run) ||
+           has_only_idle_proxies(cluster, there, fault, run);
+  }
   std::vector<const Node*> near;
   std::vector<const Node*> far;
   for (const Node* const node : cluster.nodes.all()) {

@@ -84,13 +84,21 @@ std::vector<reports::FaultFact> fault_facts(const Cluster& cluster, const faults
   const auto breaks = [&cluster](const faults::Fault& fault) {
     return faults::breaks(fault.kind) || is_switchover(cluster.drill, fault.kind);
   };
-  // A demotion is otherwise a part of the recovery.
-  const bool only_steps = std::ranges::none_of(plan.faults, breaks);
+  // After a fault, a demotion is a part of the recovery.
+  const auto is_first_harm = [&](std::size_t step) {
+    const auto began_ns = [&statuses](std::size_t i) {
+      return i < statuses.size() && statuses[i].began_ns >= 0 ? statuses[i].began_ns : INT64_MAX;
+    };
+    for (std::size_t i = 0; i < plan.faults.size(); ++i) {
+      if (breaks(plan.faults[i]) && began_ns(i) <= began_ns(step)) return false;
+    }
+    return true;
+  };
   for (std::size_t i = 0; i < plan.faults.size(); ++i) {
     reports::FaultFact fact;
     fact.kind = faults::name_of(plan.faults[i].kind);
     fact.breaks = breaks(plan.faults[i]) ||
-                  (only_steps && plan.faults[i].kind == faults::FaultKind::operator_demote);
+                  (plan.faults[i].kind == faults::FaultKind::operator_demote && is_first_harm(i));
     fact.detail = faults::detail_of(plan.faults[i]);
     fact.target = faults::text_of(plan.faults[i].on);
     if (i < statuses.size() && !statuses[i].target.empty()) fact.target = statuses[i].target;

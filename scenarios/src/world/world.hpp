@@ -175,6 +175,10 @@ class World {
   virtual FinalConsumer final_consumer(const HostHandle& /*host*/, Endpoint /*broker*/) {
     return nullptr;
   }
+  // Returns false if the world knows that no client had reached that proxy by then.
+  virtual bool proxy_had_request(const std::string& /*name*/, std::int64_t /*until_ns*/) const {
+    return true;
+  }
   // Returns the shared disks, or null if the world has none. Such a world refuses drills with them.
   virtual SharedStorage* shared_storage() = 0;
 

@@ -18,6 +18,9 @@ class OtherServers {
   virtual World::FinalConsumer final_consumer(Endpoint /*broker*/) { return nullptr; }
   // Returns what Drydock's own clients and tools need to pass access control, or null.
   virtual Network::RequestSigner request_signer() const { return nullptr; }
+  virtual bool proxy_had_request(const std::string& /*name*/, std::int64_t /*until_ns*/) const {
+    return true;
+  }
   // Completes a result before it is judged.
   virtual void amend(reports::RunResult& /*run*/) {}
   // Also appends the programs' output to `lines`, which must outlive the run.

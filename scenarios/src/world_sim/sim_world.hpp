@@ -47,6 +47,9 @@ class SimWorld final : public World, private sim::HostListener {
   FinalConsumer final_consumer(const HostHandle& /*host*/, Endpoint broker) override {
     return servers_ == nullptr ? nullptr : servers_->final_consumer(broker);
   }
+  bool proxy_had_request(const std::string& name, std::int64_t until_ns) const override {
+    return servers_ == nullptr || servers_->proxy_had_request(name, until_ns);
+  }
   SharedStorage* shared_storage() override { return &hardware_.storage(); }
   std::vector<reports::DiskUse> disk_use() override;
   std::int64_t disk_commands(HostHandle& host, const std::string& volume) override;

@@ -38,8 +38,7 @@ void describe_for_jars(Experiment& experiment) {
     const Drill& drill = drill_of(experiment, cell);
     if (has_access_control(experiment, cell)) {
       facts.notes.erase_if([](const reports::Note& note) {
-        return note.text.contains("the model assumes that all clients are authorised") &&
-               !note.text.contains("does not read this key");
+        return note.text.contains("the model assumes that all clients are authorised");
       });
       facts.notes.add(NoteKind::notice,
                       "Access control is on. All clients use one administrator's account that "

@@ -43,10 +43,13 @@ class JarServers final : public DrillNodes {
   Network::RequestSigner request_signer() const override {
     return run_.group.checks_access ? signed_request : nullptr;
   }
+  bool proxy_had_request(const std::string& name, std::int64_t until_ns) const override {
+    const auto first = run_.first_request_ns.find(name);
+    return first != run_.first_request_ns.end() && first->second <= until_ns;
+  }
   void amend(reports::RunResult& run) override {
     check();
     remove_unobserved(run_.group.experiment, run_.group.cell, Watched::by_tracer, run);
-    mark_unused_proxies(run);
     run.platform = platform_with(run_.group.install);
     for (const auto& [name, other] : run_.group.install.others) {
       for (const auto& [part, value] : platform_with(*other)) {
@@ -57,25 +60,6 @@ class JarServers final : public DrillNodes {
   }
 
  private:
-  // A remoting client chooses one of several proxies, so a fault of another one tests nothing.
-  void mark_unused_proxies(reports::RunResult& run) const {
-    const Drill& drill = drill_of(run_.group.experiment, run_.group.cell);
-    if (!drill.proxies || drill.proxies->members.size() < 2) return;
-    for (reports::FaultFact& fault : run.faults) {
-      const auto is_unused_target = [&](const ProxiesSpec::Member& proxy) {
-        const bool has_own_host = proxy.host == proxy.name + "-host";
-        const std::string target = fault.target.substr(0, fault.target.find(" from "));
-        const auto first = run_.first_request_ns.find(proxy.name);
-        return (target == proxy.name || (has_own_host && target == proxy.host)) &&
-               (first == run_.first_request_ns.end() || first->second > fault.began_ns);
-      };
-      if (!fault.reach || fault.began_ns < 0 || fault.kind == "operator.upgrade" ||
-          std::ranges::none_of(drill.proxies->members, is_unused_target))
-        continue;
-      fault.reach->noun = "process that the load uses";
-      fault.reach->met = 0;
-    }
-  }
   // The archive of `jars` lists the classes that a run of `servers` with this client has loaded.
   void add_archive(const RocketMqInstall& servers, const std::string& grpc_client,
                    const RocketMqInstall& jars) {
