@@ -81,8 +81,8 @@ def operator_steps(session: Session) -> None:
     answer = root_causes.Answer(session, drill(cut, promote, brokers="ab", warm="9 s"))
     session.check("a fault is not needed if the step alone loses messages",
                   alone.run["loss"]["lost"] and "together" not in answer.text, alone.text + answer.text)
-    # This producer ends before the promotion.
-    early = drill(cut, promote, brokers="ab", warm="9 s", producer={"messages": 120})
+    # This producer ends before the promotion, and the cut outlasts the slave's shutdown.
+    early = drill(cut | {"for": "25 s"}, promote, brokers="ab", warm="9 s", producer={"messages": 120})
     answer = root_causes.Answer(session, early)
     session.check("a loss that needs a fault and an operator's step names both",
                   "needs net.partition" in answer.text
