@@ -124,7 +124,9 @@ RootCause cause_of_slow_sends(const RunResult& run, std::int64_t slow_ns = 0) {
   }
   if (!wait.empty()) return {Cause::slow_disk, wait + (was_stopped ? "" : after_the_fault(run))};
   const FaultFact* const fault = fault_in_effect(run, kEndless, Suspects::all);
-  return fault != nullptr && hits_slave(*fault, run)
+  // A promotion names a slave, but it moves the master.
+  return fault != nullptr && run.health.waits_for_slave && hits_slave(*fault, run) &&
+                 fault->kind != "operator.promote"
              ? RootCause{Cause::slow_slave, fault_text("sends waited for a slave, after ", fault)}
              : RootCause{Cause::fault, fault_text("of ", fault)};
 }

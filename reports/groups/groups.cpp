@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <set>
 
 #include "reports/groups/missed_sends.hpp"
@@ -102,53 +101,28 @@ GroupOutage outage_in(GroupSends sends, const RtoWindow& window) {
   return outage;
 }
 
-std::optional<std::int64_t> first_failure_after_last_ack(const GroupSends& sends) {
-  std::optional<std::int64_t> first_ns;
-  for (const auto* const times : {&sends.failures_ns, &sends.suspect_ns}) {
-    for (const std::int64_t time_ns : *times) {
-      if (sends.acks.empty() || time_ns >= sends.acks.back().invoked_ns)
-        first_ns = std::min(first_ns.value_or(time_ns), time_ns);
-    }
-  }
-  return first_ns;
-}
-
-// Returns true if the group served nobody from `begin_ns` to `end_ns`, and failed another producer
-// before it served one again.
-bool was_down_for_all(const std::map<std::uint32_t, GroupSends>& producers, std::uint32_t producer,
-                      std::int64_t begin_ns, std::int64_t end_ns) {
-  std::int64_t served_ns = INT64_MAX;
-  for (const auto& [number, sends] : producers) {
-    const auto next = std::ranges::upper_bound(sends.acks, begin_ns, {}, &GroupAck::invoked_ns);
-    if (next != sends.acks.end()) served_ns = std::min(served_ns, next->invoked_ns);
-  }
-  const auto is_within = [&](std::int64_t time_ns) {
-    return time_ns >= begin_ns && time_ns < served_ns;
+// Returns true if the group acknowledged no send that was invoked after the last failed one.
+bool ends_with_failure(const GroupSends& sends) {
+  const auto is_last = [&sends](std::int64_t time_ns) {
+    return sends.acks.empty() || time_ns >= sends.acks.back().invoked_ns;
   };
-  const auto has_failed = [&](const auto& other) {
-    return other.first != producer && (std::ranges::any_of(other.second.failures_ns, is_within) ||
-                                       std::ranges::any_of(other.second.suspect_ns, is_within));
-  };
-  return served_ns > end_ns && served_ns < INT64_MAX && std::ranges::any_of(producers, has_failed);
+  return std::ranges::any_of(sends.failures_ns, is_last) ||
+         std::ranges::any_of(sends.suspect_ns, is_last);
 }
 
 // One producer's acknowledgements do not end the outage of another, which may be cut off. A
-// producer's own outage is known only until its last send. If it stopped while the group was down
-// for all producers, the others show when that outage ended.
-void add_outage_of_producer(const std::map<std::uint32_t, GroupSends>& producers,
-                            std::uint32_t producer, const History& history, std::int64_t fault_ns,
-                            GroupReport& report) {
-  const GroupSends& sends = producers.at(producer);
+// producer's own outage is known only until its last send.
+void add_outage_of_producer(GroupSends sends, const History& history, std::uint32_t producer,
+                            std::int64_t fault_ns, GroupReport& report) {
   if (sends.failures_ns.empty() && sends.suspect_ns.empty()) return;
   std::int64_t last_ns = fault_ns;
   for (const SendTimes& send : history.times_since(fault_ns)) {
     if (send.producer == producer) last_ns = std::max(last_ns, send.invoked_ns);
   }
-  const GroupOutage outage = outage_in(sends, {fault_ns, last_ns});
+  report.unserved_producers += ends_with_failure(sends);
+  const GroupOutage outage = outage_in(std::move(sends), {fault_ns, last_ns});
   report.outage_ns = std::max(report.outage_ns, outage.longest_ns);
   report.unnoticed_ns = std::max(report.unnoticed_ns, outage.unnoticed_ns);
-  const std::optional<std::int64_t> open_ns = first_failure_after_last_ack(sends);
-  report.unserved_producers += open_ns && !was_down_for_all(producers, producer, *open_ns, last_ns);
 }
 
 GroupSends sends_of_all(const std::map<std::uint32_t, GroupSends>& producers) {
@@ -275,8 +249,8 @@ std::vector<GroupReport> measure_groups(const std::vector<std::string>& groups,
     report.resumed = outage.ended;
     if (!outage.ended || history.producers.empty()) continue;
     report.unnoticed_ns = outage.unnoticed_ns;
-    for (const auto& [producer, own] : sends[group])
-      add_outage_of_producer(sends[group], producer, history, window.fault_ns, report);
+    for (auto& [producer, own] : sends[group])
+      add_outage_of_producer(std::move(own), history, producer, window.fault_ns, report);
     if (report.unnoticed_ns <= std::max(report.outage_ns, kShortSilenceNs)) report.unnoticed_ns = 0;
   }
   return reports;

@@ -90,6 +90,9 @@ struct Health {
   std::int64_t idle_ns = 0;
   ConsumerWait consumer_wait = {};  // The longest one, in a run in which a fault took effect.
   Degradation degradation = {};
+  // The longest outage since a step of the plan, if it began before the first fault.
+  std::int64_t early_outage_ns = 0;
+  bool waits_for_slave = true;  // False if no SEND_OK of the run can have waited for a slave.
 
   // Returns the first trouble of that kind, or null.
   const Trouble* first(TroubleKind kind) const {

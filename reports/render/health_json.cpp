@@ -34,6 +34,8 @@ nlohmann::json health_json(const Health& health) {
           {"route_removals", health.route_removals},
           {"route_unwritable_ns", health.route_unwritable_ns},
           {"idle_ns", health.idle_ns},
+          {"early_outage_ns", health.early_outage_ns},
+          {"waits_for_slave", health.waits_for_slave},
           {"degradation",
            {{"failing_ns", health.degradation.failing_ns},
             {"sends", health.degradation.sends},
@@ -72,6 +74,8 @@ Health health_from(const nlohmann::json& json) {
   health.route_unwritable_ns = json.at("route_unwritable_ns");
   // Results of earlier versions lack the remaining fields.
   health.idle_ns = json.value("idle_ns", std::int64_t{0});
+  health.early_outage_ns = json.value("early_outage_ns", std::int64_t{0});
+  health.waits_for_slave = json.value("waits_for_slave", true);
   if (const auto wait = json.find("consumer_wait"); wait != json.end()) {
     health.consumer_wait = {wait->at("consumer"), wait->at("began_ns"), wait->at("length_ns"),
                             wait->at("messages"), wait->at("unreadable_slave")};

@@ -88,6 +88,8 @@ StageTimeline outage_timeline(const WayBack& way, const std::vector<FaultFact>& 
   StageTimeline timeline = std::move(failover);
   if (timeline.empty() && life != nullptr) timeline = restart_timeline(way, *life, outage.fault);
   if (timeline.empty()) timeline.push_back(end_of_cause(faults, outage));
+  if (outage.producer_back_ns > timeline.back().until_ns)
+    timeline.push_back({Detail::fault_duration, outage.producer_back_ns});
 
   const std::int64_t ready_ns = timeline.back().until_ns;
   // If the failover has waited for a slave, writes do not wait for the slaves that connect later.

@@ -14,6 +14,8 @@ struct Outage {
   std::int64_t served_ns;  // When the SEND_OK that ended it arrived.
   Sends sends;
   bool through_proxy = false;  // That SEND_OK came through a proxy, which hides what it waited for.
+  // When its producer first sent again, if the fault had ended that process. Otherwise -1.
+  std::int64_t producer_back_ns = -1;
 };
 
 // Returns the timeline from the fault on. If an HA mode's own failover ended the outage, `failover`

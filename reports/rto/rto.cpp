@@ -92,6 +92,18 @@ ClientOutage client_outage(const History& history, std::int64_t after_ns,
   return longest;
 }
 
+std::int64_t outage_before_faults(const History& history, const std::vector<FaultFact>& plan,
+                                  std::int64_t first_fault_ns) {
+  std::int64_t step_ns = first_fault_ns;
+  for (const FaultFact& step : plan) {
+    if (step.began_ns >= 0) step_ns = std::min(step_ns, step.began_ns);
+  }
+  if (step_ns == first_fault_ns) return 0;
+  // A step can start a producer, whose first send is invoked at the same moment.
+  const ClientOutage outage = client_outage(history, step_ns - 1, std::nullopt);
+  return outage.began_ns <= first_fault_ns ? outage.length_ns.value_or(kOpenEndedNs) : 0;
+}
+
 std::int64_t without_idle_time(const History& history, std::int64_t began_ns,
                                std::int64_t length_ns) {
   // The slowest steady producer sends once a second.

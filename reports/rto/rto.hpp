@@ -39,6 +39,10 @@ struct ClientOutage {
 ClientOutage client_outage(const History& history, std::int64_t after_ns,
                            std::optional<std::int64_t> next_fault_ns);
 
+// Returns the longest such outage since the plan's first step, if it began before `first_fault_ns`.
+std::int64_t outage_before_faults(const History& history, const std::vector<FaultFact>& plan,
+                                  std::int64_t first_fault_ns);
+
 // Returns the length of an outage without its idle times. An idle time has no send in flight, lasts
 // more than two seconds, and does not lie between two sends that failed during the outage.
 std::int64_t without_idle_time(const History& history, std::int64_t began_ns,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "reports/expect/expect.hpp"
 #include "reports/expect/metrics.hpp"
 #include "reports/record/numbers.hpp"
 
@@ -67,25 +68,13 @@ Doubt cut_short_doubt(std::size_t index, const RunResult& run) {
       "The phase heal ends all faults, so lengthen hold, or shorten the fault's 'for'.");
 }
 
-// Outages count from the first fault, so they leave out the sends that an earlier step made fail.
-std::optional<Doubt> doubt_of_early_step(const RunResult& run) {
-  std::int64_t fault_ns = INT64_MAX;
-  for (const FaultFact& fault : run.faults) {
-    if (fault.breaks && fault.began_ns >= 0) fault_ns = std::min(fault_ns, fault.began_ns);
-  }
-  for (std::size_t i = 0; i < run.faults.size(); ++i) {
-    const FaultFact& step = run.faults[i];
-    const auto follows = [&](const FailedSends& sends) {
-      return step.began_ns <= sends.first_ns && sends.first_ns < fault_ns;
-    };
-    if (step.began_ns < 0 || !step.kind.starts_with("operator.") ||
-        std::ranges::none_of(run.health.failed_sends, follows))
-      continue;
-    return doubt_about(i, run, DoubtKind::incomplete,
-                       "was followed by failed sends before the first fault",
-                       "Outages count only from a fault, so limit send.failed instead.");
-  }
-  return std::nullopt;
+// Outages count from the first fault, so they leave out one that began after an earlier step.
+std::optional<Doubt> doubt_of_early_outage(const Expectation& expectation, const RunResult& run) {
+  const std::int64_t outage_ns = run.health.early_outage_ns;
+  if (outage_ns == 0 || holds_for(expectation, outage_ns)) return std::nullopt;
+  return Doubt{.kind = DoubtKind::incomplete,
+               .text = "an outage began after a step of the plan, before the first fault",
+               .remedy = "Outages count only from a fault, so limit send.failed or send.longest."};
 }
 
 }  // namespace
@@ -143,7 +132,8 @@ std::optional<Doubt> fault_doubt_under(const Expectation& expectation, const Run
         !ended_during(fault, expectation, run))
       return cut_short_doubt(i, run);
   }
-  return is_limit && metric.has(MetricDef::kOutage) ? doubt_of_early_step(run) : std::nullopt;
+  return is_limit && metric.has(MetricDef::kOutage) ? doubt_of_early_outage(expectation, run)
+                                                    : std::nullopt;
 }
 
 }  // namespace drydock::reports

@@ -208,7 +208,8 @@ def outage(session):
         ("while only it is cut off", {"messages": 40}, [cut], 4),
         ("with sends that hang", {"messages": 45, "timeout": "20s", "retries": 0}, [cut], 4),
         ("after one failed send", {"messages": 1, "topic": "own"}, [cut, start_q], 4),
-        ("while the group is down for all", {"messages": 50}, [{**kill, "when": "1s"}], 0),
+        ("while a kill hides its cut", {"messages": 50}, [cut, {**kill, "when": "1s"}], 4),
+        ("after the outage", {"messages": 120}, [{**kill, "when": "1s"}], 0),
     ):
         file = scenario(
             session,
@@ -219,7 +220,7 @@ def outage(session):
             expectations=[{"every_run": "group.outage < 60 s", "of": "b"}],
         )
         ended = Run(session, file)
-        session.check(f"a producer that ends {name} gives status {status}", ended.status == status, ended.shown)
+        session.check(f"a producer that ends {name} gives {status}", ended.status == status, ended.shown)
 
     def routed(*faults, **parts):
         topology = {"name_servers": {"ns": {}}, "brokers": {"a": {}, "b": {}}, "hosts": {"h": {}}}

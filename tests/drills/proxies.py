@@ -131,6 +131,9 @@ def steps(session):
     shrink = {"do": "operator.create-topic", "on": "a", "topic": "drill", "queues": 1, "when": "1 s"}
     once = {"topics": {"drill": {"queues": 4}}, "load": {"producers": {"p": {"rate": 5, "retries": 0}}}}
     only_run(4, shrink, harmless, expectations=["rto < 500 ms"], **once)
+    resend = {"producers": {"p": {"rate": 5, "retries": 0, "resend": {"times": 99, "pause": "1 s"}}}}
+    only_run(4, shrink, harmless, expectations=["rto < 500 ms"], **once | {"load": resend})
+    only_run(0, shrink, harmless, expectations=["rto < 60 s"], **once)
     only_run(0, shrink | {"queues": 8}, harmless, expectations=["rto < 500 ms"], **once)
     only_run(0, shrink, harmless, **once)
     causes = str(json.loads((session.folder / "out/result.json").read_text())["diagnoses"])
@@ -144,6 +147,13 @@ def steps(session):
     session.check("a demoted master is not busy", "broker-busy" not in causes, causes + early["note"])
     waits = {"a": {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}}
     only_run(0, {"do": "host.new-address", "on": "a", "for": "1 s"}, topology=pair, conf=waits)
+    restart = {"do": "operator.restart", "on": "p", "for": "3 s"}
+    stages = only_run(0, restart, load={"producers": {"p": {"rate": 2}}})["rto"]["detailed_stages_ns"]
+    session.check(
+        "a producer that restarts does not wait for a route meanwhile",
+        stages["fault_duration"] > 0.99 * sum(stages.values()),
+        str(stages),
+    )
     down = {"do": "process.kill", "on": "a", "for": "5 s"}
     only_run(0, down, start, load={"producers": {"p": {}, "once": {"messages": 1}}})
     risks = str(json.loads((session.folder / "out/result.json").read_text())["judgement"])

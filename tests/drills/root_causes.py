@@ -56,6 +56,22 @@ def names(session):
     sync = {"brokerRole": "SYNC_MASTER", "inSyncReplicas": 2}
     answer = Answer(session, drill({**delay, "on": "a", "from": "c"}, brokers="ac", conf=sync, warm="9 s"))
     session.check("a slow link to the slave is", answer.cause("latency") == "slow-slave", answer.text)
+    shared = drill({**delay, "on": "a", "from": "h"}, brokers="ac", producer={"host": "h"})
+    shared["topology"] |= {"hosts": {"h": {}}, "brokers": {"a": {}, "c": {"role": "slave", "host": "h"}}}
+    answer = Answer(session, shared)
+    session.check("but not if no send waits for it", answer.cause("latency") == "fault", answer.text)
+    resend = {"resend": {"times": 100, "pause": "1 s"}, "in_flight": 1000}
+    moved = drill({"do": "operator.promote", "on": "c"}, brokers="ac", mode={"controllers": {}},
+                  conf={"allAckInSyncStateSet": True}, producer=resend, hold="40 s")
+    answer = Answer(session, moved)
+    session.check("nor for a stale route after its promotion", answer.cause("latency") == "fault", answer.text)
+    both = drill(*({"do": "net.partition", "on": host, "from": "a", "for": "5 s"} for host in ("h1", "h2")))
+    both["topology"]["hosts"] = {"h1": {}, "h2": {}}
+    both["load"]["producers"] = {f"p{i}": {"rate": 10, "host": f"h{i}", **resend} for i in (1, 2)}
+    answer = Answer(session, both)
+    (text,) = [each["text"] for each in answer.result["findings"] if each.get("symptom") == "duplicates"]
+    session.check("two faults that each add to a symptom are both named",
+                  "on h1" in text and "on h2" in text, text)
 
 
 def right_fault(session):

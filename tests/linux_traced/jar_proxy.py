@@ -125,6 +125,7 @@ def unused_proxy(session):
     for name in ("proxy-1", "proxy-2"):
         faults[f"kill-{name}"] = [{"do": "process.kill", "on": name, "for": "5 s"}]
         faults[f"cut-{name}"] = [{"do": "net.partition", "on": "a", "from": name, "for": "25 s"}]
+        faults[f"upgrade-{name}"] = [{"do": "operator.upgrade", "on": name, "to": "5.3.3"}]
     file = drill(
         session,
         clients="rocketmq",
@@ -133,10 +134,10 @@ def unused_proxy(session):
         load={"producers": {"p": {"rate": "5/s", "proxy": True}}},
         faults=faults,
         phases={"warm": "6 s"},
-        expectations=["rto.client < 60 s"],
+        expectations=["rto.client < 90 s"],
     )
     verdicts = sorted(each["verdict"] for each in run(session, "one proxy's faults miss", [file], 4))
-    session.check("and the other's count", verdicts == 2 * ["inconclusive"] + 2 * ["pass"], str(verdicts))
+    session.check("and the other's count", verdicts == 3 * ["inconclusive"] + 3 * ["pass"], str(verdicts))
 
 
 def idle_proxy(session):

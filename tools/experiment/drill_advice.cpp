@@ -209,6 +209,36 @@ void keep_advice(reports::Advice advice, const CellResult& worst,
   result.advice = std::make_shared<reports::Advice>(std::move(advice));
 }
 
+// Returns the diagnosis of the `whole` run, corrected by the runs with fewer faults.
+std::string cause_by_experiment(const reports::Diagnosis& found, const RunResult& whole,
+                                const ReducedRun& reduced) {
+  const std::vector<reports::Diagnosis> diagnoses = diagnose(reduced.run);
+  const auto proved = std::ranges::find(diagnoses, found.symptom, &reports::Diagnosis::symptom);
+  const std::vector<std::string> left = broken_in(reduced.run);
+  // With fewer faults, the symptom can have another cause, which does not explain this run.
+  if (proved == diagnoses.end() || proved->cause != found.cause) {
+    for (const std::string& fault : broken_in(whole)) {
+      if (found.text.contains(fault) && !std::ranges::contains(left, fault))
+        return fmt::format("{}. This also happens without {}, so the cause is uncertain",
+                           found.text, fault);
+    }
+    return found.text;
+  }
+  std::string text = proved->text;
+  if (reduced.needed.size() > 1) {
+    text += fmt::format(". It needs {} together", reports::in_a_list(reduced.needed));
+  } else if (left.size() > 1) {
+    // The symptom is smaller without any one of them, so none is the cause by itself.
+    const auto named = std::ranges::find_if(left, [&](auto& each) { return text.ends_with(each); });
+    if (named != left.end()) {
+      text.replace(text.size() - named->size(), named->size(), reports::in_a_list(left));
+    }
+  }
+  if (amount_of(found.symptom, reduced.run) != amount_of(found.symptom, whole))
+    text += ". These figures are from a run without the other faults";
+  return text;
+}
+
 void advise_on_symptoms(const scenarios::Experiment& experiment, const AdviceRuns& means, bool all,
                         reports::DrillResult& result) {
   std::size_t shown = 0;
@@ -222,16 +252,8 @@ void advise_on_symptoms(const scenarios::Experiment& experiment, const AdviceRun
         trial_of(experiment, cell, found.run->seed), *found.run, means,
         [symptom](const RunResult& run) { return amount_of(symptom, run); },
         symptom == reports::Symptom::outage || symptom == reports::Symptom::slowdown);
-    for (const reports::Diagnosis& proved : diagnose(reduced.run)) {
-      // With fewer faults, the symptom can have another cause, which does not explain this run.
-      if (proved.symptom != symptom || proved.cause != found.diagnosis.cause) continue;
-      if (reduced.run.faults.size() < found.run->faults.size()) result.causes[name] = proved.text;
-      if (reduced.needed.size() > 1)
-        result.causes[name] = fmt::format("{}. It needs {} together", proved.text,
-                                          reports::in_a_list(reduced.needed));
-      if (amount_of(symptom, reduced.run) != amount_of(symptom, *found.run))
-        result.causes[name] += ". These figures are from a run without the other faults";
-    }
+    const std::string text = cause_by_experiment(found.diagnosis, *found.run, reduced);
+    if (text != found.diagnosis.text) result.causes[name] = text;
     const std::string remedy =
         adviser_for(experiment, means, {with_one_run(*found.cell, *found.run)})
             .against(found.diagnosis, scenarios::proposals_for);

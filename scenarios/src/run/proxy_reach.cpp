@@ -54,9 +54,9 @@ bool needs_proxies(const Cluster& cluster, const Node& proxy, const reports::Fau
                    const std::vector<reports::FaultFact>& faults) {
   const reports::History& history = cluster.recorder.history();
   const std::int64_t end_ns = end_of_effect(cluster, proxy, fault);
-  // A client can keep to one of several proxies. An upgrade tests the start of any of them.
+  // A client can keep to one of several proxies.
   if (cluster.drill.proxies && cluster.drill.proxies->members.size() > 1 &&
-      fault.kind != "operator.upgrade" && !cluster.world.proxy_had_request(proxy.name, end_ns))
+      !cluster.world.proxy_had_request(proxy.name, end_ns))
     return false;
   const auto can_ask = [&](const auto& client) {
     const Node* const node = cluster.nodes.named(client.name);

@@ -145,23 +145,41 @@ reports::RtoReport outage(const Cluster& cluster, const reports::History& histor
   return reports::measure_rto(history, run.baseline, window, ends);
 }
 
-// Returns true if the SEND_OK that arrived at that time came through a proxy.
-bool is_acked_through_proxy(const reports::History& history, std::int64_t acked_ns) {
+// Returns the producer whose SEND_OK arrived at that time, or null.
+const reports::ProducerRecord* producer_served_at(const reports::History& history,
+                                                  std::int64_t acked_ns) {
   for (const reports::SendTimes& send : history.times_since(acked_ns - 1)) {
     if (send.outcome == reports::SendOutcome::acked && send.completed_ns == acked_ns)
-      return history.producers.at(send.producer).through_proxy;
+      return &history.producers.at(send.producer);
   }
-  return false;
+  return nullptr;
+}
+
+// Returns when the producer first sent after a fault of its own process, or else -1.
+std::int64_t producer_back_ns(const reports::History& history,
+                              const reports::ProducerRecord* producer,
+                              const reports::FaultFact& fault) {
+  const std::int64_t since_ns = fault.began_ns;
+  if (producer == nullptr || !fault.hits(producer->name) || !reports::stops_a_process(&fault))
+    return -1;
+  for (const reports::SendTimes& send : history.times_since(since_ns)) {
+    if (send.invoked_ns > since_ns && &history.producers[send.producer] == producer)
+      return send.invoked_ns;
+  }
+  return -1;
 }
 
 // Divides the time from `begin_ns` to `served_ns`, in which `fault` kept sends from succeeding.
 reports::DetailedStageTimes detailed_stages(const Cluster& cluster, const reports::RunResult& run,
                                             const reports::FaultFact& fault, std::int64_t begin_ns,
                                             std::int64_t served_ns) {
-  const bool through_proxy = cluster.experiment.world().rocketmq &&
-                             is_acked_through_proxy(cluster.recorder.history(), served_ns);
+  const reports::History& history = cluster.recorder.history();
+  const reports::ProducerRecord* const producer = producer_served_at(history, served_ns);
+  const bool through_proxy =
+      cluster.experiment.world().rocketmq && producer != nullptr && producer->through_proxy;
   const reports::StageTimeline timeline = reports::outage_timeline(
-      cluster.events.way_back(), run.faults, {fault, served_ns, sends(cluster), through_proxy},
+      cluster.events.way_back(), run.faults,
+      {fault, served_ns, sends(cluster), through_proxy, producer_back_ns(history, producer, fault)},
       cluster.deployment->failover_timeline(run, fault.began_ns, served_ns));
   return reports::split_timeline(timeline, begin_ns, served_ns);
 }
@@ -226,6 +244,7 @@ void take_outages(const Cluster& cluster, const reports::History& history, const
   const reports::FaultFact* const counted = run.fault();
   if (counted == nullptr || counted->began_ns < 0) return;
   run.rto = outage(cluster, history, times, run, counted->began_ns);
+  run.health.early_outage_ns = reports::outage_before_faults(history, run.faults, first_ns);
   // A thin load has no usual rate.
   const bool thin = std::ranges::any_of(cluster.drill.producers,
                                         [](const auto& each) { return each.thin.has_value(); });
@@ -515,6 +534,7 @@ reports::RunResult assemble_result(const Cluster& cluster, const faults::Plan& p
   run.plan = text_of(plan);
   run.statuses = cluster.recorder.statuses();
   run.health = health_of(cluster, times.settle_ns);
+  run.health.waits_for_slave = sends(cluster) == reports::Sends::wait_for_slave;
   run.scope = {parts_lacking(cluster.drill, cluster.cell), differences.compared,
                differences.empty_slaves};
   for (std::size_t broker = 0; broker < cluster.cell.brokers.size(); ++broker)
