@@ -64,7 +64,7 @@ def names(session):
     moved = drill({"do": "operator.promote", "on": "c"}, brokers="ac", mode={"controllers": {}},
                   conf={"allAckInSyncStateSet": True}, producer=resend, hold="40 s")
     answer = Answer(session, moved)
-    session.check("nor for a stale route after its promotion", answer.cause("latency") == "fault", answer.text)
+    session.check("nor after its promotion", answer.cause("latency") == "fault", answer.text)
     both = drill(*({"do": "net.partition", "on": host, "from": "a", "for": "5 s"} for host in ("h1", "h2")))
     both["topology"]["hosts"] = {"h1": {}, "h2": {}}
     both["load"]["producers"] = {f"p{i}": {"rate": 10, "host": f"h{i}", **resend} for i in (1, 2)}
