@@ -165,7 +165,7 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
   report.out_of_order = std::ranges::count_if(sightings_, [&excuses](const Sighting& seen) {
     return seen.out_of_order && !excuses.cover({seen.consumer, seen.queue}, seen.queue_offset);
   });
-  check_key_order(history, report);
+  Awaited awaited;
   report.expired_unread = count_expired_unread(history, store);
   report.rewind_ns = rewind_ns(history, moments.calm_until_ns);
   std::vector<bool> kept(latest_.size());
@@ -178,8 +178,9 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
     if (!copy.in_queue || !copy.key_known) continue;
     if (copy.key < kept.size()) kept[copy.key] = true;
     count_undelivered(copy, readers.at(static_cast<std::size_t>(copy.queue)), history, store,
-                      excuses, report, skips);
+                      excuses, report, skips, awaited);
   }
+  check_key_order(history, awaited, report);
   for (std::uint64_t key = 1; key < kept.size(); ++key) {
     if (!kept[key] && latest_[key] != kNone)
       report.gone += count_gone(key, history, store, moments.judged_ns, ends, excuses);
@@ -189,7 +190,9 @@ DeliveryReport DeliveryChecker::report(const History& history, const FinalStore&
 
 // The sends of one sharding key are visited from the last to the first. A message is out of order
 // if a later one, which was sent after its SEND_OK, has reached an ordered consumer before it.
-void DeliveryChecker::check_key_order(const History& history, DeliveryReport& report) const {
+// That is also certain if the message itself is still unread.
+void DeliveryChecker::check_key_order(const History& history, const Awaited& awaited,
+                                      DeliveryReport& report) const {
   if (std::ranges::none_of(history.producers, &ProducerRecord::sharding_keys)) return;
   using Line = std::tuple<std::uint32_t, std::uint32_t, std::uint64_t>;  // Consumer, producer, key.
   // For each later message, the earliest first delivery among it and those after it.
@@ -203,6 +206,10 @@ void DeliveryChecker::check_key_order(const History& history, DeliveryReport& re
       firsts[seen.consumer] = seen;
       return false;
     });
+    if (const auto unread = awaited.find(key); unread != awaited.end()) {
+      for (const std::uint32_t consumer : unread->second)
+        firsts.try_emplace(consumer, Sighting{.at_ns = INT64_MAX});
+    }
     for (const auto& [consumer, seen] : firsts) {
       if (!history.consumers[consumer].ordered) continue;
       auto& later = earliest_ns[{consumer, send.producer, key % producer.sharding_keys}];
@@ -267,7 +274,7 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy,
                                         std::span<const std::uint32_t> readers,
                                         const History& history, const FinalStore& store,
                                         const Excuses& excuses, DeliveryReport& report,
-                                        Skips* skips) const {
+                                        Skips* skips, Awaited& awaited) const {
   const StoredQueue& stored = store.queues.at(static_cast<std::size_t>(copy.queue));
   const QueueKey queue{copy.group, stored.queue_id};
   for (const std::uint32_t consumer : readers) {
@@ -282,7 +289,10 @@ void DeliveryChecker::count_undelivered(const StoredCopy& copy,
     if (send && has_expired(*send, store)) continue;
     if (send && has_expired_copy(sent_to(copy.group, *send, history), copy, store)) continue;
     const auto furthest = furthest_.find({consumer, queue});
-    if (furthest == furthest_.end() || copy.queue_offset > furthest->second) continue;
+    if (furthest == furthest_.end() || copy.queue_offset > furthest->second) {
+      if (history.consumers[consumer].ordered) awaited[copy.key].insert(consumer);
+      continue;
+    }
     if (skips != nullptr) skips->emplace(consumer, copy.key);
     if (!excuses.cover({consumer, queue}, copy.queue_offset)) ++report.skipped;
   }

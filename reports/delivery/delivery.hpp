@@ -104,7 +104,10 @@ class DeliveryChecker {
 
   Excuses excuses_of(const History& history, const MayBeLost& may_be_lost) const;
   std::int64_t count_expired_unread(const History& history, const FinalStore& store) const;
-  void check_key_order(const History& history, DeliveryReport& report) const;
+  // For each message, the ordered consumers that have not come to it yet.
+  using Awaited = std::map<std::uint64_t, std::set<std::uint32_t>>;
+  void check_key_order(const History& history, const Awaited& awaited,
+                       DeliveryReport& report) const;
   // The index of the latest sighting of a key for which `wanted` holds, or kNone.
   template <class Wanted>
   std::size_t find(std::uint64_t key, Wanted wanted) const;
@@ -117,7 +120,7 @@ class DeliveryChecker {
                           const Excuses& excuses) const;
   void count_undelivered(const StoredCopy& copy, std::span<const std::uint32_t> readers,
                          const History& history, const FinalStore& store, const Excuses& excuses,
-                         DeliveryReport& report, Skips* skips) const;
+                         DeliveryReport& report, Skips* skips, Awaited& awaited) const;
 
   DeliveryReport counts_;
   PackedTable<Sighting> sightings_;

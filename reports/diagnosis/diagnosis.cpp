@@ -114,10 +114,15 @@ Diagnosis of_failed_sends(const RunResult& run) {
 }
 
 // Waits for the disk are the cause only if they fill a quarter of the time that they should
-// explain.
+// explain. They must fill most of the latency if another fault can delay sends by itself.
 RootCause cause_of_slow_sends(const RunResult& run, std::int64_t slow_ns = 0) {
-  const std::string wait =
-      longest_broker_wait(run, amount_of(Symptom::latency, run) / 4, slow_ns / 4);
+  const auto delays_sends = [](const FaultFact& fault) {
+    return fault.began_ns >= 0 && (stops_a_process(&fault) || fault.kind.starts_with("net."));
+  };
+  const std::int64_t p99_ns = amount_of(Symptom::latency, run);
+  const std::int64_t least_ns =
+      std::ranges::any_of(run.faults, delays_sends) ? p99_ns - p99_ns / 10 : p99_ns / 4;
+  const std::string wait = longest_broker_wait(run, least_ns, slow_ns / 4);
   const bool was_stopped = run.fault_took_effect() && stops_a_process(run.fault());
   if (!wait.empty() || !run.fault_took_effect()) {
     if (auto root = cold_reads_between(0, kEndless, run)) return *root;

@@ -60,6 +60,12 @@ def names(session):
     shared["topology"] |= {"hosts": {"h": {}}, "brokers": {"a": {}, "c": {"role": "slave", "host": "h"}}}
     answer = Answer(session, shared)
     session.check("but not if no send waits for it", answer.cause("latency") == "fault", answer.text)
+    hang = {"do": "disk.hang", "on": "a", "for": "900 ms"}
+    for other in ({"do": "process.pause", "for": "2500 ms"}, delay | {"latency": "1200 ms", "for": "3 s"}):
+        plan = drill(hang, other | {"on": "a", "when": "5 s"}, conf={"flushDiskType": "SYNC_FLUSH"})
+        answer = Answer(session, plan)
+        session.check(f"a shorter stall of the disk does not explain the latency of {other['do']}",
+                      answer.cause("latency") == "fault" and other["do"] in answer.text, answer.text)
     resend = {"resend": {"times": 100, "pause": "1 s"}, "in_flight": 1000}
     moved = drill({"do": "operator.promote", "on": "c"}, brokers="ac", mode={"controllers": {}},
                   conf={"allAckInSyncStateSet": True}, producer=resend, hold="40 s")

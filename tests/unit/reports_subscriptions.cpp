@@ -80,6 +80,13 @@ TEST_F(ShardingKeys, AMessageThatIsOutOfBothOrdersCountsOnce) {
   EXPECT_EQ(report.out_of_order, 1);
 }
 
+TEST_F(ShardingKeys, AnOvertakenMessageCountsWhileItIsStillUnread) {
+  EXPECT_EQ(after({3}, true).out_of_key_order, 1);
+  EXPECT_EQ(after({3, 4}, true).out_of_key_order, 2);
+  EXPECT_EQ(after({2}, true).out_of_key_order, 0);
+  EXPECT_EQ(after({3}).out_of_key_order, 0);  // It was skipped, and counts as that.
+}
+
 TEST_F(ShardingKeys, ARepeatedMessageIsInOrder) {
   EXPECT_EQ(after({1, 3, 1}, true).out_of_key_order, 0);
 }

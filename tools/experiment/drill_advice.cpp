@@ -217,8 +217,10 @@ std::string cause_by_experiment(const reports::Diagnosis& found, const RunResult
   const std::vector<std::string> left = broken_in(reduced.run);
   // With fewer faults, the symptom can have another cause, which does not explain this run.
   if (proved == diagnoses.end() || proved->cause != found.cause) {
+    const std::int64_t amount = amount_of(found.symptom, whole);
+    const bool is_same = amount_of(found.symptom, reduced.run) - amount <= amount / 10;
     for (const std::string& fault : broken_in(whole)) {
-      if (found.text.contains(fault) && !std::ranges::contains(left, fault))
+      if ((is_same || found.text.contains(fault)) && !std::ranges::contains(left, fault))
         return fmt::format("{}. This also happens without {}, so the cause is uncertain",
                            found.text, fault);
     }
@@ -233,6 +235,11 @@ std::string cause_by_experiment(const reports::Diagnosis& found, const RunResult
     if (named != left.end()) {
       text.replace(text.size() - named->size(), named->size(), reports::in_a_list(left));
     }
+    // Any other cause describes what one of these faults does.
+    const bool fits_all =
+        found.cause == reports::Cause::fault || found.cause == reports::Cause::retries;
+    if (const std::size_t at = text.find(", because "); !fits_all && at != std::string::npos)
+      text.insert(at + 1, " partly");
   }
   if (amount_of(found.symptom, reduced.run) != amount_of(found.symptom, whole))
     text += ". These figures are from a run without the other faults";
