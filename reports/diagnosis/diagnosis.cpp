@@ -289,6 +289,20 @@ Diagnosis of_duplicates(const RunResult& run, std::int64_t count) {
   return diagnosis;
 }
 
+// One run cannot tell which of several faults has kept a consumer waiting, so this names all that
+// lasted during the wait. `likely` is always among them.
+std::string faults_during(const ConsumerWait& wait, const FaultFact* likely, const RunResult& run) {
+  if (likely == nullptr) return "";
+  std::vector<std::string> names;
+  for (const FaultFact& fault : run.faults) {
+    const bool lasted = fault.breaks && fault.began_ns >= 0 &&
+                        fault.began_ns < wait.began_ns + wait.length_ns &&
+                        (fault.ended_ns < 0 || fault.ended_ns >= wait.began_ns);
+    if (lasted || &fault == likely) names.push_back(fault_text("", &fault));
+  }
+  return (names.size() > 1 ? "of one or more of " : "of ") + in_a_list(names);
+}
+
 Diagnosis of_late(const RunResult& run, const ConsumerWait& wait) {
   // No fault explains a wait that was already long when the first one began.
   const bool is_older = fault_in_effect(run, wait.began_ns + kWaitBeforeFaultNs) == nullptr;
@@ -299,7 +313,7 @@ Diagnosis of_late(const RunResult& run, const ConsumerWait& wait) {
       avoidable ? RootCause{Cause::slave_not_readable,
                             fmt::format("the slave {} had them but does not serve pulls{}",
                                         wait.unreadable_slave, fault_text(", after ", fault))}
-                : RootCause{Cause::fault, fault_text("of ", fault)};
+                : RootCause{Cause::fault, faults_during(wait, fault, run)};
   Diagnosis diagnosis =
       explained(Symptom::late,
                 fmt::format("the consumer {} waited {} for {}", wait.consumer,

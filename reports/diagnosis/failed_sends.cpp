@@ -18,6 +18,16 @@ namespace {
 // A shorter wait does not make a send fail; RocketMQ's shortest limit is waitTimeMillsInSendQueue.
 constexpr std::int64_t kFailingWaitNs = 200'000'000;
 
+// Returns false for a broker's background work, and for a slave that no send waits for. If such a
+// wait holds up a send, the sending thread has a wait of its own. Linux keeps 15 bytes of a name.
+bool can_delay_sends(const WaitFact& wait, const ReplicaFacts& broker, const RunResult& run) {
+  constexpr auto kBackground = std::to_array<std::string_view>(
+      {"Flush", "StoreScheduled", "Reput", "BrokerControl", "PullMessage", "QueryMessage"});
+  const auto is_worker = [&wait](std::string_view name) { return wait.worker.starts_with(name); };
+  return std::ranges::none_of(kBackground, is_worker) &&
+         (run.health.waits_for_slave || !is_slave_at(broker, run, wait.longest_began_ns));
+}
+
 std::optional<RootCause> first_trouble(const FailedSends& sends, const RunResult& run,
                                        std::initializer_list<TroubleKind> kinds) {
   for (const Trouble& trouble : run.health.troubles) {
@@ -182,6 +192,7 @@ std::string longest_broker_wait(const RunResult& run, std::int64_t at_least_ns,
     const auto replica = std::ranges::find(run.replicas, wait.process, &ReplicaFacts::broker);
     if (replica == run.replicas.end() || wait.longest_ns < at_least_ns || wait.total_ns < total_ns)
       continue;
+    if (!can_delay_sends(wait, *replica, run)) continue;
     if (longest == nullptr || wait.longest_ns > longest->longest_ns) longest = &wait;
   }
   if (longest == nullptr) return "";

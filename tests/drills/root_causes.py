@@ -66,6 +66,13 @@ def names(session):
         answer = Answer(session, plan)
         session.check(f"a shorter stall of the disk does not explain the latency of {other['do']}",
                       answer.cause("latency") == "fault" and other["do"] in answer.text, answer.text)
+    stall = hang | {"for": "3 s", "part": "data-writes"}
+    slow = delay | {"on": "a", "from": "client-host", "latency": "300 ms"}
+    for broker, flush in (("a", "ASYNC_FLUSH"), ("c", "SYNC_FLUSH")):
+        plan = drill(stall | {"on": broker}, slow, brokers="ac", conf={"flushDiskType": flush})
+        answer = Answer(session, plan)
+        session.check(f"nor does a stall on {broker} that no send waits for",
+                      answer.cause("latency") == "fault", answer.text)
     resend = {"resend": {"times": 100, "pause": "1 s"}, "in_flight": 1000}
     moved = drill({"do": "operator.promote", "on": "c"}, brokers="ac", mode={"controllers": {}},
                   conf={"allAckInSyncStateSet": True}, producer=resend, hold="40 s")

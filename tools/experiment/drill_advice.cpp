@@ -232,7 +232,7 @@ std::string cause_by_experiment(const reports::Diagnosis& found, const RunResult
   } else if (left.size() > 1) {
     // The symptom is smaller without any one of them, so none is the cause by itself.
     const auto named = std::ranges::find_if(left, [&](auto& each) { return text.ends_with(each); });
-    if (named != left.end()) {
+    if (named != left.end() && !text.contains("one or more of")) {
       text.replace(text.size() - named->size(), named->size(), reports::in_a_list(left));
     }
     // Any other cause describes what one of these faults does.
