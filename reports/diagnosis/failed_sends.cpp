@@ -21,8 +21,9 @@ constexpr std::int64_t kFailingWaitNs = 200'000'000;
 // Returns false for a broker's background work, and for a slave that no send waits for. If such a
 // wait holds up a send, the sending thread has a wait of its own. Linux keeps 15 bytes of a name.
 bool can_delay_sends(const WaitFact& wait, const ReplicaFacts& broker, const RunResult& run) {
-  constexpr auto kBackground = std::to_array<std::string_view>(
-      {"Flush", "StoreScheduled", "Reput", "BrokerControl", "PullMessage", "QueryMessage"});
+  constexpr auto kBackground =
+      std::to_array<std::string_view>({"Flush", "StoreScheduled", "Reput", "BrokerControl",
+                                       "PullMessage", "QueryMessage", "Timer", "TransactionFlus"});
   const auto is_worker = [&wait](std::string_view name) { return wait.worker.starts_with(name); };
   return std::ranges::none_of(kBackground, is_worker) &&
          (run.health.waits_for_slave || !is_slave_at(broker, run, wait.longest_began_ns));
